@@ -1,0 +1,21 @@
+import { execFileSync } from 'node:child_process';
+
+// `node scripts/count-lines.mjs [FROM [TO]]`: lines in the `src` folders of apps and libraries, at a commit and at another one or in the tracked
+// files of the working tree. Only specs are tests: helpers of tests and generated files count as source, so that moving code there saves nothing.
+
+function linesAt(commit) {
+  const args = ['grep', '-I', '--count', '', ...(commit === undefined ? [] : [commit])];
+  const listed = execFileSync('git', [...args, '--', ':/apps/*/src/*', ':/libs/*/src/*'], { encoding: 'utf8' });
+  const lines = { source: 0, specs: 0 };
+  for (const [, file, count] of listed.matchAll(/^(.*):(\d+)$/gm))
+    lines[/\.spec\.tsx?$/.test(file) ? 'specs' : 'source'] += Number(count);
+  return lines;
+}
+
+const [from = 'HEAD', to] = process.argv.slice(2);
+const [before, after] = [linesAt(from), linesAt(to)];
+console.table({
+  before,
+  after,
+  change: { source: after.source - before.source, specs: after.specs - before.specs },
+});
