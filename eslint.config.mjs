@@ -18,13 +18,14 @@ const CORE = Object.values(graph.nodes)
 /** Who may import whom: docs and code agree because this table is the rule. */
 const BOUNDARIES = [
   { type: 'core', may: ['core'], packages: ['@noble/hashes', '@noble/hashes/*', '@noble/curves', '@noble/curves/*'] },
+  { type: 'contract', may: ['core'], packages: ['zod'] },
   { type: 'adapter', may: ['core'] },
   { type: 'host', may: ['core'] },
-  { type: 'kit', may: ['core', 'adapter'] },
-  { type: 'sdk', may: ['core', 'adapter'] },
+  { type: 'kit', may: ['core', 'contract', 'adapter'] },
+  { type: 'sdk', may: ['core', 'contract', 'adapter'] },
   { type: 'harness', may: ['core'] },
-  { type: 'app', may: ['core', 'adapter', 'host', 'kit', 'sdk', 'harness'] },
-  { type: 'testing', may: ['core', 'adapter', 'host', 'kit', 'sdk', 'harness', 'testing'] },
+  { type: 'app', may: ['core', 'contract', 'adapter', 'host', 'kit', 'sdk', 'harness'] },
+  { type: 'testing', may: ['core', 'contract', 'adapter', 'host', 'kit', 'sdk', 'harness', 'testing'] },
 ];
 
 /** Who judges members shares no code with them: a mistake of theirs must not be its own. */
@@ -32,16 +33,39 @@ const JUDGES = [
   { project: 'evidence', may: ['protocol'] },
   {
     project: 'validator',
-    may: ['protocol', 'evidence', 'ballots', 'threshold', 'crypto', 'client', 'nats', 'service', 'telemetry'],
+    may: ['protocol', 'evidence', 'ballots', 'threshold', 'crypto', 'api', 'client', 'nats', 'service', 'telemetry'],
   },
   { project: 'threat-detection', may: ['protocol', 'evidence', 'guards'] },
   {
     project: 'security-monitor',
-    may: ['protocol', 'evidence', 'guards', 'threat-detection', 'crypto', 'client', 'nats', 'service', 'telemetry'],
+    may: [
+      'protocol',
+      'evidence',
+      'guards',
+      'threat-detection',
+      'crypto',
+      'api',
+      'client',
+      'nats',
+      'service',
+      'telemetry',
+    ],
   },
   {
     project: 'memory-logger',
-    may: ['protocol', 'evidence', 'guards', 'audit-log', 'crypto', 'client', 'nats', 'service', 'storage', 'telemetry'],
+    may: [
+      'protocol',
+      'evidence',
+      'guards',
+      'audit-log',
+      'crypto',
+      'api',
+      'client',
+      'nats',
+      'service',
+      'storage',
+      'telemetry',
+    ],
   },
 ].map(({ project, may }) => ({
   sourceTag: `scope:${project}`,

@@ -1,8 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { bundled } from '../scripts/bundled.mjs';
 import { ROOT } from '../scripts/ensure.mjs';
+import { keepWritten, withParts } from '../scripts/generated-files.mjs';
 
 // `node observability/generate.mjs` writes what follows from the code: dashboards, the list of metrics, and their table in docs/operating.md.
 // With `--check` it writes nothing, and fails when a file is not what it would write.
@@ -15,7 +15,6 @@ const SERVICES = [
   { service: 'memory-logger', project: 'apps/memory-logger', create: 'createLoggerMetrics' },
 ];
 const DOCS = 'docs/operating.md';
-const [BEGIN, END] = ['<!-- metrics: written by observability/generate.mjs -->', '<!-- end of metrics -->'];
 
 /** What a service shows at /metrics, by name. */
 async function metricsOf({ project, create }) {
@@ -63,10 +62,7 @@ async function generated() {
   const catalogue = {};
   for (const source of SERVICES) catalogue[source.service] = await metricsOf(source);
   const { DASHBOARDS } = await bundled('observability', 'src/dashboards/index.ts');
-  const docs = readFileSync(join(ROOT, DOCS), 'utf8');
-  const [before, rest] = docs.split(BEGIN);
-  const after = rest?.split(END)[1];
-  if (after === undefined) throw new Error(`${DOCS} has no place for the metrics: ${BEGIN} ... ${END}`);
+
   const dashboards = await Promise.all(
     DASHBOARDS.map(async (dashboard) => [
       `observability/grafana/dashboards/${dashboard.uid}.json`,
@@ -76,28 +72,9 @@ async function generated() {
   return {
     'observability/metrics.json': await pretty(catalogue),
     ...Object.fromEntries(dashboards),
-    [DOCS]: await format(`${before}${BEGIN}\n\n${markdownOf(catalogue)}\n\n${END}${after}`, {
-      ...style,
-      parser: 'markdown',
-    }),
+    [DOCS]: await withParts(DOCS, { metrics: markdownOf(catalogue) }),
   };
 }
 
-const isCheck = process.argv.includes('--check');
-for (const [path, content] of Object.entries(await generated())) {
-  const file = join(ROOT, path);
-  let found;
-  try {
-    found = readFileSync(file, 'utf8');
-  } catch {
-    found = undefined;
-  }
-  if (found === content) continue;
-  if (isCheck) {
-    console.error(`${path} is not what the code says: run \`node observability/generate.mjs\``);
-    process.exitCode = 1;
-  } else {
-    writeFileSync(file, content);
-    console.log(`wrote ${path}`);
-  }
-}
+for (const [path, content] of Object.entries(await generated()))
+  keepWritten(path, content, 'node observability/generate.mjs');

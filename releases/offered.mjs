@@ -16,18 +16,11 @@ const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'
 
 /** What says by itself what it offers: a name for it here, its file, and its export there or all of them. */
 const SOURCES = [
-  ['memberDocument', 'apps/consensus-node/src/docs/member-document.ts', 'memberDocument'],
-  ['memberModule', 'apps/consensus-node/src/app.module.ts', 'AppModule'],
+  ['api', 'libs/api/src/index.ts'],
   ['memberSettings', 'apps/consensus-node/src/config/settings.ts'],
-  ['described', 'libs/service/src/openapi/described-module.ts'],
-  ['docs', 'libs/service/src/openapi/docs.controller.ts'],
   ['cli', 'apps/cli/src/program.ts'],
   ['client', 'libs/client/src/index.ts'],
-  ...GUARDS.flatMap((name, index) => [
-    [`operations${index}`, `apps/${name}/src/api/operations.ts`, 'OPERATIONS'],
-    [`module${index}`, `apps/${name}/src/app.module.ts`, 'AppModule'],
-    [`settings${index}`, `apps/${name}/src/config.ts`, 'SCHEMAS'],
-  ]),
+  ...GUARDS.map((name, index) => [`settings${index}`, `apps/${name}/src/config.ts`, 'SCHEMAS']),
 ];
 
 /** The sources as they are now, in one file that Node.js runs. */
@@ -59,55 +52,21 @@ async function loadSources() {
   return createRequire(import.meta.url)(file);
 }
 
-/** Verbs of NATS request/reply that the controllers of a module answer. */
-const verbsOf = ({ controllers }) =>
-  controllers
-    .flatMap(({ prototype }) =>
-      Object.getOwnPropertyNames(prototype).flatMap(
-        (name) => Reflect.getMetadata('microservices:pattern', Object(prototype[name])) ?? [],
-      ),
-    )
-    .sort();
-
 const metrics = JSON.parse(readFileSync(join(ROOT, 'observability/metrics.json'), 'utf8'));
 const namesOf = (exported) => Object.keys(exported).sort();
 const sources = await loadSources();
 const { REQUIRED, LOCAL, COMPARED, PROFILES } = sources.memberSettings;
-const readiness = { unready: () => [] };
-
-/** A guard's document is made by what serves it. */
-function guardDocument(service, operations) {
-  const { providers } = sources.described.describedModule(
-    {},
-    { service, operations, leastRoleOf: () => undefined },
-    readiness,
-  );
-  return providers.find(({ provide }) => provide === sources.docs.API_DOCUMENT).useValue();
-}
 
 const services = {
-  'consensus-node': {
-    document: sources.memberDocument(),
-    module: sources.memberModule.of({}, {}),
-    settings: { ...REQUIRED, ...LOCAL, ...COMPARED },
-  },
-  ...Object.fromEntries(
-    GUARDS.map((name, index) => [
-      name,
-      {
-        document: guardDocument(name, sources[`operations${index}`]),
-        module: sources[`module${index}`].of({}, {}, {}),
-        settings: sources[`settings${index}`],
-      },
-    ]),
-  ),
+  'consensus-node': { server: 'member', settings: { ...REQUIRED, ...LOCAL, ...COMPARED } },
+  ...Object.fromEntries(GUARDS.map((name, index) => [name, { server: name, settings: sources[`settings${index}`] }])),
 };
 const each = (describe) =>
   Object.fromEntries(Object.entries(services).map(([name, service]) => [name, describe(service, name)]));
 
 const offer = {
-  http: each(({ document }) => routesOf(document)),
-  nats: each(({ module }) => verbsOf(module)),
+  http: each(({ server }) => routesOf(sources.api.openApiDocument(server))),
+  nats: each(({ server }) => sources.api.verbsOf(server).toSorted()),
   commands: commandsOf(sources.cli.createProgram({ surroundings: {}, action: () => () => undefined })),
   client: {
     exports: namesOf(sources.client),

@@ -10,13 +10,76 @@ Standard library only, and `verify_decision.py` beside it; `events` takes the pa
 
     python3 concordat.py SERVER GENESIS VALUE
 """
-import base64, decimal, hashlib, http.client, itertools, json, math, os, re, sys, time
+import base64, collections, decimal, hashlib, http.client, itertools, json, math, os, re, sys, time
 import urllib.error, urllib.parse, urllib.request, weakref
 
 import verify_decision as proofs
 
 CATEGORIES = ["general", "model_update", "strategy_change", "resource_allocation", "safety_critical", "configuration"]
 PRIORITIES = ["low", "normal", "high", "critical"]
+
+# How a call goes over HTTP. `query`: fields of a POST that stand in its query.
+Route = collections.namedtuple("Route", "http query idempotent waits", defaults=((), False, False))
+# operations: written by npm run generate
+OPERATIONS = {
+    "propose": Route("POST /api/v1/propose", query=["wait"], waits=True),
+    "submit_envelope": Route("POST /api/v1/submit", query=["wait"], idempotent=True, waits=True),
+    "get_proposal": Route("GET /api/v1/consensus/{proposal_id}"),
+    "explain_proposal": Route("GET /api/v1/why"),
+    "get_history": Route("GET /api/v1/history"),
+    "follow_decisions": Route("GET /api/v1/decisions", waits=True),
+    "get_health": Route("GET /api/v1/health"),
+    "get_cluster_status": Route("GET /api/v1/cluster/status"),
+    "get_certified_state": Route("GET /api/v1/cluster/certified"),
+    "relay_vote": Route("POST /api/v1/vote", idempotent=True),
+    "list_epochs": Route("GET /api/v1/cluster/epochs"),
+    "add_member": Route("POST /api/v1/cluster/join", query=["wait", "timeout_ms"], waits=True),
+    "remove_member": Route("POST /api/v1/cluster/leave", query=["wait", "timeout_ms"], waits=True),
+    "rotate_member_key": Route("POST /api/v1/cluster/rotate", query=["wait", "timeout_ms"], waits=True),
+    "isolate_member": Route("POST /api/v1/cluster/isolate", query=["wait", "timeout_ms"], waits=True),
+    "release_member": Route("POST /api/v1/cluster/release", query=["wait", "timeout_ms"], waits=True),
+    "upgrade_member": Route("POST /api/v1/cluster/upgrade", query=["wait", "timeout_ms"], waits=True),
+    "update_reputation": Route("POST /api/v1/reputation/update", query=["wait", "timeout_ms"], waits=True),
+    "command_member": Route("POST /api/v1/control"),
+    "get_swarm_key": Route("GET /api/v1/cluster/key"),
+    "get_public_shares": Route("GET /api/v1/cluster/shares"),
+    "get_checkpoint": Route("GET /api/v1/cluster/checkpoint"),
+    "get_compact_certificate": Route("GET /api/v1/consensus/{proposal_id}/certificate"),
+    "list_ballots": Route("GET /api/v1/ballots"),
+    "open_ballot": Route("POST /api/v1/ballots", waits=True),
+    "get_ballot": Route("GET /api/v1/ballots/{ballot}", waits=True),
+    "cast_vote": Route("POST /api/v1/ballots/{ballot}/votes", idempotent=True, waits=True),
+    "get_ballot_record": Route("GET /api/v1/ballots/{ballot}/record", waits=True),
+    "list_evidence": Route("GET /api/v1/evidence"),
+    "get_evidence": Route("GET /api/v1/evidence/{id}"),
+    "ask_validator": Route("POST /api/v1/validate/{kind}", idempotent=True, waits=True),
+    "get_validator_status": Route("GET /api/v1/validate"),
+    "validate_message": Route("POST /api/v1/validate/message", idempotent=True, waits=True),
+    "validate_certificate": Route("POST /api/v1/validate/certificate", idempotent=True, waits=True),
+    "validate_evidence": Route("POST /api/v1/validate/evidence", idempotent=True, waits=True),
+    "validate_ballot": Route("POST /api/v1/validate/ballot", idempotent=True, waits=True),
+    "validate_partial_signature": Route("POST /api/v1/validate/threshold-share", idempotent=True, waits=True),
+    "list_batch_certificates": Route("GET /api/v1/cluster/decisions"),
+    "list_log_heads": Route("GET /api/v1/cluster/log-heads"),
+    "witness_log_head": Route("POST /api/v1/cluster/log-heads", waits=True),
+    "get_log_status": Route("GET /api/v1/log/status"),
+    "list_log_entries": Route("GET /api/v1/log/entries"),
+    "export_log": Route("GET /api/v1/log/export"),
+    "prove_log_entry": Route("GET /api/v1/log/prove"),
+    "prove_log_consistency": Route("GET /api/v1/log/consistency"),
+    "verify_log": Route("GET /api/v1/log/verify", waits=True),
+    "list_threats": Route("GET /api/v1/threats"),
+    "get_monitor_status": Route("GET /api/v1/threats/status"),
+    "get_security_status": Route("GET /api/v1/protection"),
+    "list_security_events": Route("GET /api/v1/protection/events"),
+    "override_protection": Route("POST /api/v1/override", waits=True),
+    "run_demo": Route("GET /api/v1/demo/multi-agent", waits=True),
+    "get_guard_health": Route("GET /health"),
+    "get_liveness": Route("GET /livez"),
+    "get_readiness": Route("GET /readyz"),
+    "get_openapi": Route("GET /api/docs/openapi.json"),
+}
+# end of operations
 
 
 class SwarmError(Exception):
@@ -182,6 +245,27 @@ def read_told(data):
     return value
 
 
+def http_call(route, fields):
+    """The path with its query, and of a POST the body. Raises a ValueError for a field of the path that is missing."""
+    method, template = route.http.split()
+    left = {"from" if key == "from_" else key: value for key, value in fields.items() if value is not None or key == "value"}
+
+    def take(key):
+        value = left.pop(key, "")
+        return urllib.parse.quote(json.dumps(value) if isinstance(value, bool) else str(value), safe="")
+
+    def part(match):
+        text = take(match[1])
+        if text in ("", ".", ".."):  # These would make it the address of another operation.
+            raise ValueError(f"{match[1]} cannot be '{text}'" if text else f"{match[1]} is required")
+        return text
+
+    path = re.sub(r"\{(\w+)\}", part, template)
+    query = "&".join(f"{urllib.parse.quote(key)}={take(key)}" for key in list(left) if method == "GET" or key in route.query)
+    body = "{" + ", ".join(f"{json.dumps(key)}: {written(value)}" for key, value in left.items()) + "}"
+    return f"{path}?{query}" if query else path, body.encode() if method == "POST" else None
+
+
 # Those of this process: one that is forked off begins each of them anew.
 SWARMS = weakref.WeakSet()
 if hasattr(os, "register_at_fork"):
@@ -214,13 +298,30 @@ class Swarm:
         # In one step: another thread may be asking the first one.
         self.servers = self.servers[1:] + self.servers[:1]
 
+    def call(self, name, /, *, timeout=None, headers=None, **fields):
+        """Calls one of OPERATIONS by its name: `call("get_history", limit=5)`. Nothing of the answer is checked.
+
+        A field that is None is left out, but for a proposal's value. `from_` stands for `from`. Raises a SwarmError, and a ValueError for what
+        cannot be sent."""
+        if name not in OPERATIONS:
+            raise ValueError(f"there is no operation {name} over HTTP")
+        route = OPERATIONS[name]
+        path, body = http_call(route, fields)
+        if timeout is None:
+            asked = fields.get("timeout_ms", fields.get("wait_ms"))
+            timeout = 5 + (0 if not route.waits else min(max(asked, 0), 60000) / 1000 if type(asked) is int else 30)
+        return self._ask(path, body, timeout, body is not None and not route.idempotent, headers)
+
     def ask(self, path, body=None, timeout=5):
-        """What a member answers; the next one is asked where one cannot help. Raises a SwarmError."""
-        once = body is not None and path.split("?")[0] in ("propose", "ballots")
+        """What a member answers at a path below /api/v1. Raises a SwarmError."""
+        return self._ask(f"/api/v1/{path}", body, timeout, body is not None and path.split("?")[0] in ("propose", "ballots"))
+
+    def _ask(self, path, body, timeout, once, headers=None):
+        """The next member is asked where one cannot help; `once`: only if the first has taken nothing."""
         failure = None
         for _ in self.servers:
             try:
-                return self._send(self.servers[0], path, body, timeout)
+                return self._send(self.servers[0], path, body, timeout, headers)
             except SwarmError as refused:
                 if not refused.passes or refused.status == 429:
                     raise
@@ -234,14 +335,14 @@ class Swarm:
     def propose(self, value, timeout=30, **fields):
         """Hands a value in and returns its proposal id. `fields`: category, priority, metadata."""
         if self.key is None:
-            return self.ask("propose", self._body(value, timeout, fields))["proposal_id"]
-        return self._hand_in(value, timeout, fields, "false")
+            return self.call("propose", timeout=5, **self._proposal(value, timeout, fields))["proposal_id"]
+        return self._hand_in(value, timeout, fields, False)
 
     def decide(self, value, timeout=30, **fields):
         """Hands a value in and waits: the answer of `decision`. Raises a SwarmError when it comes to nothing."""
         if self.key is None:
-            return self._checked(self.ask("propose?wait=true", self._body(value, timeout, fields), timeout + 3))
-        proposal, deadline = self._hand_in(value, timeout, fields, "true"), time.monotonic() + 5
+            return self._checked(self.call("propose", timeout=timeout + 3, wait=True, **self._proposal(value, timeout, fields)))
+        proposal, deadline = self._hand_in(value, timeout, fields, True), time.monotonic() + 5
         while True:
             try:
                 return self.decision(proposal)
@@ -256,18 +357,18 @@ class Swarm:
         `value_text` is the value as it was proposed, to the last character; `value_is_exact` is False where that says more than
         `decided_value` can. `value_text` is None for a value that is no JSON, whose bytes `decided_value` has as {"$base64url": ...}.
         """
-        answer = self.ask("consensus/" + urllib.parse.quote(proposal_id))
+        answer = self.call("get_proposal", proposal_id=proposal_id)
         # A member may answer with another proposal, whose certificate holds.
         proofs.must(answer["proposal_id"] == proposal_id, f"the answer is about {answer['proposal_id']}")
         return self._checked(answer)
 
     def watch(self, after=None):
         """Every executed batch behind a cursor, in order, without end; by default from now on. Goes on when a member fails."""
-        cursor = self.ask(f"decisions?after={2**53 - 1}")["executed"] if after is None else after
+        cursor = self.call("follow_decisions", after=2**53 - 1, timeout=5)["executed"] if after is None else after
         gone = 0
         while True:
             try:
-                answer, gone = self.ask(f"decisions?after={cursor}&wait_ms=2000"), 0
+                answer, gone = self.call("follow_decisions", after=cursor, wait_ms=2000, timeout=5), 0
             except SwarmError as failed:
                 gone += failed.code == "DECISIONS_GONE"  # Others may still have them.
                 if not failed.passes and not 0 < gone < 8:
@@ -284,11 +385,11 @@ class Swarm:
 
     def status(self):
         """How the swarm is, as one member sees it."""
-        return self.ask("cluster/status")
+        return self.call("get_cluster_status")
 
     def why(self, proposal_id):
         """Why a proposal is not decided, and what would help."""
-        return self.ask("why?proposal_id=" + urllib.parse.quote(proposal_id))
+        return self.call("explain_proposal", proposal_id=proposal_id)
 
     async def events(self, agent, events=("decided", "view_change", "threat"), after=None):
         """Frames of the WebSocket interface, as they come. Takes the package `websockets`."""
@@ -304,12 +405,12 @@ class Swarm:
             async for frame in socket:
                 yield read_told(frame)
 
-    def _send(self, server, path, body, timeout):
-        headers = {"content-type": "application/json"}
+    def _send(self, server, path, body, timeout, headers=None):
+        headers = {"content-type": "application/json", **(headers or {})}
         if self.token:
             headers["authorization"] = f"Bearer {self.token}"
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-        request = urllib.request.Request(f"{server}/api/v1/{path}", data, headers)
+        request = urllib.request.Request(server + path, data, headers)
         past_proxies = [urllib.request.ProxyHandler({})] if is_local(server) else []
         try:
             with urllib.request.build_opener(*past_proxies).open(request, timeout=timeout) as answer:
@@ -335,7 +436,7 @@ class Swarm:
         if refused.code != "INVALID_FIELD" or "deadline" not in str(refused) or timeout * 1000 > reach or left() <= 0:
             raise refused
         try:
-            health = self.ask("health", timeout=min(5, left()))
+            health = self.call("get_health", timeout=min(5, left()))
             told, origin = health.get("time"), health.get("time_decided_in")
         except (SwarmError, AttributeError):
             raise refused from None
@@ -359,10 +460,8 @@ class Swarm:
         raise SwarmError(refused.status, refused.code, f"{message}. This machine's clock is {off}: set it right")
 
     @staticmethod
-    def _body(value, timeout, fields):
-        """A proposal that a member signs, with the value's own text."""
-        rest = json.dumps({"timeout_ms": int(timeout * 1000), **fields}, allow_nan=False)
-        return f'{{"value": {written(value)}, {rest[1:]}'.encode()
+    def _proposal(value, timeout, fields):
+        return {"value": value, "timeout_ms": int(timeout * 1000), **fields}
 
     def _hand_in(self, value, timeout, fields, wait):
         """Signs a request and hands it in. Where its deadline was refused for a clock that is behind, and it can be executed no more, it is
@@ -390,8 +489,8 @@ class Swarm:
         question = {"envelope": base64.urlsafe_b64encode(envelope).decode().rstrip("=")}
         while True:
             try:
-                answer = self.ask(f"submit?wait={wait}", question, min(3, max(1, deadline + 3 - time.monotonic())))
-                if wait == "true" and answer["status"] != "decided":
+                answer = self.call("submit_envelope", wait=wait, timeout=min(3, max(1, deadline + 3 - time.monotonic())), **question)
+                if wait and answer["status"] != "decided":
                     raise SwarmError(200, answer["status"].upper(), "the proposal was not decided")
                 return answer["first_proposal_id"]
             except SwarmError as failed:
@@ -411,9 +510,9 @@ class Swarm:
         return answer
 
     def _epochs(self, up_to):
-        chain = self.ask("cluster/epochs")
+        chain = self.call("list_epochs")
         while len(chain["changes"]) < up_to:
-            more = self.ask(f"cluster/epochs?after={len(chain['changes'])}")["changes"]
+            more = self.call("list_epochs", after=len(chain["changes"]))["changes"]
             proofs.must(more, f"no chain of epochs leads to epoch {up_to}")
             chain["changes"] += more
         return chain

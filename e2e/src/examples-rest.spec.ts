@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type OpenApiDocument } from '@concordat/service';
+import { type OpenApiDocument } from '@concordat/api';
 import { Ajv2020 } from 'ajv/dist/2020';
 import { ensuredPython, type Python } from './testing/ensured';
 import { LocalUp } from './testing/local-up';

@@ -33,7 +33,7 @@ export const refusedChain = (reason: string): CliError =>
 export async function fetchChain(api: HttpApi, genesis: Genesis, maxEpochAge?: number): Promise<EpochChainJson> {
   const bounds = maxEpochAge === undefined ? {} : { maxEpochAge };
   try {
-    return await fetchEpochChain((after) => api.epochsAfter(after), genesis, primitivesOf(genesis), bounds);
+    return await fetchEpochChain((after) => api.call('list_epochs', { after }), genesis, primitivesOf(genesis), bounds);
   } catch (thrown) {
     if (thrown instanceof CertificateFault) throw refusedChain(thrown.message);
     throw thrown;

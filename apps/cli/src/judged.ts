@@ -42,7 +42,7 @@ async function found(
   genesis: Genesis,
 ): Promise<Partial<JudgedBy>> {
   try {
-    if (missing === 'swarm_key') return { swarmKey: swarmKey ?? (await api().swarmKey()) };
+    if (missing === 'swarm_key') return { swarmKey: swarmKey ?? (await api().call('get_swarm_key')) };
     return { across: { ...across, chain: await fetchChain(api(), genesis, across.maxEpochAge) } };
   } catch (thrown) {
     // Nobody answers, or another swarm does, or there is no address.

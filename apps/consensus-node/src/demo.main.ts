@@ -1,6 +1,6 @@
 import { constants, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { type DemoQuestion } from './demo/demo-question';
+import type { DemoQuestion } from './demo/demo-stage';
 import { runDemo } from './demo/demo-run';
 
 /** The thread of one demonstration. The member beside it comes first. */

@@ -2,11 +2,18 @@ import { type LoggerService } from '@nestjs/common';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
 import { type InvariantError, METADATA_BYTES_MAX, VALUE_BYTES_MAX } from '@concordat/protocol';
-import { createHttpApp as createApp, type Door, type ErrorLogger, type PageSource } from '@concordat/service';
+import {
+  ApiModule,
+  createHttpApp as createApp,
+  type Door,
+  type ErrorLogger,
+  type PageSource,
+} from '@concordat/service';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type LocalOperator } from './access/local-operator';
+import { memberHandlers } from './api/handlers';
 import { type MemberPort } from './api/member-port';
-import { AppModule } from './app.module';
+import { unreadyBecause } from './member/unready';
 
 /** What the HTTP application needs. */
 export interface HttpAppOptions {
@@ -37,7 +44,9 @@ export const createHttpApp = ({
 }: HttpAppOptions): Promise<NestFastifyApplication> =>
   createApp({
     ...options,
-    module: AppModule.of(member, metrics, { ...(operator && { operator }), ...(page && { page }) }),
+    module: ApiModule.of('member', { handlers: memberHandlers(member, operator), metrics, page }, () =>
+      unreadyBecause(member),
+    ),
     stateHeaders: () => ({ 'X-Consensus-View': String(member.state().view), 'X-Node-State': member.swarm().health }),
     // The depth is checked before anything is parsed: the value stands one level inside.
     readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),

@@ -3,8 +3,7 @@ import { nativeHash } from '@concordat/crypto';
 import { type Environment, type Running, startService } from '@concordat/service';
 import { AuditLogFiles, LogDamage, readLogKey } from '@concordat/storage';
 import { createLogger } from '@concordat/telemetry';
-import { OPERATIONS } from './api/operations';
-import { AppModule } from './app.module';
+import { loggerHandlers } from './api/log-api';
 import { configure, type LoggerSettings } from './config';
 import { DamagedLogger } from './damaged-logger';
 
@@ -45,10 +44,9 @@ export async function startMemoryLogger({
   const close = async (): Promise<void> => (typeof log === 'string' ? undefined : log.close());
   try {
     const running = await startService({
-      service: 'concordat-memory-logger',
+      service: 'memory-logger',
       ...{ version, swarm, nodeId, settings, logger, onFatal },
       readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),
-      operations: OPERATIONS,
       create: (bus) => {
         const metrics = createLoggerMetrics();
         metrics.standing.follow(bus, identity.appointment, settings);
@@ -58,7 +56,8 @@ export async function startMemoryLogger({
             ? new DamagedLogger(identity, log, bus, logger)
             : new MemoryLogger({ identity, settings, bus, metrics, logger, onFatal, files: log });
         return {
-          module: AppModule.of(memoryLogger, metrics),
+          handlers: loggerHandlers(memoryLogger),
+          metrics,
           start: () => memoryLogger.start(),
           stop: () => memoryLogger.stop(),
         };

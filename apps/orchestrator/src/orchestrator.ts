@@ -5,7 +5,7 @@ import { encodeEvidence, evidenceId, judgeForIsolation } from '@concordat/eviden
 import { NoteReader, NoteWriter, type ProtectionLevel, type Response } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
 import { type Committee, fromBase64Url, subjectsOf, toBase64Url } from '@concordat/protocol';
-import { type GuardIdentity, type HealthSource, type ServiceHealth, type ServiceLogger } from '@concordat/service';
+import { type GuardIdentity, type ServiceHealth, type ServiceLogger } from '@concordat/service';
 import { z } from 'zod';
 import { type OrchestratorMetrics } from './metrics';
 import { type ChangeOutcome, MemberChanges } from './respond/change-members';
@@ -43,7 +43,7 @@ const proofAnswer = z.looseObject({ proof: z.string() });
 const utf8 = new TextEncoder();
 
 /** Hears the guards, and asks the members for what helps. It has no power over them (Spec §12). */
-export class Orchestrator implements HealthSource {
+export class Orchestrator {
   private readonly follower: EpochFollower;
   private readonly ask: Ask;
   private readonly notes: NoteWriter;

@@ -8,9 +8,8 @@ import {
   webSocketCaller,
 } from '@concordat/service';
 import { createLogger } from '@concordat/telemetry';
-import { OPERATIONS } from './api/operations';
-import { AppModule } from './app.module';
 import { configure } from './config';
+import { orchestratorHandlers } from './handlers';
 import { createOrchestratorMetrics } from './metrics';
 import { Orchestrator } from './orchestrator';
 import { SavedState } from './saved-state';
@@ -35,14 +34,13 @@ export async function startOrchestrator(options: StartOptions): Promise<Running 
     logger.error({ reason, level }, 'the protection level that an operator chose is lost: the settings say it now'),
   );
   return startService({
-    service: 'concordat-orchestrator',
+    service: 'orchestrator',
     version: options.version,
     swarm,
     nodeId,
     settings,
     logger,
     readBody: readJson,
-    operations: OPERATIONS,
     onFatal: options.onFatal,
     create: (bus) => {
       const metrics = createOrchestratorMetrics();
@@ -55,7 +53,9 @@ export async function startOrchestrator(options: StartOptions): Promise<Running 
       });
       const orchestrator = new Orchestrator({ identity, bus, saved, level, metrics, logger });
       return {
-        module: AppModule.of(orchestrator, metrics, page),
+        handlers: orchestratorHandlers(orchestrator),
+        metrics,
+        page,
         start: () => orchestrator.start(),
         stop: () => orchestrator.stop(),
         // A member that knows no tokens takes whoever comes for a proposer.

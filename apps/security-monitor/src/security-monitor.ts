@@ -6,7 +6,6 @@ import { announce, type Bus } from '@concordat/nats';
 import { decodeTransportFrame, isRejection, type Rejection, subjectsOf, type Verified } from '@concordat/protocol';
 import {
   type GuardIdentity,
-  type HealthSource,
   type HeardMessage,
   MemberTraffic,
   type ServiceHealth,
@@ -35,7 +34,7 @@ const now = (): number => performance.timeOrigin + performance.now();
 const [utf8, text] = [new TextEncoder(), new TextDecoder()];
 
 /** Hears all that members say, and tells everybody what looks like an attack. It has no power over anybody (Spec §12). */
-export class SecurityMonitor implements HealthSource {
+export class SecurityMonitor {
   private readonly follower: EpochFollower;
   private readonly openers: Openers;
   private readonly traffic: MemberTraffic;

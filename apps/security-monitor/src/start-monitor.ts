@@ -1,9 +1,8 @@
 import { readJson } from '@concordat/client';
 import { type Environment, type Running, startService } from '@concordat/service';
 import { createLogger } from '@concordat/telemetry';
-import { OPERATIONS } from './api/operations';
-import { AppModule } from './app.module';
 import { configure } from './config';
+import { monitorHandlers } from './handlers';
 import { createMonitorMetrics } from './metrics';
 import { SecurityMonitor } from './security-monitor';
 
@@ -25,21 +24,21 @@ export async function startMonitor(options: StartOptions): Promise<Running & { r
   const name = 'security-monitor';
   const logger = createLogger({ name, fields: { swarm, node: nodeId }, env: { LOG_LEVEL }, pretty });
   return startService({
-    service: `concordat-${name}`,
+    service: name,
     version: options.version,
     swarm,
     nodeId,
     settings,
     logger,
     readBody: readJson,
-    operations: OPERATIONS,
     onFatal: options.onFatal,
     create: (bus) => {
       const metrics = createMonitorMetrics();
       metrics.standing.follow(bus, identity.appointment, settings);
       const monitor = new SecurityMonitor({ identity, bus, level, detection, metrics, logger });
       return {
-        module: AppModule.of(monitor, metrics),
+        handlers: monitorHandlers(monitor),
+        metrics,
         start: () => monitor.start(),
         stop: () => monitor.stop(),
         missed: () => monitor.missed(),

@@ -1,9 +1,8 @@
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
 import { type Environment, type Running, startService } from '@concordat/service';
 import { createLogger } from '@concordat/telemetry';
-import { OPERATIONS } from './api/operations';
-import { AppModule } from './app.module';
 import { configure } from './config';
+import { validatorHandlers } from './handlers';
 import { createValidatorMetrics } from './metrics';
 import { Validator } from './validator';
 import { ProofFolder } from './watch/proof-folder';
@@ -28,14 +27,13 @@ export async function startValidator({
   const { swarm } = genesis;
   const logger = createLogger({ name: 'validator', fields: { swarm, node: nodeId }, env: { LOG_LEVEL }, pretty });
   return startService({
-    service: 'concordat-validator',
+    service: 'validator',
     version,
     swarm,
     nodeId,
     settings,
     logger,
     readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),
-    operations: OPERATIONS,
     onFatal,
     create: (bus) => {
       const metrics = createValidatorMetrics();
@@ -44,7 +42,8 @@ export async function startValidator({
       const folder = new ProofFolder(settings.DATA_DIR, (err) => logger.error({ err }, 'a proof was not kept'));
       const validator = new Validator({ genesis, nodeId, bus, folder, metrics, logger });
       return {
-        module: AppModule.of(validator, metrics),
+        handlers: validatorHandlers(validator, metrics),
+        metrics,
         start: () => validator.start(),
         stop: () => validator.stop(),
         missed: () => validator.missed(),

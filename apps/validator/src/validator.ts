@@ -3,8 +3,7 @@ import { isBlsSignature, nativeHash, Openers, verifierPrimitives } from '@concor
 import { accusedStatement, type Evidence, judgeProof, type JudgingBasis } from '@concordat/evidence';
 import { announce, type Bus } from '@concordat/nats';
 import { type Digest, type Epochs, type Genesis, subjectsOf, swarmId } from '@concordat/protocol';
-import { type EvidenceSource, type HealthSource, LongWork, type ServiceHealth } from '@concordat/service';
-import { type ValidatorPort } from './api/validator-port';
+import { type EvidenceSource, LongWork, type ServiceHealth } from '@concordat/service';
 import { type BallotCheckOptions, checkBallotRecord, checkVote, type VoteInQuestion } from './checks/ballot-check';
 import { checkCertificate } from './checks/certificate-check';
 import { checkEvidence } from './checks/evidence-check';
@@ -34,7 +33,7 @@ export interface ValidatorOptions {
 }
 
 /** Watches one swarm, and answers whoever asks. It has no key and no vote: nothing that it says makes a member do anything. */
-export class Validator implements ValidatorPort, EvidenceSource, HealthSource {
+export class Validator implements EvidenceSource {
   readonly swarmId: Digest;
   readonly epochs: Epochs;
   private readonly follower: EpochFollower;
@@ -120,7 +119,8 @@ export class Validator implements ValidatorPort, EvidenceSource, HealthSource {
     return { status, epoch, members: table.members.map(({ nodeId }) => nodeId) };
   }
 
-  checkedMessages(): ReturnType<ValidatorPort['checkedMessages']> {
+  /** Messages between members whose content was checked since the start, and how many of them held. */
+  checkedMessages(): { readonly all: number; readonly valid: number } {
     return this.watch.checked;
   }
 
@@ -129,6 +129,7 @@ export class Validator implements ValidatorPort, EvidenceSource, HealthSource {
     return checkMessage(bytes, { follower, openers, hear: (message) => watch.take(message) });
   }
 
+  /** `swarmKey`: the certificate of the key that signed it, where the caller has it. */
   checkCertificate(certificate: object, swarmKey: unknown): Promise<Verdict> {
     const { follower, swarmKeys, primitives } = this;
     return checkCertificate(certificate, swarmKey, { genesis: this.options.genesis, follower, swarmKeys, primitives });

@@ -2,7 +2,14 @@ export { BALLOT_REFUSAL_CODES, isBallotRefusal, type BallotRefusal, type BallotR
 export { choiceBytes, CHOICES_MAX, CHOICES_MIN } from './choice-codec';
 export { encryptChoice, VOTE_SEED_BYTES, type ChoiceStatement } from './encrypt-choice';
 export { checkChoices, type CheckedChoice, type ChoiceClaim } from './check-choice';
-export { CHOICE_LENGTH_MAX, encodeQuestion, parseQuestion, QUESTION_LENGTH_MAX, type BallotQuestion } from './question';
+export {
+  CHOICE_LENGTH_MAX,
+  encodeQuestion,
+  parseQuestion,
+  QUESTION_LENGTH_MAX,
+  BALLOT_DURATION_MAX_MS,
+  type BallotQuestion,
+} from './question';
 export {
   VOTER_KEY_BYTES,
   VOTER_NAME_LENGTH_MAX,

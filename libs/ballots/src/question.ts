@@ -8,6 +8,8 @@ import { readRule, type OutcomeRule } from './rule';
 
 /** Characters of the longest question. */
 export const QUESTION_LENGTH_MAX = 1024;
+/** Greatest distance of a ballot's end. */
+export const BALLOT_DURATION_MAX_MS = 30 * 24 * 3_600_000;
 /** Characters of the longest choice. */
 export const CHOICE_LENGTH_MAX = 64;
 

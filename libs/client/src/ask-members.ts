@@ -1,5 +1,6 @@
+import type { ApiVerb } from '@concordat/api';
 import type { Bus, BusReply } from '@concordat/nats';
-import { subjectsOf, writeJson, type ApiVerb } from '@concordat/protocol';
+import { subjectsOf, writeJson } from '@concordat/protocol';
 
 const ANSWER_TIMEOUT_MS = 2_000;
 

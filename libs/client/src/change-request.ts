@@ -1,8 +1,17 @@
+import type { ApiVerb } from '@concordat/api';
+import { httpCall, routeOf, SIGNATURE_HEADER } from '@concordat/api/routes';
 import { approvalsText, type Approval, type Operation } from '@concordat/consensus';
-import type { ApiVerb } from '@concordat/protocol';
 
-/** Header that carries the approvals of a change, over HTTP and NATS alike (Spec §7.9). */
-export const SIGNATURE_HEADER = 'Concordat-Signature';
+/** The call that hands in each kind of change. */
+export const CHANGE_CALLS = {
+  join: 'add_member',
+  leave: 'remove_member',
+  rotate: 'rotate_member_key',
+  isolate: 'isolate_member',
+  release: 'release_member',
+  upgrade: 'upgrade_member',
+  reputation: 'update_reputation',
+} as const;
 
 /** A change of the member table as members take it. */
 export interface ChangeRequest {
@@ -17,11 +26,10 @@ export interface ChangeRequest {
 
 /** How an operation and its approvals are handed to a member. */
 export function changeRequest(operation: Operation, approvals: readonly Approval[]): ChangeRequest {
-  const [room, act] =
-    operation.kind === 'reputation' ? (['reputation', 'update'] as const) : (['cluster', operation.kind] as const);
+  const route = routeOf(CHANGE_CALLS[operation.kind]);
   return {
-    path: `/api/v1/${room}/${act}`,
-    verb: `${room}.${act}` as ApiVerb,
+    path: httpCall(route, {}).path,
+    verb: route.verb as ApiVerb,
     body: Object.fromEntries(Object.entries(operation).filter(([field]) => field !== 'kind')),
     headers: { [SIGNATURE_HEADER]: approvalsText(approvals) },
   };

@@ -1,6 +1,14 @@
-import { eachItem, eachMember, endOfValue, isExactNumber, JsonText, skipSpace } from '@concordat/protocol';
+import {
+  eachItem,
+  eachMember,
+  endOfValue,
+  isExactNumber,
+  isShallowJson,
+  JSON_DEPTH_MAX,
+  JsonText,
+  skipSpace,
+} from '@concordat/protocol';
 import { CertificateFault } from './json-fields';
-import { isShallowJson, JSON_DEPTH_MAX } from './json-value';
 
 /** The field of a certificate that holds somebody's own value: of its text every digit counts. */
 const OWN_VALUE = 'decided_value';

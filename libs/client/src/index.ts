@@ -1,4 +1,6 @@
-export { changeRequest, SIGNATURE_HEADER, type ChangeRequest } from './change-request';
+export type { AnswerOf, CallName, ErrorCode, RequestOf } from '@concordat/api';
+export { SIGNATURE_HEADER } from '@concordat/api/routes';
+export { CHANGE_CALLS, changeRequest, type ChangeRequest } from './change-request';
 export { BALLOT_FORMAT, ballotRecord, type BallotRecord, type BallotRecordParts } from './ballot-format';
 export { BALLOT_PAPER_FORMAT, ballotPaper, type BallotPaper, type BallotPaperParts } from './ballot-paper';
 export { openSums, secretSums, type BallotSums, type ChoiceResult } from './ballot-result';
@@ -57,16 +59,7 @@ export {
 } from './verify-evidence';
 export { parseExactly } from './exact-json';
 export { CertificateFault, type MissingPart } from './json-fields';
-export {
-  isShallowJson,
-  JSON_DEPTH_MAX,
-  presentJson,
-  readJson,
-  sameJson,
-  toldValue,
-  type JsonReading,
-  type ToldValue,
-} from './json-value';
+export { presentJson, readJson, sameJson, toldValue, type JsonReading, type ToldValue } from './json-value';
 export { type NamedAggregate, type NamedSignature, type NamedSignatures } from './named-signatures';
 export { verifyDecision, verifyDecisionText, type DecisionProof, type DecisionVerdict } from './verify-decision';
 export { type DecisionRefusal } from './verdict';
@@ -130,7 +123,7 @@ export {
   type SuccessionProof,
 } from './succession';
 export { parseTold } from './told-texts';
-export { JsonText } from '@concordat/protocol';
+export { isShallowJson, JSON_DEPTH_MAX, JsonText } from '@concordat/protocol';
 export { connect, type ConnectOptions } from './swarm/connect';
 export { type FetchAnswer, localFetch } from './swarm/local-fetch';
 export { memberAddress } from './swarm/member-address';

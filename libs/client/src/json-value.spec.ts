@@ -1,4 +1,5 @@
-import { isShallowJson, JSON_DEPTH_MAX, presentJson, readJson, sameJson } from './json-value';
+import { isShallowJson, JSON_DEPTH_MAX } from '@concordat/protocol';
+import { presentJson, readJson, sameJson } from './json-value';
 
 const utf8 = new TextEncoder();
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);

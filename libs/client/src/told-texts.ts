@@ -1,5 +1,13 @@
-import { eachItem, eachMember, endOfValue, isExactJson, JsonText, skipSpace, writeJson } from '@concordat/protocol';
-import { isShallowJson } from './json-value';
+import {
+  eachItem,
+  eachMember,
+  endOfValue,
+  isExactJson,
+  isShallowJson,
+  JsonText,
+  skipSpace,
+  writeJson,
+} from '@concordat/protocol';
 
 /** Where values of requests stand: `true` for the value itself. Lists are looked through. */
 interface Places {

@@ -48,7 +48,6 @@ export { weightsByReputation } from './membership/weights';
 export {
   OPERATION_KINDS,
   parseOperation,
-  REASON_LENGTH_MAX,
   type IsolateOperation,
   type JoinOperation,
   type LeaveOperation,

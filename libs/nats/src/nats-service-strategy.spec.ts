@@ -344,11 +344,7 @@ describe('a broker that goes or refuses', () => {
 
 describe('patterns that the API does not have', () => {
   it.each([
-    {
-      name: 'an unknown verb',
-      decorate: MessagePattern('frobnicate'),
-      says: "@MessagePattern('frobnicate') is no verb",
-    },
+    { name: 'a wildcard', decorate: MessagePattern('cluster.*'), says: 'not a subject' },
     { name: 'an event', decorate: EventPattern('health'), says: "'health': the API has requests" },
   ])('does not start with $name', async ({ decorate, says }) => {
     class Odd {

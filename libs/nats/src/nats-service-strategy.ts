@@ -1,10 +1,11 @@
-import { ALL_VERBS, type ApiVerb, type InvariantError, subjectsOf } from '@concordat/protocol';
+import { type InvariantError, subjectsOf } from '@concordat/protocol';
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';
 import { settledWithin, toError } from './deadline';
 import { throwOutside } from './handler-guard';
 import { type NatsBus } from './nats-bus';
 import { ServiceEndpoint, type ServiceLogger } from './service-endpoint';
 import { ServiceLifecycle } from './service-lifecycle';
+import { assertPublishable } from './subject';
 
 /** Transport of `@MessagePattern(verb, NATS_SERVICE)`, where an application has several. */
 export const NATS_SERVICE: unique symbol = Symbol('nats-service');
@@ -111,7 +112,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
     const bySwarm = subjectsOf(swarm);
     const config = { version, metadata: { swarm, node } };
     const subjects = (member?: string) =>
-      this.endpoints.map((endpoint) => ({ subject: bySwarm.api(endpoint.options.verb as ApiVerb, member), endpoint }));
+      this.endpoints.map((endpoint) => ({ subject: bySwarm.api(endpoint.options.verb, member), endpoint }));
     // nats.js 2.29 gives every endpoint a queue group. One that only this member is in answers as if there were none.
     const own = { ...config, name: `${name}-member`, description: `member ${node} of ${swarm}`, queue: node };
     const any = { ...config, name, description: `ready members of ${swarm}`, queue: READY_QUEUE };
@@ -141,10 +142,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
 
   private endpointOf(pattern: string, handler: MessageHandler<unknown, unknown, unknown>): ServiceEndpoint {
     const { bus, logger, onFatal = throwOutside } = this.options;
-    const verbs: readonly string[] = ALL_VERBS;
-    if (!verbs.includes(pattern)) {
-      throw new Error(`@MessagePattern('${pattern}') is no verb of the API (${verbs.join(', ')})`);
-    }
+    assertPublishable(pattern);
     if (handler.isEventHandler === true) throw new Error(`'${pattern}': the API has requests, no @EventPattern`);
     const extras = (handler.extras ?? {}) as VerbExtras;
     return new ServiceEndpoint({

@@ -126,6 +126,8 @@ const SWARM_KEY_BATCH_BYTES_MIN = 16 * 1024;
 export const OPERATORS_MAX = 64;
 /** Capabilities of one member. */
 export const CAPABILITIES_MAX = 16;
+/** Characters of the reason for a member's score. */
+export const REASON_LENGTH_MAX = 256;
 /** Highest number of a protocol: it has seven bits in a table. */
 export const PROTOCOL_MAX = 128;
 

@@ -21,6 +21,8 @@ export {
   type BlockReference,
 } from './block';
 export { canonicalJson } from './canonical-json';
+export { cursorText, type HistoryCursor, parseCursor } from './history-cursor';
+export { isShallowJson, JSON_DEPTH_MAX } from './json-depth';
 export { compactJson, isExactJson, isExactNumber, jsonMeaning } from './json-meaning';
 export { eachItem, eachMember, endOfValue, memberTexts, skipSpace } from './json-scan';
 export { JsonText, writeJson } from './json-text';
@@ -80,6 +82,7 @@ export {
   BLS_PUBLIC_KEY_BYTES,
   BLS_SIGNATURE_BYTES,
   CAPABILITIES_MAX,
+  REASON_LENGTH_MAX,
   CERTIFICATE_FORMS,
   checkEpochTable,
   ENGINES,
@@ -297,17 +300,12 @@ export {
   type ValidityContext,
 } from './validity';
 export {
-  ALL_VERBS,
-  API_VERBS,
   EVENT_KINDS,
   RELAYED,
-  GUARD_VERBS,
   SUBJECT_KINDS,
   subjectsOf,
   THREAT_SUBJECT_KINDS,
   VALIDATION_KINDS,
-  VALIDATOR_VERBS,
-  type ApiVerb,
   type EventKind,
   type ThreatSubjectKind,
   type ValidationKind,

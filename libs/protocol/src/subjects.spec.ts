@@ -1,4 +1,4 @@
-import { ALL_VERBS, EVENT_KINDS, SUBJECT_KINDS, subjectsOf } from './subjects';
+import { EVENT_KINDS, SUBJECT_KINDS, subjectsOf } from './subjects';
 import { MESSAGE_KINDS, type MessageKind } from './messages';
 
 const subjects = subjectsOf('local');
@@ -59,11 +59,6 @@ it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])('takes %j for no tok
   for (const act of acts) expect(act).toThrow(RangeError);
 });
 
-it('keeps verbs and events apart', () => {
-  const verbs = ALL_VERBS;
-  expect(new Set(verbs).size).toBe(verbs.length);
+it('keeps events apart', () => {
   expect(new Set(EVENT_KINDS).size).toBe(EVENT_KINDS.length);
-  // `api.<verb>.<node>` must never be another verb's subject.
-  for (const verb of verbs)
-    for (const other of verbs) expect(verb !== other && verb.startsWith(`${other}.`)).toBe(false);
 });

@@ -1,69 +1,10 @@
 import { isId } from './ids';
 import { MESSAGE_KINDS, type MessageKind } from './messages';
 
-/** Verbs that a member answers by request/reply. */
-export const API_VERBS = [
-  'propose',
-  'submit',
-  'consensus',
-  'certificate',
-  'cluster.sign',
-  'why',
-  'history',
-  'decisions',
-  'cluster.status',
-  'cluster.epochs',
-  'cluster.key',
-  'cluster.shares',
-  'cluster.checkpoint',
-  'cluster.decisions',
-  'cluster.log-heads',
-  'cluster.witness',
-  'cluster.join',
-  'cluster.leave',
-  'cluster.rotate',
-  'cluster.isolate',
-  'cluster.release',
-  'cluster.upgrade',
-  'reputation.update',
-  'evidence',
-  'ballots',
-  'ballot.open',
-  'ballot.cast',
-  'ballot.record',
-  'control',
-  'vote',
-  'health',
-] as const;
-
 /** What a validator can be asked about. */
 export const VALIDATION_KINDS = ['message', 'certificate', 'evidence', 'ballot', 'threshold-share'] as const;
 /** One of VALIDATION_KINDS. */
 export type ValidationKind = (typeof VALIDATION_KINDS)[number];
-
-/** Verbs that a validator answers by request/reply. */
-export const VALIDATOR_VERBS = VALIDATION_KINDS.map((kind) => `validate.${kind}` as const);
-
-/** Verbs that a guard answers by request/reply. */
-export const GUARD_VERBS = [
-  'validator.status',
-  'threats.list',
-  'threats.status',
-  'log.status',
-  'log.entries',
-  'log.prove',
-  'log.consistency',
-  'log.verify',
-  'log.export',
-  'protection.status',
-  'protection.events',
-  'protection.override',
-] as const;
-
-/** Every verb that somebody answers. */
-export const ALL_VERBS = [...API_VERBS, ...VALIDATOR_VERBS, ...GUARD_VERBS] as const;
-/** One of ALL_VERBS. */
-export type ApiVerb = (typeof ALL_VERBS)[number];
 
 /** What is said about threats: a proof (Spec §8), a guard's report of what it sees, and of what was done. */
 export const THREAT_SUBJECT_KINDS = ['evidence', 'report', 'response'] as const;
@@ -107,7 +48,7 @@ export function subjectsOf(swarm: string): {
   event(kind: EventKind): string;
   readonly allEvents: string;
   /** Answered by any ready member or validator, or by the named one. */
-  api(verb: ApiVerb, node?: string): string;
+  api(verb: string, node?: string): string;
 } {
   const root = `bft.${token(swarm)}`;
   return {

@@ -1,18 +1,14 @@
 import { type Server } from 'node:http';
 import { constants, setPriority } from 'node:os';
-import { type DynamicModule } from '@nestjs/common';
+import { type Service } from '@concordat/api';
 import { type BusStatus, connectBus, connectNatsService, type NatsBus, NatsServiceStrategy } from '@concordat/nats';
 import { type InvariantError } from '@concordat/protocol';
 import { type Door, openDoor } from './access/door';
-import { type LeastRoleOf } from './access/caller-check';
-import { describedModule, openDocs } from './openapi/described-module';
+import { ApiModule, type ApiParts, leastRolesOf } from './api/api.module';
 import { busLog } from './bus-log';
 import { openBroker } from './broker-settings';
-import { type Operation } from './openapi/operation';
 import { createHttpApp, type HttpAppOptions } from './http-app';
 import { OpenRequests } from './open-requests';
-import { PAGE_FILE_ROUTES } from './page/page.controller';
-import { PROBE_ROUTES } from './probes/probe-operations';
 import { runAll, type Running } from './run-process';
 import { type SettingProblem, SettingsError } from './settings';
 
@@ -24,8 +20,7 @@ export interface ServiceLogger {
 }
 
 /** Something that works behind an API: begun once the API is made, and stopped before the bus closes. */
-export interface ServiceWork {
-  readonly module: DynamicModule;
+export interface ServiceWork<S extends Service> extends ApiParts<S> {
   start(): Promise<void> | void;
   stop(): Promise<void> | void;
   /** Messages were lost on their way here: the broker was away. */
@@ -35,9 +30,8 @@ export interface ServiceWork {
 }
 
 /** What a guard beside the members is made of: everything but its work. */
-export interface ServiceOptions {
-  /** Name in the NATS services API. */
-  readonly service: string;
+export interface ServiceOptions<S extends Service> {
+  readonly service: S;
   /** Semantic version, shown by `$SRV.INFO`. */
   readonly version: string;
   readonly swarm: string;
@@ -61,25 +55,15 @@ export interface ServiceOptions {
   };
   readonly logger: ServiceLogger;
   readonly readBody: HttpAppOptions['readBody'];
-  /** What can be called over HTTP, besides what every guard answers. */
-  readonly operations: readonly Operation[];
   /** The service may not go on: the process must end with an error. */
   readonly onFatal: (message: string) => void;
   /** Makes the work, on a bus that is connected. */
-  readonly create: (bus: NatsBus) => ServiceWork | Promise<ServiceWork>;
+  readonly create: (bus: NatsBus) => ServiceWork<S> | Promise<ServiceWork<S>>;
 }
 
 const CLOSE_TIMEOUT_MS = 1_000;
 /** Longest wait for answers that are owed when it is told to stop. */
 const DRAIN_MS = 1_000;
-
-const OPEN: ReadonlySet<string> = new Set(['/health', '/metrics', ...PROBE_ROUTES, ...PAGE_FILE_ROUTES]);
-
-/** Probes have no token. What is asked of guards changes nothing, or comes signed by an operator; but the live page of a local swarm has buttons. */
-const leastRoleOf: LeastRoleOf = (_method, route) => {
-  if (OPEN.has(route)) return undefined;
-  return route === '/api/v1/local' ? 'proposer' : 'reader';
-};
 
 /** Members on the same machine come first: they decide, and this one watches. */
 function giveWay(): void {
@@ -94,13 +78,15 @@ function giveWay(): void {
  * Starts a service that stands beside the members: bus, work, HTTP, NATS request/reply. Rejects with one error whose message is for
  * people; everything that was opened is closed by then.
  */
-export async function startService(options: ServiceOptions): Promise<Running & { readonly url: string }> {
-  const { settings, logger, swarm, nodeId } = options;
+export async function startService<S extends Service>(
+  options: ServiceOptions<S>,
+): Promise<Running & { readonly url: string }> {
+  const { service, version, settings, logger, swarm, nodeId } = options;
   const opened: (() => unknown)[] = [];
   const stop = (): Promise<void> => runAll(opened.toReversed());
   const onFatal = (error: InvariantError): void => options.onFatal(error.message);
   const problems: SettingProblem[] = [];
-  const door = openDoor(settings, openDocs(leastRoleOf), problems);
+  const door = openDoor(settings, leastRolesOf(service), problems);
   const broker = openBroker(settings, problems);
   if (problems.length > 0) throw new SettingsError(problems);
   giveWay();
@@ -129,7 +115,7 @@ export async function startService(options: ServiceOptions): Promise<Running & {
       ...(bus.status() === 'connected' ? [] : ['it does not reach the broker']),
     ];
     const app = await createHttpApp({
-      module: describedModule(work.module, { ...options, leastRoleOf }, { unready }),
+      module: ApiModule.of(service, work, unready),
       readBody: options.readBody,
       door,
       // A message of the largest kind in base64url.
@@ -137,7 +123,7 @@ export async function startService(options: ServiceOptions): Promise<Running & {
       logger,
       onFatal,
     });
-    const { service: name, version } = options;
+    const name = `concordat-${service}`;
     const api = { bus, swarm, node: nodeId, version, name, logger, onFatal, closeTimeoutMs: CLOSE_TIMEOUT_MS };
     const strategy = new NatsServiceStrategy({ ...api, ready: true });
     const requests = new OpenRequests(app);

@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { type ApiVerb } from '@concordat/api';
 import { verifyEvidenceBytes } from '@concordat/client';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { evidenceId } from '@concordat/evidence';
 import { isNoteRefusal, NoteReader, type NoteContent, type NoteKind, type ThreatKind } from '@concordat/guards';
 import { BusRequestError } from '@concordat/nats';
-import { type ApiVerb } from '@concordat/protocol';
 import { type AttackedSwarm } from './attacked-swarm';
 
 /** Something that was said about the attack, and how long after its begin. */

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
+import { type AnswerOf } from '@concordat/api';
 import { VOTE_SEED_BYTES } from '@concordat/ballots';
 import { verifyBallotPaper, voteFor } from '@concordat/client';
 import { signatureSuite, type StoredKey } from '@concordat/crypto';
 import { ballotCastBytes, equalBytes, toBase64Url, type Genesis } from '@concordat/protocol';
 import { fetchChain, primitivesOf } from '../decision-check';
 import { CliError, EXIT, usageError } from '../errors';
-import { type BallotState, type HttpApi } from '../http-api';
+import { type HttpApi } from '../http-api';
 import { refusedBallot } from './check-record';
 
 /** A voter, and what it trusts. */
@@ -27,9 +28,9 @@ export interface Voting {
  */
 export async function castVote(
   api: HttpApi,
-  { ballot: id, paper }: BallotState,
+  { ballot: id, paper }: AnswerOf<'get_ballot'>,
   { genesis, key, choice, reason, mayBeSeen }: Voting,
-): Promise<BallotState> {
+): Promise<AnswerOf<'get_ballot'>> {
   const opened = verifyBallotPaper(paper, genesis, primitivesOf(genesis), { chain: await fetchChain(api, genesis) });
   if (!opened.holds) throw refusedBallot(id, opened.reason);
   if (opened.ballot !== id) throw refusedBallot(id, `the member answers with ballot ${opened.ballot}`);
@@ -44,5 +45,5 @@ export async function castVote(
   const who = { voter, voterKey: key.publicKey };
   const vote = voteFor(opened, who, { choice: chosen, reason }, randomBytes(VOTE_SEED_BYTES));
   const signature = signatureSuite(key.scheme).sign(key.privateKey, ballotCastBytes(digest, voter, vote));
-  return api.castVote(id, { voter, vote: toBase64Url(vote), signature: toBase64Url(signature) });
+  return api.call('cast_vote', { ballot: id, voter, vote: toBase64Url(vote), signature: toBase64Url(signature) });
 }

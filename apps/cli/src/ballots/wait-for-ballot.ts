@@ -1,19 +1,20 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { type AnswerOf } from '@concordat/api';
 import { CliError, EXIT } from '../errors';
-import { type BallotState, type HttpApi } from '../http-api';
+import { type HttpApi } from '../http-api';
 
 const STEP_MS = 500;
 
 /** Asks until a ballot is as `isReady` wants it, and tells `onState` each time. Rejects with a CliError when the time is over. */
 export async function waitForBallot(
-  api: Pick<HttpApi, 'ballot'>,
+  api: Pick<HttpApi, 'call'>,
   id: string,
-  isReady: (state: BallotState) => boolean,
-  { timeoutMs, onState }: { readonly timeoutMs: number; readonly onState: (state: BallotState) => void },
-): Promise<BallotState> {
+  isReady: (state: AnswerOf<'get_ballot'>) => boolean,
+  { timeoutMs, onState }: { readonly timeoutMs: number; readonly onState: (state: AnswerOf<'get_ballot'>) => void },
+): Promise<AnswerOf<'get_ballot'>> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
-    const state = await api.ballot(id);
+    const state = await api.call('get_ballot', { ballot: id });
     if (isReady(state)) return state;
     onState(state);
     if (performance.now() + STEP_MS > deadlineMs) {

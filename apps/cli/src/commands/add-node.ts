@@ -75,7 +75,7 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
   const spawn = spawnFrom(memberMain());
   const asking = new Asking(askingOptionsOf(options, genesisFile), session);
   // Whoever does not answer would not let it join either.
-  await asking.api.clusterStatus();
+  await asking.api.call('get_cluster_status');
   const place = makePlace({ genesis, genesisFile }, options.nodeId);
   const { nodeId: node } = place;
   session.output.event(
@@ -120,7 +120,7 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
 /** The epoch has begun where it was asked for; a moment later it does here. Rejects with a CliError. */
 async function untilItVotes(api: HttpApi, signal: AbortSignal): Promise<void> {
   const deadlineMs = performance.now() + START_TIMEOUT_MS;
-  while (!signal.aborted && (await api.health()).votes !== true) {
+  while (!signal.aborted && !(await api.call('get_health')).votes) {
     if (performance.now() > deadlineMs)
       throw new CliError(EXIT.no, 'NOT_VOTING', `the node at ${api.server} joined, but does not vote yet.`);
     await pause(STEP_MS, undefined, { signal }).catch(() => undefined);

@@ -35,6 +35,7 @@ const clusterStatus = {
   next_epoch: { epoch: 3, first_sequence: 321, table: '' },
   total_nodes: 2,
   healthy_nodes: 2,
+  status: 'healthy',
   byzantine_nodes: 0,
   byzantine_threshold: 0,
   quorum: 2,
@@ -273,6 +274,7 @@ describe('commands that ask a member', () => {
     expect(possible.out).toMatchInlineSnapshot(`
       "members            2 of 2 healthy
       decisions          possible
+      asked member       healthy
       quorum             2
       faults tolerated   0
       can lose one more  no
@@ -294,7 +296,7 @@ describe('commands that ask a member', () => {
 
   it('lists decisions, and lets no value steer the terminal', async () => {
     const { exitCode, out } = await ask('history', '--limit', '3', '--cursor', 'c d');
-    expect(server.requests[0]?.url).toBe('/api/v1/history?limit=3&cursor=c+d&scope=proposals');
+    expect(server.requests[0]?.url).toBe('/api/v1/history?limit=3&cursor=c%20d&scope=proposals');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('x\\u001b[31m');
     expect(out).not.toContain('\u001b');
@@ -318,7 +320,7 @@ describe('commands that ask a member', () => {
   });
 
   it('tells something else than a member from a member', async () => {
-    for (const body of ['<html>', { hello: 'world' }]) {
+    for (const body of ['<html>', '{"hello":"world"}']) {
       statusAnswer = { body };
       const { exitCode, err } = await ask('status');
       expect(exitCode).toBe(EXIT.unreachable);

@@ -1,4 +1,4 @@
-import { BALLOT_RULES, THRESHOLD_PERCENT_MIN, VOTER_TAGS } from '@concordat/ballots';
+import { BALLOT_DURATION_MAX_MS, BALLOT_RULES, THRESHOLD_PERCENT_MIN, VOTER_TAGS } from '@concordat/ballots';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXIT, usageError, type ExitCode } from '../errors';
 import { readText } from '../input-file';
@@ -7,7 +7,7 @@ import { apiOf, serverOption, type ServerOptions, type Session } from '../sessio
 import { describeBallot } from './ballot-text';
 
 interface Cap {
-  readonly tag: string;
+  readonly tag: (typeof VOTER_TAGS)[number];
   readonly percent: number;
 }
 
@@ -17,20 +17,20 @@ interface OpenOptions extends ServerOptions {
   readonly voters?: string;
   readonly durationMs: number;
   readonly open?: boolean;
-  readonly rule?: string;
+  readonly rule?: (typeof BALLOT_RULES)[number];
   readonly thresholdPercent?: number;
   readonly turnoutPercent?: number;
   readonly cap: readonly Cap[];
 }
 
-const MONTH_MS = 30 * 24 * 3_600_000;
 const several = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text];
 const percent = integer(1, 100);
 
 /** Parser of `provider=30`, once for each tag. */
 function capOf(text: string, earlier: readonly Cap[]): readonly Cap[] {
-  const [tag = '', share = ''] = text.split('=');
-  if (!VOTER_TAGS.some((each) => each === tag))
+  const [named, share = ''] = text.split('=');
+  const tag = VOTER_TAGS.find((each) => each === named);
+  if (tag === undefined)
     throw new InvalidArgumentError(`It must be TAG=PERCENT, with a tag of ${VOTER_TAGS.join(', ')}.`);
   return [...earlier, { tag, percent: percent(share) }];
 }
@@ -49,7 +49,12 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       [],
     )
     .option('--voters <file>', 'more such keys, one a line; or a JSON list, with names, weights and tags if you like')
-    .option('--duration-ms <ms>', 'closes then, or when all have voted', integer(1_000, MONTH_MS), 3_600_000)
+    .option(
+      '--duration-ms <ms>',
+      'closes then, or when all have voted',
+      integer(1_000, BALLOT_DURATION_MAX_MS),
+      3_600_000,
+    )
     .option('--open', 'everybody sees who votes how, and why')
     .addOption(
       new Option('--rule <rule>', 'what wins (default: more votes than any other choice)').choices(BALLOT_RULES),
@@ -80,7 +85,7 @@ async function open(question: string, options: OpenOptions, session: Session): P
   const { choice, voter, voters, cap } = options;
   const electorate = [...voter, ...(voters === undefined ? [] : votersIn(voters))];
   if (electorate.length === 0) throw usageError('name who may vote, with --voter or --voters.');
-  const state = await apiOf(options, session).openBallot({
+  const state = await apiOf(options, session).call('open_ballot', {
     question,
     voters: electorate,
     duration_ms: options.durationMs,

@@ -1,16 +1,16 @@
+import { type AnswerOf } from '@concordat/api';
 import { PARTS_PER_VOTE } from '@concordat/ballots';
 import { type BallotProof, type DecisionRefusal } from '@concordat/client';
-import { type BallotState } from '../http-api';
 import { describeRefusal } from '../judged';
 import { cellText, oneLine, renderFields, renderTable, shortened } from '../table';
 
 const QUESTION_LENGTH_MAX = 60;
 const REASON_LENGTH_MAX = 80;
 
-const closing = ({ closes_at: closesAt }: BallotState): string => new Date(closesAt).toISOString();
+const closing = ({ closes_at: closesAt }: AnswerOf<'get_ballot'>): string => new Date(closesAt).toISOString();
 
 /** A ballot, as a member tells it. */
-export const describeBallot = (state: BallotState): string =>
+export const describeBallot = (state: AnswerOf<'get_ballot'>): string =>
   renderFields([
     ['ballot', state.ballot],
     ['status', state.status.replaceAll('_', ' ')],
@@ -24,7 +24,7 @@ export const describeBallot = (state: BallotState): string =>
   ]);
 
 /** Ballots, one a line. */
-export const describeBallots = (all: readonly BallotState[]): string =>
+export const describeBallots = (all: readonly AnswerOf<'get_ballot'>[]): string =>
   all.length === 0
     ? 'There is no ballot.'
     : renderTable(

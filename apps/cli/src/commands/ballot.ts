@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { type AnswerOf } from '@concordat/api';
 import { type Command } from 'commander';
 import { castVote } from '../ballots/cast-vote';
 import { checkRecord, refusedBallot } from '../ballots/check-record';
@@ -6,7 +7,6 @@ import { waitForBallot } from '../ballots/wait-for-ballot';
 import { fetchChain } from '../decision-check';
 import { EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
 import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
-import { type BallotState } from '../http-api';
 import { readBallot, readChain } from '../input-file';
 import { exitCodeFor, type JudgedBy, judgedWith } from '../judged';
 import { integer, maxEpochAgeOption, proposalIdText } from '../options';
@@ -51,7 +51,7 @@ export function registerBallot(program: Command, session: Session): void {
     .addOption(serverOption())
     .action(
       session.action(async (options: ServerOptions) => {
-        const all = await apiOf(options, session).ballots();
+        const { ballots: all } = await apiOf(options, session).call('list_ballots');
         session.output.result(all, () => describeBallots(all));
         return EXIT.done;
       }),
@@ -132,10 +132,11 @@ async function tally(
   const genesis = readGenesisFile(options.genesis);
   const api = apiOf(options, session);
   const progress = session.output.progress('waiting for the result');
-  const onState = ({ cast: votes, voters }: BallotState): void => progress.update(`${votes} of ${voters} have voted`);
-  const isReady = ({ status }: BallotState): boolean => status === 'tallied';
+  const onState = ({ cast: votes, voters }: AnswerOf<'get_ballot'>): void =>
+    progress.update(`${votes} of ${voters} have voted`);
+  const isReady = ({ status }: AnswerOf<'get_ballot'>): boolean => status === 'tallied';
   await waitForBallot(api, id, isReady, { timeoutMs, onState }).finally(() => progress.stop());
-  const record = JSON.stringify(await api.ballotRecord(id), undefined, 2);
+  const record = JSON.stringify(await api.call('get_ballot_record', { ballot: id }), undefined, 2);
   const verdict = checkRecord(record, genesis, { chain: await fetchChain(api, genesis) });
   if (!verdict.holds) throw refusedBallot(id, verdict.reason);
   if (verdict.ballot !== id) throw refusedBallot(id, `the member answers with ballot ${verdict.ballot}`);

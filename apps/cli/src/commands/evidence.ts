@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { type AnswerOf } from '@concordat/api';
 import { type AcrossEpochs, type EvidenceVerdict } from '@concordat/client';
 import { fileText } from '@concordat/crypto';
 import { fromBase64Url, type Genesis } from '@concordat/protocol';
@@ -7,12 +8,17 @@ import { fetchChain } from '../decision-check';
 import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
 import { checkEvidence, evidenceBytes, readableEvidence } from '../evidence-check';
 import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
-import { type EvidenceEntry, type HttpApi } from '../http-api';
+import { type HttpApi } from '../http-api';
 import { readBytes, readChain } from '../input-file';
 import { describeRefusal, exitCodeFor, type JudgedBy, judgedWith } from '../judged';
 import { maxEpochAgeOption, subjectToken } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { renderFields, renderTable } from '../table';
+
+type EvidenceEntry = AnswerOf<'list_evidence'>['evidence'][number];
+
+/** Pages of proofs that are followed: more than one proof of each kind for each of a thousand members. */
+const PAGES_MAX = 100;
 
 interface EvidenceOptions extends ServerOptions {
   readonly nodeId?: string;
@@ -51,16 +57,29 @@ export function registerEvidence(program: Command, session: Session): void {
     );
 }
 
+/** Proofs on record at a member, all of them or those against one node. */
+async function listProofs(api: HttpApi, nodeId?: string): Promise<EvidenceEntry[]> {
+  const found: EvidenceEntry[] = [];
+  let after: string | undefined;
+  for (let page = 0; page < PAGES_MAX; page++) {
+    const { evidence, next } = await api.call('list_evidence', { node_id: nodeId, after });
+    found.push(...evidence);
+    if (next === null) break;
+    after = next;
+  }
+  return found;
+}
+
 async function list(api: HttpApi, { nodeId, out }: EvidenceOptions, session: Session): Promise<ExitCode> {
   if (out !== undefined) throw usageError('--out writes one proof: name its id.');
-  const entries = await api.evidence(nodeId);
+  const entries = await listProofs(api, nodeId);
   session.output.result(entries, () => describeList(entries));
   return EXIT.done;
 }
 
 async function check(api: HttpApi, id: string, options: EvidenceOptions, session: Session): Promise<ExitCode> {
   const genesis = readGenesisFile(options.genesis);
-  const proof = Buffer.from(fromBase64Url((await api.proof(id)).proof));
+  const proof = Buffer.from(fromBase64Url((await api.call('get_evidence', { id })).proof));
   const across = await acrossEpochs(api, genesis, options.maxEpochAge);
   const verdict = checkEvidence(proof, genesis, across);
   const { out } = options;
@@ -120,10 +139,10 @@ export function proofIn(file: string, api: HttpApi, genesisFile: string): Promis
 
 /** The proof against a member that can isolate it longest. Rejects with a CliError when the asked member has none. */
 export async function newestProof(api: HttpApi, nodeId: string): Promise<Uint8Array> {
-  const [newest] = (await api.evidence(nodeId)).sort((a, b) => b.epoch - a.epoch);
+  const [newest] = (await listProofs(api, nodeId)).sort((a, b) => b.epoch - a.epoch);
   if (newest === undefined)
     throw new CliError(EXIT.no, 'NO_EVIDENCE', `${api.server} has no proof against ${nodeId} on record.`);
-  return fromBase64Url((await api.proof(newest.id)).proof);
+  return fromBase64Url((await api.call('get_evidence', { id: newest.id })).proof);
 }
 
 function write(path: string, proof: Uint8Array | string): void {

@@ -23,9 +23,11 @@ export function registerGet(program: Command, session: Session): void {
         const api = apiOf(options, session);
         if (options.compact === true && options.cert === undefined)
           throw usageError('--compact says how to write the certificate: name a file with --cert.');
-        const found = await api.proposal(id);
+        const found = await api.call('get_proposal', { proposal_id: id });
         const isCompact = options.compact === true && found.status === 'decided';
-        const state = isCompact ? { ...found, certificate: await api.compactCertificate(id) } : found;
+        const state = isCompact
+          ? { ...found, certificate: await api.call('get_compact_certificate', { proposal_id: id }) }
+          : found;
         if (options.cert !== undefined) writeCertificate(options.cert, state);
         session.output.result(state, () => describeProposal(state, options.cert));
         return state.status === 'decided' ? EXIT.done : EXIT.no;

@@ -1,7 +1,8 @@
+import { type AnswerOf } from '@concordat/api';
 import { ORDINARY_CATEGORIES } from '@concordat/protocol';
 import { type Command } from 'commander';
 import { CliError, EXIT } from '../errors';
-import { type History, type HttpApi } from '../http-api';
+import { type HttpApi } from '../http-api';
 import { integer } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { cellText, oneLine, renderFields, renderTable, shortened } from '../table';
@@ -34,7 +35,7 @@ export function registerHistory(program: Command, session: Session): void {
 }
 
 /** As many decisions as are asked for: a member's page may end before, where it had to look at many others. */
-async function latest(api: HttpApi, { limit, cursor, all }: HistoryOptions): Promise<History> {
+async function latest(api: HttpApi, { limit, cursor, all }: HistoryOptions): Promise<AnswerOf<'get_history'>> {
   const scope = all === true ? 'all' : 'proposals';
   const endMs = performance.now() + SEARCH_MS;
   let page = await pageOf(api, scope, limit, cursor);
@@ -46,14 +47,19 @@ async function latest(api: HttpApi, { limit, cursor, all }: HistoryOptions): Pro
   return { ...page, recent_decisions: found };
 }
 
-async function pageOf(api: HttpApi, scope: 'all' | 'proposals', limit: number, cursor?: string): Promise<History> {
+async function pageOf(
+  api: HttpApi,
+  scope: 'all' | 'proposals',
+  limit: number,
+  cursor?: string,
+): Promise<AnswerOf<'get_history'>> {
   try {
-    return await api.history(limit, cursor, scope);
+    return await api.call('get_history', { limit, cursor, scope });
   } catch (thrown) {
     // A member of an older release knows no scopes, and lists everything.
     if (!(thrown instanceof CliError && thrown.code === 'INVALID_FIELD' && thrown.message.includes('scope')))
       throw thrown;
-    const page = await api.history(limit, cursor);
+    const page = await api.call('get_history', { limit, cursor });
     const isWanted = (category = ''): boolean => scope === 'all' || proposed.has(category);
     return { ...page, recent_decisions: page.recent_decisions.filter(({ category }) => isWanted(category)) };
   }
@@ -61,7 +67,7 @@ async function pageOf(api: HttpApi, scope: 'all' | 'proposals', limit: number, c
 
 const proposed: ReadonlySet<string> = new Set(ORDINARY_CATEGORIES);
 
-function describeHistory(history: History, all: boolean): string {
+function describeHistory(history: AnswerOf<'get_history'>, all: boolean): string {
   const { recent_decisions: rows, total_decisions: total } = history;
   const decisions =
     rows.length === 0
@@ -72,9 +78,9 @@ function describeHistory(history: History, all: boolean): string {
             decision.proposal_id,
             ...(all ? [decision.category] : []),
             shortened(oneLine(cellText(decision.decided_value)), 60),
-            decision['view'],
-            decision['vote_count'],
-            decision['duration_ms'],
+            decision.view,
+            decision.vote_count,
+            decision.duration_ms,
             decision.timestamp,
           ]),
         );

@@ -4,7 +4,6 @@ import { type LogFile, type LogProof, logText, readLogText, verifyEntry, verifyL
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
 import { type Command, Option } from 'commander';
-import { z } from 'zod';
 import { primitivesOf } from '../decision-check';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from '../errors';
 import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
@@ -133,10 +132,7 @@ async function importLog(file: string, options: ImportOptions, session: Session)
 async function prove(index: string, options: LogOptions, session: Session): Promise<ExitCode> {
   const place = integer(0, Number.MAX_SAFE_INTEGER)(index);
   const genesis = readGenesisFile(options.genesis);
-  const proof = await new HttpApi(options.server, tokenOf(session)).get(
-    `/api/v1/log/prove?index=${place}`,
-    z.unknown(),
-  );
+  const proof = await new HttpApi(options.server, tokenOf(session)).call('prove_log_entry', { index: place });
   const verdict = verifyEntry(proof, genesis, primitivesOf(genesis));
   if (!verdict.holds) return tell(verdict, options, session);
   const { log, size, root, entry } = verdict;

@@ -24,7 +24,7 @@ type Write = (pen: OperatorPen) => SignedNote<'override'> | Promise<SignedNote<'
 
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
   const note = await write(new OperatorPen(options.genesis, options.operatorKey));
-  const outcome = await new OrchestratorApi(options.orchestrator, tokenOf(session)).override(note);
+  const outcome = await new OrchestratorApi(options.orchestrator, tokenOf(session)).call('override_protection', note);
   session.output.result(outcome, () => outcome.detail);
   return outcome.done ? EXIT.done : EXIT.no;
 }
@@ -70,7 +70,7 @@ export function registerOverride(program: Command, session: Session): void {
     .action(
       session.action((options: OverrideOptions) =>
         send(options, session, async (pen) => {
-          const { epoch, current_view: view } = await apiOf(options, session).clusterStatus();
+          const { epoch, current_view: view } = await apiOf(options, session).call('get_cluster_status');
           return pen.override({ kind: 'members', command: { kind: 'view-change', epoch, view } });
         }),
       ),

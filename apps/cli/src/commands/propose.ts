@@ -1,4 +1,5 @@
-import { CLIENT_CATEGORIES, PRIORITIES } from '@concordat/protocol';
+import { TIMEOUT_MS } from '@concordat/api';
+import { CLIENT_CATEGORIES, PRIORITIES, type Priority } from '@concordat/protocol';
 import { Option, type Command } from 'commander';
 import { EXIT, type ExitCode } from '../errors';
 import { integer, jsonOrText, subjectToken } from '../options';
@@ -7,17 +8,14 @@ import { renderFields } from '../table';
 import { describeProposal, writeCertificate } from './proposal-text';
 
 interface ProposeOptions extends ServerOptions {
-  readonly category?: string;
-  readonly priority?: string;
+  readonly category?: (typeof CLIENT_CATEGORIES)[number];
+  readonly priority?: Priority;
   readonly proposer?: string;
   readonly timeoutMs?: number;
   readonly wait?: boolean;
   readonly cert?: string;
   readonly unanimous?: boolean;
 }
-
-/** Longest lifetime of a proposal: how long to wait for one that names none. */
-const LIFETIME_MAX_MS = 60_000;
 
 /** `concordat propose VALUE`: exit 0 when it was accepted or, with --wait or --cert, decided. */
 export function registerPropose(program: Command, session: Session): void {
@@ -28,7 +26,7 @@ export function registerPropose(program: Command, session: Session): void {
     .addOption(new Option('--category <category>', 'what it is about').choices(CLIENT_CATEGORIES))
     .addOption(new Option('--priority <priority>', 'how urgent it is').choices(PRIORITIES))
     .option('--proposer <id>', 'who proposes it', subjectToken)
-    .option('--timeout-ms <ms>', 'give up unless it is ordered by then', integer(1000, LIFETIME_MAX_MS))
+    .option('--timeout-ms <ms>', 'give up unless it is ordered by then', integer(TIMEOUT_MS.min, TIMEOUT_MS.max))
     .option('--unanimous', 'only if every member approves it; waits for their word')
     .option('--wait', 'wait until it is decided')
     .option('--cert <file>', 'write the certificate of the decision to a file (waits)')
@@ -48,20 +46,20 @@ async function propose(value: string, options: ProposeOptions, session: Session)
   const api = apiOf(options, session);
   // Whose approval is asked for has to be waited for: the answer may be that there is none.
   if (options.wait !== true && options.cert === undefined && options.unanimous !== true) {
-    const accepted = await api.propose(body);
+    const accepted = await api.call('propose', body);
     session.output.result(accepted, () =>
       renderFields([
         ['proposal', accepted.proposal_id],
-        ['view', accepted['current_view']],
-        ['leader', accepted['leader_node']],
-        ['quorum', accepted['quorum_required']],
+        ['view', accepted.current_view],
+        ['leader', accepted.leader_node],
+        ['quorum', accepted.quorum_required],
         ['see', `concordat get ${accepted.proposal_id}`],
       ]),
     );
     return EXIT.done;
   }
   const progress = session.output.progress('waiting for the decision');
-  const state = await api.proposeAndWait(body, options.timeoutMs ?? LIFETIME_MAX_MS).finally(() => progress.stop());
+  const state = await api.decide(body).finally(() => progress.stop());
   if (options.cert !== undefined) writeCertificate(options.cert, state);
   session.output.result(state, () => describeProposal(state, options.cert));
   return state.status === 'decided' ? EXIT.done : EXIT.no;

@@ -1,6 +1,6 @@
+import { type AnswerOf } from '@concordat/api';
 import { type Command } from 'commander';
 import { EXIT } from '../errors';
-import { type ClusterStatus } from '../http-api';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { renderFields, renderTable } from '../table';
 
@@ -12,19 +12,19 @@ export function registerStatus(program: Command, session: Session): void {
     .addOption(serverOption())
     .action(
       session.action(async (options: ServerOptions) => {
-        const status = await apiOf(options, session).clusterStatus();
+        const status = await apiOf(options, session).call('get_cluster_status');
         session.output.result(status, () => describeStatus(status));
         return status.consensus_possible ? EXIT.done : EXIT.no;
       }),
     );
 }
 
-function describeEpoch({ epoch, next_epoch: next }: ClusterStatus): string {
+function describeEpoch({ epoch, next_epoch: next }: AnswerOf<'get_cluster_status'>): string {
   if (next === null) return String(epoch);
   return `${epoch}; ${next.epoch} begins with sequence ${next.first_sequence}`;
 }
 
-function describeStatus(status: ClusterStatus): string {
+function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
   const links = status.connectivity?.links_down ?? [];
   const idle = status.node_statuses.flatMap(({ node_id: node, not_voting_because: why }) =>
     typeof why === 'string' ? [`${node}: ${why}`] : [],
@@ -33,13 +33,13 @@ function describeStatus(status: ClusterStatus): string {
     ['members', `${status.healthy_nodes} of ${status.total_nodes} healthy`],
     ['decisions', status.consensus_possible ? 'possible' : 'not possible: no quorum'],
     ['asked member', status.status],
-    ['quorum', status['quorum']],
-    ['faults tolerated', status['byzantine_threshold']],
-    ['can lose one more', status['can_tolerate_more_failures'] === true ? 'yes' : 'no'],
-    ['leader', status['current_leader']],
+    ['quorum', status.quorum],
+    ['faults tolerated', status.byzantine_threshold],
+    ['can lose one more', status.can_tolerate_more_failures ? 'yes' : 'no'],
+    ['leader', status.current_leader],
     ['epoch', describeEpoch(status)],
-    ['view changes', status['view_changes_count']],
-    ['proven Byzantine', status['byzantine_nodes']],
+    ['view changes', status.view_changes_count],
+    ['proven Byzantine', status.byzantine_nodes],
     ['not voting', idle.length === 0 ? undefined : idle],
     ['links down', links.length === 0 ? undefined : links.map(({ from, to }) => `${from} to ${to}`)],
   ]);
@@ -48,10 +48,10 @@ function describeStatus(status: ClusterStatus): string {
     status.node_statuses.map((node) => [
       node.node_id,
       node.state,
-      node['is_leader'] === true ? 'leader' : 'member',
-      node['reputation_score'],
-      node['isolated'] === true ? 'yes' : 'no',
-      node['total_decisions'],
+      node.is_leader ? 'leader' : 'member',
+      node.reputation_score,
+      node.isolated ? 'yes' : 'no',
+      node.total_decisions,
     ]),
   );
   return `${fields}\n${members}`;

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { signSuccession, type DecisionRefusal, type SuccessionProof } from '@concordat/client';
+import { type CertifiedState, type DecisionRefusal, signSuccession, type SuccessionProof } from '@concordat/client';
 import { signatureSuite } from '@concordat/crypto';
 import { type Command } from 'commander';
 import { fetchChain, primitivesOf } from '../decision-check';
@@ -39,7 +39,7 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   const { scheme, publicKey, privateKey } = readMemberKey(options.operatorKey);
   const api = apiOf(options, session);
   const epochs = await fetchChain(api, genesis, maxEpochAge);
-  const state = { epochs, ...(await api.certifiedState()) };
+  const state = { epochs, ...((await api.call('get_certified_state')) as CertifiedState) };
   const pen = { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) };
   const text = `${JSON.stringify(signSuccession(state, successor, primitivesOf(genesis), pen), undefined, 2)}\n`;
   const verdict = checkSuccession(text, genesis, maxEpochAge);

@@ -28,12 +28,12 @@ export function registerSwarmKey(program: Command, session: Session): void {
       session.action(async (options: SwarmKeyOptions) => {
         const genesis = readGenesisFile(options.genesis);
         const api = apiOf(options, session);
-        const key = await api.swarmKey();
+        const key = await api.call('get_swarm_key');
         const proof = checkSwarmKeyOf(key, genesis, { chain: await fetchChain(api, genesis) });
         if (!proof.holds)
           throw new CliError(EXIT.no, 'SWARM_KEY_REFUSED', `the swarm's key does not hold: ${proof.reason}.`);
         if (options.out !== undefined) write(options.out, key);
-        if (options.checkpoint !== undefined) write(options.checkpoint, await api.checkpoint());
+        if (options.checkpoint !== undefined) write(options.checkpoint, await api.call('get_checkpoint'));
         session.output.result(key, () => describeKey(proof));
         return EXIT.done;
       }),

@@ -11,8 +11,8 @@ export function registerUpgrade(program: Command, session: Session): void {
     session.action(async (options: AskingOptions) => {
       const asking = new Asking(options, session);
       const [{ node_id: node = '', protocol = 1 }, { node_statuses: members }] = await Promise.all([
-        asking.api.health(),
-        asking.api.clusterStatus(),
+        asking.api.call('get_health'),
+        asking.api.call('get_cluster_status'),
       ]);
       const told = members.find(({ node_id: name }) => name === node)?.protocol ?? 1;
       if (told < protocol) return asking.ask({ kind: 'upgrade', node_id: node, protocol });

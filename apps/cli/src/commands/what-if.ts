@@ -1,3 +1,4 @@
+import { type AnswerOf } from '@concordat/api';
 import { faultMargin, isRefusal, parseOperation, whatIf, type FaultMargin, type Operation } from '@concordat/consensus';
 import { signatureSuite } from '@concordat/crypto';
 import { decodeEpochTable, fromBase64Url, toBase64Url, type Epoch, type EpochTable } from '@concordat/protocol';
@@ -5,7 +6,7 @@ import { type Command } from 'commander';
 import { epochsIn, fetchChain } from '../decision-check';
 import { CliError, EXIT, usageError, type ExitCode } from '../errors';
 import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
-import { type ClusterStatus, type HttpApi } from '../http-api';
+import { type HttpApi } from '../http-api';
 import { number } from '../membership/asking';
 import { integer, maxEpochAgeOption, subjectToken } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
@@ -90,7 +91,10 @@ async function show(
 }
 
 /** A member of an earlier release does not say why another one does not vote. */
-const isIdle = ({ state, not_voting_because: why }: ClusterStatus['node_statuses'][number]): boolean =>
+const isIdle = ({
+  state,
+  not_voting_because: why,
+}: AnswerOf<'get_cluster_status'>['node_statuses'][number]): boolean =>
   why === undefined ? state === 'unreachable' || state === 'byzantine' : why !== null;
 
 /** The table that a change would be judged against, the one decided on for the next epoch or else the current one, and who votes for nothing now. */
@@ -99,7 +103,7 @@ async function tableOf(
   { genesis: file, maxEpochAge }: WhatIfOptions,
 ): Promise<{ readonly table: EpochTable; readonly pending: boolean; readonly idle: ReadonlySet<string> }> {
   const genesis = readGenesisFile(file);
-  const { epoch, next_epoch: next, node_statuses: nodes } = await api.clusterStatus();
+  const { epoch, next_epoch: next, node_statuses: nodes } = await api.call('get_cluster_status');
   const idle = new Set(nodes.filter(isIdle).map((node) => node.node_id));
   if (next !== null) return { table: decodeEpochTable(fromBase64Url(next.table)), pending: true, idle };
   const current = epochsIn(await fetchChain(api, genesis, maxEpochAge), genesis).of(epoch as Epoch);

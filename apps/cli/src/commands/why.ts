@@ -1,6 +1,6 @@
+import { type AnswerOf } from '@concordat/api';
 import { type Command } from 'commander';
 import { EXIT } from '../errors';
-import { type Why } from '../http-api';
 import { proposalIdText } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { renderFields, renderTable } from '../table';
@@ -14,14 +14,14 @@ export function registerWhy(program: Command, session: Session): void {
     .addOption(serverOption())
     .action(
       session.action(async (id: string, options: ServerOptions) => {
-        const why = await apiOf(options, session).why(id);
+        const why = await apiOf(options, session).call('explain_proposal', { proposal_id: id });
         session.output.result(why, () => describeWhy(why));
         return why.status === 'decided' ? EXIT.done : EXIT.no;
       }),
     );
 }
 
-function describeWhy(why: Why): string {
+function describeWhy(why: AnswerOf<'explain_proposal'>): string {
   const { have, timer, links_down: down } = why;
   const fields = renderFields([
     ['proposal', why.proposal_id],
@@ -41,7 +41,7 @@ function describeWhy(why: Why): string {
   return `${fields}\n${renderTable(['missing', 'state', 'why'], rows)}`;
 }
 
-function describeTimer(timer: NonNullable<Why['timer']>): string {
+function describeTimer(timer: NonNullable<AnswerOf<'explain_proposal'>['timer']>): string {
   const whose =
     timer.timer === 'new-view'
       ? "the next leader's time"

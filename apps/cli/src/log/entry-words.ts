@@ -1,14 +1,8 @@
+import { type LogEntry } from '@concordat/audit-log';
 import { z } from 'zod';
 
 /** An entry as a logger tells it: nothing in it is verified. */
-export const toldEntry = z.looseObject({
-  index: z.number(),
-  at: z.number(),
-  critical: z.boolean(),
-  event: z.looseObject({ kind: z.string() }),
-});
-/** See toldEntry. */
-export type ToldEntry = z.output<typeof toldEntry>;
+export type ToldEntry = Pick<LogEntry, 'index' | 'at' | 'critical'> & { readonly event: { readonly kind: string } };
 
 const names = z.array(z.string());
 const noteOf = <T extends z.ZodRawShape>(subject: string, content: T) =>

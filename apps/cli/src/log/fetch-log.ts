@@ -1,22 +1,9 @@
 import { agreedHead } from '@concordat/audit-log';
 import { LOG_FORMAT, type LogFile, readLogText } from '@concordat/client';
 import { canonicalJson, type Genesis } from '@concordat/protocol';
-import { z } from 'zod';
 import { CliError, EXIT, messageOf, usageError } from '../errors';
 import { type HttpApi } from '../http-api';
 
-const page = z.looseObject({
-  swarm_id: z.string(),
-  head: z.unknown(),
-  appointment: z.unknown(),
-  receipts: z.array(z.unknown()),
-  entries: z.array(z.unknown()),
-  next: z.number().nullable(),
-});
-
-const heads = z.looseObject({
-  log_heads: z.array(z.looseObject({ log: z.string(), size: z.number(), root: z.string() })),
-});
 /** A head as members tell it. */
 export interface ToldHead {
   readonly size: number;
@@ -26,11 +13,11 @@ export interface ToldHead {
 /** All of a log, as its logger gives it: nothing in it is verified. Rejects with a CliError. */
 export async function fetchLog(api: HttpApi): Promise<LogFile> {
   const lines: string[] = [];
-  for (let from = ''; ;) {
-    const { entries, next, ...last } = await api.get(`/api/v1/log/export${from}`, page);
+  for (let from: number | undefined; ;) {
+    const { entries, next, ...last } = await api.call('export_log', { from });
     for (const entry of entries) lines.push(canonicalText(entry, api));
     if (next !== null && entries.length > 0) {
-      from = `?from=${next}`;
+      from = next;
       continue;
     }
     const { swarm_id, head, appointment, receipts } = last;
@@ -66,7 +53,7 @@ export async function witnessedHead(
   if (members.length < needed) throw usageError(`name ${needed} members with --witness: up to ${table.f} may lie.`);
   const told = await Promise.all(
     members.map(async (member) => {
-      const { log_heads: all } = await member.get('/api/v1/cluster/log-heads', heads);
+      const { log_heads: all } = await member.call('list_log_heads');
       return all.find((head) => head.log === log);
     }),
   );

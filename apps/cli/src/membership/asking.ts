@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { changeRequest } from '@concordat/client';
+import { CHANGE_CALLS, changeRequest } from '@concordat/client';
 import { approve, highestNonceIn, isRefusal, parseOperation, provenKey, type Operation } from '@concordat/consensus';
 import { blsKeyOf, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { epoch, needsBlsKeys, nodeId, sequence, swarmId, type Digest, type Genesis } from '@concordat/protocol';
@@ -67,7 +67,7 @@ export class Asking {
 
   /** What a new key says about itself, for the epoch that the asked member is in. Rejects with a CliError. */
   async proven(node: string, key: StoredKey): Promise<ReturnType<typeof provenKey>> {
-    const status = await this.api.clusterStatus();
+    const status = await this.api.call('get_cluster_status');
     const claim = {
       epoch: epoch(status.epoch),
       stableSequence: sequence(status.stable_sequence),
@@ -110,8 +110,14 @@ export class Asking {
     const approvals = keys.map(({ scheme, publicKey, privateKey }) =>
       approve(this.swarmId, operation, publicKey, (bytes) => signatureSuite(scheme).sign(privateKey, bytes)),
     );
-    const patience = { wait: wait ? 'epoch' : 'decision', timeoutMs } as const;
-    return this.api.change(changeRequest(operation, approvals), patience);
+    const { body, headers } = changeRequest(operation, approvals);
+    const request = {
+      ...body,
+      node_id: operation.node_id,
+      wait: wait ? 'epoch' : 'decision',
+      timeout_ms: timeoutMs,
+    } as const;
+    return this.api.call(CHANGE_CALLS[operation.kind], request, { headers });
   }
 
   private keys(): StoredKey[] {
@@ -133,10 +139,10 @@ function describeChange(state: ChangeState): string {
     ['node', state.node_id],
     ['proposal', state.proposal_id],
     ['holds from', state.effective_epoch === undefined ? undefined : since],
-    ['members', state['current_nodes']],
-    ['faults tolerated', state['byzantine_threshold']],
-    ['quorum', state['quorum']],
-    ['reputation', state['new_reputation']],
-    ['proven Byzantine', state['is_byzantine']],
+    ['members', state.current_nodes],
+    ['faults tolerated', state.byzantine_threshold],
+    ['quorum', state.quorum],
+    ['reputation', state.new_reputation],
+    ['proven Byzantine', state.is_byzantine],
   ]);
 }

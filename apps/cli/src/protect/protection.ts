@@ -84,7 +84,7 @@ export class Protection {
   /** The orchestrator that watches over this swarm already. */
   private async running(): Promise<OrchestratorApi | undefined> {
     const api = new OrchestratorApi(`http://${HOST}:${this.options.guardsPort}`, tokenOf(this.session));
-    const status = await api.status().catch(() => undefined);
+    const status = await api.call('get_security_status').catch(() => undefined);
     return status?.swarm_id === this.genesis.swarm ? api : undefined;
   }
 
@@ -116,7 +116,7 @@ export class Protection {
     let reason = 'it did not start';
     for (const deadline = performance.now() + START_TIMEOUT_MS; performance.now() < deadline && !signal.aborted;) {
       try {
-        await api.status();
+        await api.call('get_security_status');
         return api;
       } catch (thrown) {
         reason = messageOf(thrown);
@@ -129,15 +129,18 @@ export class Protection {
   /** One that runs already may have another level. */
   private async raise(orchestrator: OrchestratorApi): Promise<void> {
     const { protectionLevel: level } = this.options;
-    if ((await orchestrator.status()).protection_level === level) return;
-    await orchestrator.override(new OperatorPen(this.genesisFile).override({ kind: 'level', level }));
+    if ((await orchestrator.call('get_security_status')).protection_level === level) return;
+    await orchestrator.call(
+      'override_protection',
+      new OperatorPen(this.genesisFile).override({ kind: 'level', level }),
+    );
   }
 
   private async watch(orchestrator: OrchestratorApi, startMs: number, signal: AbortSignal): Promise<void> {
     const { monitorDuration = Infinity } = this.options;
     const endMs = startMs + monitorDuration * 1_000;
     while (!signal.aborted && performance.now() < endMs) {
-      const status = await orchestrator.status();
+      const status = await orchestrator.call('get_security_status');
       this.take(status);
       for (const event of this.news(status)) this.tell(event);
       const leftMs = Math.min(LOOK_EVERY_MS, endMs - performance.now());
@@ -173,7 +176,10 @@ export class Protection {
 
   private async write(orchestrator: OrchestratorApi, monitoredMs: number): Promise<ExitCode> {
     const { outputReport: file } = this.options;
-    const [status, events] = [await orchestrator.status(), await orchestrator.events()];
+    const [status, events] = [
+      await orchestrator.call('get_security_status'),
+      (await orchestrator.call('list_security_events')).events,
+    ];
     const committee = new Committee(this.genesis.table, nativeHash);
     const assessment = assess({ status, events, committee, timeline: this.timeline, monitoredMs });
     const page = `${file.replace(/\.json$/, '')}.html`;

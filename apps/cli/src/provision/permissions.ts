@@ -1,6 +1,7 @@
+import { verbsOf } from '@concordat/api';
 import { inboxOf, READY_QUEUE } from '@concordat/nats';
-import { API_VERBS, type ApiVerb, type EventKind, GUARD_VERBS, subjectsOf, VALIDATOR_VERBS } from '@concordat/protocol';
-import { type BrokerRole, type Identity } from './identities';
+import { type EventKind, subjectsOf } from '@concordat/protocol';
+import { type Identity } from './identities';
 import { decisionAccount, keeping, securityAccount, tending } from './stream-accounts';
 
 /** What the broker lets somebody do: all else is refused. `<subject> <queue>`: only as one of that queue group. */
@@ -8,20 +9,6 @@ export interface Permissions {
   readonly publish: readonly string[];
   readonly subscribe: readonly string[];
 }
-
-const guardVerbs = (...prefixes: string[]): readonly ApiVerb[] =>
-  GUARD_VERBS.filter((verb) => prefixes.some((prefix) => verb.startsWith(prefix)));
-
-/** Who answers which verbs. */
-const ANSWERED: Readonly<Record<BrokerRole, readonly ApiVerb[]>> = {
-  member: API_VERBS,
-  validator: [...VALIDATOR_VERBS, ...guardVerbs('validator.')],
-  'security-monitor': guardVerbs('threats.'),
-  'memory-logger': guardVerbs('log.'),
-  orchestrator: guardVerbs('protection.'),
-  operator: [],
-  client: [],
-};
 
 /** What each role has to say and to hear, besides requests and answers (Spec §13.5). */
 function dutiesOf(swarm: string, { name, role }: Pick<Identity, 'name' | 'role'>): Permissions {
@@ -67,7 +54,7 @@ export function permissionsOf(swarm: string, identity: Identity): Permissions {
   const { name, role, nkey } = identity;
   const { publish, subscribe } = dutiesOf(swarm, identity);
   const subjects = subjectsOf(swarm);
-  const answered = ANSWERED[role].flatMap((verb) => [
+  const answered = verbsOf(role).flatMap((verb) => [
     `${subjects.api(verb)} ${READY_QUEUE}`,
     `${subjects.api(verb, name)} ${name}`,
   ]);

@@ -39,8 +39,7 @@ export async function decideFirst<Asked extends { readonly url: string }>(
 }
 
 async function decideAt(api: HttpApi, genesis: Genesis, timeoutMs: number): Promise<FirstDecision> {
-  const body = { value: FIRST_VALUE, category: 'strategy_change', timeout_ms: timeoutMs };
-  const state = await api.proposeAndWait(body, timeoutMs);
+  const state = await api.decide({ value: FIRST_VALUE, category: 'strategy_change', timeout_ms: timeoutMs });
   if (state.status !== 'decided') {
     throw new CliError(
       EXIT.no,

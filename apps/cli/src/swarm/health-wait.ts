@@ -38,8 +38,8 @@ export async function waitUntilHealthy(members: readonly MemberAddress[], option
     let reason = '';
     while (performance.now() < deadlineMs && !options.signal.aborted) {
       try {
-        const { ready, status } = await api.health(PROBE_TIMEOUT_MS);
-        if (ready || options.enough?.includes(status) === true) {
+        const { status } = await api.call('get_health', {}, { timeoutMs: PROBE_TIMEOUT_MS });
+        if (status === 'healthy' || options.enough?.includes(status) === true) {
           healthy += 1;
           options.onHealthy(healthy);
           return undefined;

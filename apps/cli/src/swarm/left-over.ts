@@ -37,7 +37,7 @@ export async function memberPorts(state: SwarmState, base: number, host: string)
 }
 
 const isMemberOf = (id: string, url: string): Promise<boolean> =>
-  new HttpApi(url).clusterStatus(PROBE_TIMEOUT_MS).then(
-    (status) => status['swarm_id'] === id,
+  new HttpApi(url).call('get_cluster_status', {}, { timeoutMs: PROBE_TIMEOUT_MS }).then(
+    (status) => status.swarm_id === id,
     () => false,
   );

@@ -62,7 +62,7 @@ export async function replaceMember(
     makeKey(place.keyFile, state.genesis.table.signatureScheme);
   });
   const proof = await asking.proven(nodeId, readMemberKey(place.keyFile));
-  const { node_statuses: nodes } = await asking.api.clusterStatus();
+  const { node_statuses: nodes } = await asking.api.call('get_cluster_status');
   const isMember = nodes.some((node) => node.node_id === nodeId);
   let change = await effective(asking, { kind: isMember ? 'rotate' : 'join', ...proof });
   if (own.isIsolated) change = await effective(asking, { kind: 'release', node_id: nodeId });
@@ -100,7 +100,7 @@ export async function untilItVotes({ nodeId, url }: LocalMember): Promise<void> 
   let reason = '';
   while (performance.now() < deadlineMs) {
     try {
-      const { ready, reasons } = await api.readiness();
+      const { ready, reasons } = await api.call('get_readiness');
       if (ready) return;
       reason = reasons.join(', and ');
     } catch (thrown) {

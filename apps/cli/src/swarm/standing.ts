@@ -33,15 +33,15 @@ async function standingOf(member: LocalMember, swarm: LocalSwarm): Promise<Stand
   try {
     const api = new HttpApi(member.url);
     const [{ ready, reasons }, health] = await Promise.all([
-      api.readiness(PROBE_TIMEOUT_MS),
-      api.health(PROBE_TIMEOUT_MS),
+      api.call('get_readiness', {}, { timeoutMs: PROBE_TIMEOUT_MS }),
+      api.call('get_health', {}, { timeoutMs: PROBE_TIMEOUT_MS }),
     ]);
-    const isIsolated = health.isolated === true;
+    const isIsolated = health.isolated;
     if (ready) swarm.onReady(member.nodeId);
     return {
       member,
-      state: ready ? 'ready' : health.votes === false ? 'out' : 'coming',
-      isWell: health.ready,
+      state: ready ? 'ready' : health.votes ? 'coming' : 'out',
+      isWell: health.status === 'healthy',
       isIsolated,
       answers: true,
       reason: ready ? '' : isIsolated ? 'it is isolated, for it was proven to lie' : reasons.join(', and '),

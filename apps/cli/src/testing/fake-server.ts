@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
+import { wholeAnswer } from './whole-answer';
 
-/** An answer: a status and a JSON value, or text as it is. */
+/** An answer: a status and the fields that matter, or text as it is. */
 export interface FakeAnswer {
   readonly status?: number;
   readonly body: unknown;
@@ -36,13 +37,14 @@ export class FakeServer {
         const parsed = text === '' ? undefined : (JSON.parse(text) as unknown);
         const request = { method, url, body: parsed, ...(typeof signature === 'string' ? { signature } : {}) };
         fake.requests.push(request);
-        const route = routes[`${method} ${url.split('?')[0] ?? ''}`];
+        const call = `${method} ${url.split('?')[0] ?? ''}`;
+        const route = routes[call];
         const { status = 200, body } = route?.(request) ?? {
           status: 404,
           body: { error: { code: 'NOT_FOUND', message: 'no such route' } },
         };
         outgoing.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
-        outgoing.end(typeof body === 'string' ? body : JSON.stringify(body));
+        outgoing.end(typeof body === 'string' ? body : JSON.stringify(wholeAnswer(call, body)));
       });
     });
     const fake = new FakeServer(server);

@@ -125,7 +125,7 @@ export class FakeSystem implements UpSystem {
     };
     return FakeServer.listen(
       {
-        'GET /api/v1/health': () => ({ body: { status: 'healthy', node_id: nodeId } }),
+        'GET /api/v1/health': () => ({ body: { status: 'healthy', node_id: nodeId, votes: true } }),
         'GET /readyz': () => ({ body: { ready: true, reasons: [] } }),
         'GET /api/v1/cluster/epochs': () => {
           const genesis = readGenesisFile(genesisFile);

@@ -1,10 +1,10 @@
 import 'reflect-metadata';
-import { type Access, type Caller, OPEN_DOOR, type Role } from '@concordat/service';
+import { type Role } from '@concordat/api';
+import { type Access, type Caller, leastRolesOf, OPEN_DOOR } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { createHttpApp } from '../http-app';
 import { FakeMember } from '../testing/fake-member';
-import { leastRoleOf } from './least-roles';
 
 const access: Access = {
   who: (authorization): Caller | undefined =>
@@ -20,7 +20,7 @@ describe('who may call a member with tokens', () => {
     app = await createHttpApp({
       member: new FakeMember(),
       metrics: createMetrics(undefined, { processMetrics: false }),
-      door: { ...OPEN_DOOR, access, leastRoleOf },
+      door: { ...OPEN_DOOR, access, leastRoleOf: leastRolesOf('member') },
       logger: { error: () => undefined },
       onFatal: () => undefined,
     });

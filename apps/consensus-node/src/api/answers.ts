@@ -1,4 +1,5 @@
-import { buildDecisionCertificate, type DecisionCertificate, toldValue, type ToldValue } from '@concordat/client';
+import { type AnswerOf } from '@concordat/api';
+import { buildDecisionCertificate, toldValue } from '@concordat/client';
 import { type EnvelopeProgress } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { type Digest, type EngineName, type Epochs, signersOf } from '@concordat/protocol';
@@ -11,61 +12,6 @@ import {
   type SettledRequest,
 } from '@concordat/replica-host';
 
-/** Answer of propose: the proposal is in the pool. */
-export interface AcceptedAnswer {
-  readonly proposal_id: string;
-  readonly current_view: number;
-  readonly leader_node: string;
-  readonly estimated_time_ms: number;
-  /** Members in a quorum; their least weight where votes are weighted. */
-  readonly quorum_required: number;
-  /** Present where the value's text was longer than it may be, and was ordered as compact JSON that says the same. */
-  readonly value_compacted?: true;
-  /** Ballot in which all members approved it, where that was asked for. */
-  readonly approved_in?: string;
-}
-
-/** Answer of consensus for a decided proposal. */
-export interface DecidedAnswer extends ToldValue<'decided_value'> {
-  readonly proposal_id: string;
-  readonly status: 'decided';
-  /** From this member's first sight of it; null when it came here with its decision. */
-  readonly duration_ms: number | null;
-  readonly view: number;
-  readonly votes_received: number;
-  /** Members with a proof on record, never suspects. */
-  readonly byzantine_detected: readonly string[];
-  readonly certificate: DecisionCertificate;
-}
-
-/** Answer of consensus for any other proposal. */
-export interface UndecidedAnswer {
-  readonly proposal_id: string;
-  /** `approved`: by all members, of a value that all must approve, asked for by its ballot. */
-  readonly status: 'active' | 'approved' | 'expired' | 'rejected';
-  /** As the engine goes, in small letters: README says which. */
-  readonly current_phase: string;
-  readonly votes_by_phase: Readonly<Record<string, number>>;
-  readonly view: number;
-  readonly proposer: string;
-  /** Why it is not decided: of a value that all members must approve, and where a clock was wrong. */
-  readonly reason?: string;
-  /** The same: members that have not voted. */
-  readonly missing?: readonly string[];
-}
-
-/** One decision in the history. */
-export interface HistoryEntry extends ToldValue<'decided_value'> {
-  readonly proposal_id: string;
-  readonly category: string;
-  readonly view: number;
-  readonly duration_ms: number | null;
-  readonly vote_count: number;
-  readonly byzantine_detected: readonly string[];
-  /** Log time. */
-  readonly timestamp: string;
-}
-
 /** What answers are made with. */
 export interface AnswerContext {
   readonly epochs: Epochs;
@@ -73,7 +19,10 @@ export interface AnswerContext {
   readonly byzantine: readonly string[];
 }
 
-function decidedAnswer(settled: SettledRequest, { epochs, swarmId, byzantine }: AnswerContext): DecidedAnswer {
+function decidedAnswer(
+  settled: SettledRequest,
+  { epochs, swarmId, byzantine }: AnswerContext,
+): AnswerOf<'get_proposal'> {
   const { proposalId, request, block, durationMs, envelopeIndex, requestIndex } = settled;
   const { batch, certificate } = block;
   if (batch === undefined) throw new RangeError(`decision ${block.sequence} has no batch`);
@@ -111,7 +60,7 @@ function votesByPhase({ phase, votes, voters }: EnvelopeProgress, engine: Engine
   return Object.fromEntries(counted) as Record<string, number>;
 }
 
-function activeAnswer({ proposalId, progress, proposer }: ActiveRequest, engine: EngineName): UndecidedAnswer {
+function activeAnswer({ proposalId, progress, proposer }: ActiveRequest, engine: EngineName): AnswerOf<'get_proposal'> {
   return {
     proposal_id: proposalId,
     status: 'active',
@@ -126,7 +75,7 @@ function activeAnswer({ proposalId, progress, proposer }: ActiveRequest, engine:
 export function consensusAnswer(
   found: Exclude<Found, PrunedRequest>,
   context: AnswerContext,
-): DecidedAnswer | UndecidedAnswer {
+): AnswerOf<'get_proposal'> {
   if (found.status === 'active') return activeAnswer(found, context.epochs.newest.table.engine);
   const { status, proposalId, envelope, request, block } = found;
   if (status === 'decided') return decidedAnswer({ ...found, status }, context);
@@ -144,7 +93,10 @@ export function consensusAnswer(
 }
 
 /** One decision as the history lists it. */
-export function historyEntry(settled: SettledRequest, byzantine: readonly string[]): HistoryEntry {
+export function historyEntry(
+  settled: SettledRequest,
+  byzantine: readonly string[],
+): AnswerOf<'get_history'>['recent_decisions'][number] {
   const { proposalId, request, block, durationMs } = settled;
   return {
     proposal_id: proposalId,

@@ -1,8 +1,9 @@
+import { type AnswerOf } from '@concordat/api';
 import { ApiError, type Bus, BusRequestError, type ErrorBody, PayloadTooLargeError } from '@concordat/nats';
 import { fromBase64Url, subjectsOf, type ValidationKind } from '@concordat/protocol';
 
 /** Asks any validator of the swarm. Rejects with an ApiError: the validator's own, or 503 when there is none. */
-export type AskValidator = (kind: ValidationKind, question: unknown) => Promise<unknown>;
+export type AskValidator = (kind: ValidationKind, question: unknown) => Promise<AnswerOf<'ask_validator'>>;
 
 const ANSWER_TIMEOUT_MS = 5_000;
 /** Fields whose bytes travel as they are: in base64url a large message would not fit through the broker. */
@@ -40,7 +41,7 @@ export const askValidator =
         throw refusalFor(thrown);
       });
     const answer = JSON.parse(text.decode(reply.bytes)) as unknown;
-    if (reply.error === undefined) return answer;
+    if (reply.error === undefined) return answer as AnswerOf<'ask_validator'>;
     const { code, message, details } = (answer as ErrorBody).error;
     throw new ApiError(reply.error.status, code, message, details);
   };

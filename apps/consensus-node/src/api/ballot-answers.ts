@@ -1,50 +1,23 @@
-import { type BallotRefusalCode } from '@concordat/ballots';
+import { type AnswerOf } from '@concordat/api';
 import {
   ballotPaper,
   type BallotPaper,
-  type BallotSums,
   openBallotPaper,
-  type OpenBallotPaper,
   openSums,
   openVotes,
   secretSums,
-  type ToldVote,
   toldValue,
-  type ToldValue,
   toldVotes,
 } from '@concordat/client';
 import { type BallotView } from '@concordat/consensus';
 import { ApiError } from '@concordat/nats';
-import { type BallotStage, type Category, type Digest, type Millis } from '@concordat/protocol';
+import { type Digest, type Millis } from '@concordat/protocol';
 import { type FieldProblem, invalidFields } from '@concordat/service';
 import { type Count } from '../ballots/ballot-clerk';
 import { type KeyedBallot } from '../ballots/keyed-ballot';
 
-/** A ballot as the API tells it. */
-export interface BallotAnswer extends Partial<BallotSums> {
-  readonly ballot: string;
-  readonly status: BallotStage;
-  readonly question: string;
-  readonly choices: readonly string[];
-  readonly secrecy: 'secret' | 'open';
-  /** How many may vote. */
-  readonly voters: number;
-  /** How many have voted. */
-  readonly cast: number;
-  /** Log time, milliseconds. */
-  readonly closes_at: number;
-  /** What a voter needs: of a secret ballot, once there is a key. */
-  readonly paper?: BallotPaper | OpenBallotPaper;
-  /** What is decided if all members approve it. */
-  readonly proposal?: ToldValue<'value'> & { readonly category: Category };
-  /** Of an open ballot: what was cast so far, ascending by voter. */
-  readonly votes?: readonly ToldVote[];
-  /** Votes that count for nothing. */
-  readonly invalid?: readonly { readonly voter: number; readonly code: BallotRefusalCode }[];
-}
-
 /** A ballot without what a voter needs, with its result once it is tallied and was counted here. */
-export const ballotAnswer = (view: BallotView, time: Millis, count: Count | undefined): BallotAnswer => {
+export const ballotAnswer = (view: BallotView, time: Millis, count: Count | undefined): AnswerOf<'get_ballot'> => {
   const { question, choices, voters, closesAt, proposal } = view.question;
   const answer = {
     ballot: view.id,
@@ -69,7 +42,7 @@ export const ballotAnswer = (view: BallotView, time: Millis, count: Count | unde
 };
 
 /** An open ballot with what a voter needs, and with the votes so far. */
-export function openAnswer(view: BallotView, time: Millis, swarmId: Digest): BallotAnswer {
+export function openAnswer(view: BallotView, time: Millis, swarmId: Digest): AnswerOf<'get_ballot'> {
   const { id, value, question, casts } = view;
   const votes = toldVotes(question, openVotes(question, casts));
   return { ...ballotAnswer(view, time, undefined), paper: openBallotPaper({ swarmId, id, question: value }), votes };

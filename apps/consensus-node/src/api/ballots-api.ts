@@ -1,34 +1,46 @@
-import { type BallotQuestion, encodeQuestion, isBallotRefusal } from '@concordat/ballots';
-import { ballotRecord, type BallotRecord, openBallotRecord, type OpenBallotRecord } from '@concordat/client';
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { type BallotQuestion, encodeQuestion, isBallotRefusal, VOTER_TAGS } from '@concordat/ballots';
+import { ballotRecord, openBallotRecord } from '@concordat/client';
 import { type BallotsView, type BallotView, encodeBallotRequest } from '@concordat/consensus';
 import { ApiError } from '@concordat/nats';
-import { VALUE_BYTES_MAX } from '@concordat/protocol';
-import { Inject, Injectable } from '@nestjs/common';
+import { type Millis, VALUE_BYTES_MAX } from '@concordat/protocol';
+import { invalidFields } from '@concordat/service';
 import { type Count } from '../ballots/ballot-clerk';
 import { type KeyedBallot } from '../ballots/keyed-ballot';
-import { type BallotAnswer, ballotAnswer, openAnswer, paperOf, refusedRequest } from './ballot-answers';
-import { type CastInput, type OpenBallotInput, questionOf } from './ballot-schemas';
-import { MEMBER, type MemberPort } from './member-port';
+import { ballotAnswer, openAnswer, paperOf, refusedRequest } from './ballot-answers';
+import { type MemberPort } from './member-port';
 import { ordered } from './proposed';
-import { invalidFields, poolFull } from './refusals';
+import { poolFull } from './refusals';
 
-/** All that proves what a ballot came to. */
-export type RecordAnswer = BallotRecord | OpenBallotRecord;
+/** A question as the log has it. `now`: where its duration begins. */
+function questionOf(input: InputOf<'open_ballot'>, now: Millis): BallotQuestion {
+  const { question, choices, secrecy, rule, threshold_percent, turnout_percent, caps } = input;
+  return {
+    question,
+    choices,
+    voters: input.voters as BallotQuestion['voters'],
+    closesAt: (input.closes_at ?? now + (input.duration_ms ?? 0)) as Millis,
+    ...(secrecy === 'open' && { secrecy }),
+    ...(rule && { rule }),
+    ...(threshold_percent !== undefined && { thresholdPercent: threshold_percent }),
+    ...(turnout_percent !== undefined && { turnoutPercent: turnout_percent }),
+    ...(caps && { caps: caps.toSorted((a, b) => VOTER_TAGS.indexOf(a.tag) - VOTER_TAGS.indexOf(b.tag)) }),
+  };
+}
 
-/** Ballots (Spec §9.10): the same for every transport. All methods throw ApiErrors for what the caller did. */
-@Injectable()
+/** Ballots (Spec §9.10). All methods throw ApiErrors for what the caller did. */
 export class BallotsApi {
-  constructor(@Inject(MEMBER) private readonly member: MemberPort) {}
+  constructor(private readonly member: MemberPort) {}
 
   /** All ballots that the swarm knows of, in the order in which they were opened. */
-  list(): { readonly ballots: readonly BallotAnswer[] } {
+  list(): AnswerOf<'list_ballots'> {
     const { ballots } = this.member;
     const { logTime } = this.member.state();
     return { ballots: this.log.all.map((view) => ballotAnswer(view, logTime, ballots.countOf(view.id))) };
   }
 
   /** One ballot: with what a voter needs, and with its result once it is tallied. */
-  async get(id: string): Promise<BallotAnswer> {
+  async get(id: string): Promise<AnswerOf<'get_ballot'>> {
     const view = this.find(id);
     const { logTime } = this.member.state();
     if (!view.isSecret) return openAnswer(view, logTime, this.member.swarmId);
@@ -39,7 +51,7 @@ export class BallotsApi {
   }
 
   /** Asks a question. Answers when the swarm has it. */
-  async open(input: OpenBallotInput): Promise<BallotAnswer> {
+  async open(input: InputOf<'open_ballot'>): Promise<AnswerOf<'get_ballot'>> {
     return this.get(await this.ask(questionOf(input, this.member.now())));
   }
 
@@ -58,7 +70,7 @@ export class BallotsApi {
   /**
    * Casts a vote. A vote that does not hold is refused here, before it uses up its voter's only chance. Answers when the vote stands.
    */
-  async cast(id: string, cast: CastInput): Promise<BallotAnswer> {
+  async cast({ ballot: id, ...cast }: InputOf<'cast_vote'>): Promise<AnswerOf<'get_ballot'>> {
     const value = encodeBallotRequest({ kind: 'cast', ballot: id, ...cast });
     const keyed = this.member.ballots.keyed(this.find(id));
     this.refuse(value);
@@ -70,7 +82,7 @@ export class BallotsApi {
   }
 
   /** All that proves a ballot's result. */
-  async record(id: string): Promise<RecordAnswer> {
+  async record(id: string): Promise<AnswerOf<'get_ballot_record'>> {
     const view = this.find(id);
     const stage = view.stageAt(this.member.state().logTime);
     const keyed = this.member.ballots.keyed(view);

@@ -1,3 +1,4 @@
+import { type AnswerOf } from '@concordat/api';
 import { type RequestedChange } from '@concordat/consensus';
 import { ApiError } from '@concordat/nats';
 import {
@@ -9,67 +10,8 @@ import {
   subjectsOf,
 } from '@concordat/protocol';
 import { nativeHash } from '@concordat/crypto';
-import { unauthorised } from './approvals-header';
 import { type MemberPort } from './member-port';
-import { malformedOperation } from './refusals';
-
-/** How far a change has come: handed in, decided, or in force at the member that answers. */
-export type ChangeStatus = 'pending' | 'accepted' | 'effective';
-
-/** Answer for a change that is not decided yet: ask for its proposal. */
-export interface PendingAnswer {
-  readonly status: 'pending';
-  readonly proposal_id: string;
-  readonly node_id: string;
-}
-
-/** What all answers for decided changes say. */
-interface DecidedChange {
-  readonly status: 'accepted' | 'effective';
-  readonly proposal_id: string;
-  readonly node_id: string;
-  /** Place of the change in the log. */
-  readonly sequence: number;
-  /** Epoch from which it holds, and the first sequence of that epoch. */
-  readonly effective_epoch: number;
-  readonly first_sequence: number;
-}
-
-/** The swarm in an epoch. */
-export interface ClusterFields {
-  readonly cluster_size: number;
-  readonly byzantine_threshold: number;
-  readonly quorum: number;
-  readonly current_nodes: readonly string[];
-}
-
-/** Answer of join, leave, rotate, isolate, release and upgrade: the swarm in the epoch from which the change holds. */
-export interface MembersAnswer extends DecidedChange, ClusterFields {}
-
-/** Answer of join: with what the new node needs. */
-export interface JoinAnswer extends MembersAnswer {
-  readonly connection_params: {
-    readonly swarm: string;
-    readonly swarm_id: string;
-    /** Everything that the members of this swarm say to one another. */
-    readonly subjects: string;
-    /** Settings of the new node, besides those that every node has. */
-    readonly settings: Readonly<Record<string, string>>;
-    /** For `GENESIS_FILE`, if its swarm id is the one that the new node's operator knows. */
-    readonly genesis: Readonly<Record<string, unknown>>;
-  };
-}
-
-/** Answer of reputation/update. */
-export interface ReputationAnswer extends DecidedChange {
-  /** 0 to 1. */
-  readonly new_reputation: number;
-  /** Whether this member holds a proof against it. A score is none. */
-  readonly is_byzantine: boolean;
-}
-
-/** Answer for any change. */
-export type ChangeAnswer = PendingAnswer | MembersAnswer | JoinAnswer | ReputationAnswer;
+import { malformedOperation, unauthorised } from './refusals';
 
 /** A change that was executed and accepted. */
 export interface ExecutedChange {
@@ -87,32 +29,40 @@ function tableOf(member: MemberPort, { epoch }: RequestedChange): EpochTable {
   return table;
 }
 
-/** The answer for an accepted change. */
-export function changeAnswer(member: MemberPort, executed: ExecutedChange): ChangeAnswer {
-  const { proposalId, sequence, change, status } = executed;
-  const table = tableOf(member, change);
-  const decided: DecidedChange = {
-    status,
-    proposal_id: proposalId,
-    node_id: change.nodeId,
-    sequence,
-    effective_epoch: change.epoch,
-    first_sequence: change.boundary + 1,
+const decidedFields = ({ proposalId, sequence, change, status }: ExecutedChange) => ({
+  status,
+  proposal_id: proposalId,
+  node_id: change.nodeId,
+  sequence,
+  effective_epoch: change.epoch,
+  first_sequence: change.boundary + 1,
+});
+
+/** Tells a change with the swarm of the epoch from which it holds. */
+export const membersAnswer = (member: MemberPort, executed: ExecutedChange) => ({
+  ...decidedFields(executed),
+  ...clusterFields(new Committee(tableOf(member, executed.change), nativeHash)),
+});
+
+/** The same, with what the new member needs. */
+export const joinAnswer = (member: MemberPort, executed: ExecutedChange): AnswerOf<'add_member'> => ({
+  ...membersAnswer(member, executed),
+  connection_params: connectionParams(member, executed.change.nodeId),
+});
+
+/** Tells what a score came to. */
+export function reputationAnswer(member: MemberPort, executed: ExecutedChange): AnswerOf<'update_reputation'> {
+  const { change } = executed;
+  const reputation = tableOf(member, change).members.find(({ nodeId }) => nodeId === change.nodeId)?.reputation ?? 0;
+  return {
+    ...decidedFields(executed),
+    new_reputation: reputation / REPUTATION_ONE,
+    is_byzantine: member.swarm().byzantine.some((node) => node === change.nodeId),
   };
-  if (change.kind === 'reputation') {
-    const reputation = table.members.find(({ nodeId }) => nodeId === change.nodeId)?.reputation ?? 0;
-    return {
-      ...decided,
-      new_reputation: reputation / REPUTATION_ONE,
-      is_byzantine: member.swarm().byzantine.some((node) => node === change.nodeId),
-    };
-  }
-  const answer: MembersAnswer = { ...decided, ...clusterFields(new Committee(table, nativeHash)) };
-  return change.kind === 'join' ? { ...answer, connection_params: connectionParams(member, change.nodeId) } : answer;
 }
 
 /** The swarm that a committee is. */
-export const clusterFields = ({ n, f, quorumWeight, table }: Committee): ClusterFields => ({
+export const clusterFields = ({ n, f, quorumWeight, table }: Committee) => ({
   cluster_size: n,
   byzantine_threshold: f,
   quorum: quorumWeight,
@@ -120,7 +70,7 @@ export const clusterFields = ({ n, f, quorumWeight, table }: Committee): Cluster
 });
 
 /** What a node needs to follow the swarm. */
-export function connectionParams({ genesis, swarmId }: MemberPort, node: string): JoinAnswer['connection_params'] {
+export function connectionParams({ genesis, swarmId }: MemberPort, node: string) {
   return {
     swarm: genesis.swarm,
     swarm_id: swarmId,
@@ -152,14 +102,3 @@ export function refusedChange({ refusal, reason }: RequestedChange): ApiError {
 /** A change that was ordered but not executed. */
 export const notExecuted = (outcome: string): ApiError =>
   new ApiError(503, 'NOT_EXECUTED', `the change was ordered, but came out as ${outcome}: ask again`);
-
-/** When a caller is sent home. */
-export interface Patience {
-  /** What to wait for. */
-  readonly wait: 'decision' | 'epoch';
-  readonly timeoutMs: number;
-}
-
-/** Whether the caller got what it waited for. */
-export const isComplete = ({ status }: { readonly status: string }, { wait }: Patience): boolean =>
-  ['effective', 'observer'].includes(status) || (status === 'accepted' && wait === 'decision');

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
+import { type AnswerOf } from '@concordat/api';
 import { createJudge, nativeHash, signatureSuite } from '@concordat/crypto';
 import { epoch, fromBase64Url, purposeDigest } from '@concordat/protocol';
-import { type EvidenceEntry, type ProofAnswer } from '@concordat/service';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { signedChange } from '../testing/changes';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
@@ -26,8 +26,10 @@ describe('proofs over REST', () => {
     const response = await app.inject({ method: 'GET', url: `/api/v1/evidence${path}` });
     return { status: response.statusCode, body: response.json<Body>() };
   }
-  const listed = async (query = ''): Promise<EvidenceEntry[]> => (await get(query)).body['evidence'] as EvidenceEntry[];
-  const proofOf = async (id: string): Promise<ProofAnswer> => (await get(`/${id}`)).body as unknown as ProofAnswer;
+  const listed = async (query = ''): Promise<AnswerOf<'list_evidence'>['evidence'][number][]> =>
+    (await get(query)).body['evidence'] as AnswerOf<'list_evidence'>['evidence'][number][];
+  const proofOf = async (id: string): Promise<AnswerOf<'get_evidence'>> =>
+    (await get(`/${id}`)).body as unknown as AnswerOf<'get_evidence'>;
 
   it('a list names who is accused, of what, where, and how long the proof is, but does not hold it', async () => {
     const entries = await listed();
@@ -69,7 +71,7 @@ describe('proofs over REST', () => {
     const pages: string[][] = [];
     for (let after: string | null = ''; after !== null;) {
       const { body } = await get(`?limit=2${after === '' ? '' : `&after=${after}`}`);
-      pages.push((body['evidence'] as EvidenceEntry[]).map(({ id }) => id));
+      pages.push((body['evidence'] as AnswerOf<'list_evidence'>['evidence'][number][]).map(({ id }) => id));
       after = body['next'] as string | null;
     }
     expect(pages.map((page) => page.length)).toEqual([2, 1]);

@@ -1,34 +1,13 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import { encodeGrowth, growthIn } from '@concordat/audit-log';
 import { batchCertificate, type BatchCertificate } from '@concordat/client';
 import { type WitnessedHead } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { ApiError } from '@concordat/nats';
 import { type Sequence } from '@concordat/protocol';
-import { LongWork } from '@concordat/service';
-import { Inject, Injectable } from '@nestjs/common';
-import { MEMBER, type MemberPort } from './member-port';
+import { invalidFields, LongWork } from '@concordat/service';
+import { type MemberPort } from './member-port';
 import { ordered } from './proposed';
-import { invalidFields } from './refusals';
-import { type DecisionsInput } from './log-heads-schemas';
-
-/** Answer of `cluster.log-heads`. */
-export interface LogHeadsAnswer {
-  readonly node_id: string;
-  /** Last sequence that this member executed. */
-  readonly executed: number;
-  readonly log_heads: readonly WitnessedHead[];
-}
-
-/** Answer of `cluster.decisions`. */
-export interface DecisionsAnswer {
-  readonly node_id: string;
-  /** Last sequence that this member executed. */
-  readonly executed: number;
-  /** Oldest sequence from which on it still has all decisions. */
-  readonly oldest: number;
-  /** In order from the asked one on; none where this member does not have it. */
-  readonly decisions: readonly BatchCertificate[];
-}
 
 /** Bytes of the decisions that one answer is made of, as they are stored: the member votes on nothing while it hashes them. */
 const READ_BYTES_MAX = 256 * 1024;
@@ -37,8 +16,7 @@ const ANSWER_BYTES_MAX = 512 * 1024;
 
 const headRefused = (reason: string): ApiError => new ApiError(409, 'HEAD_REFUSED', reason);
 
-/** What members do for guards' logs (Spec §12.6): the same for every transport. All methods throw ApiErrors for what the caller did. */
-@Injectable()
+/** What members do for guards' logs (Spec §12.6). All methods throw ApiErrors for what the caller did. */
 export class LogHeadsApi {
   /** Anybody may ask for decisions: that takes a quarter of the member's time at most. */
   private readonly reading = new LongWork(3);
@@ -46,10 +24,10 @@ export class LogHeadsApi {
   /** Logs a head of which is being ordered. Only heads that would count get here: they are as few as appointed loggers. */
   private readonly underWay = new Set<string>();
 
-  constructor(@Inject(MEMBER) private readonly member: MemberPort) {}
+  constructor(private readonly member: MemberPort) {}
 
   /** The last witnessed head of each log. */
-  list(): LogHeadsAnswer {
+  list(): AnswerOf<'list_log_heads'> {
     const { nodeId } = this.member;
     return { node_id: nodeId, executed: this.member.state().executed, log_heads: this.member.logHeads().all };
   }
@@ -74,11 +52,14 @@ export class LogHeadsApi {
   }
 
   /** Certificates of whole batches, for whoever follows the log without its content. */
-  decisions(input: DecisionsInput): Promise<DecisionsAnswer> {
+  decisions(input: InputOf<'list_batch_certificates'>): Promise<AnswerOf<'list_batch_certificates'>> {
     return this.reading.run(() => this.read(input));
   }
 
-  private async read({ from, limit }: DecisionsInput): Promise<DecisionsAnswer> {
+  private async read({
+    from,
+    limit,
+  }: InputOf<'list_batch_certificates'>): Promise<AnswerOf<'list_batch_certificates'>> {
     const { nodeId, epochs } = this.member;
     const { executed, oldest } = this.member.state();
     const decisions: BatchCertificate[] = [];

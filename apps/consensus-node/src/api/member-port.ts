@@ -105,6 +105,3 @@ export interface MemberPort {
   /** What to expect of a decision's duration before anything was decided. */
   readonly expectedMs: number;
 }
-
-/** Injection token of the MemberPort. */
-export const MEMBER = Symbol('member');

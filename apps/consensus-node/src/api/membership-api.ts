@@ -1,39 +1,39 @@
-import { certifiedState, epochChainToJson, type CertifiedState, type EpochChainJson } from '@concordat/client';
+import { type AnswerOf, type InputOf, SIGNATURE_HEADER } from '@concordat/api';
+import { certifiedState, type CertifiedState } from '@concordat/client';
 import {
   type Approval,
   encodeSystemRequest,
   highestNonceIn,
   isRefusal,
   type Operation,
+  type OperationKind,
+  parseApprovalsText,
   parseOperation,
   parseSystemRequest,
-  type OperationKind,
   type RequestedChange,
 } from '@concordat/consensus';
-import { type Epoch, VALUE_BYTES_MAX } from '@concordat/protocol';
+import { VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type ExecutedEnvelope } from '@concordat/replica-host';
-import { Inject, Injectable } from '@nestjs/common';
+import { type Call, invalidFields } from '@concordat/service';
 import { ApiError } from '@concordat/nats';
-import { type Approver } from '../access/local-operator';
-import { approvalsOf } from './approvals-header';
-import { checkCapacity } from './capacity';
-import { type ChangeAnswer, changeAnswer, notExecuted, type Patience, refusedChange } from './change-answers';
-import { MEMBER, type MemberPort } from './member-port';
-import { isObserver, type ObserverAnswer, registerObserver } from './observers';
-import { outcomeIn, proposed, WAIT_SLACK_MS } from './proposed';
-import { malformedOperation } from './refusals';
-import { type EpochsInput } from './membership-schemas';
+import { type LocalOperator } from '../access/local-operator';
+import { type ExecutedChange, joinAnswer, notExecuted, refusedChange } from './change-answers';
+import { type MemberPort } from './member-port';
+import { isObserver, registerObserver } from './observers';
+import { checkCapacity, outcomeIn, proposed, WAIT_SLACK_MS } from './proposed';
+import { malformedOperation, unauthorised } from './refusals';
 
-/** Changes of the member table (Spec §7): the same for every transport. All methods throw ApiErrors for what the caller did. */
-@Injectable()
+/** What a caller waits for, and how long. */
+type Patience = InputOf<'add_member'>;
+type Pending = Extract<AnswerOf<'add_member'>, { status: 'pending' }>;
+
+/** Changes of the member table (Spec §7). All methods throw ApiErrors for what the caller did. */
 export class MembershipApi {
-  constructor(@Inject(MEMBER) private readonly member: MemberPort) {}
-
-  /** The changes of epochs that this member knows, with their proofs. */
-  epochs({ after, limit }: EpochsInput): EpochChainJson {
-    const { epochs, swarmId } = this.member;
-    return epochChainToJson(epochs, swarmId, after as Epoch, limit);
-  }
+  constructor(
+    private readonly member: MemberPort,
+    /** Signs for callers on this machine; in local swarms alone. */
+    private readonly operator?: LocalOperator,
+  ) {}
 
   /** The newest state that a quorum certified: it needs no quorum any more. Throws an ApiError before the first. */
   certified(): CertifiedState {
@@ -42,18 +42,30 @@ export class MembershipApi {
     throw new ApiError(404, 'NO_CHECKPOINT', 'this member knows of no stable checkpoint yet');
   }
 
-  /**
-   * Has a change ordered and answers with what it came to, or with `pending` when that is not known in time. `body` is the
-   * operation without its kind, `header` its approvals. Without them `approver` signs, where there is one; a nonce may then be left out.
-   */
-  async change(
-    kind: OperationKind,
-    body: unknown,
-    header: string | undefined,
-    patience: Patience,
-    approver?: Approver,
-  ): Promise<ChangeAnswer | ObserverAnswer> {
-    if (kind === 'join' && isObserver(body, header)) return registerObserver(this.member, body, patience.timeoutMs);
+  /** A node becomes a member, or an observer. */
+  async join(patience: Patience, call: Call): Promise<AnswerOf<'add_member'>> {
+    if (!isObserver(call.document, call.header(SIGNATURE_HEADER)))
+      return this.change('join', joinAnswer)(patience, call);
+    const answer = await registerObserver(this.member, call.document, patience.timeout_ms);
+    if (answer.status === 'pending') call.http?.reply.status(202);
+    return answer;
+  }
+
+  /** The handler of one kind of change: it answers with what `tell` makes of it, or with `pending` when that is not known in time. */
+  change<Answer>(kind: OperationKind, tell: (member: MemberPort, executed: ExecutedChange) => Answer) {
+    return async (patience: Patience, call: Call): Promise<Answer | Pending> => {
+      const reached = await this.order(kind, patience, call);
+      const isComplete =
+        reached.status === 'effective' || (reached.status === 'accepted' && patience.wait === 'decision');
+      if (!isComplete) call.http?.reply.status(202);
+      return reached.status === 'pending' ? reached : tell(this.member, reached);
+    };
+  }
+
+  /** The document is the operation without its kind. Without approvals the local operator signs, where it may; a nonce may then be left out. */
+  private async order(kind: OperationKind, patience: Patience, call: Call): Promise<ExecutedChange | Pending> {
+    const [body, header] = [call.document, call.header(SIGNATURE_HEADER)];
+    const approver = call.http && this.operator?.for(call.http.request);
     if (approver === undefined || header !== undefined)
       return this.ask(
         requestOf(kind, body, () => approvalsOf(header)),
@@ -74,22 +86,22 @@ export class MembershipApi {
     }
   }
 
-  private async ask({ value, nodeId }: OrderedChange, patience: Patience): Promise<ChangeAnswer> {
-    const untilMs = this.member.monotonicMs() + patience.timeoutMs + WAIT_SLACK_MS;
+  private async ask({ value, nodeId }: OrderedChange, patience: Patience): Promise<ExecutedChange | Pending> {
+    const untilMs = this.member.monotonicMs() + patience.timeout_ms + WAIT_SLACK_MS;
     checkCapacity(this.member, true);
     const { proposalId, submission, requestIndex } = await proposed(this.member, {
       ...{ value, category: 'system', priority: 'critical' },
-      timeoutMs: patience.timeoutMs,
+      timeoutMs: patience.timeout_ms,
     });
     const executed = await this.member.proposals.executionOf(submission, untilMs);
-    const pending: ChangeAnswer = { status: 'pending', proposal_id: proposalId, node_id: nodeId };
+    const pending: Pending = { status: 'pending', proposal_id: proposalId, node_id: nodeId };
     if (executed === undefined) return pending;
     const change = changeIn(executed, requestIndex);
     if (change === undefined) return pending;
     if (!change.accepted) throw refusedChange(change);
     const begun = patience.wait === 'epoch' && (await this.member.epochBegun(change.epoch, untilMs));
     const status = begun || this.member.committee.epoch >= change.epoch ? 'effective' : 'accepted';
-    return changeAnswer(this.member, { proposalId, sequence: executed.block.sequence, change, status });
+    return { proposalId, sequence: executed.block.sequence, change, status };
   }
 }
 
@@ -102,6 +114,15 @@ interface OrderedChange {
 const NONCE_TRIES = 3;
 
 const isObject = (body: unknown): body is object => typeof body === 'object' && body !== null && !Array.isArray(body);
+
+/** The approvals in the header's value. Whether they hold is judged where the change is executed. Throws an ApiError. */
+function approvalsOf(header: string | undefined): Approval[] {
+  if (header === undefined || header.trim() === '')
+    throw unauthorised(`the header ${SIGNATURE_HEADER} is missing: an operator or a quorum of members must sign`);
+  const approvals = parseApprovalsText(header);
+  if (isRefusal(approvals)) throw invalidFields([{ field: SIGNATURE_HEADER, message: approvals.refused }]);
+  return approvals;
+}
 
 /** The request that is ordered, which every member can read. Throws an ApiError. */
 function requestOf(

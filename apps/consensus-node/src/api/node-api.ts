@@ -1,106 +1,82 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { type AnswerOf, type InputOf, TIMEOUT_MS } from '@concordat/api';
+import { isRefusal, parseSystemRequest } from '@concordat/consensus';
 import {
+  CATEGORIES,
+  type Category,
+  cursorText,
   isRejection,
-  proposalId,
+  MEMBER_CATEGORIES,
   noOutcomes,
+  ORDINARY_CATEGORIES,
   OUTCOME_NAMES,
-  type OutcomeName,
+  parseCursor,
+  proposalId,
   utf8Bytes,
   utf8Text,
 } from '@concordat/protocol';
-import {
-  cursorText,
-  type ExecutedEnvelope,
-  parseCursor,
-  readHistory,
-  settledRequest,
-  statusOf,
-  type Submission,
-} from '@concordat/replica-host';
-import {
-  type AcceptedAnswer,
-  type AnswerContext,
-  consensusAnswer,
-  type DecidedAnswer,
-  type HistoryEntry,
-  historyEntry,
-  type UndecidedAnswer,
-} from './answers';
-import { checkCapacity } from './capacity';
-import { LEFT_OUT } from './history-scope';
-import { MEMBER, type MemberPort } from './member-port';
-import { WAIT_SLACK_MS } from './proposed';
-import { prunedProposal, refusalOf, translated, unknownProposal } from './refusals';
-import { refuseBareSystemRequest } from './system-requests';
-import { type HistoryInput, type ProposeInput, TIMEOUT_MIN_MS } from './schemas';
-import {
-  clusterStatusAnswer,
-  type ClusterStatusAnswer,
-  healthAnswer,
-  type HealthAnswer,
-  historySums,
-  type HistorySums,
-} from './status-answers';
+import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/replica-host';
+import { type AnswerContext, consensusAnswer, historyEntry } from './answers';
+import { BallotsApi } from './ballots-api';
+import { type MemberPort } from './member-port';
+import { checkCapacity, WAIT_SLACK_MS } from './proposed';
+import { prunedProposal, refusalOf, translated, unauthorised, unknownProposal } from './refusals';
+import { historySums } from './status-answers';
 import { Unanimity } from './unanimity';
-import { whyAnswer, type WhyAnswer } from './why-answer';
-
-/** Answer of propose with wait: what was accepted, and what became of it. */
-export type ProposeAnswer = AcceptedAnswer | (AcceptedAnswer & (DecidedAnswer | UndecidedAnswer));
-
-/** Answer of history. */
-export interface HistoryAnswer extends HistorySums {
-  readonly recent_decisions: readonly HistoryEntry[];
-  readonly next_cursor: string | null;
-}
-
-/** Answer of submit: a client's own envelope. */
-export interface SubmitAnswer extends Omit<AcceptedAnswer, 'proposal_id'> {
-  readonly first_proposal_id: string;
-  readonly last_proposal_id: string;
-  readonly requests: number;
-  /** What became of all of it; `partial` when its requests fared differently, `active` when it is not decided yet. */
-  readonly status: 'active' | 'decided' | 'expired' | 'rejected' | 'partial';
-  readonly sequence?: number;
-  readonly view?: number;
-  readonly duration_ms?: number | null;
-  /** Requests by what executing them came to. */
-  readonly outcomes?: Readonly<Record<OutcomeName, number>>;
-}
+import { whyAnswer } from './why-answer';
 
 const SUBMIT_WAIT_MAX_MS = 120_000;
 const HISTORY_VALUE_BYTES_MAX = 256 * 1024;
 const HISTORY_BLOCKS_MAX = 1_000;
 
-/** What every transport answers: REST and NATS call the same methods. All throw ApiErrors for what the caller did. */
-@Injectable()
+const ORDINARY: ReadonlySet<Category> = new Set(ORDINARY_CATEGORIES);
+
+/** Categories that a history leaves out. */
+const LEFT_OUT: Readonly<Record<InputOf<'get_history'>['scope'], ReadonlySet<Category>>> = {
+  proposals: new Set(CATEGORIES.filter((category) => !ORDINARY.has(category))),
+  requests: new Set(MEMBER_CATEGORIES),
+  all: new Set(),
+};
+
+/** A system request without approvals changes nothing: whoever hands one in meant another address. Throws an ApiError. */
+function refuseBareSystemRequest(value: Uint8Array): void {
+  const request = parseSystemRequest(value);
+  if (!isRefusal(request)) return;
+  throw unauthorised(
+    `category system is for changes of the member table, with approvals (${request.refused}): use /api/v1/cluster/join and its like`,
+  );
+}
+
+/** Takes proposals, and tells what became of them. All methods throw ApiErrors for what the caller did. */
 export class NodeApi {
-  constructor(
-    @Inject(MEMBER) private readonly member: MemberPort,
-    private readonly unanimity: Unanimity,
-  ) {}
+  private readonly unanimity: Unanimity;
+
+  constructor(private readonly member: MemberPort) {
+    this.unanimity = new Unanimity(member, new BallotsApi(member));
+  }
 
   /**
    * Hands a proposal in; with `wait` answers when it is decided, or its deadline has passed. Where all members must approve it, they are
    * asked first, and what they do not approve is never ordered. `traceparent`: what led to it, as W3C Trace Context writes it.
    */
-  async propose(input: ProposeInput, wait: boolean, traceparent?: string): Promise<ProposeAnswer> {
+  async propose(input: InputOf<'propose'>, traceparent?: string): Promise<AnswerOf<'propose'>> {
     const receivedAt = this.member.clock();
-    const answer = await this.take(input, wait);
+    const answer = await this.take(input);
     this.member.traces?.answered(answer.proposal_id, receivedAt, traceparent);
     return answer;
   }
 
-  private async take(input: ProposeInput, wait: boolean): Promise<ProposeAnswer> {
-    if (!input.require_unanimous) return this.order(input, wait);
+  private async take(input: InputOf<'propose'>): Promise<AnswerOf<'propose'>> {
+    if (!input.require_unanimous) return this.order(input);
     checkCapacity(this.member, true);
     const { ballot, isApproved, leftMs } = await this.unanimity.ask(input);
     // Nothing will be ordered, whatever this member has still to learn of the votes.
     if (!isApproved) return { ...this.prospects(), ...(await this.consensus(ballot)), status: 'rejected' };
-    const timeout_ms = Math.max(TIMEOUT_MIN_MS, leftMs);
-    return { ...(await this.order({ ...input, timeout_ms }, wait)), approved_in: ballot };
+    const timeout_ms = Math.max(TIMEOUT_MS.min, leftMs);
+    return { ...(await this.order({ ...input, timeout_ms })), approved_in: ballot };
   }
 
-  private async order(input: ProposeInput, wait: boolean): Promise<ProposeAnswer> {
+  private async order(input: InputOf<'propose'>): Promise<AnswerOf<'propose'>> {
+    const { wait } = input;
     const isSystem = input.category === 'system';
     // Members read this one, and take it in one way of writing only.
     const value = isSystem ? utf8Bytes(JSON.stringify(JSON.parse(utf8Text(input.value.bytes)))) : input.value.bytes;
@@ -119,10 +95,10 @@ export class NodeApi {
         throw translated(thrown);
       });
     if (isRejection(accepted)) throw refusalOf(accepted);
-    const answer: AcceptedAnswer = {
+    const answer = {
       proposal_id: accepted.proposalId,
       ...this.prospects(),
-      ...(input.value.isCompacted ? { value_compacted: true } : {}),
+      ...(input.value.isCompacted ? { value_compacted: true as const } : {}),
     };
     if (!wait) return answer;
     const untilMs = this.member.monotonicMs() + input.timeout_ms + WAIT_SLACK_MS;
@@ -131,7 +107,7 @@ export class NodeApi {
   }
 
   /** Takes a client's own envelope; with `wait` answers when it is decided. Handing it in twice is the same as once. */
-  async submit(bytes: Uint8Array, wait: boolean): Promise<SubmitAnswer> {
+  async submit(bytes: Uint8Array, wait: boolean): Promise<AnswerOf<'submit_envelope'>> {
     checkCapacity(this.member, wait);
     const accepted = await this.member.gateway.submit(bytes).catch((thrown: unknown) => {
       throw translated(thrown);
@@ -145,7 +121,7 @@ export class NodeApi {
   }
 
   /** What became of a proposal. */
-  async consensus(id: string): Promise<DecidedAnswer | UndecidedAnswer> {
+  async consensus(id: string): Promise<AnswerOf<'get_proposal'>> {
     const found = await this.member.lookup.find(id);
     if (found === undefined) throw unknownProposal(id, this.member.decisions.gaps);
     if (found.status === 'pruned') throw prunedProposal(id, found.sequence);
@@ -154,7 +130,7 @@ export class NodeApi {
   }
 
   /** Why a proposal is not decided. */
-  async why(id: string): Promise<WhyAnswer> {
+  async why(id: string): Promise<AnswerOf<'explain_proposal'>> {
     const found = await this.member.lookup.find(id);
     if (found === undefined) throw unknownProposal(id, this.member.decisions.gaps);
     if (found.status === 'pruned') throw prunedProposal(id, found.sequence);
@@ -162,7 +138,7 @@ export class NodeApi {
   }
 
   /** The latest decisions in a scope, newest first, and sums over everything that was ever decided. */
-  async history({ limit, cursor, scope }: HistoryInput): Promise<HistoryAnswer> {
+  async history({ limit, cursor, scope }: InputOf<'get_history'>): Promise<AnswerOf<'get_history'>> {
     const { decisions } = this.member;
     const sums = historySums(decisions.statistics);
     const from = cursor === undefined ? undefined : parseCursor(cursor);
@@ -179,17 +155,7 @@ export class NodeApi {
     };
   }
 
-  /** The swarm as this member sees it. */
-  clusterStatus(): ClusterStatusAnswer {
-    return clusterStatusAnswer(this.member);
-  }
-
-  /** How this member is. */
-  health(): HealthAnswer {
-    return healthAnswer(this.member);
-  }
-
-  private prospects(): Omit<AcceptedAnswer, 'proposal_id'> {
+  private prospects() {
     const { committee, proposals, expectedMs } = this.member;
     const { view, leader } = this.member.state();
     return {
@@ -204,7 +170,7 @@ export class NodeApi {
     id: string,
     executed: ExecutedEnvelope | undefined,
     requestIndex: number,
-  ): Promise<DecidedAnswer | UndecidedAnswer> {
+  ): Promise<AnswerOf<'get_proposal'>> {
     const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);
     return settled === undefined ? this.consensus(id) : consensusAnswer(settled, this.context());
   }
@@ -220,7 +186,7 @@ export class NodeApi {
     lastId: string,
     requests: number,
     executed: ExecutedEnvelope | undefined,
-  ): SubmitAnswer {
+  ): AnswerOf<'submit_envelope'> {
     const answer = { first_proposal_id: firstId, last_proposal_id: lastId, requests, ...this.prospects() };
     if (executed === undefined) return { ...answer, status: 'active' };
     const outcomes = noOutcomes();

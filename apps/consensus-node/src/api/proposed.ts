@@ -1,12 +1,22 @@
+import { TIMEOUT_MS } from '@concordat/api';
 import { isRejection, OUTCOME_NAMES, type OutcomeName } from '@concordat/protocol';
 import { type AcceptedProposal, type ExecutedEnvelope, type Proposal } from '@concordat/replica-host';
-import { checkCapacity } from './capacity';
 import { type MemberPort } from './member-port';
-import { refusalOf, translated } from './refusals';
-import { TIMEOUT_DEFAULT_MS } from './schemas';
+import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 
 /** How much longer than its deadline in log time a caller waits: the deadline itself is found out by ordering. */
 export const WAIT_SLACK_MS = 2_000;
+
+/** Throws an ApiError while this member could promise nothing, or has no room for a caller that waits. */
+export function checkCapacity(member: MemberPort, wait: boolean): void {
+  if (member.isLeaving) throw leaving();
+  const swarm = member.swarm();
+  if (!swarm.reachesQuorum) {
+    const { committee } = member;
+    throw noQuorum(committee.weightOf(swarm.connectivity.inReach), committee.quorumWeight);
+  }
+  if (wait && !member.proposals.hasRoomForWaiter) throw poolFull('as many callers wait here as may');
+}
 
 /** Hands in a request of the member's own form, with nothing but its value. Throws an ApiError when it is not taken. */
 export async function proposed(
@@ -27,7 +37,7 @@ export async function ordered(
   member: MemberPort,
   category: Proposal['category'],
   value: Uint8Array,
-  timeoutMs = TIMEOUT_DEFAULT_MS,
+  timeoutMs: number = TIMEOUT_MS.default,
 ): Promise<{ readonly proposalId: string; readonly outcome: OutcomeName | undefined }> {
   checkCapacity(member, true);
   const untilMs = member.monotonicMs() + timeoutMs + WAIT_SLACK_MS;

@@ -1,14 +1,8 @@
 import { ApiError } from '@concordat/nats';
 import { type Rejection, type RejectionCode } from '@concordat/protocol';
 import { HostStoppedError } from '@concordat/replica-host';
-import { invalidFields, parsed } from '@concordat/service';
+import { invalidFields } from '@concordat/service';
 import { type Gap } from '@concordat/storage';
-import { z } from 'zod';
-
-export { invalidFields, parsed };
-
-/** Any JSON object: whoever takes it reads it. */
-export const jsonObject = z.record(z.string(), z.unknown(), 'must be a JSON object');
 
 /** 400 for a change of the member table: `reason` begins with the path of the wrong field. */
 export function malformedOperation(reason: string): ApiError {
@@ -72,3 +66,6 @@ export const leaving = (): ApiError =>
 
 /** What a stopped host throws is 503; anything else stays what it is. */
 export const translated = (thrown: unknown): unknown => (thrown instanceof HostStoppedError ? stopping() : thrown);
+
+/** 403: nobody who may ask for it has signed it. */
+export const unauthorised = (message: string): ApiError => new ApiError(403, 'UNAUTHORISED', message);

@@ -1,10 +1,10 @@
+import { type AnswerOf, bytes, jsonObject, OPERATIONS } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import {
   type Digest,
   encodeMessage,
   type EngineName,
   type Epoch,
-  isId,
   type MessageKind,
   type Rejection,
   type RejectionCode,
@@ -12,11 +12,9 @@ import {
   type Signed,
   type View,
 } from '@concordat/protocol';
-import { Inject, Injectable } from '@nestjs/common';
+import { parsed } from '@concordat/service';
 import { z } from 'zod';
-import { MEMBER, type MemberPort } from './member-port';
-import { jsonObject, parsed } from './refusals';
-import { base64UrlText, integer } from './schemas';
+import { type MemberPort } from './member-port';
 
 /** What members call their votes, by engine and phase. */
 const VOTES: Readonly<Record<EngineName, Readonly<Record<'prepare' | 'commit', MessageKind | undefined>>>> = {
@@ -25,32 +23,8 @@ const VOTES: Readonly<Record<EngineName, Readonly<Record<'prepare' | 'commit', M
 };
 const VIEW_CHANGES: readonly MessageKind[] = ['viewChange', 'timeout'];
 
-const count = integer(0, Number.MAX_SAFE_INTEGER);
-
-/** A member's vote in JSON: each field is one of the signed message (Spec, Appendix A.1). Whatever else stands there, such as a weight, counts for nothing. */
-export const voteBody = z.object(
-  {
-    voter: z.string('must be text').refine(isId, 'must be [A-Za-z0-9_-]{1,63}'),
-    phase: z.enum(['prepare', 'commit'], 'must be prepare or commit'),
-    epoch: count,
-    view: count,
-    sequence: count,
-    digest: z.string('must be text').regex(/^[0-9a-f]{64}$/, 'must be a digest in lower-case hexadecimal'),
-    signature: base64UrlText,
-    /** Where certificates are aggregates. */
-    share: base64UrlText.optional(),
-  },
-  'must be a JSON object',
-);
-const viewChangeBody = z.object({ message: base64UrlText }, 'must be a JSON object');
-
-/** Answer of vote: it is on its way to the other members. Whether it counts, each of them finds by itself. */
-export interface RelayedAnswer {
-  readonly status: 'relayed';
-  readonly voter: string;
-  readonly view: number;
-  readonly sequence: number;
-}
+const voteBody = OPERATIONS.relay_vote.document;
+const viewChangeBody = z.object({ message: bytes() }, 'must be a JSON object');
 
 const REFUSALS: Partial<Record<RejectionCode, readonly [status: number, code: string]>> = {
   not_a_member: [403, 'UNKNOWN_VOTER'],
@@ -67,17 +41,18 @@ function refusalOf({ code, reason }: Rejection): ApiError {
   return new ApiError(status, name, reason, { reason: code });
 }
 
-const hasText = (body: Readonly<Record<string, unknown>>, field: string): boolean =>
-  typeof body[field] === 'string' && body[field] !== '';
+const hasText = (body: unknown, field: string): boolean => {
+  const given: unknown = Reflect.get(parsed(jsonObject, body), field);
+  return typeof given === 'string' && given !== '';
+};
 
 /** Takes what members have signed and brings it to the others, for those that reach this one and not the broker. All methods throw ApiErrors. */
-@Injectable()
 export class RelayApi {
-  constructor(@Inject(MEMBER) private readonly member: MemberPort) {}
+  constructor(private readonly member: MemberPort) {}
 
   /** A member's PREPARE or COMMIT, or its vote for a block. */
-  vote(body: unknown): RelayedAnswer {
-    if (!hasText(parsed(jsonObject, body), 'signature'))
+  vote(body: unknown): AnswerOf<'relay_vote'> {
+    if (!hasText(body, 'signature'))
       throw new ApiError(401, 'VOTE_UNSIGNED', 'only votes that a member has signed count: signature is missing');
     const { voter, phase, epoch, view, sequence, digest, signature, share } = parsed(voteBody, body);
     const { committee } = this.member;
@@ -94,7 +69,7 @@ export class RelayApi {
 
   /** A member's VIEW-CHANGE or TIMEOUT: the whole message (Spec, Appendix A.1) as base64url in `message`. */
   viewChange(body: unknown): { readonly status: 'relayed' } {
-    if (!hasText(parsed(jsonObject, body), 'message'))
+    if (!hasText(body, 'message'))
       throw new ApiError(
         401,
         'VIEW_CHANGE_UNSIGNED',

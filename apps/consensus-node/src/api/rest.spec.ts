@@ -421,7 +421,7 @@ describe('the REST interface', () => {
   it('hands on what a validator is to judge', async () => {
     const body = { format: 'concordat.decision.v1' };
     const answer = await call('POST', '/api/v1/validate/certificate', body);
-    expect(answer).toMatchObject({ status: 200, body: { kind: 'certificate', question: body } });
+    expect(answer).toMatchObject({ status: 200, body: { kind: 'certificate', details: { question: body } } });
     const refused = await call('POST', '/api/v1/validate/opinion', body);
     expect(refused).toMatchObject({ status: 400, body: { error: { details: [{ field: 'kind' }] } } });
   });

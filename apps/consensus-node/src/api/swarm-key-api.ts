@@ -1,3 +1,4 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import {
   buildDecisionCertificate,
   checkpointProof,
@@ -12,25 +13,15 @@ import {
 import { nativeHash } from '@concordat/crypto';
 import { ApiError } from '@concordat/nats';
 import { type Sequence, toBase64Url } from '@concordat/protocol';
-import { Inject, Injectable } from '@nestjs/common';
 import { type SwarmSignature, type SwarmStatement } from '../swarm-key/swarm-keys';
-import { MEMBER, type MemberPort } from './member-port';
+import { type MemberPort } from './member-port';
 import { prunedProposal, unknownProposal } from './refusals';
-import { type SignInput } from './swarm-key-schemas';
-
-/** A member's part of the swarm's signature. */
-export interface PartAnswer {
-  readonly node_id: string;
-  /** 96 bytes, base64url. */
-  readonly signature: string;
-}
 
 const unknownSequence = (message: string): ApiError => new ApiError(404, 'UNKNOWN_SEQUENCE', message);
 
-/** What the members sign with the key that they share (Spec §9.9): the same for every transport. */
-@Injectable()
+/** What the members sign with the key that they share (Spec §9.9). */
 export class SwarmKeyApi {
-  constructor(@Inject(MEMBER) private readonly member: MemberPort) {}
+  constructor(private readonly member: MemberPort) {}
 
   /** The key of this epoch with its certificate. Throws an ApiError while there is none. */
   key(): SwarmKeyJson {
@@ -86,7 +77,7 @@ export class SwarmKeyApi {
    * This member's part of the signature under what it knows of a sequence. It is asked for a place and never told what to sign, so
    * whoever asks gets the truth signed and nothing else.
    */
-  async part({ epoch, sequence, what }: SignInput): Promise<PartAnswer> {
+  async part({ epoch, sequence, what }: InputOf<'get_partial_signature'>): Promise<AnswerOf<'get_partial_signature'>> {
     const statement = what === 'decision' ? await this.decisionAt(sequence) : this.checkpointAt(sequence);
     const part = this.member.swarmKeys.partOf(epoch, statement);
     if (part === undefined) throw this.notMade();

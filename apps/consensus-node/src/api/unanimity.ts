@@ -1,3 +1,4 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import {
   APPROVAL_CHOICES,
   ballotOutcome,
@@ -10,14 +11,11 @@ import { openVotes, type ToldVote, toldVotes } from '@concordat/client';
 import { type BallotView } from '@concordat/consensus';
 import { type Millis } from '@concordat/protocol';
 import { proposerOf, type SettledRequest } from '@concordat/replica-host';
-import { Inject, Injectable } from '@nestjs/common';
 import { TURN_MS } from '../ballots/member-ballots';
-import { type UndecidedAnswer } from './answers';
 import { BallotsApi } from './ballots-api';
-import { MEMBER, type MemberPort } from './member-port';
+import { type MemberPort } from './member-port';
 import { WAIT_SLACK_MS } from './proposed';
 import { notSupported, prunedProposal, stopping } from './refusals';
-import { type ProposeInput } from './schemas';
 
 /** What came of asking all members. */
 export interface Approval {
@@ -35,15 +33,14 @@ const isApproved = ({ question, casts }: BallotView): boolean =>
   ballotOutcome(question, countChoices(question, openVotes(question, casts))).status === 'approved';
 
 /** `require_unanimous` of a proposal (Spec §9.10): before it is ordered, every member whose votes count must have approved it. */
-@Injectable()
 export class Unanimity {
   constructor(
-    @Inject(MEMBER) private readonly member: MemberPort,
+    private readonly member: MemberPort,
     private readonly ballots: BallotsApi,
   ) {}
 
   /** Asks all members, and waits until they have spoken or the proposal's time is over. Throws an ApiError where they cannot be asked. */
-  async ask({ value, category, timeout_ms: timeoutMs }: ProposeInput): Promise<Approval> {
+  async ask({ value, category, timeout_ms: timeoutMs }: InputOf<'propose'>): Promise<Approval> {
     const { member } = this;
     if (member.ballots.log === undefined)
       throw notSupported('require_unanimous', 'needs members that sign with Ed25519, so that they can vote');
@@ -80,7 +77,7 @@ export class Unanimity {
    * What became of a value that all must approve, asked for by the id of its ballot; undefined for any other request. That they did approve
    * it does not say that it was ordered: then it has a proposal of its own. Throws an ApiError when the ballot is forgotten.
    */
-  fateOf({ proposalId, envelope, request, block }: SettledRequest): UndecidedAnswer | undefined {
+  fateOf({ proposalId, envelope, request, block }: SettledRequest): AnswerOf<'get_proposal'> | undefined {
     const question = request.category === 'ballot' ? parseQuestion(request.value) : undefined;
     if (question === undefined || isBallotRefusal(question) || question.proposal === undefined) return undefined;
     const ballot = this.find(proposalId);

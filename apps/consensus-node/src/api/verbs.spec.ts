@@ -1,19 +1,20 @@
 import 'reflect-metadata';
+import { ANSWER_HEADER, verbsOf } from '@concordat/api';
 import { EPOCH_CHAIN_FORMAT, SIGNATURE_HEADER } from '@concordat/client';
+import { ApiModule } from '@concordat/service';
 import { NestFactory } from '@nestjs/core';
 import { type CustomTransportStrategy, type MessageHandler, Server } from '@nestjs/microservices';
 import { type INestMicroservice, type NestApplicationOptions } from '@nestjs/common';
 import { ApiError, NATS_SERVICE, ServiceContext, ServiceErrorFilter, type VerbExtras } from '@concordat/nats';
 import { type Operation } from '@concordat/consensus';
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
-import { API_VERBS, asciiBytes, JsonText, millis, toBase64Url, writeJson } from '@concordat/protocol';
+import { asciiBytes, JsonText, millis, toBase64Url, writeJson } from '@concordat/protocol';
 import { createMetrics } from '@concordat/telemetry';
 import { firstValueFrom, from, isObservable, mergeMap, of } from 'rxjs';
-import { AppModule } from '../app.module';
 import { voterKey, withBallots } from '../testing/ballot-swarm';
 import { proven, signedChange } from '../testing/changes';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
-import { ANSWER_HEADER } from './verbs.controller';
+import { memberHandlers } from './handlers';
 
 /** Takes the handlers that Nest finds, and calls them as the NATS transport does. */
 class Captured extends Server implements CustomTransportStrategy {
@@ -59,7 +60,11 @@ describe('the verbs', () => {
   beforeEach(async () => {
     member = new FakeMember();
     api = new Captured();
-    const module = AppModule.of(member, createMetrics(undefined, { processMetrics: false }));
+    const module = ApiModule.of(
+      'member',
+      { handlers: memberHandlers(member), metrics: createMetrics(undefined, { processMetrics: false }) },
+      () => [],
+    );
     const options: Pick<NestApplicationOptions, 'logger'> & { strategy: Captured } = {
       strategy: api,
       logger: false,
@@ -86,7 +91,7 @@ describe('the verbs', () => {
     }).bytes;
 
   it('are all there, and submit takes bytes', () => {
-    for (const verb of API_VERBS)
+    for (const verb of verbsOf('member'))
       expect((api.handlerOf(verb).extras as VerbExtras).raw ?? false).toBe(verb === 'submit');
   });
 
@@ -168,12 +173,14 @@ describe('the verbs', () => {
   });
 
   const bad: readonly [string, unknown, number, string, string?][] = [
-    ...API_VERBS.filter((verb) => verb !== 'submit').flatMap((verb): [string, unknown, number, string, string?][] => [
-      [verb, null, 400, 'INVALID_FIELD', 'body'],
-      [verb, 7, 400, 'INVALID_FIELD', 'body'],
-      [verb, 'text', 400, 'INVALID_FIELD', 'body'],
-      [verb, [], 400, 'INVALID_FIELD', 'body'],
-    ]),
+    ...verbsOf('member')
+      .filter((verb) => verb !== 'submit')
+      .flatMap((verb): [string, unknown, number, string, string?][] => [
+        [verb, null, 400, 'INVALID_FIELD', 'body'],
+        [verb, 7, 400, 'INVALID_FIELD', 'body'],
+        [verb, 'text', 400, 'INVALID_FIELD', 'body'],
+        [verb, [], 400, 'INVALID_FIELD', 'body'],
+      ]),
     ['propose', {}, 400, 'INVALID_FIELD', 'value'],
     ['evidence', { id: 'x' }, 400, 'INVALID_FIELD', 'id'],
     ['evidence', { limit: 101 }, 400, 'INVALID_FIELD', 'limit'],

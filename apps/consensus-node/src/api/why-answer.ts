@@ -1,3 +1,4 @@
+import { type AnswerOf } from '@concordat/api';
 import {
   type AwaitedTimer,
   elapsedMs,
@@ -8,44 +9,11 @@ import {
   whyWaiting,
 } from '@concordat/replica-host';
 import { type MemberPort } from './member-port';
-import { type LinkAnswer } from './status-answers';
-
-/** Answer of why: what a proposal waits for, or what became of it. */
-export interface WhyAnswer {
-  readonly proposal_id: string;
-  readonly status: Why['status'];
-  readonly phase: string;
-  readonly view: number;
-  readonly leader: string;
-  /** Null while no leader has proposed it, as far as this member knows. */
-  readonly sequence: number | null;
-  /** Members that have done what a quorum must do next. */
-  readonly have: { readonly members: readonly string[]; readonly weight: number };
-  /** Weight of a quorum. */
-  readonly need: number;
-  readonly missing: readonly { readonly node_id: string; readonly state: string; readonly why: string }[];
-  readonly links_down: readonly LinkAnswer[];
-  /** Null while nothing waits for a leader. */
-  readonly timer: TimerAnswer | null;
-  readonly reasons: readonly string[];
-  readonly what_would_help: readonly string[];
-}
-
-/** What runs out when. */
-export interface TimerAnswer {
-  /** `progress`: a leader's time for the oldest waiting request, with HotStuff its view's; `new-view`: the next leader's to begin its view. */
-  readonly timer: string;
-  readonly started_at: string;
-  readonly length_ms: number;
-  readonly runs_out_in_ms: number;
-  /** True when it is this proposal's own. */
-  readonly is_own: boolean;
-}
 
 const timerAnswer = (
   { timer, startedAt, lengthMs, runsOutInMs, isOwn }: AwaitedTimer,
   member: MemberPort,
-): TimerAnswer => ({
+): AnswerOf<'explain_proposal'>['timer'] => ({
   timer,
   started_at: new Date(member.clock() - (member.monotonicMs() - startedAt)).toISOString(),
   length_ms: lengthMs,
@@ -64,7 +32,7 @@ function whyOf(found: Exclude<Found, PrunedRequest>, member: MemberPort): Why {
 }
 
 /** What a proposal waits for, as the member sees it. */
-export function whyAnswer(found: Exclude<Found, PrunedRequest>, member: MemberPort): WhyAnswer {
+export function whyAnswer(found: Exclude<Found, PrunedRequest>, member: MemberPort): AnswerOf<'explain_proposal'> {
   const why = whyOf(found, member);
   return {
     proposal_id: found.proposalId,

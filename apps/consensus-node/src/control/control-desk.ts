@@ -1,18 +1,10 @@
+import { type AnswerOf } from '@concordat/api';
 import { type HeardNote, isNoteRefusal, type MemberCommand, type NoteReader } from '@concordat/guards';
 import { ApiError } from '@concordat/nats';
 import { type Committee, type NodeId, type View, view } from '@concordat/protocol';
-import { type Approvals, type Approved } from './approvals';
+import { type Approvals } from './approvals';
 import { type ClientLimit } from './client-limit';
 import { type LeaderPatience } from './leader-patience';
-
-/** What a member did about a request. */
-export interface ControlAnswer {
-  readonly node_id: string;
-  /** What it came to, for people. */
-  readonly done: string;
-  /** Its consent, where it was asked for one. */
-  readonly approval?: Approved;
-}
 
 /** What obeying needs of the member. */
 export interface ControlPorts {
@@ -52,7 +44,7 @@ export class ControlDesk {
   constructor(private readonly ports: ControlPorts) {}
 
   /** Does what a signed note asks for. Throws an ApiError that says why not. */
-  obey(note: unknown): ControlAnswer {
+  obey(note: unknown): AnswerOf<'command_member'> {
     const { notes, log, nodeId } = this.ports;
     const heard = notes.read('command', note);
     if (isNoteRefusal(heard)) throw new ApiError(403, 'UNAUTHORISED', heard.refused);
@@ -61,7 +53,7 @@ export class ControlDesk {
     return answer;
   }
 
-  private decide(command: MemberCommand): Omit<ControlAnswer, 'node_id'> {
+  private decide(command: MemberCommand): Omit<AnswerOf<'command_member'>, 'node_id'> {
     const { clients, patience, approvals } = this.ports;
     switch (command.kind) {
       case 'view-change':
@@ -95,7 +87,10 @@ export class ControlDesk {
     }
   }
 
-  private changeView(asked: { readonly epoch: number; readonly view: number }): Omit<ControlAnswer, 'node_id'> {
+  private changeView(asked: {
+    readonly epoch: number;
+    readonly view: number;
+  }): Omit<AnswerOf<'command_member'>, 'node_id'> {
     const { nodeId, committee, view: current, giveUp, monotonicMs } = this.ports;
     const { epoch } = committee();
     if (asked.epoch !== epoch || asked.view !== current())
@@ -112,7 +107,7 @@ export class ControlDesk {
     return { done: `asks for a view after ${asked.view}` };
   }
 
-  private reconcile(): Omit<ControlAnswer, 'node_id'> {
+  private reconcile(): Omit<AnswerOf<'command_member'>, 'node_id'> {
     const { reconcile, monotonicMs } = this.ports;
     if (monotonicMs() - this.reconciledMs < RECONCILE_EVERY_MS) throw refused('it did so within the last second');
     this.reconciledMs = monotonicMs();
@@ -123,7 +118,7 @@ export class ControlDesk {
 
 const speakerOf = ({ speaker, isOperator }: HeardNote<'command'>): string => (isOperator ? 'an operator' : speaker);
 
-function consent(approval: ReturnType<Approvals['isolation']>): Omit<ControlAnswer, 'node_id'> {
+function consent(approval: ReturnType<Approvals['isolation']>): Omit<AnswerOf<'command_member'>, 'node_id'> {
   if ('declined' in approval) throw refused(approval.declined);
   return { done: `approves: ${approval.operation.kind} ${approval.operation.node_id}`, approval };
 }

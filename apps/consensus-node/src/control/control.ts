@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { type AnswerOf } from '@concordat/api';
 import { type ReplicaState } from '@concordat/consensus';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { NoteReader, type Pen } from '@concordat/guards';
@@ -9,7 +10,7 @@ import { type MemberLogger } from '../member/member-observer';
 import { type SwarmIdentity } from '../start/read-swarm';
 import { Approvals } from './approvals';
 import { ClientLimit } from './client-limit';
-import { type ControlAnswer, ControlDesk } from './control-desk';
+import { ControlDesk } from './control-desk';
 import { IsolationClock } from './isolation-clock';
 import { LeaderPatience } from './leader-patience';
 
@@ -73,7 +74,7 @@ export class Control {
   }
 
   /** See ControlDesk. */
-  obey(note: unknown): ControlAnswer {
+  obey(note: unknown): AnswerOf<'command_member'> {
     return this.desk.obey(note);
   }
 

@@ -12,7 +12,7 @@ import {
   Workload,
 } from '@concordat/simulator';
 import { Proofs } from './demo-proofs';
-import { type DemoAnswer, type DemoQuestion } from './demo-question';
+import type { DemoAnswer, DemoQuestion } from './demo-stage';
 
 /** What the agents have to decide on. */
 const PROPOSALS = 5;

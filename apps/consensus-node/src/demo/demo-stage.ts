@@ -1,8 +1,13 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
-import { type DemoAnswer, type DemoQuestion } from './demo-question';
+
+/** A demonstration that is asked for. */
+export type DemoQuestion = InputOf<'run_demo'> & { readonly seed: number };
+/** How it went. */
+export type DemoAnswer = AnswerOf<'run_demo'>;
 
 /** The part of a thread that gives one answer. A Worker is one. */
 export interface DemoThread {
@@ -37,7 +42,7 @@ export class DemoStage {
   ) {}
 
   /** Runs one. Rejects with an ApiError while another one runs, when it takes too long, and when it breaks down. */
-  async run(asked: Omit<DemoQuestion, 'seed'> & { readonly seed?: number | undefined }): Promise<DemoAnswer> {
+  async run(asked: InputOf<'run_demo'>): Promise<DemoAnswer> {
     if (this.isTaken) throw new ApiError(429, 'DEMO_BUSY', 'another demonstration runs: ask again in a moment');
     this.isTaken = true;
     const startMs = performance.now();

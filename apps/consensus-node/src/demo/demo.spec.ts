@@ -1,9 +1,11 @@
 import 'reflect-metadata';
 import { EventEmitter } from 'node:events';
+import { OPERATIONS } from '@concordat/api';
 import { STRATEGIES_OF } from '@concordat/simulator';
-import { type DemoAnswer, type DemoQuestion, demoQuery } from './demo-question';
 import { runDemo } from './demo-run';
-import { DemoStage, type DemoThread } from './demo-stage';
+import { type DemoAnswer, type DemoQuestion, DemoStage, type DemoThread } from './demo-stage';
+
+const demoQuery = OPERATIONS.run_demo.request;
 
 const ask = (num_agents: number, byzantine_count: number, strategy: DemoQuestion['strategy'] = 'colluding', seed = 1) =>
   runDemo({ num_agents, byzantine_count, strategy, seed });
@@ -58,13 +60,17 @@ describe('a demonstration', () => {
     expect([reached, analysis]).toEqual([false, { agreement: true, total_decisions: 0, avg_latency_ms: null }]);
   });
 
+  it('offers every strategy of the simulator', () => {
+    expect(demoQuery.shape.strategy.unwrap().options.toSorted()).toEqual(['colluding', ...STRATEGIES_OF.pbft].sort());
+  });
+
   it.each([
-    [{ num_agents: '3' }, 'num_agents'],
-    [{ num_agents: '101' }, 'num_agents'],
-    [{ num_agents: '7', byzantine_count: '7' }, 'byzantine_count'],
-    [{ byzantine_count: '-1' }, 'byzantine_count'],
+    [{ num_agents: 3 }, 'num_agents'],
+    [{ num_agents: 101 }, 'num_agents'],
+    [{ num_agents: 7, byzantine_count: 7 }, 'byzantine_count'],
+    [{ byzantine_count: -1 }, 'byzantine_count'],
     [{ strategy: 'nonsense' }, 'strategy'],
-    [{ seed: '4294967296' }, 'seed'],
+    [{ seed: 4294967296 }, 'seed'],
   ])('takes no %j', (query, field) => {
     expect(demoQuery.safeParse(query).error?.issues.map(({ path }) => path[0])).toEqual([field]);
   });

@@ -1,11 +1,10 @@
+import { integer, OPERATIONS } from '@concordat/api';
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
 import { ApiError, errorReply } from '@concordat/nats';
+import { parsed, withTexts } from '@concordat/service';
 import { z } from 'zod';
-import { asHandedIn } from '../api/handed-in';
 import { type NodeApi } from '../api/node-api';
-import { parsed } from '../api/refusals';
 import { type RelayApi } from '../api/relay-api';
-import { integer, proposeRequest } from '../api/schemas';
 import { LIVE_EVENTS } from './frames';
 import { type Subscriber } from './subscriber';
 
@@ -31,7 +30,7 @@ export interface ConversationPorts {
 const events = z
   .array(z.enum(LIVE_EVENTS, `must be of ${LIVE_EVENTS.join(', ')}`), 'must be a list')
   .max(LIVE_EVENTS.length);
-const after = integer(0, Number.MAX_SAFE_INTEGER).optional();
+const after = integer(0).optional();
 const ask = z.object(
   {
     type: z.string('must be text'),
@@ -82,8 +81,8 @@ export class Conversation {
       }
       case 'propose': {
         if (!rights.mayPropose) throw new ApiError(403, 'FORBIDDEN', 'this client may read, not propose');
-        const { wait, ...proposal } = parsed(proposeRequest, asHandedIn(fields, frame));
-        return { type: wait ? 'result' : 'accepted', ...(await api.propose(proposal, wait)) };
+        const proposal = parsed(OPERATIONS.propose.request, withTexts(OPERATIONS.propose, fields, frame));
+        return { type: proposal.wait ? 'result' : 'accepted', ...(await api.propose(proposal)) };
       }
       case 'vote':
         return { type: 'vote_relayed', ...relay.vote(fields['vote']) };

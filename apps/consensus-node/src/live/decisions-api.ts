@@ -1,50 +1,29 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { writeJson } from '@concordat/protocol';
-import { Inject, Injectable } from '@nestjs/common';
-import { MEMBER, type MemberPort } from '../api/member-port';
+import { type MemberPort } from '../api/member-port';
 import { leaving } from '../api/refusals';
-import { decidedFrame, type LiveFrame } from './frames';
+import { type Batch, decidedFrame } from './frames';
 import { pastDecisions } from './past-decisions';
 import { type PastDecisions } from './subscriber';
-
-/** What is asked for. */
-export interface DecisionsQuestion {
-  /** Cursor of the last batch that the asker knows; 0 for none. */
-  readonly after: number;
-  readonly limit: number;
-  /** How long to wait while there is none behind it. */
-  readonly wait_ms: number;
-}
-
-type Batch = Omit<LiveFrame, 'type'>;
-
-/** Executed batches behind a cursor: the frames of the WebSocket without their type. */
-export interface BatchesAnswer {
-  /** Where to go on: that of the last batch here, or the one that was asked with. */
-  readonly cursor: number;
-  /** Last sequence that this member executed. */
-  readonly executed: number;
-  readonly batches: readonly Batch[];
-}
 
 /** A broker carries 1 MiB. */
 const ANSWER_BYTES_MAX = 768 * 1024;
 const READERS_MAX = 64;
 const WAITERS_MAX = 2_048;
 
-/** Decisions for who follows them by asking again and again (Spec §13.2): the same for every transport. */
-@Injectable()
+/** Decisions for who follows them by asking again and again (Spec §13.2). */
 export class DecisionsApi {
   private readonly past: PastDecisions;
   private readonly reads = new Map<string, Promise<readonly Batch[]>>();
   private waiting = 0;
 
-  constructor(@Inject(MEMBER) private readonly member: MemberPort) {
+  constructor(private readonly member: MemberPort) {
     this.past = pastDecisions(member, READERS_MAX);
   }
 
   /** Answers as soon as there is a batch behind `after`, and with none when there is none in time. Rejects with an ApiError. */
-  async read({ after, limit, wait_ms: waitMs }: DecisionsQuestion): Promise<BatchesAnswer> {
+  async read({ after, limit, wait_ms: waitMs }: InputOf<'follow_decisions'>): Promise<AnswerOf<'follow_decisions'>> {
     if (this.past.bounds().executed <= after && waitMs > 0 && !this.member.isLeaving) await this.nextDecision(waitMs);
     const { executed, oldest } = this.past.bounds();
     if (this.member.isLeaving && executed <= after) throw leaving();

@@ -1,7 +1,8 @@
-import { toldValue, type ToldValue } from '@concordat/client';
+import { type AnswerOf } from '@concordat/api';
+import { toldValue } from '@concordat/client';
 import { type Category, MEMBER_CATEGORIES, OUTCOMES, proposalId, writeJson } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
-import { type FinalStatus, statusOf } from '@concordat/replica-host';
+import { statusOf } from '@concordat/replica-host';
 
 /** What whoever watches can ask to be told (Spec §13.3). */
 export const LIVE_EVENTS = ['proposal', 'phase', 'vote', 'decided', 'view_change', 'member', 'threat'] as const;
@@ -17,12 +18,9 @@ export type LiveFrame = { readonly type: LiveEvent } & Readonly<Record<string, u
 /** What a frame is made of: a block that was executed just now, or one from the store. */
 export type ExecutedBatch = Pick<DecisionRecord, 'sequence' | 'logTime' | 'batch' | 'certificate' | 'outcomes'>;
 
-/** One request of an executed batch. */
-interface DecidedRequest extends ToldValue<'value'> {
-  readonly proposal_id: string;
-  readonly status: FinalStatus;
-  readonly category: string;
-}
+/** An executed batch as it is told. */
+export type Batch = AnswerOf<'follow_decisions'>['batches'][number];
+type DecidedFrame = Batch & { readonly type: 'decided' };
 
 const BUSINESS_OF_MEMBERS: ReadonlySet<Category> = new Set(MEMBER_CATEGORIES);
 
@@ -30,8 +28,8 @@ const BUSINESS_OF_MEMBERS: ReadonlySet<Category> = new Set(MEMBER_CATEGORIES);
  * An executed batch, its requests in the order of execution. One that came again is told where it came first; keys that members make, and heads of
  * logs that they witness, are told nowhere.
  */
-export function decidedFrame({ sequence, logTime, batch, certificate, outcomes }: ExecutedBatch): LiveFrame {
-  const decisions: DecidedRequest[] = [];
+export function decidedFrame({ sequence, logTime, batch, certificate, outcomes }: ExecutedBatch): DecidedFrame {
+  const decisions: Batch['decisions'][number][] = [];
   let place = 0;
   for (const envelope of batch?.envelopes ?? []) {
     for (const [index, { category, value }] of envelope.requests.entries()) {

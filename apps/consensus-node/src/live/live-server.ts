@@ -1,11 +1,10 @@
 import { type IncomingMessage, type Server } from 'node:http';
 import { ApiError } from '@concordat/nats';
 import { InvariantError, isId } from '@concordat/protocol';
-import { onWebSockets } from '@concordat/service';
+import { onWebSockets, parsed } from '@concordat/service';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type MemberPort } from '../api/member-port';
 import { type NodeApi } from '../api/node-api';
-import { parsed } from '../api/refusals';
 import { type RelayApi } from '../api/relay-api';
 import { Conversation, type Rights, subscription } from './conversation';
 import { DEFAULT_EVENTS } from './frames';

@@ -20,7 +20,7 @@ export function serveLive(
   app: NestFastifyApplication,
   { member, door, logger, onFatal }: ServeLiveOptions,
 ): () => void {
-  const [api, relay] = [app.get(NodeApi), app.get(RelayApi)];
+  const [api, relay] = [new NodeApi(member), new RelayApi(member)];
   const server = new LiveServer({
     ...{ member, api, relay, logger, onFatal, frameBytesMax: BODY_BYTES_MAX },
     admit: (request) => {

@@ -7,6 +7,7 @@ import {
   busLog,
   type Door,
   type Environment,
+  leastRolesOf,
   openBroker,
   openDoor,
   OpenRequests,
@@ -16,7 +17,6 @@ import {
 } from '@concordat/service';
 import { createLogger, createMetrics } from '@concordat/telemetry';
 import { type LocalOperator, readLocalOperator } from '../access/local-operator';
-import { leastRoleOf } from '../access/least-roles';
 import { askFor } from '../api/page-ask';
 import { loadSettings } from '../config/load-settings';
 import { type NodeSettings, settleSettings } from '../config/swarm-settings';
@@ -63,7 +63,7 @@ function configure(env: Environment): Configured {
   const loaded = loadSettings(env, (path) => readFileSync(path));
   const { genesis, identity, problems: found } = readSwarm(loaded);
   const problems = [...found];
-  const door = openDoor(loaded.settings, leastRoleOf, problems);
+  const door = openDoor(loaded.settings, leastRolesOf('member'), problems);
   const broker = openBroker(loaded.settings, problems);
   const { LOCAL_OPERATOR_KEY_FILE: file } = loaded.settings;
   const operator = file && genesis ? readLocalOperator(file, genesis, problems) : undefined;

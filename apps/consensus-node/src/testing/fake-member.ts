@@ -238,7 +238,8 @@ export class FakeMember implements MemberPort {
   }
 
   /** What is asked of a validator, which answers it. */
-  readonly askValidator: MemberPort['askValidator'] = (kind, question) => Promise.resolve({ kind, question });
+  readonly askValidator: MemberPort['askValidator'] = (kind, question) =>
+    Promise.resolve({ verdict: 'valid', kind, reason: '', confidence: 1, details: { question } });
   swarmKeys: MemberPort['swarmKeys'] = {
     progress: undefined,
     publicShares: undefined,

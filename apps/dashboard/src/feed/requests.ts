@@ -1,3 +1,6 @@
+import type { AnswerOf, RequestOf, ServedBy } from '@concordat/api';
+import { httpCall, routeOf } from '@concordat/api/routes';
+
 const TIMEOUT_MS = 4_000;
 const TOKEN = 'concordat.token';
 
@@ -19,7 +22,8 @@ export const accessToken = (): string | undefined => sessionStorage.getItem(TOKE
 export const keepAccessToken = (token: string): void => sessionStorage.setItem(TOKEN, token);
 
 /** Asks the server of this page. Rejects with a Refused where it says no, and with something else where it says nothing. */
-export async function ask(path: string, order?: object): Promise<unknown> {
+export async function ask<N extends ServedBy<'page'>>(name: N, request: RequestOf<N>): Promise<AnswerOf<N>> {
+  const { path, body: order } = httpCall(routeOf(name), request);
   const token = accessToken();
   const response = await fetch(path, {
     signal: AbortSignal.timeout(order === undefined ? TIMEOUT_MS : 5 * TIMEOUT_MS),
@@ -31,5 +35,5 @@ export async function ask(path: string, order?: object): Promise<unknown> {
   });
   const body = (await response.json()) as { readonly error?: { readonly message?: string } };
   if (!response.ok) throw new Refused(response.status, body.error?.message ?? `status ${response.status}`);
-  return body;
+  return body as AnswerOf<N>;
 }

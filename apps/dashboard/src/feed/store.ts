@@ -72,7 +72,7 @@ export class Store {
   private async look(): Promise<void> {
     const startMs = performance.now();
     try {
-      const heard = (await ask('/api/v1/page')) as PageAnswer;
+      const heard = await ask('get_page', {});
       this.status = steady(this.status, heard.status);
       const answer = { ...heard, status: this.status.shown };
       this.failures = 0;

@@ -57,10 +57,11 @@ describe('who may fail next', () => {
         {
           connectivity: {
             groups: [
-              { members: ['node-0', 'node-1', 'node-2', 'node-3', 'node-4'], quorum: true },
-              { members: ['node-5', 'node-6'], quorum: false },
+              { members: ['node-0', 'node-1', 'node-2', 'node-3', 'node-4'], weight: 5, quorum: true },
+              { members: ['node-5', 'node-6'], weight: 2, quorum: false },
             ],
             links_down: [],
+            one_way: [],
           },
         },
       ),

@@ -60,8 +60,12 @@ describe('how the swarm is, in words', () => {
     const sides = [
       ['node-0', 'node-1'],
       ['node-2', 'node-3'],
-    ].map((members) => ({ members, quorum: false }));
-    const status = swarm(4, {}, { consensus_possible: false, connectivity: { groups: sides, links_down: [] } });
+    ].map((members) => ({ members, weight: 2, quorum: false }));
+    const status = swarm(
+      4,
+      {},
+      { consensus_possible: false, connectivity: { groups: sides, links_down: [], one_way: [] } },
+    );
     expect(situationOf(answerWith(status), 'connected').detail).toContain('The members do not reach each other');
   });
 

@@ -13,6 +13,7 @@ export function swarm(
     reputation_score: 1,
     isolated: false,
     weight: 1,
+    protocol: 1,
     total_decisions: 7,
     ...changes[index],
   }));
@@ -27,8 +28,9 @@ export function swarm(
     consensus_possible: weight >= quorum,
     can_tolerate_more_failures: weight > quorum,
     connectivity: {
-      groups: [{ members: heard.map((node) => node.node_id), quorum: weight >= quorum }],
+      groups: [{ members: heard.map((node) => node.node_id), weight, quorum: weight >= quorum }],
       links_down: [],
+      one_way: [],
     },
     node_statuses: nodes,
     current_leader: 'node-0',
@@ -38,7 +40,8 @@ export function swarm(
     swarm_id: '0'.repeat(64),
     epoch: 0,
     executed_sequence: 7,
-    oldest_waiting: null,
+    ...{ status: 'healthy', healthy_nodes: heard.length, byzantine_nodes: 0, stable_sequence: 0 },
+    ...{ epoch_ends_at: null, next_epoch: null, oldest_waiting: null },
     ...status,
   };
 }

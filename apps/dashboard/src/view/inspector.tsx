@@ -1,29 +1,23 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Trust } from '../verify';
 import { ask } from '../feed/requests';
 import { Sign } from './glyph';
-
-interface Decision {
-  readonly status: string;
-  readonly decided_value?: unknown;
-  readonly certificate?: Readonly<Record<string, unknown>>;
-}
 
 type Verdict = Awaited<ReturnType<typeof check>>;
 
 async function check(id: string) {
-  const [decision, trust, { verify }] = await Promise.all([
-    ask(`/api/v1/page/decisions/${encodeURIComponent(id)}`) as Promise<Decision>,
-    ask('/api/v1/page/trust') as Promise<Trust>,
+  const [answer, trust, { verify }] = await Promise.all([
+    ask('get_page_proposal', { proposal_id: id }),
+    ask('get_page_trust', {}),
     import('../verify'),
   ]);
+  const decision = answer.status === 'decided' ? answer : undefined;
   const startMs = performance.now();
-  const verdict = verify(decision.certificate, trust);
+  const verdict = verify(decision?.certificate, trust);
   return { decision, verdict, tookMs: performance.now() - startMs };
 }
 
 function Proof({ decision, verdict, tookMs }: Verdict) {
-  const certificate = decision.certificate ?? {};
+  const certificate: Readonly<Record<string, unknown>> = decision?.certificate ?? {};
   // As it was proposed: what JavaScript makes of it may say less.
   const valueText = verdict.holds ? verdict.value_text : undefined;
   return (
@@ -35,7 +29,7 @@ function Proof({ decision, verdict, tookMs }: Verdict) {
           : `It does not hold: ${verdict.reason}`}
       </p>
       <h3>Value</h3>
-      <pre tabIndex={0}>{valueText ?? JSON.stringify(decision.decided_value, null, 2)}</pre>
+      <pre tabIndex={0}>{valueText ?? JSON.stringify(decision?.decided_value, null, 2)}</pre>
       {verdict.holds && (
         <dl>
           <dt>Signed by</dt>

@@ -1,8 +1,9 @@
+import type { RequestOf } from '@concordat/api';
 import { useState } from 'preact/hooks';
 import type { LocalState } from '../model/answers';
 
 /** Has the local swarm do something. */
-export type Order = (order: Readonly<Record<string, string | true>>) => void;
+export type Order = (order: RequestOf<'press_page_button'>) => void;
 
 /** Buttons that only a local swarm has. */
 export function TryIt({ local, order }: { readonly local: LocalState; readonly order: Order }) {

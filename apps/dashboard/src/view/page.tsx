@@ -52,9 +52,9 @@ function Body({ state, answer, status }: { state: PageState; answer: PageAnswer;
   const [refusal, setRefusal] = useState<string>();
   const order: Order = (wanted) => {
     setRefusal(undefined);
-    ask('/api/v1/local', wanted).catch((thrown: unknown) => {
+    ask('press_page_button', wanted).catch((thrown: unknown) => {
       // Who kills the server of this page gets no answer.
-      if (!('kill' in wanted && wanted['kill'] === answer.served_by)) setRefusal(String(thrown));
+      if (!('kill' in wanted && wanted.kill === answer.served_by)) setRefusal(String(thrown));
     });
   };
   const margin = faultMargin(status);

@@ -9,8 +9,8 @@ export function Stuck({ proposalId }: { readonly proposalId: string }) {
   const [why, setWhy] = useState<WhyAnswer>();
   useEffect(() => {
     const look = (): void => {
-      ask(`/api/v1/page/why/${encodeURIComponent(proposalId)}`)
-        .then((answer) => setWhy(answer as WhyAnswer))
+      ask('explain_page_proposal', { proposal_id: proposalId })
+        .then(setWhy)
         // It may be decided by now, or the server gone: both are told elsewhere.
         .catch(() => undefined);
     };

@@ -1,13 +1,12 @@
-import { type KeptEntry, type LogEntry, type LogHead, type PruningReceipt, signHead } from '@concordat/audit-log';
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { type LogEntry, type LogHead, signHead } from '@concordat/audit-log';
 import { ENTRY_PROOF_FORMAT, LOG_FORMAT } from '@concordat/client';
-import { type Signed, type SignedAppointment } from '@concordat/guards';
+import { type Signed } from '@concordat/guards';
 import { ApiError } from '@concordat/nats';
 import { toHex } from '@concordat/protocol';
-import { type GuardIdentity } from '@concordat/service';
+import { type GuardIdentity, type HandlersOf, healthHandler } from '@concordat/service';
 import { type AuditLogFiles } from '@concordat/storage';
-import { Inject, Injectable } from '@nestjs/common';
 import { type WitnessedHead } from '../log/head-witness';
-import { type ConsistencyInput, type PageInput, type ProveInput } from './schemas';
 
 /** What the API asks its logger. */
 export interface LoggerPort {
@@ -23,60 +22,29 @@ export interface LoggerPort {
   /** Reads the whole log again. Resolves with what is wrong; undefined for nothing. */
   verify(): Promise<string | undefined>;
 }
-/** Injection token of the LoggerPort. */
-export const LOGGER = Symbol('logger');
 
-/** How a log is. */
-export interface LogStatus {
-  readonly log: string;
-  readonly swarm_id: string;
-  /** `damaged`: it is not the one that was written or witnessed. `deaf`: the logger does not reach the broker. */
-  readonly status: 'healthy' | 'deaf' | 'damaged';
-  readonly damage: string | null;
-  readonly size: number;
-  /** First entry that is still here. */
-  readonly oldest: number;
-  readonly root: string | null;
-  readonly bytes: number;
-  readonly witnessed: WitnessedHead | null;
-  /** Last decision of the members that was looked at: what it holds is on the disk. */
-  readonly sequence: number;
-  /** `kept`, or why the swarm's memory has no copy now. */
-  readonly copy: string;
+type LogPage = Extract<AnswerOf<'list_log_entries'>, { entries: unknown }>;
+
+/** What a memory-logger answers. */
+export function loggerHandlers(logger: LoggerPort): HandlersOf<'memory-logger'> {
+  const log = new LogApi(logger);
+  return {
+    ...healthHandler(() => log.status()),
+    get_log_status: () => log.status(),
+    list_log_entries: (request) => log.entries(request),
+    export_log: (request) => log.export(request),
+    prove_log_entry: (request) => log.prove(request),
+    prove_log_consistency: (request) => log.consistency(request),
+    verify_log: () => log.verify(),
+  };
 }
 
-/** A page of a log, with what its reader needs to go on from there. */
-export interface LogPage {
-  readonly format: typeof LOG_FORMAT;
-  readonly swarm_id: string;
-  readonly log: string;
-  readonly from: number;
-  readonly entries: readonly LogEntry[];
-  /** Where the next page begins; null after the last. */
-  readonly next: number | null;
-}
-
-/** A page of an export. */
-export interface LogExport extends LogPage {
-  readonly head: Signed<LogHead> | null;
-  readonly appointment: SignedAppointment;
-  /** Oldest first; the last one says what the log begins with. */
-  readonly receipts: readonly Signed<PruningReceipt>[];
-}
-
-/** Critical entries of dropped files, and the receipts that their paths lead to. */
-export interface KeptPage {
-  readonly kept: readonly KeptEntry[];
-  readonly receipts: readonly Signed<PruningReceipt>[];
-}
-
-/** What every transport answers. All methods throw ApiErrors for what the caller did. */
-@Injectable()
+/** Reads the log for callers. All methods throw ApiErrors for what the caller did. */
 export class LogApi {
-  constructor(@Inject(LOGGER) private readonly logger: LoggerPort) {}
+  constructor(private readonly logger: LoggerPort) {}
 
   /** How the log is. */
-  status(): LogStatus {
+  status(): AnswerOf<'get_log_status'> {
     const { identity, files, damage, witnessed, sequence, isConnected, copyMissing } = this.logger;
     const size = files?.durableSize ?? 0;
     return {
@@ -94,7 +62,7 @@ export class LogApi {
   }
 
   /** Entries from a place on; the newest without one. Or critical ones that outlived those around them. */
-  async entries({ from, limit, kept }: PageInput): Promise<LogPage | KeptPage> {
+  async entries({ from, limit, kept }: InputOf<'list_log_entries'>): Promise<AnswerOf<'list_log_entries'>> {
     const { durableSize, archive } = this.files;
     if (kept) {
       const found = await archive.kept(from ?? 0, Math.min(limit, KEPT_PAGE_MAX));
@@ -105,7 +73,7 @@ export class LogApi {
   }
 
   /** A page of what another logger, or anybody with a verifier, goes on from. */
-  async export({ from, limit }: PageInput): Promise<LogExport> {
+  async export({ from, limit }: InputOf<'export_log'>): Promise<AnswerOf<'export_log'>> {
     const { identity } = this.logger;
     const { appointment } = identity;
     const page = await this.page(from ?? this.oldest, limit);
@@ -118,7 +86,7 @@ export class LogApi {
   }
 
   /** That an entry stands in the log. */
-  async prove({ index, size = this.provenSize }: ProveInput): Promise<object> {
+  async prove({ index, size = this.provenSize }: InputOf<'prove_log_entry'>): Promise<AnswerOf<'prove_log_entry'>> {
     const [text] = await this.files.read(index, 1);
     if (text === undefined) throw unknown('index', `entry ${index}`);
     this.checkDurable('size', size);
@@ -135,7 +103,10 @@ export class LogApi {
   }
 
   /** That a later log only added to an earlier one. */
-  consistency({ from, to = this.files.durableSize }: ConsistencyInput): object {
+  consistency({
+    from,
+    to = this.files.durableSize,
+  }: InputOf<'prove_log_consistency'>): AnswerOf<'prove_log_consistency'> {
     this.checkDurable('to', to);
     const { tree } = this.files.chain;
     return this.within('from', () => ({
@@ -145,7 +116,7 @@ export class LogApi {
   }
 
   /** Reads the whole log again, and says whether it is the one that was written. */
-  async verify(): Promise<{ readonly holds: boolean; readonly reason: string | null; readonly size: number }> {
+  async verify(): Promise<AnswerOf<'verify_log'>> {
     const reason = await this.logger.verify();
     return { holds: reason === undefined, reason: reason ?? null, size: this.logger.files?.durableSize ?? 0 };
   }

@@ -1,3 +1,4 @@
+import { type AnswerOf } from '@concordat/api';
 import { type Ask, changeRequest, RefusedRequest } from '@concordat/client';
 import { type Approval, isRefusal, type Operation, operationBytes, parseOperation } from '@concordat/consensus';
 import { type KeyVerifier, type MemberCommand } from '@concordat/guards';
@@ -11,11 +12,8 @@ import {
 } from '@concordat/protocol';
 import { type Members } from './members';
 
-/** What came of asking for a change of the member table. */
-export interface ChangeOutcome {
-  readonly done: boolean;
-  readonly detail: string;
-}
+/** What came of a change. */
+export type ChangeOutcome = AnswerOf<'override_protection'>;
 
 /** What changing needs. */
 export interface ChangePorts {

@@ -1,27 +1,17 @@
+import { OPERATIONS } from '@concordat/api';
 import { type Ask } from '@concordat/client';
-import { z } from 'zod';
+import { type z } from 'zod';
 import { SharedAnswer } from './shared-answer';
 
-const validation = z.looseObject({
-  total_validations: z.number(),
-  success_rate: z.number().nullable(),
-  average_confidence: z.number().nullable(),
-  security_events: z.number(),
-});
-const memory = z
-  .looseObject({
-    damage: z.unknown(),
-    size: z.number(),
-    witnessed: z.looseObject({ size: z.number() }).nullable(),
-  })
-  .transform(({ damage, size, witnessed }) => ({
-    chain_integrity: damage === null,
-    total_entries: size,
-    // Those that lie under a head which the members have witnessed.
-    verified_entries: Math.min(size, witnessed?.size ?? 0),
-    integrity_violations: damage === null ? 0 : 1,
-  }));
-const monitor = z.looseObject({ monitored_nodes: z.number(), messages_processed: z.number() });
+const validation = OPERATIONS.get_validator_status.answer;
+const memory = OPERATIONS.get_log_status.answer.transform(({ damage, size, witnessed }) => ({
+  chain_integrity: damage === null,
+  total_entries: size,
+  // Those that lie under a head which the members have witnessed.
+  verified_entries: Math.min(size, witnessed?.size ?? 0),
+  integrity_violations: damage === null ? 0 : 1,
+}));
+const monitor = OPERATIONS.get_monitor_status.answer;
 
 /** What the other guards say of their work; undefined for one that does not answer. */
 export interface HeardGuards {

@@ -1,16 +1,17 @@
+import { OPERATIONS } from '@concordat/api';
 import { type Ask } from '@concordat/client';
 import { type Committee } from '@concordat/protocol';
-import { z } from 'zod';
+import { type z } from 'zod';
 import { SharedAnswer } from './shared-answer';
 import { type SwarmPlace } from '../respond/responder';
 
 /** What a member says of itself, as far as it is used here. */
-const status = z.looseObject({
-  epoch: z.number(),
-  current_view: z.number(),
-  current_leader: z.string(),
-  executed_sequence: z.number(),
-  view_changes_count: z.number(),
+const status = OPERATIONS.get_cluster_status.answer.pick({
+  epoch: true,
+  current_view: true,
+  current_leader: true,
+  executed_sequence: true,
+  view_changes_count: true,
 });
 /** A member's own view of itself. */
 export type MemberStatus = z.output<typeof status>;

@@ -1,17 +1,7 @@
+import { type AnswerOf } from '@concordat/api';
+
 /** What a validator answers to a question. */
-export interface Verdict {
-  readonly verdict: 'valid' | 'invalid';
-  /** What it was: kind of message or of proof, or format of a certificate; `unreadable` when that cannot be told. */
-  readonly kind: string;
-  /** For people. */
-  readonly reason: string;
-  /**
-   * 1: it follows from the bytes, the genesis and the members' keys alone. Below 1: it does as far as is known here, and members may know of
-   * more.
-   */
-  readonly confidence: number;
-  readonly details: Readonly<Record<string, unknown>>;
-}
+export type Verdict = AnswerOf<'validate_message'>;
 
 type Details = Verdict['details'];
 

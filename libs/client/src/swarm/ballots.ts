@@ -1,25 +1,18 @@
+import type { RequestOf } from '@concordat/api';
 import { VOTE_SEED_BYTES } from '@concordat/ballots';
 import { ballotCastBytes, equalBytes, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import { verifyBallot, type BallotProof } from '../verify-ballot';
 import { verifyBallotPaper, voteFor, type OpenedPaper } from '../verify-ballot-paper';
 import { NotDecidedError, UnprovenError } from './errors';
-import type { LinkOptions, SwarmLink } from './link';
+import { call, type LinkOptions, type SwarmLink } from './link';
 import { pause } from './pause';
 import type { Proofs } from './proofs';
 import type { Trust } from './trust';
 
-/** A question to agents (Spec §9.10): the body of `POST /api/v1/ballots`. */
-export interface BallotAsked {
-  readonly question: string;
-  /** Keys that may vote, in base64url, or objects with `key`, `name`, `weight` and `tags`. */
-  readonly voters: readonly (string | Readonly<Record<string, unknown>>)[];
-  readonly duration_ms: number;
-  /** `choices secrecy rule threshold_percent turnout_percent caps`. */
-  readonly [more: string]: unknown;
-}
+/** A question to agents (Spec §9.10). A voter is a key in base64url, or an object with `key`, `name`, `weight` and `tags`. */
+export type BallotAsked = RequestOf<'open_ballot'>;
 
-const TIMEOUT_MS = 30_000;
 const LOOK_EVERY_MS = 250;
 
 /** Questions that agents answer together. Nothing that members say of them is believed without proof. */
@@ -32,8 +25,7 @@ export class SwarmBallots {
 
   /** Asks a question. Resolves with the ballot's id. */
   async open(question: BallotAsked, options: Partial<LinkOptions> = {}): Promise<string> {
-    const answer = await this.link.ask('ballot.open', question, { timeoutMs: TIMEOUT_MS, ...options });
-    return (answer as { readonly ballot: string }).ballot;
+    return (await call(this.link, 'open_ballot', question, options)).ballot;
   }
 
   /**
@@ -59,7 +51,7 @@ export class SwarmBallots {
     const vote = voteFor(paper, { voter, voterKey: signer.publicKey }, { choice: chosen, reason }, seed);
     const signature = signer.sign(ballotCastBytes(paper.digest, voter, vote));
     const cast = { ballot, voter, vote: toBase64Url(vote), signature: toBase64Url(signature) };
-    await this.link.ask('ballot.cast', cast, { timeoutMs: TIMEOUT_MS, ...asking });
+    await call(this.link, 'cast_vote', cast, asking);
   }
 
   /** Waits until a ballot is over, and checks what it came to: all of its votes, and the members' word that there are no others. */
@@ -73,7 +65,7 @@ export class SwarmBallots {
 
   private async recordOf(ballot: string, options: Partial<LinkOptions>): Promise<unknown> {
     try {
-      return await this.link.ask('ballot.record', { ballot }, { timeoutMs: TIMEOUT_MS, ...options });
+      return await call(this.link, 'get_ballot_record', { ballot }, options);
     } catch (thrown) {
       if (thrown instanceof RefusedRequest && thrown.code === 'BALLOT_NOT_TALLIED') return undefined;
       throw thrown;
@@ -93,8 +85,7 @@ export class SwarmBallots {
   private async paper(ballot: string, options: Partial<LinkOptions>): Promise<OpenedPaper> {
     const { genesis, primitives } = this.trust;
     for (;;) {
-      const answer = await this.link.ask('ballots', { ballot }, { timeoutMs: TIMEOUT_MS, ...options });
-      const { paper, status } = answer as { readonly paper?: unknown; readonly status: string };
+      const { paper, status } = await call(this.link, 'get_ballot', { ballot }, options);
       if (paper !== undefined) {
         const opened = verifyBallotPaper(paper, genesis, primitives, { epochs: await this.proofs.newestEpochs() });
         if (opened.holds && opened.ballot === ballot) return opened;

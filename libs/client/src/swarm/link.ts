@@ -1,36 +1,23 @@
-import type { ApiVerb } from '@concordat/protocol';
+import type { AnswerOf, ApiVerb, CallArguments, CallName } from '@concordat/api';
+import { pathFields, patienceMs, routeOf } from '@concordat/api/routes';
 import type { SocketLike } from './live-frames';
 
 /** How long to wait, and when to give up before. */
 export interface LinkOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Such as the approvals of a change of members. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** What a client can ask of members. */
-export type ClientVerb = Extract<
-  ApiVerb,
-  | 'consensus'
-  | 'cluster.epochs'
-  | 'cluster.status'
-  | 'decisions'
-  | 'health'
-  | 'history'
-  | 'propose'
-  | 'submit'
-  | 'vote'
-  | 'why'
-  | 'ballots'
-  | 'ballot.open'
-  | 'ballot.cast'
-  | 'ballot.record'
->;
+/** What a link is asked for: a verb, or the name of an operation that has none. */
+export type ClientVerb = ApiVerb | CallName;
 
 /** A way to the members of a swarm. */
 export interface SwarmLink {
   /**
    * Asks any member. Rejects with a RefusedRequest when one refuses, with an UnreachableError when none answers in time, and with the
-   * signal's reason. An envelope stands in `submit` as its bytes.
+   * signal's reason. An envelope may stand in `submit` as its bytes.
    */
   ask(verb: ClientVerb, question: Readonly<Record<string, unknown>>, options: LinkOptions): Promise<unknown>;
   /** The member that answered last is not to be asked next. Absent where another one answers anyway. */
@@ -38,4 +25,18 @@ export interface SwarmLink {
   /** A connection that brings events (Spec §13.3). Absent where there is none. */
   open?(name: string, query: Readonly<Record<string, string>>): SocketLike;
   close(): Promise<void>;
+}
+
+/** Calls an operation over a link. The answer is one member's word: nothing of it is checked, not its form either. */
+export async function call<N extends CallName>(
+  link: SwarmLink,
+  name: N,
+  ...[request, options]: CallArguments<N, Partial<LinkOptions>>
+): Promise<AnswerOf<N>> {
+  const question = { ...request };
+  const route = routeOf(name, question);
+  const lacking = pathFields(route).find((field) => Reflect.get(question, field) === undefined);
+  if (lacking !== undefined) throw new TypeError(`${name}: ${lacking} is required`);
+  const timeoutMs = options?.timeoutMs ?? patienceMs(route, question);
+  return (await link.ask((route.verb ?? name) as ClientVerb, question, { ...options, timeoutMs })) as AnswerOf<N>;
 }

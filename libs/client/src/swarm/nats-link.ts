@@ -1,14 +1,13 @@
+import type { ApiVerb } from '@concordat/api';
+import { ANSWER_HEADER, routeOf } from '@concordat/api/routes';
 import type { Bus } from '@concordat/nats';
-import { subjectsOf } from '@concordat/protocol';
+import { fromBase64Url, subjectsOf } from '@concordat/protocol';
 import { askMembers, readAnswer, RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
 import type { ClientVerb, LinkOptions, SwarmLink } from './link';
 
 type Question = Readonly<Record<string, unknown>>;
-
-/** Header of `submit` (Spec §9.2): what to answer with. */
-const ANSWER_HEADER = 'Concordat-Answer';
 
 /** Refusals of a member that cannot help now, where another one may. */
 const ASK_ANOTHER: ReadonlySet<number> = new Set([429, 503]);
@@ -32,10 +31,10 @@ export class NatsLink implements SwarmLink {
     this.first = Math.floor(Math.random() * members.length);
   }
 
-  async ask(verb: ClientVerb, question: Question, { timeoutMs, signal }: LinkOptions): Promise<unknown> {
+  async ask(verb: ClientVerb, question: Question, { signal, ...options }: LinkOptions): Promise<unknown> {
     signal?.throwIfAborted();
     const tried = this.current;
-    const answer = this.send(verb, question, timeoutMs).catch((thrown: unknown) => {
+    const answer = this.send(verb, question, options).catch((thrown: unknown) => {
       // The bus says so where nobody answered; a refusal is an answer.
       const isUnanswered = (thrown as Error).name === 'BusRequestError';
       if (isUnanswered || (thrown instanceof RefusedRequest && ASK_ANOTHER.has(thrown.status))) this.leave(tried);
@@ -57,14 +56,18 @@ export class NatsLink implements SwarmLink {
     if (this.current === tried) this.current = (tried + 1) % (this.members.length + 1);
   }
 
-  private async send(verb: ClientVerb, question: Question, timeoutMs: number): Promise<unknown> {
+  private async send(asked: ClientVerb, question: Question, options: Omit<LinkOptions, 'signal'>): Promise<unknown> {
     const { bus, swarm, members, current, first } = this;
-    const node = current === 0 ? undefined : members[(first + current) % members.length];
-    if (verb !== 'submit')
-      return askMembers(bus, swarm, parseTold)(verb, question, { timeoutMs, ...(node === undefined ? {} : { node }) });
-    const headers = { [ANSWER_HEADER]: question['wait'] === true ? 'decided' : 'accepted' };
-    const subject = subjectsOf(swarm).api('submit', node);
-    return readAnswer(verb, await bus.request(subject, question['envelope'] as Uint8Array, { timeoutMs, headers }));
+    const route = routeOf(asked, question);
+    const verb = route.verb as ApiVerb | undefined;
+    if (verb === undefined) throw new TypeError(`${asked} is answered over HTTP only`);
+    const node = current === 0 || route.by !== 'member' ? undefined : members[(first + current) % members.length];
+    if (route.raw !== 'envelope')
+      return askMembers(bus, swarm, parseTold)(verb, question, { ...options, ...(node === undefined ? {} : { node }) });
+    const { envelope, wait } = question;
+    const headers = { ...options.headers, [ANSWER_HEADER]: wait === true ? 'decided' : 'accepted' };
+    const bytes = typeof envelope === 'string' ? fromBase64Url(envelope) : (envelope as Uint8Array);
+    return readAnswer(verb, await bus.request(subjectsOf(swarm).api(verb, node), bytes, { ...options, headers }));
   }
 }
 

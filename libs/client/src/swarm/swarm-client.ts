@@ -1,3 +1,4 @@
+import type { AnswerOf, CallArguments, CallName, RequestOf } from '@concordat/api';
 import { JsonText, toBase64Url, type Category, type Millis, type Priority } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decision-format';
@@ -5,7 +6,7 @@ import { SwarmBallots } from './ballots';
 import { openedText, openedValue, proposedText } from '../told-texts';
 import { Envelopes, type SignedRequest } from './envelopes';
 import { NotDecidedError, UnprovenError, UnreachableError } from './errors';
-import type { ClientVerb, LinkOptions, SwarmLink } from './link';
+import { call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
 import { framesOf, type LiveFrame } from './live-frames';
 import { pause } from './pause';
 import { Proofs } from './proofs';
@@ -42,24 +43,13 @@ export interface Decision {
   readonly committedBy: readonly string[] | undefined;
 }
 
-/** An executed batch, in the order in which all members executed it. */
-export interface WatchedBatch {
-  /** Where to go on: `watch({ after: cursor })`, at any member. */
-  readonly cursor: number;
-  readonly sequence: number;
-  readonly view: number;
-  readonly digest: string;
-  /** Milliseconds since 1970, by the swarm's clock. */
-  readonly log_time: number;
-  readonly decisions: readonly {
-    readonly proposal_id: string;
-    readonly status: 'decided' | 'expired' | 'rejected';
-    readonly category: string;
-    readonly value: unknown;
-    /** As `valueText` and `isValueExact` of a Decision. */
-    readonly value_text?: string;
-    readonly value_is_exact: boolean;
-  }[];
+type Batch = AnswerOf<'follow_decisions'>['batches'][number];
+type ToldDecision = Batch['decisions'][number];
+
+/** An executed batch, in the order in which all members executed it. `watch({ after: cursor })` goes on from it, at any member. */
+export interface WatchedBatch extends Batch {
+  /** With what a Decision has as `valueText` and `isValueExact`. */
+  readonly decisions: readonly (ToldDecision & { readonly value_text?: string; readonly value_is_exact: boolean })[];
 }
 
 /** What a client is made of; `connect` makes it. */
@@ -94,9 +84,7 @@ export class SwarmClient {
     const { link, trust } = parts;
     if (trust === undefined) return;
     this.envelopes = new Envelopes(trust.signer, Date.now());
-    this.proofs = new Proofs(trust.genesis, trust.primitives, (after) =>
-      link.ask('cluster.epochs', { after }, { timeoutMs: ANSWER_MS }),
-    );
+    this.proofs = new Proofs(trust.genesis, trust.primitives, (after) => call(link, 'list_epochs', { after }));
     this.ownBallots = new SwarmBallots(link, trust, this.proofs);
   }
 
@@ -115,8 +103,8 @@ export class SwarmClient {
   /** Hands a value in, and resolves with its proposal id once a member has taken it. A JsonText, also one inside, is proposed as it is written. */
   async propose(value: unknown, options: ProposeOptions = {}): Promise<string> {
     if (this.envelopes !== undefined) return this.handIn(this.envelopes, value, options, false);
-    const answer = await this.ask('propose', proposalOf(value, options), { signal: options.signal });
-    return (answer as { readonly proposal_id: string }).proposal_id;
+    const asking = { signal: options.signal, timeoutMs: ANSWER_MS };
+    return (await this.call('propose', proposalOf(value, options), asking)).proposal_id;
   }
 
   /**
@@ -128,12 +116,12 @@ export class SwarmClient {
       return this.decisionElsewhere(await this.handIn(this.envelopes, value, options, true), options);
     const { timeoutMs = TIMEOUT_MS, signal } = options;
     const question = { ...proposalOf(value, options), wait: true };
-    return this.read(await this.ask('propose', question, { signal, timeoutMs: timeoutMs + SLACK_MS }));
+    return this.read(await this.call('propose', question, { signal, timeoutMs: timeoutMs + SLACK_MS }));
   }
 
   /** What was decided under a proposal id. Rejects with a NotDecidedError while nothing is. */
   async decision(proposalId: string, { signal }: Pick<ProposeOptions, 'signal'> = {}): Promise<Decision> {
-    return this.read(await this.ask('consensus', { proposal_id: proposalId }, { signal }), proposalId);
+    return this.read(await this.call('get_proposal', { proposal_id: proposalId }, { signal }), proposalId);
   }
 
   /**
@@ -151,10 +139,10 @@ export class SwarmClient {
     for (let pauseMs = PAUSE_MS.first; !isOver();) {
       try {
         const question = { after: cursor, wait_ms: WAIT_MS };
-        const answer = await this.ask('decisions', question, { signal, timeoutMs: 2 * WAIT_MS });
+        const answer = await this.call('follow_decisions', question, { signal, timeoutMs: 2 * WAIT_MS });
         pauseMs = PAUSE_MS.first;
         gone = 0;
-        for (const batch of (answer as { readonly batches: readonly WatchedBatch[] }).batches) {
+        for (const batch of answer.batches) {
           if (batch.cursor !== cursor + 1)
             throw new UnreachableError(`a member leaves out what follows ${String(cursor)}`);
           yield { ...batch, decisions: batch.decisions.map(opened) };
@@ -210,22 +198,27 @@ export class SwarmClient {
     }
   }
 
-  /** How the swarm is, as one member sees it: the answer of `cluster.status`. */
-  async status(options: Pick<ProposeOptions, 'signal'> = {}): Promise<Readonly<Record<string, unknown>>> {
-    return (await this.ask('cluster.status', {}, options)) as Readonly<Record<string, unknown>>;
+  /**
+   * Calls any operation by its name (docs/api.md). The answer is one member's word, and nothing of it is checked; values that were proposed stand in it as
+   * JsonText. Rejects with a TypeError for an operation that this transport does not carry.
+   */
+  call<N extends CallName>(name: N, ...rest: CallArguments<N, Partial<LinkOptions>>): Promise<AnswerOf<N>> {
+    return call(this.parts.link, name, ...rest);
   }
 
-  /** Why a proposal is not decided, and what would help: the answer of `why`. */
-  async why(
-    proposalId: string,
-    options: Pick<ProposeOptions, 'signal'> = {},
-  ): Promise<Readonly<Record<string, unknown>>> {
-    return (await this.ask('why', { proposal_id: proposalId }, options)) as Readonly<Record<string, unknown>>;
+  /** How the swarm is, as one member sees it. */
+  status(options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'get_cluster_status'>> {
+    return this.call('get_cluster_status', {}, options);
+  }
+
+  /** Why a proposal is not decided, and what would help. */
+  why(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'explain_proposal'>> {
+    return this.call('explain_proposal', { proposal_id: proposalId }, options);
   }
 
   /** Brings a member's signed vote to the members, for one that does not reach the broker (Spec §13.2). */
-  async vote(vote: Readonly<Record<string, unknown>>, options: Pick<ProposeOptions, 'signal'> = {}): Promise<void> {
-    await this.ask('vote', vote, options);
+  async vote(vote: RequestOf<'relay_vote'>, options: Pick<ProposeOptions, 'signal'> = {}): Promise<void> {
+    await this.call('relay_vote', vote, options);
   }
 
   /** Ends the connection. */
@@ -242,10 +235,8 @@ export class SwarmClient {
   }
 
   private async executed(signal: AbortSignal | undefined): Promise<number> {
-    const { executed } = (await this.ask('decisions', { after: Number.MAX_SAFE_INTEGER }, { signal })) as {
-      readonly executed: number;
-    };
-    return executed;
+    const asking = { signal, timeoutMs: ANSWER_MS };
+    return (await this.call('follow_decisions', { after: Number.MAX_SAFE_INTEGER }, asking)).executed;
   }
 
   private sign(envelopes: Envelopes, value: unknown, options: ProposeOptions): Promise<SignedRequest> {
@@ -294,9 +285,9 @@ export class SwarmClient {
         refusal,
         { expiresAt, timeoutMs, elapsedMs, signal },
         {
-          health: () => this.ask('health', {}, within()),
+          health: () => this.call('get_health', {}, within()),
           certificateOf: async (id) =>
-            (await this.read(await this.ask('consensus', { proposal_id: id }, within()), id)).certificate,
+            (await this.read(await this.call('get_proposal', { proposal_id: id }, within()), id)).certificate,
           table: trust.genesis.table,
         },
       );
@@ -313,7 +304,7 @@ export class SwarmClient {
       try {
         const question = { envelope: envelope.bytes, wait };
         const answer = await this.ask('submit', question, { signal, timeoutMs: Math.ceil(Math.min(TRY_MS, leftMs)) });
-        const { status } = answer as { readonly status: NotDecidedError['status'] | 'decided' };
+        const { status } = answer as AnswerOf<'submit_envelope'>;
         if (!wait || status === 'decided' || status === 'partial') return;
         throw new NotDecidedError(proposalId, status);
       } catch (thrown) {
@@ -360,19 +351,14 @@ const isUndecided = (thrown: unknown): boolean => thrown instanceof NotDecidedEr
 
 const isGone = (thrown: unknown): boolean => thrown instanceof RefusedRequest && thrown.code === 'DECISIONS_GONE';
 
-function proposalOf(value: unknown, options: ProposeOptions): Readonly<Record<string, unknown>> {
+function proposalOf(value: unknown, options: ProposeOptions): RequestOf<'propose'> {
   const { category, priority, metadata, timeoutMs } = options;
   const written = (given: unknown): JsonText => new JsonText(proposedText(given));
   const told = metadata === undefined ? undefined : written(metadata);
   return { value: written(value), category, priority, metadata: told, timeout_ms: timeoutMs };
 }
 
-type ToldDecision = WatchedBatch['decisions'][number];
-
-function opened(told: ToldDecision): ToldDecision {
-  const { value, text, isExact } = openedValue(
-    told.value,
-    (told as { readonly value_encoding?: unknown }).value_encoding,
-  );
+function opened(told: ToldDecision): WatchedBatch['decisions'][number] {
+  const { value, text, isExact } = openedValue(told.value, told.value_encoding);
   return { ...told, value, ...(text === undefined ? {} : { value_text: text }), value_is_exact: isExact };
 }

@@ -1,3 +1,5 @@
+import { BALLOT_DURATION_MAX_MS } from '@concordat/ballots';
+
 const MIB = 1 << 20;
 
 /** What keeps ballots small enough for a state that is written down at every checkpoint (Spec §9.10). */
@@ -14,8 +16,7 @@ export const BALLOT_BOUNDS = {
   ballotBytesMax: 2 * MIB,
   /** Bytes that all ballots together may come to. */
   bytesMax: 4 * MIB,
-  /** Greatest distance of a ballot's end. */
-  durationMaxMs: 30 * 24 * 3_600_000,
+  durationMaxMs: BALLOT_DURATION_MAX_MS,
   /** The same for values that all members must approve: who asks long questions does not keep anybody from that, nor the other way round. */
   approvals: { unfinishedMax: 16, ballotsMax: 32, bytesMax: MIB, durationMaxMs: 120_000 },
   /** So long after its end a ballot that came to no result makes room for others. */

@@ -2,10 +2,11 @@ import {
   CAPABILITIES_MAX,
   fromBase64Url,
   isId,
+  type Member,
   MEMBERS_MAX,
   PROTOCOL_MAX,
+  REASON_LENGTH_MAX,
   utf8Bytes,
-  type Member,
 } from '@concordat/protocol';
 import { isRefusal, refuse, type Refusal } from './refusal';
 
@@ -101,9 +102,6 @@ export type Operation =
   | UpgradeOperation;
 /** Name of a kind of operation. */
 export type OperationKind = Operation['kind'];
-
-/** Characters (UTF-16 code units) of a reason. */
-export const REASON_LENGTH_MAX = 256;
 
 type Check = (value: unknown) => string | undefined;
 

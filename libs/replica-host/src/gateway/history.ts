@@ -1,12 +1,5 @@
-import { proposalId, OUTCOMES, type Category } from '@concordat/protocol';
+import { type Category, type HistoryCursor, OUTCOMES, proposalId } from '@concordat/protocol';
 import { executedIn, settledRequest, type DecisionsView, type SettledRequest } from './lookup';
-
-/** Place in the history: everything older than that request. */
-export interface HistoryCursor {
-  readonly sequence: number;
-  readonly envelopeIndex: number;
-  readonly requestIndex: number;
-}
 
 /** Some decided requests, newest first. */
 export interface HistoryPage {
@@ -24,20 +17,6 @@ export interface HistoryBounds {
   readonly blocksMax: number;
   /** What is left out, and counts for nothing above. */
   readonly without?: ReadonlySet<Category>;
-}
-
-const CURSOR = /^([1-9][0-9]{0,15})-(0|[1-9][0-9]{0,4})-(0|[1-9][0-9]{0,4})$/;
-
-/** A cursor as text. */
-export const cursorText = ({ sequence, envelopeIndex, requestIndex }: HistoryCursor): string =>
-  `${String(sequence)}-${String(envelopeIndex)}-${String(requestIndex)}`;
-
-/** Reads a cursor; undefined for text that is none. */
-export function parseCursor(text: string): HistoryCursor | undefined {
-  const match = CURSOR.exec(text);
-  if (match === null) return undefined;
-  const [sequence = 0, envelopeIndex = 0, requestIndex = 0] = match.slice(1).map(Number);
-  return Number.isSafeInteger(sequence) ? { sequence, envelopeIndex, requestIndex } : undefined;
 }
 
 const isBelow = (place: HistoryCursor, cursor: HistoryCursor): boolean => {

@@ -10,14 +10,7 @@ export {
   type GatewayPorts,
   type Proposal,
 } from './gateway';
-export {
-  cursorText,
-  parseCursor,
-  readHistory,
-  type HistoryBounds,
-  type HistoryCursor,
-  type HistoryPage,
-} from './history';
+export { readHistory, type HistoryBounds, type HistoryPage } from './history';
 export {
   viewSwarm,
   type Health,

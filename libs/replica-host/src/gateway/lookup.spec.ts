@@ -1,8 +1,8 @@
 import type { EnvelopeProgress } from '@concordat/consensus';
-import { nodeId, view, type Authentic, type Category, type Digest } from '@concordat/protocol';
+import { type Authentic, type Category, cursorText, type Digest, nodeId, parseCursor, view } from '@concordat/protocol';
 import type { DecisionRecord } from '@concordat/records';
 import { DecidedTotals } from './decided-totals';
-import { cursorText, parseCursor, readHistory, type HistoryBounds } from './history';
+import { readHistory, type HistoryBounds } from './history';
 import { ProposalLookup, type DecisionsView, type RequestPlace } from './lookup';
 import { Proposals } from './proposals';
 import { blockOf, clientEnvelope, gatewayEnvelope, request, sealUnsigned, someProgress } from './testing/blocks';

@@ -1,7 +1,4 @@
-/** What callers may do, each role all that those before it may. */
-export const ROLES = ['reader', 'proposer', 'operator'] as const;
-/** See ROLES. */
-export type Role = (typeof ROLES)[number];
+import { type Role, ROLES } from '@concordat/api';
 
 /** Who calls. */
 export interface Caller {

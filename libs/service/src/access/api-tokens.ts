@@ -1,10 +1,11 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { ROLES } from '@concordat/api';
 import { fileJson, JsonFileError } from '@concordat/crypto';
 import { isId } from '@concordat/protocol';
 import { z } from 'zod';
 import { type SettingProblem } from '../settings';
-import { type Access, type Caller, ROLES } from './access';
+import { type Access, type Caller } from './access';
 
 /** Each call compares with every token. */
 const TOKENS_MAX = 256;

@@ -1,5 +1,6 @@
+import { type Role } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
-import { type Access, type Caller, mayAs, type Role } from './access';
+import { type Access, type Caller, mayAs } from './access';
 
 /** The least role that may call a route; undefined for one that is open to everybody. */
 export type LeastRoleOf = (method: string, route: string) => Role | undefined;

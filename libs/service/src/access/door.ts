@@ -1,5 +1,5 @@
+import { OPERATIONS } from '@concordat/api';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
-import { PROBE_ROUTES } from '../probes/probe-operations';
 import { type SettingProblem } from '../settings';
 import { type Access, EVERYBODY } from './access';
 import { readApiTokens } from './api-tokens';
@@ -58,7 +58,9 @@ export function openDoor(settings: DoorSettings, leastRoleOf: LeastRoleOf, probl
 
 const READING: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 /** A supervisor may share its address with clients: it must not restart a process because they ask too often. */
-const UNCOUNTED: ReadonlySet<string | undefined> = new Set(PROBE_ROUTES);
+const UNCOUNTED: ReadonlySet<string | undefined> = new Set(
+  [OPERATIONS.get_liveness, OPERATIONS.get_readiness].map(({ http }) => http.slice('GET '.length)),
+);
 
 /** Lets nobody in who may not: before anything of a body is read. */
 export function admitCallers(adapter: FastifyAdapter, door: Door): void {

@@ -1,7 +1,8 @@
 import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { type Role } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { tokenOfProtocol } from '@concordat/protocol';
-import { type Caller, mayAs, type Role } from './access';
+import { type Caller, mayAs } from './access';
 import { type Door } from './door';
 
 function authorizationOf(headers: IncomingHttpHeaders): string | undefined {

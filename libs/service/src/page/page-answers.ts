@@ -1,45 +1,11 @@
+import { type AnswerOf, OPERATIONS, type RequestOf } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
-import { genesisToJson, writeJson } from '@concordat/protocol';
-import { Inject, Injectable } from '@nestjs/common';
+import { writeJson } from '@concordat/protocol';
 import { z } from 'zod';
 import { FreshAnswer } from './fresh-answer';
-import { PAGE_SOURCE, type PageSource } from './page-source';
+import { type PageSource } from './page-source';
 
-/** One decision in the page's list. */
-export interface ListedDecision {
-  readonly proposal_id: string;
-  readonly category: string;
-  /** The beginning of its value as JSON. */
-  readonly value: string;
-  readonly view: number;
-  readonly duration_ms: number | null;
-  readonly vote_count: number;
-  /** Log time, ISO 8601. */
-  readonly timestamp: string;
-}
-
-/** All that the page shows, as far as this server can learn it. Null: whoever would know it does not answer. */
-export interface PageAnswer {
-  readonly served_by: string;
-  readonly elsewhere: readonly string[];
-  /** `GET /api/v1/cluster/status` of this member, or of one that answers. */
-  readonly status: unknown;
-  readonly decisions: {
-    readonly total_decisions: number;
-    readonly avg_duration_ms: number | null;
-    readonly recent: readonly ListedDecision[];
-  } | null;
-  /** `GET /api/v1/protection` of the orchestrator. */
-  readonly protection: unknown;
-  /** `GET /api/v1/threats` of the security monitor. */
-  readonly threats: unknown;
-  /** `GET /api/v1/log/status` of the memory-logger. */
-  readonly log: unknown;
-  /** `GET /api/v1/cluster/log-heads` of a member. */
-  readonly log_heads: unknown;
-  /** What `concordat up` says of its processes; null where it does not run this swarm. */
-  readonly local: unknown;
-}
+type PageAnswer = AnswerOf<'get_page'>;
 
 const LISTED_DECISIONS = 24;
 const LISTED_VALUE_CHARACTERS = 200;
@@ -47,35 +13,21 @@ const ANSWER_TIMEOUT_MS = 700;
 /** Enough to find one that answers where at most so many less one are dead or lying. */
 const ASKED_BY_NAME_MAX = 10;
 
-const history = z.looseObject({
-  total_decisions: z.number(),
-  avg_duration_ms: z.number().nullable(),
-  recent_decisions: z.array(
-    z.looseObject({
-      proposal_id: z.string(),
-      category: z.string(),
-      decided_value: z.unknown(),
-      view: z.number(),
-      duration_ms: z.number().nullable(),
-      vote_count: z.number(),
-      timestamp: z.string(),
-    }),
-  ),
-});
+const history = OPERATIONS.get_history.answer;
+/** Passed on whole; these two are read here. */
 const status = z.looseObject({
   executed_sequence: z.number(),
   node_statuses: z.array(z.looseObject({ node_id: z.string() })),
 });
 
 /** What the page asks of whoever serves it: the same answers from a member and from a guard. */
-@Injectable()
 export class PageAnswers {
   private memberNames: readonly string[];
   private readonly parts: {
     readonly [K in Exclude<keyof PageAnswer, 'served_by' | 'elsewhere'>]: FreshAnswer<unknown>;
   };
 
-  constructor(@Inject(PAGE_SOURCE) private readonly source: PageSource) {
+  constructor(private readonly source: PageSource) {
     const { genesis, control, ask } = source;
     this.memberNames = genesis.table.members.map(({ nodeId }) => nodeId);
     const part = (verb: Parameters<typeof ask>[0]): FreshAnswer<unknown> =>
@@ -99,22 +51,6 @@ export class PageAnswers {
     return { served_by: nodeId, elsewhere, ...Object.fromEntries(values) } as PageAnswer;
   }
 
-  /** As `GET /api/v1/consensus/:id` of a member. Rejects with an ApiError. */
-  decision(id: string): Promise<unknown> {
-    return this.ofMembers('consensus', { proposal_id: id });
-  }
-
-  /** As `GET /api/v1/why` of a member. Rejects with an ApiError. */
-  why(id: string): Promise<unknown> {
-    return this.ofMembers('why', { proposal_id: id });
-  }
-
-  /** What certificates are checked against: genesis and, where members changed, the chain of epochs. */
-  async trust(): Promise<{ readonly genesis: unknown; readonly epochs: unknown }> {
-    const { genesis, ask } = this.source;
-    return { genesis: genesisToJson(genesis), epochs: await ask('cluster.epochs', {}) };
-  }
-
   /** Hands a first proposal in, to see what happens. Rejects with an ApiError. */
   propose(): Promise<unknown> {
     const value = { action: 'say_hello', from: 'the live page', at: new Date().toISOString() };
@@ -122,9 +58,13 @@ export class PageAnswers {
   }
 
   /** A refusal is passed on as it is; who is not there is told of as such. */
-  private async ofMembers(verb: 'consensus' | 'why' | 'propose', question: object): Promise<unknown> {
+  async ofMembers<N extends 'get_proposal' | 'explain_proposal' | 'propose'>(
+    name: N,
+    request: RequestOf<N>,
+  ): Promise<AnswerOf<N>> {
+    const { verb } = OPERATIONS[name];
     try {
-      return await this.source.ask(verb, question);
+      return (await this.source.ask(verb, request)) as AnswerOf<N>;
     } catch (thrown) {
       if (thrown instanceof ApiError) throw thrown;
       const { status: refusal, code, message } = thrown as Partial<ApiError>;

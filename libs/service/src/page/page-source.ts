@@ -1,4 +1,5 @@
-import { type ApiVerb, type Digest, type Genesis } from '@concordat/protocol';
+import { type ApiVerb } from '@concordat/api';
+import { type Digest, type Genesis } from '@concordat/protocol';
 import { type LocalControl } from './local-control';
 import { type PageFiles } from './page-files';
 

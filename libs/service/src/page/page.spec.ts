@@ -7,8 +7,9 @@ import { gunzipSync } from 'node:zlib';
 import { ApiError } from '@concordat/nats';
 import { type Digest, type Genesis } from '@concordat/protocol';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { ApiModule } from '../api/api.module';
 import { createHttpApp } from '../http-app';
-import { PageModule } from './page.module';
+import { BARE_GUARD } from '../testing/bare-guard';
 import { pageSource } from './page-settings';
 import { type PageAsk } from './page-source';
 
@@ -61,7 +62,7 @@ describe('the live page', () => {
     });
     const unexpected = (fields: unknown): void => expect(fields).toBeUndefined();
     const app = await createHttpApp({
-      module: PageModule.of(source),
+      module: ApiModule.of('security-monitor', { ...BARE_GUARD, page: source }, () => []),
       readBody: (body) => ({ ok: true, value: JSON.parse(new TextDecoder().decode(body)) as unknown }),
       bodyBytesMax: 1_024,
       logger: { error: unexpected },

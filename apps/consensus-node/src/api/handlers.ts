@@ -1,0 +1,75 @@
+import { epochChainToJson } from '@concordat/client';
+import { type Epoch } from '@concordat/protocol';
+import { evidenceHandlers, type HandlersOf } from '@concordat/service';
+import { type LocalOperator } from '../access/local-operator';
+import { DemoStage } from '../demo/demo-stage';
+import { DecisionsApi } from '../live/decisions-api';
+import { BallotsApi } from './ballots-api';
+import { membersAnswer, reputationAnswer } from './change-answers';
+import { LogHeadsApi } from './log-heads-api';
+import { type MemberPort } from './member-port';
+import { MembershipApi } from './membership-api';
+import { NodeApi } from './node-api';
+import { RelayApi } from './relay-api';
+import { clusterStatusAnswer, healthAnswer } from './status-answers';
+import { SwarmKeyApi } from './swarm-key-api';
+
+/** What a member answers. `operator`: who signs changes of members for callers on this machine. */
+export function memberHandlers(member: MemberPort, operator?: LocalOperator): HandlersOf<'member'> {
+  const proposals = new NodeApi(member);
+  const decisions = new DecisionsApi(member);
+  const relay = new RelayApi(member);
+  const membership = new MembershipApi(member, operator);
+  const swarmKey = new SwarmKeyApi(member);
+  const ballots = new BallotsApi(member);
+  const logs = new LogHeadsApi(member);
+  const demo = new DemoStage();
+  return {
+    propose: (request, { header }) => proposals.propose(request, header('traceparent')),
+    submit_envelope: ({ envelope, wait }) => proposals.submit(envelope, wait),
+    get_proposal: ({ proposal_id: id }) => proposals.consensus(id),
+    explain_proposal: ({ proposal_id: id }) => proposals.why(id),
+    get_history: (request) => proposals.history(request),
+    follow_decisions: (request) => decisions.read(request),
+
+    get_health: (_, { http }) => {
+      const answer = healthAnswer(member);
+      if (answer.status === 'partitioned') http?.reply.status(503);
+      return answer;
+    },
+    get_cluster_status: () => clusterStatusAnswer(member),
+    get_certified_state: () => membership.certified(),
+    list_epochs: ({ after, limit }) => epochChainToJson(member.epochs, member.swarmId, after as Epoch, limit),
+    relay_vote: (_, { document }) => relay.vote(document),
+
+    add_member: (request, call) => membership.join(request, call),
+    remove_member: membership.change('leave', membersAnswer),
+    rotate_member_key: membership.change('rotate', membersAnswer),
+    isolate_member: membership.change('isolate', membersAnswer),
+    release_member: membership.change('release', membersAnswer),
+    upgrade_member: membership.change('upgrade', membersAnswer),
+    update_reputation: membership.change('reputation', reputationAnswer),
+    command_member: (note) => member.control.obey(note),
+
+    get_swarm_key: () => swarmKey.key(),
+    get_public_shares: () => swarmKey.shares(),
+    get_checkpoint: () => swarmKey.checkpoint(),
+    get_compact_certificate: ({ proposal_id: id }) => swarmKey.certificate(id),
+    get_partial_signature: (request) => swarmKey.part(request),
+
+    list_ballots: () => ballots.list(),
+    open_ballot: (request) => ballots.open(request),
+    get_ballot: ({ ballot }) => ballots.get(ballot),
+    cast_vote: (request) => ballots.cast(request),
+    get_ballot_record: ({ ballot }) => ballots.record(ballot),
+
+    ...evidenceHandlers(member),
+    ask_validator: ({ kind }, { document }) => member.askValidator(kind, document),
+
+    list_batch_certificates: (request) => logs.decisions(request),
+    list_log_heads: () => logs.list(),
+    witness_log_head: (_, { document }) => logs.witness(document),
+
+    run_demo: (request) => demo.run(request),
+  };
+}

@@ -1,0 +1,10 @@
+import { type HandlersOf, healthHandler } from '@concordat/service';
+import { type Orchestrator } from './orchestrator';
+
+/** What an orchestrator answers. */
+export const orchestratorHandlers = (orchestrator: Orchestrator): HandlersOf<'orchestrator'> => ({
+  ...healthHandler(() => orchestrator.health()),
+  get_security_status: () => orchestrator.status(),
+  list_security_events: () => ({ events: orchestrator.events() }),
+  override_protection: (note) => orchestrator.override(note),
+});

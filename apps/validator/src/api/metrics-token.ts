@@ -1,2 +1,0 @@
-/** Injection token of the ValidatorMetrics. */
-export const METRICS = Symbol('metrics');

@@ -1,0 +1,115 @@
+import 'reflect-metadata';
+import { setImmediate } from 'node:timers/promises';
+import { readJson } from '@concordat/client';
+import { fromHex, toBase64Url } from '@concordat/protocol';
+import { ApiModule, createHttpApp } from '@concordat/service';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { validatorHandlers } from './handlers';
+import { golden, goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
+
+describe('a validator over REST', () => {
+  let swarm: WatchedSwarm;
+  let app: NestFastifyApplication;
+
+  beforeAll(async () => {
+    swarm = new WatchedSwarm();
+    swarm.answers.set('cluster.epochs', goldenCertificate('epochs'));
+    app = await createHttpApp({
+      module: ApiModule.of(
+        'validator',
+        { handlers: validatorHandlers(swarm.validator, swarm.metrics), metrics: swarm.metrics },
+        () => [],
+      ),
+      readBody: (body) => readJson(body),
+      bodyBytesMax: 1 << 20,
+      logger: { error: (fields) => expect(fields).toBeUndefined() },
+      onFatal: (error) => expect(error).toBeUndefined(),
+    });
+    await app.init();
+    await app.getHttpAdapter().getInstance().ready();
+  });
+  afterAll(() => app.close());
+
+  async function post(kind: string, payload: object): Promise<{ status: number; body: Record<string, unknown> }> {
+    const response = await app.inject({ method: 'POST', url: `/api/v1/validate/${kind}`, payload });
+    return { status: response.statusCode, body: response.json<Record<string, unknown>>() };
+  }
+
+  it('judges messages, certificates and proofs, and counts what it said', async () => {
+    const message = toBase64Url(goldenMessage('commit'));
+    expect(await post('message', { message })).toMatchObject({
+      status: 200,
+      body: { verdict: 'valid', kind: 'commit' },
+    });
+    const decision = goldenCertificate('decision-epoch-1');
+    for (const body of [decision, { certificate: decision }])
+      expect(await post('certificate', body)).toMatchObject({ status: 200, body: { verdict: 'valid' } });
+    expect(await post('evidence', { proof: message, id: 'x' })).toMatchObject({ body: { verdict: 'invalid' } });
+    const series = 'validator_validations_total{kind="certificate",verdict="valid"}';
+    expect([await swarm.series(series), await swarm.series('validator_valid_ratio')]).toEqual([2, 0.75]);
+  });
+
+  it('counts what it checked of the traffic, though nobody asked it', async () => {
+    const busy = new WatchedSwarm();
+    await busy.validator.start();
+    const { get_validator_status: handler } = validatorHandlers(busy.validator, busy.metrics);
+    const status = async () => handler({}, { document: undefined, header: () => undefined });
+    expect(await status()).toEqual({
+      ...{ total_validations: 0, success_rate: null, average_confidence: null, security_events: 0 },
+    });
+    const bytes = goldenMessage('commit');
+    const forged = bytes.with(70, (bytes[70] ?? 0) ^ 1);
+    for (const said of [bytes, goldenMessage('status'), goldenMessage('checkpoint'), forged])
+      busy.deliver(`bft.${busy.genesis.swarm}.consensus.n1.commit`, said);
+    const deadlineMs = performance.now() + 10_000;
+    while ((await status()).total_validations < 4 && performance.now() < deadlineMs) await setImmediate();
+    expect(await status()).toMatchObject({ total_validations: 4, success_rate: 0.75, average_confidence: 1 });
+  });
+
+  it('reads a proof in either form', async () => {
+    const { fields, hex } = golden('client', 'evidence-equivocation') as {
+      fields: Record<string, unknown>;
+      hex: string;
+    };
+    const holds = { status: 200, body: { verdict: 'valid', kind: 'equivocation', details: { accused: 'n2' } } };
+    expect(await post('evidence', fields)).toMatchObject(holds);
+    expect(await post('evidence', { proof: toBase64Url(fromHex(hex)) })).toMatchObject(holds);
+    expect(await post('evidence', { ...fields, accused: 'nobody' })).toMatchObject({ body: { verdict: 'invalid' } });
+  });
+
+  it('judges a ballot by its record, and each vote by its paper', async () => {
+    const record = goldenCertificate('ballot') as { casts: { voter: number; vote: string }[] };
+    expect(await post('ballot', record)).toMatchObject({
+      status: 200,
+      body: { verdict: 'valid', details: { cast: 4 } },
+    });
+    const fields = ['swarm_id', 'epoch', 'table_hash', 'id', 'question', 'key'];
+    const matter = Object.entries(record).filter(([field]) => fields.includes(field));
+    const paper = { format: 'concordat.ballot-paper.v1', ...Object.fromEntries(matter) };
+    const verdicts = [];
+    for (const { voter, vote } of record.casts) verdicts.push((await post('ballot', { paper, voter, vote })).body);
+    // The last one copied the first one's.
+    expect(verdicts.map(({ verdict }) => verdict)).toEqual(['valid', 'valid', 'valid', 'invalid']);
+    expect(verdicts.at(-1)).toMatchObject({ confidence: 1, details: { code: 'bad_choice' } });
+  });
+
+  it.each([
+    ['message', {}, 'message'],
+    ['message', { message: '*' }, 'message'],
+    ['message', { message: '', more: 1 }, 'more'],
+    ['evidence', { proof: 7 }, 'proof'],
+    ['certificate', { swarm_key: {} }, 'body'],
+  ])('refuses what is no question: %s %j', async (kind, payload, field) => {
+    expect(await post(kind, payload)).toMatchObject({
+      status: 400,
+      body: { error: { code: 'INVALID_FIELD', details: [{ field }] } },
+    });
+  });
+
+  it('says how it is, and which proofs it has', async () => {
+    const get = async (url: string): Promise<unknown> => (await app.inject({ method: 'GET', url })).json();
+    expect(await get('/health')).toEqual({ status: 'healthy', epoch: 1, members: ['n0', 'n1', 'n2', 'n3'] });
+    expect(await get('/api/v1/evidence')).toMatchObject({ evidence: [{ node_id: 'n2' }], next: null });
+    expect(await get('/api/v1/cluster/epochs?after=0')).toEqual(goldenCertificate('epochs'));
+  });
+});

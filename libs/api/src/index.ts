@@ -1,0 +1,23 @@
+export { type ErrorCode, ERRORS } from './errors';
+export { fromText, httpParts } from './http-parts';
+export { type Operation, type Role, ROLES, type Service, SERVICES } from './operation';
+export { observer } from './operations/members';
+export { docsPage } from './reference/docs-page';
+export { type OpenApiDocument, openApiDocument } from './reference/openapi';
+export { bytes, fields, integer, jsonObject, TIMEOUT_MS } from './request-fields';
+export { ANSWER_HEADER, httpCall, meantBy, patienceMs, routeOf, SIGNATURE_HEADER } from './routes';
+export {
+  ALL_OPERATIONS,
+  type AnswerOf,
+  type ApiVerb,
+  type CallArguments,
+  type CallName,
+  type InputOf,
+  type NamedOperation,
+  type OperationName,
+  OPERATIONS,
+  operationsOf,
+  type RequestOf,
+  type ServedBy,
+  verbsOf,
+} from './table';

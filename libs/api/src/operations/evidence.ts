@@ -1,0 +1,145 @@
+import { VALIDATION_KINDS, type ValidationKind } from '@concordat/protocol';
+import { z } from 'zod';
+import { base64url, digest, named, ratio, text, whole } from '../answer-fields';
+import { topic } from '../operation';
+import { anyText, bytes, fields, hexDigest, id, jsonObject, limit, oneOf } from '../request-fields';
+
+const entry = z.object({
+  id: digest.describe('The same wherever this proof is on record.'),
+  node_id: text.describe("The accused, by the table of the proof's epoch."),
+  kind: text,
+  message: text.describe('Kind of the contradictory messages.'),
+  epoch: whole.describe('It isolates in this epoch and the next.'),
+  view: whole,
+  sequence: whole,
+  bytes: whole.describe('Length of the proof.'),
+});
+const next = text.nullable().describe('`after` of the next page; null on the last.');
+
+export const EVIDENCE = topic('Evidence', ['member', 'validator'], {
+  list_evidence: {
+    summary: 'Proofs of misbehaviour that are on record here, ascending by id.',
+    since: '0.1.0',
+    role: 'reader',
+    http: 'GET /api/v1/evidence',
+    verb: 'evidence',
+    request: fields({ after: hexDigest.optional(), node_id: id.optional(), limit: limit(100) }),
+    example: { node_id: 'node-3' },
+    answer: named('Evidence', z.object({ evidence: z.array(entry), next })),
+  },
+  get_evidence: {
+    summary: 'One proof, with its bytes.',
+    since: '0.1.0',
+    role: 'reader',
+    http: 'GET /api/v1/evidence/{id}',
+    verb: 'evidence',
+    request: fields({ id: hexDigest }),
+    example: { id: '5e'.repeat(32) },
+    answer: named('Proof', entry.extend({ swarm_id: text, proof: base64url })),
+    errors: ['UNKNOWN_EVIDENCE'],
+  },
+});
+
+const verdict = z.object({
+  verdict: z.enum(['valid', 'invalid']),
+  kind: text.describe('Of the message or proof, or the format of the certificate; else `unreadable`.'),
+  reason: text,
+  confidence: ratio.describe("1: it follows from the bytes and the members' keys. Below: members may know more."),
+  details: z.record(text, z.unknown()),
+});
+const judged = {
+  role: 'reader',
+  ignoresQuery: true,
+  answer: named('Verdict', verdict),
+  idempotent: true,
+  waits: true,
+} as const;
+const judging = <K extends ValidationKind>(kind: K) =>
+  ({ ...judged, http: `POST /api/v1/validate/${kind}`, verb: `validate.${kind}` }) as const;
+
+export const FORWARDED = topic('Evidence', ['member'], {
+  ask_validator: {
+    summary: 'Has a validator judge a message, a certificate, a proof, a ballot or a partial signature.',
+    since: '0.1.0',
+    ...judged,
+    http: 'POST /api/v1/validate/{kind}',
+    request: fields({ kind: oneOf(VALIDATION_KINDS) }),
+    document: named('Question', jsonObject.describe('Specification, 8.4.')),
+    errors: ['NO_VALIDATOR', 'POOL_FULL', 'SWARM_KEY_UNKNOWN'],
+  },
+});
+
+const encoded = bytes('must be text', 'must be base64url without padding');
+const object = z.looseObject({}, 'must be a JSON object');
+/** As it is, or beside the certificate of the swarm's key that signed it. */
+const certificate = z.union([
+  z.looseObject({ format: text }).transform((bare) => ({ certificate: bare, swarm_key: undefined })),
+  z.strictObject({ certificate: object, swarm_key: object.optional() }, 'must be a certificate'),
+]);
+const ballot = z.union([
+  z.looseObject({ format: z.literal('concordat.ballot.v1') }).transform((record) => ({ record })),
+  z.strictObject({ paper: object, voter: z.number().int().min(0), vote: encoded }, 'must be a ballot'),
+]);
+const count = (min: number) =>
+  z.number().int(`must be an integer from ${min}`).min(min, `must be an integer from ${min}`);
+const part = z.strictObject({ node_id: anyText, signature: anyText, epoch: count(0), sequence: count(1) });
+const checkpoint = { state_digest: hexDigest, boundary: count(0), next_table_hash: hexDigest };
+const signedParts = [
+  part.extend({ what: z.literal('decision'), batch_digest: hexDigest }),
+  part.extend({ what: z.literal('checkpoint'), ...checkpoint }),
+] as const;
+const share = z.discriminatedUnion('what', signedParts, 'must be decision or checkpoint');
+
+export const validatorStatus = z.object({
+  total_validations: whole.describe('Messages between members that it checked, and questions that it answered.'),
+  success_rate: ratio.nullable().describe('Share of them that was valid; null before the first.'),
+  average_confidence: ratio.nullable(),
+  security_events: whole.describe('Proofs of misbehaviour on record.'),
+});
+
+export const VALIDATION = topic('Validation', ['validator'], {
+  get_validator_status: {
+    summary: 'What the validator has judged since its start.',
+    since: '0.1.0',
+    role: 'reader',
+    http: 'GET /api/v1/validate',
+    ignoresQuery: true,
+    verb: 'validator.status',
+    answer: named('ValidatorStatus', validatorStatus),
+  },
+  validate_message: {
+    summary: 'Judges a message between members.',
+    since: '0.1.0',
+    ...judging('message'),
+    raw: 'document',
+    document: named('MessageQuestion', fields({ message: encoded })),
+  },
+  validate_certificate: {
+    summary: 'Judges a certificate.',
+    since: '0.1.0',
+    ...judging('certificate'),
+    request: named('CertificateQuestion', certificate),
+    errors: ['SWARM_KEY_UNKNOWN'],
+  },
+  validate_evidence: {
+    summary: 'Judges a proof of misbehaviour.',
+    since: '0.1.0',
+    ...judging('evidence'),
+    raw: 'document',
+    document: named('EvidenceQuestion', object.extend({ proof: encoded })),
+  },
+  validate_ballot: {
+    summary: 'Judges the record of a ballot, or one vote.',
+    since: '0.1.0',
+    ...judging('ballot'),
+    request: named('BallotQuestion', ballot),
+    errors: ['POOL_FULL'],
+  },
+  validate_partial_signature: {
+    summary: "Judges a member's part of the swarm's signature.",
+    since: '0.1.0',
+    ...judging('threshold-share'),
+    request: named('ThresholdShareQuestion', share),
+    errors: ['SWARM_KEY_UNKNOWN'],
+  },
+});

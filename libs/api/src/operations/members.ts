@@ -1,0 +1,132 @@
+import { CAPABILITIES_MAX, PROTOCOL_MAX, REASON_LENGTH_MAX } from '@concordat/protocol';
+import { z } from 'zod';
+import { base64url, digest, named, ratio, specified, text, texts, whole, yesNo } from '../answer-fields';
+import { NOT_ORDERED } from '../errors';
+import { topic } from '../operation';
+import { fields, id, jsonObject, timeout } from '../request-fields';
+import { SIGNATURE_HEADER } from '../routes';
+
+const nonce = z.int().min(1).optional();
+const ofNode = fields({
+  nonce: nonce.describe("Above its approvers' last one: milliseconds will do. Only local swarms fill it in."),
+  node_id: text,
+});
+const withKey = ofNode.extend({
+  epoch: whole,
+  stable_sequence: whole,
+  public_key: base64url,
+  proof_of_possession: base64url,
+  bls_key: base64url.optional(),
+  bls_possession: base64url.optional(),
+});
+const f = whole.optional();
+const capabilities = z.array(id).max(CAPABILITIES_MAX).optional();
+/** A join without a key. */
+export const observer = fields({ node_id: id, capabilities, initial_reputation: z.number().optional() });
+const joining = withKey.extend({ ...observer.shape, f });
+const score = ofNode.extend({ behavior_score: ratio, reason: text.max(REASON_LENGTH_MAX) });
+
+const pending = z.object({ status: z.literal('pending'), proposal_id: text, node_id: text });
+const decided = pending.extend({
+  status: z.enum(['accepted', 'effective']).describe('`effective`: its epoch has begun at this member.'),
+  sequence: whole,
+  effective_epoch: whole,
+  first_sequence: whole.describe('Of that epoch.'),
+});
+const cluster = { cluster_size: whole, byzantine_threshold: whole, quorum: whole, current_nodes: texts };
+const changed = decided.extend(cluster);
+const connection = z.object({
+  swarm: text,
+  swarm_id: digest,
+  subjects: text,
+  settings: z.record(text, text).describe('Of the new node, besides those that every node has.'),
+  genesis: specified('2.3'),
+});
+const joined = changed.extend({ connection_params: connection });
+const observing = pending.extend({ ...cluster, status: z.literal('observer'), connection_params: connection });
+const scored = decided.extend({
+  new_reputation: ratio,
+  is_byzantine: yesNo.describe('Whether this member holds a proof against it.'),
+});
+
+const wait = z.enum(['decision', 'epoch'], 'must be decision or epoch').default('decision');
+
+/** What all changes of the member table have in common: 200 when what was waited for has happened, else 202. */
+const change = <D extends z.ZodType, A extends z.ZodType>(name: string, document: D, done: A) =>
+  ({
+    role: 'proposer',
+    query: ['wait', 'timeout_ms'],
+    request: fields({ wait, timeout_ms: timeout }),
+    document: named(name, document),
+    headers: { [SIGNATURE_HEADER]: 'Who approves: an operator, or a quorum of members (specification, 7.9).' },
+    answer: named(`${name}Answer`, z.union([done, pending])),
+    statuses: [200, 202],
+    errors: ['UNAUTHORISED', 'NONCE_USED', 'CHANGE_REFUSED', 'NOT_EXECUTED', ...NOT_ORDERED],
+    waits: true,
+  }) as const;
+
+const approval = specified('12.4', { key: base64url, signature: base64url }).exactOptional();
+
+export const MEMBERS = topic('Members', ['member'], {
+  add_member: {
+    summary: 'A node becomes a member; without a key it observes, and has no vote.',
+    since: '0.1.0',
+    http: 'POST /api/v1/cluster/join',
+    verb: 'cluster.join',
+    ...change('Join', z.union([joining, observer]), z.union([joined, observing])),
+    example: { node_id: 'observer-1', capabilities: ['gpu'] },
+  },
+  remove_member: {
+    summary: 'A member leaves.',
+    since: '0.1.0',
+    http: 'POST /api/v1/cluster/leave',
+    verb: 'cluster.leave',
+    ...change('Leave', ofNode.extend({ f }), changed),
+  },
+  rotate_member_key: {
+    summary: 'A member gets another key.',
+    since: '0.1.0',
+    http: 'POST /api/v1/cluster/rotate',
+    verb: 'cluster.rotate',
+    ...change('Rotate', withKey, changed),
+  },
+  isolate_member: {
+    summary: 'The signatures of a proven liar count for nothing any more.',
+    since: '0.1.0',
+    http: 'POST /api/v1/cluster/isolate',
+    verb: 'cluster.isolate',
+    ...change('Isolate', ofNode.extend({ proof: base64url }), changed),
+  },
+  release_member: {
+    summary: 'An isolated member votes again.',
+    since: '0.1.0',
+    http: 'POST /api/v1/cluster/release',
+    verb: 'cluster.release',
+    ...change('Release', ofNode, changed),
+  },
+  upgrade_member: {
+    summary: "A member's software knows a newer protocol, which holds once that of all members does.",
+    since: '0.1.0',
+    http: 'POST /api/v1/cluster/upgrade',
+    verb: 'cluster.upgrade',
+    ...change('Upgrade', ofNode.extend({ protocol: z.int().min(2).max(PROTOCOL_MAX) }), changed),
+  },
+  update_reputation: {
+    summary: 'How a member behaved: 30 % of its next reputation.',
+    since: '0.1.0',
+    http: 'POST /api/v1/reputation/update',
+    verb: 'reputation.update',
+    ...change('Reputation', score, scored),
+  },
+  command_member: {
+    summary: 'What a guard or an operator asks of this member, signed by them.',
+    since: '0.1.0',
+    role: 'anybody',
+    http: 'POST /api/v1/control',
+    ignoresQuery: true,
+    verb: 'control',
+    request: named('SignedNote', jsonObject.describe('Specification, 12.2 and 12.4.')),
+    answer: named('Controlled', z.object({ node_id: text, done: text.describe('For people.'), approval })),
+    errors: ['UNAUTHORISED', 'REQUEST_REFUSED'],
+  },
+});

@@ -1,0 +1,30 @@
+import type { Route } from '../routes';
+import { ALL_OPERATIONS, type NamedOperation, type OperationName } from '../table';
+import { callTables, errorTable, fieldsOf } from './markdown';
+
+/** What a client needs beside the calls about proposals: the specification has their fields. */
+const ALSO_SPECIFIED: readonly string[] = ['get_health', 'get_cluster_status', 'list_epochs'] satisfies OperationName[];
+
+const called = ALL_OPERATIONS.filter(({ answer }) => typeof answer !== 'string');
+
+function routeLine({ name, servedBy: [by], http, query, verb, raw, idempotent, waits }: NamedOperation): string {
+  const route = { by, http, query, verb, raw, idempotent, waits } satisfies Record<keyof Route, unknown>;
+  return `  "${name}": ${JSON.stringify(route)}`;
+}
+
+function pythonLines({ name, servedBy, http, query = [], idempotent, waits }: NamedOperation): string[] {
+  if (http === undefined || servedBy.includes('page')) return [];
+  const inQuery = query.length > 0 ? [`query=["${query.join('", "')}"]`] : [];
+  const flags = Object.entries({ idempotent, waits }).flatMap(([key, isSet]) => (isSet ? `${key}=True` : []));
+  return [`    "${name}": Route(${[`"${http}"`, ...inQuery, ...flags].join(', ')}),`];
+}
+
+const specified = called.filter(({ name, topic }) => topic === 'Proposals' || ALSO_SPECIFIED.includes(name));
+
+/** What is written from the table: a whole file, or the marked parts of one by their names. */
+export const GENERATED: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
+  'libs/api/src/routes.json': `{\n${called.map(routeLine).join(',\n')}\n}\n`,
+  'docs/examples/concordat.py': { operations: ['OPERATIONS = {', ...called.flatMap(pythonLines), '}'].join('\n') },
+  'docs/api.md': { calls: callTables(), errors: errorTable() },
+  'docs/specification.md': { calls: specified.map(fieldsOf).join('\n\n') },
+};

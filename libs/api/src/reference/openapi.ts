@@ -1,0 +1,192 @@
+import { z } from 'zod';
+import { ERRORS } from '../errors';
+import { httpParts } from '../http-parts';
+import { type Service } from '../operation';
+import { type NamedOperation, operationsOf } from '../table';
+
+/** A schema as JSON has it. */
+export type JsonSchema = Readonly<Record<string, unknown>>;
+
+/** An operation as the document has it. */
+export interface DescribedOperation {
+  readonly operationId: string;
+  readonly deprecated?: true;
+  readonly tags: readonly string[];
+  readonly summary: string;
+  readonly description?: string;
+  readonly parameters?: readonly {
+    readonly name: string;
+    readonly in: 'path' | 'query' | 'header';
+    readonly required: boolean;
+    readonly schema: JsonSchema;
+    readonly description?: string;
+  }[];
+  readonly requestBody?: { readonly required: true; readonly content: Content };
+  readonly responses: Readonly<
+    Record<string, { readonly description: string; readonly content?: Content } | Reference>
+  >;
+  /** Empty for what everybody may call. */
+  readonly security?: readonly [];
+}
+
+type Content = Readonly<Record<string, { readonly schema: JsonSchema; readonly example?: unknown }>>;
+interface Reference {
+  readonly $ref: string;
+}
+
+/** An OpenAPI document, as far as it is used here. */
+export interface OpenApiDocument {
+  readonly openapi: string;
+  readonly info: { readonly title: string; readonly version: string; readonly description: string };
+  readonly paths: Readonly<Record<string, Readonly<Record<string, DescribedOperation>>>>;
+  readonly components: Readonly<Record<string, unknown>> & { readonly schemas: Readonly<Record<string, JsonSchema>> };
+  readonly [field: string]: unknown;
+}
+
+/** A form of JSON with its name in the document. */
+interface NamedSchema {
+  readonly name: string;
+  readonly schema: z.ZodType;
+}
+
+const SCHEMAS = '#/components/schemas/';
+const ERROR: NamedSchema = {
+  name: 'Error',
+  schema: z.strictObject({
+    error: z.strictObject({
+      code: z.string().describe('For machines: words in capitals, joined by _.'),
+      message: z.string().describe('For people.'),
+      details: z.unknown().optional().describe('What helps to repair the request: mostly a list of {field, message}.'),
+    }),
+  }),
+};
+const REASONS: Readonly<Record<string, string>> = { 200: 'Done', 202: 'Not done yet', 503: 'Not now' };
+
+/** What is made of a text before it is read as an object says so by `shorthand` in its metadata: what that text is. */
+const override = ({ jsonSchema }: { readonly jsonSchema: Record<string, unknown> }): void => {
+  const { shorthand, ...whole } = jsonSchema;
+  if (typeof shorthand !== 'string') return;
+  for (const key of Object.keys(jsonSchema)) Reflect.deleteProperty(jsonSchema, key);
+  jsonSchema['anyOf'] = [{ type: 'string', description: shorthand }, whole];
+};
+/** A schema in JSON Schema: of what a caller gives, or of what it gets. */
+export const schemaOf = (schema: z.ZodType, io: 'input' | 'output'): JsonSchema =>
+  z.toJSONSchema(schema, { io, override });
+
+const reference = ({ name }: NamedSchema): JsonSchema => ({ $ref: `${SCHEMAS}${name}` });
+
+const json = (named: NamedSchema, example?: object): Content => ({
+  'application/json': { schema: reference(named), ...(example && { example }) },
+});
+
+/** Schemas by name. What one of them holds that has a name itself is a reference. */
+function componentsOf(schemas: readonly NamedSchema[], io: 'input' | 'output'): [string, JsonSchema][] {
+  const registry = z.registry<{ id: string }>();
+  for (const { name, schema } of schemas) if (!registry.has(schema)) registry.add(schema, { id: name });
+  const { schemas: found } = z.toJSONSchema(registry, { io, override, uri: (id) => `${SCHEMAS}${id}` });
+  return Object.entries(found).map(([name, { $schema: _dialect, $id: _id, ...schema }]) => [name, schema]);
+}
+
+/** One without a title is named after its operation, and copied: other operations may have it too. */
+function namedFor(operation: string, schema: z.ZodType, title: string | undefined): NamedSchema {
+  if (title !== undefined) return { name: title, schema };
+  return {
+    name: operation.replaceAll(/(?:^|_)(.)/g, (_, first: string) => first.toUpperCase()),
+    schema: schema.clone(schema.def),
+  };
+}
+
+function bodyOf(operation: NamedOperation): NamedSchema | undefined {
+  const { name, request, document } = operation;
+  const schema = document ?? httpParts(operation).body;
+  return schema && namedFor(`${name}_request`, schema, (document ?? request)?.meta()?.title);
+}
+
+const answerOf = ({ name, answer }: NamedOperation): NamedSchema | string =>
+  typeof answer === 'string' ? answer : namedFor(`${name}_answer`, answer, answer.meta()?.title);
+
+function parametersOf(operation: NamedOperation): NonNullable<DescribedOperation['parameters']> {
+  const { example = {}, headers = {} } = operation;
+  const parts = httpParts(operation);
+  const fields = (['path', 'query'] as const).flatMap((place) => {
+    const { properties = {}, required = [] } = schemaOf(parts[place], 'input') as {
+      properties?: Record<string, JsonSchema>;
+      required?: string[];
+    };
+    return Object.entries(properties).map(([name, of]) => {
+      // Programs that released documents guide write a flag as a word.
+      const isFlag = of['type'] === 'boolean';
+      const written = (value: unknown): unknown => (isFlag ? JSON.stringify(value) : value);
+      const schema = isFlag ? { ...of, type: 'string', enum: ['true', 'false'], default: written(of['default']) } : of;
+      return { name, in: place, required: required.includes(name), schema, example: written(example[name]) };
+    });
+  });
+  const header = { in: 'header', required: false, schema: { type: 'string' } } as const;
+  return [...fields, ...Object.entries(headers).map(([name, description]) => ({ name, description, ...header }))];
+}
+
+function responsesOf(operation: NamedOperation): DescribedOperation['responses'] {
+  const { statuses = [200], errors = [], request, document } = operation;
+  const answer = answerOf(operation);
+  const content = typeof answer === 'string' ? { [answer]: { schema: { type: 'string' } } } : json(answer);
+  const codes = (request ?? document) === undefined ? errors : (['INVALID_FIELD', ...errors] as const);
+  const refused = codes.map((code) => {
+    const [status] = ERRORS[code];
+    const description = codes.filter((other) => ERRORS[other][0] === status).join(', ');
+    return [status, { description, content: json(ERROR) }] as const;
+  });
+  const given = statuses.map((status) => [status, { description: REASONS[status] ?? 'Answer', content }] as const);
+  return { ...Object.fromEntries([...refused, ...given]), default: { $ref: '#/components/responses/Refused' } };
+}
+
+function describe(operation: NamedOperation): DescribedOperation {
+  const { name, topic, summary, role, verb, since, deprecated, example } = operation;
+  const [parameters, body] = [parametersOf(operation), bodyOf(operation)];
+  const inBody = Object.entries(example ?? {}).filter(([field]) => !parameters.some((each) => each.name === field));
+  const sentences = [
+    deprecated && `Deprecated since ${deprecated.since}: use ${deprecated.use}.`,
+    role !== 'anybody' && `Takes the role ${role}, where callers need tokens.`,
+    verb && `Over NATS: ${verb}.`,
+    `Since ${since}.`,
+  ];
+  return {
+    operationId: name,
+    tags: [topic],
+    summary,
+    description: sentences.filter(Boolean).join(' '),
+    ...(deprecated && { deprecated: true }),
+    ...(role === 'anybody' && { security: [] }),
+    ...(parameters.length > 0 && { parameters }),
+    ...(body && { requestBody: { required: true, content: json(body, example && Object.fromEntries(inBody)) } }),
+    responses: responsesOf(operation),
+  };
+}
+
+/** What a service answers over HTTP, in OpenAPI 3.1. */
+export function openApiDocument(service: Service, served = operationsOf(service)): OpenApiDocument {
+  const operations = served.filter(({ http }) => http !== undefined);
+  const paths: Record<string, Record<string, DescribedOperation>> = {};
+  for (const operation of operations) {
+    const [method = '', path = ''] = operation.http?.split(' ') ?? [];
+    (paths[path] ??= {})[method.toLowerCase()] = describe(operation);
+  }
+  const bodies = operations.flatMap((operation) => bodyOf(operation) ?? []);
+  const answers = operations.map(answerOf).filter((answer) => typeof answer !== 'string');
+  return {
+    openapi: '3.1.1',
+    info: {
+      title: service === 'member' ? 'A member of a Concordat swarm' : `concordat-${service}`,
+      version: '1',
+      description:
+        'What can be asked of it over HTTP. Errors have one form: a code for machines, a message for people.',
+    },
+    // Where no tokens are set, nobody needs one.
+    security: [{ token: [] }, {}],
+    paths,
+    components: {
+      securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
+      responses: { Refused: { description: 'An error', content: json(ERROR) } },
+      schemas: Object.fromEntries([...componentsOf(bodies, 'input'), ...componentsOf([ERROR, ...answers], 'output')]),
+    },
+  };
+}

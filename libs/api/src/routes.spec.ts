@@ -1,0 +1,33 @@
+import { httpCall, patienceMs, routeOf } from './routes';
+
+it.each([
+  ['get_history', { limit: 5, cursor: undefined }, { path: '/api/v1/history?limit=5' }],
+  ['explain_proposal', { proposal_id: 'a&b=c +' }, { path: '/api/v1/why?proposal_id=a%26b%3Dc%20%2B' }],
+  ['get_proposal', { proposal_id: 'a/b?c' }, { path: '/api/v1/consensus/a%2Fb%3Fc' }],
+  ['propose', { value: null, wait: true }, { path: '/api/v1/propose?wait=true', body: { value: null } }],
+  ['cast_vote', { ballot: 'n:0:1', voter: 2 }, { path: '/api/v1/ballots/n%3A0%3A1/votes', body: { voter: 2 } }],
+  ['ballots', {}, { path: '/api/v1/ballots' }],
+  ['ballots', { ballot: 'b' }, { path: '/api/v1/ballots/b' }],
+])('%s with %j goes over HTTP as %j', (name, request, call) => {
+  expect(httpCall(routeOf(name, request), request)).toEqual(call);
+});
+
+it.each([
+  ['constructor', {}, 'there is no operation constructor'],
+  ['get_proposal', {}, 'proposal_id is required'],
+  ['get_ballot', { ballot: '' }, "ballot cannot be ''"],
+  ['get_ballot_record', { ballot: '..' }, "ballot cannot be '..'"],
+  ['get_partial_signature', {}, 'cluster.sign is answered over NATS only'],
+])('%s with %j does not: %s', (name, request, message) => {
+  expect(() => httpCall(routeOf(name), request)).toThrow(new TypeError(message));
+});
+
+it.each([
+  ['get_history', {}, 5_000],
+  ['propose', {}, 35_000],
+  ['propose', { timeout_ms: 60_000 }, 65_000],
+  ['propose', { timeout_ms: 'soon' }, 35_000],
+  ['follow_decisions', { wait_ms: 2_000 }, 7_000],
+])('a client waits for %s with %j for %d ms', (name, request, ms) => {
+  expect(patienceMs(routeOf(name), request)).toBe(ms);
+});

@@ -1,0 +1,20 @@
+/** Place in the history: everything older than that request. */
+export interface HistoryCursor {
+  readonly sequence: number;
+  readonly envelopeIndex: number;
+  readonly requestIndex: number;
+}
+
+const CURSOR = /^([1-9][0-9]{0,15})-(0|[1-9][0-9]{0,4})-(0|[1-9][0-9]{0,4})$/;
+
+/** A cursor as text. */
+export const cursorText = ({ sequence, envelopeIndex, requestIndex }: HistoryCursor): string =>
+  `${String(sequence)}-${String(envelopeIndex)}-${String(requestIndex)}`;
+
+/** Reads a cursor; undefined for text that is none. */
+export function parseCursor(text: string): HistoryCursor | undefined {
+  const match = CURSOR.exec(text);
+  if (match === null) return undefined;
+  const [sequence = 0, envelopeIndex = 0, requestIndex = 0] = match.slice(1).map(Number);
+  return Number.isSafeInteger(sequence) ? { sequence, envelopeIndex, requestIndex } : undefined;
+}

@@ -1,0 +1,100 @@
+import {
+  type AnswerOf,
+  docsPage,
+  type OpenApiDocument,
+  openApiDocument,
+  operationsOf,
+  type ServedBy,
+  type Service,
+} from '@concordat/api';
+import { type DynamicModule, Module } from '@nestjs/common';
+import { byMethod, type LeastRoleOf } from '../access/caller-check';
+import { pageHandlers } from '../page/page-handlers';
+import { PAGE_SOURCE, type PageSource } from '../page/page-source';
+import { PAGE_FILE_ROUTES, PageController } from '../page/page.controller';
+import { controllerOf, routed } from './controller';
+import { type Handlers } from './handlers';
+
+type OfEveryProcess = 'get_liveness' | 'get_readiness' | 'get_metrics' | 'get_docs' | 'get_openapi';
+
+/** The handlers that a service brings: all that the table says it serves, but for those that are the same in every process. */
+export type HandlersOf<S extends Service> = Handlers<Exclude<ServedBy<S>, OfEveryProcess>>;
+
+/** What a service answers with. */
+export interface ApiParts<S extends Service> {
+  readonly handlers: HandlersOf<S>;
+  readonly metrics: { scrape(): Promise<{ readonly contentType: string; readonly body: string }> };
+  /** The live page; there is none without it. */
+  readonly page?: PageSource | undefined;
+}
+
+/** Why a process does not take part, as sentences; none when it does. */
+type Unready = () => readonly string[];
+
+function processHandlers(
+  service: Service,
+  metrics: ApiParts<Service>['metrics'],
+  unready: Unready,
+): Handlers<OfEveryProcess> {
+  let document: OpenApiDocument | undefined;
+  let page: string | undefined;
+  const described = (): OpenApiDocument => (document ??= openApiDocument(service));
+  return {
+    // Asks nobody else: a supervisor that restarts a process because the broker is away only makes it worse.
+    get_liveness: () => ({ alive: true }),
+    get_readiness: (_, { http }) => {
+      const reasons = unready();
+      if (reasons.length > 0) http?.reply.status(503);
+      return { ready: reasons.length === 0, reasons };
+    },
+    get_metrics: async (_, { http }) => {
+      const { contentType, body } = await metrics.scrape();
+      http?.reply.header('content-type', contentType);
+      return body;
+    },
+    get_docs: (_, { http }) => {
+      http?.reply
+        .header('content-type', 'text/html; charset=utf-8')
+        .header('content-security-policy', "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'");
+      return (page ??= docsPage(described()));
+    },
+    get_openapi: described,
+  };
+}
+
+/** How a guard is. */
+export type ServiceHealth = AnswerOf<'get_guard_health'>;
+
+/** Answers with what a guard says of itself. */
+export const healthHandler = (health: () => ServiceHealth): Handlers<'get_guard_health'> => ({
+  get_guard_health: (_, { http }) => {
+    const answer = health();
+    if (answer.status !== 'healthy') http?.reply.status(503);
+    return answer;
+  },
+});
+
+/** A service's API over REST and NATS, as the table of operations has it. */
+@Module({})
+export class ApiModule {
+  static of<S extends Service>(service: S, { handlers, metrics, page }: ApiParts<S>, unready: Unready): DynamicModule {
+    const own = controllerOf(operationsOf(service), { ...handlers, ...processHandlers(service, metrics, unready) });
+    if (page === undefined) return { module: ApiModule, controllers: [own] };
+    return {
+      module: ApiModule,
+      controllers: [own, controllerOf(operationsOf('page'), pageHandlers(page)), PageController],
+      providers: [{ provide: PAGE_SOURCE, useValue: page }],
+    };
+  }
+}
+
+/** Who may call which route of a service. */
+export function leastRolesOf(service: Service): LeastRoleOf {
+  const operations = [...operationsOf(service), ...operationsOf('page')];
+  const roles = new Map(operations.map(({ http = '', role }) => [routed(http), role]));
+  for (const route of PAGE_FILE_ROUTES) roles.set(`GET ${route}`, 'anybody');
+  return (method, route) => {
+    const role = roles.get(`${method === 'HEAD' ? 'GET' : method} ${route}`) ?? byMethod(method, route);
+    return role === 'anybody' ? undefined : role;
+  };
+}

@@ -1,0 +1,73 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { nativeHash } from '@concordat/crypto';
+import { accusedStatement, encodeEvidence, type Evidence, evidenceId } from '@concordat/evidence';
+import { ApiError } from '@concordat/nats';
+import { type Digest, type Epochs, toBase64Url } from '@concordat/protocol';
+import { type Handlers } from './handlers';
+
+/** Who has proofs on record. */
+export interface EvidenceSource {
+  readonly swarmId: Digest;
+  /** The epochs that it knows: those of all its proofs. */
+  readonly epochs: Epochs;
+  evidence(): readonly Evidence[];
+}
+
+interface Kept {
+  readonly entry: AnswerOf<'list_evidence'>['evidence'][number];
+  readonly proof: Uint8Array;
+}
+
+/** Proofs of misbehaviour that are on record here (Spec §8). */
+class ProofsOnRecord {
+  /** A proof never changes, and may be large. */
+  private readonly known = new WeakMap<Evidence, Kept>();
+
+  constructor(private readonly source: EvidenceSource) {}
+
+  /** The proofs, ascending by id, at most `limit` of them. */
+  list({ after, limit, node_id: accused }: InputOf<'list_evidence'>): AnswerOf<'list_evidence'> {
+    const found = this.all()
+      .map(({ entry }) => entry)
+      .filter(({ id, node_id: node }) => (after === undefined || id > after) && (accused ?? node) === node)
+      .sort((a, b) => (a.id < b.id ? -1 : 1));
+    const page = found.slice(0, limit);
+    return { evidence: page, next: found.length > limit ? (page.at(-1)?.id ?? null) : null };
+  }
+
+  /** One proof. Throws an ApiError when it is not on record here. */
+  get(id: string): AnswerOf<'get_evidence'> {
+    const kept = this.all().find(({ entry }) => entry.id === id);
+    if (kept === undefined)
+      throw new ApiError(404, 'UNKNOWN_EVIDENCE', `no proof ${id} is on record here`, [
+        { field: 'id', message: 'is not on record here' },
+      ]);
+    return { ...kept.entry, swarm_id: this.source.swarmId, proof: toBase64Url(kept.proof) };
+  }
+
+  private all(): Kept[] {
+    return this.source.evidence().map((evidence) => {
+      const kept = this.known.get(evidence) ?? this.read(evidence);
+      this.known.set(evidence, kept);
+      return kept;
+    });
+  }
+
+  private read(evidence: Evidence): Kept {
+    const proof = encodeEvidence(evidence);
+    const { kind: message, epoch, view, sequence } = accusedStatement(evidence);
+    const accused = this.source.epochs.of(epoch)?.member(evidence.accused);
+    const id = evidenceId(nativeHash, proof);
+    const node = accused?.nodeId ?? '';
+    return {
+      entry: { id, node_id: node, kind: evidence.kind, message, epoch, view, sequence, bytes: proof.length },
+      proof,
+    };
+  }
+}
+
+/** Answers with the proofs that `source` has on record. */
+export function evidenceHandlers(source: EvidenceSource): Handlers<'list_evidence' | 'get_evidence'> {
+  const proofs = new ProofsOnRecord(source);
+  return { list_evidence: (request) => proofs.list(request), get_evidence: ({ id }) => proofs.get(id) };
+}

@@ -1,0 +1,48 @@
+import 'reflect-metadata';
+import { type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { OPEN_DOOR } from '../access/door';
+import { createHttpApp } from '../http-app';
+import { BARE_GUARD } from '../testing/bare-guard';
+import { ApiModule } from './api.module';
+
+describe("a guard's probes", () => {
+  const reasons: string[] = [];
+  let app: NestFastifyApplication;
+  beforeAll(async () => {
+    app = await createHttpApp({
+      module: ApiModule.of('security-monitor', BARE_GUARD, () => reasons),
+      readBody: () => ({ ok: false, reason: 'not asked for' }),
+      bodyBytesMax: 1_000,
+      door: { ...OPEN_DOOR, requestsPerSecond: 1 },
+      logger: { error: () => undefined },
+      onFatal: () => undefined,
+    });
+    await app.init();
+    await app.getHttpAdapter().getInstance().ready();
+  });
+  afterAll(() => app.close());
+
+  const ask = async (url: string, remoteAddress = '127.0.0.1') => {
+    const response = await app.inject({ url, remoteAddress });
+    return [response.statusCode, response.json<unknown>()];
+  };
+
+  it('tell whether it takes part, and why not; that it lives depends on nobody', async () => {
+    expect(await ask('/readyz')).toEqual([200, { ready: true, reasons: [] }]);
+    reasons.push('it does not reach the broker');
+    expect(await ask('/readyz')).toEqual([503, { ready: false, reasons }]);
+    expect(await ask('/livez')).toEqual([200, { alive: true }]);
+  });
+
+  it('are answered while a client with the same address asks more often than it may', async () => {
+    const urls = ['/health', '/health', '/livez', '/readyz'];
+    const answers = await Promise.all(urls.map((url) => ask(url, '10.0.0.1')));
+    expect(answers.slice(1).map(([status]) => status)).toEqual([429, 200, 503]);
+  });
+
+  it('are described', async () => {
+    const [, document] = await ask('/api/docs/openapi.json');
+    expect(document).toHaveProperty(['paths', '/readyz', 'get', 'responses', '503']);
+    expect(document).toHaveProperty(['paths', '/livez', 'get', 'responses', '200']);
+  });
+});

@@ -1,0 +1,48 @@
+import { OPERATIONS, type ServedBy } from '@concordat/api';
+import { ApiError } from '@concordat/nats';
+import { genesisToJson } from '@concordat/protocol';
+import { type Handlers, type HttpRequest } from '../api/handlers';
+import { parsed } from '../parsed';
+import { PageAnswers } from './page-answers';
+import { type PageSource } from './page-source';
+
+const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
+/** A name that somebody else's DNS leads here is not among them. */
+const LOCAL_HOST = /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/;
+
+/**
+ * Browsers say where a POST comes from, and no website can make them say something else. Throws an ApiError for whatever is not the page that
+ * this very server has sent to this very machine.
+ */
+function refuseForeign(request: HttpRequest | undefined): void {
+  const { host = '', origin } = request?.headers ?? {};
+  const isHere = LOOPBACK.test(request?.ip ?? '') && LOCAL_HOST.test(host);
+  if (isHere && origin === `http://${host}`) return;
+  throw new ApiError(403, 'FOREIGN_PAGE', 'only the page that this server serves on this machine may ask for that');
+}
+
+/** What the live page shows, and the buttons that it has in a local swarm. */
+export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
+  const answers = new PageAnswers(source);
+  return {
+    get_page: () => answers.all(),
+    get_page_trust: async () => ({
+      genesis: genesisToJson(source.genesis),
+      epochs: await source.ask('cluster.epochs', {}),
+    }),
+    get_page_proposal: (request) => answers.ofMembers('get_proposal', request),
+    explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),
+    press_page_button: (_, { document, http }) => {
+      const { control } = source;
+      if (control === undefined)
+        throw new ApiError(
+          403,
+          'NOT_LOCAL',
+          'only a local swarm that `concordat up` runs can be handled from its page',
+        );
+      refuseForeign(http?.request);
+      const order = parsed(OPERATIONS.press_page_button.document, document);
+      return 'propose' in order ? answers.propose() : control.order(order);
+    },
+  };
+}

@@ -1,0 +1,11 @@
+import { type ApiParts, healthHandler } from '../api/api.module';
+
+const unasked = (): never => {
+  throw new Error('no test asks for this');
+};
+
+/** A guard that has nothing of its own to say. */
+export const BARE_GUARD: ApiParts<'security-monitor'> = {
+  handlers: { ...healthHandler(unasked), list_threats: unasked, get_monitor_status: unasked },
+  metrics: { scrape: unasked },
+};

@@ -1,0 +1,9 @@
+import { bundled } from './bundled.mjs';
+import { keepWritten, withParts } from './generated-files.mjs';
+
+// `npm run generate` writes what follows from the table of operations: the clients' routes, and the calls and errors in the docs.
+
+const COMMAND = 'npm run generate';
+const { GENERATED } = await bundled('libs/api', 'src/reference/generated.ts');
+for (const [path, content] of Object.entries(GENERATED))
+  keepWritten(path, typeof content === 'string' ? content : await withParts(path, content), COMMAND);

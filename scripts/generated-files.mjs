@@ -1,0 +1,32 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { format, resolveConfig } from 'prettier';
+import { ROOT } from './ensure.mjs';
+
+/** A file's text with each part between its two comment lines, `NAME: written by ...` and `end of NAME`. Throws where they are missing. */
+export async function withParts(path, parts) {
+  const file = join(ROOT, path);
+  const isMarkdown = path.endsWith('.md');
+  const lines = readFileSync(file, 'utf8').split('\n');
+  const marked = (words) => lines.findIndex((line) => line.startsWith(`${isMarkdown ? '<!--' : '#'} ${words}`));
+  for (const [name, text] of Object.entries(parts)) {
+    const [begin, end] = [marked(`${name}: written by`), marked(`end of ${name}`)];
+    if (begin < 0 || end < begin) throw new Error(`${path} has no place for the ${name}`);
+    lines.splice(begin + 1, end - begin - 1, isMarkdown ? `\n${text}\n` : text);
+  }
+  const whole = lines.join('\n');
+  return isMarkdown ? format(whole, { ...(await resolveConfig(file)), parser: 'markdown' }) : whole;
+}
+
+/** Writes a file unless it has that content. With `--check` it writes nothing, and has the process fail with the command that helps. */
+export function keepWritten(path, content, command) {
+  const file = join(ROOT, path);
+  if (existsSync(file) && readFileSync(file, 'utf8') === content) return;
+  if (process.argv.includes('--check')) {
+    console.error(`${path} is not what the code says: run \`${command}\``);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(file, content);
+    console.log(`wrote ${path}`);
+  }
+}
