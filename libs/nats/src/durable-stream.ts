@@ -76,6 +76,8 @@ export class DurableStream {
       if (!isNotFound(error)) throw error;
     }
     if (info === undefined) await withReplicas(1, (more) => manager.streams.add({ ...config, ...more }));
+    // A single nats-server 2.9 takes an update to more replicas, and refuses to load that stream at its next start.
+    else if (info.cluster?.name === undefined) await manager.streams.update(name, config);
     else await withReplicas(info.config.num_replicas, (more) => manager.streams.update(name, { ...config, ...more }));
     return new DurableStream(name, bus.connection.jetstream(), manager);
   }
