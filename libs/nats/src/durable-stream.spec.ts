@@ -63,6 +63,24 @@ describe('a stream whose broker comes back', () => {
     const { config, state } = await (await bus.connection.jetstreamManager()).streams.info('kept');
     expect([config.num_replicas, state.messages]).toEqual([1, 2]);
   });
+
+  describe.each([
+    ['older', true],
+    ['whole', false],
+  ])('with its %s disk has lost something: %s', (disk, hasLost) => {
+    it('for a writer that went on behind what others wrote since', async () => {
+      await restart(disk);
+      await append(await open(), 'of another writer');
+      await append(stream, 'next');
+      expect(await stream.hasLost()).toBe(hasLost);
+    });
+
+    it('for one that found all there, and has written nothing', async () => {
+      const idle = await open();
+      await restart(disk);
+      expect(await idle.hasLost()).toBe(hasLost);
+    });
+  });
 });
 
 describe('a stream in a cluster', () => {

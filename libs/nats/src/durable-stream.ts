@@ -2,6 +2,7 @@ import {
   type JetStreamClient,
   type JetStreamManager,
   nanos,
+  type NatsConnection,
   NatsError,
   type StoredMsg,
   type StreamConfig,
@@ -23,6 +24,12 @@ export interface KeptMessage {
   /** What it was appended under; empty for one that somebody else wrote without. */
   readonly id: string;
   readonly bytes: Uint8Array;
+}
+
+/** Where the broker had a message. */
+interface Mark {
+  readonly place: number;
+  readonly id: string;
 }
 
 type Config = Partial<StreamConfig> & { readonly name: string };
@@ -55,11 +62,15 @@ async function withReplicas(least: number, work: (more: Partial<StreamConfig>) =
 
 /** Messages that the broker keeps on its disk (JetStream). The broker may lose or change them: only what they say themselves counts. */
 export class DurableStream {
-  /** The newest message that the broker acknowledged. */
-  private acknowledged: { readonly place: number; readonly id: string } | undefined;
+  /**
+   * The newest message that the broker was known to have, by the link that told of it. One from after a reconnect says nothing of those
+   * before: other writers may have filled the places of what was lost.
+   */
+  private readonly marks = new Map<string, Mark>();
 
   private constructor(
     private readonly name: string,
+    private readonly connection: Pick<NatsConnection, 'info'>,
     private readonly client: JetStreamClient,
     private readonly manager: JetStreamManager,
   ) {}
@@ -79,7 +90,12 @@ export class DurableStream {
     // A single nats-server 2.9 takes an update to more replicas, and refuses to load that stream at its next start.
     else if (info.cluster?.name === undefined) await manager.streams.update(name, config);
     else await withReplicas(info.config.num_replicas, (more) => manager.streams.update(name, { ...config, ...more }));
-    return new DurableStream(name, bus.connection.jetstream(), manager);
+    const stream = new DurableStream(name, bus.connection, bus.connection.jetstream(), manager);
+    // What is there need not be on the disk yet, and whoever finds it does not write it again.
+    const place = info?.state.last_seq ?? 0;
+    const last = place === 0 ? undefined : await stream.get({ seq: place });
+    if (last !== undefined) stream.marks.set(stream.link, { place, id: last.id });
+    return stream;
   }
 
   /** The last message of a subject; undefined for none. Rejects while the broker does not answer. */
@@ -109,8 +125,8 @@ export class DurableStream {
     const ack = await this.client.publish(subject, bytes, { msgID: id, expect: { streamName: this.name } });
     // The place of what came first, under the same id.
     if (ack.duplicate) return;
-    if (ack.seq < (this.acknowledged?.place ?? 0)) throw new Error(LOST);
-    this.acknowledged = { place: ack.seq, id };
+    if ([...this.marks.values()].some(({ place }) => ack.seq <= place)) throw new Error(LOST);
+    this.marks.set(this.link, { place: ack.seq, id });
   }
 
   /**
@@ -118,8 +134,20 @@ export class DurableStream {
    * Rejects while the broker does not answer.
    */
   async hasLost(): Promise<boolean> {
-    if (this.acknowledged === undefined) return false;
-    const { place, id } = this.acknowledged;
+    const marks = [...this.marks];
+    for (const [, mark] of marks) if (await this.lacks(mark)) return true;
+    // A broker loses the newest first: from now on the last mark stands for all.
+    for (const [link] of marks.slice(0, -1)) this.marks.delete(link);
+    return false;
+  }
+
+  /** Another one after each reconnect. */
+  private get link(): string {
+    const { info } = this.connection;
+    return info === undefined ? '' : `${info.server_id} ${String(info.client_id)}`;
+  }
+
+  private async lacks({ place, id }: Mark): Promise<boolean> {
     const message = await this.get({ seq: place });
     if (message !== undefined) return message.id !== id;
     return (await this.manager.streams.info(this.name)).state.first_seq <= place;
