@@ -77,7 +77,7 @@ export class Store {
       const answer = { ...heard, status: this.status.shown };
       this.failures = 0;
       const now = Date.now();
-      const isFast = this.isFast(answer, now);
+      const isFast = this.isFast(answer, performance.now());
       this.stream.adapt(isFast);
       const history = withSample(this.state.history, answer, now);
       this.change({
@@ -87,7 +87,7 @@ export class Store {
         now,
         isFast,
         ...(isFast ? { rounds: [] } : {}),
-        stuck: this.stuckOne(answer, now),
+        stuck: this.stuckOne(answer, performance.now()),
       });
     } catch (thrown) {
       if (thrown instanceof Refused && thrown.status === 401) this.change({ connection: 'locked' });

@@ -36,10 +36,12 @@ export function median(values: readonly number[]): number | null {
 
 /** The history with one look more. */
 export function withSample(
-  { samples, last }: History,
+  { samples: all, last }: History,
   { decisions, status }: Pick<PageAnswer, 'decisions' | 'status'>,
   at: number,
 ): History {
+  // After the clock was set back, samples from before would count as the newest until it has caught up.
+  const samples = all.filter((sample) => sample.at <= at);
   if (decisions === null) return { samples: samples.filter((sample) => at - sample.at <= HISTORY_MS) };
   const { total_decisions: total, recent } = decisions;
   const newest = recent[0]?.proposal_id;

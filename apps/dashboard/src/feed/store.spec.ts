@@ -1,0 +1,35 @@
+import { recentRate } from '../model/history';
+import { answerWith, swarm } from '../testing/answers';
+import { ask } from './requests';
+import { Store } from './store';
+
+jest.mock('./requests');
+jest.mock('./live-stream');
+
+describe('a page whose clock is set back', () => {
+  let store: Store;
+
+  // Ten decisions a second, until a proposal waits and the clock is set.
+  beforeAll(async () => {
+    jest.useFakeTimers();
+    const document = { hidden: false, addEventListener: jest.fn() };
+    Object.assign(globalThis, { document, location: { hash: '' }, requestAnimationFrame: jest.fn() });
+    let looks = 0;
+    jest.mocked(ask).mockImplementation(() =>
+      Promise.resolve({
+        ...answerWith(swarm(4, {}, { oldest_waiting: ++looks < 5 ? null : 'node-0:0:1' })),
+        decisions: { total_decisions: 10 * Math.min(looks, 5), avg_duration_ms: null, recent: [] },
+      }),
+    );
+    store = new Store(jest.fn());
+    store.start();
+    await jest.advanceTimersByTimeAsync(5_500);
+    jest.setSystemTime(Date.now() - 3_600_000);
+    await jest.advanceTimersByTimeAsync(10_000);
+  });
+  afterAll(() => jest.useRealTimers());
+
+  it('tells of a proposal that waits', () => expect(store.state.stuck).toBe('node-0:0:1'));
+
+  it('shows the rate of now', () => expect(recentRate(store.state.history, store.state.now)).toBe(0));
+});
