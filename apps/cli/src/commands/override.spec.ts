@@ -16,6 +16,7 @@ describe('overrides', () => {
   let genesis: Genesis;
   let server: FakeServer;
   let reader: NoteReader;
+  let refusal: string | undefined;
   const heard: NoteContent<'override'>[] = [];
 
   beforeAll(async () => {
@@ -40,9 +41,12 @@ describe('overrides', () => {
         if (isNoteRefusal(note))
           return { status: 403, body: { error: { code: 'UNAUTHORISED', message: note.refused } } };
         heard.push(note.content);
-        return { body: { done: true, detail: 'so be it' } };
+        return { body: { done: refusal === undefined, detail: refusal ?? 'so be it' } };
       },
     });
+  });
+  afterEach(() => {
+    refusal = undefined;
   });
   afterAll(async () => {
     await server.close();
@@ -74,6 +78,15 @@ describe('overrides', () => {
     const [operator = new Uint8Array(0)] = genesis.table.operators;
     const bytes = operationBytes(swarmId(nativeHash, genesis), operation);
     expect(suite.verify(operator, bytes, fromBase64Url(sent.approval))).toBe(true);
+  });
+
+  it('speak of clocks where an earlier change was numbered by one that was ahead, and only there', async () => {
+    const told = async (highest: number): Promise<string> => {
+      refusal = `nonce 7 is not above ${highest}, operator 0's last`;
+      return (await override('release', '--node-id', 'node-2')).out;
+    };
+    expect(await told(Date.now() + 3_600_000)).toMatch(/a clock that was ahead.*`concordat release`/);
+    expect(await told(7)).toBe("nonce 7 is not above 7, operator 0's last\n");
   });
 
   it('name what is wrong', async () => {

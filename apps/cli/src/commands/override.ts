@@ -1,4 +1,4 @@
-import { type Operation } from '@concordat/consensus';
+import { highestNonceIn, type Operation } from '@concordat/consensus';
 import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote } from '@concordat/guards';
 import { toBase64Url } from '@concordat/protocol';
 import { Argument, type Command, Option } from 'commander';
@@ -22,10 +22,17 @@ export const orchestratorOption = (): Option =>
 
 type Write = (pen: OperatorPen) => SignedNote<'override'> | Promise<SignedNote<'override'>>;
 
+/** Changes are numbered by the clock. None is signed with a later number on an orchestrator's word: it could hand that in at any time. */
+function explained(detail: string): string {
+  if ((highestNonceIn(detail) ?? 0) <= Date.now()) return detail;
+  return `${detail}: that was numbered by a clock that was ahead of this one. \`concordat isolate\` and \`concordat release\` ask a member, and go on above it`;
+}
+
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
   const note = await write(new OperatorPen(options.genesis, options.operatorKey));
   const outcome = await new OrchestratorApi(options.orchestrator, tokenOf(session)).override(note);
-  session.output.result(outcome, () => outcome.detail);
+  const detail = explained(outcome.detail);
+  session.output.result({ ...outcome, detail }, () => detail);
   return outcome.done ? EXIT.done : EXIT.no;
 }
 
