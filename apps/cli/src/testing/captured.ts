@@ -35,7 +35,7 @@ export class CapturedSurroundings implements Surroundings {
 }
 
 /** No address: a command line that names no server asks none, whatever runs on this machine. */
-const NOBODY = { CONCORDAT_URL: 'nobody' };
+const NOBODY = { CONCORDAT_URL: 'no address' };
 
 /** Runs one command line. */
 export async function run(
