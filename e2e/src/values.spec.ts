@@ -179,6 +179,11 @@ describe('a value', () => {
     const [history, newest] = [await read('history?limit=100'), [...proposed].slice(-10)];
     for (const [id, text] of newest)
       expect(history).toContain(`"proposal_id":"${id}","category":"general","decided_value":${text},`);
+    const { decisions: listed } = JSON.parse(await read('page')) as {
+      readonly decisions: { readonly recent: unknown };
+    };
+    for (const [id, text] of newest)
+      expect(listed.recent).toContainEqual(expect.objectContaining({ proposal_id: id, value: text }));
     for (const [id, text] of proposed) {
       expect([id, seen.get(id), watched[id]?.[0]]).toEqual([id, text, text]);
       expect(await read(`consensus/${id}`)).toContain(`"decided_value":${text},`);
