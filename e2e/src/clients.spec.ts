@@ -6,7 +6,8 @@ import { connect, type SwarmClient, type WatchedBatch } from '@concordat/client'
 import { connectBus, READY_QUEUE } from '@concordat/nats';
 import { genesisToJson } from '@concordat/protocol';
 import { scaleUp } from './testing/scale-up';
-import { freePort, ROOT, Swarm } from './testing/swarm';
+import { freePort } from './testing/free-port';
+import { ROOT, Swarm } from './testing/swarm';
 
 const run = promisify(execFile);
 const PROPOSALS = process.env['QUICK_TEST'] ? 30 : 150;

@@ -46,8 +46,6 @@ describe('a swarm that grows and shrinks', () => {
   });
 
   afterAll(async () => {
-    for (const member of swarm.members)
-      if (member.unasked.length > 0) console.error(member.name, member.unasked, member.log().slice(-2_000));
     await liar.close();
     await swarm.stop();
   });

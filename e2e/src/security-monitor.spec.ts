@@ -7,7 +7,8 @@ import { Committee, digest, sequence, subjectsOf, swarmId, view, type DraftOf } 
 import { busyness } from './testing/busyness';
 import { sealedBy } from './testing/liar';
 import { Load } from './testing/load';
-import { freePort, MemberProcess, ROOT, Swarm } from './testing/swarm';
+import { freePort } from './testing/free-port';
+import { MemberProcess, ROOT, Swarm } from './testing/swarm';
 import { until } from './testing/until';
 
 const PROGRAM = join(ROOT, 'dist/apps/security-monitor/main.cjs');

@@ -2,7 +2,8 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { Provisioned } from './provisioned';
-import { freePort, MemberProcess, ROOT } from './swarm';
+import { freePort } from './free-port';
+import { MemberProcess, ROOT } from './swarm';
 import { until } from './until';
 
 const MEMBERS = ['node-0', 'node-1', 'node-2', 'node-3'];

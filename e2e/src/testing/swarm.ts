@@ -1,7 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { blsKeyOf, createKeyFile, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
@@ -21,6 +20,7 @@ import {
   type SignatureScheme,
 } from '@concordat/protocol';
 import type { GuardIdentity } from '@concordat/service';
+import { freePort } from './free-port';
 import { until } from './until';
 
 /** Root of the checkout: the bundles under test lie in `dist` below it. */
@@ -81,21 +81,6 @@ const sharingKey = (table: EpochTable, keys: readonly StoredKey[]): EpochTable =
   })),
 });
 
-/** A TCP port of 127.0.0.1 that nobody listens on. */
-export async function freePort(): Promise<number> {
-  return new Promise((done, fail) => {
-    const server = createServer();
-    server.once('error', fail);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => {
-        if (address === null || typeof address === 'string') fail(new Error('no port'));
-        else done(address.port);
-      });
-    });
-  });
-}
-
 /** One member: a process of its own, its data kept over restarts. */
 export class MemberProcess {
   /** How the process ended each time that nobody had ended it. */
@@ -137,8 +122,16 @@ export class MemberProcess {
     closeSync(log);
     this.asked = false;
     this.child.once('exit', (code, signal) => {
-      if (!this.asked) this.unasked.push(signal ?? `exit code ${String(code)}`);
+      if (this.asked) return;
+      const end = signal ?? `exit code ${String(code)}`;
+      this.unasked.push(end);
+      // What fails for it is mostly a question to another member, and the log goes with the swarm's folder.
+      process.stderr.write(`${this.name} ended by itself: ${end}. ${this.loggedLast()}\n`);
     });
+  }
+
+  private loggedLast(): string {
+    return `It logged last:\n${this.log().split('\n').slice(-LOG_LINES).join('\n')}`;
   }
 
   /** Ends the process and waits for it. */
@@ -171,8 +164,7 @@ export class MemberProcess {
     try {
       return await answerOf(await fetch(`${this.url}${path}`, { ...init, signal: AbortSignal.timeout(20_000) }));
     } catch (error) {
-      const last = this.log().split('\n').slice(-LOG_LINES);
-      throw new Error(`${this.name} does not answer ${path}. It logged last:\n${last.join('\n')}`, { cause: error });
+      throw new Error(`${this.name} does not answer ${path}. ${this.loggedLast()}`, { cause: error });
     }
   }
 
@@ -185,10 +177,13 @@ export class MemberProcess {
   }
 
   async healthy(deadlineMs = 30_000): Promise<Record<string, unknown>> {
-    return until(`${this.name} healthy`, deadlineMs, async () => {
+    const health = await until(`${this.name} healthy`, deadlineMs, async () => {
       const { status, body } = await this.get('/api/v1/health');
       return status === 200 && body['status'] === 'healthy' ? body : undefined;
     });
+    if (health['node_id'] !== this.name)
+      throw new Error(`${String(health['node_id'])} answers in the place of ${this.name}`);
+    return health;
   }
 }
 
