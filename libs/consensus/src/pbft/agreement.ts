@@ -344,6 +344,8 @@ export class Agreement {
   }
 
   private advance(slot: Slot): void {
+    // A member that lags keeps stable slots to execute them, but has forgotten its votes there: its host would halt rather than sign one.
+    if (slot.sequence <= this.context.stable) return;
     this.prepareIfAccepted(slot);
     this.commitIfPrepared(slot);
   }

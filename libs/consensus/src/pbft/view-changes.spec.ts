@@ -212,6 +212,25 @@ describe('starting a view', () => {
     expect(member.told()).toEqual(['persist batch', 'prepare 1/1 A']);
   });
 
+  it('does not vote for an entry whose batch comes when it is stable already', () => {
+    const ahead = new Driver(3);
+    for (const [index, name] of ['A', 'B', 'C', 'D'].entries()) {
+      ahead.prePrepare(name, { sequence: index + 1 });
+      for (const sender of [0, 1, 2]) ahead.commit(sender, name, { sequence: index + 1 });
+    }
+    const { sequence, content } = ahead.sealed.find((message) => message.kind === 'checkpoint')!;
+    const member = new Driver(2);
+    const parts = [0, 1, 3].map((sender) => member.viewChange(sender, 1, [member.certificate('A')]));
+    for (const part of parts) member.receive(part);
+    member.receive(member.newView(1, parts, ['A'])).prePrepare('B', { view: 1, sequence: 2 });
+    for (const sender of [0, 3]) member.prepare(sender, 'A', { view: 1 });
+    for (const sender of [0, 1, 3]) member.commit(sender, 'A', { view: 1 });
+    for (const sender of [0, 1, 3]) member.from(sender, { kind: 'checkpoint', sequence, content });
+    expect(member.told().slice(-2)).toEqual(['prepare 1/2 B', 'persist stable']);
+    member.from(1, { kind: 'batch', view: 0 as never, sequence: 0 as never, batch: member.batch('A') });
+    expect(member.told()).toEqual(['execute 1 A [0]']);
+  });
+
   it('refuses a NEW-VIEW below the view that it asked for', () => {
     const member = waiting(2);
     member.timer('progress').receive(member.viewChange(0, 3)).receive(member.viewChange(3, 3));

@@ -210,6 +210,15 @@ export const DURABILITY = [
     killers: [test('consensus/attack/middle-state', 'when the window holds more than two checkpoints')],
   },
   {
+    name: 'votes-in-stable-slots',
+    section: '6',
+    rule: 'A member votes nothing at or below its stable checkpoint, where it has forgotten what it voted.',
+    patches: [patch('pbft/agreement', 'if (slot.sequence <= this.context.stable) return;', '')],
+    killers: [
+      test('consensus/pbft/view-changes', 'does not vote for an entry whose batch comes when it is stable already'),
+    ],
+  },
+  {
     name: 'views-given-up-taken-for-votes',
     section: '6',
     rule: 'That a member gave views up says nothing about votes there that its data do not know.',
