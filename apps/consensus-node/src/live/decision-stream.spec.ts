@@ -27,6 +27,9 @@ describe('turns of publishing decisions', () => {
 // A broker is started several times: generous, for machines that do other things as well.
 jest.setTimeout(60_000);
 
+/** What is asked while the broker is down is never answered: by default its client waits 5 s before anybody can ask again. */
+const IMPATIENT = { timeout: 500 };
+
 describe('the stream of decisions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-stream-'));
   const streams: DecisionStream[] = [];
@@ -52,11 +55,21 @@ describe('the stream of decisions', () => {
   });
 
   /** A member at a place of its own, which publishes. */
-  function publishing(self: number, member = new FakeMember()): FakeMember {
+  function publishing(self: number, member = new FakeMember(), waiting: Partial<typeof IMPATIENT> = {}): FakeMember {
     const { committee, decisions, genesis, live } = member;
     const port = { committee, decisions, genesis, live, self: memberIndex(self), state: () => member.state() };
     const logger = { warn: () => troubles++ };
-    const stream = new DecisionStream({ bus, member: port, bytesMax: 1 << 20, againAfterMs: 50 * (self + 1), logger });
+    const connection = {
+      jetstream: () => bus.connection.jetstream(waiting),
+      jetstreamManager: () => bus.connection.jetstreamManager(waiting),
+    } as NatsBus['connection'];
+    const stream = new DecisionStream({
+      bus: { connection, maxPayloadBytes: bus.maxPayloadBytes },
+      member: port,
+      bytesMax: 1 << 20,
+      againAfterMs: 50 * (self + 1),
+      logger,
+    });
     streams.push(stream);
     stream.start();
     return member;
@@ -70,7 +83,7 @@ describe('the stream of decisions', () => {
   /** Reads as somebody who comes late, once there is as much. */
   async function read(count: number): Promise<{ readonly cursor: number; readonly decisions: { value: string }[] }[]> {
     const held = async (): Promise<number> => {
-      const manager = await bus.connection.jetstreamManager();
+      const manager = await bus.connection.jetstreamManager(IMPATIENT);
       return (await manager.streams.info('decisions_fake')).state.messages;
     };
     while ((await held().catch(() => 0)) < count) await pause(10);
@@ -136,7 +149,7 @@ describe('the stream of decisions', () => {
       for (const stream of streams.splice(0)) stream.stop();
       const manager = await bus.connection.jetstreamManager();
       await manager.streams.delete('decisions_fake');
-      const members = [0, 1, 2].map((self) => publishing(self));
+      const members = [0, 1, 2].map((self) => publishing(self, new FakeMember(), IMPATIENT));
       const decide = async (from: number, through: number): Promise<void> => {
         for (let n = from; n <= through; n++) for (const member of members) await propose(member, `${how} ${n}`);
         await eachOnce(through);
@@ -150,7 +163,8 @@ describe('the stream of decisions', () => {
       await decide(91, 150);
       if (how === 'are started again') for (const stream of streams.splice(0)) stream.stop();
       await losePower(copy);
-      if (how === 'are started again') for (const [self, member] of members.entries()) publishing(self, member);
+      if (how === 'are started again')
+        for (const [self, member] of members.entries()) publishing(self, member, IMPATIENT);
       await eachOnce(150);
       await decide(151, 155);
       rmSync(copy, { recursive: true });
