@@ -7,11 +7,28 @@ const QUICK_END_TO_END = ['interface', 'clients', 'orchestrator', 'released-data
   (name) => `e2e/src/${name}.spec.ts`,
 );
 
-/** Units that take long and cannot do less: what they count needs all their seeds, and the linter is slow. */
-const LONG_UNITS = [
+/**
+ * Units that take long: they go through many seeds or cases, and the linter is slow. The quick test simulates both engines in
+ * `libs/simulator/src/sweep.spec.ts`.
+ */
+export const LONG_UNITS = [
   'libs/conformance/src/architecture/boundaries.spec.ts',
+  'libs/consensus/src/attack/epochs-fuzz.spec.ts',
+  'libs/consensus/src/attack/fuzz.spec.ts',
+  'libs/consensus/src/attack/splits.spec.ts',
+  'libs/consensus/src/attack/state-transfer.spec.ts',
+  'libs/consensus/src/attack/twins.spec.ts',
+  'libs/consensus/src/membership/membership-properties.spec.ts',
   'libs/simulator/src/adversaries/conduct.spec.ts',
+  'libs/simulator/src/idle-heartbeats.spec.ts',
+  'libs/simulator/src/messages/measure.spec.ts',
   'libs/simulator/src/mutations/mutations.spec.ts',
+  'libs/simulator/src/run-schedule.spec.ts',
+  'libs/simulator/src/strategies.spec.ts',
+  'libs/simulator/src/threats/evaluate.spec.ts',
+  'libs/simulator/src/twins/twins.spec.ts',
+  'libs/storage/src/folder-damage.spec.ts',
+  'libs/threshold/src/key-generation.spec.ts',
 ];
 
 /** Set while the quick test runs. A spec that asks for it does less then, and runs once more in the longer part, in full. */

@@ -8,7 +8,7 @@ const STRATEGIES = (Object.keys(ENGINES) as EngineName[]).flatMap((engine) =>
 // One liar among four: adversaries/conduct.spec.ts.
 describe('two Byzantine members of seven break no rule', () => {
   it.each(STRATEGIES)('$engine: $strategy, beside a member that votes for everything', ({ engine, strategy }) => {
-    for (let seed = 1; seed <= (process.env['QUICK_TEST'] ? 1 : 3); seed++) {
+    for (let seed = 1; seed <= 3; seed++) {
       const liars = [
         { member: 0, strategy },
         { member: 3, strategy: 'double-voter' as const },

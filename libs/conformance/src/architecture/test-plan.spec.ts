@@ -1,13 +1,11 @@
-import { planTests, QUICK } from '../../test-plan.mjs';
+import { LONG_UNITS, planTests, QUICK } from '../../test-plan.mjs';
 
 const NAMED = [
   'e2e/src/interface.spec.ts',
   'e2e/src/clients.spec.ts',
   'e2e/src/orchestrator.spec.ts',
   'e2e/src/released-data.spec.ts',
-  'libs/conformance/src/architecture/boundaries.spec.ts',
-  'libs/simulator/src/adversaries/conduct.spec.ts',
-  'libs/simulator/src/mutations/mutations.spec.ts',
+  ...LONG_UNITS,
 ];
 const plan = (specs: readonly string[], read = (): string => '') => planTests([...NAMED, ...specs], read);
 
@@ -16,7 +14,7 @@ describe('which tests run when', () => {
     const { quick, longer } = plan(['libs/new/src/a/b.spec.ts', 'e2e/src/new.spec.ts', 'e2e/browser/new.spec.ts']);
     expect(quick).toEqual({ unit: ['libs/new/src/a/b.spec.ts'], e2e: NAMED.slice(0, 4) });
     expect(longer).toEqual({
-      unit: NAMED.slice(4),
+      unit: LONG_UNITS,
       e2e: ['e2e/src/new.spec.ts'],
       browser: ['e2e/browser/new.spec.ts'],
     });

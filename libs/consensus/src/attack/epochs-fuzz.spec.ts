@@ -3,7 +3,7 @@ import { envelopeOf, testCommittee } from '../testing/driver';
 import { joinEnvelope, OPERATOR, systemEnvelope } from '../testing/system';
 import { Cluster } from './cluster';
 
-const SEEDS = process.env['QUICK_TEST'] ? 5 : 24;
+const SEEDS = 24;
 
 /** mulberry32: a small generator, the same everywhere. */
 function randomOf(seed: number): () => number {

@@ -18,7 +18,7 @@ const nameOf = (scenario: object): string => JSON.stringify(scenario);
 /** `TWINS_ROUNDS=4 npx jest --selectProjects simulator --testPathPatterns twins.spec` goes one round further. */
 const ROUNDS = Number(process.env['TWINS_ROUNDS'] ?? 3);
 /** Of the longest scenarios one in five; `TWINS_STRIDE=1`, as in `npm run soak`, runs all of them. */
-const STRIDE = Number(process.env['TWINS_STRIDE'] ?? (process.env['QUICK_TEST'] ? 33 : 5));
+const STRIDE = Number(process.env['TWINS_STRIDE'] ?? 5);
 
 describe('scenarios', () => {
   it('every split of five instances in two stands there once', () => {
