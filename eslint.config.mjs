@@ -81,6 +81,39 @@ function boundaryRule({ specs }) {
   return ['error', { depConstraints: [...depConstraints, ...JUDGES], allow: [], enforceBuildableLibDependency: false }];
 }
 
+/** The folders of a member, from the ground up: each imports from lower floors only, and a folder that is not named here from none. */
+const MEMBER_FLOORS = [
+  ['config', 'clocks', 'worker', 'demo'],
+  ['identity'],
+  ['telemetry', 'events'],
+  ['requests', 'control'],
+  ['swarm-key'],
+  ['ballots'],
+  ['member'],
+  ['api'],
+  ['live'],
+  ['start'],
+  ['testing'],
+];
+
+const floorRule = (folders, below) => ({
+  files: folders.map((folder) => `apps/consensus-node/src/${folder}/**/*.ts`),
+  ignores: SPECS,
+  rules: {
+    'no-restricted-imports': [
+      'error',
+      {
+        patterns: [
+          {
+            regex: String.raw`^\.\./(?!(${below.join('|')})/)`,
+            message: 'Imports point down: see MEMBER_FLOORS in eslint.config.mjs.',
+          },
+        ],
+      },
+    ],
+  },
+});
+
 const NO_FOR_IN = {
   selector: 'ForInStatement',
   message: 'for...in walks the prototype chain in an order nobody promised: use for...of over keys that you order.',
@@ -100,7 +133,7 @@ const TIME_STAMPS = [
   'libs/service/src/guard-settings.ts',
   'libs/service/src/page/page-answers.ts',
   'libs/client/src/swarm/{swarm-client,swarm-time}.ts',
-  'apps/consensus-node/src/access/local-operator.ts',
+  'apps/consensus-node/src/api/local-operator.ts',
   'apps/orchestrator/src/{orchestrator,status/security-status}.ts',
   'apps/security-monitor/src/security-monitor.ts',
   'apps/memory-logger/src/{memory-logger,log/alarm}.ts',
@@ -180,6 +213,8 @@ export default defineConfig(
       'no-restricted-syntax': ['error', NO_FOR_IN, CONSTANT_MESSAGE, NO_DATE_OF_NOW],
     },
   },
+  floorRule(['*'], []),
+  MEMBER_FLOORS.map((folders, floor) => floorRule(folders, MEMBER_FLOORS.slice(0, floor).flat())),
   {
     files: CORE,
     ignores: SPECS,

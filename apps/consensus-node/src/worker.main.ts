@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { BallotClerk } from './ballots/ballot-clerk';
-import { createKeyMaker } from './swarm-key/key-maker';
+import { BallotClerk } from './worker/ballot-clerk';
+import { createKeyMaker } from './worker/key-maker';
 import { type WorkerAnswer, type WorkerStart, type WorkerTask, type WorkerTasks } from './worker/worker-thread';
 
 /** The thread in which a member does what takes longer than a vote may wait: one task after the other. */

@@ -13,8 +13,8 @@ import { type BallotView } from '@concordat/consensus';
 import { ApiError } from '@concordat/nats';
 import { type Digest, type Millis } from '@concordat/protocol';
 import { type FieldProblem, invalidFields } from '@concordat/service';
-import { type Count } from '../ballots/ballot-clerk';
 import { type KeyedBallot } from '../ballots/keyed-ballot';
+import { type Count } from '../worker/ballot-clerk';
 
 /** A ballot without what a voter needs, with its result once it is tallied and was counted here. */
 export const ballotAnswer = (view: BallotView, time: Millis, count: Count | undefined): AnswerOf<'get_ballot'> => {

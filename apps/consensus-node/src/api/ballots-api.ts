@@ -5,10 +5,10 @@ import { type BallotsView, type BallotView, encodeBallotRequest } from '@concord
 import { ApiError } from '@concordat/nats';
 import { type Millis, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { invalidFields } from '@concordat/service';
-import { type Count } from '../ballots/ballot-clerk';
 import { type KeyedBallot } from '../ballots/keyed-ballot';
+import { type MemberPort } from '../member/member-port';
+import { type Count } from '../worker/ballot-clerk';
 import { ballotAnswer, openAnswer, paperOf, refusedRequest } from './ballot-answers';
-import { type MemberPort } from './member-port';
 import { ordered } from './proposed';
 import { poolFull } from './refusals';
 

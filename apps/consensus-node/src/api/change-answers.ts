@@ -10,7 +10,7 @@ import {
   subjectsOf,
 } from '@concordat/protocol';
 import { nativeHash } from '@concordat/crypto';
-import { type MemberPort } from './member-port';
+import { type MemberPort } from '../member/member-port';
 import { malformedOperation, unauthorised } from './refusals';
 
 /** A change that was executed and accepted. */

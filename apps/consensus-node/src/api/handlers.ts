@@ -1,13 +1,13 @@
 import { epochChainToJson } from '@concordat/client';
 import { type Epoch } from '@concordat/protocol';
 import { evidenceHandlers, type HandlersOf } from '@concordat/service';
-import { type LocalOperator } from '../access/local-operator';
 import { DemoStage } from '../demo/demo-stage';
-import { DecisionsApi } from '../live/decisions-api';
+import { type MemberPort } from '../member/member-port';
 import { BallotsApi } from './ballots-api';
 import { membersAnswer, reputationAnswer } from './change-answers';
+import { DecisionsApi } from './decisions-api';
+import { type LocalOperator } from './local-operator';
 import { LogHeadsApi } from './log-heads-api';
-import { type MemberPort } from './member-port';
 import { MembershipApi } from './membership-api';
 import { NodeApi } from './node-api';
 import { RelayApi } from './relay-api';

@@ -6,7 +6,7 @@ import { nativeHash } from '@concordat/crypto';
 import { ApiError } from '@concordat/nats';
 import { type Sequence } from '@concordat/protocol';
 import { invalidFields, LongWork } from '@concordat/service';
-import { type MemberPort } from './member-port';
+import { type MemberPort } from '../member/member-port';
 import { ordered } from './proposed';
 
 /** Bytes of the decisions that one answer is made of, as they are stored: the member votes on nothing while it hashes them. */

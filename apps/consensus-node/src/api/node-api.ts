@@ -15,9 +15,9 @@ import {
   utf8Text,
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/replica-host';
+import { type MemberPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
-import { type MemberPort } from './member-port';
 import { checkCapacity, WAIT_SLACK_MS } from './proposed';
 import { prunedProposal, refusalOf, translated, unauthorised, unknownProposal } from './refusals';
 import { historySums } from './status-answers';

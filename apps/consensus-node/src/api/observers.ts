@@ -2,8 +2,8 @@ import { type AnswerOf, observer as observerBody } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { utf8Bytes } from '@concordat/protocol';
 import { parsed } from '@concordat/service';
+import { type MemberPort } from '../member/member-port';
 import { clusterFields, connectionParams, notExecuted } from './change-answers';
-import { type MemberPort } from './member-port';
 import { ordered } from './proposed';
 
 /** Whether a join is that of a node that looks on: it brings no key, and nobody approves of it. */

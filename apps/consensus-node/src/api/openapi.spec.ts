@@ -11,10 +11,10 @@ import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Ajv2020 } from 'ajv/dist/2020';
 import { runDemo } from '../demo/demo-run';
 import { DemoStage } from '../demo/demo-stage';
-import { createHttpApp } from '../http-app';
 import { voterKey, withBallots } from '../testing/ballot-swarm';
 import { proven, signedChange } from '../testing/changes';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
+import { createHttpApp } from './http-app';
 
 const told = operationsOf('member').flatMap(({ http }) => http ?? []);
 type Call = (typeof told)[number];

@@ -2,8 +2,8 @@ import { type ApiVerb, OPERATIONS } from '@concordat/api';
 import { askMembers, parseTold } from '@concordat/client';
 import { type Bus } from '@concordat/nats';
 import { type PageAsk, parsed } from '@concordat/service';
+import { type MemberPort } from '../member/member-port';
 import { LogHeadsApi } from './log-heads-api';
-import { type MemberPort } from './member-port';
 import { NodeApi } from './node-api';
 import { clusterStatusAnswer } from './status-answers';
 

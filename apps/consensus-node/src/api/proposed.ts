@@ -1,7 +1,7 @@
 import { TIMEOUT_MS } from '@concordat/api';
 import { isRejection, OUTCOME_NAMES, type OutcomeName } from '@concordat/protocol';
 import { type AcceptedProposal, type ExecutedEnvelope, type Proposal } from '@concordat/replica-host';
-import { type MemberPort } from './member-port';
+import { type MemberPort } from '../member/member-port';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 
 /** How much longer than its deadline in log time a caller waits: the deadline itself is found out by ordering. */

@@ -14,7 +14,7 @@ import {
 } from '@concordat/protocol';
 import { parsed } from '@concordat/service';
 import { z } from 'zod';
-import { type MemberPort } from './member-port';
+import { type MemberPort } from '../member/member-port';
 
 /** What members call their votes, by engine and phase. */
 const VOTES: Readonly<Record<EngineName, Readonly<Record<'prepare' | 'commit', MessageKind | undefined>>>> = {

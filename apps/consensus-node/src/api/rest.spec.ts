@@ -5,8 +5,8 @@ import { type Category, InvariantError, PROTOCOL_VERSION, reject } from '@concor
 import { HostStoppedError } from '@concordat/replica-host';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { createHttpApp } from '../http-app';
 import { FakeMember } from '../testing/fake-member';
+import { createHttpApp } from './http-app';
 
 interface Answer {
   readonly status: number;

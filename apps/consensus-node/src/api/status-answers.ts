@@ -11,8 +11,8 @@ import {
 } from '@concordat/protocol';
 import { type Connectivity, type Link, type MemberView } from '@concordat/replica-host';
 import { type DecisionStatistics } from '@concordat/storage';
+import { type MemberPort } from '../member/member-port';
 import { ownView, whyIdle } from '../member/unready';
-import { type MemberPort } from './member-port';
 
 type ClusterStatus = AnswerOf<'get_cluster_status'>;
 

@@ -13,8 +13,8 @@ import {
 import { nativeHash } from '@concordat/crypto';
 import { ApiError } from '@concordat/nats';
 import { type Sequence, toBase64Url } from '@concordat/protocol';
+import { type MemberPort } from '../member/member-port';
 import { type SwarmSignature, type SwarmStatement } from '../swarm-key/swarm-keys';
-import { type MemberPort } from './member-port';
 import { prunedProposal, unknownProposal } from './refusals';
 
 const unknownSequence = (message: string): ApiError => new ApiError(404, 'UNKNOWN_SEQUENCE', message);

@@ -12,8 +12,8 @@ import { type BallotView } from '@concordat/consensus';
 import { type Millis } from '@concordat/protocol';
 import { proposerOf, type SettledRequest } from '@concordat/replica-host';
 import { TURN_MS } from '../ballots/member-ballots';
+import { type MemberPort } from '../member/member-port';
 import { BallotsApi } from './ballots-api';
-import { type MemberPort } from './member-port';
 import { WAIT_SLACK_MS } from './proposed';
 import { notSupported, prunedProposal, stopping } from './refusals';
 

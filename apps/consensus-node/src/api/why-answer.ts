@@ -8,7 +8,7 @@ import {
   whySettled,
   whyWaiting,
 } from '@concordat/replica-host';
-import { type MemberPort } from './member-port';
+import { type MemberPort } from '../member/member-port';
 
 const timerAnswer = (
   { timer, startedAt, lengthMs, runsOutInMs, isOwn }: AwaitedTimer,

@@ -2,12 +2,12 @@ import { type BallotsView, type Replica } from '@concordat/consensus';
 import { deriveDealerSeed, ed25519Scalar, type StoredKey } from '@concordat/crypto';
 import { type Committee, type Epoch, type Epochs, type MemberIndex } from '@concordat/protocol';
 import { type NodeMetrics } from '@concordat/telemetry';
-import { type SwarmIdentity } from '../start/read-swarm';
+import { type SwarmIdentity } from '../identity/read-swarm';
 import { type KeyCeremony } from '../swarm-key/key-ceremony';
-import { type KeyWork } from '../swarm-key/key-maker';
 import { type CeremonyHost, createCeremony } from '../swarm-key/member-ceremony';
+import { type BallotShare } from '../worker/ballot-clerk';
+import { type KeyWork } from '../worker/key-maker';
 import { keyMakerThread } from '../worker/worker-thread';
-import { type BallotShare } from './ballot-clerk';
 
 /** The epoch in which a member takes part. */
 export interface BallotReign {

@@ -1,8 +1,8 @@
 import { type BallotRefusal, isBallotRefusal } from '@concordat/ballots';
 import { type BallotsView } from '@concordat/consensus';
 import { type BallotCast } from '@concordat/protocol';
+import { type BallotShare, type Count } from '../worker/ballot-clerk';
 import { LazyWorker, type TaskRunner } from '../worker/lazy-worker';
-import { type BallotShare, type Count } from './ballot-clerk';
 import { castVote, closedBallot, type KeyedBallot, partsGiven, termsOf } from './keyed-ballot';
 
 /** Votes that may wait to be judged: some seconds of work, within the time that a voter waits. */

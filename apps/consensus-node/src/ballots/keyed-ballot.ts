@@ -9,7 +9,7 @@ import {
   splitBallotKey,
   type SwarmKeyCertificate,
 } from '@concordat/protocol';
-import { type ClosedBallot } from './ballot-clerk';
+import { type ClosedBallot } from '../worker/ballot-clerk';
 
 /** A secret ballot that can be voted in, or could, with what stands around it in the log. */
 export interface KeyedBallot {

@@ -3,8 +3,8 @@ import { readJson } from '@concordat/client';
 import { type BallotsView, type BallotView, encodeBallotRequest } from '@concordat/consensus';
 import { signatureSuite } from '@concordat/crypto';
 import { ballotCastBytes, equalBytes, type Millis } from '@concordat/protocol';
-import { type SwarmIdentity } from '../start/read-swarm';
-import { type OrderRequest } from '../member/order-request';
+import { type SwarmIdentity } from '../identity/read-swarm';
+import { type OrderRequest } from '../requests/order-request';
 import { type BallotReign } from './ballot-shares';
 
 /** What a member needs to say of values that all must approve. */

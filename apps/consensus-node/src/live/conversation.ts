@@ -5,7 +5,7 @@ import { parsed, withTexts } from '@concordat/service';
 import { z } from 'zod';
 import { type NodeApi } from '../api/node-api';
 import { type RelayApi } from '../api/relay-api';
-import { LIVE_EVENTS } from './frames';
+import { LIVE_EVENTS } from '../events/frames';
 import { type Subscriber } from './subscriber';
 
 /** What a client may do. */

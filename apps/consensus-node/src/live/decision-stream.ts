@@ -1,10 +1,10 @@
 import { nativeHash } from '@concordat/crypto';
 import { DurableStream, LOST, type NatsBus } from '@concordat/nats';
 import { type Committee, type MemberIndex, OBSERVER, subjectsOf, toHex, utf8Text } from '@concordat/protocol';
-import { type MemberPort } from '../api/member-port';
-import { pastDecisions } from './past-decisions';
+import { pastDecisions } from '../api/past-decisions';
+import { frameBytes } from '../events/frames';
+import { type MemberPort } from '../member/member-port';
 import { findEnd } from './stream-end';
-import { frameBytes } from './frames';
 import { type Channel, Subscriber } from './subscriber';
 
 /** What publishing decisions needs. */

@@ -4,7 +4,7 @@ import { type Caller, Pages } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { encodeMessage, toBase64Url } from '@concordat/protocol';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { createHttpApp } from '../http-app';
+import { createHttpApp } from '../api/http-app';
 import { FakeMember } from '../testing/fake-member';
 import { Watcher } from '../testing/watcher';
 import { serveLive } from './serve-live';

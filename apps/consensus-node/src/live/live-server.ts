@@ -3,14 +3,14 @@ import { ApiError } from '@concordat/nats';
 import { InvariantError, isId } from '@concordat/protocol';
 import { onWebSockets, parsed } from '@concordat/service';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { type MemberPort } from '../api/member-port';
 import { type NodeApi } from '../api/node-api';
+import { pastDecisions, type PastDecisions } from '../api/past-decisions';
 import { type RelayApi } from '../api/relay-api';
+import { DEFAULT_EVENTS } from '../events/frames';
+import { type MemberPort } from '../member/member-port';
 import { Conversation, type Rights, subscription } from './conversation';
-import { DEFAULT_EVENTS } from './frames';
 import { Pace } from './pace';
-import { pastDecisions } from './past-decisions';
-import { type Channel, type PastDecisions, Subscriber } from './subscriber';
+import { type Channel, Subscriber } from './subscriber';
 
 /** What serving WebSockets needs. */
 export interface LiveServerOptions {

@@ -1,10 +1,10 @@
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { type Door, mayAs, webSocketCaller } from '@concordat/service';
-import { type MemberPort } from '../api/member-port';
+import { BODY_BYTES_MAX } from '../api/http-app';
 import { NodeApi } from '../api/node-api';
 import { leaving } from '../api/refusals';
 import { RelayApi } from '../api/relay-api';
-import { BODY_BYTES_MAX } from '../http-app';
+import { type MemberPort } from '../member/member-port';
 import { LiveServer, type LiveServerOptions } from './live-server';
 
 /** What serving needs beside the HTTP application. */

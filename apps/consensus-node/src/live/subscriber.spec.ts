@@ -1,8 +1,8 @@
 import { view } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
+import { type LiveEvent } from '../events/frames';
+import { LiveEvents } from '../events/live-events';
 import { blockOf } from '../testing/blocks';
-import { type LiveEvent } from './frames';
-import { LiveEvents } from './live-events';
 import { BUFFERED_BYTES_MAX, type Channel, Subscriber } from './subscriber';
 
 /** A member with decisions up to `executed`, of which it keeps those from `oldest` on, and one watcher. */

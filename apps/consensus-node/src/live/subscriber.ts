@@ -1,6 +1,7 @@
 import { type DecisionRecord } from '@concordat/records';
-import { decidedFrame, frameBytes, type LiveEvent } from './frames';
-import { type LiveEvents, type LiveListener } from './live-events';
+import { type PastDecisions } from '../api/past-decisions';
+import { decidedFrame, frameBytes, type LiveEvent } from '../events/frames';
+import { type LiveEvents, type LiveListener } from '../events/live-events';
 
 /** One watcher's connection. */
 export interface Channel {
@@ -10,14 +11,6 @@ export interface Channel {
   readonly bufferedBytes: number;
   /** Ends it once all that was sent has left, or some time later in any case. */
   close(code: number, reason: string): void;
-}
-
-/** Where decisions of the past are read. */
-export interface PastDecisions {
-  /** As `MemberPort.decisions.read`; reads of all watchers take turns. None are read when it is nobody's wish any more. */
-  read(from: number, through: number, isWanted?: () => boolean): Promise<readonly DecisionRecord[]>;
-  /** The last executed sequence, and the oldest from which on all can be read. */
-  bounds(): { readonly executed: number; readonly oldest: number };
 }
 
 /** Who has more than that under way reads too slowly. Frames are shared: what many have not read yet lies in memory once. */

@@ -1,15 +1,15 @@
 import { readJson } from '@concordat/client';
-import { wireLimits } from '@concordat/protocol';
+import { type Envelope, type Verified, wireLimits } from '@concordat/protocol';
 import {
   Gateway,
   type GatewayPorts,
   packLimits,
-  type Proposals,
   type ProposalLookup,
+  type Proposals,
   systemClock,
 } from '@concordat/replica-host';
 import { type NodeSettings } from '../config/swarm-settings';
-import { type SwarmIdentity } from '../start/read-swarm';
+import { type SwarmIdentity } from '../identity/read-swarm';
 import { type Tenure } from './tenure';
 
 /** What a gateway is joined with. */
@@ -60,4 +60,22 @@ export function buildGateway(options: GatewayParts): Gateway {
     state: () => tenure().replica.state(),
     admits,
   });
+}
+
+/** Envelopes that a message brings: of the pool of another member, or of a leader's proposal. */
+function envelopesIn(message: Verified): readonly Envelope[] {
+  switch (message.kind) {
+    case 'requests':
+      return message.envelopes;
+    case 'prePrepare':
+    case 'proposal':
+      return message.batch?.envelopes ?? [];
+    default:
+      return [];
+  }
+}
+
+/** Whatever envelopes a message brings may be asked for from now on. */
+export function noteEnvelopes(proposals: Pick<Proposals, 'note'>, message: Verified): void {
+  for (const envelope of envelopesIn(message)) proposals.note(envelope);
 }

@@ -35,41 +35,31 @@ import {
   systemClock,
 } from '@concordat/replica-host';
 import { type DecisionRecord } from '@concordat/records';
-import { type AskValidator, askValidator } from '../api/ask-validator';
-import { type MemberPort, type ViewCounts } from '../api/member-port';
-import { type SwarmIdentity } from '../start/read-swarm';
 import { Control } from '../control/control';
 import { MemberBallots } from '../ballots/member-ballots';
 import { askClock, ClockWatch } from '../clocks/clock-watch';
 import { LogTimeOrigin } from '../clocks/log-time-origin';
-import { MemberEvents } from '../live/member-events';
-import { askForPart } from '../swarm-key/ask-for-part';
+import { MemberEvents } from '../events/member-events';
+import { type SwarmIdentity } from '../identity/read-swarm';
+import { askForPart } from '../requests/ask-for-part';
+import { type AskValidator, askValidator } from '../requests/ask-validator';
+import { createOrder } from '../requests/order-request';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
-import { checkBroker } from './broker-limit';
-import { buildGateway } from './build-gateway';
+import { FailedViews, TrafficCounts } from '../telemetry/counts';
+import { observeHost } from '../telemetry/member-observer';
+import { PhaseClock } from '../telemetry/phase-clock';
+import { buildGateway, noteEnvelopes } from './build-gateway';
 import { readableDecisions, StoredDecisions } from './decisions-port';
-import { EpochStopwatch } from './epoch-stopwatch';
-import { EpochWaiters } from './epoch-waiters';
-import { failStop } from './fail-stop';
-import { FailedViews } from './failed-views';
+import { EpochStopwatch, EpochWaiters } from './epoch-change';
 import { handIn } from './hand-in';
-import { KeptReplayGuard } from './kept-replay-guard';
-import { observeHost } from './member-observer';
-import { type MemberOptions } from './member-options';
-import { canHandOn } from './hand-on';
-import { BusNetwork } from './network-port';
-import { noteEnvelopes } from './note-envelopes';
-import { createOrder } from './order-request';
-import { packerOf } from './packer';
-import { PhaseClock } from './phase-clock';
+import { canHandOn, Regroup } from './hand-on';
+import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
+import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
 import { type RecoveredMember, recoverReplica } from './recover-replica';
-import { Regroup } from './regroup';
-import { createRelay } from './relay';
-import { Retention } from './retention';
 import { sampleMetrics } from './sample-metrics';
 import { type Earlier, SwarmWatch } from './swarm-watch';
 import { buildTenure, placeOf, type Tenure, type TenureOptions } from './tenure';
-import { TrafficCounts } from './traffic-counts';
+import { failStop, KeptReplayGuard, Retention } from './upkeep';
 
 /** A tenure and what makes it act. */
 interface Reign {

@@ -4,8 +4,8 @@ import { type Sequence } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
 import { type DecisionsPort, type HaltReason, type SuppliedDecision } from '@concordat/replica-host';
 import { BufferFull, type DataFolder, type DecisionStore, StorageCorruption } from '@concordat/storage';
-import { type MemberPort } from '../api/member-port';
-import { failStop } from './fail-stop';
+import { type MemberPort } from './member-port';
+import { failStop } from './upkeep';
 
 /** What the adapter needs of the store. */
 export type StoreOfDecisions = Pick<DecisionStore, 'append' | 'appendGap' | 'flush' | 'settle' | 'read'>;

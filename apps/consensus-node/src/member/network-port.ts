@@ -1,14 +1,24 @@
+import { deflate } from '@concordat/crypto';
 import { type Bus, BusClosedError, PayloadTooLargeError } from '@concordat/nats';
 import {
   type Committee,
+  isRejection,
   type MessageKind,
   type NodeId,
+  OBSERVER,
+  packMessage,
+  reject,
   RELAYED,
   type Statement,
   subjectsOf,
   type View,
+  type WireLimits,
 } from '@concordat/protocol';
-import { type NetworkPort } from '@concordat/replica-host';
+import { type NetworkPort, type ReplicaHost } from '@concordat/replica-host';
+import { type LocalSettings } from '../config/settings';
+import { type TrafficCounts } from '../telemetry/counts';
+import { type MemberPort } from './member-port';
+import { type Tenure } from './tenure';
 
 /** Subjects that are remembered: more than the largest swarm has of its own. */
 const NAMES_MAX = 16_384;
@@ -94,3 +104,71 @@ export class BusNetwork implements NetworkPort {
     }
   }
 }
+
+/** The broker carries less than this swarm's largest message. */
+export class BrokerLimitError extends Error {
+  override readonly name = 'BrokerLimitError';
+}
+
+/** Throws a BrokerLimitError for a broker that the swarm cannot talk over. */
+export function checkBroker(
+  { maxPayloadBytes }: Pick<Bus, 'maxPayloadBytes'>,
+  { messageBytesMax }: Pick<WireLimits, 'messageBytesMax'>,
+): void {
+  if (messageBytesMax <= maxPayloadBytes) return;
+  throw new BrokerLimitError(
+    `this swarm's largest message has ${messageBytesMax} bytes, the NATS server carries ${maxPayloadBytes}: raise its max_payload`,
+  );
+}
+
+/** Larger messages travel plain: compressing one would hold up the event loop for milliseconds. */
+const COMPRESSED_BYTES_MAX = 128 * 1024;
+
+/** How messages are made shorter for their way. */
+export type Packer = (kind: MessageKind, bytes: Uint8Array) => Uint8Array;
+
+/** What packing needs. */
+interface PackerParts {
+  readonly limits: () => WireLimits;
+  readonly traffic: Pick<TrafficCounts, 'sentBytes'>;
+}
+
+/** The packer that the settings ask for; undefined for none. */
+export const packerOf = (
+  {
+    COMPRESSION_ENABLED,
+    COMPRESSION_MIN_BYTES: bytesMin,
+  }: Pick<LocalSettings, 'COMPRESSION_ENABLED' | 'COMPRESSION_MIN_BYTES'>,
+  parts: PackerParts,
+): Packer | undefined => (COMPRESSION_ENABLED ? createPacker({ bytesMin, ...parts }) : undefined);
+
+/** Makes messages from `bytesMin` bytes on shorter for their way, and counts as sent what really travels. */
+export function createPacker({ bytesMin, limits, traffic }: PackerParts & { readonly bytesMin: number }): Packer {
+  return (kind, bytes) => {
+    if (bytes.length < bytesMin || bytes.length > COMPRESSED_BYTES_MAX) return bytes;
+    const packed = packMessage(bytes, limits(), deflate);
+    // The host counts the bytes of the message itself.
+    traffic.sentBytes[kind] -= bytes.length - packed.length;
+    return packed;
+  };
+}
+
+/** Who passes on what another member has signed. */
+interface Relaying {
+  readonly tenure: Pick<Tenure, 'opener' | 'committee'>;
+  readonly host: Pick<ReplicaHost, 'receive'>;
+}
+
+/** Passes messages of members on that came another way than the broker, to the others and to this member itself. */
+export const createRelay =
+  (network: Pick<BusNetwork, 'relay'>, current: () => Relaying): MemberPort['relay'] =>
+  (bytes, kinds) => {
+    const { tenure, host } = current();
+    const message = tenure.opener.open(bytes);
+    if (isRejection(message)) return message;
+    const { kind } = message;
+    if (!kinds.includes(kind)) return reject('unknown_kind', `it is a ${kind}, not a ${kinds.join(' or ')}`);
+    network.relay(message, bytes, tenure.committee);
+    host.receive(bytes, OBSERVER);
+    return undefined;
+  };

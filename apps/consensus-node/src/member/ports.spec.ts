@@ -4,8 +4,8 @@ import { nodeId, type Sequence } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
 import { BufferFull, StorageFailure } from '@concordat/storage';
 import { StoredDecisions, type StoreOfDecisions } from './decisions-port';
-import { failStop } from './fail-stop';
 import { BusNetwork } from './network-port';
+import { failStop } from './upkeep';
 
 describe('the network port', () => {
   const bytes = Uint8Array.of(1);

@@ -1,9 +1,9 @@
 import { type BallotsView, type ReplicaConfig } from '@concordat/consensus';
 import { BALLOT_STAGES } from '@concordat/protocol';
 import { MEMBER_STATES, type NodeMetrics } from '@concordat/telemetry';
-import { type MemberPort } from '../api/member-port';
-import { type PhaseClock } from './phase-clock';
-import { type TrafficCounts } from './traffic-counts';
+import { type TrafficCounts } from '../telemetry/counts';
+import { type PhaseClock } from '../telemetry/phase-clock';
+import { type MemberPort } from './member-port';
 import { unreadyBecause } from './unready';
 
 /** Whose gauges are taken. */

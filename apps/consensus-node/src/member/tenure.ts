@@ -28,8 +28,8 @@ import {
   unknownRules,
 } from '@concordat/protocol';
 import { type NodeSettings } from '../config/swarm-settings';
-import { type MemberKeys } from '../start/member-keys';
-import { type SwarmIdentity } from '../start/read-swarm';
+import { type MemberKeys } from '../identity/member-keys';
+import { type SwarmIdentity } from '../identity/read-swarm';
 
 /** What a member is in one epoch: its replica there, with its eyes and its pen. */
 export interface Tenure {

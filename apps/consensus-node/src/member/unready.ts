@@ -1,6 +1,6 @@
 import { type Committee } from '@concordat/protocol';
 import { clockInWords, type MemberState, type MemberView, type SwarmView } from '@concordat/replica-host';
-import { type MemberPort } from '../api/member-port';
+import { type MemberPort } from './member-port';
 
 /** What keeps a member from taking part, by its state. */
 const WHY: Readonly<Record<MemberState, (view: MemberView) => string | undefined>> = {

@@ -1,5 +1,5 @@
 import { equalBytes, type Millis } from '@concordat/protocol';
-import { type SwarmIdentity } from './read-swarm';
+import { type SwarmIdentity } from '../identity/read-swarm';
 
 /** What decides where a gateway that has counted nothing yet begins to count. */
 export type GatewayOfFolder = Pick<SwarmIdentity, 'genesis' | 'nodeId'> & {

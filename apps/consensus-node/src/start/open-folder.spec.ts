@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { createKeyFile, nativeHash } from '@concordat/crypto';
 import { createEpochTable, digest, type Genesis, nodeId } from '@concordat/protocol';
 import { DataFolder } from '@concordat/storage';
-import { MemberKeys } from './member-keys';
+import { MemberKeys } from '../identity/member-keys';
+import { type SwarmIdentity } from '../identity/read-swarm';
 import { openFolder } from './open-folder';
-import { type SwarmIdentity } from './read-swarm';
 
 describe('the folder that a member votes from', () => {
   let home: string;

@@ -2,9 +2,9 @@ import { nativeHash } from '@concordat/crypto';
 import { systemClock } from '@concordat/replica-host';
 import { DataFolder } from '@concordat/storage';
 import { type createLogger } from '@concordat/telemetry';
+import { type SwarmIdentity } from '../identity/read-swarm';
+import { VotingState } from '../identity/voting-state';
 import { firstGatewayNumber, firstMessageNumber, gatewayNumberAfterLoss } from './gateway-numbers';
-import { type SwarmIdentity } from './read-swarm';
-import { VotingState } from './voting-state';
 
 /** A member's data, and what ties its keys to them. */
 export interface OpenedFolder {

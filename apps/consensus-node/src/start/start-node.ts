@@ -16,19 +16,19 @@ import {
   type Running,
 } from '@concordat/service';
 import { createLogger, createMetrics } from '@concordat/telemetry';
-import { type LocalOperator, readLocalOperator } from '../access/local-operator';
+import { createHttpApp } from '../api/http-app';
+import { type LocalOperator, readLocalOperator } from '../api/local-operator';
 import { askFor } from '../api/page-ask';
 import { loadSettings } from '../config/load-settings';
 import { type NodeSettings, settleSettings } from '../config/swarm-settings';
-import { createHttpApp } from '../http-app';
+import { readSwarm, type SwarmIdentity } from '../identity/read-swarm';
 import { DecisionStream } from '../live/decision-stream';
 import { serveLive } from '../live/serve-live';
 import { ConsensusMember } from '../member/consensus-member';
 import { unreadyBecause } from '../member/unready';
-import { openProposalTraces } from '../traces/open-proposal-traces';
+import { openProposalTraces } from '../telemetry/proposal-traces';
 import { drain } from './drain';
 import { openFolder } from './open-folder';
-import { readSwarm, type SwarmIdentity } from './read-swarm';
 
 /** A node that runs. */
 export interface RunningNode extends Running {

@@ -8,7 +8,7 @@ import {
   type SwarmKeyCertificate,
   type Digest,
 } from '@concordat/protocol';
-import { type BadDealing, type KeyMakerPort, type MadeKey } from './key-maker';
+import { type BadDealing, type KeyMakerPort, type MadeKey } from '../worker/key-maker';
 
 /** What a ceremony needs of its surroundings. */
 export interface CeremonyPorts {

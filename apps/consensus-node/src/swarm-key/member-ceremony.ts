@@ -8,11 +8,11 @@ import {
   type MemberIndex,
   toBase64Url,
 } from '@concordat/protocol';
-import { type MemberLogger } from '../member/member-observer';
-import { type OrderRequest } from '../member/order-request';
+import { type OrderRequest } from '../requests/order-request';
+import { type MemberLogger } from '../telemetry/member-log';
+import { type KeyMakerPort, type KeyUse, type KeyWork } from '../worker/key-maker';
 import { keyMakerThread } from '../worker/worker-thread';
 import { KeyCeremony } from './key-ceremony';
-import { type KeyMakerPort, type KeyUse, type KeyWork } from './key-maker';
 
 /** A member waits so long for a dealing before one more member deals, for each member of the table: a dealing costs in proportion. */
 const PATIENCE_MS = 5_000;

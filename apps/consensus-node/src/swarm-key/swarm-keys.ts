@@ -13,9 +13,9 @@ import {
   swarmDecisionBytes,
 } from '@concordat/protocol';
 import { type NodeMetrics } from '@concordat/telemetry';
-import { type SwarmIdentity } from '../start/read-swarm';
+import { type SwarmIdentity } from '../identity/read-swarm';
+import { type MadeKey } from '../worker/key-maker';
 import { type KeyCeremony } from './key-ceremony';
-import { type MadeKey } from './key-maker';
 import { type CeremonyHost, createCeremony } from './member-ceremony';
 import { type Gathered, SwarmSigner } from './swarm-signer';
 

@@ -27,10 +27,10 @@ import {
   view,
 } from '@concordat/protocol';
 import { createMetrics, type NodeMetrics } from '@concordat/telemetry';
-import { BallotClerk } from '../ballots/ballot-clerk';
 import { type KeyedBallot, termsOf } from '../ballots/keyed-ballot';
 import { MemberBallots } from '../ballots/member-ballots';
-import { MemberKeys } from '../start/member-keys';
+import { MemberKeys } from '../identity/member-keys';
+import { BallotClerk } from '../worker/ballot-clerk';
 import { type TaskRunner } from '../worker/lazy-worker';
 import { type FakeMember } from './fake-member';
 import { makerOf } from './key-swarm';

@@ -43,10 +43,10 @@ import {
   viewSwarm,
 } from '@concordat/replica-host';
 import { type DecisionStatistics } from '@concordat/storage';
-import { type MemberPort, type ViewCounts } from '../api/member-port';
 import { Control } from '../control/control';
-import { LiveEvents } from '../live/live-events';
-import { createRelay } from '../member/relay';
+import { LiveEvents } from '../events/live-events';
+import { type MemberPort, type ViewCounts } from '../member/member-port';
+import { createRelay } from '../member/network-port';
 
 const NOW = millis(1_700_000_000_000);
 const suite = signatureSuite('ed25519');

@@ -1,7 +1,7 @@
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { type MemberPort } from '../api/member-port';
-import { createHttpApp } from '../http-app';
+import { createHttpApp } from '../api/http-app';
+import { type MemberPort } from '../member/member-port';
 
 const unexpected = (error: unknown): never => {
   throw new Error('nothing unexpected happens in these tests', { cause: error });

@@ -13,7 +13,7 @@ import {
 } from '@concordat/protocol';
 import { createKeyInstance, isThresholdRefusal } from '@concordat/threshold';
 import { KeyCeremony } from '../swarm-key/key-ceremony';
-import { createKeyMaker, type KeyMakerPort, type KeyWork } from '../swarm-key/key-maker';
+import { createKeyMaker, type KeyMakerPort, type KeyWork } from '../worker/key-maker';
 
 const SWARM = digest('ab'.repeat(32));
 const suite = signatureSuite('ed25519');

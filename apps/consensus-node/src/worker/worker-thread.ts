@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import { type BallotClerk } from '../ballots/ballot-clerk';
-import { type KeyMakerPort, type KeyWork } from '../swarm-key/key-maker';
+import { type BallotClerk } from './ballot-clerk';
+import { type KeyMakerPort, type KeyWork } from './key-maker';
 
 /** What a thread can do: its methods run there, one after the other. */
 export type WorkerTasks = Pick<BallotClerk, 'judge' | 'tally' | 'count'> & {

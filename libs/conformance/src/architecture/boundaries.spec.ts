@@ -11,7 +11,7 @@ interface Verdict {
 
 const importing = (specifier: string): string => `import * as imported from '${specifier}';\nexport { imported };\n`;
 
-/** `breaks` lists, in order, the rules that must object. The texts never reach the disk: they stand in for the index. */
+/** `breaks` lists, in order, the rules that must object. The texts never reach the disk: they stand in for the named file, or the project's index. */
 const rows = [
   { from: 'libs/consensus', text: importing('node:fs'), breaks: ['no-restricted-imports'] },
   { from: 'libs/consensus', text: importing('fs'), breaks: ['no-restricted-imports'] },
@@ -52,6 +52,19 @@ const rows = [
   { from: 'libs/threat-detection', text: importing('@concordat/consensus'), breaks: [BOUNDARY] },
   { from: 'apps/validator', text: importing('@concordat/evidence'), breaks: [] },
   { from: 'apps/consensus-node', text: importing('@concordat/conformance'), breaks: [BOUNDARY] },
+  { from: 'libs/api', text: importing('@concordat/nats'), breaks: [BOUNDARY] },
+  ...(
+    [
+      ['api/handlers', '../member/unready', []],
+      ['member/unready', '../api/handlers', ['no-restricted-imports']],
+      ['events/frames', '../telemetry/counts', ['no-restricted-imports']],
+      ['config/settings', '../identity/read-swarm', ['no-restricted-imports']],
+    ] as const
+  ).map(([file, imported, breaks]) => ({
+    from: `apps/consensus-node/src/${file}.ts`,
+    text: importing(imported),
+    breaks,
+  })),
 ];
 
 describe('who may import whom', () => {
@@ -59,7 +72,9 @@ describe('who may import whom', () => {
 
   beforeAll(() => {
     const snippets = rows.map(({ from, text }) => ({
-      filePath: `${ROOT}/${from}/src/${from.startsWith('apps/') ? 'main' : 'index'}.ts`,
+      filePath: from.endsWith('.ts')
+        ? `${ROOT}/${from}`
+        : `${ROOT}/${from}/src/${from.startsWith('apps/') ? 'main' : 'index'}.ts`,
       text,
     }));
     const script = resolve(__dirname, 'lint-snippets.mjs');

@@ -178,15 +178,15 @@ export const DURABILITY = [
     name: 'forgetful-folder-trusted-again',
     section: '6',
     rule: 'A folder that is known to have forgotten votes is never voted from again.',
-    patches: [patch('node/start/voting-state', 'if (renounced !== undefined)', 'if (renounced === null)')],
-    killers: [test('node/start/voting-state', 'part for good once the folder is known to have forgotten votes')],
+    patches: [patch('node/identity/voting-state', 'if (renounced !== undefined)', 'if (renounced === null)')],
+    killers: [test('node/identity/voting-state', 'part for good once the folder is known to have forgotten votes')],
   },
   {
     name: 'forgetful-folder-restored-from-copy',
     section: '6',
     rule: 'The copies of its label know that a folder has forgotten votes.',
-    patches: [patch('node/start/voting-state', '...[this.keyFile, ...this.adopted].map(twinOf)', '')],
-    killers: [test('node/start/voting-state', 'stay parted when the label is restored from its copy, or is lost')],
+    patches: [patch('node/identity/voting-state', '...[this.keyFile, ...this.adopted].map(twinOf)', '')],
+    killers: [test('node/identity/voting-state', 'stay parted when the label is restored from its copy, or is lost')],
   },
   {
     name: 'served-state-forgotten',
@@ -334,12 +334,12 @@ export const DURABILITY = [
     rule: 'A signing key without its voting state refuses to start.',
     patches: [
       patch(
-        'node/start/voting-state',
+        'node/identity/voting-state',
         'copy === undefined || copy.folder === inFolder?.folder',
         'copy === undefined || copy.folder !== null',
       ),
     ],
-    killers: [test('node/start/voting-state', 'refuse an empty folder')],
+    killers: [test('node/identity/voting-state', 'refuse an empty folder')],
   },
   {
     name: 'lost-vote-log-begun-anew',

@@ -62,8 +62,8 @@ export const VIEWS = [
     name: 'gives-up-under-load',
     section: '3',
     rule: 'A leader gives itself up for a member that asked for another view alone, and only while nothing waits.',
-    patches: [patch('node/member/regroup', 'poolEnvelopes === 0', 'poolEnvelopes >= 0')],
-    killers: [test('node/member/regroup', 'goes on with it while something waits')],
+    patches: [patch('node/member/hand-on', 'poolEnvelopes === 0', 'poolEnvelopes >= 0')],
+    killers: [test('node/member/hand-on', 'goes on with it while something waits')],
   },
   {
     name: 'lowest-view-wins',

@@ -3,8 +3,8 @@ import { type Role } from '@concordat/api';
 import { type Access, type Caller, leastRolesOf, OPEN_DOOR } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { createHttpApp } from '../http-app';
 import { FakeMember } from '../testing/fake-member';
+import { createHttpApp } from './http-app';
 
 const access: Access = {
   who: (authorization): Caller | undefined =>

@@ -7,8 +7,8 @@ import { createKeyFile } from '@concordat/crypto';
 import { type Access, EVERYBODY, OPEN_DOOR, type SettingProblem } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { createHttpApp } from '../http-app';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
+import { createHttpApp } from './http-app';
 import { LocalOperator, readLocalOperator } from './local-operator';
 
 const score = { node_id: 'n3', behavior_score: 0.95, reason: 'consistent_voting' };

@@ -4,7 +4,7 @@ import { announce, type Bus } from '@concordat/nats';
 import { type Committee, type Signed, subjectsOf, type View } from '@concordat/protocol';
 import { type ClockPort } from '@concordat/replica-host';
 import { signatureSuite } from '@concordat/crypto';
-import { type SwarmIdentity } from '../start/read-swarm';
+import { type SwarmIdentity } from '../identity/read-swarm';
 import { frameBytes } from './frames';
 import { LiveEvents } from './live-events';
 import { MessageEvents } from './message-events';

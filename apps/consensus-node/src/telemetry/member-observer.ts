@@ -7,19 +7,11 @@ import { type DecidedTotals, type Gateway, type HostObserver, type Proposals } f
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type ClockWatch } from '../clocks/clock-watch';
 import { type LogTimeOrigin } from '../clocks/log-time-origin';
-import { type MemberEvents } from '../live/member-events';
-import { type ProposalTraces } from '../traces/proposal-traces';
-import { type FailedViews } from './failed-views';
+import { type MemberEvents } from '../events/member-events';
+import { type FailedViews, type TrafficCounts } from './counts';
+import { type MemberLogger, SparseLog } from './member-log';
 import { type PhaseClock } from './phase-clock';
-import { SparseLog } from './sparse-log';
-import { type TrafficCounts } from './traffic-counts';
-
-/** A logger as the member uses it. A pino logger is one. */
-export interface MemberLogger {
-  info(fields: Readonly<Record<string, unknown>>, message: string): void;
-  warn(fields: Readonly<Record<string, unknown>>, message: string): void;
-  error(fields: Readonly<Record<string, unknown>>, message: string): void;
-}
+import { type ProposalTraces } from './proposal-traces';
 
 /** Who is told of what the host does. */
 export interface ObserverOptions {

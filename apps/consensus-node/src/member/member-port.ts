@@ -1,5 +1,6 @@
 import { type LogHeadsView, type ReplicaState } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
+import { type Bus } from '@concordat/nats';
 import {
   type CheckpointCertificate,
   type Committee,
@@ -17,19 +18,24 @@ import {
 import {
   type DecisionsView,
   type Gateway,
+  type HaltReason,
   type ProposalLookup,
   type Proposals,
   type SwarmView,
 } from '@concordat/replica-host';
 import { type DecisionRecord } from '@concordat/records';
-import { type DecisionStatistics, type Gap } from '@concordat/storage';
-import { type AskValidator } from './ask-validator';
+import { type DataFolder, type DecisionStatistics, type Gap } from '@concordat/storage';
+import { type NodeMetrics } from '@concordat/telemetry';
 import { type LogTimeOrigin } from '../clocks/log-time-origin';
+import { type NodeSettings } from '../config/swarm-settings';
 import { type Control } from '../control/control';
 import { type MemberBallots } from '../ballots/member-ballots';
-import { type LiveEvents } from '../live/live-events';
-import { type ProposalTraces } from '../traces/proposal-traces';
+import { type LiveEvents } from '../events/live-events';
+import { type SwarmIdentity } from '../identity/read-swarm';
+import { type AskValidator } from '../requests/ask-validator';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
+import { type MemberLogger } from '../telemetry/member-log';
+import { type ProposalTraces } from '../telemetry/proposal-traces';
 
 /** Views of the epoch that ended without a block. */
 export interface ViewCounts {
@@ -104,4 +110,18 @@ export interface MemberPort {
   readonly isLeaving: boolean;
   /** What to expect of a decision's duration before anything was decided. */
   readonly expectedMs: number;
+}
+
+/** What a member is made of. None of it belongs to the member: who made it closes it. */
+export interface MemberOptions {
+  readonly identity: SwarmIdentity;
+  readonly settings: NodeSettings;
+  readonly folder: DataFolder;
+  readonly bus: Bus;
+  readonly metrics: NodeMetrics;
+  readonly logger: MemberLogger;
+  /** None where nobody wants traces. */
+  readonly traces?: ProposalTraces | undefined;
+  /** The member found that it must not go on: the process must end with an error. */
+  readonly onHalted: (reason: HaltReason) => void;
 }

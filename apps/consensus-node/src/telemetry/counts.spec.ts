@@ -1,5 +1,5 @@
 import { sequence, view } from '@concordat/protocol';
-import { FailedViews } from './failed-views';
+import { FailedViews } from './counts';
 
 describe('views that failed', () => {
   it('follow from the view of a decision: each block takes one', () => {

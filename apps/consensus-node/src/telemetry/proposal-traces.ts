@@ -1,8 +1,11 @@
 import { type CommittedBlock } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { asciiBytes, proposalId, toHex } from '@concordat/protocol';
-import { type FinishedSpan, type SpanPlace, type TraceSink } from '@concordat/telemetry';
-import { type TimedPhase } from '../member/phase-clock';
+import { systemClock } from '@concordat/replica-host';
+import { type FinishedSpan, openTraces, type SpanPlace, type TraceSink } from '@concordat/telemetry';
+import { type LocalSettings } from '../config/settings';
+import { type SwarmIdentity } from '../identity/read-swarm';
+import { type TimedPhase } from './phase-clock';
 
 /** What is told of a decided batch. */
 type ExecutedBatch = Pick<CommittedBlock, 'batch' | 'sequence' | 'certificate' | 'outcomes'>;
@@ -95,3 +98,15 @@ export class ProposalTraces {
 }
 
 const hashed = (text: string): string => toHex(nativeHash(asciiBytes(text)));
+
+/** Traces of proposals, and what takes them away; undefined where nobody asked for them. */
+export async function openProposalTraces(
+  { swarmId, nodeId, genesis }: Pick<SwarmIdentity, 'swarmId' | 'nodeId' | 'genesis'>,
+  { TRACES_URL: url, TRACES_RATIO: ratio }: Pick<LocalSettings, 'TRACES_URL' | 'TRACES_RATIO'>,
+): Promise<{ readonly sink: TraceSink; readonly proposals: ProposalTraces } | undefined> {
+  if (url === '') return undefined;
+  const fields = { 'concordat.swarm': genesis.swarm, 'service.instance.id': nodeId };
+  const sink = await openTraces({ url, service: 'consensus-node', fields });
+  const clocks = { now: () => systemClock.now(), monotonicMs: () => systemClock.monotonicMs() };
+  return { sink, proposals: new ProposalTraces({ sink, swarmId, nodeId, ratio, ...clocks }) };
+}

@@ -14,7 +14,7 @@ import {
 } from '@concordat/protocol';
 import { createMetrics } from '@concordat/telemetry';
 import { blockOf } from '../testing/blocks';
-import { FailedViews } from './failed-views';
+import { FailedViews } from './counts';
 import { type ObserverOptions, observeHost } from './member-observer';
 import { PhaseClock } from './phase-clock';
 

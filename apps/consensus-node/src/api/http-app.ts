@@ -10,10 +10,10 @@ import {
   type PageSource,
 } from '@concordat/service';
 import { type NodeMetrics } from '@concordat/telemetry';
-import { type LocalOperator } from './access/local-operator';
-import { memberHandlers } from './api/handlers';
-import { type MemberPort } from './api/member-port';
-import { unreadyBecause } from './member/unready';
+import { type MemberPort } from '../member/member-port';
+import { unreadyBecause } from '../member/unready';
+import { memberHandlers } from './handlers';
+import { type LocalOperator } from './local-operator';
 
 /** What the HTTP application needs. */
 export interface HttpAppOptions {

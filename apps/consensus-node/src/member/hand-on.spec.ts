@@ -1,6 +1,6 @@
 import { type MemberIndex, type View } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
-import { Regroup } from './regroup';
+import { Regroup } from './hand-on';
 
 describe('a leader whose view somebody gave up alone', () => {
   const asked = { asking: [2 as MemberIndex], poolEnvelopes: 0 };

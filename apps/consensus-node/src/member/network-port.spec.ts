@@ -14,8 +14,8 @@ import {
   sequence,
   view,
 } from '@concordat/protocol';
-import { createPacker } from './packer';
-import { TrafficCounts } from './traffic-counts';
+import { TrafficCounts } from '../telemetry/counts';
+import { createPacker } from './network-port';
 
 const limits = wireLimits(
   createEpochTable({

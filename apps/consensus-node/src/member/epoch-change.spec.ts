@@ -1,5 +1,5 @@
 import { epoch, millis } from '@concordat/protocol';
-import { EpochWaiters } from './epoch-waiters';
+import { EpochWaiters } from './epoch-change';
 
 const told = (promise: Promise<boolean>): { is?: boolean } => {
   const seen: { is?: boolean } = {};

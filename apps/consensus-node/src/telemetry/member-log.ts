@@ -1,3 +1,10 @@
+/** A logger as the member uses it. A pino logger is one. */
+export interface MemberLogger {
+  info(fields: Readonly<Record<string, unknown>>, message: string): void;
+  warn(fields: Readonly<Record<string, unknown>>, message: string): void;
+  error(fields: Readonly<Record<string, unknown>>, message: string): void;
+}
+
 /** One kind of log line that may come many times a second: at most one in each interval is written, with how many were not. */
 export class SparseLog {
   private lastMs = Number.NEGATIVE_INFINITY;

@@ -1,5 +1,5 @@
 import { type Verified } from '@concordat/protocol';
-import { noteEnvelopes } from './note-envelopes';
+import { noteEnvelopes } from './build-gateway';
 
 describe('envelopes that a message brings', () => {
   const envelopes = [{ id: 'a' }, { id: 'b' }];

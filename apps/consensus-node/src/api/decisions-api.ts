@@ -1,11 +1,10 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { writeJson } from '@concordat/protocol';
-import { type MemberPort } from '../api/member-port';
-import { leaving } from '../api/refusals';
-import { type Batch, decidedFrame } from './frames';
-import { pastDecisions } from './past-decisions';
-import { type PastDecisions } from './subscriber';
+import { type Batch, decidedFrame } from '../events/frames';
+import { type MemberPort } from '../member/member-port';
+import { pastDecisions, type PastDecisions } from './past-decisions';
+import { leaving } from './refusals';
 
 /** A broker carries 1 MiB. */
 const ANSWER_BYTES_MAX = 768 * 1024;

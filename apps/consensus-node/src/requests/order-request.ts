@@ -1,6 +1,6 @@
 import { type Category, isRejection } from '@concordat/protocol';
 import { type Gateway, type Proposals } from '@concordat/replica-host';
-import { type MemberLogger } from './member-observer';
+import { type MemberLogger } from '../telemetry/member-log';
 
 /**
  * Has a request of this member's own ordered. Resolves when it was executed here or its time is over, and never rejects: what did not

@@ -1,4 +1,4 @@
-import { SparseLog } from './sparse-log';
+import { SparseLog } from './member-log';
 
 describe('a log line that comes often', () => {
   it('is written once in each interval, and tells of those that were not', () => {
