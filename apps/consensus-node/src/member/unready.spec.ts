@@ -43,6 +43,16 @@ describe('why a member does not take part', () => {
     expect(unreadyBecause(withWrongClock(false))).toEqual(['its clock is 60 minutes ahead of the others']);
   });
 
+  it('its clock is wrong, and another member has stopped', () => {
+    const member = withWrongClock(false);
+    const view = member.swarm();
+    const members = view.members.map((each) =>
+      each.nodeId === 'n3' ? { ...each, state: 'unreachable' as const } : each,
+    );
+    const stuck = Object.assign(member, { swarm: () => ({ ...view, members, consensusPossible: false }) });
+    expect(unreadyBecause(stuck)).toEqual(['its clock is 60 minutes ahead of the others']);
+  });
+
   it('nothing, when all clocks are: nobody would be left to ask', () => {
     expect(unreadyBecause(withWrongClock(true))).toEqual([]);
   });

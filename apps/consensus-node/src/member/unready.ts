@@ -26,15 +26,16 @@ export const ownView = ({ members }: SwarmView, nodeId: string): MemberView | un
 
 /**
  * Why a member does not take part; nothing when it does: it votes, exchanges messages with a quorum and is not far behind it. One that
- * asked for another view alone is ready: it votes again as soon as the others need it to. So is one whose clock is as wrong as all others:
- * nobody would be left to ask.
+ * asked for another view alone is ready: it votes again as soon as the others need it to. So is one with a wrong clock where the
+ * right ones make no quorum: nobody would be left to ask.
  */
 export function unreadyBecause(
   member: Pick<MemberPort, 'nodeId' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee'>,
 ): readonly string[] {
   const swarm = member.swarm();
   const own = ownView(swarm, member.nodeId);
-  const isAlike = own?.state === 'wrong-clock' && !swarm.consensusPossible;
+  const inTime = swarm.members.filter(({ state }) => state !== 'wrong-clock').map((view) => view.member);
+  const isAlike = own?.state === 'wrong-clock' && !member.committee.isQuorum(inTime);
   const reasons = [
     member.willStop || member.isLeaving ? 'it is about to stop' : undefined,
     member.state().votes ? undefined : 'it has no vote in this epoch',
