@@ -17,9 +17,9 @@ describe('settings from the environment', () => {
     ]);
   });
 
-  it('are not repeated where a broker’s address broke off in its password', () => {
+  it.each(['nats://me:hidden', 'me:hidden'])('are not repeated where a broker’s address broke off: %s', (url) => {
     const { NATS_URL, CORS_ORIGINS } = ADDRESS_SETTINGS;
-    const env = { NATS_URL: 'nats://me:hidden', CORS_ORIGINS: 'http://a/b' };
+    const env = { NATS_URL: url, CORS_ORIGINS: 'http://a/b' };
     const [broker, origins] = readSettings({ NATS_URL, CORS_ORIGINS }, {}, env).problems;
     expect(broker).toMatchObject({ key: 'NATS_URL', message: expect.stringMatching(/not what is there$/) as string });
     expect(origins?.message).toContain('not "http://a/b"');

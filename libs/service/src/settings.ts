@@ -111,7 +111,7 @@ export const shownSetting = (text: string): string => {
 
 /** As `shownSetting`. An address of a broker that is wrong may have broken off in the middle of its password, before any `@`. */
 const shownIn = (schema: z.ZodType, text: string): string =>
-  schema === brokerSetting && text.includes('://') ? HIDDEN : shownSetting(text);
+  schema === brokerSetting && text.includes(':') ? HIDDEN : shownSetting(text);
 
 /** A setting as it was given, or as a default says. */
 export interface GivenSetting {
