@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { EPOCH_CHAIN_FORMAT } from '@concordat/client';
 import { encodeSystemRequest, Membership, parseApprovalsText, type Operation } from '@concordat/consensus';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { encodeEpochTable, sequence, swarmId, toBase64Url, type Genesis } from '@concordat/protocol';
+import { encodeEpochTable, type Genesis, genesisToJson, sequence, swarmId, toBase64Url } from '@concordat/protocol';
 import { EXIT, type ExitCode } from '../errors';
 import { readGenesisFile } from '../genesis-file';
 import { readMemberKey } from '../swarm/member-keys';
@@ -12,6 +12,16 @@ import { chainOf } from '../testing/decision';
 import { FakeServer, type FakeRequest } from '../testing/fake-server';
 
 const suite = signatureSuite('ed25519');
+
+const membershipOf = (genesis: Genesis) =>
+  new Membership({
+    hash: nativeHash,
+    swarmId: swarmId(nativeHash, genesis),
+    table: genesis.table,
+    verify: (...signed) => suite.verify(...signed),
+    possesses: () => false,
+    proves: (proof, { nodeId }) => toBase64Url(proof) === 'Cf8A' && nodeId === 'node-3',
+  });
 
 describe('commands that change the member table', () => {
   const folder = temporaryFolder();
@@ -91,14 +101,7 @@ describe('commands that change the member table', () => {
   });
   beforeEach(() => {
     status = 'effective';
-    membership = new Membership({
-      hash: nativeHash,
-      swarmId: swarmId(nativeHash, genesis),
-      table: genesis.table,
-      verify: (...signed) => suite.verify(...signed),
-      possesses: () => false,
-      proves: (proof, { nodeId }) => toBase64Url(proof) === 'Cf8A' && nodeId === 'node-3',
-    });
+    membership = membershipOf(genesis);
   });
   afterAll(async () => {
     await server.close();
@@ -128,6 +131,17 @@ describe('commands that change the member table', () => {
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
+  it('signs above a nonce of the future only when the operator says so', async () => {
+    const score = ['reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
+    const ahead = Date.now() + 3_600_000;
+    expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
+    const before = server.requests.length;
+    const refused = await ask(...score);
+    expect([refused.exitCode, server.requests.length - before]).toEqual([EXIT.no, 1]);
+    expect(refused.err).toMatch(new RegExp(`clock.*--nonce-above ${ahead + 1}`));
+    expect((await ask(...score, '--nonce-above', String(ahead + 1))).exitCode).toBe(EXIT.done);
+  });
+
   it('leave, reputation, isolate and release', async () => {
     const rows: readonly (readonly string[])[] = [
       ['reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'säumig'],
@@ -143,7 +157,10 @@ describe('commands that change the member table', () => {
     ]);
   });
 
-  it('goes on above what was numbered by a clock that was ahead, but not by a year on a member’s word', async () => {
+  it('goes on by itself in a local swarm above what a clock that was ahead numbered, but not by a year', async () => {
+    const local = { ...genesis, local: true } as const;
+    writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
+    membership = membershipOf(local);
     const score = ['reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'late'];
     const now = Date.now();
     const clock = jest.spyOn(Date, 'now');
@@ -155,7 +172,9 @@ describe('commands that change the member table', () => {
         [0, EXIT.no],
       ] as const) {
         clock.mockReturnValue(now + aheadMs);
-        expect((await ask(...score)).exitCode).toBe(expected);
+        expect((await run([...score, '--genesis', file('local.json'), '--server', server.url])).exitCode).toBe(
+          expected,
+        );
       }
     } finally {
       clock.mockRestore();

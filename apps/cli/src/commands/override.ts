@@ -25,7 +25,7 @@ type Write = (pen: OperatorPen) => SignedNote<'override'> | Promise<SignedNote<'
 /** Changes are numbered by the clock. None is signed with a later number on an orchestrator's word: it could hand that in at any time. */
 function explained(detail: string): string {
   if ((highestNonceIn(detail) ?? 0) <= Date.now()) return detail;
-  return `${detail}: that was numbered by a clock that was ahead of this one. \`concordat isolate\` and \`concordat release\` ask a member, and go on above it`;
+  return `${detail}: that was numbered by a clock that was ahead of this one. \`concordat isolate\` and \`concordat release\` ask a member, and can go on above it`;
 }
 
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {

@@ -20,6 +20,7 @@ export interface AskingOptions extends ServerOptions {
   readonly memberKey: readonly string[];
   readonly wait: boolean;
   readonly timeoutMs: number;
+  readonly nonceAbove?: number;
 }
 
 const TIMEOUT_MS = 30_000;
@@ -34,6 +35,11 @@ export const askingOptions = (command: Command): Command =>
     .option('--genesis <file>', 'genesis of the swarm: approvals are for this one only', DEFAULT_GENESIS)
     .option('--no-wait', 'answer once it is decided, not when its epoch has begun')
     .option('--timeout-ms <ms>', 'longest wait', integer(1_000, 60_000), TIMEOUT_MS)
+    .option(
+      '--nonce-above <nonce>',
+      'after a change that was numbered by a clock that was ahead',
+      integer(0, Number.MAX_SAFE_INTEGER - 1),
+    )
     .addOption(serverOption());
 
 /** Parser of a number option, for what members clamp or check themselves. */
@@ -91,14 +97,23 @@ export class Asking {
   /** Signs, asks and waits. Rejects with a CliError. */
   async change(wish: Wish): Promise<ChangeState> {
     // Milliseconds ascend by themselves, whoever asks and from wherever: nothing needs to be remembered.
-    const nonce = Date.now();
+    const nonce = Math.max(Date.now(), (this.options.nonceAbove ?? 0) + 1);
     try {
       return await this.changeWith(wish, nonce);
     } catch (refusal) {
-      // Unless a clock was ahead and was set back. A member may say anything: nobody numbers further than that on its word.
+      // Unless a clock was ahead and was set back.
       const highest = refusal instanceof CliError ? highestNonceIn(refusal.message) : undefined;
-      if (highest === undefined || highest > nonce + CLOCK_FAULT_MAX_MS) throw refusal;
-      return this.changeWith(wish, highest + 1);
+      if (highest === undefined) throw refusal;
+      // A liar could keep a change with a nonce of the future, and hand it in after later ones. Local members have the operator's key anyway.
+      if (this.genesis.local === true && highest <= nonce + CLOCK_FAULT_MAX_MS)
+        return this.changeWith(wish, highest + 1);
+      const { exitCode, code, message } = refusal as CliError;
+      const help = `if ${this.genesis.table.f + 1} members name that nonce, repeat with --nonce-above ${highest}`;
+      throw new CliError(
+        exitCode,
+        code,
+        `${message}. An earlier change may have been numbered by a clock that was ahead: ${help}.`,
+      );
     }
   }
 
