@@ -239,7 +239,7 @@ describe("what a member's document says", () => {
     expect(text).not.toContain('<script');
   });
 
-  it('is about every route that there is, and about no other; each was asked above', () => {
+  it('is about every route that there is, and about no other; each without an example was asked above', () => {
     const patterns = [...routes].filter((route) => /^(GET|POST) /.test(route));
     expect(patterns.length).toBeGreaterThan(20);
 
@@ -247,7 +247,9 @@ describe("what a member's document says", () => {
       new RegExp(`^${route.replaceAll(/:\w+/g, '[^/]+')}$`).test(what);
     expect(patterns.filter((route) => !told.some((what) => fits(route, what)))).toEqual([]);
     expect(told.filter((what) => !patterns.some((route) => fits(route, what)))).toEqual([]);
-    expect(told.filter((what) => !answered.has(what))).toEqual([]);
+    // Examples are sent end to end.
+    const signed = operationsOf('member').filter(({ example, request, document }) => !example && (request ?? document));
+    expect(signed.filter(({ http }) => http !== undefined && !answered.has(http))).toEqual([]);
   });
 
   it('is not true of anything else', () => {

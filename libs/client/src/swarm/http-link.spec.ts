@@ -80,6 +80,16 @@ describe('members over HTTP', () => {
     expect(asked).toEqual(heard);
   });
 
+  it('are asked again only what does no harm twice', async () => {
+    await expect((await link('dies', 'answers')).ask('reputation.update', {}, options)).rejects.toThrow(
+      'nobody answers',
+    );
+    expect(await (await link('dies', 'answers')).ask('submit', { envelope: Uint8Array.of(1) }, options)).toEqual({
+      fine: true,
+    });
+    expect(asked).toEqual(['dies', 'dies', 'answers']);
+  });
+
   it('are asked at an address with a slash behind it, also below a path', async () => {
     const address = await member('answers');
     for (const [given, path] of [

@@ -14,6 +14,7 @@ const ALIASES = {
   storage: 'libs/storage/src',
   host: 'libs/replica-host/src',
   crypto: 'libs/crypto/src',
+  service: 'libs/service/src',
   client: 'libs/client/src',
   threshold: 'libs/threshold/src',
   ballots: 'libs/ballots/src',

@@ -3,6 +3,7 @@ import { AGREEMENT } from './agreement.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
 import { BALLOT_LOG } from './ballot-log.mjs';
 import { BALLOTS } from './ballots.mjs';
+import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
@@ -39,4 +40,5 @@ export const MUTANTS = [
   ...CONTROL,
   ...AUDIT_LOG,
   ...THREATS,
+  ...CALLS,
 ];

@@ -1,0 +1,111 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { ALL_OPERATIONS, type CallName, type NamedOperation } from '@concordat/api';
+import { connect, type ConnectOptions, RefusedRequest } from '@concordat/client';
+import { writeJson } from '@concordat/protocol';
+import { Ajv2020 } from 'ajv/dist/2020';
+import { z } from 'zod';
+import { ensuredPython } from './testing/ensured';
+import { LocalUp } from './testing/local-up';
+import { ROOT } from './testing/swarm';
+import { until } from './testing/until';
+
+const PYTHON = `
+import json, sys, concordat
+try:
+    answer = concordat.Swarm(sys.argv[1]).call(sys.argv[2], **json.loads(sys.argv[3]))
+    print(json.dumps({"answer": answer}))
+except concordat.SwarmError as refused:
+    print(json.dumps({"code": refused.code}))
+`;
+
+interface Outcome {
+  readonly answer?: unknown;
+  readonly code?: string;
+}
+
+/** Examples that name what this swarm does not have. */
+const REFUSED: Readonly<Record<string, string>> = {
+  get_certified_state: 'NO_CHECKPOINT',
+  get_swarm_key: 'NO_SWARM_KEY',
+  get_public_shares: 'NO_SWARM_KEY',
+  get_checkpoint: 'NO_SWARM_KEY',
+  get_compact_certificate: 'NO_SWARM_KEY',
+  get_partial_signature: 'SWARM_KEY_NOT_MADE',
+  get_ballot: 'UNKNOWN_BALLOT',
+  get_ballot_record: 'UNKNOWN_BALLOT',
+  get_evidence: 'UNKNOWN_EVIDENCE',
+  run_demo: 'DEMO_BUSY',
+};
+
+const callable = ALL_OPERATIONS.filter(
+  ({ answer, servedBy }) => typeof answer !== 'string' && !servedBy.includes('page'),
+);
+
+describe('each operation of the table, with each client', () => {
+  let up: LocalUp;
+  let python: string;
+
+  async function inTypeScript(options: ConnectOptions, name: string, request: object): Promise<Outcome> {
+    const client = await connect(options);
+    try {
+      return { answer: JSON.parse(writeJson(await client.call(name as CallName, request))) };
+    } catch (thrown) {
+      if (thrown instanceof RefusedRequest) return { code: thrown.code };
+      throw thrown;
+    } finally {
+      await client.close();
+    }
+  }
+
+  async function inPython(server: string, name: string, request: object): Promise<Outcome> {
+    const args = ['-B', '-c', PYTHON, server, name, JSON.stringify(request)];
+    const { stdout } = await promisify(execFile)(python, args, { cwd: join(ROOT, 'docs/examples') });
+    // The client puts these beside each value.
+    return JSON.parse(stdout, (key, value: unknown) =>
+      /^value_(text|is_exact)$/.test(key) ? undefined : value,
+    ) as Outcome;
+  }
+
+  async function outcomesOf({ name, servedBy, http, verb }: NamedOperation, request: object): Promise<Outcome[]> {
+    const outcomes: Outcome[] = [];
+    if (verb !== undefined)
+      outcomes.push(await inTypeScript({ servers: [String(up.ready['nats_url'])], swarm: 'local' }, name, request));
+    for (const service of http === undefined ? [] : servedBy) {
+      const server = up.urlOf(service === 'member' ? 'node-0' : service);
+      outcomes.push(await inTypeScript({ servers: [server] }, name, request), await inPython(server, name, request));
+    }
+    return outcomes;
+  }
+
+  beforeAll(async () => {
+    python = ensuredPython().command;
+    up = await LocalUp.start();
+    const ready = ['orchestrator', 'security-monitor', 'validator'].map((guard) => `${up.urlOf(guard)}/readyz`);
+    for (const url of [...ready, `${up.urlOf('memory-logger')}/api/v1/log/prove?index=0`])
+      await until(url, 60_000, async () => ((await fetch(url).catch(() => undefined))?.ok ? true : undefined));
+  });
+  afterAll(() => up.stop());
+
+  const hasExample = ({ example, request, document }: NamedOperation) =>
+    example !== undefined || (request ?? document) === undefined;
+
+  it.each(callable.filter(hasExample))('$name answers its example as the table says', async (operation) => {
+    const fits = new Ajv2020({ strict: false }).compile(z.toJSONSchema(operation.answer as z.ZodType));
+    for (const { answer, code } of await outcomesOf(operation, operation.example ?? {})) {
+      if (code === undefined) expect([fits(answer), fits.errors]).toEqual([true, null]);
+      else expect([code, operation.errors]).toEqual([REFUSED[operation.name], expect.arrayContaining([code])]);
+    }
+  });
+
+  it.each(callable.filter((each) => !hasExample(each)))(
+    '$name refuses what nobody signed, alike everywhere',
+    async (operation) => {
+      const request = operation.raw === 'envelope' ? { envelope: 'AAAA' } : { ballot: 'node-0:0:1', kind: 'message' };
+      const [first, ...others] = await outcomesOf(operation, request);
+      expect(['INVALID_FIELD', ...(operation.errors ?? [])]).toContain(first?.code);
+      expect(others).toEqual(others.map(() => first));
+    },
+  );
+});
