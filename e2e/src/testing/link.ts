@@ -24,6 +24,8 @@ export class Link {
   broken = 0;
   /** Connections that were refused because the link was cut. */
   refused = 0;
+  /** How late the member's bytes arrive. Only raise it: bytes would overtake each other. */
+  delayMs = 0;
   private readonly pairs = new Set<Pair>();
   private readonly swallowed = new Set<Direction>();
   private cutStyle: CutStyle | undefined;
@@ -107,7 +109,8 @@ export class Link {
   private join(direction: Direction, from: Socket, to: Socket): void {
     from.on('data', (chunk) => {
       this.forwarded[direction] += chunk.length;
-      if (!to.write(chunk)) from.pause();
+      if (direction === 'out' && this.delayMs > 0) setTimeout(() => to.write(chunk), this.delayMs);
+      else if (!to.write(chunk)) from.pause();
     });
     to.on('drain', () => {
       if (!this.swallowed.has(direction)) from.resume();

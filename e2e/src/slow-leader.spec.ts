@@ -1,0 +1,35 @@
+import { type SecurityEvent } from '@concordat/client';
+import { Broker } from './testing/broker';
+import { busyness } from './testing/busyness';
+import { Link } from './testing/link';
+import { Load } from './testing/load';
+import { Swarm } from './testing/swarm';
+import { until } from './testing/until';
+
+it('a leader that is 300 ms late loses the lead within 10 s at the default level, and nobody is accused', async () => {
+  const broker = await Broker.start();
+  const link = await Link.open(broker.port);
+  // The members' own timers must not do it.
+  const swarm = await Swarm.start({ broker, natsUrls: [link.url], environment: { PHASE_TIMEOUT_MS: '5000' } });
+  let load: Load | undefined;
+  try {
+    await swarm.guarded('security-monitor');
+    const orchestrator = await swarm.guarded('orchestrator');
+    expect(await swarm.leader(1)).toBe(0);
+    link.delayMs = 300;
+    load = new Load([swarm.member(2)], 1);
+    await until('another member leads', 10_000 * busyness(), async () =>
+      (await swarm.leader(1)) === 0 ? undefined : true,
+    );
+    const events = await until('the orchestrator tells what it did', 10_000, async () => {
+      const told = (await orchestrator.get('/api/v1/protection/events')).body['events'] as SecurityEvent[];
+      return told.some(({ name }) => name === 'view-change') ? told : undefined;
+    });
+    expect(events.filter(({ proven }) => proven)).toEqual([]);
+    expect((await swarm.member(1).get('/api/v1/health')).body['byzantine_nodes']).toEqual([]);
+  } finally {
+    await load?.stop();
+    await swarm.stop();
+    await link.close();
+  }
+});
