@@ -46,7 +46,6 @@ const REFUSALS: Partial<Record<RejectionCode, readonly [status: number, code: st
   inauthentic_request: [400, 'INAUTHENTIC_REQUEST', 'envelope'],
   deadline_out_of_bounds: [400, 'INVALID_FIELD', 'timeout_ms'],
   nonce_used: [409, 'NONCE_USED', 'nonce'],
-  nonce_out_of_window: [409, 'NONCE_OUT_OF_WINDOW', 'nonce'],
   not_a_member: [503, 'NOT_A_MEMBER'],
 };
 

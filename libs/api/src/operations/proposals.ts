@@ -54,7 +54,7 @@ const proposal = fields({
   value: z.unknown().transform(asOrdered(VALUE_BYTES_MAX)).describe(`At most ${VALUE_BYTES_MAX} bytes.`),
   category: oneOf(CLIENT_CATEGORIES).default('general'),
   priority: oneOf(PRIORITIES).default('normal'),
-  proposer_id: id.optional().describe('What the caller calls itself; it proves nothing.'),
+  proposer_id: id.optional().describe('What the caller calls itself, `[A-Za-z0-9_-]{1,63}`; it proves nothing.'),
   require_unanimous: flag.describe('Order it only if every member approves it (specification, 9.10).'),
   timeout_ms: timeout.describe('It is decided within this time, or never.'),
   metadata: z
@@ -193,7 +193,7 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     inFlightMax: WAITING_MAX,
     request: named('Envelope', fields({ envelope: bytes().describe('Base64url (specification, 9.2).'), wait })),
     answer: named('Submitted', submitted),
-    errors: ['MALFORMED_ENVELOPE', 'INAUTHENTIC_REQUEST', 'NONCE_USED', 'NONCE_OUT_OF_WINDOW', ...NOT_ORDERED],
+    errors: ['MALFORMED_ENVELOPE', 'INAUTHENTIC_REQUEST', 'NONCE_USED', ...NOT_ORDERED],
     idempotent: true,
     waits: true,
   },
@@ -241,7 +241,7 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     verb: 'decisions',
     inFlightMax: 2_048,
     request: fields({
-      after: integer(0).default(0).describe('Cursor of the last batch that the caller knows.'),
+      after: integer(0).default(0).describe('Cursor of the last batch that the caller knows; it may lie ahead.'),
       limit: limit(1_000),
       wait_ms: integer(0, 25_000).default(0).describe('How long to wait while there is none.'),
     }),

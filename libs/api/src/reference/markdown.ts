@@ -53,7 +53,7 @@ function formsOf(title: string, form: Form): string[] {
   const others = forms.map((lines) => lines.filter((line) => !isCommon(line))).filter((lines) => lines.length > 0);
   const first = others.length < forms.length ? 'With nothing more, or with:' : 'With either:';
   return [
-    `${title}:`,
+    `${title}:${form.description === undefined ? '' : ` ${form.description} Among its fields:`}`,
     (forms[0] ?? []).filter(isCommon).join('\n'),
     ...others.flatMap((lines, index) => [index === 0 ? first : 'Or with:', lines.join('\n')]),
   ];
