@@ -246,7 +246,7 @@ def read_told(data):
 
 
 def http_call(route, fields):
-    """The path with its query, and of a POST the body. Raises a ValueError for a field of the path that is missing."""
+    """The path with its query, and of a POST the body. Raises a SwarmError for a field of the path that is missing."""
     method, template = route.http.split()
     left = {"from" if key == "from_" else key: value for key, value in fields.items() if value is not None or key == "value"}
 
@@ -257,7 +257,7 @@ def http_call(route, fields):
     def part(match):
         text = take(match[1])
         if text in ("", ".", ".."):  # These would make it the address of another operation.
-            raise ValueError(f"{match[1]} cannot be '{text}'" if text else f"{match[1]} is required")
+            raise SwarmError(400, "INVALID_FIELD", f"{match[1]} cannot be '{text}'" if text else f"{match[1]} is required")
         return text
 
     path = re.sub(r"\{(\w+)\}", part, template)

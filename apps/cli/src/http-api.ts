@@ -12,7 +12,7 @@ import {
 import { localFetch, parseTold } from '@concordat/client';
 import { writeJson } from '@concordat/protocol';
 import { z } from 'zod';
-import { CliError, EXIT, messageOf, systemCode, type ExitCode } from './errors';
+import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from './errors';
 
 /** A union as one object, in which a field that only some of its forms have may be absent. */
 type Flat<T> = { readonly [K in keyof T & string]: T[K] } & {
@@ -54,7 +54,7 @@ export class HttpApi {
   async call<N extends CallName>(name: N, ...[request, options]: CallArguments<N, CallOptions>): Promise<AnswerOf<N>> {
     const [route, fields] = [routeOf(name), { ...request }];
     const { timeoutMs = patienceMs(route, fields), headers } = options ?? {};
-    const { path, body } = httpCall(route, fields);
+    const { path, body } = httpCall(route, fields, usageError);
     const { status, value } = await this.fetch(path, timeoutMs, body, headers);
     const { statuses = [] }: Operation = OPERATIONS[name];
     if ((status >= 200 && status < 300) || statuses.includes(status)) return this.read(name, value);

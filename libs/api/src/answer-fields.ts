@@ -33,9 +33,12 @@ export const named = <T extends z.ZodType>(title: string, schema: T): T => schem
 export const specified = <T = object>(section: string, shape: z.ZodRawShape = {}) =>
   z.looseObject(shape).describe(`Specification, ${section}.`) as z.ZodType as z.ZodType<T, T>;
 
+/** Described, and left to a verifier: what is wrong with it is a proof that does not hold, not an answer that cannot be read. */
+export const unchecked = <T extends z.ZodType>(schema: T) => schema.catch(undefined as never);
+
 /** A certificate. Its type says no more than its format: the rest means nothing until a verifier has read it. */
 export const certified = <const F extends string>(format: F, section: string) =>
-  specified<{ format: F }>(section, { format: z.literal(format) });
+  specified<{ format: F }>(section, { format: text.meta({ const: format }) });
 
 /** A request's value. */
 export const value = z.unknown().describe('As it was proposed, to the last character.');

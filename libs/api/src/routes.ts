@@ -15,7 +15,8 @@ export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempot
 
 const ROUTES = new Map(Object.entries(routes as Readonly<Record<string, Route>>));
 const PATH_FIELD = /\{(\w+)\}/g;
-const ANSWER_MS = 5_000;
+/** Longest wait for an answer that needs no decision. */
+export const ANSWER_MS = 5_000;
 /** The default of `timeout_ms`. */
 const WAIT_MS = 30_000;
 
@@ -53,20 +54,24 @@ export interface HttpCall {
   readonly body?: Readonly<Record<string, unknown>>;
 }
 
-/** Puts the fields of a request where HTTP has them. Throws a TypeError where that cannot be done. */
-export function httpCall({ http, verb, query = [] }: Omit<Route, 'by'>, request: object): HttpCall {
+/** Puts the fields of a request where HTTP has them. Throws a TypeError where it has no route, and what `refusal` makes for a field that no path holds. */
+export function httpCall(
+  { http, verb, query = [] }: Omit<Route, 'by'>,
+  request: object,
+  refusal = (reason: string): Error => new TypeError(reason),
+): HttpCall {
   if (http === undefined) throw new TypeError(`${String(verb)} is answered over NATS only`);
   const [method, template = ''] = http.split(' ');
   const left = new Map<string, unknown>(Object.entries(request).filter(([, value]) => value !== undefined));
   const take = (field: string): string => {
     const value = left.get(field);
-    if (!left.delete(field)) throw new TypeError(`${field} is required`);
+    if (!left.delete(field)) throw refusal(`${field} is required`);
     return encodeURIComponent(String(value));
   };
   const path = template.replaceAll(PATH_FIELD, (_, field: string) => {
     const part = take(field);
     // These would make it the address of another operation.
-    if (/^\.{0,2}$/.test(part)) throw new TypeError(`${field} cannot be '${part}'`);
+    if (/^\.{0,2}$/.test(part)) throw refusal(`${field} cannot be '${part}'`);
     return part;
   });
   const asked = [...left.keys()].filter((field) => method === 'GET' || query.includes(field));

@@ -68,6 +68,16 @@ describe('the table of operations', () => {
     expect(posts('reader').filter((name) => !name.includes('validat'))).toEqual(['override_protection']);
   });
 
+  it('leaves a changed log to its verifier', () => {
+    const changed = { index: 0, event: {} };
+    const page = { format: '', swarm_id: '', log: '', from: 0, next: null, entries: [changed] };
+    expect(
+      OPERATIONS.export_log.answer.safeParse({ ...page, head: 1, appointment: 2, receipts: [3] }).error,
+    ).toBeUndefined();
+    expect(OPERATIONS.prove_log_entry.answer.safeParse({ entry: changed }).error).toBeUndefined();
+    expect(OPERATIONS.list_log_entries.answer.safeParse(page).success).toBe(false);
+  });
+
   it('is what the clients and the docs were written from', () => {
     const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'scripts/generate.mjs'), '--check'], {
       encoding: 'utf8',

@@ -1,4 +1,4 @@
-import { TIMEOUT_MS } from '@concordat/api';
+import { ANSWER_MS, TIMEOUT_MS } from '@concordat/api';
 import { CLIENT_CATEGORIES, PRIORITIES, type Priority } from '@concordat/protocol';
 import { Option, type Command } from 'commander';
 import { EXIT, type ExitCode } from '../errors';
@@ -46,7 +46,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
   const api = apiOf(options, session);
   // Whose approval is asked for has to be waited for: the answer may be that there is none.
   if (options.wait !== true && options.cert === undefined && options.unanimous !== true) {
-    const accepted = await api.call('propose', body);
+    const accepted = await api.call('propose', body, { timeoutMs: ANSWER_MS });
     session.output.result(accepted, () =>
       renderFields([
         ['proposal', accepted.proposal_id],
@@ -59,7 +59,9 @@ async function propose(value: string, options: ProposeOptions, session: Session)
     return EXIT.done;
   }
   const progress = session.output.progress('waiting for the decision');
-  const state = await api.decide(body).finally(() => progress.stop());
+  // Where all must approve, a rejection comes some seconds after the default time, the more the larger the swarm.
+  const timeoutMs = (options.timeoutMs ?? TIMEOUT_MS.max) + ANSWER_MS;
+  const state = await api.decide(body, { timeoutMs }).finally(() => progress.stop());
   if (options.cert !== undefined) writeCertificate(options.cert, state);
   session.output.result(state, () => describeProposal(state, options.cert));
   return state.status === 'decided' ? EXIT.done : EXIT.no;

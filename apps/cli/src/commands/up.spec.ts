@@ -393,7 +393,7 @@ describe('concordat up', () => {
     ['is not decided', { proposal_id: 'p', status: 'expired' }, 'the first proposal p is expired, not decided'],
     [
       'has a certificate that proves nothing',
-      { proposal_id: 'p', status: 'decided', certificate: { format: 'concordat.decision.v1' } },
+      { proposal_id: 'p', status: 'decided', certificate: {} },
       'does not hold',
     ],
   ])('fails when its first proposal %s', async (_, proposeAnswer, says) => {

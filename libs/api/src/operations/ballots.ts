@@ -16,7 +16,7 @@ import {
 } from '@concordat/ballots';
 import { BALLOT_STAGES, CATEGORIES } from '@concordat/protocol';
 import { z } from 'zod';
-import { certified, named, text, texts, value, valueEncoding, whole, word } from '../answer-fields';
+import { certified, named, text, texts, unchecked, value, valueEncoding, whole, word } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { anyText, bytes, fields, integer, isProposalId, oneOf } from '../request-fields';
@@ -94,7 +94,7 @@ const state = z.object({
   voters: whole.describe('How many may vote.'),
   cast: whole.describe('How many have voted.'),
   closes_at: whole.max(TIME_MAX_MS).describe('Log time, milliseconds.'),
-  paper: certified('concordat.ballot-paper.v1', '9.10').exactOptional(),
+  paper: unchecked(certified('concordat.ballot-paper.v1', '9.10')).exactOptional(),
   proposal: proposal.exactOptional().describe('What is decided if all members approve it.'),
   votes: z.array(vote).exactOptional().describe('Of an open ballot: those cast so far, ascending by voter.'),
   result: z.array(choice).exactOptional(),

@@ -1,7 +1,7 @@
 import type { KeptEntry, LogEntry, LogHead, PruningReceipt } from '@concordat/audit-log';
 import type { Signed, SignedAppointment } from '@concordat/guards';
 import { z } from 'zod';
-import { digest, named, specified, text, texts, whole, word, yesNo } from '../answer-fields';
+import { digest, named, specified, text, texts, unchecked, whole, word, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { fields, flag, integer, limit } from '../request-fields';
@@ -62,10 +62,10 @@ const status = z.object({
 
 const event = z.looseObject({ kind: text });
 const entry = specified<LogEntry>('12.6', { index: whole, at: z.number(), critical: yesNo, event });
-const receipts = z.array(specified<Signed<PruningReceipt>>('12.6'));
+const receipts = z.array(unchecked(specified<Signed<PruningReceipt>>('12.6')));
 const signedHead = {
-  head: specified<Signed<LogHead>>('12.6').nullable(),
-  appointment: specified<SignedAppointment>('12.1'),
+  head: unchecked(specified<Signed<LogHead>>('12.6').nullable()),
+  appointment: unchecked(specified<SignedAppointment>('12.1')),
 };
 const page = z.object({
   format: text,
@@ -107,7 +107,7 @@ export const LOG = topic('The log', ['memory-logger'], {
     verb: 'log.export',
     request: ofPage,
     example: { from: 0 },
-    answer: named('LogExport', page.extend({ ...signedHead, receipts })),
+    answer: named('LogExport', page.extend({ entries: z.array(unchecked(entry)), ...signedHead, receipts })),
     errors,
   },
   prove_log_entry: {
@@ -118,7 +118,7 @@ export const LOG = topic('The log', ['memory-logger'], {
     verb: 'log.prove',
     request: fields({ index: integer(0), size: integer(1).optional() }),
     example: { index: 0 },
-    answer: named('EntryProof', z.object({ format: text, entry, path: texts, ...signedHead })),
+    answer: named('EntryProof', unchecked(z.object({ format: text, entry, path: texts, ...signedHead }))),
     errors,
   },
   prove_log_consistency: {

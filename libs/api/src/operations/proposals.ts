@@ -19,6 +19,7 @@ import {
   text,
   texts,
   timestamp,
+  unchecked,
   value,
   valueEncoding,
   whole,
@@ -90,7 +91,7 @@ const decided = z.object({
   status: z.literal('decided'),
   ...decision,
   votes_received: whole,
-  certificate: certified('concordat.decision.v1', '9.8'),
+  certificate: unchecked(certified('concordat.decision.v1', '9.8')),
 });
 const undecided = z.object({
   status: z.enum(['active', 'approved', 'expired', 'rejected']).describe('Only `active` may still be decided.'),

@@ -80,6 +80,14 @@ describe('members over HTTP', () => {
     expect(asked).toEqual(heard);
   });
 
+  it('are not asked for an id that no path holds', async () => {
+    await expect((await link('answers')).ask('consensus', { proposal_id: '' }, options)).rejects.toMatchObject({
+      name: 'RefusedRequest',
+      code: 'INVALID_FIELD',
+    });
+    expect(asked).toEqual([]);
+  });
+
   it('are asked again only what does no harm twice', async () => {
     await expect((await link('dies', 'answers')).ask('reputation.update', {}, options)).rejects.toThrow(
       'nobody answers',

@@ -3,7 +3,7 @@ import { bareToken, bearerProtocol, toBase64Url, writeJson } from '@concordat/pr
 import { RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
-import type { ClientVerb, LinkOptions, SwarmLink } from './link';
+import { type ClientVerb, invalidField, type LinkOptions, type SwarmLink } from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import type { FetchAnswer } from './local-fetch';
 import { memberAddress } from './member-address';
@@ -46,6 +46,7 @@ export class HttpLink implements SwarmLink {
     const call = httpCall(
       route,
       envelope instanceof Uint8Array ? { ...question, envelope: toBase64Url(envelope) } : question,
+      invalidField,
     );
     // It would be done twice if two members took it.
     const isOnce = call.body !== undefined && route.idempotent !== true;

@@ -1,5 +1,6 @@
 import type { AnswerOf, ApiVerb, CallArguments, CallName } from '@concordat/api';
 import { pathFields, patienceMs, routeOf } from '@concordat/api/routes';
+import { RefusedRequest } from '../ask-members';
 import type { SocketLike } from './live-frames';
 
 /** How long to wait, and when to give up before. */
@@ -27,6 +28,9 @@ export interface SwarmLink {
   close(): Promise<void>;
 }
 
+/** What a member would say of a field that cannot even be sent. */
+export const invalidField = (reason: string): RefusedRequest => new RefusedRequest(400, 'INVALID_FIELD', reason);
+
 /** Calls an operation over a link. The answer is one member's word: nothing of it is checked, not its form either. */
 export async function call<N extends CallName>(
   link: SwarmLink,
@@ -36,7 +40,7 @@ export async function call<N extends CallName>(
   const question = { ...request };
   const route = routeOf(name, question);
   const lacking = pathFields(route).find((field) => Reflect.get(question, field) === undefined);
-  if (lacking !== undefined) throw new TypeError(`${name}: ${lacking} is required`);
+  if (lacking !== undefined) throw invalidField(`${lacking} is required`);
   const timeoutMs = options?.timeoutMs ?? patienceMs(route, question);
   return (await link.ask((route.verb ?? name) as ClientVerb, question, { ...options, timeoutMs })) as AnswerOf<N>;
 }

@@ -43,6 +43,7 @@ export interface Decision {
   readonly committedBy: readonly string[] | undefined;
 }
 
+type AnyFields = Readonly<Record<string, unknown>>;
 type Batch = AnswerOf<'follow_decisions'>['batches'][number];
 type ToldDecision = Batch['decisions'][number];
 
@@ -207,18 +208,21 @@ export class SwarmClient {
   }
 
   /** How the swarm is, as one member sees it. */
-  status(options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'get_cluster_status'>> {
+  status(options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'get_cluster_status'> & AnyFields> {
     return this.call('get_cluster_status', {}, options);
   }
 
   /** Why a proposal is not decided, and what would help. */
-  why(proposalId: string, options: Pick<ProposeOptions, 'signal'> = {}): Promise<AnswerOf<'explain_proposal'>> {
+  why(
+    proposalId: string,
+    options: Pick<ProposeOptions, 'signal'> = {},
+  ): Promise<AnswerOf<'explain_proposal'> & AnyFields> {
     return this.call('explain_proposal', { proposal_id: proposalId }, options);
   }
 
   /** Brings a member's signed vote to the members, for one that does not reach the broker (Spec §13.2). */
-  async vote(vote: RequestOf<'relay_vote'>, options: Pick<ProposeOptions, 'signal'> = {}): Promise<void> {
-    await this.call('relay_vote', vote, options);
+  async vote(vote: AnyFields, options: Pick<ProposeOptions, 'signal'> = {}): Promise<void> {
+    await this.ask('vote', vote, options);
   }
 
   /** Ends the connection. */
