@@ -85,7 +85,8 @@ function boundaryRule({ specs }) {
 const MEMBER_FLOORS = [
   ['config', 'clocks', 'worker', 'demo'],
   ['identity'],
-  ['telemetry', 'events'],
+  ['events'],
+  ['telemetry'],
   ['requests', 'control'],
   ['swarm-key'],
   ['ballots'],

@@ -8,7 +8,7 @@ export interface HttpParts {
   readonly path: z.ZodObject;
   readonly query: z.ZodObject;
   /** Of a POST without a document. */
-  readonly body?: z.ZodType;
+  readonly body?: z.ZodType<object>;
 }
 
 /** Throws an Error for a request that cannot be divided: it lacks a field of its path or query, or has a rule across its parts. */

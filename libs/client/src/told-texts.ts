@@ -76,9 +76,9 @@ export function openedValue(told: unknown, encoding: unknown): OpenedValue {
 
 /** Throws for what JSON.stringify cannot write, and so for a text inside that is no JSON: that would end the place where it stands. */
 function checkJson(value: unknown): void {
-  let written: string | undefined;
+  let written: unknown;
   try {
-    written = JSON.stringify(value) as string | undefined;
+    written = JSON.stringify(value);
   } catch (cause) {
     if (!(cause instanceof SyntaxError)) throw cause;
     throw new TypeError('a text in this value is not JSON', { cause });

@@ -25,7 +25,7 @@ function describeEpoch({ epoch, next_epoch: next }: AnswerOf<'get_cluster_status
 }
 
 function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
-  const links = status.connectivity?.links_down ?? [];
+  const links = status.connectivity.links_down;
   const idle = status.node_statuses.flatMap(({ node_id: node, not_voting_because: why }) =>
     typeof why === 'string' ? [`${node}: ${why}`] : [],
   );

@@ -10,7 +10,7 @@ export function registerUpgrade(program: Command, session: Session): void {
   ).action(
     session.action(async (options: AskingOptions) => {
       const asking = new Asking(options, session);
-      const [{ node_id: node = '', protocol = 1 }, { node_statuses: members }] = await Promise.all([
+      const [{ node_id: node, protocol }, { node_statuses: members }] = await Promise.all([
         asking.api.call('get_health'),
         asking.api.call('get_cluster_status'),
       ]);

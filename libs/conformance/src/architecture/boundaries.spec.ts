@@ -57,7 +57,7 @@ const rows = [
     [
       ['api/handlers', '../member/unready', []],
       ['member/unready', '../api/handlers', ['no-restricted-imports']],
-      ['events/frames', '../telemetry/counts', ['no-restricted-imports']],
+      ['control/control', '../requests/order-request', ['no-restricted-imports']],
       ['config/settings', '../identity/read-swarm', ['no-restricted-imports']],
     ] as const
   ).map(([file, imported, breaks]) => ({

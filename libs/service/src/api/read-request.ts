@@ -37,7 +37,7 @@ export function httpReader(operation: Operation): (request: HttpRequest) => Read
     request: {
       ...(operation.ignoresQuery ? {} : parsedTexts(parts.query, query)),
       ...parsedTexts(parts.path, params),
-      ...(parts.body && (parsed(parts.body, withTexts(operation, body, rawBody)) as object)),
+      ...(parts.body && parsed(parts.body, withTexts(operation, body, rawBody))),
     },
     document: body,
   });

@@ -1,6 +1,6 @@
 import { type Bus } from '@concordat/nats';
 import { fromBase64Url, type NodeId, subjectsOf } from '@concordat/protocol';
-import { type PartQuestion } from '../swarm-key/swarm-keys';
+import { type PartQuestion } from './swarm-keys';
 
 /** How long a member's part of a signature is waited for. */
 const PART_TIMEOUT_MS = 2_000;
