@@ -15,7 +15,9 @@ import {
 /** A file's JSON, however it is written; PowerShell writes UTF-16. In golden files it stands under `fields`. */
 const read = (path) => {
   const bytes = readFileSync(path);
-  const value = parseExactly(new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes));
+  const encoding =
+    bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : bytes[0] === 0xff || bytes[1] === 0 ? 'utf-16le' : 'utf-8';
+  const value = parseExactly(new TextDecoder(encoding).decode(bytes));
   return value.fields ?? value;
 };
 

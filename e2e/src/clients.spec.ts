@@ -50,7 +50,7 @@ describe('clients of a running swarm', () => {
       }
     })();
     const { current_view: view, current_leader: leader } = await agent.status();
-    const leading = swarm.members.find(({ name }) => name === leader) ?? swarm.member(Number(view) % 4);
+    const leading = swarm.members.find(({ name }) => name === leader) ?? swarm.member(view % 4);
     const decisions = Array.from({ length: PROPOSALS }, async (_, n) => {
       if (n === PROPOSALS / 2) await leading.end('SIGKILL');
       const decision = await agent.decide(`${way} ${String(n)}`);
