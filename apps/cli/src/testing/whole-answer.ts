@@ -15,7 +15,7 @@ function completed(schema: z.ZodType, given: unknown): unknown {
     return given.map((item) => completed(schema.element as z.ZodType, item));
   if (!(schema instanceof z.ZodObject)) return given ?? BLANKS.find((blank) => schema.safeParse(blank).success);
   const fields: Record<string, unknown> = Object.assign({}, given);
-  for (const [name, field] of Object.entries(schema.shape as Record<string, z.ZodType>))
+  for (const [name, field] of Object.entries<z.ZodType>(schema.shape))
     if (field.type !== 'optional') fields[name] = completed(field, fields[name]);
   return fields;
 }
