@@ -174,16 +174,8 @@ function asRoot(command, args) {
   return findOnPath('sudo') !== undefined && quietly('sudo', ['-n', command, ...args]);
 }
 
-const PACKAGE_MANAGERS = [
-  { command: 'apt-get', install: () => fromApt(join(TOOLS, 'nats-server'), ['download', 'nats-server']) },
-  { command: 'dnf', install: () => asRoot('dnf', ['install', '-y', 'nats-server']) },
-  { command: 'apk', install: () => asRoot('apk', ['add', 'nats-server']) },
-  { command: 'brew', install: () => quietly('brew', ['install', 'nats-server']) },
-];
-
 /**
- * The path of a nats-server binary: `NATS_SERVER_BIN`, one on the PATH, or one fetched from the system's package
- * manager. Throws a SetupError when there is none to be had.
+ * The path of a nats-server binary: `NATS_SERVER_BIN`, or the one that the command finds or fetches. Throws a SetupError when there is none to be had.
  *
  * @returns {string}
  */
@@ -193,20 +185,15 @@ export function ensureNatsServer() {
     if (isExecutable(named)) return resolve(named);
     throw new SetupError(`NATS_SERVER_BIN names ${named}, which is not an executable file.`);
   }
-  const fetched = join(TOOLS, 'nats-server', 'usr', 'sbin', 'nats-server');
-  const find = () => findOnPath('nats-server') ?? (isExecutable(fetched) ? fetched : undefined);
-  const present = find();
-  if (present) return present;
-  const manager = PACKAGE_MANAGERS.find(({ command }) => findOnPath(command));
-  if (manager) {
-    say(`fetching nats-server (${manager.command})`);
-    manager.install();
-    const installed = find();
-    if (installed) return installed;
-  }
-  throw new SetupError(
-    'There is no nats-server here: install it (https://github.com/nats-io/nats-server/releases) so that it is on the PATH, or set NATS_SERVER_BIN to its path.',
-  );
+  ensureDependencies();
+  ensureBuilt();
+  const command = [join(ROOT, 'dist/apps/cli/main.cjs'), 'fetch-broker'];
+  const { status, stdout } = spawnSync(process.execPath, command, {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    encoding: 'utf8',
+  });
+  if (status === 0) return stdout.trimEnd();
+  throw new SetupError('There is no nats-server: see the message above.');
 }
 
 /**

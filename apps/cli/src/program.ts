@@ -6,6 +6,7 @@ import { registerBench } from './commands/bench';
 import { registerAddNode } from './commands/add-node';
 import { registerEvidence } from './commands/evidence';
 import { registerEpochs } from './commands/epochs';
+import { registerFetchBroker } from './commands/fetch-broker';
 import { registerKey } from './commands/key';
 import { registerLog } from './commands/log';
 import { registerMembership } from './commands/membership';
@@ -40,6 +41,7 @@ const COMMANDS: readonly Register[] = [
   registerGenesis,
   registerProvision,
   registerNatsConfig,
+  registerFetchBroker,
   registerPropose,
   registerStatus,
   registerGet,

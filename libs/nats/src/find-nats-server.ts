@@ -20,7 +20,10 @@ export function findNatsServer(env: Readonly<Record<string, string | undefined>>
   const folders = [
     ...(env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== ''),
     '/usr/sbin',
+    '/usr/local/sbin',
     '/usr/local/bin',
+    '/opt/homebrew/bin',
   ];
-  return folders.map((folder) => join(folder, 'nats-server')).find(isExecutableFile);
+  const name = process.platform === 'win32' ? 'nats-server.exe' : 'nats-server';
+  return folders.map((folder) => join(folder, name)).find(isExecutableFile);
 }

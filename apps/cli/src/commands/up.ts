@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
-import { type Command } from 'commander';
-import { EXIT, type ExitCode } from '../errors';
+import { type Command, Option } from 'commander';
+import { EXIT, usageError, type ExitCode } from '../errors';
 import { integer, natsUrl, subjectToken } from '../options';
 import { type Progress } from '../output';
 import { DEFAULT_SERVER, type Session, tokenOf } from '../session';
@@ -29,6 +29,7 @@ interface UpOptions extends SwarmForm {
   readonly nodes?: number;
   readonly data?: string;
   readonly nats?: string;
+  readonly natsPort?: number;
   readonly port: number;
   readonly swarm: string;
   readonly restart: boolean;
@@ -76,7 +77,12 @@ export function registerUp(program: Command, session: Session, system: UpSystem 
     .description('run a local swarm: nats-server, members and guards, each a process of its own')
     .option('--nodes <n>', 'members of a new swarm (default: 4)', integer(1, 100))
     .option('--data <dir>', 'its state, kept across runs (default: .concordat/<swarm>)')
-    .option('--nats <url>', 'use a running NATS server instead of an own one on 4222 or a free port', natsUrl)
+    .option('--nats <url>', 'use a running NATS server instead of an own one', natsUrl)
+    .addOption(
+      new Option('--nats-port <port>', 'port of its own NATS server (default: 4222, or a free one)')
+        .argParser(integer(1, 65_535))
+        .conflicts('nats'),
+    )
     .option('--port <base>', 'member i listens on base+i', integer(1, 65_535), DEFAULT_PORT)
     .option('--swarm <id>', 'name of the swarm', subjectToken, 'local')
     .option(
@@ -115,7 +121,7 @@ class Up {
   }
 
   async run(): Promise<ExitCode> {
-    const { swarm, nodes } = this.options;
+    const { swarm, nodes, natsPort } = this.options;
     const spawn = this.system.spawnMember();
     const state = openSwarmState({
       folder: this.folder,
@@ -127,6 +133,8 @@ class Up {
     this.lifetime = this.system.lifetime();
     try {
       const httpPorts = await memberPorts(state, this.options.port, HOST);
+      if (natsPort !== undefined && httpPorts.includes(natsPort))
+        throw usageError(`--nats-port ${natsPort} is the port of a member: choose another, or another --port.`);
       return await this.keepUp(state, httpPorts, spawn, this.lifetime.signal);
     } finally {
       await this.stop();
@@ -151,6 +159,9 @@ class Up {
               env,
               reaper: this.reaper,
               onEnd: (end) => this.onBrokerEnd(end),
+              output,
+              signal,
+              port: this.options.natsPort,
               anyPort: false,
               storeDir: resolve(dirname(state.genesisFile), 'nats'),
             })

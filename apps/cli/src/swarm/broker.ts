@@ -1,14 +1,7 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
-import {
-  connectBus,
-  findNatsServer,
-  NatsServerError,
-  startNatsServer,
-  type NatsServer,
-  type NatsServerOptions,
-} from '@concordat/nats';
-import { meantSetting } from '@concordat/service/given';
-import { CliError, EXIT, messageOf, usageError } from '../errors';
+import { connectBus, NatsServerError, startNatsServer, type NatsServer, type NatsServerOptions } from '@concordat/nats';
+import { CliError, EXIT, messageOf } from '../errors';
+import { brokerBinary, type BinaryOptions } from './broker-binary';
 import { type Reaper } from './reaper';
 import { RestartPolicy } from './restart-policy';
 
@@ -46,8 +39,9 @@ export async function useBroker(url: string): Promise<Broker> {
 }
 
 /** What startBroker is told. */
-export interface BrokerOptions {
-  readonly env: Readonly<Record<string, string | undefined>>;
+export interface BrokerOptions extends BinaryOptions {
+  /** This port and no other. */
+  readonly port?: number | undefined;
   readonly anyPort: boolean;
   /** Folder of JetStream, which is off without it. */
   readonly storeDir?: string;
@@ -55,24 +49,21 @@ export interface BrokerOptions {
   readonly onEnd: (end: BrokerEnd) => void;
 }
 
-/** Starts a nats-server on port 4222, or on a free one when that is in use or `anyPort` asks for it. Rejects with a CliError. */
+/** Starts a nats-server on `port`; without one on 4222, or on a free one when that is in use or `anyPort` asks for it. Rejects with a CliError. */
 export async function startBroker(options: BrokerOptions): Promise<Broker> {
-  const { text: named, fault } = meantSetting('NATS_SERVER_BIN', options.env['NATS_SERVER_BIN']);
-  if (fault !== undefined) throw usageError(`NATS_SERVER_BIN ${fault}.`);
-  const binary = findNatsServer({ ...options.env, NATS_SERVER_BIN: named });
-  if (binary === undefined && named !== '')
-    throw new CliError(EXIT.no, 'NO_NATS_SERVER', `NATS_SERVER_BIN names ${named}, which is no program.`);
-  if (binary === undefined) {
-    const message =
-      'there is no nats-server here: install one (https://github.com/nats-io/nats-server/releases), set NATS_SERVER_BIN to its path, or use a running one with --nats URL.';
-    throw new CliError(EXIT.no, 'NO_NATS_SERVER', message);
-  }
+  const { port, anyPort } = options;
+  const binary = await brokerBinary(options);
   try {
     const plan = { binary, ...(options.storeDir === undefined ? {} : { storeDir: options.storeDir }) };
-    const start = (): Promise<NatsServer> => (options.anyPort ? startNatsServer(plan) : startPreferred(plan));
+    const start = (): Promise<NatsServer> =>
+      port === undefined && !anyPort ? startPreferred(plan) : startNatsServer({ ...plan, port: port ?? 'free' });
     const { server, repaired } = await startOnStore(start, options.storeDir);
     return new OwnBroker(plan, server, { ...options, repaired });
   } catch (thrown) {
+    if (thrown instanceof NatsServerError && thrown.code === 'port_in_use') {
+      const message = `port ${String(port)} is in use: stop what listens there, or choose another with --nats-port.`;
+      throw new CliError(EXIT.no, 'PORT_IN_USE', message, { cause: thrown });
+    }
     throw new CliError(EXIT.no, 'NATS_SERVER_FAILED', `${messageOf(thrown)}.`, { cause: thrown });
   }
 }

@@ -6,10 +6,17 @@ import { type GuardName } from './local-guards';
 /** This CLI's own bundle, for processes of its own that it starts. */
 export const cliMain = join(__dirname, 'main.cjs');
 
+/** The installed package, or the clone. */
+export const packageRoot = join(__dirname, '..', '..', '..');
+
 function bundleOf(app: string): string {
   const path = join(__dirname, '..', app, 'main.cjs');
   if (existsSync(path)) return path;
-  throw new CliError(EXIT.no, 'NOT_BUILT', `${path} is missing: run \`npm run build\` at the repository's root.`);
+  throw new CliError(
+    EXIT.no,
+    'NOT_BUILT',
+    `${path} is missing: this installation of Concordat is incomplete, install it again.`,
+  );
 }
 
 /** The consensus node's bundle, beside the CLI's. Throws a CliError when it is not built. */

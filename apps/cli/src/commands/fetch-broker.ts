@@ -1,0 +1,19 @@
+import { type Command } from 'commander';
+import { EXIT } from '../errors';
+import { type Session } from '../session';
+import { brokerBinary } from '../swarm/broker-binary';
+
+/** `concordat fetch-broker`: what `up` and `bench` do first, for whoever prepares a machine that will be offline. */
+export function registerFetchBroker(program: Command, session: Session): void {
+  program
+    .command('fetch-broker')
+    .description('print the path of the nats-server that up and bench run, and fetch one where there is none')
+    .action(
+      session.action(async () => {
+        const { env, output } = session;
+        const path = await brokerBinary({ env, output });
+        output.result({ path }, () => path);
+        return EXIT.done;
+      }),
+    );
+}

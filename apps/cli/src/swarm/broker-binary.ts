@@ -1,0 +1,60 @@
+import { existsSync, statSync } from 'node:fs';
+import { delimiter, isAbsolute, join, resolve } from 'node:path';
+import { findNatsServer } from '@concordat/nats';
+import { meantSetting } from '@concordat/service/given';
+import { CliError, EXIT, messageOf, usageError } from '../errors';
+import { type Output } from '../output';
+import { userCaches } from '../user-cache';
+import { packageRoot } from './bundles';
+import { cachedBinary, PACKAGE_MANAGERS, runProgram, type RunOptions } from './package-managers';
+
+/** What brokerBinary is told. */
+export interface BinaryOptions extends Pick<RunOptions, 'env' | 'signal'> {
+  /** Where to say that it is fetched, which takes a while. */
+  readonly output?: Pick<Output, 'event'>;
+}
+
+/** Where an earlier release fetched it to: a clone that has it there needs no network. */
+const IN_CLONE = join(packageRoot, '.concordat', 'tools', 'nats-server', 'usr', 'sbin', 'nats-server');
+
+const noServer = (message: string): CliError => new CliError(EXIT.no, 'NO_NATS_SERVER', message);
+
+/** One that does not run is damaged, and is fetched again. */
+async function fetchedEarlier(options: BinaryOptions): Promise<string | undefined> {
+  for (const binary of [...userCaches(options.env).map(cachedBinary), IN_CLONE].filter(existsSync)) {
+    const fault = await runProgram(binary, ['--version'], options).catch(messageOf);
+    if (fault === undefined && statSync(binary).size > 0) return binary;
+  }
+  return undefined;
+}
+
+/**
+ * The path of a nats-server: NATS_SERVER_BIN, one that is installed, one in this user's cache, or one fetched with the system's package
+ * manager. Rejects with a CliError that names the command that helps.
+ */
+export async function brokerBinary(options: BinaryOptions, findInstalled = findNatsServer): Promise<string> {
+  const { env, output } = options;
+  const { text: named, fault } = meantSetting('NATS_SERVER_BIN', env['NATS_SERVER_BIN']);
+  if (fault !== undefined) throw usageError(`NATS_SERVER_BIN ${fault}.`);
+  const find = async (): Promise<string | undefined> =>
+    findInstalled({ ...env, NATS_SERVER_BIN: named }) ?? (named === '' ? fetchedEarlier(options) : undefined);
+  const present = await find();
+  if (present !== undefined) return resolve(present);
+  if (named !== '') throw noServer(`NATS_SERVER_BIN names ${named}, which is no program.`);
+
+  const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => isAbsolute(folder));
+  const manager = PACKAGE_MANAGERS.find(({ program }) => folders.some((folder) => existsSync(join(folder, program))));
+  if (manager === undefined)
+    throw noServer(
+      'there is no nats-server here, and no package manager to fetch it: download it from https://github.com/nats-io/nats-server/releases and run `export NATS_SERVER_BIN=/path/to/nats-server`.',
+    );
+  const { program, advice } = manager;
+  output?.event({ event: 'fetching_nats_server', with: program }, `fetching nats-server (${program})`);
+  const failure = await manager.fetch(options).catch(messageOf);
+  // Also after a failure: another command may have held the package manager's lock, to fetch the same.
+  const fetched = await find();
+  if (fetched !== undefined) return resolve(fetched);
+  throw noServer(
+    `there is no nats-server here, and fetching it failed (${failure ?? 'it is not on the PATH'}): run \`${advice}\`, or set NATS_SERVER_BIN to the path of one.`,
+  );
+}
