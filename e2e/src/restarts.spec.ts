@@ -134,7 +134,7 @@ describe.each(ENGINES)('a local swarm with %s, started again', (engine) => {
 
 /** What is wrong with how a swarm came up whose last member may have lost something: nothing where it says how that one is replaced. */
 function unhelped({ missing }: UpReady): string | undefined {
-  const replace = 'npx concordat replace-node --node-id node-3';
+  const replace = 'concordat replace-node --node-id node-3';
   const others = missing.filter((one) => one.node_id !== 'node-3' || one.help?.includes(replace) !== true);
   return others.length === 0 ? undefined : JSON.stringify(others);
 }

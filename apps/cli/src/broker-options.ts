@@ -1,7 +1,7 @@
 import { brokerAccess, brokerAddresses, BrokerFileError, type NatsBusOptions } from '@concordat/nats';
 import { type Command } from 'commander';
+import { PartOption } from './discovery/parts';
 import { usageError } from './errors';
-import { natsUrl } from './options';
 import { type Session } from './session';
 
 /** How a command reaches a broker. */
@@ -11,27 +11,26 @@ export interface BrokerOptions {
   readonly natsCa?: string;
 }
 
-const DEFAULT_NATS = 'nats://127.0.0.1:4222';
-
 /** Adds the options of BrokerOptions. */
 export const brokerOptions = (command: Command): Command =>
   command
-    .option('--nats <url>', `NATS server (default: NATS_URL, else ${DEFAULT_NATS})`, natsUrl)
+    .addOption(new PartOption('broker', '--nats <url>', 'NATS server', 'NATS_URL'))
     .option('--nkey <file>', 'nkey that the broker knows (default: NATS_NKEY_FILE)')
     .option('--nats-ca <file>', "who may sign the broker's certificate, in PEM (default: NATS_TLS_CA_FILE)");
 
-/** The broker that was named, in the options or else in the environment. Throws a CliError for files that cannot be used. */
-export function brokerOf(
+/** The broker that was named, in the options or else in the environment, or the swarm's. Rejects with a CliError for files that cannot be used. */
+export async function brokerOf(
   { nats, nkey, natsCa }: BrokerOptions,
-  session: Pick<Session, 'setting'>,
-): Pick<NatsBusOptions, 'url' | 'credentials' | 'tls'> {
+  session: Pick<Session, 'setting' | 'target'>,
+): Promise<Pick<NatsBusOptions, 'url' | 'credentials' | 'tls'>> {
   const files = {
     nkeyFile: nkey ?? session.setting('NATS_NKEY_FILE'),
     caFile: natsCa ?? session.setting('NATS_TLS_CA_FILE'),
     certFile: session.setting('NATS_TLS_CERT_FILE'),
     keyFile: session.setting('NATS_TLS_KEY_FILE'),
   };
-  const broker = brokerAddresses(nats ?? session.setting('NATS_URL') ?? DEFAULT_NATS);
+  const set = session.target.isNamed ? undefined : session.setting('NATS_URL');
+  const broker = brokerAddresses(nats ?? set ?? (await session.target.broker()));
   if ('fault' in broker) throw usageError(`NATS_URL ${broker.fault}.`);
   try {
     return { url: broker.url, ...brokerAccess(files) };

@@ -18,9 +18,6 @@ import { messageOf, systemCode, usageError } from './errors';
 import { readJson } from './input-file';
 import { makeFile } from './whole-file';
 
-/** Where `concordat up` keeps the genesis of its default swarm. */
-export const DEFAULT_GENESIS = '.concordat/local/genesis.json';
-
 /** Bytes of a file with a genesis: a thousand members take less than one of them. */
 const GENESIS_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -73,7 +70,8 @@ export const genesisText = (genesis: Genesis): string => `${JSON.stringify(genes
 /** Reads a genesis. Throws a CliError that names the file and what is wrong with it. */
 export function readGenesisFile(path: string): Genesis {
   if (!existsSync(path)) {
-    const where = 'it lies in the folder that `concordat up` keeps its swarm in (--data, else .concordat/<swarm>)';
+    const where =
+      'it lies in the folder that `concordat up` keeps its swarm in (--data, else .concordat/<swarm>), which --swarm finds';
     throw usageError(`the genesis ${path} cannot be read (ENOENT): ${where}.`);
   }
   const value = readJson(path, 'genesis', GENESIS_BYTES_MAX);

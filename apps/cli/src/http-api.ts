@@ -12,6 +12,7 @@ import {
 import { localFetch, parseTold } from '@concordat/client';
 import { writeJson } from '@concordat/protocol';
 import { z } from 'zod';
+import { commandLine } from './command-line';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from './errors';
 
 /** A union as one object, in which a field that only some of its forms have may be absent. */
@@ -112,7 +113,7 @@ export class HttpApi {
       return new CliError(EXIT.unreachable, 'TIMEOUT', message, { cause: thrown });
     }
     const reason = systemCode(cause) ?? messageOf(cause ?? thrown);
-    const message = `nobody answers at ${this.server} (${reason}): start a swarm with \`npm start\`, or name another server with ${this.option}.`;
+    const message = `nobody answers at ${this.server} (${reason}): start a swarm with \`${commandLine('up')}\`, or name another server with ${this.option}.`;
     return new CliError(EXIT.unreachable, 'UNREACHABLE', message, { cause: thrown });
   }
 }

@@ -1,5 +1,6 @@
 import { type AcrossEpochs, type MissingPart } from '@concordat/client';
 import { type Genesis } from '@concordat/protocol';
+import { commandLine } from './command-line';
 import { fetchChain } from './decision-check';
 import { CliError, EXIT, type ExitCode } from './errors';
 import { type HttpApi } from './http-api';
@@ -68,6 +69,6 @@ export function describeRefusal(subject: string, { reason, missing }: Exclude<Ju
   const [what, command, option] = MISSING[missing];
   return [
     `${subject} cannot be checked without ${what}: ${reason}.`,
-    `Name a member of its swarm with --server, or get it there: \`npx concordat ${command}\`, and then add ${option}.`,
+    `Name a member of its swarm with --server, or get it there: \`${commandLine(...command.split(' '))}\`, and then add ${option}.`,
   ].join('\n');
 }

@@ -68,6 +68,7 @@ describe('the command line', () => {
     const commands = [...out.matchAll(/^ {2}([a-z]+) .*[a-z]/gm)].map(([, name]) => name);
     expect(commands).toEqual([
       'up',
+      'down',
       'genesis',
       'provision',
       'propose',

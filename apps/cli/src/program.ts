@@ -4,6 +4,7 @@ import { registerAttack } from './commands/attack';
 import { registerBallot } from './commands/ballot';
 import { registerBench } from './commands/bench';
 import { registerAddNode } from './commands/add-node';
+import { registerDown } from './commands/down';
 import { registerEvidence } from './commands/evidence';
 import { registerEpochs } from './commands/epochs';
 import { registerFetchBroker } from './commands/fetch-broker';
@@ -31,6 +32,7 @@ import { registerSwarmKey } from './commands/swarm-key';
 import { registerUp } from './commands/up';
 import { registerVerify } from './commands/verify';
 import { registerWhy } from './commands/why';
+import { takeSwarm } from './discovery/swarm-option';
 import { CliError, EXIT, messageOf, type ExitCode } from './errors';
 import { takeMeantArguments } from './meant-arguments';
 import { Output, type Surroundings } from './output';
@@ -38,6 +40,7 @@ import { Session, type Register } from './session';
 
 const COMMANDS: readonly Register[] = [
   registerUp,
+  registerDown,
   registerGenesis,
   registerProvision,
   registerNatsConfig,
@@ -109,6 +112,7 @@ export function createProgram(session: Session, commands: readonly Register[] = 
       writeErr: () => undefined,
     });
   for (const register of commands) register(program, session);
+  takeSwarm(program, session);
   takeMeantArguments(program);
   return program;
 }

@@ -1,13 +1,12 @@
 import { bareToken } from '@concordat/protocol';
 import { meantSetting } from '@concordat/service/given';
-import { type Command, Option } from 'commander';
+import { type Command, type Option } from 'commander';
+import { PartOption } from './discovery/parts';
+import { Target } from './discovery/target';
 import { EXIT, messageOf, usageError, type ExitCode } from './errors';
 import { HttpApi } from './http-api';
 import { httpUrl } from './options';
 import { Output, type Surroundings } from './output';
-
-/** Address that a member listens on when nothing else is said. */
-export const DEFAULT_SERVER = 'http://127.0.0.1:8002';
 
 /** Options of commands that ask a member over HTTP. */
 export interface ServerOptions {
@@ -18,6 +17,8 @@ export interface ServerOptions {
 export class Session {
   /** Exit code of the command that ran. */
   exitCode: ExitCode = EXIT.done;
+  /** The swarm that it acts on. */
+  target = new Target();
 
   constructor(
     readonly surroundings: Surroundings,
@@ -48,7 +49,7 @@ export class Session {
 
 /** The option of commands that ask a member over HTTP. */
 export const serverOption = (what = 'the member to ask'): Option =>
-  new Option('--server <url>', `${what} (default: CONCORDAT_URL, else ${DEFAULT_SERVER})`).argParser(httpUrl);
+  new PartOption('member', '--server <url>', what, 'CONCORDAT_URL');
 
 /** What the CLI shows to services that know their callers. Throws a CliError for what can be no token. */
 export function tokenOf(session: Pick<Session, 'setting'>): string | undefined {
@@ -60,12 +61,14 @@ export function tokenOf(session: Pick<Session, 'setting'>): string | undefined {
   }
 }
 
-/** The member that `--server` or CONCORDAT_URL names. Throws a CliError for a CONCORDAT_URL that is no address. */
+/** The member that `--server` or CONCORDAT_URL names, or one of the swarm. Throws a CliError where there is none, or CONCORDAT_URL is no address. */
 export function apiOf({ server }: ServerOptions, session: Session): HttpApi {
   const token = tokenOf(session);
   if (server !== undefined) return new HttpApi(server, token);
+  const set = session.target.isNamed ? undefined : session.setting('CONCORDAT_URL');
+  if (set === undefined) return new HttpApi(session.target.address('member'), token);
   try {
-    return new HttpApi(httpUrl(session.setting('CONCORDAT_URL') ?? DEFAULT_SERVER), token);
+    return new HttpApi(httpUrl(set), token);
   } catch (thrown) {
     throw usageError(`CONCORDAT_URL: ${messageOf(thrown)}`, { cause: thrown });
   }

@@ -175,9 +175,9 @@ export function whyImpossible(
   if (step !== 'decision') return undefined;
   switch (fault) {
     case 'torn-write':
-      return 'the simulated decision store keeps a decision or does not; torn files of the real one: libs/storage';
+      return 'the simulated decision store keeps a decision or does not; torn files of the real one have tests of their own';
     case 'bit-flip':
-      return 'bits flip in the simulated vote log only; those of the real decision store: libs/storage';
+      return 'bits flip in the simulated vote log only; those of the real decision store have tests of their own';
     case 'crash-before-persist':
     case 'crash-after-persist':
     case 'disk-error':

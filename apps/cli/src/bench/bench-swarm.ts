@@ -51,7 +51,7 @@ export class BenchSwarm {
     const state = openSwarmState({ folder: this.folder, swarm: 'bench', nodes, form });
     this.state = state;
     const onEnd = (): void => this.fail('nats-server ended while it was needed.');
-    const broker = await startBroker({ env, anyPort: true, reaper: this.reaper, onEnd });
+    const broker = await startBroker({ env, signal, anyPort: true, reaper: this.reaper, onEnd });
     this.broker = broker;
     this.link = linkKbit === undefined ? undefined : await openThinLink(broker.url, linkKbit);
     this.swarm = new LocalSwarm({

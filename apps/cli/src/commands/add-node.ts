@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Command } from 'commander';
+import { folderOption, PartOption } from '../discovery/parts';
 import { CliError, EXIT, type ExitCode } from '../errors';
 import { readGenesisFile } from '../genesis-file';
 import { HttpApi } from '../http-api';
 import { Asking, type AskingOptions } from '../membership/asking';
-import { natsUrl, subjectToken } from '../options';
+import { subjectToken } from '../options';
 import { serverOption, type ServerOptions, type Session } from '../session';
 import { makePlace } from '../swarm/add-member';
 import { cliMain, memberMain } from '../swarm/bundles';
@@ -21,7 +22,7 @@ import { freePorts } from '../swarm/ports';
 interface AddOptions extends ServerOptions {
   readonly data: string;
   readonly nodeId?: string;
-  readonly nats: string;
+  readonly nats?: string;
   readonly detach?: boolean;
 }
 
@@ -36,9 +37,9 @@ export function registerAddNode(program: Command, session: Session): void {
     .command('add-node')
     .description('have one more member join a running local swarm, and run it here until Ctrl-C')
     .option('-d, --detach', 'have the running `concordat up` run it with the others, and return once it votes')
-    .option('--data <dir>', "the swarm's state", '.concordat/local')
+    .addOption(folderOption())
     .option('--node-id <id>', 'its name (default: the next node-<n>)', subjectToken)
-    .option('--nats <url>', 'NATS server of the swarm', natsUrl, 'nats://127.0.0.1:4222')
+    .addOption(new PartOption('broker', '--nats <url>', 'NATS server'))
     .addOption(serverOption())
     .addHelpText(
       'after',
@@ -76,6 +77,7 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
   const asking = new Asking(askingOptionsOf(options, genesisFile), session);
   // Whoever does not answer would not let it join either.
   await asking.api.call('get_cluster_status');
+  const natsUrl = options.nats ?? (await session.target.broker());
   const place = makePlace({ genesis, genesisFile }, options.nodeId);
   const { nodeId: node } = place;
   session.output.event(
@@ -86,7 +88,7 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
   const reaper = startReaper(cliMain);
   const swarm = new LocalSwarm({
     state: { genesis, genesisFile, members: [place], created: false, repaired: [] },
-    broker: await useBroker(options.nats),
+    broker: await useBroker(natsUrl),
     reaper,
     httpPorts: await freePorts(1, HOST),
     env: session.env,

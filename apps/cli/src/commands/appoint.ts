@@ -2,8 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { GUARD_ROLES, type GuardRole, type SignedAppointment } from '@concordat/guards';
 import { equalBytes, fromBase64Url } from '@concordat/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { subjectToken } from '../options';
 import { type Session } from '../session';
 import { appointmentText, appointWith } from '../swarm/guard-papers';
@@ -32,7 +33,7 @@ export function registerAppoint(program: Command, session: Session): void {
     .option('--key-file <file>', 'its private key, where that lies here')
     .requiredOption('--until <date>', 'when the appointment ends, such as 2031-12-31', dateArgument)
     .requiredOption('--operator-key <file>', "the operator's private key")
-    .option('--genesis <file>', 'genesis of the swarm: an appointment is for this one only', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the swarm: an appointment is for this one only'))
     .requiredOption('--out <file>', 'where to write it')
     .action(session.action((options: AppointOptions) => makeAppointment(options, session)));
 }

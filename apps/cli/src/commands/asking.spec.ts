@@ -335,7 +335,7 @@ describe('commands that ask a member', () => {
     const { exitCode, err } = await run(['status', '--server', url]);
     expect(exitCode).toBe(EXIT.unreachable);
     expect(err).toBe(
-      `concordat: nobody answers at ${url} (ECONNREFUSED): start a swarm with \`npm start\`, or name another server with --server.\n`,
+      `concordat: nobody answers at ${url} (ECONNREFUSED): start a swarm with \`concordat up\`, or name another server with --server.\n`,
     );
   });
 });

@@ -2,6 +2,9 @@ import { join } from 'node:path';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { equalBytes, type Member } from '@concordat/protocol';
 import { Argument, type Command } from 'commander';
+import { commandLine } from '../command-line';
+import { selectorOf } from '../discovery/choose-swarm';
+import { folderOption } from '../discovery/parts';
 import { AttackedSwarm } from '../attack/attacked-swarm';
 import { ATTACKS, type Attack, type AttackName } from '../attack/attacks';
 import { runAttack, type AttackOrder, type AttackOutcome } from '../attack/run-attack';
@@ -33,7 +36,7 @@ export function registerAttack(program: Command, session: Session): void {
     .command('attack')
     .description('attack a local swarm with the key of one of its members, and watch who notices')
     .addArgument(new Argument('<kind>', 'how to misbehave').choices(Object.keys(ATTACKS)))
-    .option('--data <dir>', "the swarm's state", '.concordat/local')
+    .addOption(folderOption())
     .option(
       '--member <id>',
       'whom to take over (default: the last; collude takes as many as are tolerated)',
@@ -124,6 +127,7 @@ function orderOf(
       : table.members.filter(({ nodeId }) => nodeId === member);
   if (chosen.length === 0) throw usageError(`there is no member ${member ?? ''}.`);
   refuseTooMany(
+    selectorOf({ name: swarm.genesis.swarm, folder: data }),
     table.members.filter(({ isolated }) => isolated),
     chosen,
     f,
@@ -138,11 +142,11 @@ function orderOf(
 }
 
 /** Who is isolated is faulty already. Throws a CliError where the swarm would stop, or nobody would heed the attack. */
-function refuseTooMany(isolated: readonly Member[], chosen: readonly Member[], f: number): void {
+function refuseTooMany(selector: string, isolated: readonly Member[], chosen: readonly Member[], f: number): void {
   const [first] = isolated;
   if (first === undefined) return;
   if (new Set([...isolated, ...chosen]).size <= f && !chosen.some((member) => isolated.includes(member))) return;
-  const release = `concordat release --node-id ${first.nodeId}`;
+  const release = commandLine('release', '--node-id', first.nodeId, '--swarm', selector);
   throw usageError(`${first.nodeId} is isolated, and the swarm tolerates ${f} faulty in all: \`${release}\` first.`);
 }
 

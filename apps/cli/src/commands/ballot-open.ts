@@ -97,6 +97,6 @@ async function open(question: string, options: OpenOptions, session: Session): P
     turnout_percent: options.turnoutPercent,
     caps: cap.length === 0 ? undefined : cap,
   });
-  session.output.result(state, () => describeBallot(state));
+  session.output.result(state, () => describeBallot(state, session.target));
   return EXIT.done;
 }

@@ -1,6 +1,7 @@
 import { type AnswerOf } from '@concordat/api';
 import { PARTS_PER_VOTE } from '@concordat/ballots';
 import { type BallotProof, type DecisionRefusal } from '@concordat/client';
+import { type Target } from '../discovery/target';
 import { describeRefusal } from '../judged';
 import { cellText, oneLine, renderFields, renderTable, shortened } from '../table';
 
@@ -10,7 +11,7 @@ const REASON_LENGTH_MAX = 80;
 const closing = ({ closes_at: closesAt }: AnswerOf<'get_ballot'>): string => new Date(closesAt).toISOString();
 
 /** A ballot, as a member tells it. */
-export const describeBallot = (state: AnswerOf<'get_ballot'>): string =>
+export const describeBallot = (state: AnswerOf<'get_ballot'>, target: Target): string =>
   renderFields([
     ['ballot', state.ballot],
     ['status', state.status.replaceAll('_', ' ')],
@@ -20,7 +21,7 @@ export const describeBallot = (state: AnswerOf<'get_ballot'>): string =>
     ['secrecy', state.secrecy],
     ['votes', `${state.cast} of ${state.voters}`],
     ['closes', closing(state)],
-    ['result', `concordat ballot tally ${state.ballot}`],
+    ['result', target.commandLine('ballot', 'tally', state.ballot)],
   ]);
 
 /** Ballots, one a line. */

@@ -1,12 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { type AnswerOf } from '@concordat/api';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { castVote } from '../ballots/cast-vote';
 import { checkRecord, refusedBallot } from '../ballots/check-record';
 import { waitForBallot } from '../ballots/wait-for-ballot';
 import { fetchChain } from '../decision-check';
 import { EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { readBallot, readChain } from '../input-file';
 import { exitCodeFor, type JudgedBy, judgedWith } from '../judged';
 import { integer, maxEpochAgeOption, proposalIdText } from '../options';
@@ -35,7 +36,7 @@ interface VerifyOptions extends ServerOptions {
 const DAY_MS = 24 * 3_600_000;
 const waiting = (command: Command, timeoutMs: number): Command =>
   command
-    .option('--genesis <file>', 'genesis that you trust', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis that you trust'))
     .option('--timeout-ms <ms>', 'longest wait', integer(0, 30 * DAY_MS), timeoutMs)
     .addOption(serverOption());
 
@@ -73,7 +74,7 @@ export function registerBallot(program: Command, session: Session): void {
     .command('verify')
     .description('check the record of a ballot offline, against the genesis that you trust')
     .argument('<file>', 'record, as `concordat ballot tally --out` writes it')
-    .option('--genesis <file>', 'genesis of the swarm', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the swarm'))
     .option('--epochs <file>', 'chain of epochs, as `concordat epochs --out` writes it, for a ballot of a later epoch')
     .addOption(maxEpochAgeOption())
     .addOption(serverOption('the member to ask for the chain where it is needed and not given'))
@@ -117,7 +118,7 @@ async function cast(
     });
     const after = await castVote(api, state, voting);
     // Not what was chosen: of a secret vote, that stays with the voter.
-    session.output.result(after, () => describeBallot(after));
+    session.output.result(after, () => describeBallot(after, session.target));
     return EXIT.done;
   } finally {
     progress.stop();

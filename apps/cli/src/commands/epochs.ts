@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { type Epochs } from '@concordat/protocol';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { epochsIn, fetchChain } from '../decision-check';
 import { EXIT, messageOf, systemCode, usageError } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { maxEpochAgeOption } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { renderTable } from '../table';
@@ -19,7 +20,7 @@ export function registerEpochs(program: Command, session: Session): void {
   program
     .command('epochs')
     .description('show the member tables of all epochs, each verified by the one before')
-    .option('--genesis <file>', 'genesis that you trust', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis that you trust'))
     .option('--out <file>', 'write the chain here, for `concordat verify --epochs`')
     .addOption(maxEpochAgeOption())
     .addOption(serverOption())

@@ -4,10 +4,11 @@ import { type AcrossEpochs, type EvidenceVerdict } from '@concordat/client';
 import { fileText } from '@concordat/crypto';
 import { fromBase64Url, type Genesis } from '@concordat/protocol';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { fetchChain } from '../decision-check';
 import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
 import { checkEvidence, evidenceBytes, readableEvidence } from '../evidence-check';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { type HttpApi } from '../http-api';
 import { readBytes, readChain } from '../input-file';
 import { describeRefusal, exitCodeFor, type JudgedBy, judgedWith } from '../judged';
@@ -45,7 +46,7 @@ export function registerEvidence(program: Command, session: Session): void {
     )
     .option('--file <file>', 'check the proof in this file offline instead of asking a member')
     .option('--epochs <file>', 'chain of epochs, as `concordat epochs --out` writes it, for --file')
-    .option('--genesis <file>', 'genesis of the swarm', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the swarm'))
     .addOption(maxEpochAgeOption())
     .addOption(serverOption())
     .action(

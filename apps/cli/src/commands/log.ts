@@ -4,9 +4,10 @@ import { type LogFile, type LogProof, logText, readLogText, verifyEntry, verifyL
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
 import { type Command, Option } from 'commander';
+import { genesisOption, PartOption } from '../discovery/parts';
 import { primitivesOf } from '../decision-check';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { HttpApi } from '../http-api';
 import { readText } from '../input-file';
 import { type EntryWords, type ToldEntry, wordsOf } from '../log/entry-words';
@@ -16,13 +17,11 @@ import { httpUrl, integer } from '../options';
 import { type Session, tokenOf } from '../session';
 import { renderFields, renderTable, shortened } from '../table';
 
-/** Address that a memory-logger listens on when nothing else is said. */
-const DEFAULT_LOGGER = 'http://127.0.0.1:8103';
 /** A text holds no more. */
 const LOG_BYTES_MAX = 500 * 1024 * 1024;
 
 interface LogOptions {
-  readonly server: string;
+  readonly server?: string;
   readonly genesis: string;
   readonly witness?: readonly string[];
 }
@@ -34,10 +33,10 @@ export function registerLog(program: Command, session: Session): void {
     log
       .command(name)
       .description(description)
-      .addOption(new Option('--server <url>', 'the memory-logger to ask').argParser(httpUrl).default(DEFAULT_LOGGER));
+      .addOption(new PartOption('memory-logger', '--server <url>', 'the memory-logger to ask'));
   const judging = (name: string, description: string): Command =>
     command(name, description)
-      .option('--genesis <file>', 'genesis that you trust', DEFAULT_GENESIS)
+      .addOption(genesisOption('genesis that you trust'))
       .addOption(
         new Option('--witness <url>', 'a member to ask for the last head that it witnessed: name f + 1').argParser(
           (url: string, all: readonly string[] | undefined) => [...(all ?? []), httpUrl(url)],
@@ -63,13 +62,16 @@ export function registerLog(program: Command, session: Session): void {
   );
 }
 
+const loggerOf = ({ server }: LogOptions, session: Session): HttpApi =>
+  new HttpApi(server ?? session.target.address('memory-logger'), tokenOf(session));
+
 interface TailOptions extends LogOptions {
   readonly limit: number;
   readonly all?: boolean;
 }
 
-async function tail({ server, limit, all }: TailOptions, session: Session): Promise<ExitCode> {
-  const api = new HttpApi(server, tokenOf(session));
+async function tail({ limit, all, ...options }: TailOptions, session: Session): Promise<ExitCode> {
+  const api = loggerOf(options, session);
   const page = await (all === true ? newestOf(api, limit) : newestNews(api, limit));
   const asItStands = ({ event: { kind, ...event } }: ToldEntry): EntryWords => ({
     about: kind,
@@ -89,12 +91,12 @@ async function tail({ server, limit, all }: TailOptions, session: Session): Prom
 }
 
 async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {
-  const log = file === undefined ? await fetchLog(new HttpApi(options.server, tokenOf(session))) : readLog(file);
+  const log = file === undefined ? await fetchLog(loggerOf(options, session)) : readLog(file);
   return tell(await judge(log, options, session), options, session);
 }
 
 async function exportLog(file: string, options: LogOptions, session: Session): Promise<ExitCode> {
-  const log = await fetchLog(new HttpApi(options.server, tokenOf(session)));
+  const log = await fetchLog(loggerOf(options, session));
   const verdict = await judge(log, options, session);
   if (verdict.holds) write(file, logText(log));
   return tell(verdict, options, session);
@@ -132,7 +134,7 @@ async function importLog(file: string, options: ImportOptions, session: Session)
 async function prove(index: string, options: LogOptions, session: Session): Promise<ExitCode> {
   const place = integer(0, Number.MAX_SAFE_INTEGER)(index);
   const genesis = readGenesisFile(options.genesis);
-  const proof = await new HttpApi(options.server, tokenOf(session)).call('prove_log_entry', { index: place });
+  const proof = await loggerOf(options, session).call('prove_log_entry', { index: place });
   const verdict = verifyEntry(proof, genesis, primitivesOf(genesis));
   if (!verdict.holds) return tell(verdict, options, session);
   const { log, size, root, entry } = verdict;

@@ -1,7 +1,8 @@
 import { isId } from '@concordat/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { EXIT, usageError, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { hostName, names } from '../options';
 import { brokerConfig } from '../provision/broker-config';
 import { Files } from '../provision/files';
@@ -30,7 +31,7 @@ export function registerNatsConfig(program: Command, session: Session): void {
   program
     .command('nats-config')
     .description("make a nats-server's configuration from a genesis and public nkeys")
-    .option('--genesis <file>', 'genesis of the swarm', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the swarm'))
     .option('--member <id=nkey>', 'a member, or a node that is to join (repeat)', named, [])
     .option('--guard <role=nkey>', `one of ${GUARDS.join(', ')} (repeat)`, named, [])
     .option('--operator <name=nkey>', 'one who looks after the swarm (repeat)', named, [])

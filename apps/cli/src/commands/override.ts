@@ -1,24 +1,24 @@
 import { highestNonceIn, type Operation } from '@concordat/consensus';
 import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote } from '@concordat/guards';
 import { toBase64Url } from '@concordat/protocol';
-import { Argument, type Command, Option } from 'commander';
+import { Argument, type Command, type Option } from 'commander';
+import { genesisOption, PartOption } from '../discovery/parts';
 import { EXIT, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS } from '../genesis-file';
-import { httpUrl, subjectToken } from '../options';
+import { subjectToken } from '../options';
 import { OperatorPen } from '../protect/operator-pen';
-import { DEFAULT_ORCHESTRATOR, OrchestratorApi } from '../protect/orchestrator-api';
+import { OrchestratorApi } from '../protect/orchestrator-api';
 import { apiOf, serverOption, type ServerOptions, type Session, tokenOf } from '../session';
 import { newestProof, proofIn } from './evidence';
 
 interface OverrideOptions extends ServerOptions {
   readonly operatorKey?: string;
   readonly genesis: string;
-  readonly orchestrator: string;
+  readonly orchestrator?: string;
 }
 
 /** Where an orchestrator listens. */
 export const orchestratorOption = (): Option =>
-  new Option('--orchestrator <url>', 'the orchestrator').argParser(httpUrl).default(DEFAULT_ORCHESTRATOR);
+  new PartOption('orchestrator', '--orchestrator <url>', 'the orchestrator');
 
 type Write = (pen: OperatorPen) => SignedNote<'override'> | Promise<SignedNote<'override'>>;
 
@@ -30,7 +30,8 @@ function explained(detail: string): string {
 
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
   const note = await write(new OperatorPen(options.genesis, options.operatorKey));
-  const outcome = await new OrchestratorApi(options.orchestrator, tokenOf(session)).call('override_protection', note);
+  const url = options.orchestrator ?? session.target.address('orchestrator');
+  const outcome = await new OrchestratorApi(url, tokenOf(session)).call('override_protection', note);
   const detail = explained(outcome.detail);
   session.output.result({ ...outcome, detail }, () => detail);
   return outcome.done ? EXIT.done : EXIT.no;
@@ -46,7 +47,7 @@ export function registerOverride(program: Command, session: Session): void {
       .command(name)
       .description(description)
       .option('--operator-key <file>', 'key of an operator (default: operator.json beside the genesis)')
-      .option('--genesis <file>', 'genesis of the swarm', DEFAULT_GENESIS)
+      .addOption(genesisOption('genesis of the swarm'))
       .addOption(orchestratorOption());
   const operation = (kind: 'isolate' | 'release', more: object): Operation =>
     ({ kind, nonce: Date.now(), ...more }) as Operation;

@@ -53,7 +53,7 @@ async function propose(value: string, options: ProposeOptions, session: Session)
         ['view', accepted.current_view],
         ['leader', accepted.leader_node],
         ['quorum', accepted.quorum_required],
-        ['see', `concordat get ${accepted.proposal_id}`],
+        ['see', session.target.commandLine('get', accepted.proposal_id)],
       ]),
     );
     return EXIT.done;

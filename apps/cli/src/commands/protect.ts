@@ -1,6 +1,7 @@
 import { PROTECTION_LEVELS } from '@concordat/guards';
 import { type Command, Option } from 'commander';
-import { integer, natsUrl, subjectToken } from '../options';
+import { folderOption, PartOption } from '../discovery/parts';
+import { integer, subjectToken } from '../options';
 import { Protection, type ProtectOptions } from '../protect/protection';
 import { type Session } from '../session';
 import { GUARDS } from '../swarm/local-guards';
@@ -10,7 +11,7 @@ export function registerProtect(program: Command, session: Session): void {
   program
     .command('protect')
     .description('have guards watch over a running swarm, and write down how secure it is')
-    .option('--swarm-id <name>', 'name of the swarm', subjectToken, 'local')
+    .option('--swarm-id <name>', 'name of the swarm, as with --swarm', subjectToken)
     .option('--node-id <id>', 'name of the orchestrator that is started', subjectToken, 'orchestrator')
     .option('--total-nodes <n>', 'how many members the swarm is supposed to have', integer(1, 1_024))
     .addOption(
@@ -22,8 +23,12 @@ export function registerProtect(program: Command, session: Session): void {
       'the report as JSON; a page for people is written beside it',
       'security_assessment.json',
     )
-    .option('--data <dir>', "the swarm's folder, with genesis.json and operator.json (default: .concordat/<swarm-id>)")
-    .option('--nats <url>', "the swarm's NATS server", natsUrl, 'nats://127.0.0.1:4222')
-    .option('--guards-port <base>', 'the guards listen from here on', integer(1, 65_535 - GUARDS.length), 8_100)
+    .addOption(folderOption())
+    .addOption(new PartOption('broker', '--nats <url>', 'NATS server'))
+    .option(
+      '--guards-port <base>',
+      'the guards listen from here on (default: where those of the swarm do, else 8100)',
+      integer(1, 65_535 - GUARDS.length),
+    )
     .action(session.action((options: ProtectOptions) => new Protection(options, session).run()));
 }

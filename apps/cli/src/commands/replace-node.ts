@@ -1,4 +1,5 @@
 import { type Command } from 'commander';
+import { folderOption } from '../discovery/parts';
 import { EXIT } from '../errors';
 import { subjectToken } from '../options';
 import { type Session } from '../session';
@@ -12,7 +13,7 @@ export function registerReplaceNode(program: Command, session: Session): void {
       'replace a member of a running local swarm that lost its key or data: it gets new ones, and votes again',
     )
     .requiredOption('--node-id <id>', 'the member', subjectToken)
-    .option('--data <dir>', "the swarm's state", '.concordat/local')
+    .addOption(folderOption())
     .action(
       session.action(async ({ nodeId, data }: { readonly nodeId: string; readonly data: string }) => {
         const control = await ControlClient.connect(data);

@@ -30,7 +30,7 @@ export function registerReq(program: Command, session: Session): void {
 }
 
 async function request(subject: string, payload: string, options: ReqOptions, session: Session): Promise<ExitCode> {
-  const broker = brokerOf(options, session);
+  const broker = await brokerOf(options, session);
   try {
     const bus = await connectBus({ ...broker, name: 'concordat-cli' });
     try {

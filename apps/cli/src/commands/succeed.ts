@@ -2,9 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { type CertifiedState, type DecisionRefusal, signSuccession, type SuccessionProof } from '@concordat/client';
 import { signatureSuite } from '@concordat/crypto';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { fetchChain, primitivesOf } from '../decision-check';
 import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { maxEpochAgeOption } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { checkSuccession } from '../succession-check';
@@ -27,7 +28,7 @@ export function registerSucceed(program: Command, session: Session): void {
     .requiredOption('--successor <file>', 'genesis of the new swarm')
     .requiredOption('--operator-key <file>', "private key of one of the old swarm's operators")
     .requiredOption('--out <file>', 'where to write it')
-    .option('--genesis <file>', 'genesis of the old swarm', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the old swarm'))
     .addOption(maxEpochAgeOption())
     .addOption(serverOption())
     .action(session.action((options: SucceedOptions) => succeed(options, session)));

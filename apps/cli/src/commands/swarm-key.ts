@@ -2,9 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { type SwarmKeyProof } from '@concordat/client';
 import { toBase64Url } from '@concordat/protocol';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { fetchChain } from '../decision-check';
 import { CliError, EXIT, messageOf, systemCode, usageError } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { checkSwarmKeyOf } from '../swarm-key-check';
 import { renderFields } from '../table';
@@ -20,7 +21,7 @@ export function registerSwarmKey(program: Command, session: Session): void {
   program
     .command('swarm-key')
     .description('show the key that the members share, verified by the claims of a quorum')
-    .option('--genesis <file>', 'genesis that you trust', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis that you trust'))
     .option('--out <file>', 'write it here, for `concordat verify --swarm-key`')
     .option('--checkpoint <file>', 'have the newest stable checkpoint signed with it, and write that here')
     .addOption(serverOption())

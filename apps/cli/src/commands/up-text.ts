@@ -1,7 +1,9 @@
 import { dirname } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { Committee, subjectsOf, view as toView, type EngineName } from '@concordat/protocol';
-import { DEFAULT_SERVER } from '../session';
+import { commandLine } from '../command-line';
+import { selectorOf } from '../discovery/choose-swarm';
+import { withoutSecrets } from '../swarm/broker';
 import { FIRST_VALUE, type FirstDecision } from '../swarm/first-decision';
 import { type RunningGuard } from '../swarm/local-guards';
 import { type LocalMember, type LocalSwarm } from '../swarm/local-swarm';
@@ -36,9 +38,6 @@ const ENGINE_TEXTS: Readonly<Record<EngineName, string>> = {
   pbft: '',
   hotstuff: ' with HotStuff, all leading in turn',
 };
-
-/** Addresses without user and password: what is printed ends up in logs. */
-export const withoutSecrets = (urls: string): string => urls.replace(/[^/@,]*@/g, '');
 
 /** The ready line for machines. */
 export function readyValue(ready: Ready): object {
@@ -94,7 +93,8 @@ export function describeReady(ready: Ready): string {
   const server = ready.asked.url;
   const body = { value: FIRST_VALUE };
   const subject = subjectsOf(state.genesis.swarm).api('propose');
-  const elsewhere = server === DEFAULT_SERVER ? '' : ` --server ${server}`;
+  const selector = selectorOf({ name: state.genesis.swarm, folder: dirname(state.genesisFile) });
+  const command = (...args: readonly string[]): string => commandLine(...args, '--swarm', selector);
   return [
     '',
     `Swarm ${state.genesis.swarm} is up${ENGINE_TEXTS[state.genesis.table.engine]}; its first decision is ${first.state.proposal_id}:`,
@@ -106,9 +106,10 @@ export function describeReady(ready: Ready): string {
     'Propose something (over HTTP, over NATS, or from here):',
     `  curl -s -X POST '${server}/api/v1/propose?wait=true' -H 'content-type: application/json' -d '${JSON.stringify(body)}'`,
     `  nats --server ${withoutSecrets(natsUrl)} req ${subject} '${JSON.stringify({ ...body, wait: true })}'`,
-    `  npx concordat propose '${JSON.stringify(FIRST_VALUE)}' --wait${elsewhere}`,
+    `  ${command('propose', JSON.stringify(FIRST_VALUE), '--wait')}`,
     `All that can be asked over HTTP: ${server}/api/docs`,
-    `Have one more member join: npx concordat add-node --detach --data ${dirname(state.genesisFile)}`,
+    `Have one more member join: ${command('add-node', '--detach')}`,
     `Logs are in ${state.members[0]?.logFile ?? ''} and beside it. Ctrl-C (or kill ${process.pid}) stops everything.`,
+    `Stop it from another terminal: ${command('down')}`,
   ].join('\n');
 }

@@ -7,10 +7,12 @@ import { CapturedSurroundings, temporaryFolder } from '../testing/captured';
 import { eventually } from '../testing/eventually';
 import { FakeSystem, type FakeBehaviour } from '../testing/fake-swarm';
 import { freePorts } from '../swarm/ports';
-import { ControlClient, controlPath } from '../swarm/control';
+import { withoutSecrets } from '../swarm/broker';
+import { ControlClient } from '../swarm/control';
+import { controlPath } from '../swarm/control-socket';
 import { registerUp } from './up';
 import { openSwarmState } from '../swarm/state-folder';
-import { describeReady, readyValue, withoutSecrets, type Ready } from './up-text';
+import { describeReady, readyValue, type Ready } from './up-text';
 
 interface Run {
   readonly system: FakeSystem;
@@ -166,10 +168,11 @@ describe('concordat up', () => {
       Propose something (over HTTP, over NATS, or from here):
         curl -s -X POST 'http://127.0.0.1:PORT/api/v1/propose?wait=true' -H 'content-type: application/json' -d '{"value":{"action":"update_strategy","parameters":{"algorithm":"advanced_planning"}}}'
         nats --server nats://127.0.0.1:1 req bft.local.api.propose '{"value":{"action":"update_strategy","parameters":{"algorithm":"advanced_planning"}},"wait":true}'
-        npx concordat propose '{"action":"update_strategy","parameters":{"algorithm":"advanced_planning"}}' --wait --server http://127.0.0.1:PORT
+        concordat propose '{"action":"update_strategy","parameters":{"algorithm":"advanced_planning"}}' --wait --swarm TMP/people
       All that can be asked over HTTP: http://127.0.0.1:PORT/api/docs
-      Have one more member join: npx concordat add-node --detach --data TMP/people
+      Have one more member join: concordat add-node --detach --swarm TMP/people
       Logs are in TMP/people/node-0/member.log and beside it. Ctrl-C (or kill N) stops everything.
+      Stop it from another terminal: concordat down --swarm TMP/people
       "
     `);
   });
@@ -344,7 +347,7 @@ describe('concordat up', () => {
     const dies = { nodeIds: ['node-2'], words: 'consensus-node: the log is damaged', times: 2 };
     const { system, said, ended, says } = up(['--data', data, '--no-guards', '--json'], { dies });
     await says('"ready"');
-    const help = `if its key or its data are lost or damaged, replace it: npx concordat replace-node --node-id node-2 --data ${data}`;
+    const help = `if its key or its data are lost or damaged, replace it: concordat replace-node --node-id node-2 --data ${data}`;
     expect(JSON.parse(said.outText)).toMatchObject({
       nodes: [{ takes_part: true }, { takes_part: true }, { takes_part: false }, { takes_part: true }],
       missing: [{ node_id: 'node-2', reason: 'the log is damaged', help }],

@@ -1,18 +1,30 @@
 import { dirname, join, resolve } from 'node:path';
+import { nativeHash } from '@concordat/crypto';
+import { swarmId } from '@concordat/protocol';
 import { type Command, Option } from 'commander';
+import { removeAddresses, writeAddresses } from '../discovery/address-file';
+import { rememberSwarm } from '../discovery/known-swarms';
+import { DEFAULTS, SWARMS_FOLDER } from '../discovery/parts';
 import { EXIT, usageError, type ExitCode } from '../errors';
 import { integer, natsUrl, subjectToken } from '../options';
 import { type Progress } from '../output';
-import { DEFAULT_SERVER, type Session, tokenOf } from '../session';
+import { type Session, tokenOf } from '../session';
 import { addMember } from '../swarm/add-member';
-import { startBroker, useBroker, type Broker, type BrokerEnd, type BrokerOptions } from '../swarm/broker';
-import { controlPath, ControlServer } from '../swarm/control';
+import {
+  startBroker,
+  useBroker,
+  withoutSecrets,
+  type Broker,
+  type BrokerEnd,
+  type BrokerOptions,
+} from '../swarm/broker';
+import { ControlServer } from '../swarm/control';
 import { cliMain, guardMain, memberMain } from '../swarm/bundles';
 import { decideFirst, type FirstDecision } from '../swarm/first-decision';
 import { noQuorum, type Missing, missingOf, missingText, missingValue } from '../swarm/missing';
 import { startReaper, type Reaper } from '../swarm/reaper';
 import { aborted, processLifetime, type Lifetime } from '../swarm/lifetime';
-import { GUARDS, LocalGuards, type GuardName } from '../swarm/local-guards';
+import { DEFAULT_GUARDS_PORT, GUARDS, LocalGuards, type GuardName } from '../swarm/local-guards';
 import { describeEnd, type LocalMember, LocalSwarm } from '../swarm/local-swarm';
 import { spawnFrom, type MemberEnd, type SpawnMember } from '../swarm/member-process';
 import { attackFrom, PageOrders, type PageOrder } from '../swarm/page-orders';
@@ -21,7 +33,7 @@ import { memberPorts } from '../swarm/left-over';
 import { portsOrOthers } from '../swarm/ports';
 import { replaceMember } from '../swarm/replace-member';
 import { untilQuorum } from '../swarm/standing';
-import { openSwarmState, type SwarmState } from '../swarm/state-folder';
+import { DEFAULT_SWARM, openSwarmState, type SwarmState } from '../swarm/state-folder';
 import { memberEnvironment, swarmFormOptions, type SwarmForm } from '../swarm/swarm-form';
 import { describeReady, readyValue } from './up-text';
 
@@ -31,7 +43,7 @@ interface UpOptions extends SwarmForm {
   readonly nats?: string;
   readonly natsPort?: number;
   readonly port: number;
-  readonly swarm: string;
+  readonly swarm?: string;
   readonly restart: boolean;
   readonly guards: boolean;
   readonly guardsPort: number;
@@ -65,13 +77,12 @@ interface Started {
 }
 
 const HOST = '127.0.0.1';
-const DEFAULT_PORT = Number(new URL(DEFAULT_SERVER).port);
+const DEFAULT_PORT = Number(new URL(DEFAULTS.member).port);
 const START_TIMEOUT_MS = 30_000;
-const DEFAULT_GUARDS_PORT = 8_100;
 /** What the broker keeps for readers that come late. */
 const DECISION_STREAM_BYTES = String(256 * 1024 * 1024);
 
-/** `concordat up`: a local swarm that stays up until Ctrl-C or SIGTERM. */
+/** `concordat up`: a local swarm that stays up until Ctrl-C, SIGTERM or `concordat down`. */
 export function registerUp(program: Command, session: Session, system: UpSystem = realSystem): void {
   swarmFormOptions(program.command('up'))
     .description('run a local swarm: nats-server, members and guards, each a process of its own')
@@ -84,7 +95,11 @@ export function registerUp(program: Command, session: Session, system: UpSystem 
         .conflicts('nats'),
     )
     .option('--port <base>', 'member i listens on base+i', integer(1, 65_535), DEFAULT_PORT)
-    .option('--swarm <id>', 'name of the swarm', subjectToken, 'local')
+    .option(
+      '--swarm <id>',
+      `name of the swarm (default: that of the one in --data, else ${DEFAULT_SWARM})`,
+      subjectToken,
+    )
     .option(
       '--guards-port <base>',
       'the guards listen from here on, each on another port where somebody uses its own',
@@ -117,7 +132,7 @@ class Up {
   ) {}
 
   private get folder(): string {
-    return this.options.data ?? join('.concordat', this.options.swarm);
+    return this.options.data ?? join(SWARMS_FOLDER, this.options.swarm ?? DEFAULT_SWARM);
   }
 
   async run(): Promise<ExitCode> {
@@ -131,11 +146,14 @@ class Up {
     });
     this.control = await ControlServer.listen(this.folder);
     this.lifetime = this.system.lifetime();
+    const signal = AbortSignal.any([this.lifetime.signal, this.control.stopping]);
     try {
+      this.publish(state, false);
+      rememberSwarm(this.folder, this.session.env);
       const httpPorts = await memberPorts(state, this.options.port, HOST);
       if (natsPort !== undefined && httpPorts.includes(natsPort))
         throw usageError(`--nats-port ${natsPort} is the port of a member: choose another, or another --port.`);
-      return await this.keepUp(state, httpPorts, spawn, this.lifetime.signal);
+      return await this.keepUp(state, httpPorts, spawn, signal);
     } finally {
       await this.stop();
     }
@@ -191,6 +209,7 @@ class Up {
         onMemberEnd,
         onMemberRestart,
       });
+      this.publish(state, false);
       started = await this.start(this.swarm, state, progress, signal);
     } catch (thrown) {
       progress.stop();
@@ -199,6 +218,7 @@ class Up {
     }
     if (this.options.guards) this.guards = await this.startGuards(state, httpPorts, this.broker, this.reaper);
     this.openControl(state, this.swarm, this.broker, this.reaper);
+    this.publish(state, true);
     const { members } = this.swarm;
     const repaired = [...state.repaired, ...this.broker.repaired, ...this.swarm.repairs];
     const ready = {
@@ -242,11 +262,25 @@ class Up {
     return { first, missing, asked };
   }
 
+  /** Tells other commands where everything listens. */
+  private publish({ genesis }: SwarmState, ready: boolean): void {
+    if (this.control?.stopping.aborted === true) return;
+    writeAddresses(this.folder, {
+      swarm: genesis.swarm,
+      swarm_id: swarmId(nativeHash, genesis),
+      pid: process.pid,
+      ready,
+      nats_url: this.broker === undefined ? null : withoutSecrets(this.broker.url),
+      nodes: this.swarm?.members.map(({ nodeId, url }) => ({ node_id: nodeId, url })) ?? [],
+      guards: this.guards?.running.map(({ name, url }) => ({ name, url })) ?? [],
+    });
+  }
+
   /** The members know where else their page is served, and what its buttons are connected to. */
   private pageSettings({ genesis }: SwarmState, httpPorts: readonly number[]): NodeJS.ProcessEnv {
     return {
       PAGE_URLS: httpPorts.map((port) => `http://${HOST}:${port}`).join(),
-      LOCAL_CONTROL: genesis.local === true ? controlPath(this.folder) : '',
+      LOCAL_CONTROL: genesis.local === true ? this.control?.path : '',
     };
   }
 
@@ -276,6 +310,7 @@ class Up {
       replace: (node) => replaceMember(node, { swarm, state, session: this.session }),
       add: async (node) => {
         const added = await addMember(node, { swarm, state, session: this.session });
+        this.publish(state, true);
         const { node_id: name, url } = added;
         this.session.output.event({ event: 'member_added', ...added }, `${name} joined, and listens on ${url}`);
         return added;
@@ -316,12 +351,17 @@ class Up {
     });
     const progress = this.swarm === undefined ? undefined : output.progress('stopping');
     this.page?.stop();
-    await this.control?.close();
+    this.control?.beginStop();
     await Promise.all([this.swarm?.stop(), this.guards?.stop()]);
     await this.broker?.stop();
     this.reaper?.close();
     this.lifetime?.end();
     progress?.stop();
+    try {
+      removeAddresses(this.folder);
+    } finally {
+      await this.control?.close();
+    }
   }
 
   private onProcessEnd(event: 'member_ended' | 'guard_ended', end: MemberEnd): void {
@@ -335,7 +375,7 @@ class Up {
   }
 
   private onBrokerEnd({ restartInMs }: BrokerEnd): void {
-    if (this.lifetime?.signal.aborted === true) return;
+    if (this.control?.stopping.aborted === true) return;
     const value = { event: 'nats_server_ended', restart_in_ms: restartInMs ?? null };
     this.session.output.event(value, `nats-server ended; ${future(restartInMs)}`);
   }

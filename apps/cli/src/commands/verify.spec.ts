@@ -119,7 +119,7 @@ describe('concordat verify', () => {
       const { exitCode, out } = await verify();
       expect(exitCode).toBe(EXIT.unjudged);
       expect(out).toMatch(/^The certificate cannot be checked without the chain of epochs: epoch 1 is not reached/);
-      expect(out).toContain('`npx concordat epochs --out epochs.json`');
+      expect(out).toContain('`concordat epochs --out epochs.json`');
       const told = JSON.parse((await verify('--json')).out) as object;
       expect(told).toMatchObject({ holds: false, missing: 'epochs' });
     });

@@ -1,11 +1,12 @@
 import { type CompactProof, type DecisionProof, type DecisionVerdict, type StableProof } from '@concordat/client';
 import { JsonText } from '@concordat/protocol';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { checkRecord, isBallotRecord } from '../ballots/check-record';
 import { checkDecisionText } from '../decision-check';
 import { type ExitCode } from '../errors';
 import { checkEvidence, isEvidence } from '../evidence-check';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { readChain, readSwarmKey, readText } from '../input-file';
 import { describeRefusal, exitCodeFor, type Judged, type JudgedBy, judgedWith } from '../judged';
 import { maxEpochAgeOption } from '../options';
@@ -36,7 +37,7 @@ export function registerVerify(program: Command, session: Session): void {
       '<file>',
       'certificate, as propose --cert writes it, proof of `evidence --out FILE.json`, succession, or record of a ballot',
     )
-    .option('--genesis <file>', 'genesis of the swarm', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the swarm'))
     .option('--epochs <file>', 'chain of epochs, as `concordat epochs --out` writes it, for what is of a later epoch')
     .option(
       '--swarm-key <file>',

@@ -3,9 +3,10 @@ import { faultMargin, isRefusal, parseOperation, whatIf, type FaultMargin, type 
 import { signatureSuite } from '@concordat/crypto';
 import { decodeEpochTable, fromBase64Url, toBase64Url, type Epoch, type EpochTable } from '@concordat/protocol';
 import { type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { epochsIn, fetchChain } from '../decision-check';
 import { CliError, EXIT, usageError, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { type HttpApi } from '../http-api';
 import { number } from '../membership/asking';
 import { integer, maxEpochAgeOption, subjectToken } from '../options';
@@ -33,7 +34,7 @@ export function registerWhatIf(program: Command, session: Session): void {
       .command(name)
       .description(description)
       .requiredOption('--node-id <id>', 'the member', subjectToken)
-      .option('--genesis <file>', 'genesis that you trust', DEFAULT_GENESIS)
+      .addOption(genesisOption('genesis that you trust'))
       .addOption(maxEpochAgeOption())
       .addOption(serverOption());
   const action = (wishOf: (options: WhatIfOptions, table: EpochTable) => object) =>

@@ -5,8 +5,9 @@ import { approve, highestNonceIn, isRefusal, parseOperation, provenKey, type Ope
 import { blsKeyOf, nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { epoch, needsBlsKeys, nodeId, sequence, swarmId, type Digest, type Genesis } from '@concordat/protocol';
 import { InvalidArgumentError, type Command } from 'commander';
+import { genesisOption } from '../discovery/parts';
 import { CliError, EXIT, usageError, type ExitCode } from '../errors';
-import { DEFAULT_GENESIS, readGenesisFile } from '../genesis-file';
+import { readGenesisFile } from '../genesis-file';
 import { type ChangeState, type HttpApi } from '../http-api';
 import { integer } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
@@ -32,7 +33,7 @@ export const askingOptions = (command: Command): Command =>
   command
     .option('--operator-key <file>', `key of an operator (default: ${OPERATOR_KEY} beside the genesis)`)
     .option('--member-key <file>', 'key of a member instead; repeat for a quorum of them', several, [])
-    .option('--genesis <file>', 'genesis of the swarm: approvals are for this one only', DEFAULT_GENESIS)
+    .addOption(genesisOption('genesis of the swarm: approvals are for this one only'))
     .option('--no-wait', 'answer once it is decided, not when its epoch has begun')
     .option('--timeout-ms <ms>', 'longest wait', integer(1_000, 60_000), TIMEOUT_MS)
     .option(

@@ -8,20 +8,20 @@ import { Committee, type Genesis } from '@concordat/protocol';
 import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '../errors';
 import { readGenesisFile } from '../genesis-file';
 import { type Session, tokenOf } from '../session';
-import { useBroker } from '../swarm/broker';
 import { cliMain, guardMain } from '../swarm/bundles';
 import { processLifetime } from '../swarm/lifetime';
-import { GUARDS, LocalGuards } from '../swarm/local-guards';
+import { DEFAULT_GUARDS_PORT, GUARDS, LocalGuards } from '../swarm/local-guards';
 import { spawnFrom } from '../swarm/member-process';
 import { portsOrOthers } from '../swarm/ports';
 import { startReaper, type Reaper } from '../swarm/reaper';
 import { assess, type Sample } from './assessment';
+import { hearMember, nobodyHeard } from './hearing';
 import { OperatorPen } from './operator-pen';
 import { OrchestratorApi } from './orchestrator-api';
 
 /** What `concordat protect` is told. */
 export interface ProtectOptions {
-  readonly swarmId: string;
+  readonly swarmId?: string;
   /** Name of the orchestrator, where one is started. */
   readonly nodeId: string;
   readonly totalNodes?: number;
@@ -29,9 +29,9 @@ export interface ProtectOptions {
   /** Seconds; until somebody ends it, when absent. */
   readonly monitorDuration?: number;
   readonly outputReport: string;
-  readonly data?: string;
-  readonly nats: string;
-  readonly guardsPort: number;
+  readonly data: string;
+  readonly nats?: string;
+  readonly guardsPort?: number;
 }
 
 const HOST = '127.0.0.1';
@@ -53,11 +53,12 @@ export class Protection {
     private readonly options: ProtectOptions,
     private readonly session: Session,
   ) {
-    const { swarmId, totalNodes, data = join('.concordat', swarmId) } = options;
+    const { swarmId, totalNodes, data } = options;
     this.genesisFile = join(data, 'genesis.json');
     this.genesis = readGenesisFile(this.genesisFile);
     const { swarm, table } = this.genesis;
-    if (swarm !== swarmId) throw usageError(`${this.genesisFile} is of swarm ${swarm}, not ${swarmId}.`);
+    if (swarmId !== undefined && swarm !== swarmId)
+      throw usageError(`${this.genesisFile} is of swarm ${swarm}, not ${swarmId}.`);
     if (totalNodes !== undefined && totalNodes !== table.members.length)
       throw usageError(
         `--total-nodes is ${totalNodes}, and the swarm was founded with ${table.members.length} members.`,
@@ -65,11 +66,14 @@ export class Protection {
   }
 
   async run(): Promise<ExitCode> {
-    const lifetime = processLifetime(process);
+    const { nats } = this.options;
+    if (nats !== undefined) await hearMember(this.genesis, nats);
     const running = await this.running();
     const guards = running === undefined ? await this.deploy() : undefined;
+    const lifetime = processLifetime(process);
     try {
-      const orchestrator = running ?? (await this.started(guards, lifetime.signal));
+      const url = running ?? guards?.running.find(({ name }) => name === 'orchestrator')?.url ?? '';
+      const orchestrator = await this.hearing(url, lifetime.signal);
       await this.raise(orchestrator);
       const startMs = performance.now();
       await this.watch(orchestrator, startMs, lifetime.signal);
@@ -81,17 +85,27 @@ export class Protection {
     }
   }
 
-  /** The orchestrator that watches over this swarm already. */
-  private async running(): Promise<OrchestratorApi | undefined> {
-    const api = new OrchestratorApi(`http://${HOST}:${this.options.guardsPort}`, tokenOf(this.session));
-    const status = await api.call('get_security_status').catch(() => undefined);
-    return status?.swarm_id === this.genesis.swarm ? api : undefined;
+  /** Where the orchestrator listens that watches over this swarm already. */
+  private async running(): Promise<string | undefined> {
+    const { guardsPort, nats } = this.options;
+    const { target } = this.session;
+    const [own] = target.urlsOf('orchestrator');
+    if (own !== undefined && guardsPort === undefined) return own;
+    // An orchestrator tells only the name of its swarm, which others have too: a swarm that is known to be down ends here.
+    if (nats === undefined && guardsPort === undefined) target.address('broker');
+    const url = `http://${HOST}:${guardsPort ?? DEFAULT_GUARDS_PORT}`;
+    if (target.isAnothers('orchestrator', url)) return own;
+    const status = await new OrchestratorApi(url, tokenOf(this.session))
+      .call('get_security_status')
+      .catch(() => undefined);
+    return status?.swarm_id === this.genesis.swarm ? url : own;
   }
 
   private async deploy(): Promise<LocalGuards> {
-    const { nats, guardsPort, nodeId, protectionLevel } = this.options;
-    const { env, output } = this.session;
-    const broker = await useBroker(nats);
+    const { nats, guardsPort = DEFAULT_GUARDS_PORT, nodeId, protectionLevel } = this.options;
+    const { env, output, target } = this.session;
+    const broker = { url: nats ?? (await target.broker()) };
+    if (nats === undefined) await hearMember(this.genesis, broker.url);
     this.reaper = startReaper(cliMain);
     output.event({ event: 'guards_started' }, `starting the guards: ${GUARDS.join(', ')}`);
     return new LocalGuards({
@@ -110,19 +124,20 @@ export class Protection {
     });
   }
 
-  private async started(guards: LocalGuards | undefined, signal: AbortSignal): Promise<OrchestratorApi> {
-    const url = guards?.running.find(({ name }) => name === 'orchestrator')?.url ?? '';
+  /** The orchestrator, once it answers and hears a member. */
+  private async hearing(url: string, signal: AbortSignal): Promise<OrchestratorApi> {
     const api = new OrchestratorApi(url, tokenOf(this.session));
-    let reason = 'it did not start';
+    let reason: string | undefined = 'it did not start';
     for (const deadline = performance.now() + START_TIMEOUT_MS; performance.now() < deadline && !signal.aborted;) {
       try {
-        await api.call('get_security_status');
-        return api;
+        if ((await api.call('get_security_status')).consensus.connected_nodes.length > 0) return api;
+        reason = undefined;
       } catch (thrown) {
         reason = messageOf(thrown);
       }
       await pause(STEP_MS);
     }
+    if (reason === undefined) throw nobodyHeard(this.genesis, `by the orchestrator at ${url}`);
     throw new CliError(EXIT.unreachable, 'NO_ORCHESTRATOR', `the orchestrator does not answer: ${reason}`);
   }
 
@@ -187,6 +202,8 @@ export class Protection {
     // What draws charts is as large as all the rest: other commands need not load it.
     const { reportPage } = await import('./report');
     save(page, reportPage(assessment));
+    if (status.consensus.connected_nodes.length === 0)
+      throw nobodyHeard(this.genesis, `any more (${file} has what was seen until now)`);
     const { highest_threat_level: highest } = assessment.threat_analysis;
     const told = { report: file, page, threat_level: status.security.threat_level, highest_threat_level: highest };
     this.session.output.result(

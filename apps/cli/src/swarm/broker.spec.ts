@@ -86,6 +86,13 @@ describe('the broker of a local swarm', () => {
     await expect(starting).rejects.toMatchObject({ code: 'NO_NATS_SERVER', exitCode: EXIT.no });
   });
 
+  it('takes no other port than the one that is asked for', async () => {
+    const server = await startTestBroker();
+    const options = { env: process.env, anyPort: false, reaper: reaperOf(new Set()), onEnd: () => undefined };
+    await expect(startBroker({ ...options, port: server.port })).rejects.toThrow('choose another with --nats-port');
+    await server.stop();
+  });
+
   it('uses a running server, and leaves it running', async () => {
     const server = await startTestBroker();
     const broker = await useBroker(server.url);

@@ -24,6 +24,9 @@ export interface BrokerEnd {
 export const addressesOf = (urls: string): URL[] =>
   urls.split(',').map((url) => new URL(url.includes('://') ? url.trim() : `nats://${url.trim()}`));
 
+/** Addresses without user and password: what is printed ends up in logs. */
+export const withoutSecrets = (urls: string): string => urls.replace(/[^/@,]*@/g, '');
+
 const CONNECT_WAIT_MS = 3_000;
 const PREFERRED_PORT = 4222;
 

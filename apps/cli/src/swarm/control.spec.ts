@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { EXIT } from '../errors';
 import { run, temporaryFolder } from '../testing/captured';
 import { eventually } from '../testing/eventually';
-import { ControlClient, controlPath, ControlServer } from './control';
+import { ControlClient, ControlServer } from './control';
+import { controlPath, isUp } from './control-socket';
 
 const WAY = 'nats://127.0.0.1:7';
 
@@ -128,9 +129,28 @@ describe('the control socket of a running swarm', () => {
     }
   });
 
-  it('has a short name for folders with long ones', () => {
-    const long = controlPath(`/${'x'.repeat(200)}`);
-    expect(long.length).toBeLessThan(100);
-    expect(controlPath(`/${'y'.repeat(200)}`)).not.toBe(long);
+  it('lies in its folder however long the name of that is', async () => {
+    const long = join(folder.path, 'x'.repeat(200));
+    mkdirSync(long);
+    const listening = await ControlServer.listen(long);
+    expect([statSync(join(long, 'up.sock')).isSocket(), await isUp(long)]).toEqual([true, true]);
+    await expect(ControlServer.listen(long)).rejects.toMatchObject({ code: 'ALREADY_UP' });
+    await listening.close();
+    expect([existsSync(long), existsSync(join(listening.path, '../..')), await isUp(long)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  it('takes no orders while it stops, and has the next one wait for its end', async () => {
+    open();
+    server.beginStop();
+    const next = ControlServer.listen(folder.path);
+    const client = await ControlClient.connect(folder.path);
+    await expect(client.detour({})).rejects.toThrow('the swarm is stopping');
+    await server.close();
+    server = await next;
+    expect(await isUp(folder.path)).toBe(true);
   });
 });

@@ -1,18 +1,19 @@
-import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { connect, createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { type Server, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
+import { commandLine } from '../command-line';
 import { CliError, EXIT, messageOf, systemCode, usageError } from '../errors';
+import { connectIn, controlPath, listenIn, type Listening } from './control-socket';
 import { pageOrder, type PageOrders } from './page-orders';
 import { type Added } from './add-member';
 import { type Replaced } from './replace-member';
+import { requestStop, stopRequest } from './stop-request';
 
-/** Sockets have short names: 108 bytes, on some systems 104. */
-const PATH_BYTES_MAX = 100;
-const CONNECTIONS_MAX = 16;
+/** Every command connects for a moment, and scripts run many at once. */
+const CONNECTIONS_MAX = 256;
+/** For an `up` that is stopping. */
+const HANDOVER_TIMEOUT_MS = 20_000;
 const ASKED_BYTES_MAX = 16 * 1024;
 
 /**
@@ -54,23 +55,20 @@ export interface Controlled {
   readonly page: Pick<PageOrders, 'obey'>;
 }
 
-/** Where the `up` of a state folder listens: in the folder, which its owner alone can read, unless that has too long a name. */
-export function controlPath(folder: string): string {
-  const inside = join(resolve(folder), 'up.sock');
-  const near = relative('.', inside);
-  const shorter = near.length < inside.length ? near : inside;
-  if (Buffer.byteLength(shorter) <= PATH_BYTES_MAX) return shorter;
-  return join(tmpdir(), `concordat-${createHash('sha256').update(inside).digest('hex').slice(0, 32)}.sock`);
-}
-
 /** The end of `up`. While it listens, no other `up` runs the same folder. */
 export class ControlServer {
+  /** By which the processes that `up` starts reach it. */
+  readonly path: string;
+  private readonly server: Server;
+  private readonly stopper = new AbortController();
   private swarm: Controlled | undefined;
   private readonly sockets = new Set<Socket>();
   /** Members on a detour, each with the connection that asked for it. */
   private readonly askers = new Map<string, Socket>();
 
-  private constructor(private readonly server: Server) {
+  private constructor({ server, path }: Listening) {
+    this.server = server;
+    this.path = path;
     server.maxConnections = CONNECTIONS_MAX;
     server.on('connection', (socket) => this.serve(socket));
   }
@@ -79,17 +77,18 @@ export class ControlServer {
   static async listen(folder: string): Promise<ControlServer> {
     const path = controlPath(folder);
     try {
-      return new ControlServer(await listen(path));
+      return new ControlServer(await listenIn(folder));
     } catch (thrown) {
       if (systemCode(thrown) !== 'EADDRINUSE') throw usageError(`${path}: ${messageOf(thrown)}.`, { cause: thrown });
     }
-    if (await answers(path)) {
+    const outcome = await requestStop(folder, { stop: false }, HANDOVER_TIMEOUT_MS);
+    if (outcome === 'refused' || outcome === 'timeout') {
       const message = `${folder} is in use: another \`concordat up\` runs this swarm.`;
       throw new CliError(EXIT.no, 'ALREADY_UP', message);
     }
     // Left by one that was killed.
     rmSync(path, { force: true });
-    return new ControlServer(await listen(path));
+    return new ControlServer(await listenIn(folder));
   }
 
   /** The swarm is up, and may be controlled. */
@@ -97,7 +96,18 @@ export class ControlServer {
     this.swarm = swarm;
   }
 
-  /** Hears nobody any more. Detours stay as they are: the members end next. */
+  /** Aborts when the swarm is to stop. */
+  get stopping(): AbortSignal {
+    return this.stopper.signal;
+  }
+
+  /** Takes no orders any more. Detours stay as they are: the members end next. */
+  beginStop(): void {
+    this.swarm = undefined;
+    this.stopper.abort();
+  }
+
+  /** Hears nobody any more, which tells those who wait for it that the swarm has stopped. */
   async close(): Promise<void> {
     this.swarm = undefined;
     const closed = new Promise((resolved) => this.server.close(resolved));
@@ -121,7 +131,7 @@ export class ControlServer {
     lines.on('line', (line) => {
       work = work.then(async () => {
         const said = await this.answer(line, socket).catch((thrown: unknown) => ({ error: messageOf(thrown) }));
-        if (!socket.destroyed) socket.write(`${JSON.stringify(said)}\n`);
+        if (said !== undefined && !socket.destroyed) socket.write(`${JSON.stringify(said)}\n`);
       });
     });
     socket.once('close', () => {
@@ -130,10 +140,14 @@ export class ControlServer {
     });
   }
 
-  private async answer(line: string, socket: Socket): Promise<object> {
+  private async answer(line: string, socket: Socket): Promise<object | undefined> {
+    const asked = JSON.parse(line) as unknown;
+    const { data: request } = stopRequest.safeParse(asked);
+    if (request?.stop === true) this.beginStop();
+    if (this.stopping.aborted) return request === undefined ? { error: 'the swarm is stopping' } : undefined;
+    if (request !== undefined) return { error: 'the swarm is not stopping' };
     const { swarm } = this;
     if (swarm === undefined) return { error: 'the swarm is not up yet' };
-    const asked = JSON.parse(line) as unknown;
     const order = pageOrder.safeParse(asked);
     if (order.success) return swarm.page.obey(order.data);
     const lost = replacement.safeParse(asked);
@@ -173,9 +187,9 @@ export class ControlClient {
   /** Rejects with a CliError where none runs. */
   static async connect(folder: string): Promise<ControlClient> {
     try {
-      return new ControlClient(await reach(controlPath(folder)));
+      return new ControlClient(await connectIn(folder));
     } catch (thrown) {
-      const message = `no \`concordat up\` runs the swarm in ${folder}: start it, with --data ${folder}.`;
+      const message = `no \`concordat up\` runs the swarm in ${folder}: start it with \`${commandLine('up', '--data', folder)}\`.`;
       throw new CliError(EXIT.unreachable, 'NOT_UP', message, { cause: thrown });
     }
   }
@@ -212,33 +226,3 @@ export class ControlClient {
     this.socket.destroy();
   }
 }
-
-function listen(path: string): Promise<Server> {
-  return new Promise((resolved, rejected) => {
-    const server = createServer();
-    server.once('error', rejected);
-    // Whoever can write to it moves members, and learns where the broker is. It is made before listen() returns.
-    const before = process.umask(0o177);
-    try {
-      server.listen(path, () => resolved(server));
-    } finally {
-      process.umask(before);
-    }
-  });
-}
-
-function reach(path: string): Promise<Socket> {
-  return new Promise((resolved, rejected) => {
-    const socket = connect(path, () => resolved(socket));
-    socket.on('error', rejected);
-  });
-}
-
-const answers = (path: string): Promise<boolean> =>
-  reach(path).then(
-    (socket) => {
-      socket.destroy();
-      return true;
-    },
-    () => false,
-  );

@@ -27,14 +27,26 @@ export async function memberPorts(state: SwarmState, base: number, host: string)
       const left = await Promise.all(ports.map((port) => isMemberOf(id, `http://${host}:${port}`)));
       const port = ports.find((_, index) => left[index]);
       if (port === undefined) throw thrown;
-      if (performance.now() >= deadlineMs) {
-        const message = `a member of this swarm still listens on port ${port}, left over by a \`concordat up\` that was killed: end its process first.`;
-        throw new CliError(EXIT.no, 'PORT_IN_USE', message, { cause: thrown });
-      }
+      if (performance.now() >= deadlineMs)
+        throw new CliError(EXIT.no, 'PORT_IN_USE', leftOverText(port), { cause: thrown });
     }
     await pause(STEP_MS);
   }
 }
+
+/** Waits until no member of a swarm answers at these addresses. Rejects with a CliError that names one that stays. */
+export async function untilMembersAreGone(id: string, urls: readonly string[], timeoutMs: number): Promise<void> {
+  const deadlineMs = performance.now() + Math.min(timeoutMs, LEFT_OVER_MAX_MS);
+  for (const url of urls) {
+    while (await isMemberOf(id, url)) {
+      if (performance.now() >= deadlineMs) throw new CliError(EXIT.no, 'LEFT_OVER', leftOverText(new URL(url).port));
+      await pause(STEP_MS);
+    }
+  }
+}
+
+const leftOverText = (port: number | string): string =>
+  `a member of this swarm still listens on port ${port}, left over by a \`concordat up\` that was killed: end its process first.`;
 
 const isMemberOf = (id: string, url: string): Promise<boolean> =>
   new HttpApi(url).call('get_cluster_status', {}, { timeoutMs: PROBE_TIMEOUT_MS }).then(

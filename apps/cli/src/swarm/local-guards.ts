@@ -10,6 +10,8 @@ import { type SwarmState } from './state-folder';
 
 /** Services that watch over a local swarm. Each has the port that is as far above the first as its place here. */
 export const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'] as const;
+/** Port of the first of them when nothing else is said. */
+export const DEFAULT_GUARDS_PORT = 8_100;
 /** One of GUARDS. */
 export type GuardName = (typeof GUARDS)[number];
 

@@ -1,3 +1,4 @@
+import { commandLine } from '../command-line';
 import { CliError, EXIT } from '../errors';
 import { type LocalSwarm } from './local-swarm';
 import { type Standing } from './standing';
@@ -23,7 +24,7 @@ export const missingOf = (standings: readonly Standing[], folder: string): Missi
 /** Only a new key is safe where nobody knows any more what the old one has signed. */
 function helpFor({ member: { nodeId }, isIsolated, answers, state }: Standing, folder: string): string | undefined {
   if (state !== 'out') return undefined;
-  const replace = `npx concordat replace-node --node-id ${nodeId} --data ${folder}`;
+  const replace = commandLine('replace-node', '--node-id', nodeId, '--data', folder);
   if (isIsolated) return `give it a new key, with which it votes again: ${replace}`;
   return answers ? undefined : `if its key or its data are lost or damaged, replace it: ${replace}`;
 }
@@ -44,7 +45,7 @@ export function noQuorum(missing: readonly Missing[], swarm: LocalSwarm, folder:
   const ended = missing.filter(({ nodeId }) => swarm.deathsOf(nodeId) !== undefined);
   const [first] = ended;
   const who = missing.map((one) => missingText({ ...one, help: undefined }));
-  const way = `Mend what they say. Where the keys or data of so many are lost, docs/operating/disaster.md tells how a new swarm goes on with what was decided; or delete ${folder} to start anew.`;
+  const way = `Mend what they say. Where the keys or data of so many are lost, a new swarm can go on with what was decided (\`${commandLine('succeed', '--help')}\`); or delete ${folder} to start anew.`;
   const said = first === undefined ? [] : [swarm.lastLinesOf(first.nodeId)];
   const code = ended.length === missing.length ? 'MEMBER_ENDED' : 'NO_QUORUM';
   const lines = ['no quorum of the members takes part, so nothing can be decided.', ...who, way, ...said];

@@ -63,8 +63,8 @@ describe('the members of a swarm that starts', () => {
     const ready = { ready: true };
     const isolated = { ready: false, votes: false, isolated: true };
     expect(await said([ready, ready, ready, ready, ready, isolated, { deaths: 2 }], 60_000)).toEqual([
-      'node-5 does not take part: it is isolated, for it was proven to lie; give it a new key, with which it votes again: npx concordat replace-node --node-id node-5 --data here',
-      'node-6 does not take part: its log is damaged; if its key or its data are lost or damaged, replace it: npx concordat replace-node --node-id node-6 --data here',
+      'node-5 does not take part: it is isolated, for it was proven to lie; give it a new key, with which it votes again: concordat replace-node --node-id node-5 --data here',
+      'node-6 does not take part: its log is damaged; if its key or its data are lost or damaged, replace it: concordat replace-node --node-id node-6 --data here',
     ]);
   });
 

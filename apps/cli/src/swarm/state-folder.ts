@@ -34,6 +34,8 @@ export interface SwarmState {
 
 /** Members of a new swarm when nothing is said. */
 export const DEFAULT_NODES = 4;
+/** Its name. */
+export const DEFAULT_SWARM = 'local';
 
 /**
  * Opens the folder of a local swarm, and makes genesis and keys where there is none. What is there stands: another number
@@ -41,7 +43,8 @@ export const DEFAULT_NODES = 4;
  */
 export function openSwarmState(options: {
   readonly folder: string;
-  readonly swarm: string;
+  /** Undefined: as its genesis says, else DEFAULT_SWARM. */
+  readonly swarm: string | undefined;
   /** Undefined: as many as its genesis has, else DEFAULT_NODES. */
   readonly nodes?: number;
   /** What is not said: as its genesis says, else the defaults. */
@@ -51,12 +54,13 @@ export function openSwarmState(options: {
   const genesisFile = join(folder, 'genesis.json');
   const repaired = restoreGenesis(folder, genesisFile);
   const created = !existsSync(genesisFile);
-  if (created) createState(folder, genesisFile, { swarm, nodes: nodes ?? DEFAULT_NODES, form });
+  if (created) createState(folder, genesisFile, { swarm: swarm ?? DEFAULT_SWARM, nodes: nodes ?? DEFAULT_NODES, form });
   const genesis = readGenesisFile(genesisFile);
   keepCopy(genesisFile);
   const count = genesis.table.members.length;
   const way = 'choose another --data or --swarm, or delete the folder to start anew';
-  if (genesis.swarm !== swarm) throw usageError(`${folder} holds swarm ${genesis.swarm}, not ${swarm}: ${way}.`);
+  if (swarm !== undefined && genesis.swarm !== swarm)
+    throw usageError(`${folder} holds swarm ${genesis.swarm}, not ${swarm}: ${way}.`);
   if (nodes !== undefined && nodes !== count) {
     throw usageError(`${folder} holds a swarm of ${count} members, and --nodes asks for ${nodes}: ${way}.`);
   }

@@ -52,7 +52,7 @@ function Proof({ decision, verdict, tookMs }: Verdict) {
       </dl>
       <p class="hint">
         The check trusts the genesis that this server gave. If it has the swarm id that you know, nobody can have made
-        this up. <code>npx concordat verify</code> does the same without any server.
+        this up. <code>concordat verify</code> does the same without any server.
       </p>
       <details>
         <summary>The whole certificate</summary>

@@ -1,0 +1,73 @@
+import { type Command } from 'commander';
+import { removeAddresses } from '../discovery/address-file';
+import { findSwarm } from '../discovery/find-swarm';
+import { type KnownSwarm, knownSwarms, swarmIn } from '../discovery/known-swarms';
+import { type Part } from '../discovery/parts';
+import { swarmOption } from '../discovery/swarm-option';
+import { CliError, EXIT, type ExitCode } from '../errors';
+import { integer } from '../options';
+import { type Session } from '../session';
+import { isUp } from '../swarm/control-socket';
+import { untilMembersAreGone } from '../swarm/left-over';
+import { requestStop } from '../swarm/stop-request';
+
+interface DownOptions {
+  readonly swarm?: string;
+  readonly data?: string;
+  readonly timeoutMs: number;
+}
+
+/** `concordat down`: asks a swarm's `up` to stop, over the socket in its folder. It signals no process. Exit 0 also where none runs. */
+export function registerDown(program: Command, session: Session): void {
+  program
+    .command('down')
+    .description('stop a local swarm, and wait until it has; its data stay')
+    .addOption(swarmOption())
+    .option('--data <dir>', 'its folder')
+    .option('--timeout-ms <ms>', 'longest wait', integer(1, 3_600_000), 60_000)
+    .action(session.action((options: DownOptions) => down(options, session)));
+}
+
+async function down({ swarm: selector, data, timeoutMs }: DownOptions, { env, output }: Session): Promise<ExitCode> {
+  const given = new Map<Part, string>(data === undefined ? [] : [['folder', data]]);
+  const swarm = await findSwarm({ selector, given }, await knownSwarms(env));
+  if (swarm === undefined) {
+    if (data !== undefined) throw new CliError(EXIT.usage, 'NO_SWARM', `${data} holds no swarm.`);
+    output.result({ swarm: null, folder: null, was_running: false }, () => 'No swarm runs here.');
+    return EXIT.done;
+  }
+  const { name, folder } = swarm;
+  const wasRunning = await stop(swarm, timeoutMs);
+  await clearAfterKill(folder, timeoutMs);
+  output.result(
+    { swarm: name, folder, was_running: wasRunning },
+    () => `Swarm ${name} ${wasRunning ? 'is stopped' : 'does not run'}. Its data are in ${folder}.`,
+  );
+  return EXIT.done;
+}
+
+/** Whether it ran. */
+async function stop({ name, folder }: KnownSwarm, timeoutMs: number): Promise<boolean> {
+  const outcome = await requestStop(folder, { stop: true }, timeoutMs);
+  if (outcome === 'timeout')
+    throw new CliError(
+      EXIT.no,
+      'TIMEOUT',
+      `swarm ${name} has not stopped within ${timeoutMs / 1000} s: see whether its \`concordat up\` is suspended.`,
+    );
+  if (outcome === 'refused')
+    throw new CliError(
+      EXIT.no,
+      'NO_CONTROL',
+      `swarm ${name} still runs: its \`concordat up\` may be of an earlier release, which Ctrl-C stops.`,
+    );
+  return outcome === 'stopped';
+}
+
+/** The reaper of an `up` that was killed ends its processes. */
+async function clearAfterKill(folder: string, timeoutMs: number): Promise<void> {
+  const swarm = await swarmIn(folder);
+  if (swarm?.state !== 'killed') return;
+  await untilMembersAreGone(swarm.id, swarm.addresses?.nodes.map(({ url }) => url) ?? [], timeoutMs);
+  if (!(await isUp(folder))) removeAddresses(folder);
+}

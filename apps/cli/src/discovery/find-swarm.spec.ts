@@ -1,0 +1,202 @@
+import { cpSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EXIT } from '../errors';
+import { ControlServer } from '../swarm/control';
+import { aborted } from '../swarm/lifetime';
+import { openSwarmState } from '../swarm/state-folder';
+import { run, temporaryFolder } from '../testing/captured';
+import { FakeServer } from '../testing/fake-server';
+import { removeAddresses, writeAddresses } from './address-file';
+import { findSwarm, type Wish } from './find-swarm';
+import { identityIn, knownSwarms, rememberSwarm } from './known-swarms';
+import { DEFAULTS, type Part } from './parts';
+
+const top = temporaryFolder();
+const before = process.cwd();
+const open: { close(): Promise<void> }[] = [];
+let env: Record<string, string>;
+
+beforeEach(() => {
+  const home = realpathSync(mkdtempSync(join(top.path, 'h')));
+  env = { HOME: home, TMPDIR: home, CONCORDAT_URL: '' };
+  for (const name of ['here', 'there']) mkdirSync(join(home, name));
+  process.chdir(join(home, 'here'));
+});
+afterEach(async () => {
+  await Promise.all(open.splice(0).map((one) => one.close()));
+  process.chdir(before);
+});
+afterAll(top.remove);
+
+interface Plan {
+  readonly name: string;
+  readonly state?: 'stopped' | 'killed';
+  readonly from?: 'there';
+  readonly data?: string;
+  readonly members?: (id: string) => readonly string[] | Promise<readonly string[]>;
+}
+
+/** What `up` leaves of a swarm. The pid is this process's, as if it were reused. */
+async function lay({ name, state, from, data = `.concordat/${name}`, members }: Plan) {
+  const here = process.cwd();
+  process.chdir(`../${from ?? 'here'}`);
+  const folder = join(process.cwd(), data);
+  const id = identityIn(openSwarmState({ folder, swarm: name, nodes: 1 }).genesisFile)?.id ?? '';
+  rememberSwarm(folder, env);
+  process.chdir(here);
+  const nodes = ((await members?.(id)) ?? []).map((url) => ({ node_id: 'node', url }));
+  const addresses = { swarm: name, swarm_id: id, pid: process.pid, ready: true, nats_url: DEFAULTS.broker };
+  if (state !== 'stopped') writeAddresses(folder, { ...addresses, nodes, guards: [] });
+  const control = state === undefined ? await ControlServer.listen(folder) : undefined;
+  if (control !== undefined) open.push(control);
+  return { folder, id, control };
+}
+
+describe('the swarm that a command line means', () => {
+  const find = async (wish: Partial<Wish>, isDefaultTaken = false): Promise<string | undefined> =>
+    (
+      await findSwarm({ given: new Map(), main: 'member', ...wish }, await knownSwarms(env), () =>
+        Promise.resolve(isDefaultTaken),
+      )
+    )?.name;
+  const given = (part: Part, value: string): Partial<Wish> => ({ given: new Map([[part, value]]) });
+  const [a, b] = [{ name: 'a' }, { name: 'b', members: () => ['http://127.0.0.1:7'] }];
+  const usual = { name: 'usual', members: () => [DEFAULTS.member] };
+
+  it.each<[string, Plan[], Partial<Wish>, string | undefined]>([
+    ['none where there is none', [], {}, undefined],
+    ['the one that runs', [{ name: 'local', state: 'stopped' }, { ...a, state: 'killed' }, b], {}, 'b'],
+    [
+      'one with a folder of its own',
+      [
+        { name: 'local', state: 'stopped' },
+        { ...a, data: '../x' },
+      ],
+      {},
+      'a',
+    ],
+    ['that of another directory', [{ ...a, from: 'there' }], {}, 'a'],
+    [
+      'its own before that, even stopped',
+      [
+        { ...a, from: 'there' },
+        { ...b, state: 'stopped' },
+      ],
+      {},
+      'b',
+    ],
+    ['the named one, anywhere', [{ ...a, from: 'there' }, b], { selector: 'a' }, 'a'],
+    ['that of a path', [a, b], { selector: '.concordat/b' }, 'b'],
+    ['that of an address', [a, b], given('member', 'http://localhost:7'), 'b'],
+    ['that of a genesis', [a, b], given('genesis', '.concordat/b/genesis.json'), 'b'],
+    ['none for an address of neither', [a, b], given('member', 'http://127.0.0.1:8'), undefined],
+    ['of several that on the default port', [a, usual], {}, 'usual'],
+    ['of several that in the default folder', [{ name: 'local' }, usual], { main: 'folder' }, 'local'],
+    ['any of those that share the default broker', [a, b], { main: 'broker' }, 'a'],
+  ])('is %s', async (_, plans, wish, name) => {
+    for (const plan of plans) await lay(plan);
+    expect(await find(wish)).toBe(name);
+  });
+
+  it.each<[Plan[], Partial<Wish>, string | RegExp]>([
+    [[a, b], {}, '2 swarms run: choose one with --swarm a or --swarm b.'],
+    [[a, usual], { main: undefined }, '2 swarms run'],
+    [[a], { selector: 'c' }, 'there is no swarm c: choose --swarm a, or start it with `concordat up --swarm c`.'],
+    [
+      [
+        { ...a, data: 'x' },
+        { ...a, data: 'y z' },
+      ],
+      { selector: 'a' },
+      /--swarm \S+\/x or --swarm '\S+\/y z'/,
+    ],
+    [[a, b], { selector: 'a', ...given('folder', '.concordat/b') }, 'holds swarm b, not a'],
+    [[], { selector: './x' }, './x holds no swarm'],
+  ])('is not guessed (%#)', async (plans, wish, says) => {
+    for (const plan of plans) await lay(plan);
+    await expect(find(wish)).rejects.toThrow(says);
+  });
+
+  it('is whatever has the default port, before a swarm of another directory', async () => {
+    await lay({ ...a, from: 'there' });
+    expect(await find({}, true)).toBeUndefined();
+  });
+
+  it('is that of the default genesis for every file but those of the one that runs', async () => {
+    writeFileSync('old.json', (await lay({ name: 'local', state: 'stopped' })).id);
+    writeFileSync('new.json', (await lay(a)).id);
+    expect(await find({ main: 'genesis', file: 'old.json' })).toBe('local');
+    expect(await find({ main: 'genesis', file: 'new.json' })).toBe('a');
+  });
+
+  it('is not a copy of its folder, and not one that is deleted', async () => {
+    const { folder } = await lay({ ...a, state: 'killed' });
+    cpSync(folder, '.concordat/copy', { recursive: true });
+    rmSync(folder, { recursive: true });
+    expect(await knownSwarms(env)).toMatchObject([{ name: 'a', state: 'stopped', addresses: undefined }]);
+  });
+});
+
+async function member(id: string, nodeId: string, ready = true): Promise<FakeServer> {
+  const server = await FakeServer.listen({
+    'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id, node_id: nodeId } }),
+    'GET /readyz': () => ({ body: { ready, reasons: [] } }),
+  });
+  open.push(server);
+  return server;
+}
+const OTHER_ID = 'ab'.repeat(32);
+
+describe('the member that is asked', () => {
+  it('is one of the swarm that takes part, unless an option or a setting says otherwise', async () => {
+    const { url } = await member(OTHER_ID, 'stranger');
+    await lay({
+      name: 'a',
+      members: async (id) => [url, (await member(id, 'behind', false)).url, (await member(id, 'fit')).url],
+    });
+    const asked = async (setting: string, ...args: string[]): Promise<string> =>
+      (await run(['status', '--json', ...args], { ...env, CONCORDAT_URL: setting })).out;
+    expect(await asked('')).toContain('"fit"');
+    expect(await asked(url)).toContain('"stranger"');
+    expect(await asked(url, '--swarm', 'a')).toContain('"fit"');
+    expect(await asked('', '--swarm', 'a', '--server', url)).toContain('"stranger"');
+  });
+
+  it.each(['status', 'propose 1', 'log tail', 'req x', 'override level minimal', 'protect', 'ballot list'])(
+    'is nobody for `%s` after kill -9',
+    async (line) => {
+      const stranger = await member(OTHER_ID, 'stranger');
+      await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
+      const { exitCode, err } = await run(line.split(' '), env);
+      expect([exitCode, err, stranger.requests]).toEqual([EXIT.unreachable, expect.stringContaining('was killed'), []]);
+    },
+  );
+});
+
+describe('concordat down', () => {
+  it('waits for the end, and leaves the swarm of another directory alone the second time', async () => {
+    const [own, other] = [await lay({ name: 'a' }), await lay({ name: 'a', from: 'there' })];
+    expect((await run(['down', '--timeout-ms', '50'], env)).err).toContain('has not stopped within 0.05 s');
+    await aborted(own.control?.stopping ?? AbortSignal.abort());
+    removeAddresses(own.folder);
+    await own.control?.close();
+    for (const args of [[], ['--swarm', 'a']])
+      expect((await run(['down', ...args], env)).out).toContain('Swarm a does not run');
+    expect(other.control?.stopping.aborted).toBe(false);
+  });
+
+  it('clears a stale file, and signals nobody', async () => {
+    const stranger = await member(OTHER_ID, 'stranger');
+    const { folder } = await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
+    const kill = jest.spyOn(process, 'kill').mockReturnValue(true);
+    const { exitCode } = await run(['down'], env);
+    expect([exitCode, kill.mock.calls, existsSync(join(folder, 'addresses.json'))]).toEqual([EXIT.done, [], false]);
+    kill.mockRestore();
+  });
+
+  it('fails while a member of a killed swarm is left', async () => {
+    await lay({ name: 'a', state: 'killed', members: async (id) => [(await member(id, 'left')).url] });
+    const { exitCode, err } = await run(['down', '--timeout-ms', '1'], env);
+    expect([exitCode, err]).toEqual([EXIT.no, expect.stringContaining('still listens on port')]);
+  });
+});

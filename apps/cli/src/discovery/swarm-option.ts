@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { meantText } from '@concordat/service/given';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Session, tokenOf } from '../session';
+import { selectorOf } from './choose-swarm';
+import { findSwarm, type Wish } from './find-swarm';
+import { knownSwarms } from './known-swarms';
+import { DEFAULTS, type Part, PartOption, PARTS, SWARMS_FOLDER } from './parts';
+import { Target } from './target';
+
+/** `--swarm`, of commands that act on a swarm which exists. */
+export const swarmOption = (): Option =>
+  new Option(
+    '--swarm <name>',
+    'a local swarm, by its name or the path of its folder (default: the one that runs)',
+  ).argParser((text) => {
+    if (text === '') throw new InvalidArgumentError('It must be a name, or the path of a folder.');
+    return text;
+  });
+
+const textOf = (command: Command, name: string): string | undefined =>
+  command.getOptionValue(name) as string | undefined;
+
+/** The file that a command checks against the genesis, for which it needs no service. */
+const checkedFile = (command: Command): string | undefined =>
+  ['verify', 'import'].includes(command.name())
+    ? (command.processedArgs[0] as string | undefined)
+    : textOf(command, 'file');
+
+function wishOf(command: Command, options: readonly PartOption[], session: Session): Wish {
+  const given = new Map<Part, string>();
+  let selector = textOf(command, 'swarm');
+  for (const option of options) {
+    // A flag wins over the environment, and `--swarm` is one.
+    const set =
+      option.setting === undefined || selector !== undefined ? '' : meantText(session.env[option.setting] ?? '');
+    const value = textOf(command, option.attributeName()) ?? (set || undefined);
+    if (value !== undefined) given.set(option.part, value);
+  }
+  // `protect --swarm-id` also names a folder whose members were started by hand, at the default addresses.
+  const id = textOf(command, 'swarmId');
+  if (id !== undefined && selector === undefined && !given.has('folder')) {
+    if (existsSync(join(SWARMS_FOLDER, id))) given.set('folder', join(SWARMS_FOLDER, id));
+    else selector = id;
+  }
+  const file = checkedFile(command);
+  return { selector, given, file, main: file === undefined ? options[0]?.part : 'genesis' };
+}
+
+function nearPath(folder: string): string {
+  const near = relative('.', folder);
+  return near === '' || near.startsWith('..') ? folder : near;
+}
+
+/** Fills in the paths that a command was not given, and tells the session where the rest listens. */
+async function aim(command: Command, options: readonly PartOption[], session: Session): Promise<void> {
+  const wish = wishOf(command, options, session);
+  const known = await knownSwarms(session.env);
+  const swarm = await findSwarm(wish, known);
+  const isNamed = wish.selector !== undefined;
+  const server = textOf(command, 'server');
+  session.target = new Target({
+    swarm,
+    known,
+    isNamed,
+    again: [
+      ...(swarm !== undefined && (isNamed || swarm.state === 'running') ? ['--swarm', selectorOf(swarm)] : []),
+      ...(server === undefined ? [] : ['--server', server]),
+    ],
+  });
+  const folder = swarm === undefined ? DEFAULTS.folder : nearPath(swarm.folder);
+  for (const { part } of options) {
+    const given = wish.given.get(part);
+    if (part === 'folder') command.setOptionValue('data', given ?? folder);
+    if (part === 'genesis') command.setOptionValue('genesis', given ?? join(folder, 'genesis.json'));
+    if (part === 'member' && given === undefined && swarm?.state === 'running')
+      await session.target.chooseMember(tokenOf(session));
+  }
+}
+
+/** Has every command with a PartOption, from this one down, take `--swarm` or find the swarm that runs. */
+export function takeSwarm(command: Command, session: Session): void {
+  const options = command.options
+    .filter((option) => option instanceof PartOption)
+    .sort((a, b) => PARTS.indexOf(a.part) - PARTS.indexOf(b.part));
+  if (options.length > 0) command.addOption(swarmOption()).hook('preAction', () => aim(command, options, session));
+  for (const below of command.commands) takeSwarm(below, session);
+}

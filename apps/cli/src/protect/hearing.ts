@@ -1,0 +1,36 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { askMembers } from '@concordat/client';
+import { nativeHash } from '@concordat/crypto';
+import { connectBus } from '@concordat/nats';
+import { type Genesis, swarmId } from '@concordat/protocol';
+import { z } from 'zod';
+import { CliError, EXIT } from '../errors';
+import { useBroker, withoutSecrets } from '../swarm/broker';
+
+const PATIENCE_MS = 5_000;
+const STEP_MS = 200;
+
+/** Guards that hear nobody see no threat, which must not pass for a secure swarm. */
+export const nobodyHeard = ({ swarm }: Genesis, where: string): CliError =>
+  new CliError(
+    EXIT.unreachable,
+    'NO_MEMBER_HEARD',
+    `no member of swarm ${swarm} is heard ${where}, so nothing can be said of its security: see that it runs, and name it with --swarm or its broker with --nats.`,
+  );
+
+/** Rejects with a CliError unless a member of this very swarm answers on a broker: another one can have the same name. */
+export async function hearMember(genesis: Genesis, url: string, patienceMs = PATIENCE_MS): Promise<void> {
+  await useBroker(url);
+  const bus = await connectBus({ url, name: 'concordat-protect' });
+  const ours = z.object({ swarm_id: z.literal(swarmId(nativeHash, genesis)) });
+  const ask = askMembers(bus, genesis.swarm);
+  const deadlineMs = performance.now() + patienceMs;
+  try {
+    while (!ours.safeParse(await ask('cluster.status', {}, { timeoutMs: 1_000 }).catch(() => undefined)).success) {
+      if (performance.now() >= deadlineMs) throw nobodyHeard(genesis, `on ${withoutSecrets(url)}`);
+      await pause(STEP_MS);
+    }
+  } finally {
+    await bus.close();
+  }
+}

@@ -1,0 +1,122 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { CLI } from './testing/command-line';
+import { freePort } from './testing/free-port';
+import { natsServerBinary } from './testing/swarm';
+import { until } from './testing/until';
+
+const START_MS = 60_000;
+
+describe('local swarms, for a user who names no address', () => {
+  const home = mkdtempSync(join(tmpdir(), 'concordat-named-'));
+  const [project, other] = [join(home, 'mein Büro'), join(home, 'other')];
+  // Too long for the name of a socket.
+  const moved = join(home, `Jörg's ${'x'.repeat(100)}`);
+  const env = {
+    HOME: home,
+    TMPDIR: home,
+    PATH: [home, process.env['PATH']].join(delimiter),
+    NATS_SERVER_BIN: natsServerBinary(),
+  };
+  const children: ChildProcess[] = [];
+
+  const shell = (line: string, cwd = project): Promise<{ code: unknown; said: string }> =>
+    new Promise((done) =>
+      execFile('sh', ['-c', line], { cwd, env }, (error, out, err) =>
+        done({ code: error?.code ?? 0, said: out + err }),
+      ),
+    );
+  const expectLine = async (line: string, code: number, says: string, cwd?: string): Promise<void> =>
+    expect(await shell(line, cwd)).toEqual({ code, said: expect.stringContaining(says) as string });
+
+  async function up(cwd: string, ...args: string[]): Promise<{ child: ChildProcess; said: string; nats: string }> {
+    const natsPort = await freePort();
+    const ports = [
+      '--port',
+      randomInt(15_000, 30_000),
+      '--nats-port',
+      natsPort,
+      '--guards-port',
+      randomInt(10_000, 15_000),
+    ];
+    const child = spawn(process.execPath, [CLI, 'up', '--nodes', '1', ...ports.map(String), ...args], { cwd, env });
+    children.push(child);
+    let said = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (text: string) => (said += text));
+    await until('up is ready, or ends', START_MS, () =>
+      Promise.resolve(/Stop it from|^concordat: /m.exec(said) ?? undefined),
+    );
+    if (/port \d+ is in use/.test(said)) return up(cwd, ...args);
+    expect(said).toContain('is up');
+    return { child, said, nats: `nats://127.0.0.1:${natsPort}` };
+  }
+
+  let first: Awaited<ReturnType<typeof up>>;
+  beforeAll(async () => {
+    for (const folder of [project, other]) mkdirSync(folder);
+    writeFileSync(join(home, 'concordat'), `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
+    first = await up(project, '--swarm', 'blue');
+  });
+  afterAll(async () => {
+    for (const child of children) child.kill();
+    await until('all have ended', START_MS, () =>
+      Promise.resolve(children.every((child) => (child.exitCode ?? child.signalCode) !== null) || undefined),
+    );
+    rmSync(home, { recursive: true, force: true });
+  });
+
+  it('are found with their members, broker, genesis and guards', async () => {
+    const addresses: unknown = JSON.parse(readFileSync(join(project, '.concordat/blue/addresses.json'), 'utf8'));
+    expect(addresses).toMatchObject({ swarm: 'blue', ready: true, nats_url: first.nats });
+    await expectLine(
+      'concordat propose before-the-move --wait --cert d.json && concordat verify d.json',
+      0,
+      'certificate holds',
+    );
+    await expectLine('concordat req bft.blue.api.cluster.status', 0, 'swarm_id', home);
+    await expectLine('concordat protect --monitor-duration 1', 0, 'Threat level');
+    await until(
+      'the logger answers',
+      START_MS,
+      async () => (await shell('concordat log tail')).code === 0 || undefined,
+    );
+  });
+
+  it('are not taken for another of the same name, alive or killed', async () => {
+    const twin = await up(other, '--swarm', 'blue', '--no-guards');
+    await Promise.all([
+      expectLine('concordat down', 2, '2 swarms run', home),
+      expectLine(
+        `concordat protect --swarm blue --nats ${twin.nats} --monitor-duration 1`,
+        3,
+        'no member of swarm blue is heard',
+      ),
+    ]);
+    twin.child.kill('SIGKILL');
+    await expectLine('concordat status', 3, 'was killed', other);
+    await expectLine('concordat down', 0, 'does not run', other);
+    expect(first.child.exitCode).toBeNull();
+  });
+
+  it('are stopped whole by down, which may be said twice', async () => {
+    const pids = [...first.said.matchAll(/http:\/\/[\d.]+:\d+[ │|]+(\d+)/g)].map(([, pid]) => Number(pid));
+    expect(pids).toHaveLength(5);
+    await expectLine('concordat down', 0, 'is stopped');
+    for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+    expect(existsSync(join(project, '.concordat/blue/addresses.json'))).toBe(false);
+    await expectLine('concordat down && concordat verify d.json', 0, 'certificate holds');
+    expect(first.child.exitCode).toBe(0);
+  });
+
+  it('go on in the place that they are moved to, and print lines that can be pasted', async () => {
+    renameSync(join(project, '.concordat/blue'), moved);
+    const { said } = await up(project, '--data', moved, '--no-guards');
+    await expectLine('concordat history --swarm blue --json', 0, 'before-the-move');
+    await expectLine(/concordat propose .*/.exec(said)?.[0] ?? '', 0, 'decided');
+    await expectLine(/concordat down .*/.exec(said)?.[0] ?? '', 0, 'is stopped', home);
+  });
+});
