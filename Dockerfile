@@ -1,17 +1,13 @@
-# One image for each app: docker build --build-arg APP=consensus-node --tag concordat/consensus-node .
+# One image for each app: docker build --build-arg APP=consensus-node --tag REGISTRY/consensus-node:VERSION .
 # APP: consensus-node, security-monitor, validator, memory-logger, orchestrator, or cli.
 ARG NODE_IMAGE=node:22.24.0-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /source
 COPY package.json package-lock.json ./
-COPY apps/cli/package.json apps/cli/
-COPY apps/cli/bin apps/cli/bin
 RUN npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error
 COPY . .
-RUN node scripts/build.mjs \
-  && node scripts/pack.mjs /packed \
-  && npm sbom --sbom-format=cyclonedx --omit=dev --package-lock-only > /packed/sbom.cdx.json
+RUN node scripts/build.mjs && node scripts/image-files.mjs /packed
 
 FROM ${NODE_IMAGE}
 ARG APP=consensus-node
@@ -24,7 +20,7 @@ LABEL org.opencontainers.image.title="concordat ${APP}" \
   org.opencontainers.image.revision="${REVISION}"
 RUN install -d -o 10001 -g 10001 -m 0700 /swarm /data
 COPY --from=build /packed/${APP} /concordat
-COPY --from=build /packed/sbom.cdx.json /source/LICENSE /concordat/
+COPY --from=build /source/dist/sbom.cdx.json /source/dist/THIRD-PARTY-LICENSES.txt /source/LICENSE /concordat/
 COPY scripts/healthcheck.mjs scripts/given.mjs /concordat/
 # MALLOC_*: without them glibc keeps what a burst of messages needed.
 ENV NODE_ENV=production \

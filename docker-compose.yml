@@ -15,6 +15,7 @@ x-hardened: &hardened
   security_opt: [no-new-privileges:true]
   logging: { driver: json-file, options: { max-size: 10m, max-file: '3' } }
 
+# Concordat's images are built here, never pulled. `npm run generate` writes their default registry and version from package.json.
 x-build: &build
   context: .
   args: &build-args
@@ -42,7 +43,8 @@ x-environment: &environment
 
 x-member: &member
   <<: *service
-  image: ${MEMBER_IMAGE:-concordat/consensus-node}
+  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.2.0}
+  pull_policy: never
   build: { <<: *build, args: { <<: *build-args, APP: consensus-node } }
 
 x-member-environment: &member-environment
@@ -67,7 +69,8 @@ x-nats: &nats
 services:
   # Makes keys, certificates and permissions once. Later it finds all there, and changes nothing.
   provision:
-    image: ${CLI_IMAGE:-concordat/cli}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.2.0}
+    pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     # New volumes belong to root: what is made in them is handed over to those who use it.
     user: 0:0
@@ -148,7 +151,8 @@ services:
 
   orchestrator:
     <<: *service
-    image: ${ORCHESTRATOR_IMAGE:-concordat/orchestrator}
+    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.2.0}
+    pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: orchestrator } }
     environment:
       <<: *environment
@@ -159,21 +163,24 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8100:8100']
   security-monitor:
     <<: *service
-    image: ${SECURITY_MONITOR_IMAGE:-concordat/security-monitor}
+    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.2.0}
+    pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: security-monitor } }
     environment: { <<: *environment, HTTP_PORT: 8101, PROTECTION_LEVEL: '${PROTECTION_LEVEL:-standard}' }
     volumes: [security-monitor:/swarm]
     ports: ['${ADDRESS:-127.0.0.1}:8101:8101']
   validator:
     <<: *service
-    image: ${VALIDATOR_IMAGE:-concordat/validator}
+    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.2.0}
+    pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: validator } }
     environment: { <<: *environment, HTTP_PORT: 8102, NODE_ID: validator }
     volumes: [validator:/swarm]
     ports: ['${ADDRESS:-127.0.0.1}:8102:8102']
   memory-logger:
     <<: *service
-    image: ${MEMORY_LOGGER_IMAGE:-concordat/memory-logger}
+    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.2.0}
+    pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: memory-logger } }
     environment: { <<: *environment, HTTP_PORT: 8103 }
     volumes: [memory-logger:/swarm]
@@ -182,7 +189,9 @@ services:
   # `docker compose run --rm concordat req bft.local.api.propose '{"value":1}'`
   concordat:
     <<: *service
-    image: ${CLI_IMAGE:-concordat/cli}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.2.0}
+    pull_policy: never
+    build: { <<: *build, args: { <<: *build-args, APP: cli } }
     profiles: [tools]
     depends_on: []
     restart: 'no'

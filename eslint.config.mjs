@@ -78,7 +78,9 @@ function boundaryRule({ specs }) {
     onlyDependOnLibsWithTags: may.map((target) => `type:${target}`),
     ...(packages && !specs ? { allowedExternalImports: packages } : {}),
   }));
-  return ['error', { depConstraints: [...depConstraints, ...JUDGES], allow: [], enforceBuildableLibDependency: false }];
+  // The root's package.json holds the version, and belongs to no project.
+  const allow = ['../../../package.json'];
+  return ['error', { depConstraints: [...depConstraints, ...JUDGES], allow, enforceBuildableLibDependency: false }];
 }
 
 /** The folders of a member, from the ground up: each imports from lower floors only, and a folder that is not named here from none. */

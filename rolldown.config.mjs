@@ -18,6 +18,8 @@ export const BUNDLES = {
 
 /** Packages with native binaries: they find their own files next to themselves, so they stay in node_modules. */
 export const NATIVE = ['@chainsafe/blst', 'sodium-native', 'classic-level'];
+/** Those that make the client faster. It works without them. */
+export const CLIENT_NATIVE = ['@chainsafe/blst', 'sodium-native'];
 
 /** Packages that Nest and ws ask for when they are used in ways we don't, or to be faster: absent here, and they cope. */
 const OPTIONAL = [

@@ -1,19 +1,18 @@
-// node scripts/dependencies.mjs: docs/dependencies.md, as package-lock.json has it. With --write it is written there.
-import { readFileSync, writeFileSync } from 'node:fs';
+// node scripts/dependencies.mjs: docs/dependencies.md, from the SBOMs of the last build. With --write it is written there.
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './ensure.mjs';
+import { MANIFEST, readJson } from './packages/manifest.mjs';
+import { SBOM } from './packages/third-party.mjs';
 
-const FOLDER = 'node_modules/';
-const readJson = (name) => JSON.parse(readFileSync(join(ROOT, name), 'utf8'));
-const { packages } = readJson('package-lock.json');
-const { dependencies } = readJson('package.json');
+const components = ['dist', 'dist/client'].flatMap((folder) => readJson(join(folder, SBOM)).components);
+const dependencies = { ...MANIFEST.dependencies, ...MANIFEST.devDependencies };
 
 /** Of several copies of a package only their versions differ, as a rule. */
 const shipped = new Map();
-for (const [path, { version, license, dev, link }] of Object.entries(packages)) {
-  if (!path.startsWith(FOLDER) || dev || link) continue;
-  const name = path.slice(path.lastIndexOf(FOLDER) + FOLDER.length);
-  const row = shipped.get(`${name} ${license}`) ?? { name, license: license ?? 'none named', versions: new Set() };
+for (const { name, version, licenses } of components) {
+  const license = licenses[0].expression;
+  const row = shipped.get(`${name} ${license}`) ?? { name, license, versions: new Set() };
   shipped.set(`${name} ${license}`, { ...row, versions: row.versions.add(version) });
 }
 
@@ -22,7 +21,7 @@ const nameOf = ({ name }) => (name in dependencies ? `**${name}**` : name);
 const text = `# What is shipped
 
 Packages that the bundles are made of, or that lie beside them, with the versions that \`package-lock.json\` pins. Those in bold are ours to choose; the others come with them. No package needs an install script
-(\`.npmrc\`). An image has the same list as \`/concordat/sbom.cdx.json\` (CycloneDX). Made by \`node scripts/dependencies.mjs --write\`.
+(\`.npmrc\`). Each npm package and image carries its list as \`sbom.cdx.json\` (CycloneDX), and the licence texts as \`THIRD-PARTY-LICENSES.txt\`. Made by \`npm run build && node scripts/dependencies.mjs --write\`.
 
 ${[
   ['package', 'version', 'licence'],

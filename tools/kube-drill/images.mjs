@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, sourceHash } from '../../scripts/ensure.mjs';
+import { REGISTRY } from '../../scripts/packages/manifest.mjs';
 import { image, makeBaseImages } from '../compose-drill/base-images.mjs';
 import { run } from '../compose-drill/commands.mjs';
 import { openEngine } from '../compose-drill/engine.mjs';
@@ -12,7 +13,7 @@ const TAG = 'drill';
 /** What every pod's network is kept by. */
 export const PAUSE = 'concordat-drill/pause:latest';
 /** Values of the chart that name the images. */
-export const IMAGE_VALUES = { image: { tag: TAG }, nats: { image: 'concordat-drill/nats-server:latest' } };
+export const IMAGE_VALUES = { image: { registry: REGISTRY, tag: TAG }, nats: { image: 'concordat-drill/nats-server:latest' } };
 
 /**
  * Builds the images of these sources with the Dockerfile, once, and those around them. Resolves with the path of an archive of all.
@@ -32,10 +33,10 @@ export async function ensureImages(folder) {
     const { NODE_IMAGE } = await makeBaseImages(engine.env);
     await image(engine.env, 'pause', ['ENTRYPOINT ["/bin/busybox", "sleep", "infinity"]']);
     for (const app of APPS) {
-      const args = [`--build-arg=NODE_IMAGE=${NODE_IMAGE}`, `--build-arg=APP=${app}`, `--tag=concordat/${app}:${TAG}`];
+      const args = [`--build-arg=NODE_IMAGE=${NODE_IMAGE}`, `--build-arg=APP=${app}`, `--tag=${REGISTRY}/${app}:${TAG}`];
       await docker('build', '--network=host', ...args, ROOT);
     }
-    const names = [...APPS.map((app) => `concordat/${app}:${TAG}`), IMAGE_VALUES.nats.image, PAUSE];
+    const names = [...APPS.map((app) => `${REGISTRY}/${app}:${TAG}`), IMAGE_VALUES.nats.image, PAUSE];
     await docker('save', '--output', `${archive}.half`, ...names);
     for (const name of readdirSync(folder))
       if (name.startsWith('images-') && name.endsWith('.tar')) rmSync(join(folder, name));

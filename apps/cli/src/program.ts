@@ -1,3 +1,4 @@
+import { VERSION } from '@concordat/api';
 import { Command, CommanderError } from 'commander';
 import { registerAppoint } from './commands/appoint';
 import { registerAttack } from './commands/attack';
@@ -94,6 +95,7 @@ export async function runCli(
 export function createProgram(session: Session, commands: readonly Register[] = COMMANDS): Command {
   const program = new Command('concordat')
     .description('Byzantine-fault-tolerant consensus over NATS')
+    .version(session.output.json ? JSON.stringify({ version: VERSION }) : VERSION, '--version', 'print the version')
     .option('--json', 'answer for machines: JSON on standard output, errors as JSON on standard error')
     .configureHelp({ showGlobalOptions: true })
     .addHelpText(

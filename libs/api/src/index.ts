@@ -21,3 +21,4 @@ export {
   type ServedBy,
   verbsOf,
 } from './table';
+export { VERSION } from './version';

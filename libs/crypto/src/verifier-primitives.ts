@@ -1,5 +1,7 @@
 import type { SignatureScheme } from '@concordat/protocol';
 import { verifyAggregateByKeys } from './bls/aggregates';
+import { hasBlst } from './bls/point';
+import { verifyPortableAggregate } from './bls/portable';
 import { nativeHash } from './hash';
 import { signatureSuite, type SignatureSuite } from './signature-suite';
 
@@ -16,6 +18,7 @@ export function verifierPrimitives(scheme: SignatureScheme): NativePrimitives {
   return {
     hash: nativeHash,
     verifySignature: (publicKey, message, signature) => suite.verify(publicKey, message, signature),
-    verifyAggregate: verifyAggregateByKeys,
+    // A client may be installed without its optional native packages.
+    verifyAggregate: (keys, message, signature) => (hasBlst() ? verifyAggregateByKeys : verifyPortableAggregate)(keys, message, signature),
   };
 }

@@ -3,6 +3,7 @@ import { ERRORS } from '../errors';
 import { httpParts } from '../http-parts';
 import { type Service } from '../operation';
 import { type NamedOperation, operationsOf } from '../table';
+import { VERSION } from '../version';
 
 /** A schema as JSON has it. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
@@ -176,7 +177,7 @@ export function openApiDocument(service: Service, served = operationsOf(service)
     openapi: '3.1.1',
     info: {
       title: service === 'member' ? 'A member of a Concordat swarm' : `concordat-${service}`,
-      version: '1',
+      version: VERSION,
       description:
         'What can be asked of it over HTTP. Errors have one form: a code for machines, a message for people.',
     },

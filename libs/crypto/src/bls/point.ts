@@ -22,6 +22,18 @@ export function blst(): typeof Blst {
   return loaded;
 }
 
+let isLoadable: boolean | undefined;
+
+/** Whether `blst()` succeeds. Remembered, since Node.js searches the disk again for each module that it did not find. */
+export function hasBlst(): boolean {
+  try {
+    isLoadable ??= Boolean(blst());
+  } catch {
+    isLoadable = false;
+  }
+  return isLoadable;
+}
+
 const FAULTS = new Map<unknown, { readonly code: BlsRefusalCode; readonly what: string }>([
   ['BLST_BAD_ENCODING', { code: 'malformed', what: 'is no canonical compressed point' }],
   ['BLST_POINT_NOT_ON_CURVE', { code: 'not_on_curve', what: 'is not on the curve' }],

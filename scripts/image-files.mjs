@@ -1,4 +1,4 @@
-// node scripts/pack.mjs DIR: each app as an image carries it, in DIR/<app>: its bundle in app/, the packages that no bundle can
+// node scripts/image-files.mjs DIR: each app as an image carries it, in DIR/<app>: its bundle in app/, the packages that no bundle can
 // hold in node_modules/, and the live page in dashboard/. `npm run build` comes first.
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
@@ -39,7 +39,7 @@ function isNeeded(path) {
 }
 
 const [target] = process.argv.slice(2);
-if (target === undefined) throw new Error('usage: node scripts/pack.mjs DIR');
+if (target === undefined) throw new Error('usage: node scripts/image-files.mjs DIR');
 for (const path of Object.keys(BUNDLES)) {
   const built = join(ROOT, 'dist', path);
   const packed = join(target, basename(path));

@@ -1,0 +1,74 @@
+// The types of calls are inferred from zod schemas. Here the compiler evaluates them to plain ones, so that the client's users need no zod.
+import ts from 'typescript';
+
+/** A module beside `libs/api/src/index.ts`, which exists only for the compiler: each of its types is evaluated. */
+export const PROBE = `
+import type * as api from './index';
+export type ApiVerb = api.ApiVerb;
+export type CallName = api.CallName;
+export type ErrorCode = api.ErrorCode;
+export type Requests = { [N in api.CallName]: api.RequestOf<N> };
+export type Answers = { [N in api.CallName]: api.AnswerOf<N> };
+`;
+
+const LOOKUPS = `
+type OperationName = CallName;
+/** What a caller gives. */
+export type RequestOf<N extends CallName> = Requests[N];
+/** What a caller gets. */
+export type AnswerOf<N extends CallName> = Answers[N];
+`;
+
+/**
+ * A type written out, without a name of ours or of zod. Throws for one that JSON cannot hold, or that holds itself.
+ *
+ * @param {ts.TypeChecker} checker
+ * @param {ts.Type} type
+ * @param {readonly ts.Type[]} outer the types that it stands in
+ */
+function plain(checker, type, outer = []) {
+  if (outer.includes(type) || type.getCallSignatures().length > 0 || type.flags & ts.TypeFlags.Any)
+    throw new Error(`a call has a type that cannot be written out: ${checker.typeToString(type)}`);
+  const inner = (part) => plain(checker, part, [...outer, type]);
+  if (type.isUnion()) return `(${[...new Set(type.types.map(inner))].join(' | ').replace('false | true', 'boolean')})`;
+  if (type.isIntersection()) {
+    // A branded number or string is a plain one in JSON.
+    const branded = type.types.find(({ flags }) => flags & (ts.TypeFlags.NumberLike | ts.TypeFlags.StringLike));
+    return branded ? inner(branded) : `(${type.types.map(inner).join(' & ')})`;
+  }
+  if (!(type.flags & ts.TypeFlags.Object)) return checker.typeToString(type);
+  if (type.symbol?.name === 'Uint8Array') return 'Uint8Array';
+  if (checker.isArrayType(type)) return `(readonly ${inner(checker.getTypeArguments(type)[0])}[])`;
+  if (checker.isTupleType(type)) {
+    const element = (part, index) => {
+      const flags = type.target.elementFlags[index];
+      if (flags & ts.ElementFlags.Rest) return `...${inner(part)}[]`;
+      return `${inner(part)}${flags & ts.ElementFlags.Optional ? '?' : ''}`;
+    };
+    return `(readonly [${checker.getTypeArguments(type).map(element).join(', ')}])`;
+  }
+  const fields = type.getProperties().map((field) => {
+    const mark = field.flags & ts.SymbolFlags.Optional ? '?' : '';
+    return `readonly ${JSON.stringify(field.name)}${mark}: ${inner(checker.getTypeOfSymbol(field))};`;
+  });
+  const indexes = checker
+    .getIndexInfosOfType(type)
+    .map((index) => `readonly [key: ${inner(index.keyType)}]: ${inner(index.type)};`);
+  return `{ ${[...fields, ...indexes].join(' ')} }`;
+}
+
+/**
+ * Declarations that stand in for `@concordat/api`.
+ *
+ * @param {ts.Program} program
+ * @param {{ api: string, probe: string }} files the paths of that library's index, and of PROBE
+ */
+export function callTypes(program, { api, probe }) {
+  const checker = program.getTypeChecker();
+  const exportsOf = (file) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)));
+  const evaluated = exportsOf(probe).map(
+    (symbol) => `export type ${symbol.name} = ${plain(checker, checker.getDeclaredTypeOfSymbol(symbol))};`,
+  );
+  const callArguments = checker.getAliasedSymbol(exportsOf(api).find(({ name }) => name === 'CallArguments'));
+  return [...evaluated, LOOKUPS, callArguments.declarations[0].getFullText()].join('\n');
+}

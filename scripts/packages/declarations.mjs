@@ -1,0 +1,103 @@
+// The client's types as one file for each entry, which imports nothing: only the declarations that its exports lead to.
+import { join } from 'node:path';
+import { format } from 'prettier';
+import ts from 'typescript';
+import { ROOT } from '../ensure.mjs';
+import { callTypes, PROBE } from './call-types.mjs';
+import { readJson } from './manifest.mjs';
+
+const absolute = (path) => join(ROOT, path).replaceAll('\\', '/');
+const CALLS = { api: absolute('libs/api/src/index.ts'), probe: absolute('libs/api/src/probe.ts') };
+const isOurs = (file) => file.startsWith(absolute('libs/'));
+
+/** A program that reads a file from `textOf` where that gives something, and else from the disk. */
+function programOf(files, types, textOf) {
+  const { options: base } = ts.parseJsonConfigFileContent({ ...readJson('tsconfig.base.json'), files }, ts.sys, ROOT);
+  const options = { ...base, types, noEmit: false, declaration: true, emitDeclarationOnly: true };
+  const host = ts.createCompilerHost(options, true);
+  host.getCurrentDirectory = () => ROOT;
+  host.readFile = (file) => textOf(file) ?? ts.sys.readFile(file);
+  return ts.createProgram(files, options, host);
+}
+
+/** What `tsc --declaration` makes of one file. */
+function emitted(program, file) {
+  let text;
+  const { diagnostics } = program.emit(program.getSourceFile(file), (_, written) => (text = written), undefined, true);
+  if (diagnostics.length > 0) throw new Error(ts.formatDiagnostics(diagnostics, ts.createCompilerHost({})));
+  return text;
+}
+
+/** The statement at the top of a file that a declaration makes up; undefined for a field, a parameter and the like. */
+function statementOf(declaration) {
+  const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
+  return statement.parent && ts.isSourceFile(statement.parent) ? statement : undefined;
+}
+
+/** Copies what an entry's exports lead to into one scope. Throws where they lead into another package. */
+function flatten(program, entry) {
+  const checker = program.getTypeChecker();
+  const resolved = (symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol);
+  /** @type {Map<ts.Symbol, string>} Grows while it is walked. */
+  const names = new Map();
+
+  function nameOf(symbol) {
+    if (!names.has(symbol)) {
+      const namesakes = [...names.keys()].filter(({ name }) => name === symbol.name).length;
+      names.set(symbol, namesakes === 0 ? symbol.name : `${symbol.name}$${namesakes}`);
+    }
+    return names.get(symbol);
+  }
+
+  function renamed(identifier) {
+    const found = checker.getSymbolAtLocation(identifier);
+    const symbol = found && resolved(found);
+    const [declaration] = symbol?.declarations ?? [];
+    if (declaration && isOurs(declaration.getSourceFile().fileName))
+      return statementOf(declaration) ? nameOf(symbol) : identifier.text;
+    if (symbol === found && !ts.isImportTypeNode(identifier.parent)) return identifier.text;
+    throw new Error(`the client's types need ${identifier.text} of another package, in ${identifier.getSourceFile().fileName}`);
+  }
+
+  /** The text of a node and of the comments before it. */
+  function copy(node) {
+    const { text } = node.getSourceFile();
+    const comments = text.slice(node.pos, node.getStart());
+    if (node.kind === ts.SyntaxKind.ExportKeyword) return comments;
+    if (ts.isIdentifier(node)) return comments + renamed(node);
+    if (ts.isImportTypeNode(node))
+      return comments + renamed(node.qualifier) + (node.typeArguments ? `<${node.typeArguments.map(copy).join()}>` : '');
+    let [copied, position] = ['', node.pos];
+    node.forEachChild((child) => {
+      copied += text.slice(position, child.pos) + copy(child);
+      position = child.end;
+    });
+    return copied + text.slice(position, node.end);
+  }
+
+  const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry))).map((symbol) => {
+    const name = nameOf(resolved(symbol));
+    const kind = symbol.declarations.some(ts.isTypeOnlyExportDeclaration) ? 'type ' : '';
+    return `${kind}${name === symbol.name ? name : `${name} as ${symbol.name}`}`;
+  });
+  const statements = [];
+  for (const { declarations } of names.keys()) statements.push(...declarations.map(statementOf).map(copy));
+  return `${statements.join('\n')}\n\nexport { ${exported.join(', ')} };\n`;
+}
+
+/**
+ * The text of a declaration file for each entry.
+ *
+ * @param {readonly string[]} paths of source files, from the root
+ * @returns {Promise<string[]>}
+ */
+export function declarationsOf(paths) {
+  const entries = paths.map(absolute);
+  const sources = programOf([...entries, CALLS.probe], ['node'], (file) => (file === CALLS.probe ? PROBE : undefined));
+  const declared = programOf(entries, [], (file) => {
+    if (file === CALLS.api) return callTypes(sources, CALLS);
+    return isOurs(file) && file.endsWith('.ts') ? emitted(sources, file) : undefined;
+  });
+  const style = { parser: 'typescript', printWidth: 120, singleQuote: true };
+  return Promise.all(entries.map((entry) => format(flatten(declared, entry), style)));
+}

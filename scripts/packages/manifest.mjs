@@ -1,0 +1,23 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { ROOT } from '../ensure.mjs';
+
+/** A file's text, by its path from the root. */
+export const readText = (path) => readFileSync(resolve(ROOT, path), 'utf8');
+export const readJson = (path) => JSON.parse(readText(path));
+
+/** The root's package.json: the one place of the version, and of the default image registry. */
+export const MANIFEST = readJson('package.json');
+export const VERSION = MANIFEST.version;
+export const REGISTRY = MANIFEST.config.imageRegistry;
+
+/** Where `npm run pack` puts its files, from the root. */
+export const PACKED = 'dist/packages';
+export const ARCHIVES = {
+  command: `concordat-${VERSION}.tgz`,
+  client: `concordat-client-${VERSION}.tgz`,
+  wheel: `concordat_client-${VERSION}-py3-none-any.whl`,
+  sdist: `concordat_client-${VERSION}.tar.gz`,
+  chart: `concordat-chart-${VERSION}.tgz`,
+  compose: `concordat-compose-${VERSION}.tgz`,
+};

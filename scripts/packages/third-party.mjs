@@ -1,0 +1,121 @@
+// What a package carries of other people's code. The bundler says which: bundled packages are devDependencies, so that npm cannot tell
+// them from the tools of the build.
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../ensure.mjs';
+import { MANIFEST, readJson, readText, VERSION } from './manifest.mjs';
+
+export const SBOM = 'sbom.cdx.json';
+export const LICENSES = 'THIRD-PARTY-LICENSES.txt';
+
+const MODULES = 'node_modules/';
+const { packages: LOCKED } = readJson('package-lock.json');
+
+/** The key in package-lock.json of the package that a file lies in; undefined for our own files. */
+function packageOf(file) {
+  const path = file.replaceAll('\\', '/').replace(ROOT.replaceAll('\\', '/'), '');
+  return /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path)?.[0].slice(0, -1);
+}
+
+/** Packages of which some code is left in these chunks. */
+const bundledIn = (chunks) =>
+  chunks
+    .flatMap(({ modules }) => Object.entries(modules))
+    .flatMap(([file, { renderedLength }]) => (renderedLength > 0 ? (packageOf(file) ?? []) : []));
+
+/** These packages and all that they need, on any platform. */
+function closure(names, from = '', found = new Set()) {
+  for (const name of names) {
+    let base = from;
+    while (base !== '' && !(`${base}${MODULES}${name}` in LOCKED)) base = base.slice(0, base.lastIndexOf(MODULES));
+    const key = `${base}${MODULES}${name}`;
+    if (found.has(key) || !(key in LOCKED)) continue;
+    const { dependencies, optionalDependencies } = LOCKED[key];
+    closure(Object.keys({ ...dependencies, ...optionalDependencies }), `${key}/`, found.add(key));
+  }
+  return found;
+}
+
+const purlOf = (name, version) => `pkg:npm/${name.replace('@', '%40')}@${version}`;
+
+function describe(key, isBundled) {
+  if (!(key in LOCKED)) throw new Error(`${key} is bundled, but not in package-lock.json`);
+  const { name = key.slice(key.lastIndexOf(MODULES) + MODULES.length), version, license, integrity } = LOCKED[key];
+  if (license === undefined) throw new Error(`${key} is shipped, but names no licence`);
+  return { key, name, version, license, integrity, isBundled, purl: purlOf(name, version) };
+}
+
+function component({ name, version, license, integrity, isBundled }) {
+  const purl = purlOf(name, version);
+  const sha512 = /sha512-(\S+)/.exec(integrity ?? '')?.[1];
+  return {
+    type: 'library',
+    'bom-ref': purl,
+    name,
+    version,
+    purl,
+    licenses: [{ expression: license }],
+    ...(sha512 && { hashes: [{ alg: 'SHA-512', content: Buffer.from(sha512, 'base64').toString('hex') }] }),
+    ...(isBundled && { properties: [{ name: 'cdx:npm:package:bundled', value: 'true' }] }),
+  };
+}
+
+/** CycloneDX 1.5, without a time stamp or serial number: the same sources give the same bytes. */
+function sbomOf(name, packages) {
+  const own = component({ name, version: VERSION, license: MANIFEST.license });
+  return {
+    bomFormat: 'CycloneDX',
+    specVersion: '1.5',
+    version: 1,
+    metadata: { component: { ...own, type: name === MANIFEST.name ? 'application' : 'library' } },
+    components: packages.map(component),
+    dependencies: [{ ref: own.purl, dependsOn: packages.map(({ purl }) => purl) }],
+  };
+}
+
+/** A package's licence and NOTICE files, also those of code that it has copied in. */
+function noticesOf({ key, license }) {
+  const folder = join(ROOT, key);
+  const files = readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => /licen[cs]e|^copying|notice/i.test(name))
+    .flatMap((entry) =>
+      entry.isDirectory() ? readdirSync(join(folder, entry.name)).map((name) => join(entry.name, name)) : entry.name,
+    );
+  if (files.length > 0) return files.sort().map((name) => readText(join(folder, name)).trim());
+  const { author, contributors = [] } = readJson(join(folder, 'package.json'));
+  const authors = [author ?? [], contributors].flat().map((person) => person.name ?? person);
+  return [
+    `Copyright (c) ${authors.join(', ') || 'its authors'}`,
+    `The package has no licence file. It declares ${license}, whose terms stand in full elsewhere in this file.`,
+  ];
+}
+
+function licensesOf(name, packages) {
+  const title = (each) => `${each.name} ${each.version} (${each.license})`;
+  const bundled = packages.filter(({ isBundled }) => isBundled);
+  const beside = packages.filter(({ isBundled }) => !isBundled);
+  return [
+    `Bundled in ${name} ${VERSION}, with their licences below:`,
+    bundled.map(title).join('\n'),
+    'Installed beside it as packages of their own:',
+    beside.map(title).join('\n'),
+    ...bundled.flatMap((each) => [`${'='.repeat(80)}\n${title(each)}`, ...noticesOf(each)]),
+  ].join('\n\n');
+}
+
+/**
+ * Writes the SBOM and the licences of one of our packages.
+ *
+ * @param {string} folder from the root
+ * @param {{ name: string, chunks: readonly import('rolldown').OutputChunk[], installed: readonly string[] }} shipped `installed`: its dependencies
+ */
+export function writeNotices(folder, { name, chunks, installed }) {
+  const copies = [
+    ...[...closure(installed)].map((key) => describe(key, false)),
+    ...[...new Set(bundledIn(chunks))].map((key) => describe(key, true)),
+  ];
+  const packages = [...new Map(copies.map((each) => [each.purl, each])).values()];
+  packages.sort((a, b) => (a.purl < b.purl ? -1 : 1));
+  writeFileSync(join(ROOT, folder, SBOM), `${JSON.stringify(sbomOf(name, packages), null, 2)}\n`);
+  writeFileSync(join(ROOT, folder, LICENSES), `${licensesOf(name, packages)}\n`);
+}

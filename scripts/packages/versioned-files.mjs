@@ -1,0 +1,30 @@
+import { readText, REGISTRY, VERSION } from './manifest.mjs';
+
+const IN_FILE_NAMES = /(?<=\bconcordat(?:[-_][a-z]+)?-)\d+\.\d+\.\d+/g;
+
+/** Where the version and the registry stand in files that cannot read package.json. */
+const PLACES = {
+  Dockerfile: { version: /(?<=^ARG VERSION=).+/gm },
+  'docker-compose.yml': {
+    version: /(?<=CONCORDAT_REGISTRY:-[^}]+\}\/[a-z-]+:)[^}]+/g,
+    registry: /(?<=CONCORDAT_REGISTRY:-)[^}]+/g,
+  },
+  'k8s/concordat/Chart.yaml': { version: /(?<=^version: |^appVersion: ')[^'\r\n]+/gm },
+  'k8s/concordat/values.yaml': { registry: /(?<=^ {2}registry: ).+/gm },
+  'clients/python/pyproject.toml': { version: /(?<=^version = ")[^"]+/gm },
+  'README.md': { version: IN_FILE_NAMES },
+  'docs/agents.md': { version: IN_FILE_NAMES },
+  'docs/installing.md': { version: IN_FILE_NAMES },
+};
+
+/** The text of such a file with this release's version and a registry. Throws where it has lost the place for one. */
+export function versioned(path, registry = REGISTRY) {
+  const values = { version: VERSION, registry };
+  return Object.entries(PLACES[path]).reduce((text, [name, place]) => {
+    if (text.search(place) < 0) throw new Error(`${path} has no place for the ${name}`);
+    return text.replace(place, () => values[name]);
+  }, readText(path));
+}
+
+/** The path and the right text of each. */
+export const versionedFiles = () => Object.keys(PLACES).map((path) => [path, versioned(path)]);
