@@ -18,7 +18,8 @@ async function printed(program: string, ...given: readonly string[]): Promise<un
 describe('the client in Python', () => {
   it('opens a value that is no JSON as fast as any other', async () => {
     const program = `
-from concordat import opened
+import concordat
+from concordat_client.values import opened
 data = b'"' + 20_000 * b'\\\\"'
 before = time.process_time()
 text = opened(data)[1]

@@ -24,7 +24,9 @@ const specified = called.filter(({ name, topic }) => topic === 'Proposals' || AL
 /** What is written from the table: a whole file, or the marked parts of one by their names. */
 export const GENERATED: Readonly<Record<string, string | Readonly<Record<string, string>>>> = {
   'libs/api/src/routes.json': `{\n${called.map(routeLine).join(',\n')}\n}\n`,
-  'docs/examples/concordat.py': { operations: ['OPERATIONS = {', ...called.flatMap(pythonLines), '}'].join('\n') },
+  'clients/python/concordat_client/operations.py': {
+    operations: ['OPERATIONS = {', ...called.flatMap(pythonLines), '}'].join('\n'),
+  },
   'docs/api.md': { calls: callTables(), errors: errorTable() },
   'docs/specification.md': { calls: specified.map(fieldsOf).join('\n\n') },
 };

@@ -1,0 +1,131 @@
+"""Puts the requests of concurrent threads into one envelope, which is handed in once for all of them.
+
+There is no background thread: the callers take turns, so any of them may give up without stranding the others.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import threading
+import time
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+from .answers import Json
+from .envelope import Request
+from .errors import SwarmError
+
+REQUESTS_MAX, BYTES_MAX = 100, 256 * 1024
+# Header, key and signature of an envelope, and the header of its batch (specification 9.2).
+OVERHEAD_BYTES = 112 + 15
+# Requests gather only while so many envelopes are under way, and no longer than this: one of them may be stuck.
+IN_FLIGHT_MAX = 2
+GATHER_SECONDS_MAX = 0.05
+RETRY_SECONDS = 0.1
+# Members find out that a deadline has passed by ordering, which takes a moment longer.
+GRACE_SECONDS = 3.0
+
+
+class Receipt(NamedTuple):
+    """A member's answer to an envelope, and the requests whose certificate holds."""
+
+    server: str
+    answer: Json
+    certified: frozenset[int]
+
+
+class Submission:
+    """One envelope on its way. `wait`: members answer when it is executed."""
+
+    def __init__(self, wait: bool, requests: list[Request], first_nonce: int | None = None) -> None:
+        self.wait, self.requests, self.first_nonce = wait, requests, first_nonce
+        self.size = 0
+        self.envelope = ""
+        self._turn = threading.Lock()
+        self._result: Receipt | SwarmError | None = None
+        self._failure = SwarmError(0, "UNREACHABLE", "no member answered in time")
+
+    def receipt(self, attempt: Callable[[Submission, float], Receipt], deadline: float) -> Receipt:
+        """Waits for the caller whose turn it is, or makes attempts until its own deadline. Raises a SwarmError."""
+        patience = min(max(0, deadline - time.monotonic()) + GRACE_SECONDS, threading.TIMEOUT_MAX)
+        if self._turn.acquire(timeout=patience):
+            try:
+                self._insist(attempt, deadline)
+            finally:
+                self._turn.release()
+        if isinstance(self._result, Receipt):
+            return self._result
+        # Threads that raised the same object would mix their tracebacks.
+        raise copy.copy(self._result or self._failure)
+
+    def _insist(self, attempt: Callable[[Submission, float], Receipt], deadline: float) -> None:
+        while self._result is None:
+            try:
+                self._result = attempt(self, min(3, max(1, deadline + GRACE_SECONDS - time.monotonic())))
+            except SwarmError as failed:
+                self._failure = failed
+                # A rate limit may never admit so many requests at once.
+                if not failed.passes or (failed.code == "RATE_LIMITED" and len(self.requests) > 1):
+                    self._result = failed
+                elif time.monotonic() > deadline:
+                    return
+                else:
+                    time.sleep(RETRY_SECONDS)
+
+
+class Batcher:
+    """Fills envelopes and numbers their requests."""
+
+    def __init__(self, genesis: Json) -> None:
+        # Envelopes overtake each other, and must stay within the window of nonces when they do.
+        self._requests_max = min(REQUESTS_MAX, genesis["batch_requests_max"], genesis["nonce_window"] // 4)
+        self._bytes_max = min(BYTES_MAX, genesis["batch_bytes_max"]) - OVERHEAD_BYTES
+        # A key that is used again begins above all the nonces that it used.
+        self._next_nonce = time.time_ns() // 1000 + 1
+        self._changed = threading.Condition()
+        self._open: dict[bool, Submission] = {}
+        self._in_flight = 0
+
+    def add(self, request: Request, wait: bool) -> tuple[Submission, int]:
+        """The envelope that takes a request, and its index there."""
+        size = 8 + len(request.content)
+        with self._changed:
+            submission = self._open.get(wait)
+            if submission and (
+                len(submission.requests) >= self._requests_max or submission.size + size > self._bytes_max
+            ):
+                self._seal(submission)
+                submission = None
+            if submission is None:
+                submission = self._open[wait] = Submission(wait, [])
+            submission.requests.append(request)
+            submission.size += size
+            return submission, len(submission.requests) - 1
+
+    @contextlib.contextmanager
+    def in_flight(self, submission: Submission) -> Iterator[int]:
+        """Closes an envelope to further requests when its time has come, and gives its first nonce."""
+        with self._changed:
+            try:
+                self._changed.wait_for(
+                    lambda: submission.first_nonce is not None or self._in_flight < IN_FLIGHT_MAX, GATHER_SECONDS_MAX
+                )
+            finally:
+                # Left open by an interrupt, it would send this request along with some later call.
+                first_nonce = self._seal(submission)
+            self._in_flight += 1
+        try:
+            yield first_nonce
+        finally:
+            with self._changed:
+                self._in_flight -= 1
+                self._changed.notify_all()
+
+    def _seal(self, submission: Submission) -> int:
+        if submission.first_nonce is None:
+            submission.first_nonce = self._next_nonce
+            self._next_nonce += len(submission.requests)
+            del self._open[submission.wait]
+            self._changed.notify_all()
+        return submission.first_nonce

@@ -1,0 +1,51 @@
+"""The command line: python3 -m concordat_client decide|verify"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Sequence
+
+from .decisions import verify_decision
+from .errors import Refused, SwarmError, well_formed
+from .files import read
+from .swarm import Swarm
+from .values import JsonText
+
+
+def _decide(given: argparse.Namespace) -> str:
+    with well_formed(given.genesis):
+        genesis = read(given.genesis)
+    with Swarm(given.server, genesis=genesis) as swarm:
+        decided = swarm.decide(JsonText(given.value))
+    return f"{decided['proposal_id']}: {decided['value_text']}"
+
+
+def _verify(given: argparse.Namespace) -> str:
+    with well_formed("a file"):
+        genesis, proof, chain = read(given.genesis), read(given.file), given.epochs and read(given.epochs)
+    value = verify_decision(genesis, proof, chain).decode("utf-8", "replace")
+    return f"{proof['proposal_id']}, sequence {proof['sequence']} of epoch {proof['epoch']}: {value}"
+
+
+def main(arguments: Sequence[str] | None = None) -> None:
+    parser = argparse.ArgumentParser(prog="python3 -m concordat_client")
+    commands = parser.add_subparsers(dest="command", required=True)
+    decide = commands.add_parser("decide", help="have a value decided, and check its certificate")
+    decide.add_argument("server", help="a member, such as http://127.0.0.1:8002")
+    decide.add_argument("genesis", help="the swarm's genesis.json")
+    decide.add_argument("value", help="JSON text")
+    verify = commands.add_parser("verify", help="check a certificate without a network")
+    verify.add_argument("genesis", help="the swarm's genesis.json")
+    verify.add_argument("file", help="a decision's certificate or a ballot's record")
+    verify.add_argument("epochs", nargs="?", help="the chain of epochs, needed after epoch 0")
+    given = parser.parse_args(arguments)
+    try:
+        print(_decide(given) if given.command == "decide" else _verify(given))
+    except Refused as refused:
+        sys.exit(f"does not hold: {refused}")
+    except json.JSONDecodeError as fault:
+        sys.exit(f"the value is no JSON: {fault}")
+    except (SwarmError, OSError, ValueError) as failed:
+        sys.exit(str(failed))

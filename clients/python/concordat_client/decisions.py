@@ -1,0 +1,76 @@
+"""Verifies decision certificates (specification 9.8) that list Ed25519 signatures, of either engine."""
+
+from __future__ import annotations
+
+from .answers import Json
+from .ed25519 import signed_by
+from .encoding import H, root_of, u16, u64, unbase64, unhex
+from .envelope import client_name, read_envelope, signing_bytes
+from .epochs import Epoch, Epochs
+from .errors import must, well_formed
+
+
+def check_request(epoch: Epoch, certificate: Json, data: bytes) -> bytes:
+    """Step 3: the request, in the envelope that somebody signed."""
+    kind, (who, view), nonce, values, body, signature = read_envelope(data)
+    index = certificate["request_index"]
+    must(0 <= index < len(values), "the envelope has no such request")
+    key = who if kind == 1 else epoch.key_of(who)
+    name = client_name(who) if kind == 1 else f"{who}:{view}"
+    must(certificate["proposal_id"] == f"{name}:{nonce + index}", "proposal_id is another request's")
+    said = signing_bytes(epoch.swarm_id, body)
+    must(signed_by(key, said, signature), "the envelope's signature does not hold")
+    return values[index]
+
+
+def check_place(certificate: Json, data: bytes, digest: bytes) -> None:
+    """Step 4: the envelope's place in the batch."""
+    batch = certificate["batch"]
+    header = u64(batch["time"]) + u16(batch["count"])
+    must(0 <= batch["index"] < batch["count"], "no such envelope in the batch")
+    must(root_of(header, 0, batch["count"] + 1, batch["header_path"]) == digest, "the batch has another time or count")
+    place = batch["index"] + 1
+    must(
+        root_of(H("envelope", data), place, batch["count"] + 1, batch["path"]) == digest,
+        "the envelope is not in the batch",
+    )
+
+
+def check_decided(epoch: Epoch, certificate: Json, digest: bytes) -> None:
+    """Step 5: the quorum that decided the batch."""
+    view, sequence = certificate["view"], certificate["sequence"]
+    if epoch.table["engine"] == "pbft":
+        epoch.check_quorum("commit", view, sequence, digest, certificate["commits"])
+        return
+    # 4.4: the votes are for the last block of a chain that ends with three consecutive views.
+    parent, above = certificate["chain"]["parent"], certificate["chain"]["above"]
+    blocks = [(view, digest)] + [(block["view"], unhex(block["batch_digest"])) for block in above]
+    views, below = [parent["view"]], unhex(parent["digest"])
+    for height, (own, batch) in enumerate(blocks):
+        below = H("block", u64(own) + u64(sequence + height) + u64(views[-1]) + below + batch)
+        views.append(own)
+    must(len(blocks) >= 3 and views == sorted(set(views)) and views[-1] == views[-3] + 2, "the blocks decide nothing")
+    epoch.check_quorum("vote", views[-1], sequence + len(above), below, certificate["votes"])
+
+
+def check_envelope(epochs: Epochs, certificate: Json, data: bytes) -> Epoch:
+    """A quorum of the epoch that is returned has decided this envelope. That is all that its own signer has to check."""
+    must(certificate["format"] == "concordat.decision.v1", "no decision certificate")
+    must(certificate["swarm_id"] == epochs.swarm_id.hex(), "another swarm's")
+    epoch = epochs.ordering(certificate["epoch"], certificate["sequence"])
+    must(certificate["table_hash"] == epoch.hash.hex(), "another table than its epoch's")
+    digest = unhex(certificate["batch_digest"])
+    check_place(certificate, data, digest)
+    check_decided(epoch, certificate, digest)
+    return epoch
+
+
+def proven_value(epochs: Epochs, certificate: Json) -> bytes:
+    with well_formed("the certificate"):
+        data = unbase64(certificate["envelope"])
+        return check_request(check_envelope(epochs, certificate, data), certificate, data)
+
+
+def verify_decision(genesis: Json, certificate: Json, chain: Json | None = None) -> bytes:
+    """The bytes of the value that was decided. After epoch 0 it takes the chain of epochs. Raises Refused."""
+    return proven_value(Epochs(genesis, chain), certificate)

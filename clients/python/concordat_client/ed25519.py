@@ -1,0 +1,141 @@
+"""Ed25519 (RFC 8032), with the acceptance rule of specification 0.4. Python's integers do not run in constant time."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import itertools
+import os
+from typing import cast
+
+Point = tuple[int, int, int, int]
+
+P = 2**255 - 19
+L = 2**252 + 27742317777372353535851937790883648493
+D = -121665 * pow(121666, -1, P) % P
+NEUTRAL = (0, 1, 1, 0)
+
+
+def add(a: Point, b: Point) -> Point:
+    """Sum of two points in extended coordinates (RFC 8032, 5.1.4)."""
+    m, n = (a[1] - a[0]) * (b[1] - b[0]) % P, (a[1] + a[0]) * (b[1] + b[0]) % P
+    c, d = 2 * D * a[3] * b[3] % P, 2 * a[2] * b[2] % P
+    e, f, g, h = n - m, d - c, d + c, n + m
+    return e * f % P, g * h % P, f * g % P, e * h % P
+
+
+def times(scalar: int, point: Point) -> Point:
+    product = NEUTRAL
+    for bit in bin(scalar)[2:]:
+        product = add(product, product)
+        if bit == "1":
+            product = add(product, point)
+    return product
+
+
+def encode(point: Point) -> bytes:
+    inverse = pow(point[2], -1, P)
+    x, y = point[0] * inverse % P, point[1] * inverse % P
+    return (y | (x & 1) << 255).to_bytes(32, "little")
+
+
+def decode(data: bytes) -> Point | None:
+    """The point that 32 bytes encode, or None. Only the canonical encoding is one."""
+    number = int.from_bytes(data, "little")
+    y, sign = number & (1 << 255) - 1, number >> 255
+    square = (y * y - 1) * pow(D * y * y + 1, -1, P) % P
+    x = pow(square, (P + 3) // 8, P)
+    if x * x % P != square:
+        x = x * pow(2, (P - 1) // 4, P) % P
+    if y >= P or x * x % P != square or (x == 0 and sign):
+        return None
+    x = x if x & 1 == sign else P - x
+    return x, y, 1, x * y % P
+
+
+BASE = cast(Point, decode((4 * pow(5, -1, P) % P).to_bytes(32, "little")))
+
+
+class Multiples:
+    """Multiples of one point for each four bits of a scalar: a product takes 64 additions, where `times` takes 380."""
+
+    def __init__(self, point: Point) -> None:
+        self._rows: list[list[Point]] = []
+        for _ in range(64):
+            row = [NEUTRAL]
+            for _ in range(16):
+                row.append(add(row[-1], point))
+            point = row.pop()
+            self._rows.append([(y - x, y + x, 2 * z, 2 * D * t % P) for x, y, z, t in row])
+
+    def times(self, scalar: int) -> Point:
+        """For a scalar below 2^256. The loop is `add`, less what the table has computed."""
+        x, y, z, t = NEUTRAL
+        for row in self._rows:
+            difference, total, z2, td2 = row[scalar & 15]
+            scalar >>= 4
+            m, n, c, d = (y - x) * difference % P, (y + x) * total % P, t * td2 % P, z * z2 % P
+            e, f, g, h = n - m, d - c, d + c, n + m
+            x, y, z, t = e * f % P, g * h % P, f * g % P, e * h % P
+        return x, y, z, t
+
+
+@functools.cache
+def _base() -> Multiples:
+    return Multiples(BASE)
+
+
+def _hash(*parts: bytes) -> int:
+    return int.from_bytes(hashlib.sha512(b"".join(parts)).digest(), "little") % L
+
+
+class _PublicKey:
+    """A table costs as much as three products and 300 kB: only a key that keeps signing gets one."""
+
+    def __init__(self, point: Point) -> None:
+        self._point, self._uses = point, itertools.count(1)
+        self._multiples: Multiples | None = None
+
+    def times(self, scalar: int) -> Point:
+        if next(self._uses) == 4:
+            self._multiples = Multiples(self._point)
+        return self._multiples.times(scalar) if self._multiples else times(scalar, self._point)
+
+
+@functools.lru_cache(maxsize=128)
+def _public_key(key: bytes) -> _PublicKey | None:
+    point = decode(key)
+    if point is None or key == encode(NEUTRAL) or encode(times(L, point)) != encode(NEUTRAL):
+        return None
+    return _PublicKey(point)
+
+
+# The certificates of one batch have the same signatures.
+@functools.lru_cache(maxsize=1024)
+def _equation_holds(key: bytes, r: bytes, s: int, k: int) -> bool:
+    a = _public_key(key)
+    # Compared as bytes, and A has order L: no other encoding of R passes, and no R outside of the subgroup.
+    return a is not None and encode(add(_base().times(s), a.times(L - k))) == r
+
+
+def signed_by(key: bytes, message: bytes, signature: bytes) -> bool:
+    if len(key) != 32 or len(signature) != 64:
+        return False
+    r, s = bytes(signature[:32]), int.from_bytes(signature[32:], "little")
+    return s < L and r != encode(NEUTRAL) and _equation_holds(bytes(key), r, s, _hash(r, key, message))
+
+
+class Key:
+    """An Ed25519 key (RFC 8032), which signs what its owner proposes."""
+
+    def __init__(self, seed: bytes | None = None) -> None:
+        digest = hashlib.sha512(seed or os.urandom(32)).digest()
+        self.scalar = int.from_bytes(digest[:32], "little") & (1 << 254) - 8 | 1 << 254
+        self.prefix = digest[32:]
+        self.public = encode(_base().times(self.scalar))
+
+    def sign(self, message: bytes) -> bytes:
+        nonce = _hash(self.prefix, message)
+        point = encode(_base().times(nonce))
+        scalar = (nonce + _hash(point, self.public, message) * self.scalar) % L
+        return point + scalar.to_bytes(32, "little")

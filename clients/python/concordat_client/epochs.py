@@ -1,0 +1,141 @@
+"""The swarm that the reader trusts, and the epochs that follow from it: steps 1 and 2 of a verification."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from .answers import Json
+from .ed25519 import signed_by
+from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
+from .errors import must, well_formed
+
+KINDS = {"commit": 3, "checkpoint": 4, "vote": 16}
+CHOICES = {
+    "engine": ["pbft", "hotstuff"],
+    "signature_scheme": ["ed25519", "rsa-pss-2048"],
+    "certificate_form": ["signature-list", "bls-aggregate"],
+    "leader_election": ["round-robin", "reputation"],
+}
+NUMBERS = {
+    "f": u16,
+    "checkpoint_interval": u32,
+    "window_size": u32,
+    "batch_requests_max": u32,
+    "batch_bytes_max": u32,
+    "log_time_bound_ms": u64,
+    "request_lifetime_max_ms": u64,
+    "nonce_window": u32,
+    "clients_max": u32,
+}
+
+
+def table_bytes(table: Json) -> bytes:
+    """The canonical bytes of an epoch's table (2.4). A genesis is the table of epoch 0."""
+    data = u64(table.get("epoch", 0)) + u64(table.get("base_sequence", 0))
+    data += b"".join(u8(names.index(table[key]) + 1) for key, names in CHOICES.items())
+    data += u8(table["weighted_voting"] + 2 * table.get("threshold_key", False))
+    data += b"".join(size(table[key]) for key, size in NUMBERS.items()) + u16(len(table["members"]))
+    has_bls_keys = table["certificate_form"] == "bls-aggregate" or table.get("threshold_key", False)
+    for member in table["members"]:
+        data += text(member["node_id"]) + short(unbase64(member["public_key"])) + u32(member["weight"])
+        data += u32(round(member["reputation"] * 1_000_000))
+        data += u8(member.get("isolated", False) + 2 * (member.get("protocol", 1) - 1))
+        data += u8(len(member["capabilities"])) + b"".join(map(text, member["capabilities"]))
+        if has_bls_keys:
+            key, possession = unbase64(member["bls_key"]), unbase64(member["bls_possession"])
+            must((len(key), len(possession)) == (48, 96), "a BLS key or proof of another length")
+            data += key + possession
+    return data + u16(len(table["operators"])) + b"".join(short(unbase64(key)) for key in table["operators"])
+
+
+class Epoch:
+    def __init__(self, table: Json, swarm_id: bytes) -> None:
+        self.table, self.swarm_id, self.hash = table, swarm_id, H("epoch-table", table_bytes(table))
+        self.number, self.base = table.get("epoch", 0), table.get("base_sequence", 0)
+        self.names = [member["node_id"] for member in table["members"]]
+        followed = min(member.get("protocol", 1) for member in table["members"])
+        must(
+            followed == 1, f"epoch {self.number} follows protocol {followed}, which this verifier does not know (7.10)"
+        )
+
+    def key_of(self, name: str) -> bytes:
+        must(name in self.names, f"{name} is no member")
+        return unbase64(self.table["members"][self.names.index(name)]["public_key"])
+
+    def check_quorum(self, kind: str, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
+        """A quorum has signed this statement (0.5)."""
+        head = b"concordat/1 statement\n" + self.swarm_id + self.hash + u8(KINDS[kind])
+        tail = u64(self.number) + u64(view) + u64(sequence) + digest
+        self.check_signers(signatures, lambda place: head + u16(place) + tail)
+
+    def check_signers(self, signatures: list[Json], said: Callable[[int], bytes]) -> None:
+        """Distinct members that weigh more than (W + F) / 2 have each signed what `said` gives for its place (2.2)."""
+        must(isinstance(signatures, list), "the signatures are an aggregate, which this verifier does not check")
+        places = [self.names.index(one["node_id"]) if one["node_id"] in self.names else -1 for one in signatures]
+        must(places == sorted(set(places)) and -1 not in places, "signers that are no members, or stand twice")
+        weights = [member["weight"] for member in self.table["members"]]
+        heaviest = sum(sorted(weights, reverse=True)[: self.table["f"]])
+        weight = sum(weights[place] for place in places if not self.table["members"][place].get("isolated"))
+        must(2 * weight > sum(weights) + heaviest, f"weight {weight} is no quorum")
+        for place, one in zip(places, signatures):
+            held = signed_by(self.key_of(one["node_id"]), said(place), unbase64(one["signature"]))
+            must(held, f"the signature of {one['node_id']} does not hold")
+
+
+def follow(epoch: Epoch, change: Json) -> Epoch:
+    """The next epoch, which a quorum of this one has certified (7.7)."""
+    table, proof = change["table"], change["checkpoint"]
+    after = Epoch(table, epoch.swarm_id)
+    same = ["signature_scheme", "engine", "certificate_form", "threshold_key"]
+    must(
+        after.number == epoch.number + 1 and all(table.get(key) == epoch.table.get(key) for key in same),
+        "no next epoch",
+    )
+    must(proof["sequence"] == proof["boundary"] == after.base, "the epoch does not end there")
+    must(unhex(proof["next_table_hash"]) == after.hash, "another table was certified")
+    content = unhex(proof["state_digest"]) + u64(proof["boundary"]) + after.hash
+    digest = H("checkpoint", u64(proof["sequence"]) + content)
+    epoch.check_quorum("checkpoint", 0, proof["sequence"], digest, proof["signatures"])
+    return after
+
+
+def swarm_id_of(genesis: Json) -> bytes:
+    """What every signature of the swarm names (2.5)."""
+    end = b"\x01" if genesis.get("local", False) else b""
+    return H("genesis", text(genesis["swarm"]) + unhex(genesis["random"]) + table_bytes(genesis) + end)
+
+
+class Epochs:
+    """The epochs that are proven so far. `fetch` gives the chain after an epoch, when a later one is needed."""
+
+    def __init__(self, genesis: Json, chain: Json | None = None, fetch: Callable[[int], Json] | None = None) -> None:
+        with well_formed("the genesis"):
+            must(genesis["signature_scheme"] == "ed25519", "this verifier checks Ed25519 only")
+            self.swarm_id = swarm_id_of(genesis)
+            # By number, so that threads which follow the same chain need no lock.
+            self._proven = {0: Epoch(genesis, self.swarm_id)}
+        self._fetch = fetch
+        if chain:
+            self._extend(0, chain)
+
+    def _extend(self, after: int, chain: Json) -> None:
+        with well_formed("the chain of epochs"):
+            is_own = (chain["format"], chain["swarm_id"]) == ("concordat.epochs.v1", self.swarm_id.hex())
+            must(is_own, "no epochs of this swarm")
+            for number, change in enumerate(chain["changes"], after):
+                self._proven.setdefault(number + 1, follow(self._proven[number], change))
+
+    def numbered(self, number: int) -> Epoch:
+        while self._fetch and (known := len(self._proven)) <= number:
+            self._extend(known - 1, self._fetch(known - 1))
+            if len(self._proven) == known:
+                break
+        must(number in self._proven, f"no chain of epochs leads to epoch {number}")
+        return self._proven[number]
+
+    def ordering(self, number: int, sequence: int) -> Epoch:
+        """The epoch of that number, which must be the one that orders the sequence."""
+        epoch, after = self.numbered(number), self._proven.get(number + 1)
+        ends = after.base if after else sequence
+        must(epoch.base < sequence <= ends, f"epoch {number} does not order sequence {sequence}")
+        return epoch

@@ -1,0 +1,30 @@
+"""Reads genesis files, certificates and chains of epochs."""
+
+from __future__ import annotations
+
+import decimal
+import json
+import os
+from typing import Any
+
+from .errors import must
+
+
+def object_once(members: list[tuple[str, Any]]) -> dict[str, Any]:
+    """An object in which no key stands twice: two readers would see two certificates."""
+    read = dict(members)
+    must(len(read) == len(members), "a key stands there twice")
+    return read
+
+
+def number(digits: str) -> float:
+    """12.0 and 1.2e1 are 12, to the last digit."""
+    value = float(digits)
+    return int(value) if value.is_integer() and decimal.Decimal(value) == decimal.Decimal(digits) else value
+
+
+def read(path: str | os.PathLike[str]) -> Any:
+    """A file's JSON, in UTF-8 or UTF-16, however it is written. In golden files it stands under `fields`."""
+    with open(path, "rb") as file:
+        value = json.loads(file.read(), object_pairs_hook=object_once, parse_float=number)
+    return value.get("fields", value)

@@ -1,0 +1,111 @@
+"""The calls of the HTTP interface, and how their fields are sent."""
+
+from __future__ import annotations
+
+import json
+import re
+import urllib.parse
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from .answers import Json
+from .errors import SwarmError
+from .values import written
+
+
+class Route(NamedTuple):
+    """How a call goes over HTTP. `query`: fields of a POST that stand in its query."""
+
+    http: str
+    query: Sequence[str] = ()
+    idempotent: bool = False
+    waits: bool = False
+
+
+# operations: written by npm run generate
+OPERATIONS = {
+    "propose": Route("POST /api/v1/propose", query=["wait"], waits=True),
+    "submit_envelope": Route("POST /api/v1/submit", query=["wait", "certificate"], idempotent=True, waits=True),
+    "get_proposal": Route("GET /api/v1/consensus/{proposal_id}"),
+    "explain_proposal": Route("GET /api/v1/why"),
+    "get_history": Route("GET /api/v1/history"),
+    "follow_decisions": Route("GET /api/v1/decisions", waits=True),
+    "get_health": Route("GET /api/v1/health"),
+    "get_cluster_status": Route("GET /api/v1/cluster/status"),
+    "get_certified_state": Route("GET /api/v1/cluster/certified"),
+    "relay_vote": Route("POST /api/v1/vote", idempotent=True),
+    "list_epochs": Route("GET /api/v1/cluster/epochs"),
+    "add_member": Route("POST /api/v1/cluster/join", query=["wait", "timeout_ms"], waits=True),
+    "remove_member": Route("POST /api/v1/cluster/leave", query=["wait", "timeout_ms"], waits=True),
+    "rotate_member_key": Route("POST /api/v1/cluster/rotate", query=["wait", "timeout_ms"], waits=True),
+    "isolate_member": Route("POST /api/v1/cluster/isolate", query=["wait", "timeout_ms"], waits=True),
+    "release_member": Route("POST /api/v1/cluster/release", query=["wait", "timeout_ms"], waits=True),
+    "upgrade_member": Route("POST /api/v1/cluster/upgrade", query=["wait", "timeout_ms"], waits=True),
+    "update_reputation": Route("POST /api/v1/reputation/update", query=["wait", "timeout_ms"], waits=True),
+    "command_member": Route("POST /api/v1/control"),
+    "get_swarm_key": Route("GET /api/v1/cluster/key"),
+    "get_public_shares": Route("GET /api/v1/cluster/shares"),
+    "get_checkpoint": Route("GET /api/v1/cluster/checkpoint"),
+    "get_compact_certificate": Route("GET /api/v1/consensus/{proposal_id}/certificate"),
+    "list_ballots": Route("GET /api/v1/ballots"),
+    "open_ballot": Route("POST /api/v1/ballots", waits=True),
+    "get_ballot": Route("GET /api/v1/ballots/{ballot}", waits=True),
+    "cast_vote": Route("POST /api/v1/ballots/{ballot}/votes", idempotent=True, waits=True),
+    "get_ballot_record": Route("GET /api/v1/ballots/{ballot}/record", waits=True),
+    "list_evidence": Route("GET /api/v1/evidence"),
+    "get_evidence": Route("GET /api/v1/evidence/{id}"),
+    "ask_validator": Route("POST /api/v1/validate/{kind}", idempotent=True, waits=True),
+    "get_validator_status": Route("GET /api/v1/validate"),
+    "validate_message": Route("POST /api/v1/validate/message", idempotent=True, waits=True),
+    "validate_certificate": Route("POST /api/v1/validate/certificate", idempotent=True, waits=True),
+    "validate_evidence": Route("POST /api/v1/validate/evidence", idempotent=True, waits=True),
+    "validate_ballot": Route("POST /api/v1/validate/ballot", idempotent=True, waits=True),
+    "validate_partial_signature": Route("POST /api/v1/validate/threshold-share", idempotent=True, waits=True),
+    "list_batch_certificates": Route("GET /api/v1/cluster/decisions"),
+    "list_log_heads": Route("GET /api/v1/cluster/log-heads"),
+    "witness_log_head": Route("POST /api/v1/cluster/log-heads", waits=True),
+    "get_log_status": Route("GET /api/v1/log/status"),
+    "list_log_entries": Route("GET /api/v1/log/entries"),
+    "export_log": Route("GET /api/v1/log/export"),
+    "prove_log_entry": Route("GET /api/v1/log/prove"),
+    "prove_log_consistency": Route("GET /api/v1/log/consistency"),
+    "verify_log": Route("GET /api/v1/log/verify", waits=True),
+    "list_threats": Route("GET /api/v1/threats"),
+    "get_monitor_status": Route("GET /api/v1/threats/status"),
+    "get_security_status": Route("GET /api/v1/protection"),
+    "list_security_events": Route("GET /api/v1/protection/events"),
+    "override_protection": Route("POST /api/v1/override", waits=True),
+    "run_demo": Route("GET /api/v1/demo/multi-agent", waits=True),
+    "get_guard_health": Route("GET /health"),
+    "get_liveness": Route("GET /livez"),
+    "get_readiness": Route("GET /readyz"),
+    "get_openapi": Route("GET /api/docs/openapi.json"),
+}
+# end of operations
+
+
+def http_call(route: Route, fields: Json) -> tuple[str, bytes | None]:
+    """The path with its query, and of a POST the body. Raises a SwarmError where the path lacks a field."""
+    method, template = route.http.split()
+    left = {
+        "from" if key == "from_" else key: value for key, value in fields.items() if value is not None or key == "value"
+    }
+
+    def take(key: str) -> str:
+        value = left.pop(key, "")
+        return urllib.parse.quote(json.dumps(value) if isinstance(value, bool) else str(value), safe="")
+
+    def part(match: re.Match[str]) -> str:
+        text = take(match[1])
+        if text in ("", ".", ".."):  # These would make it the address of another operation.
+            raise SwarmError(
+                400, "INVALID_FIELD", f"{match[1]} cannot be '{text}'" if text else f"{match[1]} is required"
+            )
+        return text
+
+    path = re.sub(r"\{(\w+)\}", part, template)
+    query = "&".join(
+        f"{urllib.parse.quote(key)}={take(key)}" for key in list(left) if method == "GET" or key in route.query
+    )
+    body = "{" + ", ".join(f"{json.dumps(key)}: {written(value)}" for key, value in left.items()) + "}"
+    return f"{path}?{query}" if query else path, body.encode() if method == "POST" else None

@@ -1,0 +1,71 @@
+"""Turns what a member answers into a decision, and with a genesis believes its certificate only."""
+
+from __future__ import annotations
+
+import functools
+import time
+from typing import cast
+
+from .answers import Decision, Json
+from .decisions import check_envelope, proven_value
+from .epochs import Epochs
+from .errors import Refused, SwarmError, must, well_formed
+from .members import Members
+from .values import opened
+
+CATCH_UP_SECONDS = 5.0
+
+
+def with_value(answer: Json, data: bytes) -> Decision:
+    value, text, exact = opened(data)
+    return cast(Decision, {**answer, "decided_value": value, "value_text": text, "value_is_exact": exact})
+
+
+class Proofs:
+    def __init__(self, members: Members, genesis: Json | None) -> None:
+        self._members, self._genesis = members, genesis
+
+    @functools.cached_property
+    def _epochs(self) -> Epochs:
+        call = self._members.call
+        return Epochs(self._genesis or {}, fetch=lambda after: call("list_epochs", {"after": after}))
+
+    def checked(self, answer: Json) -> Decision:
+        if answer["status"] != "decided":
+            raise SwarmError(200, answer["status"].upper(), f"{answer['proposal_id']} is not decided")
+        if not self._genesis:
+            return cast(Decision, answer)
+        value = proven_value(self._epochs, answer["certificate"])
+        must(answer["certificate"]["proposal_id"] == answer["proposal_id"], "the certificate is another proposal's")
+        return with_value(answer, value)
+
+    def decision(self, proposal_id: str) -> Decision:
+        answer = self._members.call("get_proposal", {"proposal_id": proposal_id})
+        with well_formed("the answer"):
+            # A member may answer with another proposal, whose certificate holds.
+            must(answer["proposal_id"] == proposal_id, f"the answer is about {answer['proposal_id']}")
+            return self.checked(answer)
+
+    def executed_decision(self, proposal_id: str) -> Decision:
+        """Of a proposal that one member has executed: the one that is asked may be about to."""
+        deadline = time.monotonic() + CATCH_UP_SECONDS
+        while True:
+            try:
+                return self.decision(proposal_id)
+            except SwarmError as behind:
+                if not (behind.passes or behind.code in ("ACTIVE", "UNKNOWN_PROPOSAL")) or time.monotonic() > deadline:
+                    raise
+            time.sleep(0.02)
+
+    def certified(self, answer: Json, envelope: bytes) -> frozenset[int]:
+        """Indexes of the requests that an answer of `submit_envelope` certifies. Older members certify none."""
+        if "certificate" not in answer:
+            return frozenset()
+        try:
+            with well_formed("the certificate"):
+                check_envelope(self._epochs, answer["certificate"], envelope)
+                return frozenset(answer["certified"])
+        except (Refused, SwarmError):
+            # Each caller now asks the next member for its own certificate, and raises if that does not hold either.
+            self._members.avoid(self._members.last_asked)
+            return frozenset()

@@ -1,0 +1,124 @@
+"""Signed proposals: each has one nonce however often it is handed in, so it is decided once or not at all."""
+
+from __future__ import annotations
+
+import json
+import time
+
+from .answers import Decision, Json
+from .batching import Batcher, Receipt, Submission
+from .deadlines import deadline_anew
+from .ed25519 import Key
+from .encoding import base64url
+from .envelope import client_name, create_request, sign_envelope
+from .epochs import swarm_id_of
+from .errors import SwarmError
+from .members import Members
+from .proofs import Proofs, with_value
+
+
+class _Proposal:
+    """One caller's request, and the envelopes that have carried it."""
+
+    def __init__(self, submission: Submission, index: int) -> None:
+        self.submission, self.index, self.request = submission, index, submission.requests[index]
+        self.carriers = [submission]
+
+    @property
+    def nonce(self) -> int:
+        return (self.submission.first_nonce or 0) + self.index
+
+    def go_alone(self, expires_at_ms: int) -> None:
+        request = self.request._replace(expires_at_ms=expires_at_ms)
+        self.submission, self.index = Submission(self.submission.wait, [request], self.nonce), 0
+        self.carriers.append(self.submission)
+
+
+class Proposer:
+    def __init__(self, members: Members, proofs: Proofs, genesis: Json, key: Key) -> None:
+        self._members, self._proofs, self._genesis, self._key = members, proofs, genesis, key
+        self._swarm_id, self._name, self._batcher = swarm_id_of(genesis), client_name(key.public), Batcher(genesis)
+
+    def propose(self, value: object, timeout: float, fields: Json) -> str:
+        proposal, receipt = self._hand_in(value, timeout, fields, wait=False)
+        return self._id(proposal) if receipt else self._look_up(proposal)["proposal_id"]
+
+    def decide(self, value: object, timeout: float, fields: Json) -> Decision:
+        proposal, receipt = self._hand_in(value, timeout, fields, wait=True)
+        if receipt and proposal.index in receipt.certified:
+            return self._decision(proposal, receipt.answer)
+        status = receipt.answer["status"] if receipt else "partial"
+        if status not in ("decided", "partial") and len(proposal.carriers) == 1:
+            raise SwarmError(200, status.upper(), f"{self._id(proposal)} is not decided")
+        return self._look_up(proposal)
+
+    def _id(self, proposal: _Proposal) -> str:
+        return f"{self._name}:{proposal.nonce}"
+
+    def _hand_in(self, value: object, timeout: float, fields: Json, wait: bool) -> tuple[_Proposal, Receipt | None]:
+        start, expires_at = time.monotonic(), int((time.time() + timeout) * 1000)
+        proposal = _Proposal(*self._batcher.add(create_request(value, expires_at, fields), wait))
+        try:
+            return proposal, self._receipt(proposal, start + timeout)
+        except SwarmError as failed:
+            refused = failed
+        proposal.go_alone(
+            deadline_anew(self._members, self._proofs, self._genesis, refused, expires_at, start, timeout)
+        )
+        return proposal, self._receipt(proposal, start + timeout)
+
+    def _receipt(self, proposal: _Proposal, deadline: float) -> Receipt | None:
+        """None where an earlier envelope with this request, whose answer was lost, may have used its nonce."""
+        while True:
+            try:
+                receipt = proposal.submission.receipt(self._attempt, deadline)
+            except SwarmError as refused:
+                if refused.code == "NONCE_USED" and len(proposal.carriers) > 1:
+                    return None
+                if len(proposal.submission.requests) == 1 or not (
+                    refused.status in (400, 413) or refused.code == "RATE_LIMITED"
+                ):
+                    raise
+                # A neighbour may be to blame. With the same nonce and deadline, at most one of both is executed.
+                proposal.go_alone(proposal.request.expires_at_ms)
+            else:
+                self._members.stay_with(receipt.server)
+                return receipt
+
+    def _attempt(self, submission: Submission, timeout: float) -> Receipt:
+        wait = submission.wait
+        with self._batcher.in_flight(submission) as first_nonce:
+            # Ed25519 is deterministic: every attempt sends the same bytes.
+            envelope = sign_envelope(self._key, self._swarm_id, first_nonce, submission.requests)
+            submission.envelope = base64url(envelope)
+            fields = {"envelope": submission.envelope, "wait": wait, "certificate": wait or None}
+            answer = self._members.call("submit_envelope", fields, timeout=timeout, spread=wait)
+        server = self._members.last_asked
+        if not isinstance(answer, dict) or not isinstance(answer.get("status"), str):
+            self._members.avoid(server)
+            raise SwarmError(0, "UNREACHABLE", f"{server}: the answer is not that of a member")
+        return Receipt(server, answer, self._proofs.certified(answer, envelope))
+
+    def _decision(self, proposal: _Proposal, answer: Json) -> Decision:
+        """What `get_proposal` would answer."""
+        # Each caller may change its own copy. This is several times as fast as deepcopy.
+        certificate, byzantine = json.loads(json.dumps([answer["certificate"], answer.get("byzantine_detected", [])]))
+        certificate.update(
+            proposal_id=self._id(proposal), envelope=proposal.submission.envelope, request_index=proposal.index
+        )
+        told = {
+            "proposal_id": certificate["proposal_id"],
+            "status": "decided",
+            "duration_ms": answer.get("duration_ms"),
+            "view": certificate["view"],
+            "votes_received": len(certificate["commits" if self._genesis["engine"] == "pbft" else "votes"]),
+            "byzantine_detected": byzantine,
+            "certificate": certificate,
+        }
+        return with_value(told, proposal.request.value)
+
+    def _look_up(self, proposal: _Proposal) -> Decision:
+        decision = self._proofs.executed_decision(self._id(proposal))
+        if all(decision["certificate"]["envelope"] != each.envelope for each in proposal.carriers):
+            raise SwarmError(409, "NONCE_USED", "another request has its nonce: does another process use the same key?")
+        return decision

@@ -1,0 +1,204 @@
+"""The client: proposes, checks what was decided, and watches."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import os
+import time
+import urllib.parse
+import weakref
+from collections.abc import AsyncIterator, Iterable, Iterator, Mapping
+from typing import Any, cast
+
+from .addresses import address, bare_token, bearer_protocol, is_local
+from .answers import Batch, Decision, Json, Status, Why
+from .ed25519 import Key
+from .errors import SwarmError, well_formed
+from .members import Members
+from .operations import OPERATIONS
+from .proofs import Proofs
+from .proposer import Proposer
+from .values import read_told
+
+_SENT_ONCE = {route.http for route in OPERATIONS.values() if not route.idempotent}
+_SWARMS: weakref.WeakSet[Swarm] = weakref.WeakSet()
+
+
+def _after_fork() -> None:
+    """A child shares no connection, lock, waiting request or generated key with its parent."""
+    for swarm in list(_SWARMS):
+        swarm.close()
+        swarm._begin(swarm.servers, swarm.token)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_after_fork)
+
+
+class Swarm:
+    """A swarm as one of its agents sees it. Threads should share one.
+
+    With `genesis`, the parsed genesis.json from a source that you trust, certificates are checked and proposals are
+    signed with `key`: a lost answer is asked for again with the same signed request, which is decided once or not at
+    all. Without it, members sign for you, and nothing is checked.
+
+    A forked process signs with a key of its own, unless you gave one: of two processes with the same key, the members
+    refuse one.
+    """
+
+    def __init__(
+        self, *servers: str, genesis: Json | None = None, key: Key | None = None, token: str | None = None
+    ) -> None:
+        if genesis is not None and not isinstance(genesis, Mapping):
+            raise TypeError('genesis is the content of the file: genesis=concordat_client.read("genesis.json")')
+        self._genesis, self._given_key = genesis, key
+        self._begin([address(server) for server in servers or ["http://127.0.0.1:8002"]], bare_token(token))
+
+    def _begin(self, servers: list[str], token: str) -> None:
+        self._members = Members(servers, token)
+        self._trust(self._genesis, self._given_key or (Key() if self._genesis else None))
+        _SWARMS.add(self)
+
+    def _trust(self, genesis: Json | None, key: Key | None) -> None:
+        proofs = Proofs(self._members, genesis)
+        with well_formed("the genesis"):
+            self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
+        self._genesis, self._key, self._proofs = genesis, key, proofs
+
+    @property
+    def servers(self) -> list[str]:
+        return self._members.servers
+
+    @servers.setter
+    def servers(self, servers: list[str]) -> None:
+        self._members.servers = [address(server) for server in servers]
+
+    @property
+    def token(self) -> str:
+        return self._members.token
+
+    @token.setter
+    def token(self, token: str) -> None:
+        self._members.token = bare_token(token)
+
+    @property
+    def genesis(self) -> Json | None:
+        return self._genesis
+
+    @genesis.setter
+    def genesis(self, genesis: Json | None) -> None:
+        self._trust(genesis, self._key)
+
+    @property
+    def key(self) -> Key | None:
+        return self._key
+
+    @key.setter
+    def key(self, key: Key | None) -> None:
+        self._given_key = key
+        self._trust(self._genesis, key)
+
+    def __getstate__(self) -> dict[str, Any]:
+        """A pickled copy, such as multiprocessing makes, begins anew like a forked one."""
+        return {**vars(self), "_members": (self.servers, self.token), "_proofs": None, "_proposer": None, "_key": None}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        self._begin(*state["_members"])
+
+    def __enter__(self) -> Swarm:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Closes the idle connections. A later call opens a new one."""
+        self._members.close()
+
+    def call(
+        self, name: str, /, *, timeout: float | None = None, headers: Mapping[str, str] | None = None, **fields: Any
+    ) -> Any:
+        """Calls one of OPERATIONS by its name: `call("get_history", limit=5)`. Nothing of the answer is checked.
+
+        A field that is None is left out, but for a proposal's value. `from_` stands for `from`. Raises a SwarmError,
+        and a ValueError for what cannot be sent.
+        """
+        return self._members.call(name, fields, timeout=timeout, headers=headers)
+
+    def ask(self, path: str, body: object = None, timeout: float = 5) -> Any:
+        """What a member answers at a path below /api/v1. Raises a SwarmError."""
+        data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+        once = data is not None and f"POST /api/v1/{path.split('?')[0]}" in _SENT_ONCE
+        return self._members.ask(f"/api/v1/{path}", data, timeout, once)
+
+    def propose(self, value: object, timeout: float = 30, **fields: Any) -> str:
+        """Hands a value in and returns its proposal id. `fields`: category, priority, metadata."""
+        if self._proposer:
+            return self._proposer.propose(value, timeout, fields)
+        return cast(str, self.call("propose", timeout=5, **self._unsigned(value, timeout, fields))["proposal_id"])
+
+    def decide(self, value: object, timeout: float = 30, **fields: Any) -> Decision:
+        """Hands a value in and waits. Raises a SwarmError when it comes to nothing, Refused for a false certificate."""
+        if self._proposer:
+            return self._proposer.decide(value, timeout, fields)
+        proposal = {**self._unsigned(value, timeout, fields), "wait": True}
+        return self._proofs.checked(self._members.call("propose", proposal, timeout=timeout + 3, spread=True))
+
+    def _unsigned(self, value: object, timeout: float, fields: Json) -> dict[str, Any]:
+        if self._key:
+            raise ValueError("signing with `key` takes `genesis` too: a signature names its swarm")
+        return {"value": value, "timeout_ms": int(timeout * 1000), **fields}
+
+    def decision(self, proposal_id: str) -> Decision:
+        """What was decided under a proposal id. Raises a SwarmError when nothing is."""
+        return self._proofs.decision(proposal_id)
+
+    def watch(self, after: int | None = None) -> Iterator[Batch]:
+        """Every executed batch behind a cursor, in order; by default from now on. Goes on when a member fails."""
+        cursor = self.call("follow_decisions", after=2**53 - 1, timeout=5)["executed"] if after is None else after
+        gone = 0
+        while True:
+            try:
+                answer, gone = self.call("follow_decisions", after=cursor, wait_ms=2000, timeout=5), 0
+            except SwarmError as failed:
+                gone += failed.code == "DECISIONS_GONE"  # Others may still have them.
+                if not failed.passes and not 0 < gone < 8:
+                    raise
+                self._members.avoid(self._members.last_asked)
+                time.sleep(0.2)
+                continue
+            for batch in answer["batches"]:
+                if batch["cursor"] != cursor + 1:  # A member that leaves something out.
+                    self._members.avoid(self._members.last_asked)
+                    break
+                cursor = batch["cursor"]
+                yield batch
+
+    def status(self) -> Status:
+        """How the swarm is, as one member sees it."""
+        return cast(Status, self.call("get_cluster_status"))
+
+    def why(self, proposal_id: str) -> Why:
+        """Why a proposal is not decided, and what would help."""
+        return cast(Why, self.call("explain_proposal", proposal_id=proposal_id))
+
+    async def events(
+        self, agent: str, events: Iterable[str] = ("decided", "view_change", "threat"), after: int | None = None
+    ) -> AsyncIterator[dict[str, Any]]:
+        """Frames of the WebSocket interface, as they come. Takes the package `websockets`."""
+        try:
+            websockets = importlib.import_module("websockets")
+        except ModuleNotFoundError as missing:
+            raise ModuleNotFoundError("events() needs a package: pip install websockets", name=missing.name) from None
+
+        query = {"events": ",".join(events), **({} if after is None else {"after": after})}
+        server = self._members.current
+        protocols = ["concordat.v1", *([bearer_protocol(self.token)] if self.token else [])]
+        # From version 15 on it goes by a proxy.
+        directly = {"proxy": None} if is_local(server) and int(websockets.__version__.split(".")[0]) >= 15 else {}
+        uri = f"{server.replace('http', 'ws', 1)}/ws/{agent}?{urllib.parse.urlencode(query)}"
+        async with websockets.connect(uri, subprotocols=protocols, **directly) as socket:
+            async for frame in socket:
+                yield read_told(frame)

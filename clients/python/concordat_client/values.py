@@ -1,0 +1,117 @@
+"""A value is its text (specification 9.2): writes and reads JSON without losing a character of it."""
+
+from __future__ import annotations
+
+import decimal
+import json
+import math
+import re
+from typing import Any, NoReturn
+
+from .encoding import base64url
+
+
+class JsonText(str):
+    """JSON text that is proposed as it is written: JsonText('{"price": 1.10}')."""
+
+
+def written(value: object) -> str:
+    """The text of a value that is to be proposed."""
+    if isinstance(value, JsonText):
+        parse(value)
+        return value.strip(" \t\n\r")
+    text = json.dumps(value, ensure_ascii=False, allow_nan=False)
+    return re.sub("[\ud800-\udfff]", lambda half: f"\\u{ord(half[0]):04x}", text)
+
+
+def whole(digits: str) -> float:
+    """Python refuses to read a number of some thousand digits."""
+    return int(digits) if len(digits) < 4300 else float(digits)
+
+
+def refuse(word: str) -> NoReturn:
+    raise ValueError(f"{word} is no JSON")
+
+
+def parse(text: str) -> tuple[Any, bool]:
+    """A JSON text's value, and whether it says all that the text does: repeated keys and needless digits are lost."""
+    exact = [True]
+
+    def members(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+        exact.append(len(dict(pairs)) == len(pairs))
+        return dict(pairs)
+
+    def fraction(digits: str) -> float:
+        value = float(digits)
+        is_zero = not re.search("[1-9]", re.split("[eE]", digits)[0])
+        exact.append(
+            is_zero or value != 0 and math.isfinite(value) and decimal.Decimal(repr(value)) == decimal.Decimal(digits)
+        )
+        return value
+
+    def integer(digits: str) -> float:
+        exact.append(len(digits) < 4300)
+        return whole(digits)
+
+    value = json.loads(text, object_pairs_hook=members, parse_float=fraction, parse_int=integer, parse_constant=refuse)
+    return value, all(exact)
+
+
+def opened(data: bytes) -> tuple[Any, str | None, bool]:
+    """A value's bytes: what Python makes of them, their text (None if they are no JSON), and whether both agree."""
+    try:
+        text = data.decode("utf-8")
+        depth = deepest = 0
+        for bracket in re.findall(r"[\[\]{}]", re.sub(r'"(?:[^"\\]|\\.)*"?', "", text, flags=re.S)):
+            depth += 1 if bracket in "[{" else -1
+            deepest = max(deepest, depth)
+        if deepest > 64:
+            refuse("what is nested so deeply")
+        value, exact = parse(text)
+        return value, text, exact
+    except ValueError:
+        return {"$base64url": base64url(data)}, None, True
+
+
+DECODER = json.JSONDecoder(parse_int=whole)
+BATCH = {"decisions": {"value": None}}
+# Where answers and events have values that somebody proposed.
+PLACES = {"decided_value": None, **BATCH, "batches": BATCH, "recent_decisions": {"decided_value": None}}
+SPACE = frozenset(" \t\n\r")
+
+
+def space(text: str, at: int) -> int:
+    while text[at] in SPACE:
+        at += 1
+    return at
+
+
+def keep_texts(text: str, at: int, value: Any, places: dict[str, Any]) -> int:
+    """Puts its own text beside each value that somebody proposed, and returns where the value at `at` ends."""
+    is_list, index, at = text[at] == "[", 0, space(text, at + 1)
+    while text[at] not in "]}":
+        below, inner = places, value[index] if is_list and index < len(value) else None
+        if not is_list:
+            key, at = DECODER.raw_decode(text, at)
+            at = space(text, space(text, at) + 1)
+            below, inner = places.get(key, ()), value.get(key)
+        if isinstance(below, dict) and isinstance(inner, (dict, list)) and text[at] in "[{":
+            end = keep_texts(text, at, inner, below)
+        else:
+            end = DECODER.raw_decode(text, at)[1]
+        if below is None:
+            is_json = "value_encoding" not in value
+            value[key], exact = parse(text[at:end])
+            value["value_text"], value["value_is_exact"] = (text[at:end], exact) if is_json else (None, True)
+        index, at = index + 1, space(text, end)
+        at = space(text, at + 1) if text[at] == "," else at
+    return at + 1
+
+
+def read_told(data: str | bytes) -> Any:
+    """What a member answers or tells. Beside each proposed value stand `value_text` and `value_is_exact`."""
+    text = data if isinstance(data, str) else data.decode("utf-8")
+    value, at = DECODER.decode(text), space(text, 0)
+    if isinstance(value, dict):
+        keep_texts(text, at, value, PLACES)
+    return value
