@@ -16,6 +16,7 @@ const SPECS = {
   e2e: { args: ['--selectProjects', 'e2e', '--runInBand', '--forceExit'] },
   released: { script: 'e2e/released/run.mjs', isPossible: () => buildableReleases().length > 0 },
   browser: { script: 'e2e/browser/run.mjs' },
+  installed: { script: 'e2e/installed/run.mjs' },
   chart: { script: 'k8s/check/run.mjs' },
 };
 

@@ -38,6 +38,7 @@ export const QUICK = 'QUICK_TEST';
 const KINDS = [
   { kind: 'browser', folder: /^e2e\/browser\// },
   { kind: 'released', folder: /^e2e\/released\// },
+  { kind: 'installed', folder: /^e2e\/installed\// },
   { kind: 'chart', folder: /^k8s\/check\/src\// },
   { kind: 'e2e', folder: /^e2e\/src\// },
   { kind: 'unit', folder: /^(libs\/[^/]+|apps\/[^/]+|observability|releases)\/src\// },

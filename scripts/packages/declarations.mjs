@@ -4,19 +4,26 @@ import { format } from 'prettier';
 import ts from 'typescript';
 import { ROOT } from '../ensure.mjs';
 import { callTypes, PROBE } from './call-types.mjs';
-import { readJson } from './manifest.mjs';
+import { readJson, readText } from './manifest.mjs';
 
 const absolute = (path) => join(ROOT, path).replaceAll('\\', '/');
 const CALLS = { api: absolute('libs/api/src/index.ts'), probe: absolute('libs/api/src/probe.ts') };
 const isOurs = (file) => file.startsWith(absolute('libs/'));
 
+/** Points of @noble/curves. Callers only hand them on, so that they need none of that package's types. */
+const POINTS = {
+  file: absolute('libs/threshold/src/group.ts'),
+  text: 'export interface RistrettoPoint { readonly opaque: unique symbol }',
+};
+
 /** A program that reads a file from `textOf` where that gives something, and else from the disk. */
 function programOf(files, types, textOf) {
   const { options: base } = ts.parseJsonConfigFileContent({ ...readJson('tsconfig.base.json'), files }, ts.sys, ROOT);
-  const options = { ...base, types, noEmit: false, declaration: true, emitDeclarationOnly: true };
-  const host = ts.createCompilerHost(options, true);
+  const options = { ...base, types, noCheck: true, noEmit: false, declaration: true, emitDeclarationOnly: true };
+  const host = ts.createCompilerHost(options);
   host.getCurrentDirectory = () => ROOT;
-  host.readFile = (file) => textOf(file) ?? ts.sys.readFile(file);
+  // Not `readFile`: the compiler takes what that throws for an empty file.
+  host.getSourceFile = (file, target) => ts.createSourceFile(file, textOf(file) ?? readText(file), target, true);
   return ts.createProgram(files, options, host);
 }
 
@@ -96,6 +103,7 @@ export function declarationsOf(paths) {
   const sources = programOf([...entries, CALLS.probe], ['node'], (file) => (file === CALLS.probe ? PROBE : undefined));
   const declared = programOf(entries, [], (file) => {
     if (file === CALLS.api) return callTypes(sources, CALLS);
+    if (file === POINTS.file) return POINTS.text;
     return isOurs(file) && file.endsWith('.ts') ? emitted(sources, file) : undefined;
   });
   const style = { parser: 'typescript', printWidth: 120, singleQuote: true };

@@ -19,6 +19,14 @@ interface Service {
   readonly url: string;
 }
 
+/** How `concordat` is started. */
+interface Launch {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly cwd?: string;
+  readonly env: NodeJS.ProcessEnv;
+}
+
 /** A swarm that `concordat up` runs, as people do. */
 export class LocalUp {
   private constructor(
@@ -30,13 +38,18 @@ export class LocalUp {
     readonly ready: Record<string, unknown>,
   ) {}
 
-  static async start(...args: readonly string[]): Promise<LocalUp> {
+  static start(...args: readonly string[]): Promise<LocalUp> {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-up-'));
+    return LocalUp.launch({ command: process.execPath, args: [CLI], env: process.env }, folder, args);
+  }
+
+  /** The same with any installation of the command, and its data in `folder`. */
+  static async launch(how: Launch, folder: string, args: readonly string[]): Promise<LocalUp> {
     for (let attempt = 1; ; attempt++) {
       const port = randomInt(...PORTS);
       const all = ['up', '--data', folder, '--port', String(port), '--json', ...args];
-      const env = { ...process.env, NATS_SERVER_BIN: natsServerBinary() };
-      const child = spawn(process.execPath, [CLI, ...all], { stdio: ['ignore', 'pipe', 'pipe'], env });
+      const env = { ...how.env, NATS_SERVER_BIN: natsServerBinary() };
+      const child = spawn(how.command, [...how.args, ...all], { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: how.cwd });
       const [said, events] = [linesOf(child.stdout), linesOf(child.stderr)];
       const ready = await until('the swarm is up, or is not', START_MS, () =>
         Promise.resolve(said[0] ?? (child.exitCode === null ? undefined : { event: 'ended' })),

@@ -1,0 +1,65 @@
+import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parse } from 'yaml';
+import { CONFIG, EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
+
+const APPS = ['cli', 'consensus-node', 'memory-logger', 'orchestrator', 'security-monitor', 'validator'];
+const PACKED_REGISTRY = process.env['CONCORDAT_REGISTRY'] ?? CONFIG.imageRegistry;
+const imagesAt = (registry: string): Set<string> => new Set(APPS.map((app) => `${registry}/${app}:${VERSION}`));
+const isOurs = (image: string): boolean => !/^(nats:|prom\/|grafana\/)/.test(image);
+
+interface Service {
+  readonly image: string;
+  readonly build?: unknown;
+  readonly pull_policy?: string;
+  readonly volumes?: readonly string[];
+}
+
+/** The services of a compose file, where no variable is set. */
+function servicesOf(file: string): Service[] {
+  const defaults = (text: string): string => text.replaceAll(/\$\{\w+:-([^${}]*)\}/g, '$1');
+  const text = defaults(defaults(readFileSync(file, 'utf8')));
+  const { services } = parse(text, { merge: true, maxAliasCount: -1 }) as { services: Record<string, Service> };
+  return Object.values(services);
+}
+
+const folder = new EmptyFolder();
+afterAll(() => EmptyFolder.removeAll());
+
+it.each([
+  ['of a checkout', join(ROOT, 'k8s/concordat'), CONFIG.imageRegistry],
+  ['that is packed', packed('concordat-chart'), PACKED_REGISTRY],
+])('the chart %s passes helm lint, and names the images of this version', async (_, chart, registry) => {
+  const helm = (...args: string[]): Promise<string> => folder.run(process.env['HELM_BIN']!, ...args, chart);
+  expect(await helm('lint', '--strict')).toContain('0 chart(s) failed');
+  expect(parse(await helm('show', 'chart'))).toMatchObject({ version: VERSION, appVersion: VERSION });
+  const images = (await helm('template')).match(/(?<=\bimage: "?)[^"\s]+/g) ?? [];
+  expect(new Set(images.filter(isOurs))).toEqual(imagesAt(registry));
+});
+
+it('the compose file of a checkout builds the images of this version, and pulls none of them', () => {
+  const ours = servicesOf(join(ROOT, 'docker-compose.yml')).filter(({ image }) => isOurs(image));
+  expect(new Set(ours.map(({ image }) => image))).toEqual(imagesAt(CONFIG.imageRegistry));
+  for (const service of ours) expect(service).toMatchObject({ pull_policy: 'never', build: { context: '.' } });
+});
+
+it('the compose file that is packed needs nothing of a checkout', async () => {
+  await folder.run('tar', '-xzf', packed('concordat-compose'));
+  const services = servicesOf(folder.file('concordat/docker-compose.yml'));
+  const mounted = services.flatMap(({ volumes = [] }) => volumes.flatMap((volume) => /^\.[^:]+/.exec(volume) ?? []));
+  expect(new Set(services.map(({ image }) => image).filter(isOurs))).toEqual(imagesAt(PACKED_REGISTRY));
+  expect(services.filter((service) => 'build' in service || 'pull_policy' in service)).toEqual([]);
+  expect(mounted.map((path) => existsSync(folder.file(`concordat/${path}`)))).toEqual([true, true, true]);
+});
+
+it('an archive with other files than the expected ones is refused', async () => {
+  await folder.run('tar', '-xzf', packed('concordat-client'));
+  renameSync(folder.file('package/index.cjs'), folder.file('package/key.json'));
+  await folder.run('tar', '-czf', 'wrong.tgz', 'package');
+  const lists = pathToFileURL(join(ROOT, 'scripts/packages/file-lists.mjs')).href;
+  const check = `import(process.argv[1]).then((lists) => lists.checkFileList('client', process.argv[2]))`;
+  await expect(folder.run('node', '-e', check, lists, folder.file('wrong.tgz'))).rejects.toThrow(
+    'missing: package/index.cjs\n  unexpected: package/key.json',
+  );
+});

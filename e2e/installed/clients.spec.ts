@@ -1,0 +1,112 @@
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as sources from '@concordat/client';
+import type { LocalUp } from '../src/testing/local-up';
+import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
+import { BOTH_WAYS, DECIDED, deciding, IMPORT, PYTHON, REQUIRE, wrongCalls } from './programs';
+
+const GENESIS = '.concordat/local/genesis.json';
+const tool = (name: string): string => join(ROOT, 'node_modules/.bin', name);
+
+let command: EmptyFolder;
+let up: LocalUp | undefined;
+
+beforeAll(async () => {
+  command = await new EmptyFolder().install(packed('concordat'));
+});
+afterAll(() => EmptyFolder.removeAll());
+
+/** A swarm for the tests of one `describe`. */
+function withSwarm(...args: readonly string[]): void {
+  beforeAll(async () => {
+    up = await command.up('--no-guards', ...args);
+  });
+  afterAll(async () => {
+    await up?.stop();
+    up = undefined;
+  });
+}
+
+/** A folder with nothing but the swarm's genesis. */
+function agentFolder(): EmptyFolder {
+  const folder = new EmptyFolder();
+  cpSync(command.file(GENESIS), folder.file(GENESIS));
+  folder.env['CONCORDAT_URL'] = up!.urlOf('node-0');
+  return folder;
+}
+
+const program = (head: string, server = up!.urlOf('node-0')): string => head + deciding(server, command.read(GENESIS));
+
+function runIn(folder: EmptyFolder, name: string, text: string): Promise<string> {
+  writeFileSync(folder.file(name), text);
+  return folder.run('node', name);
+}
+
+// Aggregates take both native packages, or what stands in for them.
+describe('the installed @concordat/client', () => {
+  withSwarm('--certificates', 'aggregate');
+  let folder: EmptyFolder;
+  beforeAll(async () => {
+    folder = await agentFolder().install(packed('concordat-client'));
+  });
+
+  it('runs the agent of docs/agents.md as it stands there', async () => {
+    const [, agent = ''] = /^```js\n([^]*?)\n```/m.exec(readFileSync(join(ROOT, 'docs/agents.md'), 'utf8')) ?? [];
+    expect(agent.split('\n')).toHaveLength(15);
+    expect(await runIn(folder, 'agent.mjs', agent)).toMatch(/replicas: 7 \} decided by \[ 'node-\d'[^]*replicas: 7/);
+    const verified = await command.run('concordat', 'verify', folder.file('decision.json'), '--json');
+    expect(JSON.parse(verified)).toMatchObject({ holds: true });
+  });
+
+  it('decides and verifies in CommonJS, over NATS', async () => {
+    expect(existsSync(folder.file('node_modules/sodium-native'))).toBe(true);
+    expect(await runIn(folder, 'agent.cjs', program(REQUIRE, String(up!.ready['nats_url'])))).toBe(DECIDED);
+  });
+
+  it('decides and verifies in ESM, without native packages', async () => {
+    const bare = await agentFolder().install('--omit=optional', packed('concordat-client'));
+    expect(bare.footprint().packages).toBe(1);
+    expect(await runIn(bare, 'agent.mjs', program(IMPORT))).toBe(DECIDED);
+  });
+
+  it('has only its own exports, and the same classes, in ESM and CommonJS', async () => {
+    const names = Object.keys(sources).sort();
+    const seen: unknown = JSON.parse(await runIn(folder, 'both.mjs', BOTH_WAYS));
+    expect(seen).toEqual({ imported: names, required: names, isRecognized: true });
+  });
+
+  it.each(['browser', 'node'])('decides and verifies when it is bundled for %s', async (platform) => {
+    const elsewhere = new EmptyFolder();
+    writeFileSync(folder.file('entry.mjs'), program(IMPORT));
+    await folder.run(tool('rolldown'), 'entry.mjs', '--platform', platform, '--file', elsewhere.file('bundle.mjs'));
+    expect(/["']node:net["']/.test(elsewhere.read('bundle.mjs'))).toBe(platform === 'node');
+    expect(await elsewhere.run('node', 'bundle.mjs')).toBe(DECIDED);
+  });
+
+  it.each([
+    { resolution: 'nodenext', module: 'nodenext', files: ['typed.mts', 'typed.cts'] },
+    { resolution: 'bundler', module: 'esnext', files: ['typed.mts'] },
+  ])('has types that hold under tsc --strict with $resolution, and refuse wrong calls', async ({ resolution, module, files }) => {
+    for (const name of files) writeFileSync(folder.file(name), program(IMPORT) + wrongCalls('@concordat/client'));
+    writeFileSync(folder.file('page.mts'), wrongCalls('@concordat/client/browser'));
+    const options = ['--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
+    // Only the compiler's own lib files go unchecked.
+    await folder.run(tool('tsc'), ...options, '--skipDefaultLibCheck', '--outDir', resolution, ...files, 'page.mts');
+    for (const name of files) expect(await folder.run('node', join(resolution, name.replace(/ts$/, 'js')))).toBe(DECIDED);
+  });
+});
+
+describe('the installed concordat-client of Python', () => {
+  withSwarm();
+  const git = process.env['INSTALL_FROM_GIT'];
+
+  it.each([
+    ['its wheel', packed('concordat_client', '-py3-none-any.whl')],
+    ['its source distribution', packed('concordat_client', '.tar.gz')],
+    ...(git ? [['git', `${git.replace('#', '@')}#subdirectory=clients/python`]] : []),
+  ])('decides and verifies, from %s', async (_, source) => {
+    const folder = agentFolder();
+    await folder.run('python3', '-m', 'pip', 'install', '--no-index', '--target', '.', source);
+    expect(await folder.run('python3', '-S', '-c', PYTHON)).toBe(`${VERSION} {'replicas': 7}`);
+  });
+});

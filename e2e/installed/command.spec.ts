@@ -1,0 +1,83 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import type { LocalUp } from '../src/testing/local-up';
+import { EmptyFolder, packed, VERSION } from './empty-folder';
+
+const PACKAGES_MAX = 40;
+const MEGABYTES_MAX = 70;
+const SERVICES = ['node-0', 'orchestrator', 'security-monitor', 'validator', 'memory-logger'];
+
+/** That major version of Node.js: the one that runs, or the npm registry's build. */
+async function nodeOf(version: string): Promise<string> {
+  if (parseInt(process.versions.node) === parseInt(version)) return process.execPath;
+  const platform = `${process.platform}-${process.arch}`;
+  const name = platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
+  const folder = await new EmptyFolder().install('--ignore-scripts', `${name}@${version}`);
+  return folder.file(`node_modules/${name}/bin/node`);
+}
+
+const git = process.env['INSTALL_FROM_GIT'];
+const IN_PROJECT = 'node_modules/concordat';
+const INSTALLATIONS = [
+  { how: 'from its tarball', node: '20.20.2', args: [packed('concordat')], at: IN_PROJECT },
+  { how: 'globally', node: '24.23.0', args: ['--global', packed('concordat')], at: `lib/${IN_PROJECT}` },
+  ...(git ? [{ how: 'from git', node: process.versions.node, args: ['--allow-git=all', git], at: IN_PROJECT }] : []),
+];
+
+describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', ({ node, args, at }) => {
+  let folder: EmptyFolder;
+  let up: LocalUp | undefined;
+  const fetched = (service: string, path: string): Promise<Response> => fetch(`${up!.urlOf(service)}${path}`);
+
+  beforeAll(async () => {
+    folder = await new EmptyFolder(await nodeOf(node)).install(...args);
+    up = await folder.up();
+  });
+  afterAll(async () => {
+    await up?.stop();
+    EmptyFolder.removeAll();
+  });
+
+  it('is small', () => {
+    const { packages, megabytes } = folder.footprint();
+    expect(packages).toBeGreaterThan(3);
+    expect(packages).toBeLessThanOrEqual(PACKAGES_MAX);
+    expect(megabytes).toBeLessThanOrEqual(MEGABYTES_MAX);
+  });
+
+  it('decides, verifies the certificate, and refuses a changed one', async () => {
+    const server = ['--server', up!.urlOf('node-0')];
+    await folder.run('concordat', 'propose', '{"replicas":7}', '--wait', '--cert', 'decision.json', ...server);
+    const verdict: unknown = JSON.parse(await folder.run('concordat', 'verify', 'decision.json', '--json'));
+    expect(verdict).toMatchObject({ holds: true, decided_value: { replicas: 7 } });
+    writeFileSync(folder.file('changed.json'), folder.read('decision.json').replace(/"sequence": ?/, '$&1'));
+    await expect(folder.run('concordat', 'verify', 'changed.json')).rejects.toThrow('exit code 1');
+  });
+
+  it('has one version in every service', async () => {
+    expect(await folder.run('concordat', '--version')).toBe(VERSION);
+    for (const service of SERVICES)
+      expect(await (await fetched(service, '/api/docs/openapi.json')).json()).toMatchObject({ info: { version: VERSION } });
+  });
+
+  it('serves the live page, with that Node.js', async () => {
+    const [, script = 'no script'] = /src="\.?\/?([^"]*page\.mjs[^"]*)"/.exec(await (await fetched('node-0', '/')).text()) ?? [];
+    expect(await (await fetched('node-0', `/${script}`)).text()).toBe(folder.read(`${at}/dist/apps/dashboard/page.mjs`));
+    expect(await (await fetched('node-0', '/metrics')).text()).toContain(`version="v${parseInt(node)}.`);
+  });
+
+  it('names every bundled package in its SBOM, and carries its licence', () => {
+    const bundles = readdirSync(folder.file(`${at}/dist`), { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.cjs'));
+    // The bundler heads the code of each module with its path.
+    const heads = bundles.flatMap((path) => [...folder.read(`${at}/dist/${path}`).matchAll(/^\/\/#region .*node_modules\/((?:@[^/]+\/)?[^/]+)/gm)]);
+    const bundled = [...new Set(heads.map(([, name]) => name!)), 'preact'];
+    const { components } = JSON.parse(folder.read(`${at}/dist/sbom.cdx.json`)) as { components: { name: string }[] };
+    const listed = components.map(({ name }) => name);
+    const licenses = folder.read(`${at}/dist/THIRD-PARTY-LICENSES.txt`);
+
+    expect(bundled).toContain('fastify');
+    expect([...bundled, 'classic-level'].filter((name) => !listed.includes(name))).toEqual([]);
+    expect(listed).not.toContain('jest');
+    expect(bundled.filter((name) => !licenses.includes(`=\n${name} `))).toEqual([]);
+    expect(licenses).toMatch(/Apache ECharts\s+Copyright/);
+  });
+});

@@ -1,0 +1,65 @@
+import { copyFileSync, mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNode } from '../ensure.mjs';
+import { givenSetting } from '../given.mjs';
+import { checkFileList } from './file-lists.mjs';
+import { ARCHIVES, PACKED, readText, REGISTRY } from './manifest.mjs';
+import { inTemporaryFolder, output } from './programs.mjs';
+import { versionedFiles } from './versioned-files.mjs';
+
+/** Where the images of this release are to be: `CONCORDAT_REGISTRY`, or the default of package.json. */
+export function imageRegistry() {
+  const registry = givenSetting('CONCORDAT_REGISTRY') || REGISTRY;
+  if (/^[a-z\d][a-z\d._-]*(:\d+)?(\/[a-z\d][a-z\d._-]*)*$/.test(registry)) return registry;
+  throw new SetupError('CONCORDAT_REGISTRY must be the start of an image name in lower case, such as registry.example.org/team.');
+}
+
+const npmPack = (cwd, target) => output('npm', ['pack', '--ignore-scripts', '--pack-destination', target], { cwd });
+
+function packDeployment(kind, stage, work) {
+  const folder = join(work, 'concordat');
+  stage(folder, imageRegistry());
+  copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
+  // Without COPYFILE_DISABLE the tar of macOS adds a hidden file beside each one.
+  output('tar', ['-czf', ARCHIVES[kind], 'concordat'], { cwd: work, env: { ...process.env, COPYFILE_DISABLE: '1' } });
+}
+
+/** Each leaves its archives in an empty folder. What needs node_modules is imported late: a fresh clone has none. */
+const PACKERS = {
+  command: (work) => npmPack(ROOT, work),
+  client: async (work) => {
+    await (await import('./client.mjs')).stageClient(work);
+    npmPack(work, work);
+  },
+  python: (work) => output('python3', ['clients/python/build_backend.py', work]),
+  chart: async (work) => packDeployment('chart', (await import('./deployments.mjs')).stageChart, work),
+  compose: async (work) => packDeployment('compose', (await import('./deployments.mjs')).stageCompose, work),
+};
+
+function checkBefore(names) {
+  const unknown = names.find((name) => !Object.hasOwn(PACKERS, name));
+  if (unknown !== undefined) throw new SetupError(`${unknown} is no package: there are ${Object.keys(PACKERS).join(', ')}.`);
+  imageRegistry();
+  const [stale] = versionedFiles().find(([path, text]) => readText(path) !== text) ?? [];
+  if (stale) throw new SetupError(`${stale} has another version or registry than package.json: run \`npm run generate\`.`);
+}
+
+/** Builds, and packs the packages of these names, or all. Only an archive with the expected files reaches PACKED. */
+export async function pack(names = []) {
+  checkBefore(names);
+  ensureNode();
+  ensureDependencies();
+  ensureBuilt();
+  const target = join(ROOT, PACKED);
+  if (names.length === 0) rmSync(target, { recursive: true, force: true });
+  mkdirSync(target, { recursive: true });
+  for (const name of names.length === 0 ? Object.keys(PACKERS) : names)
+    await inTemporaryFolder(async (work) => {
+      await PACKERS[name](work);
+      for (const kind of name === 'python' ? ['wheel', 'sdist'] : [name]) {
+        checkFileList(kind, join(work, ARCHIVES[kind]));
+        copyFileSync(join(work, ARCHIVES[kind]), join(target, ARCHIVES[kind]));
+        console.log(`${PACKED}/${ARCHIVES[kind]}`);
+      }
+    });
+}

@@ -1,0 +1,51 @@
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CLIENT_NATIVE } from '../../rolldown.config.mjs';
+import { ROOT } from '../ensure.mjs';
+import { declarationsOf } from './declarations.mjs';
+import { MANIFEST, readText, VERSION } from './manifest.mjs';
+import { LICENSES, SBOM } from './third-party.mjs';
+
+const BROWSER = { types: './browser.d.mts', default: './browser.mjs' };
+
+const CLIENT_MANIFEST = {
+  name: '@concordat/client',
+  version: VERSION,
+  description: 'Client for Concordat swarms: proposes, follows and verifies Byzantine-fault-tolerant decisions',
+  keywords: MANIFEST.keywords,
+  license: MANIFEST.license,
+  repository: MANIFEST.repository,
+  engines: MANIFEST.engines,
+  sideEffects: false,
+  main: './index.cjs',
+  types: './index.d.cts',
+  exports: {
+    '.': {
+      browser: BROWSER,
+      import: { types: './index.d.mts', default: './index.mjs' },
+      default: { types: './index.d.cts', default: './index.cjs' },
+    },
+    './browser': BROWSER,
+    './package.json': './package.json',
+  },
+  optionalDependencies: Object.fromEntries(CLIENT_NATIVE.map((name) => [name, MANIFEST.dependencies[name]])),
+};
+
+/** Source maps are not packed, and bundlers warn of a reference to one that is missing. */
+const built = (name) => readText(`dist/client/${name}`).replace(/^\/\/# sourceMappingURL=.*$/gm, '');
+
+/** Puts the package `@concordat/client` into an empty folder, from the last build. */
+export async function stageClient(folder) {
+  const [node, browser] = await declarationsOf(['libs/client/src/index.ts', 'libs/client/src/browser-client.ts']);
+  const files = {
+    'package.json': `${JSON.stringify(CLIENT_MANIFEST, null, 2)}\n`,
+    ...Object.fromEntries(['index.cjs', 'index.mjs', SBOM, LICENSES].map((name) => [name, built(name)])),
+    'index.d.cts': node,
+    'index.d.mts': "export * from './index.cjs';\n",
+    'browser.mjs': built('concordat-client.mjs'),
+    'browser.d.mts': browser,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
+  copyFileSync(join(ROOT, 'libs/client/README.md'), join(folder, 'README.md'));
+}

@@ -1,0 +1,57 @@
+// What each archive must hold, no more and no less. Written apart from how it is packed, so that neither a missing bundle nor a stray
+// key file is published.
+import { readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { ROOT, SetupError } from '../ensure.mjs';
+import { VERSION } from './manifest.mjs';
+import { linesOf, output } from './programs.mjs';
+
+const below = (folder, names) => names.map((name) => `${folder}/${name}`);
+/** Sources of one kind, by their paths from `base`. */
+const sources = (base, folder, kind) =>
+  below(folder, readdirSync(join(ROOT, base, folder), { recursive: true }))
+    .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => kind.test(path));
+
+const NPM = ['LICENSE', 'README.md', 'package.json'];
+const NOTICES = ['THIRD-PARTY-LICENSES.txt', 'sbom.cdx.json'];
+const APPS = ['cli', 'consensus-node', 'memory-logger', 'orchestrator', 'security-monitor', 'validator'];
+const PYTHON = sources('clients/python', 'concordat_client', /\.py$|\/py\.typed$/);
+
+const EXPECTED = {
+  command: below('package', [
+    ...NPM,
+    'apps/cli/bin/concordat.cjs',
+    ...below('dist', NOTICES),
+    ...APPS.map((app) => `dist/apps/${app}/main.cjs`),
+    ...below('dist/apps/consensus-node', ['demo.cjs', 'worker.cjs']),
+    ...below('dist/apps/dashboard', ['icon.svg', 'index.html', 'page.css', 'page.mjs', 'verify.mjs']),
+  ]),
+  client: below('package', [...NPM, ...NOTICES, 'browser.d.mts', 'browser.mjs', 'index.cjs', 'index.d.cts', 'index.d.mts', 'index.mjs']),
+  wheel: [...PYTHON, ...below(`concordat_client-${VERSION}.dist-info`, ['METADATA', 'RECORD', 'WHEEL', 'licenses/LICENSE'])],
+  sdist: below(`concordat_client-${VERSION}`, [...PYTHON, 'LICENSE', 'PKG-INFO', 'README.md', 'build_backend.py', 'pyproject.toml']),
+  chart: below('concordat', [
+    ...['.helmignore', 'Chart.yaml', 'LICENSE', 'README.md', 'values.schema.json', 'values.yaml'],
+    ...sources('k8s/concordat', 'templates', /\.(yaml|tpl|txt)$/),
+    ...sources('k8s/concordat', 'files', /\/(dashboards\/concordat-.+\.json|rules\/.+\.yml|take-identity\.cjs)$/),
+  ]),
+  compose: below('concordat', [
+    ...['LICENSE', 'docker-compose.yml', 'observability/prometheus/prometheus.yml'],
+    ...sources('.', 'observability/prometheus/rules', /\.yml$/),
+    ...sources('.', 'observability/grafana', /\/concordat-.+\.json$|\.yml$/),
+  ]),
+};
+
+const LIST_ZIP = 'import sys, zipfile; print(*zipfile.ZipFile(sys.argv[1]).namelist(), sep="\\n")';
+
+/** Throws a SetupError that names each file which an archive lacks, or should not have. `kind` is a key of ARCHIVES. */
+export function checkFileList(kind, archive) {
+  const listed = kind === 'wheel' ? output('python3', ['-c', LIST_ZIP, archive]) : output('tar', ['-tzf', archive]);
+  const found = linesOf(listed).filter((path) => !path.endsWith('/'));
+  const faults = [
+    ...EXPECTED[kind].filter((path) => !found.includes(path)).map((path) => `missing: ${path}`),
+    ...found.filter((path) => !EXPECTED[kind].includes(path)).map((path) => `unexpected: ${path}`),
+  ];
+  if (faults.length > 0)
+    throw new SetupError([`${basename(archive)} does not hold what scripts/packages/file-lists.mjs lists:`, ...faults].join('\n  '));
+}

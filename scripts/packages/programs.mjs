@@ -1,0 +1,25 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ROOT, SetupError } from '../ensure.mjs';
+
+/** Runs a program to its end and returns its standard output. Throws a SetupError with all that it said when it fails. */
+export function output(command, args, options = {}) {
+  const { status, error, stdout, stderr } = spawnSync(command, args, { cwd: ROOT, encoding: 'utf8', ...options });
+  if (error?.code === 'ENOENT') throw new SetupError(`There is no ${command} here: install it so that it is on the PATH.`);
+  if (status !== 0) throw new SetupError(`\`${command} ${args.join(' ')}\` failed:\n${error?.message ?? stdout + stderr}`);
+  return stdout;
+}
+
+export const linesOf = (text) => text.split(/\r?\n/).filter(Boolean);
+
+/** Runs `work` with an empty folder, which is gone afterwards. */
+export async function inTemporaryFolder(work) {
+  const folder = mkdtempSync(join(tmpdir(), 'concordat-pack-'));
+  try {
+    return await work(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,83 @@
+// `npm run release [-- --no-images]`: builds and checks all that a release consists of, and prints the commands that publish it.
+// It publishes nothing itself.
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ROOT, SetupError, withSetupErrors } from './ensure.mjs';
+import { imageRegistry } from './packages/archives.mjs';
+import { ARCHIVES, PACKED, VERSION } from './packages/manifest.mjs';
+import { output } from './packages/programs.mjs';
+
+const packed = (name) => join(ROOT, PACKED, name);
+
+function step(what, [command, ...args], env = {}) {
+  console.log(`== ${what}`);
+  const { status } = spawnSync(command, args, { cwd: ROOT, stdio: 'inherit', env: { ...process.env, ...env } });
+  if (status !== 0) throw new SetupError(`The release stops, since this failed: ${what}.`);
+}
+
+/** The commit that is released. The archives are made of the files here, and a git URL gives the commit: both must be the same. */
+function cleanRevision() {
+  const changes = output('git', ['status', '--porcelain']).trimEnd();
+  if (changes !== '') throw new SetupError(`A release is made of a commit: commit or remove these first.\n${changes}`);
+  return output('git', ['rev-parse', 'HEAD']).trim();
+}
+
+async function imagesOf(registry, revision) {
+  // Imported late: a fresh clone has no node_modules.
+  const { BUNDLES } = await import('../rolldown.config.mjs');
+  return Object.keys(BUNDLES).map((path) => {
+    const app = basename(path);
+    const name = `${registry}/${app}:${VERSION}`;
+    return { name, build: ['docker', 'build', `--build-arg=APP=${app}`, `--build-arg=REVISION=${revision}`, `--tag=${name}`, '.'] };
+  });
+}
+
+function writeSbomsAndChecksums() {
+  copyFileSync(join(ROOT, 'dist/sbom.cdx.json'), packed(`concordat-${VERSION}.cdx.json`));
+  copyFileSync(join(ROOT, 'dist/client/sbom.cdx.json'), packed(`concordat-client-${VERSION}.cdx.json`));
+  const line = (name) => `${createHash('sha256').update(readFileSync(packed(name))).digest('hex')}  ${name}\n`;
+  writeFileSync(packed('SHA256SUMS'), readdirSync(packed('.')).sort().map(line).join(''));
+}
+
+/** Images come first, since the chart and the compose file name them; the tag comes last, when all that it stands for is there. */
+function publishingCommands(images, registry, revision) {
+  const file = (kind) => `./${PACKED}/${ARCHIVES[kind]}`;
+  // Docker takes a name without a host for one of Docker Hub; Helm wants the host.
+  const charts = /^(localhost(\/|$)|[^/]*[.:])/.test(registry) ? registry : `registry-1.docker.io/${registry}`;
+  return [
+    ...images.map(({ name }) => `docker push ${name}`),
+    `helm push ${file('chart')} oci://${charts}`,
+    `npm publish ${file('client')} --access public`,
+    `npm publish ${file('command')}`,
+    `twine upload ${file('wheel')} ${file('sdist')}`,
+    `git tag --annotate v${VERSION} --message v${VERSION} ${revision}`,
+    `git push origin v${VERSION}`,
+    `gh release create v${VERSION} --verify-tag --notes-from-tag ${PACKED}/*`,
+  ];
+}
+
+await withSetupErrors(async () => {
+  const options = process.argv.slice(2);
+  const unknown = options.find((option) => option !== '--no-images');
+  if (unknown !== undefined) throw new SetupError(`${unknown} is no option of a release: there is --no-images.`);
+  const buildsImages = options.length === 0;
+  const registry = imageRegistry();
+  const revision = cleanRevision();
+  if (buildsImages && spawnSync('docker', ['info']).status !== 0)
+    throw new SetupError('No Docker engine answers: start one, or have the builds printed with `npm run release -- --no-images`.');
+
+  rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
+  step('build, pack, and install from the archives and from git', [process.execPath, 'e2e/installed/run.mjs'], {
+    INSTALL_FROM_GIT: `git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}#${revision}`,
+  });
+  const images = await imagesOf(registry, revision);
+  if (buildsImages) for (const { name, build } of images) step(`build ${name}`, build);
+  writeSbomsAndChecksums();
+
+  const unbuilt = buildsImages ? [] : images.map(({ build }) => build.join(' '));
+  console.log(`\nConcordat ${VERSION} is in ${PACKED}. Nothing is published. With the names reserved (CONTRIBUTING.md), run:\n`);
+  console.log([...unbuilt, ...publishingCommands(images, registry, revision)].join('\n'));
+});
