@@ -23,7 +23,7 @@ Route = collections.namedtuple("Route", "http query idempotent waits", defaults=
 # operations: written by npm run generate
 OPERATIONS = {
     "propose": Route("POST /api/v1/propose", query=["wait"], waits=True),
-    "submit_envelope": Route("POST /api/v1/submit", query=["wait"], idempotent=True, waits=True),
+    "submit_envelope": Route("POST /api/v1/submit", query=["wait", "certificate"], idempotent=True, waits=True),
     "get_proposal": Route("GET /api/v1/consensus/{proposal_id}"),
     "explain_proposal": Route("GET /api/v1/why"),
     "get_history": Route("GET /api/v1/history"),

@@ -5,7 +5,16 @@ export { observer } from './operations/members';
 export { docsPage } from './reference/docs-page';
 export { type OpenApiDocument, openApiDocument } from './reference/openapi';
 export { bytes, fields, integer, jsonObject, TIMEOUT_MS } from './request-fields';
-export { ANSWER_HEADER, ANSWER_MS, httpCall, meantBy, patienceMs, routeOf, SIGNATURE_HEADER } from './routes';
+export {
+  ANSWER_HEADER,
+  ANSWER_MS,
+  CERTIFICATE_HEADER,
+  httpCall,
+  meantBy,
+  patienceMs,
+  routeOf,
+  SIGNATURE_HEADER,
+} from './routes';
 export {
   ALL_OPERATIONS,
   type AnswerOf,

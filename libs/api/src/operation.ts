@@ -37,7 +37,7 @@ export interface Operation {
   readonly ignoresQuery?: true;
   /** Of NATS request/reply. A list and one item of it may share a verb: the fields of the item's path tell them apart. */
   readonly verb?: string;
-  /** The payload over NATS is bytes: the request's `envelope`, with `wait` in a header, or the document. */
+  /** The payload over NATS is bytes: the request's `envelope`, with its flags in headers, or the document. */
   readonly raw?: 'envelope' | 'document';
   /** Requests over NATS that are worked on at one time; by default 256. */
   readonly inFlightMax?: number;

@@ -7,6 +7,8 @@ import routes from './routes.json';
 export const SIGNATURE_HEADER = 'Concordat-Signature';
 /** Header of a raw envelope over NATS: `decided` (default) or `accepted`, what to answer with. */
 export const ANSWER_HEADER = 'Concordat-Answer';
+/** Header of a raw envelope over NATS: `true` asks for its certificate. */
+export const CERTIFICATE_HEADER = 'Concordat-Certificate';
 
 /** What a client knows of an operation. `by` answers it over NATS. */
 export type Route = Pick<Operation, 'http' | 'query' | 'verb' | 'raw' | 'idempotent' | 'waits'> & {

@@ -6,10 +6,12 @@ import { type Digest, type EngineName, type Epochs, signersOf } from '@concordat
 import {
   type ActiveRequest,
   clockFault,
+  type ExecutedEnvelope,
   type Found,
   proposerOf,
   type PrunedRequest,
   type SettledRequest,
+  statusOf,
 } from '@concordat/replica-host';
 
 /** What answers are made with. */
@@ -44,6 +46,19 @@ function decidedAnswer(
       requestIndex,
     }),
   };
+}
+
+/** One certificate for all decided requests of an envelope, without what its sender has; nothing when none was decided. */
+export function envelopeCertificate(
+  { block: { batch, certificate }, envelopeIndex, outcomes }: ExecutedEnvelope,
+  { epochs, swarmId }: Omit<AnswerContext, 'byzantine'>,
+): Pick<AnswerOf<'submit_envelope'>, 'certificate' | 'certified'> {
+  const certified = [...outcomes.keys()].filter((index) => statusOf(outcomes[index]) === 'decided');
+  if (batch === undefined || certified.length === 0) return {};
+  const committee = epochs.at(certificate.sequence);
+  const parts = { hash: nativeHash, committee, swarmId, certificate, batch, envelopeIndex, requestIndex: 0 };
+  const { envelope: _envelope, proposal_id: _id, request_index: _index, ...shared } = buildDecisionCertificate(parts);
+  return { certificate: shared, certified };
 }
 
 /** Phases of a block of HotStuff until it is decided: each ends with the certificate of one block more on top (Spec §4). */

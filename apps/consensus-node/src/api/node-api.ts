@@ -16,15 +16,17 @@ import {
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/replica-host';
 import { type MemberPort } from '../member/member-port';
-import { type AnswerContext, consensusAnswer, historyEntry } from './answers';
+import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
 import { checkCapacity, WAIT_SLACK_MS } from './proposed';
-import { prunedProposal, refusalOf, translated, unauthorised, unknownProposal } from './refusals';
+import { poolFull, prunedProposal, refusalOf, translated, unauthorised, unknownProposal } from './refusals';
 import { historySums } from './status-answers';
 import { Unanimity } from './unanimity';
 import { whyAnswer } from './why-answer';
 
 const SUBMIT_WAIT_MAX_MS = 120_000;
+/** The pool holds an envelope once, however many callers bring it; each of them holds its own copy until it is answered. */
+const SUBMITTED_BYTES_MAX = 32 * 1024 * 1024;
 const HISTORY_VALUE_BYTES_MAX = 256 * 1024;
 const HISTORY_BLOCKS_MAX = 1_000;
 
@@ -49,6 +51,7 @@ function refuseBareSystemRequest(value: Uint8Array): void {
 /** Takes proposals, and tells what became of them. All methods throw ApiErrors for what the caller did. */
 export class NodeApi {
   private readonly unanimity: Unanimity;
+  private submittedBytes = 0;
 
   constructor(private readonly member: MemberPort) {
     this.unanimity = new Unanimity(member, new BallotsApi(member));
@@ -107,8 +110,23 @@ export class NodeApi {
   }
 
   /** Takes a client's own envelope; with `wait` answers when it is decided. Handing it in twice is the same as once. */
-  async submit(bytes: Uint8Array, wait: boolean): Promise<AnswerOf<'submit_envelope'>> {
+  async submit(bytes: Uint8Array, wait: boolean, certificate = false): Promise<AnswerOf<'submit_envelope'>> {
     checkCapacity(this.member, wait);
+    if (this.submittedBytes >= SUBMITTED_BYTES_MAX)
+      throw poolFull(`envelopes of ${this.submittedBytes} bytes wait for their answers here`);
+    this.submittedBytes += bytes.length;
+    try {
+      return await this.takeEnvelope(bytes, wait, certificate);
+    } finally {
+      this.submittedBytes -= bytes.length;
+    }
+  }
+
+  private async takeEnvelope(
+    bytes: Uint8Array,
+    wait: boolean,
+    certificate: boolean,
+  ): Promise<AnswerOf<'submit_envelope'>> {
     const accepted = await this.member.gateway.submit(bytes).catch((thrown: unknown) => {
       throw translated(thrown);
     });
@@ -117,7 +135,10 @@ export class NodeApi {
     const executed = wait
       ? await this.member.proposals.executionOf(submission, this.waitsUntil(submission))
       : submission.executed;
-    return this.submitAnswer(firstId, lastId, submission.envelope.requests.length, executed);
+    const answer = this.submitAnswer(firstId, lastId, submission.envelope.requests.length, executed);
+    return certificate && executed !== undefined
+      ? { ...answer, ...envelopeCertificate(executed, this.member) }
+      : answer;
   }
 
   /** What became of a proposal. */

@@ -16,6 +16,7 @@ import {
   links,
   named,
   ratio,
+  specified,
   text,
   texts,
   timestamp,
@@ -114,6 +115,12 @@ const submitted = z.object({
   view: whole.exactOptional(),
   duration_ms: duration.exactOptional(),
   outcomes: z.record(z.enum(OUTCOME_NAMES), whole).exactOptional().describe('Requests by what became of them.'),
+  certificate: added(
+    '0.2.0',
+    unchecked(specified('9.8')),
+    'If asked for: the certificate (specification, 9.8) without `envelope`, `proposal_id` and `request_index`, which the caller puts back.',
+  ),
+  certified: added('0.2.0', z.array(whole), 'With `certificate`: indexes of the requests that were decided.'),
 });
 
 const timer = z.object({
@@ -188,11 +195,20 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     since: '0.1.0',
     role: 'proposer',
     http: 'POST /api/v1/submit',
-    query: ['wait'],
+    query: ['wait', 'certificate'],
     verb: 'submit',
     raw: 'envelope',
     inFlightMax: WAITING_MAX,
-    request: named('Envelope', fields({ envelope: bytes().describe('Base64url (specification, 9.2).'), wait })),
+    request: named(
+      'Envelope',
+      fields({
+        envelope: bytes().describe('Base64url (specification, 9.2).'),
+        wait,
+        certificate: flag.describe(
+          'Answer with one certificate for all of its requests. Since 0.2.0: an older member refuses it with `INVALID_FIELD`, or ignores it over NATS.',
+        ),
+      }),
+    ),
     answer: named('Submitted', submitted),
     errors: ['MALFORMED_ENVELOPE', 'INAUTHENTIC_REQUEST', 'NONCE_USED', ...NOT_ORDERED],
     idempotent: true,

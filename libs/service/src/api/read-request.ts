@@ -1,4 +1,4 @@
-import { ANSWER_HEADER, fields, fromText, httpParts, type Operation } from '@concordat/api';
+import { ANSWER_HEADER, CERTIFICATE_HEADER, fields, fromText, httpParts, type Operation } from '@concordat/api';
 import { JsonText, memberTexts } from '@concordat/protocol';
 import { type z } from 'zod';
 import { invalidFields, parsed } from '../parsed';
@@ -45,8 +45,12 @@ export function httpReader(operation: Operation): (request: HttpRequest) => Read
 
 function readEnvelope(envelope: unknown, header: Call['header']): ReadRequest {
   const answer = header(ANSWER_HEADER) ?? 'decided';
-  if (answer === 'decided' || answer === 'accepted') return { request: { envelope, wait: answer === 'decided' } };
-  throw invalidFields([{ field: ANSWER_HEADER, message: 'must be decided or accepted' }]);
+  if (answer !== 'decided' && answer !== 'accepted')
+    throw invalidFields([{ field: ANSWER_HEADER, message: 'must be decided or accepted' }]);
+  const certificate = header(CERTIFICATE_HEADER) ?? 'false';
+  if (certificate !== 'true' && certificate !== 'false')
+    throw invalidFields([{ field: CERTIFICATE_HEADER, message: 'must be true or false' }]);
+  return { request: { envelope, wait: answer === 'decided', certificate: certificate === 'true' } };
 }
 
 /** The same for the payloads of a verb. `item`: the operation that shares the verb of a list. */
