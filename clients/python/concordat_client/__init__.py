@@ -1,6 +1,7 @@
 """A client for Concordat swarms: proposes, watches, and verifies what was decided."""
 
 from .answers import Batch, Certificate, Decision, Outcome, Status, Why
+from .ballots import BallotProof, verify_ballot
 from .decisions import verify_decision
 from .ed25519 import Key
 from .envelope import CATEGORIES, PRIORITIES
@@ -14,6 +15,7 @@ __all__ = [
     "CATEGORIES",
     "OPERATIONS",
     "PRIORITIES",
+    "BallotProof",
     "Batch",
     "Certificate",
     "Decision",
@@ -26,5 +28,6 @@ __all__ = [
     "SwarmError",
     "Why",
     "read",
+    "verify_ballot",
     "verify_decision",
 ]

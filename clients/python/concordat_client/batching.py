@@ -5,6 +5,7 @@ There is no background thread: the callers take turns, so any of them may give u
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import copy
 import threading
@@ -78,17 +79,19 @@ class Batcher:
     """Fills envelopes and numbers their requests."""
 
     def __init__(self, genesis: Json) -> None:
-        # Envelopes overtake each other, and must stay within the window of nonces when they do.
-        self._requests_max = min(REQUESTS_MAX, genesis["batch_requests_max"], genesis["nonce_window"] // 4)
+        self._window: int = genesis["nonce_window"]
+        self._requests_max = min(REQUESTS_MAX, genesis["batch_requests_max"], self._window // IN_FLIGHT_MAX)
         self._bytes_max = min(BYTES_MAX, genesis["batch_bytes_max"]) - OVERHEAD_BYTES
         # A key that is used again begins above all the nonces that it used.
         self._next_nonce = time.time_ns() // 1000 + 1
         self._changed = threading.Condition()
         self._open: dict[bool, Submission] = {}
+        self._callers: collections.Counter[Submission] = collections.Counter()
         self._in_flight = 0
 
-    def add(self, request: Request, wait: bool) -> tuple[Submission, int]:
-        """The envelope that takes a request, and its index there."""
+    @contextlib.contextmanager
+    def pending(self, request: Request, wait: bool) -> Iterator[tuple[Submission, int]]:
+        """The envelope that takes a request, and its index there. Its nonce stays usable while this lasts."""
         size = 8 + len(request.content)
         with self._changed:
             submission = self._open.get(wait)
@@ -101,19 +104,29 @@ class Batcher:
                 submission = self._open[wait] = Submission(wait, [])
             submission.requests.append(request)
             submission.size += size
-            return submission, len(submission.requests) - 1
+            index = len(submission.requests) - 1
+            self._callers[submission] += 1
+        try:
+            yield submission, index
+        finally:
+            with self._changed:
+                self._callers[submission] -= 1
+                if not self._callers[submission]:
+                    del self._callers[submission]
+                    # Left open by an interrupt, it would go out with some later call.
+                    self._seal(submission)
+                    self._changed.notify_all()
 
     @contextlib.contextmanager
-    def in_flight(self, submission: Submission) -> Iterator[int]:
+    def in_flight(self, submission: Submission, timeout: float) -> Iterator[int]:
         """Closes an envelope to further requests when its time has come, and gives its first nonce."""
         with self._changed:
-            try:
-                self._changed.wait_for(
-                    lambda: submission.first_nonce is not None or self._in_flight < IN_FLIGHT_MAX, GATHER_SECONDS_MAX
-                )
-            finally:
-                # Left open by an interrupt, it would send this request along with some later call.
-                first_nonce = self._seal(submission)
+            self._changed.wait_for(
+                lambda: submission.first_nonce is not None or self._in_flight < IN_FLIGHT_MAX, GATHER_SECONDS_MAX
+            )
+            first_nonce = self._seal(submission)
+            if not self._changed.wait_for(lambda: self._fits_window(first_nonce + len(submission.requests)), timeout):
+                raise SwarmError(429, "POOL_FULL", "earlier requests of this client still wait for their answers")
             self._in_flight += 1
         try:
             yield first_nonce
@@ -121,6 +134,10 @@ class Batcher:
             with self._changed:
                 self._in_flight -= 1
                 self._changed.notify_all()
+
+    def _fits_window(self, end: int) -> bool:
+        """A request that is stuck at one member is refused by the next once a whole window has overtaken it (9.5)."""
+        return all(each.first_nonce is None or end - each.first_nonce <= self._window for each in self._callers)
 
     def _seal(self, submission: Submission) -> int:
         if submission.first_nonce is None:

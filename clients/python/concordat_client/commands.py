@@ -7,6 +7,7 @@ import json
 import sys
 from collections.abc import Sequence
 
+from .ballots import BALLOT_FORMAT, verify_ballot
 from .decisions import verify_decision
 from .errors import Refused, SwarmError, well_formed
 from .files import read
@@ -25,6 +26,9 @@ def _decide(given: argparse.Namespace) -> str:
 def _verify(given: argparse.Namespace) -> str:
     with well_formed("a file"):
         genesis, proof, chain = read(given.genesis), read(given.file), given.epochs and read(given.epochs)
+        is_ballot = proof["format"] == BALLOT_FORMAT
+    if is_ballot:
+        return json.dumps(verify_ballot(genesis, proof, chain))
     value = verify_decision(genesis, proof, chain).decode("utf-8", "replace")
     return f"{proof['proposal_id']}, sequence {proof['sequence']} of epoch {proof['epoch']}: {value}"
 

@@ -54,7 +54,7 @@ def check_decided(epoch: Epoch, certificate: Json, digest: bytes) -> None:
 
 
 def check_envelope(epochs: Epochs, certificate: Json, data: bytes) -> Epoch:
-    """A quorum of the epoch that is returned has decided this envelope. That is all that its own signer has to check."""
+    """A quorum of the epoch that is returned has decided this envelope. Its own signer need check no more."""
     must(certificate["format"] == "concordat.decision.v1", "no decision certificate")
     must(certificate["swarm_id"] == epochs.swarm_id.hex(), "another swarm's")
     epoch = epochs.ordering(certificate["epoch"], certificate["sequence"])

@@ -19,7 +19,7 @@ AVOID_SECONDS = 30.0
 
 
 class Members:
-    """Calls go to the first of `servers`, and one that fails goes to the end. Calls that are spread go to the least busy.
+    """Calls go to the first of `servers`, and one that fails goes to the end. Spread calls go to the least busy.
 
     A thread stays with the member that answered it last, which has executed what that thread had decided.
     """

@@ -16,6 +16,9 @@ from .errors import SwarmError
 from .members import Members
 from .proofs import Proofs, with_value
 
+# Members before 0.2.0 refuse the field `certificate`. It is tried again after this time: they may be upgraded.
+OLDER_MEMBER_SECONDS = 60.0
+
 
 class _Proposal:
     """One caller's request, and the envelopes that have carried it."""
@@ -38,6 +41,7 @@ class Proposer:
     def __init__(self, members: Members, proofs: Proofs, genesis: Json, key: Key) -> None:
         self._members, self._proofs, self._genesis, self._key = members, proofs, genesis, key
         self._swarm_id, self._name, self._batcher = swarm_id_of(genesis), client_name(key.public), Batcher(genesis)
+        self._asks_certificate_from = time.monotonic()
 
     def propose(self, value: object, timeout: float, fields: Json) -> str:
         proposal, receipt = self._hand_in(value, timeout, fields, wait=False)
@@ -57,15 +61,15 @@ class Proposer:
 
     def _hand_in(self, value: object, timeout: float, fields: Json, wait: bool) -> tuple[_Proposal, Receipt | None]:
         start, expires_at = time.monotonic(), int((time.time() + timeout) * 1000)
-        proposal = _Proposal(*self._batcher.add(create_request(value, expires_at, fields), wait))
-        try:
+        with self._batcher.pending(create_request(value, expires_at, fields), wait) as place:
+            proposal = _Proposal(*place)
+            try:
+                return proposal, self._receipt(proposal, start + timeout)
+            except SwarmError as failed:
+                refused = failed
+            later = deadline_anew(self._members, self._proofs, self._genesis, refused, expires_at, start, timeout)
+            proposal.go_alone(later)
             return proposal, self._receipt(proposal, start + timeout)
-        except SwarmError as failed:
-            refused = failed
-        proposal.go_alone(
-            deadline_anew(self._members, self._proofs, self._genesis, refused, expires_at, start, timeout)
-        )
-        return proposal, self._receipt(proposal, start + timeout)
 
     def _receipt(self, proposal: _Proposal, deadline: float) -> Receipt | None:
         """None where an earlier envelope with this request, whose answer was lost, may have used its nonce."""
@@ -86,18 +90,27 @@ class Proposer:
                 return receipt
 
     def _attempt(self, submission: Submission, timeout: float) -> Receipt:
-        wait = submission.wait
-        with self._batcher.in_flight(submission) as first_nonce:
+        with self._batcher.in_flight(submission, timeout) as first_nonce:
             # Ed25519 is deterministic: every attempt sends the same bytes.
             envelope = sign_envelope(self._key, self._swarm_id, first_nonce, submission.requests)
             submission.envelope = base64url(envelope)
-            fields = {"envelope": submission.envelope, "wait": wait, "certificate": wait or None}
-            answer = self._members.call("submit_envelope", fields, timeout=timeout, spread=wait)
+            answer = self._submit(submission, timeout)
         server = self._members.last_asked
         if not isinstance(answer, dict) or not isinstance(answer.get("status"), str):
             self._members.avoid(server)
             raise SwarmError(0, "UNREACHABLE", f"{server}: the answer is not that of a member")
         return Receipt(server, answer, self._proofs.certified(answer, envelope))
+
+    def _submit(self, submission: Submission, timeout: float) -> object:
+        fields, call = {"envelope": submission.envelope, "wait": submission.wait}, self._members.call
+        if submission.wait and time.monotonic() >= self._asks_certificate_from:
+            try:
+                return call("submit_envelope", {**fields, "certificate": True}, timeout=timeout, spread=True)
+            except SwarmError as refused:
+                if refused.code != "INVALID_FIELD" or "certificate" not in refused.message:
+                    raise
+                self._asks_certificate_from = time.monotonic() + OLDER_MEMBER_SECONDS
+        return call("submit_envelope", fields, timeout=timeout, spread=submission.wait)
 
     def _decision(self, proposal: _Proposal, answer: Json) -> Decision:
         """What `get_proposal` would answer."""

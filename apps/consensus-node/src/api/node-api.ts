@@ -137,7 +137,7 @@ export class NodeApi {
       : submission.executed;
     const answer = this.submitAnswer(firstId, lastId, submission.envelope.requests.length, executed);
     return certificate && executed !== undefined
-      ? { ...answer, ...envelopeCertificate(executed, this.member) }
+      ? { ...answer, ...envelopeCertificate(executed, this.member), byzantine_detected: this.member.swarm().byzantine }
       : answer;
   }
 

@@ -121,6 +121,7 @@ const submitted = z.object({
     'If asked for: the certificate (specification, 9.8) without `envelope`, `proposal_id` and `request_index`, which the caller puts back.',
   ),
   certified: added('0.2.0', z.array(whole), 'With `certificate`: indexes of the requests that were decided.'),
+  byzantine_detected: added('0.2.0', texts, 'With `certificate`: members with a proof on record.'),
 });
 
 const timer = z.object({

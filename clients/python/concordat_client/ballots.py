@@ -1,0 +1,130 @@
+"""Verifies the records of open and secret ballots (specification F.3)."""
+
+from __future__ import annotations
+
+import json
+from typing import Any, TypedDict
+
+from .answers import Json
+from .ballot_rules import counted, outcome, voters_of
+from .ed25519 import add, signed_by
+from .encoding import H, long, short, text, u8, u16, unbase64
+from .epochs import Epochs
+from .errors import Refused, must, well_formed
+from .ristretto import B, decode, times, total
+from .secret_votes import check_part, check_vote, decrypt_count, hashed
+
+BALLOT_FORMAT = "concordat.ballot.v1"
+
+
+class BallotProof(TypedDict):
+    """What a record proves. `result` has `choice` and `votes` of each choice; `outcome` has `status`."""
+
+    ballot: str
+    question: str
+    result: list[dict[str, Any]]
+    outcome: dict[str, str]
+
+
+class Record:
+    """A record, and the bytes that its signatures are made over. `table_hash` is that of a secret ballot's key."""
+
+    def __init__(self, fields: Json, swarm_id: bytes, table_hash: bytes = b"") -> None:
+        self._fields, self._swarm_id, self._table_hash = fields, swarm_id, table_hash
+        question = unbase64(fields["question"])
+        self.asked = json.loads(question)
+        self.voters = voters_of(self.asked)
+        self.casts = [(each["voter"], unbase64(each["vote"]), unbase64(each["signature"])) for each in fields["casts"]]
+        places = [voter for voter, _, _ in self.casts]
+        must(places == sorted(set(places)), "casts: a voter stands twice, or out of order")
+        must((self.asked.get("secrecy") == "open") != ("key" in fields), "key: secret ballots have one, and no others")
+        named = text(fields["id"]) + long(question)
+        if "key" in fields:
+            must(fields["table_hash"] == table_hash.hex(), "another table than its epoch's")
+            self._transcript = unbase64(fields["key"]["transcript"])
+            self._points = [unbase64(each) for each in (fields["key"]["public_key"], *fields["key"]["public_shares"])]
+            self._ballot = H("ballot", swarm_id + table_hash + self._transcript + named)
+        else:
+            self._ballot = H("open-ballot", swarm_id + named)
+        casts = b"".join(u16(voter) + long(vote) + short(signature) for voter, vote, signature in self.casts)
+        self._digest = H("ballot-record", self._ballot + u16(len(self.casts)) + casts)
+
+    def claim_bytes(self) -> bytes:
+        return (
+            b"concordat/1 swarm-key\n" + self._swarm_id + self._table_hash + b"".join(self._points) + self._transcript
+        )
+
+    def cast_bytes(self) -> list[bytes]:
+        return [b"concordat/1 ballot-cast\n" + self._ballot + u16(voter) + vote for voter, vote, _ in self.casts]
+
+    def record_bytes(self, signers_table_hash: bytes) -> bytes:
+        return b"concordat/1 ballot-record\n" + self._swarm_id + signers_table_hash + self._digest
+
+    def check_open_sums(self) -> None:
+        counts = counted(self.asked)
+        result = [{"choice": each, "votes": 0, "weight": 0, "counted_thousandths": 0} for each in self.asked["choices"]]
+        for voter, vote, _ in self.casts:
+            vote[1:].decode()  # The reason must be UTF-8.
+            own = result[vote[0]]
+            own["votes"] += 1
+            own["weight"] += self.voters[voter].get("weight", 1)
+            own["counted_thousandths"] += counts[voter]
+        self._check_result(result, [each["counted_thousandths"] for each in result])
+
+    def check_secret_sums(self, table: Json) -> None:
+        names, parts = [member["node_id"] for member in table["members"]], self._fields["parts"]
+        points, choices = [decode(each) for each in self._points], self.asked["choices"]
+        must(len(points) == len(names) + 1, "key: not one public share for each member")
+        members = [names.index(each["node_id"]) + 1 for each in parts]
+        must(members == sorted(set(members)) and len(members) == table["f"] + 1, "parts: not those of f + 1 members")
+        must(all(len(each["parts"]) == len(choices) for each in parts), "parts: not one for each choice")
+        votes, invalid, result = [], [], []
+        for voter, vote, _ in self.casts:
+            context = self._ballot + u16(voter) + unbase64(self.voters[voter]["key"])
+            try:
+                votes.append(check_vote(points[0], context, len(choices), vote))
+            except Refused as fault:
+                invalid.append({"voter": voter, "code": str(fault)})
+        must(invalid == self._fields["invalid"], "invalid: other votes count for nothing, or for other reasons")
+        for j, choice in enumerate(choices):
+            blank = hashed("tally", self._digest, u8(j))
+            e = add(times(blank, B), total(vote[j][0] for vote in votes))
+            m = add(times(blank, points[0]), total(vote[j][1] for vote in votes))
+            decrypted = {
+                i: check_part(unbase64(own["parts"][j]), self._transcript, i, points[i], e, m)
+                for i, own in zip(members, parts)
+            }
+            result.append({"choice": choice, "votes": decrypt_count(m, decrypted, len(votes))})
+        self._check_result(result, [1000 * each["votes"] for each in result])
+
+    def _check_result(self, result: list[dict[str, Any]], amounts: list[int]) -> None:
+        must(result == self._fields["result"], "result: the votes add up to another one")
+        follows = outcome(self.asked, [each["votes"] for each in result], amounts)
+        must(follows == self._fields["outcome"], "outcome: another one follows from the votes")
+
+
+def verify_ballot(genesis: Json, record: Json, chain: Json | None = None) -> BallotProof:
+    """Checks every signature and proof of a record, and counts its votes again. Raises Refused."""
+    epochs = Epochs(genesis, chain)
+    with well_formed("the record"):
+        must(record["format"] == BALLOT_FORMAT, "no record of a ballot")
+        must(record["swarm_id"] == epochs.swarm_id.hex(), "another swarm's")
+        signers = epochs.numbered(record["signed_epoch"])
+        key_epoch = epochs.numbered(record["epoch"]) if "key" in record else None
+        read = Record(record, epochs.swarm_id, key_epoch.hash if key_epoch else b"")
+        signers.check_signers(record["signatures"], lambda _: read.record_bytes(signers.hash))
+        for (voter, _, signature), said in zip(read.casts, read.cast_bytes()):
+            holds = signed_by(unbase64(read.voters[voter]["key"]), said, signature)
+            must(holds, f"casts: the signature of voter {voter} does not hold")
+        if key_epoch:
+            must(key_epoch.number <= signers.number, "signed_epoch is before the epoch of the key")
+            key_epoch.check_signers(record["key"]["claims"], lambda _: read.claim_bytes())
+            read.check_secret_sums(key_epoch.table)
+        else:
+            read.check_open_sums()
+        return {
+            "ballot": record["id"],
+            "question": read.asked["question"],
+            "result": record["result"],
+            "outcome": record["outcome"],
+        }

@@ -1,0 +1,138 @@
+"""A member on 127.0.0.1 that holds the keys of a whole swarm, and misbehaves on request."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import socket
+import threading
+import time
+import unittest
+from collections.abc import Callable
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from typing import Any, NamedTuple
+from urllib.parse import unquote
+
+from concordat_client import Key, SwarmError, read
+from concordat_client.encoding import H, base64url, sha256, u8, u16, u64, unbase64
+from concordat_client.envelope import client_name, read_envelope
+from concordat_client.epochs import Epochs
+
+PATIENCE_SECONDS = 30
+
+
+def golden(name: str) -> Any:
+    library = "protocol" if name.startswith("genesis") else "client"
+    return read(Path(__file__).resolve().parents[3] / "libs" / library / "golden" / f"{name}.json")
+
+
+def until(condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError("the condition never held")
+        time.sleep(0.002)
+
+
+GENESIS = {**golden("genesis"), "batch_requests_max": 1000, "batch_bytes_max": 2**20, "nonce_window": 4096}
+KEYS = [Key() for _ in GENESIS["members"]]
+for member, key in zip(GENESIS["members"], KEYS):
+    member["public_key"] = base64url(key.public)
+EPOCH = Epochs(GENESIS).numbered(0)
+
+
+def certificate_of(envelope: bytes) -> dict[str, Any]:
+    header, leaf = sha256(b"\0" + u64(1) + u16(1)), sha256(b"\0" + H("envelope", envelope))
+    digest = sha256(b"\1" + header + leaf)
+    head, tail = b"concordat/1 statement\n" + EPOCH.swarm_id + EPOCH.hash + u8(3), u64(0) + u64(0) + u64(1) + digest
+    signatures = [base64url(key.sign(head + u16(place) + tail)) for place, key in enumerate(KEYS)]
+    return {
+        "format": "concordat.decision.v1",
+        "swarm_id": EPOCH.swarm_id.hex(),
+        "table_hash": EPOCH.hash.hex(),
+        "epoch": 0,
+        "view": 0,
+        "sequence": 1,
+        "batch_digest": digest.hex(),
+        "batch": {"time": 1, "count": 1, "index": 0, "header_path": [leaf.hex()], "path": [header.hex()]},
+        "commits": [{"node_id": name, "signature": each} for name, each in zip(EPOCH.names, signatures)],
+    }
+
+
+class Call(NamedTuple):
+    path: str
+    envelope: bytes
+    connection: socket.socket
+
+    @property
+    def values(self) -> list[Any]:
+        return [json.loads(each) for each in read_envelope(self.envelope)[3]] if self.envelope else []
+
+
+class _Handler(BaseHTTPRequestHandler):
+    protocol_version, disable_nagle_algorithm = "HTTP/1.1", True
+    server: Member
+
+    def handle(self) -> None:
+        with contextlib.suppress(ConnectionError):
+            super().handle()
+
+    def do_POST(self) -> None:
+        body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "{}")
+        call = Call(self.path, unbase64(body.get("envelope", "")), self.connection)
+        self.server.calls.append(call)
+        try:
+            status, answer = 200, self.server.answer(call)
+        except SwarmError as refused:
+            status, answer = refused.status, {"error": {"code": refused.code, "message": refused.message}}
+        data = json.dumps(answer).encode()
+        self.send_response_only(status)
+        self.send_header("content-length", str(len(data)))
+        self.end_headers()
+        self.wfile.write(data)
+
+    do_GET = do_POST
+
+
+class Member(ThreadingHTTPServer):
+    """`answer` may raise a SwarmError to refuse, or a ConnectionError to hang up. The value "late" expires."""
+
+    request_queue_size = 256
+
+    def __init__(self, test: unittest.TestCase) -> None:
+        super().__init__(("127.0.0.1", 0), _Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.calls: list[Call] = []
+        self.answer: Callable[[Call], Any] = self.honestly
+        self.certify: Callable[[bytes], Any] = certificate_of
+        self.executed: dict[str, tuple[bytes, int, str]] = {}
+        threading.Thread(target=self.serve_forever, args=(0.01,)).start()
+        test.addCleanup(self.stop)
+
+    def stop(self) -> None:
+        self.shutdown()
+        self.server_close()
+
+    def honestly(self, call: Call) -> dict[str, Any]:
+        if call.envelope:
+            return self._execute(call)
+        if "/consensus/" not in call.path:
+            return {"proposal_id": "n0:0:1", "status": "decided"}
+        name = unquote(call.path.split("/")[-1])
+        envelope, index, status = self.executed[name]
+        own = {"proposal_id": name, "envelope": base64url(envelope), "request_index": index}
+        return {"proposal_id": name, "status": status, "certificate": {**self.certify(envelope), **own}}
+
+    def _execute(self, call: Call) -> dict[str, Any]:
+        _, (key, _), nonce, *_ = read_envelope(call.envelope)
+        statuses = ["expired" if value == "late" else "decided" for value in call.values]
+        for index, status in enumerate(statuses):
+            fate = call.envelope, index, status
+            if self.executed.setdefault(f"{client_name(key)}:{nonce + index}", fate) != fate:
+                raise SwarmError(409, "NONCE_USED", "its nonces are used")
+        answer: dict[str, Any] = {"status": statuses[0] if len(set(statuses)) == 1 else "partial"}
+        if "certificate=true" in call.path:
+            certified = [index for index, status in enumerate(statuses) if status == "decided"]
+            answer.update(certificate=self.certify(call.envelope), certified=certified)
+        return answer

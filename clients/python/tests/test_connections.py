@@ -1,0 +1,79 @@
+import os
+import pickle
+import socket
+import threading
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+from concordat_client import Swarm, SwarmError
+
+from .fakes import GENESIS, PATIENCE_SECONDS, Call, Member
+
+
+class Connections(unittest.TestCase):
+    def setUp(self) -> None:
+        self.first, self.second = Member(self), Member(self)
+        self.swarm = Swarm(self.first.url, self.second.url)
+        self.swarm.status()
+
+    def counts(self) -> tuple[int, int]:
+        return len(self.first.calls) - 1, len(self.second.calls)
+
+    def hang_up_once(self, _: Call) -> None:
+        self.first.answer = self.first.honestly
+        raise ConnectionError
+
+    def test_a_connection_is_kept_and_a_forked_child_opens_its_own(self) -> None:
+        child = os.fork()
+        if child == 0:
+            try:
+                self.swarm.status()
+            finally:
+                os._exit(0)
+        os.waitpid(child, 0)
+        self.swarm.status()
+        before, childs, after = (call.connection for call in self.first.calls)
+        self.assertIs(after, before)
+        self.assertIsNot(childs, before)
+
+    def test_a_pickled_copy_signs_with_its_own_key(self) -> None:
+        swarm = Swarm(self.first.url, genesis=GENESIS)
+        signers = {each.decide(1)["proposal_id"].split(":")[0] for each in (swarm, pickle.loads(pickle.dumps(swarm)))}
+        self.assertEqual(len(signers), 2)
+
+    def test_an_unsigned_proposal_is_never_sent_twice(self) -> None:
+        self.first.answer = self.hang_up_once
+        self.assertRaisesRegex(SwarmError, "UNREACHABLE", self.swarm.decide, 1)
+        self.assertEqual(self.counts(), (1, 0))
+
+    def test_a_question_is_asked_again_on_a_new_connection(self) -> None:
+        self.first.answer = self.hang_up_once
+        self.swarm.status()
+        self.assertEqual(self.counts(), (2, 0))
+
+    def test_an_unsigned_proposal_passes_over_a_member_that_has_stopped(self) -> None:
+        self.first.stop()
+        self.first.calls[0].connection.shutdown(socket.SHUT_RDWR)
+        self.swarm.decide(1)
+        self.assertEqual(self.counts(), (0, 1))
+
+    def test_a_lone_caller_stays_and_concurrent_ones_spread(self) -> None:
+        for value in range(3):
+            self.swarm.decide(value)
+        self.assertEqual(self.counts(), (3, 0))
+        all_there = threading.Barrier(6, timeout=PATIENCE_SECONDS)
+        self.first.answer = self.second.answer = lambda _: {"status": "decided", "view": all_there.wait()}
+        with ThreadPoolExecutor(6) as pool:
+            list(pool.map(self.swarm.decide, range(6)))
+        self.assertEqual(self.counts(), (6, 3))
+
+    def test_a_proxy_is_taken_for_other_machines_only(self) -> None:
+        with mock.patch.dict(os.environ, {"http_proxy": self.second.url}, clear=True):
+            Swarm(self.first.url).status()
+            with mock.patch("concordat_client.connections.is_local", return_value=False):
+                Swarm(self.first.url).status()
+                os.environ["no_proxy"] = "127.0.0.1"
+                Swarm(self.first.url).status()
+        self.assertEqual(self.counts(), (2, 1))
+        self.assertEqual(self.second.calls[0].path, f"{self.first.url}/api/v1/cluster/status")

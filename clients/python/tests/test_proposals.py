@@ -1,0 +1,156 @@
+from __future__ import annotations
+
+import contextlib
+import threading
+import unittest
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any
+from unittest import mock
+
+from concordat_client import Decision, Key, Refused, Swarm, SwarmError, batching, verify_decision
+from concordat_client.batching import Batcher, Submission
+from concordat_client.envelope import create_request, read_envelope, sign_envelope
+
+from .fakes import EPOCH, GENESIS, PATIENCE_SECONDS, Call, Member, certificate_of, until
+
+
+def fate(call: Future[Decision]) -> object:
+    try:
+        return call.result(PATIENCE_SECONDS)["decided_value"]
+    except SwarmError as refused:
+        return refused.code
+
+
+class SignedProposals(unittest.TestCase):
+    def setUp(self) -> None:
+        self.member, self.key, self.pool = Member(self), Key(), ThreadPoolExecutor(32)
+        self.addCleanup(self.pool.shutdown)
+        self.batcher = Batcher(GENESIS)
+        with mock.patch("concordat_client.proposer.Batcher", return_value=self.batcher):
+            self.swarm = Swarm(self.member.url, genesis=GENESIS, key=self.key)
+
+    def together(self, values: Sequence[object]) -> list[Future[Decision]]:
+        """Decides the values, which gather in order while other envelopes are under way."""
+        calls = []
+        with mock.patch.object(batching, "GATHER_SECONDS_MAX", PATIENCE_SECONDS), contextlib.ExitStack() as others:
+            for _ in range(batching.IN_FLIGHT_MAX):
+                others.enter_context(self.batcher.in_flight(Submission(True, [], 0), 1))
+            for value in values:
+                calls.append(self.pool.submit(self.swarm.decide, value, 0.01 if value == "hasty" else 30))
+                until(lambda: sum(self.batcher._callers.values()) == len(calls))
+        return calls
+
+    def refuse(self, when: Callable[[Call], object], status: int, code: str, message: str = "") -> None:
+        def answer(call: Call) -> object:
+            if when(call):
+                raise SwarmError(status, code, message)
+            return self.member.honestly(call)
+
+        self.member.answer = answer
+
+    def test_threads_share_one_call_and_each_gets_a_whole_certificate(self) -> None:
+        proven = [verify_decision(GENESIS, each.result()["certificate"]) for each in self.together(range(20))]
+        self.assertEqual(proven, [b"%d" % each for each in range(20)])
+        self.assertEqual(len(self.member.calls), 1)
+
+    def test_a_lone_caller_waits_for_nobody(self) -> None:
+        with mock.patch.object(self.batcher._changed, "wait", side_effect=AssertionError):
+            self.assertEqual([self.swarm.decide(each)["decided_value"] for each in range(5)], list(range(5)))
+
+    def test_a_refused_request_fails_alone(self) -> None:
+        self.refuse(lambda call: "bad" in call.values, 400, "MALFORMED_ENVELOPE")
+        self.assertEqual(list(map(fate, self.together([1, "bad", 2]))), [1, "MALFORMED_ENVELOPE", 2])
+
+    def test_an_expired_request_fails_alone(self) -> None:
+        self.assertEqual(list(map(fate, self.together([1, "late", 2]))), [1, "EXPIRED", 2])
+
+    def test_a_rate_limit_gets_requests_one_by_one(self) -> None:
+        self.refuse(lambda call: len(call.values) > 1, 429, "RATE_LIMITED")
+        self.assertEqual(list(map(fate, self.together([1, 2]))), [1, 2])
+
+    def test_a_short_timeout_ends_alone_whoever_has_the_turn(self) -> None:
+        recovered = threading.Event()
+        self.refuse(lambda _: not recovered.is_set(), 503, "NO_QUORUM")
+        for values in ["hasty", "patient"], ["patient", "hasty"]:
+            recovered.clear()
+            with mock.patch.object(batching, "GRACE_SECONDS", 1):
+                calls = dict(zip(values, self.together(values)))
+                self.assertIsInstance(calls["hasty"].exception(PATIENCE_SECONDS), SwarmError)
+            recovered.set()
+            self.assertEqual(fate(calls["patient"]), "patient")
+
+    def test_a_lost_answer_and_then_a_refusal_decide_nothing_twice(self) -> None:
+        def lose(call: Call) -> None:
+            self.member.honestly(call)
+            self.refuse(lambda again: again.envelope == call.envelope, 400, "INVALID_FIELD", "deadline")
+            raise ConnectionError
+
+        self.member.answer = lose
+        self.assertEqual(list(map(fate, self.together([1, 2]))), [1, 2])
+        self.assertEqual(len(self.member.executed), 2)
+
+    def test_another_request_under_the_same_nonce_is_no_decision(self) -> None:
+        def swap(call: Call) -> object:
+            other = sign_envelope(self.key, EPOCH.swarm_id, read_envelope(call.envelope)[2], [create_request(2, 1, {})])
+            self.member.answer = self.member.honestly
+            return self.member.honestly(call._replace(envelope=other))
+
+        self.member.answer = swap
+        self.assertRaisesRegex(SwarmError, "NONCE_USED", self.swarm.decide, 1)
+
+    def test_a_false_certificate_is_no_decision(self) -> None:
+        other = certificate_of(b"another envelope")
+        forgeries: list[Callable[[bytes], Any]] = [
+            lambda _: other,
+            lambda _: {},
+            lambda own: {**certificate_of(own), "commits": other["commits"]},
+            lambda own: {**certificate_of(own), "commits": certificate_of(own)["commits"][:1]},
+        ]
+        for forge in forgeries:
+            self.member.certify = forge
+            self.assertEqual([type(each.exception()) for each in self.together([1, 2])], [Refused, Refused])
+
+    def test_the_next_member_makes_up_for_a_false_certificate(self) -> None:
+        honest = Member(self)
+        honest.executed, self.member.certify = self.member.executed, lambda _: {}
+        self.assertEqual(Swarm(self.member.url, honest.url, genesis=GENESIS).decide(1)["decided_value"], 1)
+
+    def test_an_older_member_is_asked_for_each_certificate(self) -> None:
+        self.refuse(lambda call: "certificate" in call.path, 400, "INVALID_FIELD", "certificate is not known")
+        self.assertEqual([self.swarm.decide(each)["decided_value"] for each in (1, 2)], [1, 2])
+        self.assertEqual(sum("certificate" in call.path for call in self.member.calls), 1)
+
+    def test_bad_input_is_named_and_not_sent(self) -> None:
+        self.assertRaisesRegex(ValueError, "category must be", self.swarm.decide, 1, category="other")
+        self.assertRaisesRegex(ValueError, "timeout", self.swarm.decide, 1, timeout=1e30)
+        self.assertRaisesRegex(SwarmError, "value has 70002 bytes", self.swarm.decide, "x" * 70000)
+        self.assertRaisesRegex(ValueError, "genesis", Swarm(self.member.url, key=self.key).decide, 1)
+        self.assertRaisesRegex(TypeError, "content of the file", Swarm, self.member.url, genesis="genesis.json")
+        self.assertEqual(self.member.calls, [])
+
+
+class Bounds(unittest.TestCase):
+    def test_an_envelope_keeps_to_its_own_limits_and_the_swarms(self) -> None:
+        for limits, size, fitting in (
+            ({}, 1, 100),
+            ({}, 60000, 4),
+            ({"batch_requests_max": 7}, 1, 7),
+            ({"batch_bytes_max": 1024}, 300, 2),
+        ):
+            batcher, request = Batcher({**GENESIS, **limits}), create_request("x" * size, 1, {})
+            with contextlib.ExitStack() as callers:
+                indexes = [callers.enter_context(batcher.pending(request, True))[1] for _ in range(fitting + 1)]
+            self.assertEqual(indexes, [*range(fitting), 0])
+
+    def test_a_stuck_request_is_not_overtaken_by_a_whole_window(self) -> None:
+        batcher, request = Batcher({**GENESIS, "nonce_window": 64}), create_request(1, 1, {})
+
+        def send() -> int:
+            with batcher.pending(request, True) as (submission, _), batcher.in_flight(submission, 0) as nonce:
+                return nonce
+
+        with batcher.pending(request, True) as (stuck, _), batcher.in_flight(stuck, 0) as first:
+            self.assertEqual([send() - first for _ in range(63)], list(range(1, 64)))
+            self.assertRaisesRegex(SwarmError, "POOL_FULL", send)
+        self.assertGreater(send(), first + 63)

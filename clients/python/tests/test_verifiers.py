@@ -1,0 +1,71 @@
+import unittest
+from collections.abc import Iterator
+from typing import Any
+from unittest import mock
+
+from concordat_client import Key, Refused, verify_ballot, verify_decision
+from concordat_client.decisions import proven_value
+from concordat_client.ed25519 import BASE, NEUTRAL, L, Multiples, P, add, encode, signed_by, times
+from concordat_client.epochs import Epochs
+
+from .fakes import golden
+
+
+def changed(value: Any) -> Iterator[Any]:
+    """Copies that each differ in one field. Of a list, the first entry is changed."""
+    if isinstance(value, dict):
+        yield from ({**value, key: each} for key in value if key != "decided_value" for each in changed(value[key]))
+    elif isinstance(value, list):
+        yield from ([each, *value[1:]] for first in value[:1] for each in changed(first))
+    elif isinstance(value, str):
+        yield ("b" if value[0] == "a" else "a") + value[1:]
+    else:
+        yield value + 1
+
+
+class Signatures(unittest.TestCase):
+    def test_the_first_vector_of_rfc_8032(self) -> None:
+        key = Key(bytes.fromhex("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60"))
+        self.assertEqual(key.sign(b"")[32:].hex(), "5fb8821590a33bacc61e39701cf9b46bd25bf5f0595bbe24655141438e7a100b")
+
+    def test_a_table_gives_what_doubling_gives(self) -> None:
+        table = Multiples(BASE)
+        for scalar in 0, 1, 15, 16, 3**150, L - 1, L, 2**256 - 1:
+            self.assertEqual(encode(table.times(scalar)), encode(times(scalar, BASE)))
+
+    def test_the_rule_is_the_same_before_and_after_a_key_has_a_table(self) -> None:
+        key, mixed = Key(), Key()
+        mixed.public = encode(add(times(mixed.scalar, BASE), (0, P - 1, 1, 0)))
+        for message in map(bytes, range(16)):
+            signature = key.sign(message)
+            unreduced = signature[:32] + (int.from_bytes(signature[32:], "little") + L).to_bytes(32, "little")
+            self.assertTrue(signed_by(key.public, message, signature))
+            self.assertFalse(signed_by(key.public, message + b"!", signature))
+            self.assertFalse(signed_by(key.public, message, unreduced))
+            self.assertFalse(signed_by(mixed.public, message, mixed.sign(message)))
+            self.assertFalse(signed_by(encode(NEUTRAL), message, encode(BASE) + (1).to_bytes(32, "little")))
+
+
+class GoldenFiles(unittest.TestCase):
+    def test_a_decision_holds_and_with_any_field_changed_does_not(self) -> None:
+        for engine in "", "-hotstuff":
+            genesis, certificate = golden(f"genesis{engine}"), golden(f"decision{engine}")
+            self.assertEqual(verify_decision(genesis, certificate), b'"c"')
+            for forged in [*changed(certificate), {}, None]:
+                self.assertRaises(Refused, verify_decision, genesis, forged)
+
+    def test_a_ballot_holds_and_with_any_field_changed_does_not(self) -> None:
+        for name, status in ("ballot", "chosen"), ("ballot-open", "approved"):
+            self.assertEqual(verify_ballot(golden("genesis"), golden(name))["outcome"]["status"], status)
+            for forged in changed(golden(name)):
+                self.assertRaises(Refused, verify_ballot, golden("genesis"), forged)
+
+    def test_epochs_are_fetched_until_they_are_proven_and_then_no_more(self) -> None:
+        chain, forged, certificate = golden("epochs"), golden("epochs"), golden("decision-epoch-1")
+        del forged["changes"][0]["checkpoint"]["signatures"][1:]
+        fetch = mock.Mock(side_effect=[{**chain, "changes": []}, forged, chain])
+        epochs = Epochs(golden("genesis"), fetch=fetch)
+        self.assertRaisesRegex(Refused, "no chain", proven_value, epochs, certificate)
+        self.assertRaisesRegex(Refused, "no quorum", proven_value, epochs, certificate)
+        self.assertEqual([proven_value(epochs, certificate) for _ in range(2)], [b'"c"'] * 2)
+        self.assertEqual(fetch.call_count, 3)
