@@ -12,7 +12,9 @@ const chunks = { apps: [], client: [] };
 for (const { output, ...input } of bundles) {
   const bundle = await rolldown(input);
   const written = await bundle.write(output);
-  chunks[output.dir.startsWith('dist/apps/') ? 'apps' : 'client'].push(...written.output.filter(({ type }) => type === 'chunk'));
+  chunks[output.dir.startsWith('dist/apps/') ? 'apps' : 'client'].push(
+    ...written.output.filter(({ type }) => type === 'chunk'),
+  );
   await bundle.close();
 }
 for (const name of ['index.html', 'page.css', 'icon.svg'])

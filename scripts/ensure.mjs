@@ -81,7 +81,14 @@ export function ensureDependencies() {
 }
 
 const SOURCE_FOLDERS = ['apps', 'libs'];
-const SOURCE_FILES = ['package.json', 'package-lock.json', 'rolldown.config.mjs', 'tsconfig.base.json', 'scripts/build.mjs', 'scripts/packages/third-party.mjs'];
+const SOURCE_FILES = [
+  'package.json',
+  'package-lock.json',
+  'rolldown.config.mjs',
+  'tsconfig.base.json',
+  'scripts/build.mjs',
+  'scripts/packages/third-party.mjs',
+];
 const NOT_BUILT = /(\.spec\.ts|jest\.config\.cjs|project\.json|\.md)$/;
 
 function* filesBelow(folder) {

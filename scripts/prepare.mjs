@@ -1,7 +1,14 @@
-import { ensureBuilt, ensureNode, withSetupErrors } from './ensure.mjs';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT, SetupError, ensureBuilt, ensureNode, withSetupErrors } from './ensure.mjs';
 
 /** npm runs this in its temporary clone when it installs from a git URL, after it has installed the devDependencies there. */
 await withSetupErrors(() => {
   ensureNode();
+  // npm hands --global on to that installation, which then installs none of them, and links the temporary clone instead.
+  if (!existsSync(join(ROOT, 'node_modules/rolldown')))
+    throw new SetupError(
+      'npm left out the build tools, as it does with --global: make a tarball with `npm pack GIT_URL`, and install that.',
+    );
   ensureBuilt();
 });

@@ -31,14 +31,20 @@ async function imagesOf(registry, revision) {
   return Object.keys(BUNDLES).map((path) => {
     const app = basename(path);
     const name = `${registry}/${app}:${VERSION}`;
-    return { name, build: ['docker', 'build', `--build-arg=APP=${app}`, `--build-arg=REVISION=${revision}`, `--tag=${name}`, '.'] };
+    return {
+      name,
+      build: ['docker', 'build', `--build-arg=APP=${app}`, `--build-arg=REVISION=${revision}`, `--tag=${name}`, '.'],
+    };
   });
 }
 
 function writeSbomsAndChecksums() {
   copyFileSync(join(ROOT, 'dist/sbom.cdx.json'), packed(`concordat-${VERSION}.cdx.json`));
   copyFileSync(join(ROOT, 'dist/client/sbom.cdx.json'), packed(`concordat-client-${VERSION}.cdx.json`));
-  const line = (name) => `${createHash('sha256').update(readFileSync(packed(name))).digest('hex')}  ${name}\n`;
+  const line = (name) =>
+    `${createHash('sha256')
+      .update(readFileSync(packed(name)))
+      .digest('hex')}  ${name}\n`;
   writeFileSync(packed('SHA256SUMS'), readdirSync(packed('.')).sort().map(line).join(''));
 }
 
@@ -67,7 +73,9 @@ await withSetupErrors(async () => {
   const registry = imageRegistry();
   const revision = cleanRevision();
   if (buildsImages && spawnSync('docker', ['info']).status !== 0)
-    throw new SetupError('No Docker engine answers: start one, or have the builds printed with `npm run release -- --no-images`.');
+    throw new SetupError(
+      'No Docker engine answers: start one, or have the builds printed with `npm run release -- --no-images`.',
+    );
 
   rmSync(join(ROOT, 'dist'), { recursive: true, force: true });
   step('build, pack, and install from the archives and from git', [process.execPath, 'e2e/installed/run.mjs'], {
@@ -78,6 +86,8 @@ await withSetupErrors(async () => {
   writeSbomsAndChecksums();
 
   const unbuilt = buildsImages ? [] : images.map(({ build }) => build.join(' '));
-  console.log(`\nConcordat ${VERSION} is in ${PACKED}. Nothing is published. With the names reserved (CONTRIBUTING.md), run:\n`);
+  console.log(
+    `\nConcordat ${VERSION} is in ${PACKED}. Nothing is published. With the names reserved (CONTRIBUTING.md), run:\n`,
+  );
   console.log([...unbuilt, ...publishingCommands(images, registry, revision)].join('\n'));
 });

@@ -86,14 +86,18 @@ describe('the installed @concordat/client', () => {
   it.each([
     { resolution: 'nodenext', module: 'nodenext', files: ['typed.mts', 'typed.cts'] },
     { resolution: 'bundler', module: 'esnext', files: ['typed.mts'] },
-  ])('has types that hold under tsc --strict with $resolution, and refuse wrong calls', async ({ resolution, module, files }) => {
-    for (const name of files) writeFileSync(folder.file(name), program(IMPORT) + wrongCalls('@concordat/client'));
-    writeFileSync(folder.file('page.mts'), wrongCalls('@concordat/client/browser'));
-    const options = ['--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
-    // Only the compiler's own lib files go unchecked.
-    await folder.run(tool('tsc'), ...options, '--skipDefaultLibCheck', '--outDir', resolution, ...files, 'page.mts');
-    for (const name of files) expect(await folder.run('node', join(resolution, name.replace(/ts$/, 'js')))).toBe(DECIDED);
-  });
+  ])(
+    'has types that hold under tsc --strict with $resolution, and refuse wrong calls',
+    async ({ resolution, module, files }) => {
+      for (const name of files) writeFileSync(folder.file(name), program(IMPORT) + wrongCalls('@concordat/client'));
+      writeFileSync(folder.file('page.mts'), wrongCalls('@concordat/client/browser'));
+      const options = ['--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
+      // Only the compiler's own lib files go unchecked.
+      await folder.run(tool('tsc'), ...options, '--skipDefaultLibCheck', '--outDir', resolution, ...files, 'page.mts');
+      for (const name of files)
+        expect(await folder.run('node', join(resolution, name.replace(/ts$/, 'js')))).toBe(DECIDED);
+    },
+  );
 });
 
 describe('the installed concordat-client of Python', () => {

@@ -56,19 +56,28 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
   it('has one version in every service', async () => {
     expect(await folder.run('concordat', '--version')).toBe(VERSION);
     for (const service of SERVICES)
-      expect(await (await fetched(service, '/api/docs/openapi.json')).json()).toMatchObject({ info: { version: VERSION } });
+      expect(await (await fetched(service, '/api/docs/openapi.json')).json()).toMatchObject({
+        info: { version: VERSION },
+      });
   });
 
   it('serves the live page, with that Node.js', async () => {
-    const [, script = 'no script'] = /src="\.?\/?([^"]*page\.mjs[^"]*)"/.exec(await (await fetched('node-0', '/')).text()) ?? [];
-    expect(await (await fetched('node-0', `/${script}`)).text()).toBe(folder.read(`${at}/dist/apps/dashboard/page.mjs`));
+    const [, script = 'no script'] =
+      /src="\.?\/?([^"]*page\.mjs[^"]*)"/.exec(await (await fetched('node-0', '/')).text()) ?? [];
+    expect(await (await fetched('node-0', `/${script}`)).text()).toBe(
+      folder.read(`${at}/dist/apps/dashboard/page.mjs`),
+    );
     expect(await (await fetched('node-0', '/metrics')).text()).toContain(`version="v${parseInt(node)}.`);
   });
 
   it('names every bundled package in its SBOM, and carries its licence', () => {
-    const bundles = readdirSync(folder.file(`${at}/dist`), { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.cjs'));
+    const bundles = readdirSync(folder.file(`${at}/dist`), { recursive: true, encoding: 'utf8' }).filter((path) =>
+      path.endsWith('.cjs'),
+    );
     // The bundler heads the code of each module with its path.
-    const heads = bundles.flatMap((path) => [...folder.read(`${at}/dist/${path}`).matchAll(/^\/\/#region .*node_modules\/((?:@[^/]+\/)?[^/]+)/gm)]);
+    const heads = bundles.flatMap((path) => [
+      ...folder.read(`${at}/dist/${path}`).matchAll(/^\/\/#region .*node_modules\/((?:@[^/]+\/)?[^/]+)/gm),
+    ]);
     const bundled = [...new Set(heads.map(([, name]) => name!)), 'preact'];
     const { components } = JSON.parse(folder.read(`${at}/dist/sbom.cdx.json`)) as { components: { name: string }[] };
     const listed = components.map(({ name }) => name);

@@ -14,7 +14,8 @@ export const { version: VERSION, config: CONFIG } = JSON.parse(readFileSync(join
 };
 
 /** The path of what `npm run pack` made. */
-export const packed = (name: string, ending = '.tgz'): string => join(ROOT, 'dist/packages', `${name}-${VERSION}${ending}`);
+export const packed = (name: string, ending = '.tgz'): string =>
+  join(ROOT, 'dist/packages', `${name}-${VERSION}${ending}`);
 
 /** Settings that would lend an installation something of this checkout. */
 const OF_CHECKOUT = /^(npm_config_(ignore_scripts|local_prefix)|NODE_PATH|PYTHONPATH)$/i;
@@ -65,7 +66,9 @@ export class EmptyFolder {
 
   /** What is installed here. */
   footprint(): { readonly packages: number; readonly megabytes: number } {
-    const paths = readdirSync(this.path, { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('node_modules/'));
+    const paths = readdirSync(this.path, { recursive: true, encoding: 'utf8' }).filter((path) =>
+      path.includes('node_modules/'),
+    );
     return {
       packages: paths.filter((path) => /node_modules\/(@[^/]+\/)?[^/]+\/package\.json$/.test(path)).length,
       megabytes: paths.reduce((sum, path) => sum + lstatSync(this.file(path)).size, 0) / 1e6,

@@ -6,7 +6,12 @@ import { imageRegistry, pack } from '../../scripts/packages/archives.mjs';
 /** `npx nx run e2e:installed`: packs everything, and uses it from empty folders. With `INSTALL_FROM_GIT=git+file://...` from there too. */
 await withSetupErrors(async () => {
   await pack();
-  const env = { ...process.env, NATS_SERVER_BIN: ensureNatsServer(), HELM_BIN: ensureHelm(), CONCORDAT_REGISTRY: imageRegistry() };
+  const env = {
+    ...process.env,
+    NATS_SERVER_BIN: ensureNatsServer(),
+    HELM_BIN: ensureHelm(),
+    CONCORDAT_REGISTRY: imageRegistry(),
+  };
   const jest = join(ROOT, 'node_modules/jest/bin/jest.js');
   const args = [jest, '--config', 'e2e/installed/jest.config.cjs', '--runInBand', ...process.argv.slice(2)];
   process.exitCode = spawnSync(process.execPath, args, { cwd: ROOT, stdio: 'inherit', env }).status ?? 1;

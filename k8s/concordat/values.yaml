@@ -5,6 +5,7 @@ swarm: main
 
 image:
   # Images are <registry>/<app>:<tag>; the tag is the chart's appVersion when it is empty.
+  # `npm run generate` writes the default registry from package.json.
   registry: concordat
   tag: ''
   pullPolicy: IfNotPresent

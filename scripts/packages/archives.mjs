@@ -11,7 +11,9 @@ import { versionedFiles } from './versioned-files.mjs';
 export function imageRegistry() {
   const registry = givenSetting('CONCORDAT_REGISTRY') || REGISTRY;
   if (/^[a-z\d][a-z\d._-]*(:\d+)?(\/[a-z\d][a-z\d._-]*)*$/.test(registry)) return registry;
-  throw new SetupError('CONCORDAT_REGISTRY must be the start of an image name in lower case, such as registry.example.org/team.');
+  throw new SetupError(
+    'CONCORDAT_REGISTRY must be the start of an image name in lower case, such as registry.example.org/team.',
+  );
 }
 
 const npmPack = (cwd, target) => output('npm', ['pack', '--ignore-scripts', '--pack-destination', target], { cwd });
@@ -38,10 +40,12 @@ const PACKERS = {
 
 function checkBefore(names) {
   const unknown = names.find((name) => !Object.hasOwn(PACKERS, name));
-  if (unknown !== undefined) throw new SetupError(`${unknown} is no package: there are ${Object.keys(PACKERS).join(', ')}.`);
+  if (unknown !== undefined)
+    throw new SetupError(`${unknown} is no package: there are ${Object.keys(PACKERS).join(', ')}.`);
   imageRegistry();
   const [stale] = versionedFiles().find(([path, text]) => readText(path) !== text) ?? [];
-  if (stale) throw new SetupError(`${stale} has another version or registry than package.json: run \`npm run generate\`.`);
+  if (stale)
+    throw new SetupError(`${stale} has another version or registry than package.json: run \`npm run generate\`.`);
 }
 
 /** Builds, and packs the packages of these names, or all. Only an archive with the expected files reaches PACKED. */

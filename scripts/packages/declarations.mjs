@@ -63,7 +63,9 @@ function flatten(program, entry) {
     if (declaration && isOurs(declaration.getSourceFile().fileName))
       return statementOf(declaration) ? nameOf(symbol) : identifier.text;
     if (symbol === found && !ts.isImportTypeNode(identifier.parent)) return identifier.text;
-    throw new Error(`the client's types need ${identifier.text} of another package, in ${identifier.getSourceFile().fileName}`);
+    throw new Error(
+      `the client's types need ${identifier.text} of another package, in ${identifier.getSourceFile().fileName}`,
+    );
   }
 
   /** The text of a node and of the comments before it. */
@@ -73,7 +75,9 @@ function flatten(program, entry) {
     if (node.kind === ts.SyntaxKind.ExportKeyword) return comments;
     if (ts.isIdentifier(node)) return comments + renamed(node);
     if (ts.isImportTypeNode(node))
-      return comments + renamed(node.qualifier) + (node.typeArguments ? `<${node.typeArguments.map(copy).join()}>` : '');
+      return (
+        comments + renamed(node.qualifier) + (node.typeArguments ? `<${node.typeArguments.map(copy).join()}>` : '')
+      );
     let [copied, position] = ['', node.pos];
     node.forEachChild((child) => {
       copied += text.slice(position, child.pos) + copy(child);
@@ -82,11 +86,13 @@ function flatten(program, entry) {
     return copied + text.slice(position, node.end);
   }
 
-  const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry))).map((symbol) => {
-    const name = nameOf(resolved(symbol));
-    const kind = symbol.declarations.some(ts.isTypeOnlyExportDeclaration) ? 'type ' : '';
-    return `${kind}${name === symbol.name ? name : `${name} as ${symbol.name}`}`;
-  });
+  const exported = checker
+    .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry)))
+    .map((symbol) => {
+      const name = nameOf(resolved(symbol));
+      const kind = symbol.declarations.some(ts.isTypeOnlyExportDeclaration) ? 'type ' : '';
+      return `${kind}${name === symbol.name ? name : `${name} as ${symbol.name}`}`;
+    });
   const statements = [];
   for (const { declarations } of names.keys()) statements.push(...declarations.map(statementOf).map(copy));
   return `${statements.join('\n')}\n\nexport { ${exported.join(', ')} };\n`;

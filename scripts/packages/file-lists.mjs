@@ -27,9 +27,28 @@ const EXPECTED = {
     ...below('dist/apps/consensus-node', ['demo.cjs', 'worker.cjs']),
     ...below('dist/apps/dashboard', ['icon.svg', 'index.html', 'page.css', 'page.mjs', 'verify.mjs']),
   ]),
-  client: below('package', [...NPM, ...NOTICES, 'browser.d.mts', 'browser.mjs', 'index.cjs', 'index.d.cts', 'index.d.mts', 'index.mjs']),
-  wheel: [...PYTHON, ...below(`concordat_client-${VERSION}.dist-info`, ['METADATA', 'RECORD', 'WHEEL', 'licenses/LICENSE'])],
-  sdist: below(`concordat_client-${VERSION}`, [...PYTHON, 'LICENSE', 'PKG-INFO', 'README.md', 'build_backend.py', 'pyproject.toml']),
+  client: below('package', [
+    ...NPM,
+    ...NOTICES,
+    'browser.d.mts',
+    'browser.mjs',
+    'index.cjs',
+    'index.d.cts',
+    'index.d.mts',
+    'index.mjs',
+  ]),
+  wheel: [
+    ...PYTHON,
+    ...below(`concordat_client-${VERSION}.dist-info`, ['METADATA', 'RECORD', 'WHEEL', 'licenses/LICENSE']),
+  ],
+  sdist: below(`concordat_client-${VERSION}`, [
+    ...PYTHON,
+    'LICENSE',
+    'PKG-INFO',
+    'README.md',
+    'build_backend.py',
+    'pyproject.toml',
+  ]),
   chart: below('concordat', [
     ...['.helmignore', 'Chart.yaml', 'LICENSE', 'README.md', 'values.schema.json', 'values.yaml'],
     ...sources('k8s/concordat', 'templates', /\.(yaml|tpl|txt)$/),
@@ -53,5 +72,7 @@ export function checkFileList(kind, archive) {
     ...found.filter((path) => !EXPECTED[kind].includes(path)).map((path) => `unexpected: ${path}`),
   ];
   if (faults.length > 0)
-    throw new SetupError([`${basename(archive)} does not hold what scripts/packages/file-lists.mjs lists:`, ...faults].join('\n  '));
+    throw new SetupError(
+      [`${basename(archive)} does not hold what scripts/packages/file-lists.mjs lists:`, ...faults].join('\n  '),
+    );
 }

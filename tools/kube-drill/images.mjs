@@ -13,7 +13,10 @@ const TAG = 'drill';
 /** What every pod's network is kept by. */
 export const PAUSE = 'concordat-drill/pause:latest';
 /** Values of the chart that name the images. */
-export const IMAGE_VALUES = { image: { registry: REGISTRY, tag: TAG }, nats: { image: 'concordat-drill/nats-server:latest' } };
+export const IMAGE_VALUES = {
+  image: { registry: REGISTRY, tag: TAG },
+  nats: { image: 'concordat-drill/nats-server:latest' },
+};
 
 /**
  * Builds the images of these sources with the Dockerfile, once, and those around them. Resolves with the path of an archive of all.
@@ -33,7 +36,11 @@ export async function ensureImages(folder) {
     const { NODE_IMAGE } = await makeBaseImages(engine.env);
     await image(engine.env, 'pause', ['ENTRYPOINT ["/bin/busybox", "sleep", "infinity"]']);
     for (const app of APPS) {
-      const args = [`--build-arg=NODE_IMAGE=${NODE_IMAGE}`, `--build-arg=APP=${app}`, `--tag=${REGISTRY}/${app}:${TAG}`];
+      const args = [
+        `--build-arg=NODE_IMAGE=${NODE_IMAGE}`,
+        `--build-arg=APP=${app}`,
+        `--tag=${REGISTRY}/${app}:${TAG}`,
+      ];
       await docker('build', '--network=host', ...args, ROOT);
     }
     const names = [...APPS.map((app) => `${REGISTRY}/${app}:${TAG}`), IMAGE_VALUES.nats.image, PAUSE];

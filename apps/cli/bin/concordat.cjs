@@ -7,7 +7,10 @@ if (existsSync(main)) {
   require(main);
 } else {
   const isClone = existsSync(resolve(__dirname, '../src'));
-  console.error(isClone ? 'concordat is not built yet: run `npm start` or `npm run build` at the repository root.'
-  : 'concordat was installed without being built: install the tarball of a release, or install from git again with scripts allowed.');
+  console.error(
+    isClone
+      ? 'concordat is not built yet: run `npm start` or `npm run build` at the repository root.'
+      : 'concordat was installed without being built: install the tarball of a release, or install from git again with scripts allowed.',
+  );
   process.exitCode = 1;
 }

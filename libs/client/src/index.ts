@@ -125,7 +125,15 @@ export {
 export { parseTold } from './told-texts';
 export { verifierPrimitives } from '@concordat/crypto';
 export { portablePrimitives, type PortablePrimitives } from '@concordat/crypto/portable';
-export { epochTableFromJson, genesisFromJson, isShallowJson, JSON_DEPTH_MAX, JsonText, type EpochTable, type Genesis } from '@concordat/protocol';
+export {
+  epochTableFromJson,
+  genesisFromJson,
+  isShallowJson,
+  JSON_DEPTH_MAX,
+  JsonText,
+  type EpochTable,
+  type Genesis,
+} from '@concordat/protocol';
 export { connect, type ConnectOptions } from './swarm/connect';
 export { type FetchAnswer, localFetch } from './swarm/local-fetch';
 export { memberAddress } from './swarm/member-address';

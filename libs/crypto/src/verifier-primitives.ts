@@ -19,6 +19,7 @@ export function verifierPrimitives(scheme: SignatureScheme): NativePrimitives {
     hash: nativeHash,
     verifySignature: (publicKey, message, signature) => suite.verify(publicKey, message, signature),
     // A client may be installed without its optional native packages.
-    verifyAggregate: (keys, message, signature) => (hasBlst() ? verifyAggregateByKeys : verifyPortableAggregate)(keys, message, signature),
+    verifyAggregate: (keys, message, signature) =>
+      (hasBlst() ? verifyAggregateByKeys : verifyPortableAggregate)(keys, message, signature),
   };
 }
