@@ -272,6 +272,19 @@ export function ensurePython() {
   );
 }
 
+/**
+ * A Python with mypy and ruff: conda-forge's build of the oldest one that the client supports, or else the one on the PATH. Throws a SetupError when
+ * there is none to be had.
+ *
+ * @returns {string}
+ */
+export function ensurePythonTools() {
+  const folder = ensureFromConda('python-tools', ['python=3.9', 'mypy=1.17.1', 'ruff=0.16.9']);
+  if (folder) return join(folder, 'bin', 'python');
+  if (spawnSync('python3', ['-c', 'import mypy, ruff']).status === 0) return 'python3';
+  throw new SetupError('There is no Python with mypy and ruff here: install micromamba, or `pip install mypy ruff`.');
+}
+
 const CHROMIUM_NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 
 /**

@@ -18,6 +18,7 @@ from .proofs import Proofs, with_value
 
 # Members before 0.2.0 refuse the field `certificate`. It is tried again after this time: they may be upgraded.
 OLDER_MEMBER_SECONDS = 60.0
+CERTIFICATE_HEAD = ("format", "swarm_id", "epoch", "table_hash", "view", "sequence")
 
 
 class _Proposal:
@@ -115,10 +116,14 @@ class Proposer:
     def _decision(self, proposal: _Proposal, answer: Json) -> Decision:
         """What `get_proposal` would answer."""
         # Each caller may change its own copy. This is several times as fast as deepcopy.
-        certificate, byzantine = json.loads(json.dumps([answer["certificate"], answer.get("byzantine_detected", [])]))
-        certificate.update(
-            proposal_id=self._id(proposal), envelope=proposal.submission.envelope, request_index=proposal.index
-        )
+        shared, byzantine = json.loads(json.dumps([answer["certificate"], answer.get("byzantine_detected", [])]))
+        own = {
+            "proposal_id": self._id(proposal),
+            "request_index": proposal.index,
+            "envelope": proposal.submission.envelope,
+        }
+        # The first two parts set the order of keys (9.8), which verifiers before 0.2.0 require of a file.
+        certificate = {**dict.fromkeys(CERTIFICATE_HEAD), **own, **shared, **own}
         told = {
             "proposal_id": certificate["proposal_id"],
             "status": "decided",

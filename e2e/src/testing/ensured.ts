@@ -10,9 +10,14 @@ export interface Python {
   readonly path: string;
 }
 
-/** Finds or fetches a Python with the packages that the examples need, as `npm test` finds a nats-server. Throws when there is none to be had. */
-export function ensuredPython(): Python {
+function ensured(name: string): unknown {
   const script = pathToFileURL(join(ROOT, 'scripts/ensure.mjs')).href;
-  const task = `import(${JSON.stringify(script)}).then((e) => console.log(JSON.stringify(e.ensurePython())))`;
-  return JSON.parse(execFileSync(process.execPath, ['-e', task], { encoding: 'utf8' })) as Python;
+  const task = `import(${JSON.stringify(script)}).then((e) => console.log(JSON.stringify(e.${name}())))`;
+  return JSON.parse(execFileSync(process.execPath, ['-e', task], { encoding: 'utf8' }));
 }
+
+/** Finds or fetches a Python with the packages that the examples need, as `npm test` finds a nats-server. Throws when there is none to be had. */
+export const ensuredPython = (): Python => ensured('ensurePython') as Python;
+
+/** The command of a Python with mypy and ruff. Throws when there is none to be had. */
+export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as string;

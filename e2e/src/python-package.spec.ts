@@ -1,0 +1,62 @@
+import { execFile } from 'node:child_process';
+import { devNull } from 'node:os';
+import { join } from 'node:path';
+import { ensuredPythonTools } from './testing/ensured';
+import { ROOT, Swarm } from './testing/swarm';
+
+const PACKAGE = join(ROOT, 'clients/python');
+const TOOLS_TIMEOUT_MS = 300_000;
+
+/** All that a program prints in the package's folder. Rejects with the same where it fails. */
+function printed(command: string, ...args: readonly string[]): Promise<string> {
+  const env = { ...process.env, PYTHONPATH: PACKAGE, PYTHONDONTWRITEBYTECODE: '1' };
+  return new Promise((resolve, reject) => {
+    execFile(command, args, { cwd: PACKAGE, env }, (failure, stdout, stderr) => {
+      if (failure) reject(new Error(`${failure.message}${stdout}`));
+      else resolve(stdout + stderr);
+    });
+  });
+}
+
+describe('the sources of the Python package', () => {
+  let python: string;
+  beforeAll(() => {
+    python = ensuredPythonTools();
+  }, TOOLS_TIMEOUT_MS);
+
+  it.each([
+    ['ruff check --no-cache', /All checks passed/],
+    ['ruff format --check --no-cache', /\d+ files already formatted/],
+    [`mypy --strict --cache-dir=${devNull}`, /no issues found/],
+    ['unittest', /Ran [1-9]\d* tests.*\s+OK\n/],
+  ])(
+    'pass %s',
+    async (line, said) => {
+      expect(await printed(python, '-m', ...line.split(' '))).toMatch(said);
+    },
+    TOOLS_TIMEOUT_MS,
+  );
+});
+
+describe('Python threads that share a client', () => {
+  let swarm: Swarm;
+  let genesis: string;
+  let urls: string[];
+  beforeAll(async () => {
+    swarm = await Swarm.start();
+    genesis = join(swarm.folder, 'genesis.json');
+    urls = swarm.members.map(({ url }) => url);
+  });
+  afterAll(() => swarm.stop());
+
+  it('have each value decided once, in shared envelopes, whatever their neighbours propose', async () => {
+    const told = await printed('python3', join(__dirname, 'testing/threaded-agents.py'), genesis, ...urls);
+    const refused = { 20: 'MALFORMED_ENVELOPE', 40: 'INVALID_FIELD', 60: 'INVALID_FIELD' };
+    expect(JSON.parse(told)).toEqual({ refused, total: 198, shared: true });
+  });
+
+  it.each(['--threads=8', '--unsigned'])('are measured by bench.py %s', async (option) => {
+    const told = await printed('python3', 'bench.py', urls.join(), genesis, '--seconds=1', option);
+    expect(told).toMatch(/decisions\/s: [1-9]\d* decided, 0 failed/);
+  });
+});

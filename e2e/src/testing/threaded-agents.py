@@ -1,0 +1,28 @@
+"""Threads share a client, and some of them propose what members refuse: threaded-agents.py GENESIS SERVER..."""
+import json, sys
+from concurrent.futures import ThreadPoolExecutor
+
+from concordat_client import Swarm, SwarmError, read
+
+swarm = Swarm(*sys.argv[2:], genesis=read(sys.argv[1]))
+FAULTS = {20: {"metadata": "no object"}, 40: {"timeout": -1}, 60: {"timeout": 10**6}}
+refused, envelopes = {}, set()
+
+
+def decide(number):
+    try:
+        decided = swarm.decide(number, **FAULTS.get(number, {}))
+    except SwarmError as failed:
+        refused[number] = failed.code
+        return
+    told = swarm.decision(decided["proposal_id"])
+    assert decided["decided_value"] == number and decided.keys() == told.keys()
+    assert list(decided["certificate"]) == list(told["certificate"])
+    envelopes.add(decided["certificate"]["envelope"])
+
+
+with ThreadPoolExecutor(32) as pool:
+    list(pool.map(decide, range(200)))
+swarm.decide("last")  # The member that answers this has executed all others.
+total = swarm.call("get_history")["total_decisions"]
+print(json.dumps({"refused": refused, "total": total, "shared": len(envelopes) < 200 - len(refused)}))
