@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import { connect } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
 import { patience } from '../src/testing/busyness';
 import { signersOf } from '../src/testing/certificates';
 import { DirectLoad } from '../src/testing/direct-load';
@@ -31,6 +33,14 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
     member.start();
     await ready(member, 60_000);
   };
+
+  it("answer this version's client before any is upgraded", async () => {
+    for (const servers of [swarm.members.map(({ url }) => url), swarm.nats.url]) {
+      const agent = await connect({ servers, genesis: genesisToJson(swarm.genesis) });
+      const decisions = await Promise.all([agent.decide(1), agent.decide(2)]).finally(() => agent.close());
+      expect(decisions.map(({ value }) => value)).toEqual([1, 2]);
+    }
+  });
 
   it('decide all the while, as two of four are upgraded on their data', async () => {
     load = new DirectLoad(swarm.members, 1);

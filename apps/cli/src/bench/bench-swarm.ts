@@ -23,7 +23,7 @@ export class BenchSwarm {
   private swarm: LocalSwarm | undefined;
   private broker: Broker | undefined;
   private link: ThinLink | undefined;
-  private load: LoadProcess | undefined;
+  private readonly loads: LoadProcess[] = [];
   private state: SwarmState | undefined;
   private readonly reaper: Reaper;
   private readonly failed = new AbortController();
@@ -69,13 +69,13 @@ export class BenchSwarm {
     await this.swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined });
   }
 
-  /** A load process for one scenario; the one before is ended. */
+  /** A load process for one scenario; it idles between its runs, and ends with the swarm. */
   async loadFor(scenario: Scenario): Promise<LoadProcess> {
-    this.load?.stop();
     if (this.state === undefined || this.broker === undefined) throw new Error('the swarm is not started');
-    const plan = { scenario, natsUrl: this.broker.url, genesisFile: this.state.genesisFile };
-    this.load = await LoadProcess.start(cliMain, plan);
-    return this.load;
+    const plan = { scenario, natsUrl: this.broker.url, memberUrls: this.urls(), genesisFile: this.state.genesisFile };
+    const load = await LoadProcess.start(cliMain, plan);
+    this.loads.push(load);
+    return load;
   }
 
   /** `work`, unless a process of the swarm ends before: then its failure. */
@@ -122,7 +122,7 @@ export class BenchSwarm {
 
   /** Ends all of it and deletes the folder. */
   async stop(): Promise<void> {
-    this.load?.stop();
+    for (const load of this.loads) load.stop();
     await this.swarm?.stop();
     this.link?.close();
     await this.broker?.stop();

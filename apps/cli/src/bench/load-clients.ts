@@ -1,5 +1,14 @@
+import { connect } from '@concordat/client';
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
-import { asciiBytes, millis, subjectsOf, swarmId, type Genesis, type Request } from '@concordat/protocol';
+import {
+  asciiBytes,
+  type Genesis,
+  genesisToJson,
+  millis,
+  type Request,
+  subjectsOf,
+  swarmId,
+} from '@concordat/protocol';
 import { type Msg, type NatsConnection } from 'nats';
 import { type LoadClient } from './closed-loop';
 import { valueText, type Scenario } from './scenarios';
@@ -17,6 +26,18 @@ export function createLoadClients(scenario: Scenario, genesis: Genesis, connecti
   return Array.from({ length: scenario.clients }, (_, index) =>
     scenario.signed ? signedClient(scenario, genesis, connection, index) : gatewayClient(genesis, connection),
   );
+}
+
+/** Callers of one TypeScript client, as an agent has them. */
+export async function createCallers(
+  { signed, clients }: Scenario,
+  genesis: Genesis,
+  servers: readonly string[],
+): Promise<LoadClient[]> {
+  const swarm = await connect({ servers, swarm: genesis.swarm, ...(signed && { genesis: genesisToJson(genesis) }) });
+  const parsed = values.map((text): unknown => JSON.parse(text));
+  let sent = 0;
+  return Array.from({ length: clients }, () => ({ send: () => swarm.decide(parsed[sent++ % VALUES]).then(() => 1) }));
 }
 
 /** Proposes without a key: a gateway signs, and answers when it is decided. */

@@ -4,13 +4,14 @@ import { connect } from 'nats';
 import { CliError, EXIT, messageOf } from '../errors';
 import { readGenesisFile } from '../genesis-file';
 import { runClosedLoop, type LoadClient, type LoadResult } from './closed-loop';
-import { createLoadClients } from './load-clients';
+import { createCallers, createLoadClients } from './load-clients';
 import { type Scenario } from './scenarios';
 
 /** What a load process is told first. */
 export interface LoadPlan {
   readonly scenario: Scenario;
   readonly natsUrl: string;
+  readonly memberUrls: readonly string[];
   readonly genesisFile: string;
 }
 
@@ -69,14 +70,19 @@ export async function serveLoad(): Promise<void> {
   const clock = { nowMs: () => performance.now(), pause };
   const obey = async (order: Order): Promise<Answer> => {
     if (order.kind === 'run') return { kind: 'result', result: await runClosedLoop(clients, order.durationMs, clock) };
-    const { scenario, natsUrl, genesisFile } = order.plan;
+    const { scenario, natsUrl, memberUrls, genesisFile } = order.plan;
+    const genesis = readGenesisFile(genesisFile);
+    if (scenario.through !== undefined) {
+      clients = await createCallers(scenario, genesis, scenario.through === 'http' ? memberUrls : [natsUrl]);
+      return { kind: 'prepared' };
+    }
     const connection = await connect({
       servers: natsUrl,
       name: 'concordat-bench',
       noAsyncTraces: true,
       resolve: false,
     });
-    clients = createLoadClients(scenario, readGenesisFile(genesisFile), connection);
+    clients = createLoadClients(scenario, genesis, connection);
     return { kind: 'prepared' };
   };
   const answer = (value: Answer): void => void process.send?.(value);

@@ -56,12 +56,17 @@ export function median(values: readonly number[]): number {
 
 const rounded = (value: number, places: number): number => Number(value.toFixed(places));
 
-/** The entry of a scenario from its runs. */
-export function benchEntry(scenario: Scenario, results: readonly LoadResult[], around: BenchCircumstances): BenchEntry {
+/** Failures of all runs, by reason. */
+export function failuresOf(results: readonly LoadResult[]): Record<string, number> {
   const failures: Record<string, number> = {};
   for (const result of results) {
     for (const [reason, count] of Object.entries(result.failures)) failures[reason] = (failures[reason] ?? 0) + count;
   }
+  return failures;
+}
+
+/** The entry of a scenario from its runs. */
+export function benchEntry(scenario: Scenario, results: readonly LoadResult[], around: BenchCircumstances): BenchEntry {
   return {
     scenario: scenario.name,
     protocol: around.protocol,
@@ -76,7 +81,7 @@ export function benchEntry(scenario: Scenario, results: readonly LoadResult[], a
     request_bytes: REQUEST_BYTES,
     runs: results.length,
     duration_s: around.duration_s,
-    failures,
+    failures: failuresOf(results),
     ed25519_verifications_per_s: around.ed25519_verifications_per_s,
     member_rss_mb: around.member_rss_mb,
     ...(around.per_decision === undefined ? {} : { per_decision: around.per_decision }),

@@ -8,6 +8,8 @@ export interface Scenario {
   readonly clients: number;
   /** Requests in an envelope. */
   readonly envelopeSize: number;
+  /** The clients are callers of one TypeScript client, which reaches the members that way, and fills envelopes by itself. */
+  readonly through?: 'http' | 'nats';
 }
 
 /** Every scenario, in the order of a run. */

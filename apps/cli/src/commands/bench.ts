@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { Option, type Command } from 'commander';
 import { BenchSwarm } from '../bench/bench-swarm';
+import { CALLERS, clientEntries, type ClientRun, clientScenarios, describeClients } from '../bench/client-bench';
 import { isOnDisk, verificationsPerSecond } from '../bench/machine';
 import { describeProfiles, runProfile, type ProfileRun } from '../bench/profile-bench';
 import { benchEntry, describeBench, median, type BenchEntry } from '../bench/report';
@@ -22,6 +23,7 @@ interface BenchOptions extends SwarmForm {
   readonly durationS: number;
   readonly warmUpS: number;
   readonly clients?: number;
+  readonly client?: boolean;
   readonly soak?: number;
   readonly watchers?: number;
   readonly edge?: boolean;
@@ -48,6 +50,12 @@ export function registerBench(program: Command, session: Session): void {
     .option('--duration, --duration-s <s>', 'seconds per run', positive(3600), 5)
     .option('--warm-up-s <s>', 'seconds before the first run', positive(600), WARM_UP_S)
     .option('--clients <n>', 'clients, each with one envelope in flight (default: by scenario)', integer(1, 10_000))
+    .addOption(
+      new Option(
+        '--client',
+        `what the TypeScript client gets over HTTP and NATS, with ${CALLERS} in flight or --clients`,
+      ).conflicts(['scenario', 'watchers', 'soak', 'edge']),
+    )
     .option('--watchers <n>', 'WebSockets that are told of every decision meanwhile', integer(1, 2_000))
     .option('--soak <minutes>', 'load for so long, and print the members’ memory each minute', integer(1, 1440))
     .option('--edge', 'bytes, wake-ups and memory of the profile edge beside those of the defaults (Linux)')
@@ -142,6 +150,7 @@ function chosen({ scenario, clients }: BenchOptions, fallback: readonly Scenario
 }
 
 function measure(measuring: Measuring): Promise<ExitCode> {
+  if (measuring.options.client === true) return measureClient(measuring);
   return measuring.options.soak === undefined ? measureSpeed(measuring) : soak(measuring, measuring.options.soak);
 }
 
@@ -177,6 +186,27 @@ async function measureSpeed({ swarm, options, session, progress }: Measuring): P
   watchers?.close();
   progress.stop();
   session.output.result(entries, () => describeBench(entries));
+  return entries.every(({ decisions_per_s }) => decisions_per_s > 0) ? EXIT.done : EXIT.no;
+}
+
+/** All scenarios in turn, round after round: a machine's other users disturb them alike. */
+async function measureClient({ swarm, options, session, progress }: Measuring): Promise<ExitCode> {
+  const measured = [];
+  for (const scenario of clientScenarios(options.clients ?? CALLERS)) {
+    progress.update(`${scenario.title}: warming up`);
+    const load = await swarm.loadFor(scenario);
+    await load.run(options.warmUpS * MS);
+    measured.push({ scenario, load, runs: new Array<ClientRun>() });
+  }
+  for (let round = 1; round <= options.runs; round++) {
+    for (const { scenario, load, runs } of measured) {
+      progress.update(`${scenario.title}: run ${round} of ${options.runs}`);
+      runs.push({ ...(await load.run(options.durationS * MS)), memoryMb: Object.values(swarm.memory()) });
+    }
+  }
+  progress.stop();
+  const entries = clientEntries(measured);
+  session.output.result(entries, () => describeClients(entries));
   return entries.every(({ decisions_per_s }) => decisions_per_s > 0) ? EXIT.done : EXIT.no;
 }
 

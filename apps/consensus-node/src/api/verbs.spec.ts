@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { ANSWER_HEADER, verbsOf } from '@concordat/api';
+import { ANSWER_HEADER, type AnswerOf, CERTIFICATE_HEADER, verbsOf } from '@concordat/api';
 import { EPOCH_CHAIN_FORMAT, SIGNATURE_HEADER } from '@concordat/client';
 import { ApiModule } from '@concordat/service';
 import { NestFactory } from '@nestjs/core';
@@ -8,7 +8,7 @@ import { type INestMicroservice, type NestApplicationOptions } from '@nestjs/com
 import { ApiError, NATS_SERVICE, ServiceContext, ServiceErrorFilter, type VerbExtras } from '@concordat/nats';
 import { type Operation } from '@concordat/consensus';
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
-import { asciiBytes, JsonText, millis, toBase64Url, writeJson } from '@concordat/protocol';
+import { asciiBytes, JsonText, millis, OUTCOMES, toBase64Url, writeJson } from '@concordat/protocol';
 import { createMetrics } from '@concordat/telemetry';
 import { firstValueFrom, from, isObservable, mergeMap, of } from 'rxjs';
 import { voterKey, withBallots } from '../testing/ballot-swarm';
@@ -132,6 +132,30 @@ describe('the verbs', () => {
     });
   });
 
+  it('give one certificate for the decided requests of an envelope, without what its sender has', async () => {
+    member.outcomeOf = (_, id) => (id.endsWith(':8') ? OUTCOMES.expired : OUTCOMES.decided);
+    const envelope = envelopeOf(7n, '1', '2', '3');
+    const answer = (await api.ask('submit', envelope, { [CERTIFICATE_HEADER]: 'true' })) as AnswerOf<'submit_envelope'>;
+    expect(answer).toMatchObject({ status: 'partial', certified: [0, 2] });
+    expect(answer.certificate).not.toHaveProperty('envelope');
+    const last = { proposal_id: answer.last_proposal_id };
+    expect(await api.ask('consensus', last)).toHaveProperty('certificate', {
+      ...answer.certificate,
+      ...last,
+      request_index: 2,
+      envelope: toBase64Url(envelope),
+    });
+    expect(await api.ask('submit', envelopeOf(20n, '1'))).not.toHaveProperty('certificate');
+  });
+
+  it('hold no more than 32 MiB for callers that bring one envelope again and again', async () => {
+    const envelope = envelopeOf(7n, ...Array.from({ length: 8 }, () => JSON.stringify('x'.repeat(62_000))));
+    const answers = await Promise.allSettled(Array.from({ length: 70 }, () => api.ask('submit', envelope)));
+    const full = { reason: { code: 'POOL_FULL' } };
+    expect(answers.slice(67)).toMatchObject([{ status: 'fulfilled' }, full, full]);
+    expect(await api.ask('submit', envelopeOf(20n, '1'))).toMatchObject({ status: 'decided' });
+  });
+
   it('answer at once when the header asks for it', async () => {
     member.decidesAtOnce = false;
     const answer = await api.ask('submit', envelopeOf(7n, '1'), { [ANSWER_HEADER]: 'accepted' });
@@ -225,9 +249,9 @@ describe('the verbs', () => {
     }
   });
 
-  it('refuse a header that they do not know', async () => {
-    const asked = api.ask('submit', envelopeOf(1n, '1'), { [ANSWER_HEADER]: 'soon' });
-    await expect(asked).rejects.toMatchObject({ code: 'INVALID_FIELD', details: [{ field: ANSWER_HEADER }] });
+  it.each([ANSWER_HEADER, CERTIFICATE_HEADER])('refuse a value of %s that they do not know', async (header) => {
+    const asked = api.ask('submit', envelopeOf(1n, '1'), { [header]: 'soon' });
+    await expect(asked).rejects.toMatchObject({ code: 'INVALID_FIELD', details: [{ field: header }] });
   });
 
   it('those of ballots take what REST takes, with the ballot beside it', async () => {

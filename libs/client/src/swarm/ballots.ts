@@ -6,7 +6,7 @@ import { verifyBallot, type BallotProof } from '../verify-ballot';
 import { verifyBallotPaper, voteFor, type OpenedPaper } from '../verify-ballot-paper';
 import { NotDecidedError, UnprovenError } from './errors';
 import { call, type LinkOptions, type SwarmLink } from './link';
-import { pause } from './pause';
+import { pause } from './waiting';
 import type { Proofs } from './proofs';
 import type { Trust } from './trust';
 

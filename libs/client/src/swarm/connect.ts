@@ -5,7 +5,7 @@ import { WebSocket } from 'ws';
 import { HttpLink } from './http-link';
 import type { SwarmLink } from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
-import { localFetch } from './local-fetch';
+import { quickFetch } from './local-fetch';
 import { NatsLink } from './nats-link';
 import { SwarmClient } from './swarm-client';
 import type { Trust } from './trust';
@@ -57,7 +57,7 @@ async function linkOf(
   const urls = typeof servers === 'string' ? [servers] : servers;
   const isNats = (url: string): boolean => /^\s*(nats|tls):\/\//i.test(url);
   if (urls.length === 0) throw new TypeError('servers: at least one is needed');
-  if (!urls.some(isNats)) return new HttpLink(urls, openSocket, token, localFetch);
+  if (!urls.some(isNats)) return new HttpLink(urls, openSocket, token, quickFetch());
   if (!urls.every(isNats)) throw new TypeError('servers: members over HTTP or brokers, not both');
   if (swarm === undefined) throw new TypeError('swarm: over NATS its name is needed, or its genesis');
   const broker = brokerAddresses(urls.join());

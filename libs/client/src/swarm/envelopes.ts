@@ -1,82 +1,140 @@
 import type { ClientSigner } from '@concordat/crypto';
-import { proposalId, type Envelope, type Millis, type Request } from '@concordat/protocol';
+import {
+  CLIENT_CATEGORIES,
+  type Envelope,
+  type EpochTable,
+  isShallowJson,
+  METADATA_BYTES_MAX,
+  type Request,
+  VALUE_BYTES_MAX,
+  wireLimits,
+} from '@concordat/protocol';
+import { onAbort } from './waiting';
 
-/** Requests in one envelope, and the bytes that their values and metadata may come to. */
+/** Requests in one envelope, and its bytes: each of their certificates carries all of it. */
 const ENVELOPE_MAX = { requests: 100, bytes: 256 * 1024 };
+/** Beside values and metadata: of an envelope with the longest key and signature, generously, and of each request. */
+const HEAD_BYTES = { envelope: 1_024, request: 17 };
 /** Numbers that a client has for each millisecond since 1970: a key that is used again begins above all that it used. */
 const NUMBERS_PER_MS = 1_000n;
+const OPENING_BRACE = 0x7b;
 
-/** One request on its way: its envelope is the same however often it is handed in, so that it is executed once. */
-export interface SignedRequest {
-  readonly proposalId: string;
-  readonly envelope: Envelope;
-  /** Its place there. */
+/** How a request is to be handed in; of an envelope, how all of its requests are. */
+export interface Terms {
+  /** For the decision, or only until a member has taken it. */
+  readonly wait: boolean;
+  readonly timeoutMs: number;
+  /** Of the call, by `performance.now()`. */
+  readonly startMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** What became of an envelope, and the place of one request in it. */
+export interface Placed<Outcome> {
+  readonly outcome: Outcome;
   readonly index: number;
 }
 
-interface Waiting {
+interface Waiting<Outcome> {
   readonly request: Request;
-  readonly settle: (signed: SignedRequest) => void;
+  readonly terms: Terms;
+  readonly settle: (placed: Placed<Outcome>) => void;
   readonly fail: (reason: unknown) => void;
 }
 
-/** Puts what is proposed in one turn into one envelope, with one signature. */
-export class Envelopes {
-  private waiting: Waiting[] = [];
+/** Members refuse an envelope as a whole: a request that they may refuse shares none. */
+const isPlain = ({ value, metadata, category }: Request): boolean =>
+  (CLIENT_CATEGORIES as readonly string[]).includes(category) &&
+  value.length <= VALUE_BYTES_MAX &&
+  metadata.length <= METADATA_BYTES_MAX &&
+  (metadata[0] ?? OPENING_BRACE) === OPENING_BRACE &&
+  isShallowJson(value) &&
+  isShallowJson(metadata);
+
+/** Puts what is proposed in one turn, on the same terms, into one envelope: it has one signature, and is handed in once. */
+export class Envelopes<Outcome> {
+  private readonly groups = new Map<unknown, Waiting<Outcome>[]>();
+  private readonly requestsMax: number;
+  private readonly bytesMax: number;
   private nextNonce: bigint;
 
   constructor(
     private readonly signer: ClientSigner,
+    table: EpochTable,
     nowMs: number,
+    /** Is called in the order of the nonces. */
+    private readonly handIn: (envelope: Envelope, terms: Terms) => Promise<Outcome>,
   ) {
+    this.requestsMax = Math.min(ENVELOPE_MAX.requests, table.batchRequestsMax, table.nonceWindow);
+    this.bytesMax = Math.min(ENVELOPE_MAX.bytes, wireLimits(table).envelopeBytesMax);
     this.nextNonce = BigInt(nowMs) * NUMBERS_PER_MS;
   }
 
-  /** Resolves at the end of this turn. Rejects when what was proposed in it cannot be signed. */
-  sign(request: Request): Promise<SignedRequest> {
-    if (this.waiting.length === 0) setTimeout(() => this.seal(), 0);
-    return new Promise((settle, fail) => this.waiting.push({ request, settle, fail }));
+  /** Rejects when the request cannot be signed, with the signal's reason, and with what handing it in does. */
+  add(request: Request, terms: Terms): Promise<Placed<Outcome>> {
+    if (this.groups.size === 0) setTimeout(() => this.sealAll(), 0);
+    const key = isPlain(request) ? `${String(terms.wait)} ${String(terms.timeoutMs)}` : request;
+    const group = this.groups.get(key) ?? [];
+    this.groups.set(key, group);
+    return new Promise((settle, fail) => group.push({ request, terms, settle, fail }));
   }
 
-  /** The same request with another deadline, under the same number. Only for one whose first deadline log time has passed. */
-  renew({ proposalId: id, envelope, index }: SignedRequest, expiresAt: Millis): SignedRequest {
-    const requests = envelope.requests.slice(index, index + 1).map((request) => ({ ...request, expiresAt }));
-    const firstNonce = envelope.firstNonce + BigInt(index);
-    return { proposalId: id, envelope: this.signer.signEnvelope({ firstNonce, requests }), index: 0 };
-  }
-
-  private seal(): void {
-    const waiting = this.waiting;
-    this.waiting = [];
-    for (let start = 0; start < waiting.length;) {
-      const part = fitting(waiting.slice(start, start + ENVELOPE_MAX.requests));
-      start += part.length;
-      // Nobody would catch what is thrown out of a timer.
-      try {
-        this.sealPart(part);
-      } catch (thrown) {
-        for (const { fail } of part) fail(thrown);
+  private sealAll(): void {
+    const groups = [...this.groups.values()];
+    this.groups.clear();
+    for (const group of groups) {
+      let part: Waiting<Outcome>[] = [];
+      let bytes = HEAD_BYTES.envelope;
+      for (const waiting of group) {
+        const { request, terms, fail } = waiting;
+        if (terms.signal?.aborted === true) {
+          fail(terms.signal.reason);
+          continue;
+        }
+        const size = HEAD_BYTES.request + request.value.length + request.metadata.length;
+        if (part.length === this.requestsMax || bytes + size > this.bytesMax) {
+          this.seal(part);
+          [part, bytes] = [[], HEAD_BYTES.envelope];
+        }
+        part.push(waiting);
+        bytes += size;
       }
+      this.seal(part);
     }
   }
 
-  private sealPart(part: readonly Waiting[]): void {
-    const envelope = this.signer.signEnvelope({
-      firstNonce: this.nextNonce,
-      requests: part.map(({ request }) => request),
-    });
+  private seal(part: readonly Waiting<Outcome>[]): void {
+    const [first] = part;
+    if (first === undefined) return;
+    let envelope: Envelope;
+    try {
+      envelope = this.signer.signEnvelope({ firstNonce: this.nextNonce, requests: part.map(({ request }) => request) });
+    } catch (thrown) {
+      if (part.length === 1) first.fail(thrown);
+      else for (const one of part) this.seal([one]);
+      return;
+    }
     this.nextNonce += BigInt(part.length);
-    for (const [index, { settle }] of part.entries())
-      settle({ proposalId: proposalId(envelope, index), envelope, index });
+    void this.deliver(envelope, first.terms, part);
   }
-}
 
-/** As many as fit, one at least. */
-function fitting(waiting: readonly Waiting[]): readonly Waiting[] {
-  let bytes = 0;
-  const tooMuch = waiting.findIndex(({ request }) => {
-    bytes += request.value.length + request.metadata.length;
-    return bytes > ENVELOPE_MAX.bytes;
-  });
-  return tooMuch === -1 ? waiting : waiting.slice(0, Math.max(1, tooMuch));
+  /** For as long as one of the callers waits. */
+  private async deliver(envelope: Envelope, terms: Terms, part: readonly Waiting<Outcome>[]): Promise<void> {
+    const abandoned = new AbortController();
+    let callers = part.length;
+    const listeners = part.map(({ terms: { signal }, fail }) =>
+      onAbort(signal, () => {
+        fail(signal?.reason);
+        if (--callers === 0) abandoned.abort();
+      }),
+    );
+    try {
+      const outcome = await this.handIn(envelope, { ...terms, signal: abandoned.signal });
+      for (const [index, { settle }] of part.entries()) settle({ outcome, index });
+    } catch (thrown) {
+      for (const { fail } of part) fail(thrown);
+    } finally {
+      for (const forget of listeners) forget();
+    }
+  }
 }

@@ -1,3 +1,5 @@
+import { RefusedRequest } from '../ask-members';
+
 /** Something that a swarm was asked for did not come about. */
 export class SwarmError extends Error {
   override readonly name: string = 'SwarmError';
@@ -24,3 +26,12 @@ export class NotDecidedError extends SwarmError {
 export class UnprovenError extends SwarmError {
   override readonly name = 'UnprovenError';
 }
+
+/** What goes over by itself: nobody answers, or whoever does has no room or no quorum now. */
+export const isPassing = (thrown: unknown): boolean =>
+  thrown instanceof UnreachableError ||
+  (thrown instanceof RefusedRequest && (thrown.status === 429 || thrown.status === 503));
+
+/** It may still be decided. */
+export const isUndecided = (thrown: unknown): boolean =>
+  thrown instanceof NotDecidedError && thrown.status === 'active';

@@ -1,11 +1,14 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { HttpLink } from './http-link';
-import { localFetch } from './local-fetch';
+import { localFetch, quickFetch } from './local-fetch';
 
-type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 'refuses';
+type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 'refuses' | 'redirects';
 
-describe('members over HTTP', () => {
+describe.each([
+  ['fetch', undefined],
+  ['connections of their own', quickFetch()],
+])('members over HTTP, by %s,', (_, fetchText) => {
   const servers: Server[] = [];
   const asked: string[] = [];
   const paths: string[] = [];
@@ -26,6 +29,8 @@ describe('members over HTTP', () => {
       if (behaviour === 'answers') response.end('{"fine":true}');
       if (behaviour === 'breaks off')
         response.writeHead(200, { 'content-length': 9 }).write('{"fi', () => request.destroy());
+      if (behaviour === 'redirects')
+        response.writeHead(request.url === '/moved' ? 200 : 308, { location: '/moved' }).end('{"fine":true}');
       if (behaviour === 'dies') request.destroy();
       if (behaviour === 'is not ready') refuse(503, 'NO_QUORUM');
       if (behaviour === 'refuses') refuse(400, 'INVALID_FIELD');
@@ -35,9 +40,7 @@ describe('members over HTTP', () => {
     return `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
   }
   const link = async (...behaviours: Behaviour[]): Promise<HttpLink> =>
-    new HttpLink(await Promise.all(behaviours.map(member)), () => {
-      throw new Error('no socket is needed');
-    });
+    new HttpLink(await Promise.all(behaviours.map(member)), jest.fn(), undefined, fetchText);
   const options = { timeoutMs: 20_000 };
 
   it.each<Behaviour>(['breaks off', 'dies', 'is not ready'])('go on at the next when one %s', async (behaviour) => {
@@ -61,6 +64,11 @@ describe('members over HTTP', () => {
     expect(() => linkWith('secret\n').open('me', {})).toThrow('no socket is needed');
     expect(shown).toEqual([['concordat.v1', 'concordat.bearer.secret']]);
     expect(() => linkWith('top\nhidden')).toThrow(/^(?!.*(top|hidden)).*white space/);
+  });
+
+  it('are followed to another address', async () => {
+    expect(await (await link('redirects')).ask('propose', { value: 1 }, options)).toEqual({ fine: true });
+    expect(paths.filter((path) => path === '/moved')).toHaveLength(1);
   });
 
   it('leave one that never answers', async () => {
@@ -149,9 +157,7 @@ describe('members over HTTP', () => {
   it('take a proposal that the first was not there for', async () => {
     const gone = await member('answers');
     servers.pop()?.close();
-    const members = new HttpLink([gone, await member('answers')], () => {
-      throw new Error('no socket is needed');
-    });
+    const members = new HttpLink([gone, await member('answers')], jest.fn(), undefined, fetchText);
     expect(await members.ask('propose', { value: 1 }, options)).toEqual({ fine: true });
   });
 });

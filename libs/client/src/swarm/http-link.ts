@@ -3,10 +3,12 @@ import { bareToken, bearerProtocol, toBase64Url, writeJson } from '@concordat/pr
 import { RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
-import { type ClientVerb, invalidField, type LinkOptions, type SwarmLink } from './link';
+import { type AskingOptions, type ClientVerb, invalidField, type LinkOptions, type SwarmLink } from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
-import type { FetchAnswer } from './local-fetch';
+import type { FetchText } from './local-fetch';
 import { memberAddress } from './member-address';
+import { Spread } from './spread';
+import { onAbort } from './waiting';
 
 type Question = Readonly<Record<string, unknown>>;
 
@@ -21,9 +23,37 @@ function wasNotTaken(thrown: unknown): boolean {
   return ((thrown as Error).cause as { readonly code?: unknown } | undefined)?.code === 'ECONNREFUSED';
 }
 
-/** Members over HTTP: the first address that answers is kept, until it fails. */
+const PROBE_MS = 2_000;
+
+/** A call on its way. */
+interface Asked extends AskingOptions {
+  readonly verb: ClientVerb;
+  readonly call: HttpCall;
+  readonly isOnce: boolean;
+  /** By its time or its caller. */
+  readonly ended: AbortSignal;
+}
+
+/** Not by `AbortSignal.timeout`, whose timer stays for all of its time: thousands of calls end in each second. */
+async function within<T>({ timeoutMs, signal }: LinkOptions, work: (ended: AbortSignal) => Promise<T>): Promise<T> {
+  signal?.throwIfAborted();
+  const ended = new AbortController();
+  const end = (): void => ended.abort();
+  const timer = setTimeout(end, timeoutMs);
+  const forget = onAbort(signal, end);
+  try {
+    return await work(ended.signal);
+  } finally {
+    clearTimeout(timer);
+    forget();
+  }
+}
+
+/** Members over HTTP: the first address that answers is the usual one, until it fails. */
 export class HttpLink implements SwarmLink {
   private current = 0;
+  private readonly closed = new AbortController();
+  private readonly spread: Spread;
   private readonly servers: readonly string[];
   private readonly token: string | undefined;
 
@@ -32,15 +62,14 @@ export class HttpLink implements SwarmLink {
     servers: readonly string[],
     private readonly openSocket: OpenSocket,
     token?: string,
-    private readonly fetchAnswer: FetchAnswer = (url, init) => fetch(url, init),
+    private readonly fetchAnswer: FetchText = (url, init) => fetch(url, init),
   ) {
     this.servers = servers.map(memberAddress);
+    this.spread = new Spread(this.servers, (server) => this.probe(server));
     this.token = token === undefined ? undefined : bareToken(token);
   }
 
-  async ask(verb: ClientVerb, question: Question, { timeoutMs, signal, headers }: LinkOptions): Promise<unknown> {
-    const deadline = AbortSignal.timeout(timeoutMs);
-    const either = signal === undefined ? deadline : AbortSignal.any([deadline, signal]);
+  async ask(verb: ClientVerb, question: Question, options: AskingOptions): Promise<unknown> {
     const route = routeOf(verb, question);
     const { envelope } = question;
     const call = httpCall(
@@ -50,23 +79,7 @@ export class HttpLink implements SwarmLink {
     );
     // It would be done twice if two members took it.
     const isOnce = call.body !== undefined && route.idempotent !== true;
-    let failure: unknown;
-    for (let tries = 0; tries < this.servers.length; tries++) {
-      const tried = this.current;
-      const server = this.servers[tried % this.servers.length] ?? '';
-      try {
-        return await this.send(server, verb, call, either, headers);
-      } catch (thrown) {
-        signal?.throwIfAborted();
-        if (thrown instanceof RefusedRequest && !ASK_ANOTHER.has(thrown.status)) throw thrown;
-        this.leave(tried);
-        if (deadline.aborted) throw new UnreachableError(`${server} did not answer within ${String(timeoutMs)} ms`);
-        failure = thrown;
-        if (isOnce && !wasNotTaken(thrown)) break;
-      }
-    }
-    if (failure instanceof RefusedRequest) throw failure;
-    throw new UnreachableError(`nobody answers at ${this.servers.join(', ')}`, { cause: failure });
+    return within(options, (ended) => this.askInTurn({ ...options, verb, call, isOnce, ended }));
   }
 
   next(): void {
@@ -74,14 +87,68 @@ export class HttpLink implements SwarmLink {
   }
 
   open(name: string, fields: Readonly<Record<string, string>>): SocketLike {
-    const server = this.servers[this.current % this.servers.length] ?? '';
     const protocols = ['concordat.v1', ...(this.token === undefined ? [] : [bearerProtocol(this.token)])];
     const { path } = httpCall({ http: 'GET /ws/{name}' }, { ...fields, name });
-    return this.openSocket(`${server.replace(/^http/, 'ws')}${path}`, protocols);
+    return this.openSocket(`${this.usual.replace(/^http/, 'ws')}${path}`, protocols);
   }
 
   close(): Promise<void> {
+    this.closed.abort();
     return Promise.resolve();
+  }
+
+  private get usual(): string {
+    return this.servers[this.current % this.servers.length] ?? '';
+  }
+
+  private async askInTurn(asked: Asked): Promise<unknown> {
+    const { spread } = asked;
+    const other = spread && this.spread.lessBusyThan(this.usual);
+    if (other !== undefined) {
+      try {
+        const answer = await this.spread.counted(other, this.send(other, asked));
+        if (await spread?.(answer)) return answer;
+        this.spread.failed(other);
+      } catch (thrown) {
+        asked.signal?.throwIfAborted();
+        this.spread.failed(other);
+        this.throwIfFinal(other, asked, thrown);
+      }
+    }
+    let failure: unknown;
+    for (let tries = 0; tries < this.servers.length; tries++) {
+      const [tried, server] = [this.current, this.usual];
+      try {
+        const answer = this.send(server, asked);
+        return await (spread === undefined ? answer : this.spread.counted(server, answer));
+      } catch (thrown) {
+        asked.signal?.throwIfAborted();
+        if (thrown instanceof RefusedRequest && !ASK_ANOTHER.has(thrown.status)) throw thrown;
+        this.leave(tried);
+        this.spread.failed(server);
+        this.throwIfFinal(server, asked, thrown);
+        failure = thrown;
+      }
+    }
+    throw this.unanswered(failure);
+  }
+
+  /** Throws where no other member may be asked after this failure. */
+  private throwIfFinal(server: string, { ended, timeoutMs, isOnce }: Asked, failure: unknown): void {
+    if (ended.aborted) throw new UnreachableError(`${server} did not answer within ${String(timeoutMs)} ms`);
+    if (isOnce && !wasNotTaken(failure)) throw this.unanswered(failure);
+  }
+
+  private unanswered(cause: unknown): Error {
+    if (cause instanceof RefusedRequest) return cause;
+    return new UnreachableError(`nobody answers at ${this.servers.join(', ')}`, { cause });
+  }
+
+  private probe(server: string): Promise<unknown> {
+    const call = httpCall(routeOf('get_health'), {});
+    return within({ timeoutMs: PROBE_MS, signal: this.closed.signal }, (ended) =>
+      this.send(server, { verb: 'health', call, ended }),
+    );
   }
 
   /** Whoever finds a member wanting has all go on at the next one, once. */
@@ -91,10 +158,7 @@ export class HttpLink implements SwarmLink {
 
   private async send(
     server: string,
-    verb: ClientVerb,
-    { path, body }: HttpCall,
-    signal: AbortSignal,
-    own: LinkOptions['headers'],
+    { verb, call: { path, body }, ended: signal, headers: own }: Pick<Asked, 'verb' | 'call' | 'ended' | 'headers'>,
   ): Promise<unknown> {
     const headers = { ...own, ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }) };
     const posted =

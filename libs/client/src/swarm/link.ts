@@ -11,6 +11,15 @@ export interface LinkOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/** How a link is asked. */
+export interface AskingOptions extends LinkOptions {
+  /**
+   * A member that has less to do than the usual one may be asked, and this says whether its answer will do. If not, the usual one is
+   * asked. Over NATS the broker shares all calls out.
+   */
+  readonly spread?: (answer: unknown) => boolean | Promise<boolean>;
+}
+
 /** What a link is asked for: a verb, or the name of an operation that has none. */
 export type ClientVerb = ApiVerb | CallName;
 
@@ -20,7 +29,7 @@ export interface SwarmLink {
    * Asks any member. Rejects with a RefusedRequest when one refuses, with an UnreachableError when none answers in time, and with the
    * signal's reason. An envelope may stand in `submit` as its bytes.
    */
-  ask(verb: ClientVerb, question: Readonly<Record<string, unknown>>, options: LinkOptions): Promise<unknown>;
+  ask(verb: ClientVerb, question: Readonly<Record<string, unknown>>, options: AskingOptions): Promise<unknown>;
   /** The member that answered last is not to be asked next. Absent where another one answers anyway. */
   next?(): void;
   /** A connection that brings events (Spec §13.3). Absent where there is none. */

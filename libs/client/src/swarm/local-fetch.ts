@@ -1,5 +1,6 @@
-import { Agent as HttpAgent, request as requestHttp, type IncomingMessage } from 'node:http';
+import { Agent as HttpAgent, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
+import { onAbort } from './waiting';
 
 /** The part of `fetch` that members are asked with. */
 export type FetchAnswer = (
@@ -12,6 +13,9 @@ export type FetchAnswer = (
   },
 ) => Promise<Response>;
 
+/** The same for who reads nothing but status and text. */
+export type FetchText = (...asked: Parameters<FetchAnswer>) => Promise<Pick<Response, 'ok' | 'status' | 'text'>>;
+
 const LOCAL = /^(localhost|.+\.localhost|127\.\d+\.\d+\.\d+|\[::1\])$/;
 const OPTION = '--use-env-proxy';
 
@@ -21,30 +25,55 @@ const fetchesByProxy = (): boolean =>
   process.execArgv.includes(OPTION) ||
   (process.env['NODE_OPTIONS'] ?? '').includes(OPTION);
 
-async function textOf(answer: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of answer) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString('utf8');
+/** A program has told `fetch` how to connect, as with undici's ProxyAgent. */
+function hasOwnDispatcher(): boolean {
+  const dispatcher = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.1')) as object | undefined;
+  return dispatcher !== undefined && dispatcher.constructor.name !== 'Agent';
 }
 
-const askDirectly: FetchAnswer = async (url, { body, ...init }) => {
-  const isSecure = url.startsWith('https:');
-  // An agent of its own knows of no proxy.
-  const agent = isSecure ? new HttpsAgent() : new HttpAgent();
-  const send = isSecure ? requestHttps : requestHttp;
-  try {
-    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
-      send(url, { ...init, agent }, resolve)
-        .on('error', reject)
-        .end(body),
+/** An idle connection is closed before a server would close it, which loses a request that is on its way. */
+const IDLE_MS = 4_000;
+let keptAlive: HttpAgent | undefined;
+
+/** An agent of our own knows of no proxy. */
+const askDirectly = (
+  agent: HttpAgent,
+  ...[url, { body, signal, ...init }]: Parameters<FetchText>
+): ReturnType<FetchText> =>
+  new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    const request = (url.startsWith('https:') ? requestHttps : requestHttp)(url, { ...init, agent });
+    const fail = (cause: unknown): void =>
+      reject(signal.aborted ? (signal.reason as Error) : new TypeError('fetch failed', { cause }));
+    request.on(
+      'close',
+      onAbort(signal, () => request.destroy()),
     );
-    return new Response(await textOf(answer), { status: answer.statusCode ?? 0 });
-  } catch (cause) {
-    init.signal.throwIfAborted();
-    throw new TypeError('fetch failed', { cause });
-  }
-};
+    request.on('error', fail).on('response', (answer) => {
+      const chunks: Buffer[] = [];
+      const status = answer.statusCode ?? 0;
+      const text = (): Promise<string> => Promise.resolve(Buffer.concat(chunks).toString('utf8'));
+      answer.on('data', (chunk: Buffer) => chunks.push(chunk)).on('error', fail);
+      answer.on('end', () => resolve({ ok: status >= 200 && status < 300, status, text }));
+    });
+    request.end(body);
+  });
 
 /** `fetch`, past any proxy for what listens on this machine: a proxy means another one by 127.0.0.1. */
-export const localFetch: FetchAnswer = (url, init) =>
-  LOCAL.test(new URL(url).hostname) && fetchesByProxy() ? askDirectly(url, init) : fetch(url, init);
+export const localFetch: FetchAnswer = async (url, init) => {
+  if (!fetchesByProxy() || !LOCAL.test(new URL(url).hostname)) return fetch(url, init);
+  const answer = await askDirectly(url.startsWith('https:') ? new HttpsAgent() : new HttpAgent(), url, init);
+  return new Response(await answer.text(), { status: answer.status });
+};
+
+/** `localFetch` for a fraction of its processor time, where nothing that `fetch` was told of proxies or TLS matters. */
+export function quickFetch(): FetchText {
+  const byProxy = fetchesByProxy();
+  return async (url, init) => {
+    if (byProxy || !url.startsWith('http:') || hasOwnDispatcher()) return localFetch(url, init);
+    keptAlive ??= new HttpAgent({ keepAlive: true, timeout: IDLE_MS });
+    const answer = await askDirectly(keptAlive, url, init);
+    // Who redirects has done nothing else, and `fetch` follows.
+    return answer.status >= 300 && answer.status < 400 ? fetch(url, init) : answer;
+  };
+}

@@ -1,11 +1,12 @@
 import type { ApiVerb } from '@concordat/api';
-import { ANSWER_HEADER, routeOf } from '@concordat/api/routes';
+import { ANSWER_HEADER, CERTIFICATE_HEADER, routeOf } from '@concordat/api/routes';
 import type { Bus } from '@concordat/nats';
 import { fromBase64Url, subjectsOf } from '@concordat/protocol';
 import { askMembers, readAnswer, RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
 import type { ClientVerb, LinkOptions, SwarmLink } from './link';
+import { unlessAborted } from './waiting';
 
 type Question = Readonly<Record<string, unknown>>;
 
@@ -41,7 +42,7 @@ export class NatsLink implements SwarmLink {
       if (isUnanswered) throw new UnreachableError((thrown as Error).message, { cause: thrown });
       throw thrown;
     });
-    return signal === undefined ? answer : unlessAborted(answer, signal);
+    return unlessAborted(answer, signal);
   }
 
   next(): void {
@@ -64,23 +65,13 @@ export class NatsLink implements SwarmLink {
     const node = current === 0 || route.by !== 'member' ? undefined : members[(first + current) % members.length];
     if (route.raw !== 'envelope')
       return askMembers(bus, swarm, parseTold)(verb, question, { ...options, ...(node === undefined ? {} : { node }) });
-    const { envelope, wait } = question;
-    const headers = { ...options.headers, [ANSWER_HEADER]: wait === true ? 'decided' : 'accepted' };
+    const { envelope, wait, certificate } = question;
+    const headers = {
+      ...options.headers,
+      [ANSWER_HEADER]: wait === true ? 'decided' : 'accepted',
+      ...(certificate === true && { [CERTIFICATE_HEADER]: 'true' }),
+    };
     const bytes = typeof envelope === 'string' ? fromBase64Url(envelope) : (envelope as Uint8Array);
     return readAnswer(verb, await bus.request(subjectsOf(swarm).api(verb, node), bytes, { ...options, headers }));
-  }
-}
-
-/** What the work gives, or the signal's reason as soon as there is one. */
-async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  let stop = (): void => undefined;
-  const aborted = new Promise<never>((_, reject) => {
-    stop = () => reject(signal.reason as Error);
-    signal.addEventListener('abort', stop, { once: true });
-  });
-  try {
-    return await Promise.race([work, aborted]);
-  } finally {
-    signal.removeEventListener('abort', stop);
   }
 }

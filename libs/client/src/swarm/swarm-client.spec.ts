@@ -2,6 +2,7 @@ import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } fr
 import { JsonText, swarmId, writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import { DecidingLink, type Mishap } from '../testing/deciding-link';
+import { verifyDecision } from '../verify-decision';
 import { NotDecidedError, UnprovenError } from './errors';
 import { SwarmClient } from './swarm-client';
 
@@ -28,7 +29,7 @@ describe('a client', () => {
     const { client, link } = scene();
     const decision = await client.decide({ action: 'x' }, { category: 'strategy_change' });
     expect(decision).toMatchObject({ value: { action: 'x' }, sequence: 1, committedBy: ['n0', 'n1', 'n2'] });
-    expect(link.asked).toEqual(['submit', 'consensus']);
+    expect(link.asked).toEqual(['submit']);
     await client.close();
     expect(link.isClosed).toBe(true);
   });
@@ -107,6 +108,7 @@ describe('a client', () => {
   it('waits for a member that is behind the one that decided', async () => {
     const active = new NotDecidedError('x', 'active');
     const { client, link } = scene(undefined, new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here'), active, busy);
+    link.certify = () => ({});
     expect((await client.decide(1)).value).toBe(1);
     expect(link.asked).toEqual(['submit', 'consensus', 'consensus', 'consensus', 'consensus']);
   });
@@ -117,6 +119,59 @@ describe('a client', () => {
     expect(new Set(ids).size).toBe(250);
     expect(link.batches.map(({ decisions }) => decisions.length)).toEqual([100, 100, 50]);
     expect((await client.decision(ids[120] ?? '')).value).toBe(120);
+  });
+
+  it('hands an envelope in once, and gives each request the certificate that a member would', async () => {
+    const { client, link } = scene();
+    const decisions = await Promise.all(Array.from({ length: 150 }, (_, n) => client.decide({ n })));
+    expect(link.asked).toEqual(['submit', 'submit']);
+    expect(decisions.map(({ value }) => value)).toEqual(Array.from({ length: 150 }, (_, n) => ({ n })));
+    for (const decision of decisions) expect(decision).toEqual(await client.decision(decision.proposalId));
+  });
+
+  it.each<[string, (honest: object, other: object) => object]>([
+    ['is changed', (honest) => ({ ...honest, sequence: 9 })],
+    ['holds for another envelope', (_, other) => other],
+    ['is none', () => []],
+  ])('takes no certificate of an envelope that %s', async (_, forge) => {
+    const { client, link } = scene();
+    const other = await client.decide('other');
+    link.certify = (honest) => ({ ...honest, certificate: forge(honest.certificate, other.certificate) });
+    expect(await client.decide('mine')).toMatchObject({ value: 'mine', sequence: 2 });
+    expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
+  });
+
+  it("gives no request the value that a member wrote into its neighbour's certificate", async () => {
+    const { client, link } = scene();
+    link.certify = (honest) => ({ ...honest, certificate: { ...honest.certificate, decided_value: 1 } });
+    const [, { certificate }] = await Promise.all([client.decide(1), client.decide(2)]);
+    expect(verifyDecision(certificate, DecidingLink.genesis, verifierPrimitives('ed25519'))).toMatchObject({
+      holds: true,
+      decided_value: 2,
+    });
+  });
+
+  it('does not call a request decided because its neighbour is', async () => {
+    const { client, link } = scene(undefined, new NotDecidedError('x', 'expired'));
+    link.certify = (honest) => ({ ...honest, status: 'partial', certified: [1] });
+    expect(await Promise.allSettled([client.decide(0), client.decide(1)])).toMatchObject([
+      { reason: { status: 'expired' } },
+      { value: { value: 1 } },
+    ]);
+  });
+
+  it('asks a member of 0.1.0 in its own way', async () => {
+    const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'certificate is not known'));
+    expect((await client.decide(1)).value).toBe(1);
+    expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
+  });
+
+  it('finds its own decision at a member that is behind, and waits for no other', async () => {
+    const unknown = new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here');
+    const { client } = scene(undefined, unknown, undefined, unknown);
+    const { proposalId } = await client.decide(1);
+    expect((await client.decision(proposalId)).value).toBe(1);
+    await expect(client.decision('n0:0:1')).rejects.toBe(unknown);
   });
 
   it('is told what the request itself is wrong with, at once', async () => {

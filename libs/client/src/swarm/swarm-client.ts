@@ -1,17 +1,25 @@
-import type { AnswerOf, CallArguments, CallName, RequestOf } from '@concordat/api';
-import { JsonText, toBase64Url, type Category, type Millis, type Priority } from '@concordat/protocol';
+import type { AnswerOf, CallArguments, CallName } from '@concordat/api';
+import {
+  type Category,
+  JsonText,
+  type Millis,
+  type Priority,
+  proposalId as idOf,
+  toBase64Url,
+} from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decision-format';
 import { SwarmBallots } from './ballots';
 import { openedText, openedValue, proposedText } from '../told-texts';
-import { Envelopes, type SignedRequest } from './envelopes';
-import { NotDecidedError, UnprovenError, UnreachableError } from './errors';
+import { Envelopes, type Placed } from './envelopes';
+import { isPassing, isUndecided, NotDecidedError, UnprovenError, UnreachableError } from './errors';
 import { call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
 import { framesOf, type LiveFrame } from './live-frames';
-import { pause } from './pause';
+import { SendWindow } from './send-window';
+import { type Submitted, Submitter } from './submitter';
 import { Proofs } from './proofs';
-import { deadlineAnew } from './swarm-time';
 import type { Trust } from './trust';
+import { pause, PAUSE_MS, SLACK_MS } from './waiting';
 
 /** How to propose. */
 export interface ProposeOptions {
@@ -62,30 +70,39 @@ export interface SwarmClientParts {
 
 const TIMEOUT_MS = 30_000;
 const ANSWER_MS = 5_000;
-/** Over NATS nobody tells of a member that dies with a question: the next one is asked after so long. */
-const TRY_MS = 3_000;
-/** How much longer than a proposal's own time its answer may take. */
-const SLACK_MS = 2_500;
-const PAUSE_MS = { behind: 10, first: 50, most: 1_000 };
+/** The shortest time that a gateway gives a proposal. */
+const TIMEOUT_MIN_MS = 1_000;
+/** Each is a call of its own, and over HTTP a connection. */
+const UNSIGNED_IN_FLIGHT = { requestsMax: 256, bytesMax: 2 * 1024 * 1024, spanMax: Infinity };
+/** The pause before a member that is behind is asked again. */
+const BEHIND_MS = 10;
+/** Decisions of its own that a client remembers, at least. */
+const DECIDED_MAX = 4_096;
 /** A member holds an answer back for so long while nothing is decided. Short, since one that dies meanwhile says nothing over NATS. */
 const WAIT_MS = 2_000;
 
 /** Members in a row that are asked for decisions that the one before keeps no more. */
 const GONE_TRIES = 8;
 
-const utf8 = new TextEncoder();
+const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /** A swarm as one of its agents sees it. Rejections are RefusedRequest, a SwarmError, or the reason of the signal. */
 export class SwarmClient {
-  private readonly envelopes: Envelopes | undefined;
+  private readonly envelopes: Envelopes<Submitted> | undefined;
+  private readonly unsigned = new SendWindow(UNSIGNED_IN_FLIGHT);
+  /** Ids of its latest decisions, and of those before: the member that told of one may be ahead of the one that is asked next. */
+  private decided = [new Set<string>(), new Set<string>()] as const;
   private readonly proofs: Proofs | undefined;
   private readonly ownBallots: SwarmBallots | undefined;
 
   constructor(private readonly parts: SwarmClientParts) {
     const { link, trust } = parts;
     if (trust === undefined) return;
-    this.envelopes = new Envelopes(trust.signer, Date.now());
     this.proofs = new Proofs(trust.genesis, trust.primitives, (after) => call(link, 'list_epochs', { after }));
+    const submitter = new Submitter(link, trust, this.proofs);
+    this.envelopes = new Envelopes(trust.signer, trust.genesis.table, Date.now(), (envelope, terms) =>
+      submitter.submit(envelope, terms),
+    );
     this.ownBallots = new SwarmBallots(link, trust, this.proofs);
   }
 
@@ -103,9 +120,9 @@ export class SwarmClient {
 
   /** Hands a value in, and resolves with its proposal id once a member has taken it. A JsonText, also one inside, is proposed as it is written. */
   async propose(value: unknown, options: ProposeOptions = {}): Promise<string> {
-    if (this.envelopes !== undefined) return this.handIn(this.envelopes, value, options, false);
-    const asking = { signal: options.signal, timeoutMs: ANSWER_MS };
-    return (await this.call('propose', proposalOf(value, options), asking)).proposal_id;
+    if (this.envelopes === undefined) return (await this.handIn(value, options, false)).proposal_id;
+    const { outcome, index } = await this.sign(this.envelopes, value, options, false);
+    return idOf(outcome.envelope, index);
   }
 
   /**
@@ -113,16 +130,19 @@ export class SwarmClient {
    * in the same envelope: it is decided once or not at all. Rejects with a NotDecidedError when it comes to nothing.
    */
   async decide(value: unknown, options: ProposeOptions = {}): Promise<Decision> {
-    if (this.envelopes !== undefined)
-      return this.decisionElsewhere(await this.handIn(this.envelopes, value, options, true), options);
-    const { timeoutMs = TIMEOUT_MS, signal } = options;
-    const question = { ...proposalOf(value, options), wait: true };
-    return this.read(await this.call('propose', question, { signal, timeoutMs: timeoutMs + SLACK_MS }));
+    const decision = await (this.envelopes === undefined
+      ? this.read(await this.handIn(value, options, true))
+      : this.decisionIn(await this.sign(this.envelopes, value, options, true), options));
+    const [latest] = this.decided;
+    if (latest.add(decision.proposalId).size >= DECIDED_MAX) this.decided = [new Set(), latest];
+    return decision;
   }
 
   /** What was decided under a proposal id. Rejects with a NotDecidedError while nothing is. */
   async decision(proposalId: string, { signal }: Pick<ProposeOptions, 'signal'> = {}): Promise<Decision> {
-    return this.read(await this.call('get_proposal', { proposal_id: proposalId }, { signal }), proposalId);
+    return this.decided.some((ids) => ids.has(proposalId))
+      ? this.decisionElsewhere(proposalId, { signal })
+      : this.lookUp(proposalId, signal);
   }
 
   /**
@@ -243,13 +263,66 @@ export class SwarmClient {
     return (await this.call('follow_decisions', { after: Number.MAX_SAFE_INTEGER }, asking)).executed;
   }
 
-  private sign(envelopes: Envelopes, value: unknown, options: ProposeOptions): Promise<SignedRequest> {
-    const { category = 'general', priority = 'normal', metadata, timeoutMs = TIMEOUT_MS } = options;
-    return envelopes.sign({
-      ...{ category, priority, proposer: '', expiresAt: Math.floor(Date.now() + timeoutMs) as Millis },
+  /** Hands a value in for a gateway to sign. */
+  private handIn(value: unknown, options: ProposeOptions, wait: boolean): Promise<AnswerOf<'propose'>> {
+    const { category, priority, signal, timeoutMs = TIMEOUT_MS } = options;
+    const written = new JsonText(proposedText(value));
+    const metadata = options.metadata === undefined ? undefined : new JsonText(proposedText(options.metadata));
+    const bytes = written.text.length + (metadata?.text.length ?? 0);
+    return this.unsigned.run({ requests: 1, bytes, signal, timeoutMs }, (waitedMs) => {
+      const leftMs =
+        waitedMs === 0 || timeoutMs <= TIMEOUT_MIN_MS
+          ? options.timeoutMs
+          : Math.max(TIMEOUT_MIN_MS, Math.floor(timeoutMs - waitedMs));
+      const question = { value: written, category, priority, metadata, timeout_ms: leftMs, ...(wait && { wait }) };
+      // Only what waits for its decision is shared out: one member keeps proposals in the order in which it took them.
+      const asking = wait
+        ? { timeoutMs: (leftMs ?? timeoutMs) + SLACK_MS, spread: () => true }
+        : { timeoutMs: ANSWER_MS };
+      return this.parts.link.ask('propose', question, { ...asking, signal }) as Promise<AnswerOf<'propose'>>;
+    });
+  }
+
+  /** Signs a value, and hands it in with the others of this turn. */
+  private sign(
+    envelopes: Envelopes<Submitted>,
+    value: unknown,
+    options: ProposeOptions,
+    wait: boolean,
+  ): Promise<Placed<Submitted>> {
+    const { category = 'general', priority = 'normal', metadata, timeoutMs = TIMEOUT_MS, signal } = options;
+    const request = {
+      category,
+      priority,
+      proposer: '',
+      expiresAt: Math.floor(Date.now() + timeoutMs) as Millis,
       value: utf8.encode(proposedText(value)),
       metadata: metadata === undefined ? new Uint8Array(0) : utf8.encode(proposedText(metadata)),
-    });
+    };
+    return envelopes.add(request, { wait, timeoutMs, signal, startMs: performance.now() });
+  }
+
+  private async decisionIn(
+    { outcome: { envelope, status, proof }, index }: Placed<Submitted>,
+    options: ProposeOptions,
+  ): Promise<Decision> {
+    const proposalId = idOf(envelope, index);
+    if (status !== 'decided' && status !== 'partial') throw new NotDecidedError(proposalId, status);
+    const valueText = decoder.decode(envelope.requests[index]?.value);
+    if (proof?.certified.has(index) !== true) {
+      const found = await this.decisionElsewhere(proposalId, options);
+      // Another process with the same key was first with that nonce.
+      if (found.valueText !== valueText) throw new NotDecidedError(proposalId, 'rejected');
+      return found;
+    }
+    const certificate = { ...proof.certificate, proposal_id: proposalId, request_index: index };
+    const { value, isExact: isValueExact } = openedText(valueText, undefined);
+    const { sequence, view } = certificate;
+    return { proposalId, value, valueText, isValueExact, sequence, view, certificate, committedBy: proof.committedBy };
+  }
+
+  private async lookUp(proposalId: string, signal: AbortSignal | undefined): Promise<Decision> {
+    return this.read(await this.call('get_proposal', { proposal_id: proposalId }, { signal }), proposalId);
   }
 
   /** What one member has executed, another one that is asked may only be about to. */
@@ -257,66 +330,12 @@ export class SwarmClient {
     const endMs = performance.now() + ANSWER_MS;
     for (;;) {
       try {
-        return await this.decision(proposalId, { signal });
+        return await this.lookUp(proposalId, signal);
       } catch (thrown) {
         const isBehind = thrown instanceof RefusedRequest ? thrown.code === 'UNKNOWN_PROPOSAL' : isUndecided(thrown);
         if (!(isBehind || isPassing(thrown)) || performance.now() > endMs) throw thrown;
       }
-      await pause(PAUSE_MS.behind, signal);
-    }
-  }
-
-  /**
-   * Until a member has taken it, or decided it, or its time is over; resolves with its proposal id. Signs it anew where its deadline was refused
-   * for a clock that is behind, and the first one can be executed no more.
-   */
-  private async handIn(envelopes: Envelopes, value: unknown, options: ProposeOptions, wait: boolean): Promise<string> {
-    const { timeoutMs = TIMEOUT_MS, signal } = options;
-    const startMs = performance.now();
-    const elapsedMs = (): number => performance.now() - startMs;
-    const signed = await this.sign(envelopes, value, options);
-    try {
-      await this.insist(signed, options, wait);
-    } catch (refusal) {
-      const { trust } = this.parts;
-      const expiresAt = signed.envelope.requests[signed.index]?.expiresAt;
-      if (trust === undefined || expiresAt === undefined) throw refusal;
-      const within = (): Partial<LinkOptions> => ({
-        signal,
-        timeoutMs: Math.ceil(Math.max(1, Math.min(ANSWER_MS, timeoutMs - elapsedMs()))),
-      });
-      const renewed = await deadlineAnew(
-        refusal,
-        { expiresAt, timeoutMs, elapsedMs, signal },
-        {
-          health: () => this.call('get_health', {}, within()),
-          certificateOf: async (id) =>
-            (await this.read(await this.call('get_proposal', { proposal_id: id }, within()), id)).certificate,
-          table: trust.genesis.table,
-        },
-      );
-      await this.insist(envelopes.renew(signed, renewed), { ...options, timeoutMs: timeoutMs - elapsedMs() }, wait);
-    }
-    return signed.proposalId;
-  }
-
-  private async insist({ envelope, proposalId }: SignedRequest, options: ProposeOptions, wait: boolean): Promise<void> {
-    const { signal, timeoutMs = TIMEOUT_MS } = options;
-    const endMs = performance.now() + timeoutMs + SLACK_MS;
-    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most)) {
-      const leftMs = Math.max(1, endMs - performance.now());
-      try {
-        const question = { envelope: envelope.bytes, wait };
-        const answer = await this.ask('submit', question, { signal, timeoutMs: Math.ceil(Math.min(TRY_MS, leftMs)) });
-        const { status } = answer as AnswerOf<'submit_envelope'>;
-        if (!wait || status === 'decided' || status === 'partial') return;
-        throw new NotDecidedError(proposalId, status);
-      } catch (thrown) {
-        // A member that has to stop says that nothing is decided yet: another one waits for it.
-        const mayPass = isPassing(thrown) || isUndecided(thrown);
-        if (!mayPass || performance.now() + pauseMs >= endMs) throw thrown;
-      }
-      await pause(pauseMs, signal);
+      await pause(BEHIND_MS, signal);
     }
   }
 
@@ -346,21 +365,7 @@ export class SwarmClient {
   }
 }
 
-/** What goes over by itself: nobody answers, or whoever does has no room or no quorum now. */
-const isPassing = (thrown: unknown): boolean =>
-  thrown instanceof UnreachableError ||
-  (thrown instanceof RefusedRequest && (thrown.status === 429 || thrown.status === 503));
-
-const isUndecided = (thrown: unknown): boolean => thrown instanceof NotDecidedError && thrown.status === 'active';
-
 const isGone = (thrown: unknown): boolean => thrown instanceof RefusedRequest && thrown.code === 'DECISIONS_GONE';
-
-function proposalOf(value: unknown, options: ProposeOptions): RequestOf<'propose'> {
-  const { category, priority, metadata, timeoutMs } = options;
-  const written = (given: unknown): JsonText => new JsonText(proposedText(given));
-  const told = metadata === undefined ? undefined : written(metadata);
-  return { value: written(value), category, priority, metadata: told, timeout_ms: timeoutMs };
-}
 
 function opened(told: ToldDecision): WatchedBatch['decisions'][number] {
   const { value, text, isExact } = openedValue(told.value, told.value_encoding);

@@ -5,7 +5,10 @@ import {
   createEpochTable,
   decodeEnvelope,
   digest,
+  type Digest,
+  type Envelope,
   epoch,
+  type Genesis,
   memberIndex,
   millis,
   nodeId,
@@ -14,10 +17,9 @@ import {
   swarmId,
   view,
   wireLimits,
-  type Digest,
-  type Genesis,
 } from '@concordat/protocol';
 import { buildDecisionCertificate } from '../decision-certificate';
+import { type DecisionCertificate } from '../decision-format';
 import { presentJson } from '../json-value';
 import { UnreachableError } from '../swarm/errors';
 import type { ClientVerb, LinkOptions, SwarmLink } from '../swarm/link';
@@ -45,6 +47,8 @@ export class DecidingLink implements SwarmLink {
   timeDecidedIn: string | null = null;
   /** Of the requests that were decided. */
   readonly deadlines: number[] = [];
+  /** What a member makes of its answer to `submit` with a certificate. */
+  certify = (honest: { readonly certificate: object; readonly certified: readonly number[] }): object => honest;
   isClosed = false;
   private readonly seen = new Set<Digest>();
 
@@ -72,8 +76,7 @@ export class DecidingLink implements SwarmLink {
       case 'health':
         return { time: this.time, time_decided_in: this.timeDecidedIn };
       case 'submit':
-        this.decide(question['envelope'] as Uint8Array);
-        return { status: 'decided' };
+        return this.submit(question);
       case 'consensus':
         return this.answers.get(String(question['proposal_id']));
       case 'decisions': {
@@ -88,9 +91,17 @@ export class DecidingLink implements SwarmLink {
     }
   }
 
-  private decide(bytes: Uint8Array): void {
+  private submit(question: Readonly<Record<string, unknown>>): object {
+    const envelope = decodeEnvelope(nativeHash, question['envelope'] as Uint8Array, wireLimits(table));
+    this.decide(envelope);
+    if (question['certificate'] !== true) return { status: 'decided' };
+    const whole = this.answers.get(proposalId(envelope, 0))?.['certificate'] as DecisionCertificate;
+    const { envelope: _envelope, proposal_id: _id, request_index: _index, ...certificate } = whole;
+    return { status: 'decided', ...this.certify({ certificate, certified: [...envelope.requests.keys()] }) };
+  }
+
+  private decide(envelope: Envelope): void {
     const { genesis } = DecidingLink;
-    const envelope = decodeEnvelope(nativeHash, bytes, wireLimits(table));
     if (this.seen.has(envelope.id)) return;
     this.seen.add(envelope.id);
     this.deadlines.push(...envelope.requests.map(({ expiresAt }) => expiresAt));

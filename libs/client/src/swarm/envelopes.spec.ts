@@ -1,0 +1,93 @@
+import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
+import {
+  type Envelope,
+  type EpochTable,
+  millis,
+  type Request,
+  swarmId,
+  utf8Bytes,
+  wireLimits,
+} from '@concordat/protocol';
+import { DecidingLink } from '../testing/deciding-link';
+import { Envelopes, type Terms } from './envelopes';
+
+const { genesis } = DecidingLink;
+const suite = signatureSuite('ed25519');
+const signer = createClientSigner({
+  suite,
+  privateKey: suite.generate().privateKey,
+  hash: nativeHash,
+  swarmId: swarmId(nativeHash, genesis),
+});
+const PLAIN: Request = {
+  value: utf8Bytes('1'),
+  metadata: new Uint8Array(0),
+  category: 'general',
+  priority: 'normal',
+  proposer: '',
+  expiresAt: millis(9),
+};
+const TERMS: Terms = { wait: true, timeoutMs: 1_000, startMs: 0, signal: undefined };
+
+function scene(table: Partial<EpochTable> = {}, meanwhile = (_terms: Terms): void => undefined) {
+  const sent: Envelope[] = [];
+  const envelopes = new Envelopes(signer, { ...genesis.table, ...table }, 1, (envelope, terms) => {
+    meanwhile(terms);
+    return Promise.resolve(sent.push(envelope));
+  });
+  const add = (request: Partial<Request> = {}, terms: Partial<Terms> = {}) =>
+    envelopes.add({ ...PLAIN, ...request }, { ...TERMS, ...terms });
+  return { sent, add, sizes: () => sent.map(({ requests }) => requests.length) };
+}
+
+describe("a client's envelopes", () => {
+  it.each<[string, Partial<Request>, Partial<Terms>]>([
+    ['a value that is too long', { value: new Uint8Array(70_000) }, {}],
+    ['a value that is too deep', { value: utf8Bytes('['.repeat(70) + ']'.repeat(70)) }, {}],
+    ['metadata that is a list', { metadata: utf8Bytes('[]') }, {}],
+    ['metadata that is too long', { metadata: utf8Bytes(`{${' '.repeat(9_000)}}`) }, {}],
+    ["a members' category", { category: 'log_head' }, {}],
+    ['another timeout', {}, { timeoutMs: 1e9 }],
+    ['a caller that does not wait', {}, { wait: false }],
+  ])('are not shared with %s', async (_, request, terms) => {
+    const { add, sizes } = scene();
+    await Promise.all([add(), add(request, terms), add()]);
+    expect(sizes()).toEqual([2, 1]);
+  });
+
+  it('leave out what cannot be signed, or was given up', async () => {
+    const { add, sent } = scene();
+    const calls = [add(), add({ priority: 'urgent' as never }), add({}, { signal: AbortSignal.abort() }), add()];
+    expect((await Promise.allSettled(calls)).map(({ status }) => status)).toEqual([
+      'fulfilled',
+      'rejected',
+      'rejected',
+      'fulfilled',
+    ]);
+    expect(sent.map(({ firstNonce }) => firstNonce)).toEqual([1_000n, 1_001n]);
+  });
+
+  it('fit the batches of a swarm with small ones', async () => {
+    const table = { ...genesis.table, batchBytesMax: 32 * 1024, batchRequestsMax: 40 };
+    const { add, sent, sizes } = scene(table);
+    await Promise.all(Array.from({ length: 80 }, (_, n) => add(n < 40 ? {} : { value: new Uint8Array(1_000) })));
+    expect(sizes()).toEqual([40, 31, 9]);
+    expect(sent[1]?.bytes.length).toBeLessThan(wireLimits(table).envelopeBytesMax);
+  });
+
+  it('are handed in until the last of their callers gives up', async () => {
+    const callers = [new AbortController(), new AbortController()];
+    const abandoned: unknown[] = [];
+    const { add } = scene({}, ({ signal }) => {
+      for (const [index, caller] of callers.entries()) {
+        caller.abort(index);
+        abandoned.push(signal?.aborted);
+      }
+    });
+    expect(await Promise.allSettled(callers.map(({ signal }) => add({}, { signal })))).toMatchObject([
+      { reason: 0 },
+      { reason: 1 },
+    ]);
+    expect(abandoned).toEqual([false, true]);
+  });
+});

@@ -1,0 +1,54 @@
+import { type Load, SendWindow, type WindowLimits } from './send-window';
+
+function scene(limits: Partial<WindowLimits>) {
+  const window = new SendWindow({ requestsMax: Infinity, bytesMax: Infinity, spanMax: Infinity, ...limits });
+  const sent = new Map<string, () => void>();
+  const send = (name: string, load: Partial<Load> = {}) =>
+    window
+      .run(
+        { requests: 10, bytes: 100, timeoutMs: 1_000, signal: undefined, ...load },
+        () => new Promise<void>((answer) => sent.set(name, answer)),
+      )
+      .catch((thrown: unknown) => thrown);
+  /** Answers one, and gives all that were sent by then. */
+  const answer = async (name: string) => {
+    sent.get(name)?.();
+    await jest.advanceTimersByTimeAsync(0);
+    return [...sent.keys()].join('');
+  };
+  return { send, answer };
+}
+
+describe('a send window', () => {
+  beforeEach(() => jest.useFakeTimers());
+  afterEach(() => jest.useRealTimers());
+
+  it.each([{ requestsMax: 20 }, { bytesMax: 200 }])('holds back what is above %j', async (limits) => {
+    const { send, answer } = scene(limits);
+    for (const name of 'abcd') void send(name);
+    expect([await answer(''), await answer('b'), await answer('c')]).toEqual(['ab', 'abc', 'abcd']);
+  });
+
+  it('lets no more overtake an unanswered call than members remember', async () => {
+    const { send, answer } = scene({ spanMax: 30 });
+    for (const name of 'abcde') void send(name);
+    expect([await answer('b'), await answer('c'), await answer('a')]).toEqual(['abc', 'abc', 'abcde']);
+  });
+
+  it('sends what is too large alone, and in its turn', async () => {
+    const { send, answer } = scene({ bytesMax: 200 });
+    for (const name of 'abc') void send(name, name === 'b' ? { bytes: 900 } : {});
+    expect([await answer(''), await answer('a'), await answer('b')]).toEqual(['a', 'ab', 'abc']);
+  });
+
+  it('never sends what ran out of time, or was given up, while it waited', async () => {
+    const { send, answer } = scene({ requestsMax: 10 });
+    const caller = new AbortController();
+    const [, late, givenUp] = [send('a'), send('b', { timeoutMs: 5 }), send('c', { signal: caller.signal }), send('d')];
+    caller.abort('enough');
+    await jest.advanceTimersByTimeAsync(5);
+    expect(String(await late)).toMatch(/^UnreachableError: not handed in/);
+    expect(await givenUp).toBe('enough');
+    expect(await answer('a')).toBe('ad');
+  });
+});

@@ -1,0 +1,36 @@
+/** One listener for each signal, however many calls share it: Node.js warns of a leak from the eleventh on. */
+const waiters = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** Calls back when a signal that has not aborted yet does. The result takes that back. */
+export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
+  if (signal === undefined) return () => undefined;
+  const callbacks = waiters.get(signal) ?? new Set();
+  if (!waiters.has(signal)) {
+    waiters.set(signal, callbacks);
+    signal.addEventListener('abort', () => callbacks.forEach((each) => each()), { once: true });
+  }
+  callbacks.add(callback);
+  return () => void callbacks.delete(callback);
+}
+
+/** What the work gives, or the signal's reason as soon as there is one. */
+export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return work;
+  return new Promise((resolve, reject) => {
+    const stop = (): void => reject(signal.reason as Error);
+    if (signal.aborted) stop();
+    void work.then(resolve, reject).finally(onAbort(signal, stop));
+  });
+}
+
+/** Resolves after some time. Rejects with the signal's reason. */
+export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  let timer: ReturnType<typeof setTimeout>;
+  const over = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
+  return unlessAborted(over, signal).finally(() => clearTimeout(timer));
+}
+
+/** Pauses before a member is asked again: the first, which doubles, and the longest. */
+export const PAUSE_MS = { first: 50, most: 1_000 };
+/** How much longer than a proposal's own time its answer may take. */
+export const SLACK_MS = 2_500;
