@@ -1,4 +1,4 @@
-"""What agents ask of a swarm besides decisions. Needs httpx, and a swarm that `npm start` runs."""
+"""What agents ask of a swarm besides decisions. Needs httpx, and a swarm that `concordat up` runs."""
 import asyncio
 import httpx
 

@@ -1,4 +1,4 @@
-"""Takes part over a WebSocket. Needs the package `websockets`, and the swarm of `npm start`."""
+"""Takes part over a WebSocket. Needs the package `websockets`, and the swarm of `concordat up`."""
 import asyncio, json
 import websockets
 
