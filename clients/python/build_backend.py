@@ -91,7 +91,7 @@ def build_editable(wheel_directory: str, config_settings: object = None, metadat
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
     name = f"{STEM}.tar.gz"
-    files = {**_sources("*.py", "pyproject.toml", "README.md", "LICENSE"), "PKG-INFO": _metadata()}
+    files = {**_sources("build_backend.py", "pyproject.toml", "README.md", "LICENSE"), "PKG-INFO": _metadata()}
     with gzip.GzipFile(Path(sdist_directory, name), "wb", mtime=0) as packed, tarfile.open(None, "w", packed) as tar:
         for path, data in files.items():
             entry = tarfile.TarInfo(f"{STEM}/{path}")

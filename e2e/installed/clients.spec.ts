@@ -44,7 +44,7 @@ function runIn(folder: EmptyFolder, name: string, text: string): Promise<string>
 
 // Aggregates take both native packages, or what stands in for them.
 describe('the installed @concordat/client', () => {
-  withSwarm('--certificates', 'aggregate');
+  withSwarm('--certificates', 'bls-aggregate');
   let folder: EmptyFolder;
   beforeAll(async () => {
     folder = await agentFolder().install(packed('concordat-client'));

@@ -1,6 +1,7 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { LocalUp } from '../src/testing/local-up';
-import { EmptyFolder, packed, VERSION } from './empty-folder';
+import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
 
 const PACKAGES_MAX = 40;
 const MEGABYTES_MAX = 70;
@@ -13,6 +14,15 @@ async function nodeOf(version: string): Promise<string> {
   const name = platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
   const folder = await new EmptyFolder().install('--ignore-scripts', `${name}@${version}`);
   return folder.file(`node_modules/${name}/bin/node`);
+}
+
+/** Packages that the source maps of the apps lead into. The live page has no map. */
+function mappedPackages(): Set<string> {
+  const apps = join(ROOT, 'dist/apps');
+  const sources = readdirSync(apps, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.map'))
+    .flatMap((path) => (JSON.parse(readFileSync(join(apps, path), 'utf8')) as { sources: string[] }).sources);
+  return new Set(sources.flatMap((path) => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []));
 }
 
 const git = process.env['INSTALL_FROM_GIT'];
@@ -30,6 +40,7 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
 
   beforeAll(async () => {
     folder = await new EmptyFolder(await nodeOf(node)).install(...args);
+    expect(await folder.run('node', '--version')).toContain(`v${parseInt(node)}.`);
     up = await folder.up();
   });
   afterAll(async () => {
@@ -61,24 +72,16 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
       });
   });
 
-  it('serves the live page, with that Node.js', async () => {
+  it('serves the live page', async () => {
     const [, script = 'no script'] =
       /src="\.?\/?([^"]*page\.mjs[^"]*)"/.exec(await (await fetched('node-0', '/')).text()) ?? [];
     expect(await (await fetched('node-0', `/${script}`)).text()).toBe(
       folder.read(`${at}/dist/apps/dashboard/page.mjs`),
     );
-    expect(await (await fetched('node-0', '/metrics')).text()).toContain(`version="v${parseInt(node)}.`);
   });
 
   it('names every bundled package in its SBOM, and carries its licence', () => {
-    const bundles = readdirSync(folder.file(`${at}/dist`), { recursive: true, encoding: 'utf8' }).filter((path) =>
-      path.endsWith('.cjs'),
-    );
-    // The bundler heads the code of each module with its path.
-    const heads = bundles.flatMap((path) => [
-      ...folder.read(`${at}/dist/${path}`).matchAll(/^\/\/#region .*node_modules\/((?:@[^/]+\/)?[^/]+)/gm),
-    ]);
-    const bundled = [...new Set(heads.map(([, name]) => name!)), 'preact'];
+    const bundled = [...mappedPackages(), 'preact'];
     const { components } = JSON.parse(folder.read(`${at}/dist/sbom.cdx.json`)) as { components: { name: string }[] };
     const listed = components.map(({ name }) => name);
     const licenses = folder.read(`${at}/dist/THIRD-PARTY-LICENSES.txt`);

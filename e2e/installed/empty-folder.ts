@@ -33,6 +33,8 @@ export class EmptyFolder {
     this.env = {
       ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !OF_CHECKOUT.test(name))),
       PATH: [this.file('bin'), this.file('node_modules/.bin'), dirname(node), ...inherited].join(delimiter),
+      // A command that names no server is to ask none that happens to run on this machine.
+      CONCORDAT_URL: 'nobody',
       XDG_CACHE_HOME: this.file('.cache'),
     };
   }
