@@ -7,10 +7,12 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { delimiter, join, relative, resolve, sep } from 'node:path';
+import { delimiter, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { givenSetting } from './given.mjs';
 
@@ -199,8 +201,16 @@ export function ensureNatsServer() {
     stdio: ['ignore', 'pipe', 'inherit'],
     encoding: 'utf8',
   });
-  if (status === 0) return stdout.trimEnd();
-  throw new SetupError('There is no nats-server: see the message above.');
+  if (status !== 0) throw new SetupError('There is no nats-server: see the message above.');
+  const found = stdout.trimEnd();
+  // Scripts that were written for a clone of 0.1.0 look for it there.
+  const inClone = join(TOOLS, 'nats-server', 'usr', 'sbin', 'nats-server');
+  if (process.platform === 'linux' && !existsSync(inClone)) {
+    mkdirSync(dirname(inClone), { recursive: true });
+    symlinkSync(found, `${inClone}.${process.pid}`);
+    renameSync(`${inClone}.${process.pid}`, inClone);
+  }
+  return found;
 }
 
 /**

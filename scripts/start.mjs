@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { ROOT, ensureBuilt, ensureDependencies, ensureNode, withSetupErrors } from './ensure.mjs';
+import { ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode, ROOT, withSetupErrors } from './ensure.mjs';
 
 /** `npm start -- <options>`: everything that `concordat up` needs, then `concordat up <options>`. */
 await withSetupErrors(() => {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
+  ensureNatsServer();
 
   const child = spawn(process.execPath, [join(ROOT, 'dist/apps/cli/main.cjs'), 'up', ...process.argv.slice(2)], {
     stdio: 'inherit',

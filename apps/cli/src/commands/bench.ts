@@ -13,6 +13,7 @@ import { EXIT, usageError, type ExitCode } from '../errors';
 import { integer, positive } from '../options';
 import { type Progress } from '../output';
 import { type Session } from '../session';
+import { brokerBinary } from '../swarm/broker-binary';
 import { aborted, processLifetime, type Lifetime } from '../swarm/lifetime';
 import { swarmFormOptions, type SwarmForm } from '../swarm/swarm-form';
 
@@ -71,8 +72,10 @@ export function registerBench(program: Command, session: Session): void {
 async function bench(options: BenchOptions, session: Session): Promise<ExitCode> {
   const lifetime = processLifetime(process);
   if (options.linkKbit !== undefined && options.edge !== true) throw usageError('--link-kbit is for --edge.');
-  const progress = session.output.progress(`starting ${options.nodes} members`);
+  const progress = session.output.progress('finding or fetching a nats-server');
   try {
+    await brokerBinary({ env: session.env, signal: lifetime.signal });
+    progress.update(`starting ${options.nodes} members`);
     if (options.edge === true) return await compareProfiles(options, session, lifetime, progress);
     const work = (swarm: BenchSwarm): Promise<ExitCode> => measure({ swarm, options, session, progress });
     return await withSwarm(options, session.env, lifetime, work);

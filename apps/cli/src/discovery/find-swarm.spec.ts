@@ -117,8 +117,11 @@ describe('the swarm that a command line means', () => {
     await expect(find(wish)).rejects.toThrow(says);
   });
 
-  it('is whatever has the default port, before a swarm of another directory', async () => {
-    await lay({ ...a, from: 'there' });
+  it.each<Plan>([
+    { ...a, from: 'there' },
+    { ...a, state: 'killed' },
+  ])('is whatever has the default port, before %j', async (plan) => {
+    await lay(plan);
     expect(await find({}, true)).toBeUndefined();
   });
 

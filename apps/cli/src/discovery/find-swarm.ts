@@ -73,8 +73,15 @@ async function implied(
     return own && { ...own, state: 'stopped', addresses: undefined };
   }
   const runsElsewhere = known.some(({ state }) => state === 'running') && !known.some(({ isHere }) => isHere);
-  if (runsElsewhere && main !== undefined && isService(main) && ownerOf(known, main, DEFAULTS[main]) === undefined) {
-    // Compose or a forwarded port: a swarm in some other directory does not take its commands away.
+  const states = known.filter(({ isHere }) => isHere).map(({ state }) => state);
+  const wasKilled = states.includes('killed') && !states.includes('running');
+  if (
+    (runsElsewhere || wasKilled) &&
+    main !== undefined &&
+    isService(main) &&
+    ownerOf(known, main, DEFAULTS[main]) === undefined
+  ) {
+    // Compose or a forwarded port: a swarm that was killed, or runs in some other directory, does not take its commands away.
     if (await listens(DEFAULTS[main])) return undefined;
   }
   return unnamedSwarm(known, main);
