@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 import contextlib
 import copy
+import math
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -20,9 +21,9 @@ from .errors import SwarmError
 REQUESTS_MAX, BYTES_MAX = 100, 256 * 1024
 # Header, key and signature of an envelope, and the header of its batch (specification 9.2).
 OVERHEAD_BYTES = 112 + 15
-# Requests gather only while so many envelopes are under way, and no longer than this: one of them may be stuck.
-IN_FLIGHT_MAX = 2
-GATHER_SECONDS_MAX = 0.05
+# Requests gather only while so many others are under way, and no longer than this: those may be stuck.
+GATHER_FROM_REQUESTS = 2
+GATHER_SECONDS_MAX = 0.1
 RETRY_SECONDS = 0.1
 # Members find out that a deadline has passed by ordering, which takes a moment longer.
 GRACE_SECONDS = 3.0
@@ -42,6 +43,7 @@ class Submission:
     def __init__(self, wait: bool, requests: list[Request], first_nonce: int | None = None) -> None:
         self.wait, self.requests, self.first_nonce = wait, requests, first_nonce
         self.size = 0
+        self.sealed_at = -math.inf
         self.envelope = ""
         self._turn = threading.Lock()
         self._result: Receipt | SwarmError | None = None
@@ -80,14 +82,13 @@ class Batcher:
 
     def __init__(self, genesis: Json) -> None:
         self._window: int = genesis["nonce_window"]
-        self._requests_max = min(REQUESTS_MAX, genesis["batch_requests_max"], self._window // IN_FLIGHT_MAX)
+        self._requests_max = min(REQUESTS_MAX, genesis["batch_requests_max"], self._window // 2)
         self._bytes_max = min(BYTES_MAX, genesis["batch_bytes_max"]) - OVERHEAD_BYTES
         # A key that is used again begins above all the nonces that it used.
         self._next_nonce = time.time_ns() // 1000 + 1
         self._changed = threading.Condition()
         self._open: dict[bool, Submission] = {}
         self._callers: collections.Counter[Submission] = collections.Counter()
-        self._in_flight = 0
 
     @contextlib.contextmanager
     def pending(self, request: Request, wait: bool) -> Iterator[tuple[Submission, int]]:
@@ -117,23 +118,20 @@ class Batcher:
                     self._seal(submission)
                     self._changed.notify_all()
 
-    @contextlib.contextmanager
-    def in_flight(self, submission: Submission, timeout: float) -> Iterator[int]:
-        """Closes an envelope to further requests when its time has come, and gives its first nonce."""
+    def release(self, submission: Submission, timeout: float) -> int:
+        """Waits until an envelope may be sent, closes it to further requests, and gives its first nonce."""
         with self._changed:
-            self._changed.wait_for(
-                lambda: submission.first_nonce is not None or self._in_flight < IN_FLIGHT_MAX, GATHER_SECONDS_MAX
-            )
+            self._changed.wait_for(lambda: self._is_due(submission), GATHER_SECONDS_MAX)
             first_nonce = self._seal(submission)
             if not self._changed.wait_for(lambda: self._fits_window(first_nonce + len(submission.requests)), timeout):
                 raise SwarmError(429, "POOL_FULL", "earlier requests of this client still wait for their answers")
-            self._in_flight += 1
-        try:
-            yield first_nonce
-        finally:
-            with self._changed:
-                self._in_flight -= 1
-                self._changed.notify_all()
+            return first_nonce
+
+    def _is_due(self, submission: Submission) -> bool:
+        """An envelope is under way until its last caller has left: callers that come straight back stay together."""
+        recently = time.monotonic() - GATHER_SECONDS_MAX
+        ahead = (each for each in self._callers if each.wait == submission.wait and each.sealed_at > recently)
+        return submission.first_nonce is not None or sum(len(each.requests) for each in ahead) < GATHER_FROM_REQUESTS
 
     def _fits_window(self, end: int) -> bool:
         """A request that is stuck at one member is refused by the next once a whole window has overtaken it (9.5)."""
@@ -141,7 +139,7 @@ class Batcher:
 
     def _seal(self, submission: Submission) -> int:
         if submission.first_nonce is None:
-            submission.first_nonce = self._next_nonce
+            submission.first_nonce, submission.sealed_at = self._next_nonce, time.monotonic()
             self._next_nonce += len(submission.requests)
             del self._open[submission.wait]
             self._changed.notify_all()

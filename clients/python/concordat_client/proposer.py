@@ -91,11 +91,11 @@ class Proposer:
                 return receipt
 
     def _attempt(self, submission: Submission, timeout: float) -> Receipt:
-        with self._batcher.in_flight(submission, timeout) as first_nonce:
-            # Ed25519 is deterministic: every attempt sends the same bytes.
-            envelope = sign_envelope(self._key, self._swarm_id, first_nonce, submission.requests)
-            submission.envelope = base64url(envelope)
-            answer = self._submit(submission, timeout)
+        first_nonce = self._batcher.release(submission, timeout)
+        # Ed25519 is deterministic: every attempt sends the same bytes.
+        envelope = sign_envelope(self._key, self._swarm_id, first_nonce, submission.requests)
+        submission.envelope = base64url(envelope)
+        answer = self._submit(submission, timeout)
         server = self._members.last_asked
         if not isinstance(answer, dict) or not isinstance(answer.get("status"), str):
             self._members.avoid(server)

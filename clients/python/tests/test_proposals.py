@@ -9,7 +9,7 @@ from typing import Any
 from unittest import mock
 
 from concordat_client import Decision, Key, Refused, Swarm, SwarmError, batching, verify_decision
-from concordat_client.batching import Batcher, Submission
+from concordat_client.batching import Batcher
 from concordat_client.envelope import create_request, read_envelope, sign_envelope
 
 from .fakes import EPOCH, GENESIS, PATIENCE_SECONDS, Call, Member, certificate_of, until
@@ -34,11 +34,12 @@ class SignedProposals(unittest.TestCase):
         """Decides the values, which gather in order while other envelopes are under way."""
         calls = []
         with mock.patch.object(batching, "GATHER_SECONDS_MAX", PATIENCE_SECONDS), contextlib.ExitStack() as others:
-            for _ in range(batching.IN_FLIGHT_MAX):
-                others.enter_context(self.batcher.in_flight(Submission(True, [], 0), 1))
+            for _ in range(batching.GATHER_FROM_REQUESTS):
+                ahead, _ = others.enter_context(self.batcher.pending(create_request(0, 1, {}), True))
+            self.batcher.release(ahead, 1)
             for value in values:
                 calls.append(self.pool.submit(self.swarm.decide, value, 0.01 if value == "hasty" else 30))
-                until(lambda: sum(self.batcher._callers.values()) == len(calls))
+                until(lambda: sum(self.batcher._callers.values()) == len(ahead.requests) + len(calls))
         return calls
 
     def refuse(self, when: Callable[[Call], object], status: int, code: str, message: str = "") -> None:
@@ -147,10 +148,11 @@ class Bounds(unittest.TestCase):
         batcher, request = Batcher({**GENESIS, "nonce_window": 64}), create_request(1, 1, {})
 
         def send() -> int:
-            with batcher.pending(request, True) as (submission, _), batcher.in_flight(submission, 0) as nonce:
-                return nonce
+            with batcher.pending(request, True) as (submission, _):
+                return batcher.release(submission, 0)
 
-        with batcher.pending(request, True) as (stuck, _), batcher.in_flight(stuck, 0) as first:
+        with batcher.pending(request, True) as (stuck, _):
+            first = batcher.release(stuck, 0)
             self.assertEqual([send() - first for _ in range(63)], list(range(1, 64)))
             self.assertRaisesRegex(SwarmError, "POOL_FULL", send)
         self.assertGreater(send(), first + 63)
