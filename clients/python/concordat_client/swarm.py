@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import importlib
 import json
 import os
@@ -21,6 +22,7 @@ from .proofs import Proofs
 from .proposer import Proposer
 from .values import read_told
 
+_RECENT_DECISIONS_MAX = 4096
 _SENT_ONCE = {route.http for route in OPERATIONS.values() if not route.idempotent}
 _SWARMS: weakref.WeakSet[Swarm] = weakref.WeakSet()
 
@@ -57,6 +59,7 @@ class Swarm:
 
     def _begin(self, servers: list[str], token: str) -> None:
         self._members = Members(servers, token)
+        self._recent: collections.deque[str] = collections.deque(maxlen=_RECENT_DECISIONS_MAX)
         self._trust(self._genesis, self._given_key or (Key() if self._genesis else None))
         _SWARMS.add(self)
 
@@ -101,7 +104,14 @@ class Swarm:
 
     def __getstate__(self) -> dict[str, Any]:
         """A pickled copy, such as multiprocessing makes, begins anew like a forked one."""
-        return {**vars(self), "_members": (self.servers, self.token), "_proofs": None, "_proposer": None, "_key": None}
+        return {
+            **vars(self),
+            "_members": (self.servers, self.token),
+            "_proofs": None,
+            "_proposer": None,
+            "_key": None,
+            "_recent": None,
+        }
 
     def __setstate__(self, state: dict[str, Any]) -> None:
         vars(self).update(state)
@@ -142,9 +152,12 @@ class Swarm:
     def decide(self, value: object, timeout: float = 30, **fields: Any) -> Decision:
         """Hands a value in and waits. Raises a SwarmError when it comes to nothing, Refused for a false certificate."""
         if self._proposer:
-            return self._proposer.decide(value, timeout, fields)
-        proposal = {**self._unsigned(value, timeout, fields), "wait": True}
-        return self._proofs.checked(self._members.call("propose", proposal, timeout=timeout + 3, spread=True))
+            decided = self._proposer.decide(value, timeout, fields)
+        else:
+            proposal = {**self._unsigned(value, timeout, fields), "wait": True}
+            decided = self._proofs.checked(self._members.call("propose", proposal, timeout=timeout + 3, spread=True))
+        self._recent.append(decided["proposal_id"])
+        return decided
 
     def _unsigned(self, value: object, timeout: float, fields: Json) -> dict[str, Any]:
         if self._key:
@@ -153,6 +166,9 @@ class Swarm:
 
     def decision(self, proposal_id: str) -> Decision:
         """What was decided under a proposal id. Raises a SwarmError when nothing is."""
+        # Another member than the one that is asked now may have told the decision.
+        if proposal_id in self._recent.copy():
+            return self._proofs.executed_decision(proposal_id)
         return self._proofs.decision(proposal_id)
 
     def watch(self, after: int | None = None) -> Iterator[Batch]:

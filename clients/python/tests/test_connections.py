@@ -63,10 +63,17 @@ class Connections(unittest.TestCase):
             self.swarm.decide(value)
         self.assertEqual(self.counts(), (3, 0))
         all_there = threading.Barrier(6, timeout=PATIENCE_SECONDS)
-        self.first.answer = self.second.answer = lambda _: {"status": "decided", "view": all_there.wait()}
+        self.first.answer = self.second.answer = lambda _: {"status": "decided", "proposal_id": all_there.wait()}
         with ThreadPoolExecutor(6) as pool:
             list(pool.map(self.swarm.decide, range(6)))
         self.assertEqual(self.counts(), (6, 3))
+
+    def test_a_member_that_is_behind_is_waited_for_with_own_decisions_only(self) -> None:
+        name = self.swarm.decide(1)["proposal_id"]
+        statuses = iter(["active", "active", "decided"])
+        self.first.answer = lambda _: {"proposal_id": name, "status": next(statuses)}
+        self.assertRaisesRegex(SwarmError, "ACTIVE", Swarm(self.first.url).decision, name)
+        self.assertEqual(self.swarm.decision(name)["status"], "decided")
 
     def test_a_proxy_is_taken_for_other_machines_only(self) -> None:
         with mock.patch.dict(os.environ, {"http_proxy": self.second.url}, clear=True):

@@ -23,6 +23,7 @@ def decide(number):
 
 with ThreadPoolExecutor(32) as pool:
     list(pool.map(decide, range(200)))
-swarm.decide("last")  # The member that answers this has executed all others.
-total = swarm.call("get_history")["total_decisions"]
+one = Swarm(sys.argv[2], genesis=swarm.genesis)
+one.decide("last")  # The member that answers this has executed all others.
+total = one.call("get_history")["total_decisions"]
 print(json.dumps({"refused": refused, "total": total, "shared": len(envelopes) < 200 - len(refused)}))
