@@ -67,7 +67,7 @@ const each = (describe) =>
 const offer = {
   http: each(({ server }) => routesOf(sources.api.openApiDocument(server))),
   nats: each(({ server }) => sources.api.verbsOf(server).toSorted()),
-  commands: commandsOf(sources.cli.createProgram({ surroundings: {}, action: () => () => undefined })),
+  commands: commandsOf(sources.cli.createProgram({ surroundings: {}, output: {}, action: () => () => undefined })),
   client: {
     exports: namesOf(sources.client),
     methods: Object.getOwnPropertyNames(sources.client.SwarmClient.prototype).sort(),
