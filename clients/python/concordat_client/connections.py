@@ -45,8 +45,8 @@ def _close_all(idle: _Idle) -> None:
 def _refusal(status: int, reason: str, data: bytes) -> SwarmError:
     try:
         error = json.loads(data)["error"]
-        return SwarmError(status, error["code"], error["message"])
-    except (ValueError, KeyError, TypeError):
+        return SwarmError(status, str(error["code"]), str(error["message"]))
+    except (ValueError, KeyError, TypeError, RecursionError):
         return SwarmError(status, f"HTTP_{status}", reason)
 
 

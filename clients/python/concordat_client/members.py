@@ -16,6 +16,7 @@ from .operations import OPERATIONS, http_call
 # Refusals after which a member has certainly taken nothing.
 NOT_TAKEN = ("REFUSED_CONNECTION", "NO_QUORUM", "NOT_A_MEMBER", "LEAVING")
 AVOID_SECONDS = 30.0
+PROBE_SECONDS = 1.0
 
 
 class Members:
@@ -30,6 +31,7 @@ class Members:
         self._connections: dict[str, Connections] = {}
         self._busy: collections.Counter[str] = collections.Counter()
         self._avoided_until: dict[str, float] = {}
+        self._probed: set[str] = set()
 
     @property
     def current(self) -> str:
@@ -47,6 +49,7 @@ class Members:
     def avoid(self, server: str) -> None:
         with self._lock:
             self._avoided_until[server] = time.monotonic() + AVOID_SECONDS
+            self._probed.discard(server)
             self.servers = sorted(self.servers, key=lambda each: each == server)
 
     def close(self) -> None:
@@ -87,8 +90,13 @@ class Members:
         left = list(dict.fromkeys([self.current, *self.servers]))
         while True:
             server = self._choose(left, spread)
+            is_out_of_turn = server != left[0]
             left.remove(server)
             try:
+                if is_out_of_turn and not self._is_up(server, sent):
+                    # It is still asked if all others fail.
+                    left.append(server)
+                    continue
                 return self._connections[server].send(path, body, sent, timeout, once)
             except SwarmError as failed:
                 if not failed.passes or failed.status == 429:
@@ -100,6 +108,18 @@ class Members:
             finally:
                 with self._lock:
                     self._busy[server] -= spread
+
+    def _is_up(self, server: str, headers: dict[str, str]) -> bool:
+        """A probe finds out whether a member can take a share of the calls: a proposal might be lost there."""
+        if server not in self._probed:
+            path, _ = http_call(OPERATIONS["get_health"], {})
+            try:
+                self._connections[server].send(path, None, headers, PROBE_SECONDS, once=False)
+            except SwarmError:
+                self.avoid(server)
+                return False
+            self._probed.add(server)
+        return True
 
     def _is_avoided(self, server: str) -> bool:
         return server in self._avoided_until and time.monotonic() < self._avoided_until[server]

@@ -95,28 +95,52 @@ class Proposer:
         # Ed25519 is deterministic: every attempt sends the same bytes.
         envelope = sign_envelope(self._key, self._swarm_id, first_nonce, submission.requests)
         submission.envelope = base64url(envelope)
-        answer = self._submit(submission, timeout)
+        usual = self._members.servers[0]
+        if submission.wait:
+            # A member that only shares the load fails no caller: what it does not prove, the usual one is asked.
+            try:
+                receipt = self._ask(submission, envelope, timeout, spread=True)
+                if receipt.server == usual or len(receipt.certified) == len(submission.requests):
+                    return receipt
+            except SwarmError as refused:
+                # A member that is unreachable or not ready is avoided already; a full one is not.
+                if self._members.last_asked == usual or (refused.passes and refused.status != 429):
+                    raise
+            self._members.avoid(self._members.last_asked)
+        return self._ask(submission, envelope, timeout, spread=False)
+
+    def _ask(self, submission: Submission, envelope: bytes, timeout: float, spread: bool) -> Receipt:
+        answer = self._submit(submission, timeout, spread)
         server = self._members.last_asked
         if not isinstance(answer, dict) or not isinstance(answer.get("status"), str):
             self._members.avoid(server)
             raise SwarmError(0, "UNREACHABLE", f"{server}: the answer is not that of a member")
-        return Receipt(server, answer, self._proofs.certified(answer, envelope))
+        told = self._proofs.certified(answer, envelope)
+        # The batch's time is proven, the list is not: a request that was ordered after its deadline has expired.
+        certified = frozenset(
+            index
+            for index, request in enumerate(submission.requests)
+            if index in told and answer["certificate"]["batch"]["time"] <= request.expires_at_ms
+        )
+        return Receipt(server, answer, certified)
 
-    def _submit(self, submission: Submission, timeout: float) -> object:
+    def _submit(self, submission: Submission, timeout: float, spread: bool) -> object:
         fields, call = {"envelope": submission.envelope, "wait": submission.wait}, self._members.call
         if submission.wait and time.monotonic() >= self._asks_certificate_from:
             try:
-                return call("submit_envelope", {**fields, "certificate": True}, timeout=timeout, spread=True)
+                return call("submit_envelope", {**fields, "certificate": True}, timeout=timeout, spread=spread)
             except SwarmError as refused:
                 if refused.code != "INVALID_FIELD" or "certificate" not in refused.message:
                     raise
                 self._asks_certificate_from = time.monotonic() + OLDER_MEMBER_SECONDS
-        return call("submit_envelope", fields, timeout=timeout, spread=submission.wait)
+        return call("submit_envelope", fields, timeout=timeout, spread=spread)
 
     def _decision(self, proposal: _Proposal, answer: Json) -> Decision:
         """What `get_proposal` would answer."""
         # Each caller may change its own copy. This is several times as fast as deepcopy.
         shared, byzantine = json.loads(json.dumps([answer["certificate"], answer.get("byzantine_detected", [])]))
+        # Nothing has checked it, and it could be right for one request only.
+        shared.pop("decided_value", None)
         own = {
             "proposal_id": self._id(proposal),
             "request_index": proposal.index,

@@ -42,8 +42,8 @@ for member, key in zip(GENESIS["members"], KEYS):
 EPOCH = Epochs(GENESIS).numbered(0)
 
 
-def certificate_of(envelope: bytes) -> dict[str, Any]:
-    header, leaf = sha256(b"\0" + u64(1) + u16(1)), sha256(b"\0" + H("envelope", envelope))
+def certificate_of(envelope: bytes, time_ms: int = 1) -> dict[str, Any]:
+    header, leaf = sha256(b"\0" + u64(time_ms) + u16(1)), sha256(b"\0" + H("envelope", envelope))
     digest = sha256(b"\1" + header + leaf)
     head, tail = b"concordat/1 statement\n" + EPOCH.swarm_id + EPOCH.hash + u8(3), u64(0) + u64(0) + u64(1) + digest
     signatures = [base64url(key.sign(head + u16(place) + tail)) for place, key in enumerate(KEYS)]
@@ -55,7 +55,7 @@ def certificate_of(envelope: bytes) -> dict[str, Any]:
         "view": 0,
         "sequence": 1,
         "batch_digest": digest.hex(),
-        "batch": {"time": 1, "count": 1, "index": 0, "header_path": [leaf.hex()], "path": [header.hex()]},
+        "batch": {"time": time_ms, "count": 1, "index": 0, "header_path": [leaf.hex()], "path": [header.hex()]},
         "commits": [{"node_id": name, "signature": each} for name, each in zip(EPOCH.names, signatures)],
     }
 

@@ -63,10 +63,13 @@ class Connections(unittest.TestCase):
             self.swarm.decide(value)
         self.assertEqual(self.counts(), (3, 0))
         all_there = threading.Barrier(6, timeout=PATIENCE_SECONDS)
-        self.first.answer = self.second.answer = lambda _: {"status": "decided", "proposal_id": all_there.wait()}
-        with ThreadPoolExecutor(6) as pool:
+        self.first.answer = self.second.answer = lambda call: (
+            {"status": "decided", "proposal_id": all_there.wait()} if "propose" in call.path else {}
+        )
+        with mock.patch("concordat_client.members.PROBE_SECONDS", PATIENCE_SECONDS), ThreadPoolExecutor(6) as pool:
             list(pool.map(self.swarm.decide, range(6)))
-        self.assertEqual(self.counts(), (6, 3))
+        proposals = [sum("propose" in call.path for call in each.calls) for each in (self.first, self.second)]
+        self.assertEqual(proposals, [6, 3])
 
     def test_a_member_that_is_behind_is_waited_for_with_own_decisions_only(self) -> None:
         name = self.swarm.decide(1)["proposal_id"]
