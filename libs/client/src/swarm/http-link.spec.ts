@@ -3,7 +3,7 @@ import { type AddressInfo } from 'node:net';
 import { HttpLink } from './http-link';
 import { localFetch, quickFetch } from './local-fetch';
 
-type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 'refuses' | 'redirects';
+type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 'refuses' | 'redirects' | 'upgrades';
 
 describe.each([
   ['fetch', undefined],
@@ -31,6 +31,7 @@ describe.each([
         response.writeHead(200, { 'content-length': 9 }).write('{"fi', () => request.destroy());
       if (behaviour === 'redirects')
         response.writeHead(request.url === '/moved' ? 200 : 308, { location: '/moved' }).end('{"fine":true}');
+      if (behaviour === 'upgrades') response.writeHead(101, { connection: 'upgrade', upgrade: 'other' }).end();
       if (behaviour === 'dies') request.destroy();
       if (behaviour === 'is not ready') refuse(503, 'NO_QUORUM');
       if (behaviour === 'refuses') refuse(400, 'INVALID_FIELD');
@@ -43,12 +44,15 @@ describe.each([
     new HttpLink(await Promise.all(behaviours.map(member)), jest.fn(), undefined, fetchText);
   const options = { timeoutMs: 20_000 };
 
-  it.each<Behaviour>(['breaks off', 'dies', 'is not ready'])('go on at the next when one %s', async (behaviour) => {
-    const members = await link(behaviour, 'answers');
-    expect(await members.ask('health', {}, options)).toEqual({ fine: true });
-    expect(await members.ask('health', {}, options)).toEqual({ fine: true });
-    expect(asked).toEqual([behaviour, 'answers', 'answers']);
-  });
+  it.each<Behaviour>(['breaks off', 'dies', 'is not ready', 'upgrades'])(
+    'go on at the next when one %s',
+    async (behaviour) => {
+      const members = await link(behaviour, 'answers');
+      expect(await members.ask('health', {}, options)).toEqual({ fine: true });
+      expect(await members.ask('health', {}, options)).toEqual({ fine: true });
+      expect(asked).toEqual([behaviour, 'answers', 'answers']);
+    },
+  );
 
   it('are shown a token without the line break that files end with', () => {
     const shown: (readonly string[])[] = [];
@@ -69,6 +73,11 @@ describe.each([
   it('are followed to another address', async () => {
     expect(await (await link('redirects')).ask('propose', { value: 1 }, options)).toEqual({ fine: true });
     expect(paths.filter((path) => path === '/moved')).toHaveLength(1);
+  });
+
+  it.each([Number.NaN, Infinity, -1])('are not asked with a timeout of %d', async (timeoutMs) => {
+    await expect((await link('answers')).ask('propose', { value: 1 }, { timeoutMs })).rejects.toThrow('timeoutMs must');
+    expect(asked).toEqual([]);
   });
 
   it('leave one that never answers', async () => {

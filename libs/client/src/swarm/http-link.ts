@@ -8,7 +8,7 @@ import type { OpenSocket, SocketLike } from './live-frames';
 import type { FetchText } from './local-fetch';
 import { memberAddress } from './member-address';
 import { Spread } from './spread';
-import { onAbort } from './waiting';
+import { onAbort, timerMs } from './waiting';
 
 type Question = Readonly<Record<string, unknown>>;
 
@@ -39,7 +39,7 @@ async function within<T>({ timeoutMs, signal }: LinkOptions, work: (ended: Abort
   signal?.throwIfAborted();
   const ended = new AbortController();
   const end = (): void => ended.abort();
-  const timer = setTimeout(end, timeoutMs);
+  const timer = setTimeout(end, timerMs(timeoutMs));
   const forget = onAbort(signal, end);
   try {
     return await work(ended.signal);

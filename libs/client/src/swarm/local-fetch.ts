@@ -49,6 +49,11 @@ const askDirectly = (
       'close',
       onAbort(signal, () => request.destroy()),
     );
+    // Unless somebody listens for status 101, it ends the request with neither an answer nor an error.
+    request.on('upgrade', (_, socket) => {
+      socket.destroy();
+      fail(new Error('the server switched to another protocol'));
+    });
     request.on('error', fail).on('response', (answer) => {
       const chunks: Buffer[] = [];
       const status = answer.statusCode ?? 0;

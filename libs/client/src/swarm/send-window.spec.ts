@@ -41,6 +41,13 @@ describe('a send window', () => {
     expect([await answer(''), await answer('a'), await answer('b')]).toEqual(['a', 'ab', 'abc']);
   });
 
+  it('keeps a call whose timeout is longer than a timer can be', async () => {
+    const { send, answer } = scene({ requestsMax: 10 });
+    for (const name of 'ab') void send(name, { timeoutMs: 2 ** 31 });
+    await jest.advanceTimersByTimeAsync(5);
+    expect(await answer('a')).toBe('ab');
+  });
+
   it('never sends what ran out of time, or was given up, while it waited', async () => {
     const { send, answer } = scene({ requestsMax: 10 });
     const caller = new AbortController();

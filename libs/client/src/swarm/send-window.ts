@@ -1,5 +1,5 @@
 import { UnreachableError } from './errors';
-import { onAbort } from './waiting';
+import { onAbort, timerMs } from './waiting';
 
 /** What a client has at the members at one time. A load that is larger than that goes alone. */
 export interface WindowLimits {
@@ -84,7 +84,7 @@ export class SendWindow {
         else if (isAdmitted && waitedMs < timeoutMs) resolve(waitedMs);
         else reject(new UnreachableError("not handed in: its time ran out behind this client's earlier proposals"));
       };
-      const timer = setTimeout(() => end(false), timeoutMs);
+      const timer = setTimeout(() => end(false), timerMs(Math.max(0, timeoutMs)));
       const forget = onAbort(signal, () => end(false));
       this.queued.set(place, () => end(true));
     });

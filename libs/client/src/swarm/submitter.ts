@@ -35,6 +35,11 @@ const TRY_MS = 3_000;
 /** Enough to fill two batches; a quarter of what one of four members takes into its pool. */
 const IN_FLIGHT = { requestsMax: 2_000, bytesMax: 2 * 1024 * 1024 };
 
+/** The keys before a request's own, in the order that verifiers of 0.1.0 require of a file. */
+const KEY_ORDER = Object.fromEntries(
+  ['format', 'swarm_id', 'epoch', 'table_hash', 'view', 'sequence'].map((key): [string, unknown] => [key, undefined]),
+);
+
 /** What a member of 0.1.0 says over HTTP. */
 const refusesCertificate = (thrown: unknown): boolean =>
   thrown instanceof RefusedRequest && thrown.code === 'INVALID_FIELD' && thrown.reason.includes('certificate');
@@ -141,10 +146,13 @@ export class Submitter {
     const id = proposalId(envelope, 0);
     // The client's own fields stand last, over whatever the member put there. A value would be right for one request only.
     const own = { proposal_id: id, request_index: 0, envelope: toBase64Url(envelope.bytes) };
-    const { decided_value: _value, ...certificate } = { ...told, ...own } as DecisionCertificate;
+    const { decided_value: _value, ...certificate } = { ...KEY_ORDER, ...own, ...told, ...own } as DecisionCertificate;
     try {
       const { committed_by: committedBy } = await this.proofs.check(certificate, id);
-      return { certificate, committedBy, certified: new Set(certified) };
+      // The batch's time is proven, `certified` is not: a request that was ordered after its deadline has expired.
+      const isInTime = (index: number): boolean =>
+        certificate.batch.time <= (envelope.requests[index]?.expiresAt ?? -1);
+      return { certificate, committedBy, certified: new Set(certified.filter(isInTime)) };
     } catch (thrown) {
       if (thrown instanceof UnprovenError) return undefined;
       throw thrown;

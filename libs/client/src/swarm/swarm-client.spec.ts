@@ -160,6 +160,18 @@ describe('a client', () => {
     ]);
   });
 
+  it('does not take the word of a member for a request that was ordered after its deadline', async () => {
+    const { client, link } = scene(undefined, new NotDecidedError('x', 'expired'));
+    link.time = Date.now() + 3_600_000;
+    await expect(client.decide(1)).rejects.toMatchObject({ status: 'expired' });
+  });
+
+  it("keeps the keys of a certificate in the members' order", async () => {
+    const { client } = scene();
+    const { certificate, proposalId } = await client.decide(1);
+    expect(Object.keys(certificate)).toEqual(Object.keys((await client.decision(proposalId)).certificate));
+  });
+
   it('asks a member of 0.1.0 in its own way', async () => {
     const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'certificate is not known'));
     expect((await client.decide(1)).value).toBe(1);

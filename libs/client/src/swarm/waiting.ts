@@ -23,6 +23,15 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefin
   });
 }
 
+/** A timer that is set for longer fires at once. */
+const TIMER_MAX_MS = 2 ** 31 - 1;
+
+/** A caller's timeout as a timer takes it. Throws a RangeError for what is no time. */
+export function timerMs(timeoutMs: number): number {
+  if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return Math.min(timeoutMs, TIMER_MAX_MS);
+  throw new RangeError(`timeoutMs must be a finite number of milliseconds from 0 on, not ${String(timeoutMs)}`);
+}
+
 /** Resolves after some time. Rejects with the signal's reason. */
 export function pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
   let timer: ReturnType<typeof setTimeout>;
