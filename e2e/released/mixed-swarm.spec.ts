@@ -36,9 +36,11 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
 
   it("answer this version's client before any is upgraded", async () => {
     for (const servers of [swarm.members.map(({ url }) => url), swarm.nats.url]) {
-      const agent = await connect({ servers, genesis: genesisToJson(swarm.genesis) });
-      const decisions = await Promise.all([agent.decide(1), agent.decide(2)]).finally(() => agent.close());
-      expect(decisions.map(({ value }) => value)).toEqual([1, 2]);
+      for (const genesis of [genesisToJson(swarm.genesis), undefined]) {
+        const agent = await connect({ servers, genesis, swarm: swarm.genesis.swarm });
+        const decisions = await Promise.all([1, 2, 3].map((value) => agent.decide(value))).finally(() => agent.close());
+        expect(decisions.map(({ value }) => value)).toEqual([1, 2, 3]);
+      }
     }
   });
 

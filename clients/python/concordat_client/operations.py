@@ -25,6 +25,7 @@ class Route(NamedTuple):
 # operations: written by npm run generate
 OPERATIONS = {
     "propose": Route("POST /api/v1/propose", query=["wait"], waits=True),
+    "propose_many": Route("POST /api/v1/propose-many", query=["wait"], waits=True),
     "submit_envelope": Route("POST /api/v1/submit", query=["wait", "certificate"], idempotent=True, waits=True),
     "get_proposal": Route("GET /api/v1/consensus/{proposal_id}"),
     "explain_proposal": Route("GET /api/v1/why"),

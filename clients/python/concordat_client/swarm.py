@@ -20,6 +20,7 @@ from .members import Members
 from .operations import OPERATIONS
 from .proofs import Proofs
 from .proposer import Proposer
+from .unsigned import Unsigned
 from .values import read_told
 
 _RECENT_DECISIONS_MAX = 4096
@@ -59,6 +60,7 @@ class Swarm:
 
     def _begin(self, servers: list[str], token: str) -> None:
         self._members = Members(servers, token)
+        self._gateway = Unsigned(self._members)
         self._recent: collections.deque[str] = collections.deque(maxlen=_RECENT_DECISIONS_MAX)
         self._trust(self._genesis, self._given_key or (Key() if self._genesis else None))
         _SWARMS.add(self)
@@ -107,6 +109,7 @@ class Swarm:
         return {
             **vars(self),
             "_members": (self.servers, self.token),
+            "_gateway": None,
             "_proofs": None,
             "_proposer": None,
             "_key": None,
@@ -155,7 +158,7 @@ class Swarm:
             decided = self._proposer.decide(value, timeout, fields)
         else:
             proposal = {**self._unsigned(value, timeout, fields), "wait": True}
-            decided = self._proofs.checked(self._members.call("propose", proposal, timeout=timeout + 3, spread=True))
+            decided = self._proofs.checked(self._gateway.decide(proposal, timeout + 3))
         self._recent.append(decided["proposal_id"])
         return decided
 

@@ -76,7 +76,8 @@ def opened(data: bytes) -> tuple[Any, str | None, bool]:
 DECODER = json.JSONDecoder(parse_int=whole)
 BATCH = {"decisions": {"value": None}}
 # Where answers and events have values that somebody proposed.
-PLACES = {"decided_value": None, **BATCH, "batches": BATCH, "recent_decisions": {"decided_value": None}}
+DECIDED = {"decided_value": None}
+PLACES = {**DECIDED, **BATCH, "batches": BATCH, "recent_decisions": DECIDED, "results": DECIDED}
 SPACE = frozenset(" \t\n\r")
 
 

@@ -67,7 +67,8 @@ class Connections(unittest.TestCase):
             {"status": "decided", "proposal_id": all_there.wait()} if "propose" in call.path else {}
         )
         with mock.patch("concordat_client.members.PROBE_SECONDS", PATIENCE_SECONDS), ThreadPoolExecutor(6) as pool:
-            list(pool.map(self.swarm.decide, range(6)))
+            # On the same terms they would share a call.
+            list(pool.map(lambda n: self.swarm.decide(n, 30 + n), range(6)))
         proposals = [sum("propose" in call.path for call in each.calls) for each in (self.first, self.second)]
         self.assertEqual(proposals, [6, 3])
 

@@ -21,6 +21,7 @@ const TOLD: Places = {
   decided_value: true,
   ...BATCH,
   batches: BATCH,
+  results: { decided_value: true },
   recent_decisions: { decided_value: true },
   ...QUESTION,
   ballots: QUESTION,

@@ -26,6 +26,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
   const demo = new DemoStage();
   return {
     propose: (request, { header }) => proposals.propose(request, header('traceparent')),
+    propose_many: (request, { header }) => proposals.proposeMany(request, header('traceparent')),
     submit_envelope: ({ envelope, wait, certificate }) => proposals.submit(envelope, wait, certificate),
     get_proposal: ({ proposal_id: id }) => proposals.consensus(id),
     explain_proposal: ({ proposal_id: id }) => proposals.why(id),

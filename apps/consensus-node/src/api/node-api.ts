@@ -1,5 +1,7 @@
 import { type AnswerOf, type InputOf, TIMEOUT_MS } from '@concordat/api';
+import { type DecisionCertificate } from '@concordat/client';
 import { isRefusal, parseSystemRequest } from '@concordat/consensus';
+import { ApiError } from '@concordat/nats';
 import {
   CATEGORIES,
   type Category,
@@ -66,6 +68,29 @@ export class NodeApi {
     const answer = await this.take(input);
     this.member.traces?.answered(answer.proposal_id, receivedAt, traceparent);
     return answer;
+  }
+
+  /** `propose` for each value. They share envelopes, each of which the answer has once. */
+  async proposeMany(
+    { values, ...shared }: InputOf<'propose_many'>,
+    traceparent?: string,
+  ): Promise<AnswerOf<'propose_many'>> {
+    checkCapacity(this.member, shared.wait);
+    const answers = values.map((value) =>
+      this.propose({ ...shared, value, require_unanimous: false }, traceparent).catch((thrown: unknown) => {
+        if (!(thrown instanceof ApiError)) throw thrown;
+        return { error: { status: thrown.status, code: thrown.code, message: thrown.message } };
+      }),
+    );
+    let lastEnvelope: string | undefined;
+    const results = (await Promise.all(answers)).map((answer) => {
+      if (!('certificate' in answer)) return answer;
+      const { envelope, ...certificate } = answer.certificate as DecisionCertificate;
+      if (envelope === lastEnvelope) return { ...answer, certificate };
+      lastEnvelope = envelope;
+      return answer;
+    });
+    return { results };
   }
 
   private async take(input: InputOf<'propose'>): Promise<AnswerOf<'propose'>> {

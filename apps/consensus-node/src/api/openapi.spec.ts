@@ -98,6 +98,7 @@ describe("what a member's document says", () => {
 
   it('of proposals is true', async () => {
     await propose('');
+    await call('POST /api/v1/propose-many', { body: { values: [1, {}] }, query: '?wait=true' });
     const id = await propose();
     await call('GET /api/v1/consensus/{proposal_id}', { at: [id] });
     await call('GET /api/v1/why', { query: `?proposal_id=${id}` });

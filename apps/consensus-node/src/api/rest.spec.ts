@@ -57,6 +57,45 @@ describe('the REST interface', () => {
   }
   const propose = (payload: unknown, query = ''): Promise<Answer> => call('POST', `/api/v1/propose${query}`, payload);
 
+  describe('propose-many', () => {
+    const url = '/api/v1/propose-many?wait=true';
+
+    it('decides each value as it is written, and answers with their envelope once', async () => {
+      const payload = '{"values": [ 1234567890123456789 , {"a": "]"} ]}';
+      const { body } = await app.inject({
+        method: 'POST',
+        url,
+        payload,
+        headers: { 'content-type': 'application/json' },
+      });
+      expect(body.match(/"decided_value":[^,]*/g)).toEqual([
+        '"decided_value":1234567890123456789',
+        '"decided_value":{"a": "]"}',
+      ]);
+      expect([body.match(/"certificate"/g)?.length, body.match(/"envelope"/g)?.length]).toEqual([2, 1]);
+    });
+
+    it.each([[[]], [1], [undefined], [Array(101).fill(1)], [[1, 'x'.repeat(70_000)]]])(
+      'takes nothing of values that are wrong (%#)',
+      async (values) => {
+        const { status, body } = await call('POST', url, { values });
+        expect([status, body.error?.message, member.state().executed]).toEqual([
+          400,
+          expect.stringContaining('values'),
+          0,
+        ]);
+      },
+    );
+
+    it('tells a refusal in the place of its value', async () => {
+      member.verdict = reject('pool_full', 'full');
+      expect(await call('POST', url, { values: [1] })).toMatchObject({
+        status: 200,
+        body: { results: [{ error: { status: 429, code: 'POOL_FULL' } }] },
+      });
+    });
+  });
+
   it('accepts a proposal', async () => {
     const { status, body } = await propose({
       value: { action: 'x' },

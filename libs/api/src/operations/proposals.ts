@@ -1,5 +1,7 @@
 import {
   CLIENT_CATEGORIES,
+  eachItem,
+  endOfValue,
   JsonText,
   METADATA_BYTES_MAX,
   OUTCOME_NAMES,
@@ -105,6 +107,31 @@ const undecided = z.object({
   missing: texts.exactOptional().describe('Where all must approve: members that have not voted.'),
 });
 
+const VALUES_MAX = 100;
+
+/** Of a list that came as text, the texts of its items. */
+function itemsOf(given: unknown): unknown {
+  if (!(given instanceof JsonText) || !given.text.startsWith('[')) return given;
+  const items: JsonText[] = [];
+  eachItem(given.text, 0, (from) => {
+    const end = endOfValue(given.text, from);
+    if (items.length <= VALUES_MAX) items.push(new JsonText(given.text.slice(from, end)));
+    return end;
+  });
+  return items;
+}
+
+const COUNTED = `must be a list of 1 to ${VALUES_MAX} values`;
+const proposals = proposal.omit({ value: true, require_unanimous: true }).extend({
+  values: z.preprocess(itemsOf, z.array(proposal.shape.value, COUNTED).min(1, COUNTED).max(VALUES_MAX, COUNTED)),
+});
+const proposed = z.union([accepted, accepted.extend(decided.shape), accepted.extend(undecided.shape)]);
+const results = z
+  .array(z.union([...proposed.options, z.object({ error: z.object({ status: whole, code: text, message: text }) })]))
+  .describe(
+    'For each value what `propose` answers, or its refusal. A certificate without `envelope` has that of the certificate before it.',
+  );
+
 const submitted = z.object({
   first_proposal_id: text,
   last_proposal_id: text,
@@ -187,8 +214,22 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     request: named('Proposal', proposal),
     verbatim: ['value', 'metadata'],
     example: { value: { action: 'scale', replicas: 7 }, wait: true },
-    answer: named('Proposed', z.union([accepted, accepted.extend(decided.shape), accepted.extend(undecided.shape)])),
+    answer: named('Proposed', proposed),
     errors: ['NOT_SUPPORTED', 'UNAUTHORISED', 'BALLOT_REFUSED', 'NOT_EXECUTED', ...NOT_ORDERED],
+    waits: true,
+  },
+  propose_many: {
+    summary:
+      'Proposes up to 100 values in one call; each is decided by itself. After a status from 400 to 499 none was taken.',
+    since: '0.2.0',
+    role: 'proposer',
+    http: 'POST /api/v1/propose-many',
+    query: ['wait'],
+    request: proposals,
+    verbatim: ['values', 'metadata'],
+    example: { values: [1, { action: 'scale' }], wait: true },
+    answer: z.object({ results }),
+    errors: NOT_ORDERED,
     waits: true,
   },
   submit_envelope: {

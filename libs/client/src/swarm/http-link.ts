@@ -51,6 +51,7 @@ async function within<T>({ timeoutMs, signal }: LinkOptions, work: (ended: Abort
 
 /** Members over HTTP: the first address that answers is the usual one, until it fails. */
 export class HttpLink implements SwarmLink {
+  readonly isHttp = true;
   private current = 0;
   private readonly closed = new AbortController();
   private readonly spread: Spread;

@@ -25,6 +25,8 @@ export type ClientVerb = ApiVerb | CallName;
 
 /** A way to the members of a swarm. */
 export interface SwarmLink {
+  /** It also carries the operations that have no verb. */
+  readonly isHttp?: true;
   /**
    * Asks any member. Rejects with a RefusedRequest when one refuses, with an UnreachableError when none answers in time, and with the
    * signal's reason. An envelope may stand in `submit` as its bytes.

@@ -15,11 +15,11 @@ import { Envelopes, type Placed } from './envelopes';
 import { isPassing, isUndecided, NotDecidedError, UnprovenError, UnreachableError } from './errors';
 import { call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
 import { framesOf, type LiveFrame } from './live-frames';
-import { SendWindow } from './send-window';
 import { type Submitted, Submitter } from './submitter';
 import { Proofs } from './proofs';
 import type { Trust } from './trust';
-import { pause, PAUSE_MS, SLACK_MS } from './waiting';
+import { UnsignedProposals } from './unsigned-proposals';
+import { pause, PAUSE_MS, TIMEOUT_MS } from './waiting';
 
 /** How to propose. */
 export interface ProposeOptions {
@@ -68,12 +68,7 @@ export interface SwarmClientParts {
   readonly trust?: Trust;
 }
 
-const TIMEOUT_MS = 30_000;
 const ANSWER_MS = 5_000;
-/** The shortest time that a gateway gives a proposal. */
-const TIMEOUT_MIN_MS = 1_000;
-/** Each is a call of its own, and over HTTP a connection. */
-const UNSIGNED_IN_FLIGHT = { requestsMax: 256, bytesMax: 2 * 1024 * 1024, spanMax: Infinity };
 /** The pause before a member that is behind is asked again. */
 const BEHIND_MS = 10;
 /** Decisions of its own that a client remembers, at least. */
@@ -89,7 +84,7 @@ const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 /** A swarm as one of its agents sees it. Rejections are RefusedRequest, a SwarmError, or the reason of the signal. */
 export class SwarmClient {
   private readonly envelopes: Envelopes<Submitted> | undefined;
-  private readonly unsigned = new SendWindow(UNSIGNED_IN_FLIGHT);
+  private readonly unsigned: UnsignedProposals;
   /** Ids of its latest decisions, and of those before: the member that told of one may be ahead of the one that is asked next. */
   private decided = [new Set<string>(), new Set<string>()] as const;
   private readonly proofs: Proofs | undefined;
@@ -97,6 +92,7 @@ export class SwarmClient {
 
   constructor(private readonly parts: SwarmClientParts) {
     const { link, trust } = parts;
+    this.unsigned = new UnsignedProposals(link);
     if (trust === undefined) return;
     this.proofs = new Proofs(trust.genesis, trust.primitives, (after) => call(link, 'list_epochs', { after }));
     const submitter = new Submitter(link, trust, this.proofs);
@@ -265,22 +261,14 @@ export class SwarmClient {
 
   /** Hands a value in for a gateway to sign. */
   private handIn(value: unknown, options: ProposeOptions, wait: boolean): Promise<AnswerOf<'propose'>> {
-    const { category, priority, signal, timeoutMs = TIMEOUT_MS } = options;
+    const { category, priority, signal, timeoutMs } = options;
     const written = new JsonText(proposedText(value));
     const metadata = options.metadata === undefined ? undefined : new JsonText(proposedText(options.metadata));
-    const bytes = written.text.length + (metadata?.text.length ?? 0);
-    return this.unsigned.run({ requests: 1, bytes, signal, timeoutMs }, (waitedMs) => {
-      const leftMs =
-        waitedMs === 0 || timeoutMs <= TIMEOUT_MIN_MS
-          ? options.timeoutMs
-          : Math.max(TIMEOUT_MIN_MS, Math.floor(timeoutMs - waitedMs));
-      const question = { value: written, category, priority, metadata, timeout_ms: leftMs, ...(wait && { wait }) };
-      // Only what waits for its decision is shared out: one member keeps proposals in the order in which it took them.
-      const asking = wait
-        ? { timeoutMs: (leftMs ?? timeoutMs) + SLACK_MS, spread: () => true }
-        : { timeoutMs: ANSWER_MS };
-      return this.parts.link.ask('propose', question, { ...asking, signal }) as Promise<AnswerOf<'propose'>>;
-    });
+    return this.unsigned.propose(
+      written,
+      { category, priority, metadata, timeout_ms: timeoutMs, ...(wait && { wait }) },
+      signal,
+    );
   }
 
   /** Signs a value, and hands it in with the others of this turn. */

@@ -43,3 +43,6 @@ export function pause(ms: number, signal: AbortSignal | undefined): Promise<void
 export const PAUSE_MS = { first: 50, most: 1_000 };
 /** How much longer than a proposal's own time its answer may take. */
 export const SLACK_MS = 2_500;
+
+/** A proposal's own time, unless its caller says otherwise. */
+export const TIMEOUT_MS = 30_000;

@@ -1,0 +1,109 @@
+"""Proposals that a member signs. A call costs more than a decision, so threads with the same terms share one."""
+
+from __future__ import annotations
+
+import copy
+import threading
+from typing import Any
+
+from .answers import Json
+from .batching import GATHER_FROM_REQUESTS, GATHER_SECONDS_MAX, REQUESTS_MAX
+from .errors import SwarmError
+from .members import Members
+from .values import JsonText, written
+
+# About what a member puts into one envelope.
+BYTES_MAX = 32 * 1024
+
+
+class Group:
+    """Values that go in one call, which the first of their callers makes."""
+
+    def __init__(self) -> None:
+        self.texts: list[str] = []
+        self.size = 0
+        self.is_closed = False
+        self.answered = threading.Event()
+        self.server = ""
+        # None where no member took any of them.
+        self.results: list[dict[str, Any]] | SwarmError | None = None
+
+
+class Unsigned:
+    """A value that a member may have taken is never sent again: it would be decided twice."""
+
+    def __init__(self, members: Members) -> None:
+        self._members = members
+        self._changed = threading.Condition()
+        self._open: dict[str, Group] = {}
+        # Until their callers have left: those that come straight back stay together.
+        self._under_way = 0
+
+    def decide(self, fields: Json, timeout: float) -> Any:
+        """What `propose` answers to these fields. Raises a SwarmError."""
+        terms = {name: field for name, field in fields.items() if name != "value"}
+        text, key = written(fields["value"]), repr([(name, written(field)) for name, field in terms.items()])
+        with self._changed:
+            group = self._open[key] = self._open.get(key) or Group()
+            index = len(group.texts)
+            group.texts.append(text)
+            group.size += len(text)
+            if len(group.texts) >= REQUESTS_MAX or group.size >= BYTES_MAX:
+                self._close(key, group)
+        try:
+            if index == 0:
+                self._send(key, group, terms, timeout)
+            elif not group.answered.wait(min(2 * timeout, threading.TIMEOUT_MAX)):
+                raise SwarmError(0, "UNREACHABLE", "no member answered in time")
+            result = self._result(group, index)
+            return self._members.call("propose", fields, timeout=timeout, spread=True) if result is None else result
+        finally:
+            with self._changed:
+                self._close(key, group)
+                self._under_way -= 1
+                if self._under_way < GATHER_FROM_REQUESTS:
+                    self._changed.notify_all()
+
+    def _close(self, key: str, group: Group) -> None:
+        if not group.is_closed:
+            group.is_closed = True
+            del self._open[key]
+            self._under_way += len(group.texts)
+            self._changed.notify_all()
+
+    def _send(self, key: str, group: Group, terms: Json, timeout: float) -> None:
+        def is_due() -> bool:
+            return group.is_closed or self._under_way < GATHER_FROM_REQUESTS
+
+        try:
+            with self._changed:
+                self._changed.wait_for(is_due, GATHER_SECONDS_MAX)
+                self._close(key, group)
+            if len(group.texts) == 1:
+                return
+            group.results = SwarmError(0, "UNREACHABLE", "the call that had this proposal broke off")
+            fields = {**terms, "values": JsonText(f"[{','.join(group.texts)}]")}
+            results = self._members.call("propose_many", fields, timeout=timeout, spread=True)["results"]
+            # The answer has each envelope once.
+            whole: Json = {}
+            for result in results:
+                if "certificate" in result:
+                    whole = result["certificate"] = {**whole, **result["certificate"]}
+            if len(results) == len(group.texts):
+                group.results, group.server = results, self._members.last_asked
+        except SwarmError as failed:
+            # One of the values is wrong, or the member is of 0.1.0.
+            group.results = None if 400 <= failed.status < 429 else failed
+        finally:
+            group.answered.set()
+
+    def _result(self, group: Group, index: int) -> Json | None:
+        if group.results is None:
+            return None
+        if isinstance(group.results, SwarmError):
+            raise copy.copy(group.results)
+        result = group.results[index]
+        if "error" in result:
+            raise SwarmError(result["error"]["status"], result["error"]["code"], result["error"]["message"])
+        self._members.stay_with(group.server)
+        return result
