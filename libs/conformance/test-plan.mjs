@@ -12,13 +12,18 @@ const QUICK_END_TO_END = ['interface', 'clients', 'orchestrator', 'released-data
  * `libs/simulator/src/sweep.spec.ts`.
  */
 export const LONG_UNITS = [
+  'apps/cli/src/commands/simulate.spec.ts',
   'libs/conformance/src/architecture/boundaries.spec.ts',
   'libs/consensus/src/attack/epochs-fuzz.spec.ts',
+  'libs/consensus/src/attack/epochs.spec.ts',
   'libs/consensus/src/attack/fuzz.spec.ts',
+  'libs/consensus/src/attack/linear.spec.ts',
+  'libs/consensus/src/attack/snapshots.spec.ts',
   'libs/consensus/src/attack/splits.spec.ts',
   'libs/consensus/src/attack/state-transfer.spec.ts',
   'libs/consensus/src/attack/twins.spec.ts',
   'libs/consensus/src/membership/membership-properties.spec.ts',
+  'libs/protocol/src/codec.spec.ts',
   'libs/simulator/src/adversaries/conduct.spec.ts',
   'libs/simulator/src/idle-heartbeats.spec.ts',
   'libs/simulator/src/messages/measure.spec.ts',
@@ -27,7 +32,9 @@ export const LONG_UNITS = [
   'libs/simulator/src/strategies.spec.ts',
   'libs/simulator/src/threats/evaluate.spec.ts',
   'libs/simulator/src/twins/twins.spec.ts',
+  'libs/storage/src/decision-damage.spec.ts',
   'libs/storage/src/folder-damage.spec.ts',
+  'libs/storage/src/vote-log-damage.spec.ts',
   'libs/threshold/src/key-generation.spec.ts',
 ];
 
