@@ -141,7 +141,7 @@ payloads = {
     "newView": lambda m: each(u16, lambda v: u16(v["sender"]) + raw(v["digest"]), m["view_changes"]) + each(u32, entry, m["entries"]),
     "status": lambda m: u64(m["number"]) + u64(m["promised_view"]) + u64(m["stable_sequence"]) + u64(m["oldest_sequence"]) + raw(m["head_digest"])
     + each(u16, lambda s: u64(s["sequence"]) + u8(s["flags"]), m["slots"]) + ids(m["waiting"]) + each(u16, lambda h: u16(h["sender"]) + u64(h["view"]), m["view_changes_held"])
-    + member_set(m["silent"]),
+    + member_set(m["unheard"]),
     "fetch": lambda m: u64(m["number"]) + text(m["origin"]) + ids(m["batches"]) + ids(m["view_changes"]) + ids(m["envelopes"]) + bounds(m["decided"]) + wanted(m["snapshot"]),
     "batch": lambda m: batch(m["batch"]),
     "decided": lambda m: commit(m["certificate"]) + batch(m["batch"]),

@@ -93,7 +93,7 @@ export class CatchUpLiar {
       slots: [],
       waiting: [],
       viewChangesHeld: [],
-      silent: [],
+      unheard: [],
     });
   }
 

@@ -12,7 +12,7 @@ import {
   type Batch,
   type Committee,
   type DraftOf,
-  type Proposal,
+  type BlockProposal,
   type View,
 } from '@concordat/protocol';
 import { sealedBy } from './liar';
@@ -60,7 +60,7 @@ export class ProposingLiar {
     justify,
     timeouts,
     batchDigest,
-  }: Proposal): DraftOf<'proposal'> | undefined {
+  }: BlockProposal): DraftOf<'proposal'> | undefined {
     const batch = batchDigest === NULL_DIGEST ? this.earlier : undefined;
     const other = batch?.digest ?? NULL_DIGEST;
     if (view <= this.liedIn || other === batchDigest) return undefined;

@@ -20,7 +20,7 @@ import type {
   Signed,
   Statement,
   NewView,
-  Proposal,
+  BlockProposal,
   Verified,
   View,
 } from '@concordat/protocol';
@@ -71,7 +71,7 @@ export type DurableRecord =
   /** The NEW-VIEW that this member entered; promises its view. */
   | { readonly kind: 'newView'; readonly message: Signed<NewView> }
   /** A block that this member votes for, with its batch and the certificate that it carries. */
-  | { readonly kind: 'proposal'; readonly message: Signed<Proposal> }
+  | { readonly kind: 'proposal'; readonly message: Signed<BlockProposal> }
   /** What a vote locks this member on, before it leaves. */
   | { readonly kind: 'lock'; readonly epoch: Epoch; readonly locked: BlockReference }
   /** This member may propose blocks in views up to this one before they are durable: after a restart it proposes in none of them. */
@@ -208,7 +208,7 @@ export interface Recovered {
   /** NEW-VIEWs that this member entered, in log order. */
   readonly newViews: readonly Signed<NewView>[];
   /** Blocks that this member voted for, in log order. */
-  readonly proposals: readonly Signed<Proposal>[];
+  readonly proposals: readonly Signed<BlockProposal>[];
   /** What it was locked on; undefined for the epoch's root. */
   readonly locked: BlockReference | undefined;
   /** Highest view in which it may have proposed what no log holds; undefined for none. */
@@ -299,7 +299,7 @@ export interface PeerState {
   readonly oldest: Sequence;
   readonly headDigest: Digest;
   /** Members that it says not to hear. */
-  readonly silent: readonly MemberIndex[];
+  readonly unheard: readonly MemberIndex[];
 }
 
 /** A state that a member is fetching in place of the decisions that led to it. */

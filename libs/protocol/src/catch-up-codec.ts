@@ -45,7 +45,7 @@ export function writeCatchUp(writer: Writer, message: Status | Fetch | SnapshotO
       for (const id of message.waiting) writer.digest(id);
       writer.u16(message.viewChangesHeld.length);
       for (const { sender, view } of message.viewChangesHeld) writer.u16(sender).u64(view);
-      writeMemberSet(writer, message.silent);
+      writeMemberSet(writer, message.unheard);
       break;
     case 'fetch':
       writer.bigU64(message.number).text(message.origin);
@@ -94,7 +94,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
   const viewChangesHeld: ViewChangeHeld[] = [];
   for (let i = 0; i < held; i++)
     viewChangesHeld.push({ sender: reader.u16() as MemberIndex, view: reader.u64() as View });
-  const silent = readMemberSet(reader, limits.membersMax);
+  const unheard = readMemberSet(reader, limits.membersMax);
   reader.end();
   return {
     ...statement,
@@ -106,7 +106,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
     slots,
     waiting,
     viewChangesHeld,
-    silent,
+    unheard,
   };
 }
 

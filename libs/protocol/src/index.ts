@@ -188,7 +188,7 @@ export {
   type NewViewEntry,
   type PrePrepare,
   type Prepare,
-  type Proposal,
+  type BlockProposal,
   type RequestRelay,
   type Signed,
   type SlotStatus,

@@ -11,7 +11,7 @@ import {
 import { NULL_DIGEST, type Hash } from './hash';
 import type { MemberIndex, Sequence, View } from './ids';
 import type { Statement } from './kinds';
-import type { Proposal, StableProof, SyncInfo, Timeout } from './messages';
+import type { BlockProposal, StableProof, SyncInfo, Timeout } from './messages';
 
 import type { KnownEnvelopes } from './request';
 import { LayoutError, type Reader, type Writer } from './wire';
@@ -21,7 +21,7 @@ import type { WireLimits } from './wire-limits';
  * Appends the payload of a message of the linear engine. Throws a RangeError for a proposal without the batch that its header
  * names: nobody could read it.
  */
-export function writeLinear(writer: Writer, message: Proposal | Timeout | SyncInfo | StableProof): void {
+export function writeLinear(writer: Writer, message: BlockProposal | Timeout | SyncInfo | StableProof): void {
   switch (message.kind) {
     case 'proposal':
       if ((message.batch?.digest ?? NULL_DIGEST) !== message.batchDigest)
@@ -92,7 +92,7 @@ function readTimeoutCertificate(reader: Reader, limits: CertificateLimits): Time
 }
 
 /** The header of the block that a proposal is about. */
-export const headerOf = ({ view, sequence, parent, batchDigest }: Proposal): BlockHeader => ({
+export const headerOf = ({ view, sequence, parent, batchDigest }: BlockProposal): BlockHeader => ({
   view,
   sequence,
   parent,
@@ -106,7 +106,7 @@ export function readProposal(
   statement: Statement<'proposal'>,
   limits: WireLimits,
   known: KnownEnvelopes | undefined,
-): Proposal {
+): BlockProposal {
   const parent = readReference(reader);
   const batchDigest = reader.digest();
   const proof = readViewProof(reader, limits);

@@ -92,7 +92,7 @@ export interface Status extends Statement<'status'> {
   /** VIEW-CHANGEs for views above `view` that the sender holds. */
   readonly viewChangesHeld: readonly ViewChangeHeld[];
   /** Members that the sender has not heard for its silence bound, ascending: links to it that are down. */
-  readonly silent: readonly MemberIndex[];
+  readonly unheard: readonly MemberIndex[];
 }
 
 /** A VIEW-CHANGE that a member holds: the newest of `sender`. */
@@ -175,7 +175,7 @@ export interface SnapshotChunk extends Statement<'chunk'> {
 }
 
 /** The leader's block for `view` at height `sequence`, on the block that `justify` certifies. */
-export interface Proposal extends Statement<'proposal'>, ViewProof {
+export interface BlockProposal extends Statement<'proposal'>, ViewProof {
   readonly parent: BlockReference;
   readonly batchDigest: Digest;
   /** Undefined for the null batch, and in memory where only the header matters: it is not encoded without. */
@@ -215,7 +215,7 @@ export type Content =
   | EpochProof
   | SnapshotOffer
   | SnapshotChunk
-  | Proposal
+  | BlockProposal
   | Vote
   | Timeout
   | SyncInfo

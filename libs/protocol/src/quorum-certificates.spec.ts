@@ -1,7 +1,7 @@
 import type { QuorumCertificate, TimeoutCertificate, TimeoutSignature, ViewProof } from './linear-certificates';
 import { NULL_DIGEST, portableHash } from './hash';
 import { memberIndex, sequence, view } from './ids';
-import type { Proposal, Timeout } from './messages';
+import type { BlockProposal, Timeout } from './messages';
 import {
   checkProposal,
   checkQuorumCertificate,
@@ -291,7 +291,7 @@ describe('view proofs', () => {
 });
 
 describe('proposals', () => {
-  const proposal = (change: Partial<Proposal> = {}): Proposal => ({
+  const proposal = (change: Partial<BlockProposal> = {}): BlockProposal => ({
     ...swarm.statement('proposal', 3, { view: 6, sequence: 10, digest: NULL_DIGEST }),
     kind: 'proposal',
     parent: { view: view(named.view), digest: named.digest },
@@ -301,9 +301,9 @@ describe('proposals', () => {
     batch: undefined,
     ...change,
   });
-  const check = (change: Partial<Proposal> = {}) =>
+  const check = (change: Partial<BlockProposal> = {}) =>
     checkProposal(swarm.committee, portableHash, proposal(change), swarm.context);
-  const first: Partial<Proposal> = { view: view(1), sequence: sequence(1), parent: root, justify: undefined };
+  const first: Partial<BlockProposal> = { view: view(1), sequence: sequence(1), parent: root, justify: undefined };
 
   it('stand on the certified block, or on the epoch’s root', () => {
     expect(check()).toBeUndefined();
@@ -312,7 +312,7 @@ describe('proposals', () => {
     expect(rootOf(portableHash, later.committee)).toMatchObject({ view: 0, sequence: 16 });
   });
 
-  const rows: [what: string, change: Partial<Proposal>, reason: string][] = [
+  const rows: [what: string, change: Partial<BlockProposal>, reason: string][] = [
     ['another parent', { parent: { view: view(5), digest: other.digest } }, 'the parent is not the certified block'],
     [
       'its parent in another view',

@@ -3,7 +3,7 @@ import type { Committee } from './committee';
 import { digestBytes, purposeDigest, type Hash } from './hash';
 import type { Digest, Sequence, View } from './ids';
 import type { QuorumCertificate, TimeoutCertificate, ViewProof } from './linear-certificates';
-import type { Proposal, Timeout } from './messages';
+import type { BlockProposal, Timeout } from './messages';
 import { checkQuorumSignatures, checkSigners, type CertificateVerifier } from './quorum-signatures';
 import { reject, type Rejection } from './rejection';
 import { Writer } from './wire';
@@ -101,7 +101,7 @@ export function checkViewProof(
 export function checkProposal(
   committee: Committee,
   hash: Hash,
-  { view, sequence, parent, justify, timeouts }: Proposal,
+  { view, sequence, parent, justify, timeouts }: BlockProposal,
   by: CertificateVerifier,
 ): Rejection | undefined {
   const below = justifiedBy(hash, committee, justify);

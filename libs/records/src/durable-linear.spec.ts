@@ -23,7 +23,7 @@ import {
   type Batch,
   type BlockReference,
   type Draft,
-  type Proposal,
+  type BlockProposal,
   type QuorumCertificate,
   type Signed,
   type Statement,
@@ -93,7 +93,7 @@ interface ProposalOptions {
   readonly inEpoch?: number;
 }
 
-function proposal(inView: number, height: number, options: ProposalOptions = {}): Signed<Proposal> {
+function proposal(inView: number, height: number, options: ProposalOptions = {}): Signed<BlockProposal> {
   const { batch, sender = SELF, inEpoch = 0 } = options;
   const batchDigest = batch?.digest ?? NULL_DIGEST;
   const header = { view: view(inView), sequence: sequence(height), parent };
@@ -106,7 +106,7 @@ function proposal(inView: number, height: number, options: ProposalOptions = {})
     timeouts: undefined,
     batch,
   } as const;
-  return sealed(draft, sender, inEpoch) as Signed<Proposal>;
+  return sealed(draft, sender, inEpoch) as Signed<BlockProposal>;
 }
 const vote = (inView: number, height: number, content = 'a', inEpoch = 0): Signed =>
   sealed(
@@ -130,7 +130,7 @@ const timeout = (inView: number, highest = parent): Signed =>
 
 const OTHER = memberIndex(0);
 const BATCH = batchOf('one');
-const votedFor = (message: Signed<Proposal>): LogRecord => encodeDurableRecord({ kind: 'proposal', message });
+const votedFor = (message: Signed<BlockProposal>): LogRecord => encodeDurableRecord({ kind: 'proposal', message });
 const lock = (inView: number, content = 'c', inEpoch = 0): LogRecord =>
   encodeDurableRecord({
     kind: 'lock',

@@ -23,7 +23,7 @@ import {
   type MemberIndex,
   type MessageKind,
   type NewView,
-  type Proposal,
+  type BlockProposal,
   type Sequence,
   type Signed,
   type View,
@@ -154,7 +154,7 @@ class Recovery {
   private readonly prepared = new Map<Sequence, RecoveredVotes['prepared'][number]>();
   private readonly newViews: Signed<NewView>[] = [];
   /** By digest: the base of a newer file repeats some. */
-  private readonly proposals = new Map<Digest, Signed<Proposal>>();
+  private readonly proposals = new Map<Digest, Signed<BlockProposal>>();
   private locked: BlockReference | undefined;
   /** Highest view of each kind of record that tells of views. */
   private readonly through: { abstention?: View; reservation?: View } = {};

@@ -4,7 +4,7 @@ import {
   sequence,
   view,
   type NewView,
-  type Proposal,
+  type BlockProposal,
   type Signed,
   nodeId,
 } from '@concordat/protocol';
@@ -228,7 +228,7 @@ describe('the order of effects', () => {
 
   it('broadcasts blocks and TIMEOUTs, and what a vote rests on is in the log before it', async () => {
     const bench = new Bench().started();
-    const message = sealAs(draftOf(proposeBlock(7, 9, batchOf(1))), memberIndex(3)) as Signed<Proposal>;
+    const message = sealAs(draftOf(proposeBlock(7, 9, batchOf(1))), memberIndex(3)) as Signed<BlockProposal>;
     const locked = { view: view(5), digest: digestOf('c') };
     bench.replica.on(
       'prepare 5 of 0',

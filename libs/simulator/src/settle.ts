@@ -45,10 +45,10 @@ export function settle(cluster: Settling, probes: readonly Envelope[] = [], beat
   const done = cluster.runUntil(deadline, () => {
     if (cluster.elapsedMs < submitted || looks++ % LOOK_INTERVAL !== 0) return false;
     if (unfinished(cluster, probes) === undefined) return true;
-    const [silent] = silentVoters(cluster);
-    if (beat !== undefined && silent !== undefined && cluster.elapsedMs > nextBeat) {
+    const [idle] = idleVoters(cluster);
+    if (beat !== undefined && idle !== undefined && cluster.elapsedMs > nextBeat) {
       nextBeat = cluster.elapsedMs + BEAT_MS;
-      cluster.submit(silent, beat());
+      cluster.submit(idle, beat());
     }
     return false;
   });
@@ -58,7 +58,7 @@ export function settle(cluster: Settling, probes: readonly Envelope[] = [], beat
 }
 
 /** Correct members of the last epoch that have a vote there and never used it. */
-function silentVoters({ history, epochs, correctMembers }: Settling): MemberIndex[] {
+function idleVoters({ history, epochs, correctMembers }: Settling): MemberIndex[] {
   const newest = history?.epochs.newest;
   if (newest === undefined || newest.epoch === 0) return [];
   return newest.indexesInOrder
@@ -79,8 +79,8 @@ function unfinishedEpochs(cluster: Settling, states: readonly (ReplicaState | un
     if (state !== undefined && state.boundary > 0)
       return `${name} waits for the end of epoch ${String(state.epoch)} at ${String(state.boundary)}`;
   }
-  const [silent] = silentVoters(cluster);
-  return silent === undefined ? undefined : `member ${String(silent)} has not voted in epoch ${String(newest)}`;
+  const [idle] = idleVoters(cluster);
+  return idle === undefined ? undefined : `member ${String(idle)} has not voted in epoch ${String(newest)}`;
 }
 
 /** True once an envelope has its outcome, or has expired by log time without being ordered and waits no longer at its member. */

@@ -258,7 +258,7 @@ describe('a member that tells some alone what is for all', () => {
     s.quiet.add(3);
     times(12, (index) => {
       s.pass(100);
-      s.say('status', 3, { digest: digestOf(`w${index}`), silent: [], waiting: [], slots: [] }, 'n0');
+      s.say('status', 3, { digest: digestOf(`w${index}`), unheard: [], waiting: [], slots: [] }, 'n0');
     });
   };
   play([
@@ -266,7 +266,7 @@ describe('a member that tells some alone what is for all', () => {
     {
       name: 'is named once more than f do not hear it',
       play: (s) => {
-        for (const deaf of [1, 2]) s.stands.set(deaf, { silent: [3] });
+        for (const deaf of [1, 2]) s.stands.set(deaf, { unheard: [3] });
         whisper(s);
       },
       threats: ['selective-participation n3'],
@@ -288,7 +288,7 @@ describe('votes that come late', () => {
 describe('members that do not hear each other', () => {
   const cut = (s: Script, ...sides: readonly (readonly number[])[]): void => {
     for (const side of sides)
-      for (const member of side) s.stands.set(member, { silent: sides.filter((other) => other !== side).flat() });
+      for (const member of side) s.stands.set(member, { unheard: sides.filter((other) => other !== side).flat() });
   };
   play([
     {
@@ -364,7 +364,7 @@ describe('a leader that proposes nothing', () => {
       name: 'is not when it was out of their reach',
       play: (s) => {
         wait(s);
-        for (const member of [1, 2, 3]) s.stands.set(member, { silent: [0] });
+        for (const member of [1, 2, 3]) s.stands.set(member, { unheard: [0] });
         s.pass(1_300);
       },
       threats: [],

@@ -63,7 +63,7 @@ export class Picture {
     }
     if (message.kind !== 'status') return;
     // Who hears too few of the others is cut off, though it is heard here.
-    if (known !== undefined && message.silent.length > this.committee.f) known.returnedAtMs = atMs;
+    if (known !== undefined && message.unheard.length > this.committee.f) known.returnedAtMs = atMs;
     const standing = { status: message, atMs };
     if (known === undefined) {
       this.members.set(by, { latest: standing, known: standing, next: standing, spokeAtMs: atMs, returnedAtMs: atMs });
@@ -117,12 +117,12 @@ export class Picture {
   deafTo(name: string): readonly string[] {
     const place = this.committee.indexOf(name);
     if (place === undefined) return [];
-    return this.names.filter((other) => this.members.get(other)?.latest.status.silent.includes(place) === true);
+    return this.names.filter((other) => this.members.get(other)?.latest.status.unheard.includes(place) === true);
   }
 
   /** More than f members do not hear it, or it does not hear as many. */
   isCutOff(name: string): boolean {
-    const deaf = this.members.get(name)?.latest.status.silent ?? [];
+    const deaf = this.members.get(name)?.latest.status.unheard ?? [];
     return this.hasHonest(this.deafTo(name)) || deaf.length > this.committee.f;
   }
 

@@ -29,7 +29,7 @@ export const standingsOf = (swarm: LocalSwarm): Promise<Standing[]> =>
   Promise.all(swarm.members.map((member) => standingOf(member, swarm)));
 
 async function standingOf(member: LocalMember, swarm: LocalSwarm): Promise<Standing> {
-  const silent = { member, isWell: false, isIsolated: false, answers: false };
+  const unreachable = { member, isWell: false, isIsolated: false, answers: false };
   try {
     const api = new HttpApi(member.url);
     const [{ ready, reasons }, health] = await Promise.all([
@@ -49,9 +49,9 @@ async function standingOf(member: LocalMember, swarm: LocalSwarm): Promise<Stand
   } catch {
     const deaths = swarm.deathsOf(member.nodeId);
     const there = member.process.pid === undefined ? 'its process was ended' : 'it does not answer';
-    if (deaths === undefined) return { ...silent, state: 'coming', reason: there };
+    if (deaths === undefined) return { ...unreachable, state: 'coming', reason: there };
     const isOut = deaths.count > 1 || !member.process.isToRun;
-    return { ...silent, state: isOut ? 'out' : 'coming', reason: deaths.reason };
+    return { ...unreachable, state: isOut ? 'out' : 'coming', reason: deaths.reason };
   }
 }
 

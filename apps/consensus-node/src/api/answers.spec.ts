@@ -26,7 +26,7 @@ import {
   type VoteSignature,
 } from '@concordat/protocol';
 import { type Phase } from '@concordat/consensus';
-import { type ActiveRequest, type SettledRequest } from '@concordat/replica-host';
+import { type ActiveRequest, type SettledRequest } from '@concordat/gateway';
 import { consensusAnswer } from './answers';
 
 const suite = signatureSuite('ed25519');

@@ -12,7 +12,7 @@ import {
   type PrunedRequest,
   type SettledRequest,
   statusOf,
-} from '@concordat/replica-host';
+} from '@concordat/gateway';
 
 /** What answers are made with. */
 export interface AnswerContext {

@@ -13,7 +13,7 @@ import {
   type RequestedChange,
 } from '@concordat/consensus';
 import { VALUE_BYTES_MAX } from '@concordat/protocol';
-import { type ExecutedEnvelope } from '@concordat/replica-host';
+import { type ExecutedEnvelope } from '@concordat/gateway';
 import { type Call, invalidFields } from '@concordat/service';
 import { ApiError } from '@concordat/nats';
 import { type MemberPort } from '../member/member-port';

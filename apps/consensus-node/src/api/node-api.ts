@@ -16,7 +16,7 @@ import {
   utf8Bytes,
   utf8Text,
 } from '@concordat/protocol';
-import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/replica-host';
+import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
 import { type MemberPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';

@@ -1,6 +1,6 @@
 import { TIMEOUT_MS } from '@concordat/api';
 import { isRejection, OUTCOME_NAMES, type OutcomeName } from '@concordat/protocol';
-import { type AcceptedProposal, type ExecutedEnvelope, type Proposal } from '@concordat/replica-host';
+import { type AcceptedProposal, type ExecutedEnvelope, type Proposal } from '@concordat/gateway';
 import { type MemberPort } from '../member/member-port';
 import { leaving, noQuorum, poolFull, refusalOf, translated } from './refusals';
 

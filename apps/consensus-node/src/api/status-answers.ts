@@ -9,7 +9,7 @@ import {
   REPUTATION_ONE,
   toBase64Url,
 } from '@concordat/protocol';
-import { type Connectivity, type Link, type MemberView } from '@concordat/replica-host';
+import { type Connectivity, type Link, type MemberView } from '@concordat/gateway';
 import { type DecisionStatistics } from '@concordat/storage';
 import { type MemberPort } from '../member/member-port';
 import { ownView, whyIdle } from '../member/unready';

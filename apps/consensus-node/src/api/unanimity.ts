@@ -10,7 +10,7 @@ import {
 import { openVotes, type ToldVote, toldVotes } from '@concordat/client';
 import { type BallotView } from '@concordat/consensus';
 import { type Millis } from '@concordat/protocol';
-import { proposerOf, type SettledRequest } from '@concordat/replica-host';
+import { proposerOf, type SettledRequest } from '@concordat/gateway';
 import { TURN_MS } from '../ballots/member-ballots';
 import { type MemberPort } from '../member/member-port';
 import { BallotsApi } from './ballots-api';

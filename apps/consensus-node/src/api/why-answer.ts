@@ -1,13 +1,13 @@
 import { type AnswerOf } from '@concordat/api';
 import {
   type AwaitedTimer,
-  elapsedMs,
   type Found,
   type PrunedRequest,
   type Why,
   whySettled,
   whyWaiting,
-} from '@concordat/replica-host';
+} from '@concordat/gateway';
+import { elapsedMs } from '@concordat/replica-host';
 import { type MemberPort } from '../member/member-port';
 
 const timerAnswer = (

@@ -1,7 +1,8 @@
 import { type CommittedBlock } from '@concordat/consensus';
 import { type Bus } from '@concordat/nats';
 import { type Committee, type MemberIndex, type Millis, type NodeId, signersOf, subjectsOf } from '@concordat/protocol';
-import { type ClockPort, clocksApart } from '@concordat/replica-host';
+import { clocksApart } from '@concordat/gateway';
+import { type ClockPort } from '@concordat/replica-host';
 
 /** Asks a member what its clock shows; undefined for one that does not say. Rejects for one that does not answer. */
 export type AskClock = (node: NodeId) => Promise<number | undefined>;

@@ -2,7 +2,7 @@ import { type AnswerOf } from '@concordat/api';
 import { toldValue } from '@concordat/client';
 import { type Category, MEMBER_CATEGORIES, OUTCOMES, proposalId, writeJson } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
-import { statusOf } from '@concordat/replica-host';
+import { statusOf } from '@concordat/gateway';
 
 /** What whoever watches can ask to be told (Spec §13.3). */
 export const LIVE_EVENTS = ['proposal', 'phase', 'vote', 'decided', 'view_change', 'member', 'threat'] as const;

@@ -43,7 +43,7 @@ export class LiveServer {
   private readonly sockets: WebSocketServer;
   private readonly pings: NodeJS.Timeout;
   /** Clients that have not answered the last ping. */
-  private readonly silent = new Set<WebSocket>();
+  private readonly unanswered = new Set<WebSocket>();
   private readonly past: PastDecisions;
   /** Connections by client. */
   private readonly held = new Map<string, number>();
@@ -113,11 +113,11 @@ export class LiveServer {
     });
     // Such as a frame that is too long: ws closes the connection with the code for it.
     client.on('error', () => undefined);
-    client.on('pong', () => this.silent.delete(client));
+    client.on('pong', () => this.unanswered.delete(client));
     this.hold(rights.client, 1);
     client.on('close', () => {
       this.hold(rights.client, -1);
-      this.silent.delete(client);
+      this.unanswered.delete(client);
       subscriber.end();
     });
     subscriber.subscribe(...wanted);
@@ -130,12 +130,12 @@ export class LiveServer {
   }
 
   private ping(): void {
-    for (const client of this.silent) client.terminate();
-    this.silent.clear();
+    for (const client of this.unanswered) client.terminate();
+    this.unanswered.clear();
     for (const client of this.sockets.clients) {
       // Of one that has to wait for its answers nothing is read, not even that it is there.
       if (client.isPaused) continue;
-      this.silent.add(client);
+      this.unanswered.add(client);
       client.ping();
     }
   }

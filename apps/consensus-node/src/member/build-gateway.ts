@@ -1,13 +1,7 @@
 import { readJson } from '@concordat/client';
 import { type Envelope, type Verified, wireLimits } from '@concordat/protocol';
-import {
-  Gateway,
-  type GatewayPorts,
-  packLimits,
-  type ProposalLookup,
-  type Proposals,
-  systemClock,
-} from '@concordat/replica-host';
+import { Gateway, type GatewayPorts, packLimits, type ProposalLookup, type Proposals } from '@concordat/gateway';
+import { systemClock } from '@concordat/replica-host';
 import { type NodeSettings } from '../config/swarm-settings';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type Tenure } from './tenure';

@@ -24,16 +24,8 @@ import {
   type Rejection,
   sequence as toSequence,
 } from '@concordat/protocol';
-import {
-  DecidedTotals,
-  elapsedMs,
-  type Gateway,
-  ProposalLookup,
-  Proposals,
-  ReplicaHost,
-  type SwarmView,
-  systemClock,
-} from '@concordat/replica-host';
+import { DecidedTotals, type Gateway, ProposalLookup, Proposals, type SwarmView } from '@concordat/gateway';
+import { elapsedMs, ReplicaHost, systemClock } from '@concordat/replica-host';
 import { type DecisionRecord } from '@concordat/records';
 import { Control } from '../control/control';
 import { MemberBallots } from '../ballots/member-ballots';

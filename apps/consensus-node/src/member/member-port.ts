@@ -18,11 +18,11 @@ import {
 import {
   type DecisionsView,
   type Gateway,
-  type HaltReason,
   type ProposalLookup,
   type Proposals,
   type SwarmView,
-} from '@concordat/replica-host';
+} from '@concordat/gateway';
+import { type HaltReason } from '@concordat/replica-host';
 import { type DecisionRecord } from '@concordat/records';
 import { type DataFolder, type DecisionStatistics, type Gap } from '@concordat/storage';
 import { type NodeMetrics } from '@concordat/telemetry';

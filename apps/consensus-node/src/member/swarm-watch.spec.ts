@@ -20,7 +20,7 @@ describe('whoever was heard in the epoch before', () => {
     stable: sequence(0),
     oldest: sequence(1),
     headDigest: fake.state().headDigest,
-    silent: silent.map(memberIndex),
+    unheard: silent.map(memberIndex),
   });
 
   function statesAt(now: number, heardNow: readonly PeerState[]): string[] {

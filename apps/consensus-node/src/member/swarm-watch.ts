@@ -1,6 +1,6 @@
 import { type PeerState, type ReplicaState } from '@concordat/consensus';
 import { type Committee, type MemberIndex, type Millis } from '@concordat/protocol';
-import { type LivenessOptions, type SwarmView, viewSwarm } from '@concordat/replica-host';
+import { type LivenessOptions, type SwarmView, viewSwarm } from '@concordat/gateway';
 
 /** Age up to which an earlier look at the swarm is good enough: every request asks. */
 const FRESH_MS = 25;
@@ -51,6 +51,6 @@ function moved({ committee, peers }: Earlier, next: Committee): PeerState[] {
     return member === undefined ? [] : [member];
   };
   return peers.flatMap((peer) =>
-    place(peer.member).map((member) => ({ ...peer, member, silent: peer.silent.flatMap(place) })),
+    place(peer.member).map((member) => ({ ...peer, member, unheard: peer.unheard.flatMap(place) })),
   );
 }

@@ -1,5 +1,5 @@
 import { type Committee } from '@concordat/protocol';
-import { clockInWords, type MemberState, type MemberView, type SwarmView } from '@concordat/replica-host';
+import { clockInWords, type MemberState, type MemberView, type SwarmView } from '@concordat/gateway';
 import { type MemberPort } from './member-port';
 
 /** What keeps a member from taking part, by its state. */

@@ -1,5 +1,5 @@
 import { type Category, isRejection } from '@concordat/protocol';
-import { type Gateway, type Proposals } from '@concordat/replica-host';
+import { type Gateway, type Proposals } from '@concordat/gateway';
 import { type MemberLogger } from '../telemetry/member-log';
 
 /**

@@ -34,14 +34,7 @@ import {
   OUTCOMES,
 } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
-import {
-  type DecisionsView,
-  Gateway,
-  ProposalLookup,
-  Proposals,
-  type SwarmView,
-  viewSwarm,
-} from '@concordat/replica-host';
+import { type DecisionsView, Gateway, ProposalLookup, Proposals, type SwarmView, viewSwarm } from '@concordat/gateway';
 import { type DecisionStatistics } from '@concordat/storage';
 import { Control } from '../control/control';
 import { LiveEvents } from '../events/live-events';
@@ -303,7 +296,7 @@ export class FakeMember implements MemberPort {
         stable: sequence(0),
         oldest: sequence(1),
         headDigest: head,
-        silent: this.missing[index]?.map(memberIndex) ?? [],
+        unheard: this.missing[index]?.map(memberIndex) ?? [],
       })),
       timer: undefined,
       asking: [],

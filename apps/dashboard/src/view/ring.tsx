@@ -61,7 +61,7 @@ function Links({ status, places, gap }: { status: SwarmStatus; places: readonly 
 }
 
 /** The leader's proposal on its way to the others. Drawn once for each batch, and only while batches are few enough to follow. */
-function Proposal({ round, status, places }: { round: Round; status: SwarmStatus; places: readonly Point[] }) {
+function ProposalArrows({ round, status, places }: { round: Round; status: SwarmStatus; places: readonly Point[] }) {
   const index = status.node_statuses.findIndex(({ node_id: name }) => name === (round.leader ?? status.current_leader));
   const start = places[index];
   const receivers = status.node_statuses.map((node) => !isAway(node));
@@ -174,7 +174,8 @@ export function Ring({ status, margin, suspects, rounds }: RingProps) {
       aria-label={`The members. ${said.join('; ')}.`}
     >
       <Links status={status} places={places} gap={seatRadius + 5} />
-      {fresh.length <= 3 && fresh.map((round) => <Proposal key={round.sequence} {...{ round, status, places }} />)}
+      {fresh.length <= 3 &&
+        fresh.map((round) => <ProposalArrows key={round.sequence} {...{ round, status, places }} />)}
       <Agreement round={current} status={status} />
       {nodes.map((node, index) => {
         const place = places[index];

@@ -16,8 +16,8 @@ export interface Situation {
 export function recommendationsFor({ committee, reachable, threats, guards, level }: Situation): string[] {
   const { table, f, n } = committee;
   const isolated = table.members.filter((member) => member.isolated).map(({ nodeId }) => nodeId as string);
-  const silent = table.members.map(({ nodeId }) => nodeId as string).filter((node) => !reachable.includes(node));
-  const lost = new Set([...isolated, ...silent]).size;
+  const unreachable = table.members.map(({ nodeId }) => nodeId as string).filter((node) => !reachable.includes(node));
+  const lost = new Set([...isolated, ...unreachable]).size;
   const worst = threats.some((threat) => threat.level === 'critical' || threat.level === 'high');
   const told: [boolean, string][] = [
     [
@@ -28,7 +28,7 @@ export function recommendationsFor({ committee, reachable, threats, guards, leve
       lost >= f && f > 0,
       `${lost} of ${n} members do not vote, and the swarm bears ${f}: bring one back before another one fails.`,
     ],
-    [silent.length > 0, `No answer from ${silent.join(', ')}: see whether they run.`],
+    [unreachable.length > 0, `No answer from ${unreachable.join(', ')}: see whether they run.`],
     [
       isolated.length > 0,
       `${isolated.join(', ')} ${isolated.length === 1 ? 'was' : 'were'} proven Byzantine: find out who had the key, then rotate it or remove the member.`,

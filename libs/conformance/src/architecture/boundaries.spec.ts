@@ -43,7 +43,7 @@ const rows = [
   { from: 'libs/conformance', text: importing('@concordat/storage'), breaks: [] },
   { from: 'apps/cli', text: importing('@concordat/simulator'), breaks: [] },
   ...['apps/validator', 'apps/security-monitor'].flatMap((from) =>
-    ['consensus', 'records', 'replica-host'].map((library) => ({
+    ['consensus', 'gateway', 'records', 'replica-host'].map((library) => ({
       from,
       text: importing(`@concordat/${library}`),
       breaks: [BOUNDARY],

@@ -57,7 +57,7 @@ const status = (executed: number) =>
     slots: [],
     waiting: [],
     viewChangesHeld: [],
-    silent: [],
+    unheard: [],
   }) as const;
 
 describe('attack: bounds', () => {

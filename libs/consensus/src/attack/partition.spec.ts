@@ -7,7 +7,7 @@ const vectors = (cluster: Cluster, at: number): Readonly<Record<number, string>>
     cluster
       .node(at)
       .replica.state()
-      .peers.map(({ member, silent }) => [member, silent.join()]),
+      .peers.map(({ member, unheard }) => [member, unheard.join()]),
   );
 
 describe('who hears whom, as heartbeats tell it', () => {

@@ -10,7 +10,7 @@ import {
   type CommitChain,
   type DecidedSupply,
   type Digest,
-  type Proposal,
+  type BlockProposal,
   type QuorumCertificate,
   type Sequence,
   type Signed,
@@ -34,7 +34,7 @@ export type Placed = 'placed' | 'known' | 'orphan' | Misfit | 'too-many';
 
 /** A proposal that waits for the block below it. */
 interface Orphan {
-  readonly proposal: Signed<Proposal>;
+  readonly proposal: Signed<BlockProposal>;
   /** Others build on it, or this member voted for it before a restart. */
   readonly isWanted: boolean;
 }
@@ -42,7 +42,7 @@ interface Orphan {
 /** The blocks that are not decided yet, with their batches, and what was decided of them and waits for its execution. */
 export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   readonly tree: BlockTree;
-  private readonly proposals = new Map<Digest, Signed<Proposal>>();
+  private readonly proposals = new Map<Digest, Signed<BlockProposal>>();
   /** By digest, in order of arrival. */
   private readonly orphans = new Map<Digest, Orphan>();
   private readonly decisions = new Map<
@@ -63,22 +63,22 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   }
 
   /** A proposal that is not decided yet. */
-  proposal(digest: Digest): Signed<Proposal> | undefined {
+  proposal(digest: Digest): Signed<BlockProposal> | undefined {
     return this.proposals.get(digest);
   }
 
   /** The first proposal of a view that is held. */
-  proposalOf(view: View): Signed<Proposal> | undefined {
+  proposalOf(view: View): Signed<BlockProposal> | undefined {
     for (const proposal of this.proposals.values()) if (proposal.view === view) return proposal;
     return undefined;
   }
 
   /** All proposals that are not decided yet, those too that wait for their place: a restarted member may have voted for them. */
-  undecided(): Signed<Proposal>[] {
+  undecided(): Signed<BlockProposal>[] {
     return [...this.proposals.values(), ...this.waiting()];
   }
 
-  private waiting(): Signed<Proposal>[] {
+  private waiting(): Signed<BlockProposal>[] {
     return [...this.orphans.values()].map(({ proposal }) => proposal);
   }
 
@@ -93,7 +93,7 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   }
 
   /** Puts a proposal into its place; those that waited for it come with `release`. `isWanted`: see Orphan. */
-  place(proposal: Signed<Proposal>, isWanted: boolean): Placed {
+  place(proposal: Signed<BlockProposal>, isWanted: boolean): Placed {
     const { digest } = proposal;
     if (this.proposals.has(digest)) return 'known';
     if (!isWanted && this.sameView(proposal.view) >= PER_VIEW_MAX) return 'too-many';
@@ -109,8 +109,8 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   }
 
   /** Proposals that waited and can be placed now, lowest first; they wait no longer. */
-  release(): Signed<Proposal>[] {
-    const ready: Signed<Proposal>[] = [];
+  release(): Signed<BlockProposal>[] {
+    const ready: Signed<BlockProposal>[] = [];
     const { committed } = this.tree;
     for (const [digest, { proposal: orphan }] of this.orphans) {
       const stands = this.tree.hasPlaceOn(orphan.parent.digest, orphan.sequence);
@@ -133,7 +133,7 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
    * A row of undecided blocks is fetched from its end downwards, so all that is wanted of it has to stay until the lowest is
    * here. Blocks above the window carry no batch: what stays is small.
    */
-  private keepOrphan(proposal: Signed<Proposal>, isWanted: boolean): void {
+  private keepOrphan(proposal: Signed<BlockProposal>, isWanted: boolean): void {
     const fits = proposal.batch === undefined || proposal.sequence <= this.context.windowTop;
     const hasRoom = this.orphans.size < UNDECIDED_MAX;
     this.orphans.set(proposal.digest, { proposal, isWanted: isWanted && fits && hasRoom });
@@ -144,7 +144,7 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   }
 
   /** Blocks that orphans stand on and nobody has brought, with who named them, newest first. */
-  missing(): { readonly digest: Digest; readonly namedBy: Signed<Proposal> }[] {
+  missing(): { readonly digest: Digest; readonly namedBy: Signed<BlockProposal> }[] {
     return this.waiting()
       .filter(({ parent }) => !this.orphans.has(parent.digest) && !this.proposals.has(parent.digest))
       .sort((a, b) => b.view - a.view)
@@ -271,7 +271,7 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   }
 
   /** What stands in a proposal waits for its execution from now on, whoever brought it here; unless it was executed before. */
-  private notePoolOf({ batch, sequence }: Proposal): void {
+  private notePoolOf({ batch, sequence }: BlockProposal): void {
     const { ledger, pool } = this.context;
     for (const envelope of batch?.envelopes ?? [])
       if (!isExecuted(ledger, envelope)) pool.noteProposed(envelope, sequence);
@@ -283,7 +283,7 @@ export class Chain implements Pick<Decisions, 'decided' | 'dropNeedless'> {
   }
 }
 
-const asBlock = ({ view, sequence, parent, batchDigest, digest }: Proposal): Block => ({
+const asBlock = ({ view, sequence, parent, batchDigest, digest }: BlockProposal): Block => ({
   view,
   sequence,
   parent,

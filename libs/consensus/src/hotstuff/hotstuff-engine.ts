@@ -9,7 +9,7 @@ import {
   type CommitCertificate,
   type DecidedSupply,
   type Digest,
-  type Proposal,
+  type BlockProposal,
   type Rejection,
   type Sequence,
   type Signed,
@@ -22,7 +22,7 @@ import {
 import type { Context } from '../member/context';
 import type { Decided, Engine, Report, Touch } from '../member/engine';
 import type { DurableRecord, EnvelopeProgress, Recovered, TimerId } from '../replica';
-import { Ballots } from './ballots';
+import { VoteCollector } from './vote-collector';
 import { Chain } from './chain';
 import { HotstuffHelp } from './help';
 import { OwnMessages } from './own-messages';
@@ -43,7 +43,7 @@ export class HotstuffEngine implements Engine {
   private readonly safety: Safety;
   private readonly views: Views;
   private readonly voter: Voter;
-  private readonly ballots: Ballots;
+  private readonly collector: VoteCollector;
   private readonly proposer: Proposer;
   readonly help: HotstuffHelp;
   private readonly reports: Reports;
@@ -59,10 +59,10 @@ export class HotstuffEngine implements Engine {
     this.safety = new Safety(this.chain.tree, this.root);
     this.views = new Views(context, this.chain, this.safety, this.root);
     this.voter = new Voter(context, this.safety, (digest) => this.proposer.hasSealed(digest));
-    this.ballots = new Ballots(context);
+    this.collector = new VoteCollector(context);
     this.proposer = new Proposer(context, this.chain, this.views);
     this.help = new HotstuffHelp(context, this.chain, this.views, this.own);
-    this.reports = new Reports(context, this.chain, this.views, this.ballots);
+    this.reports = new Reports(context, this.chain, this.views, this.collector);
   }
 
   admit({ kind, view, sequence, sender, digest }: Statement): Rejection | undefined {
@@ -84,7 +84,7 @@ export class HotstuffEngine implements Engine {
         if (context.committee.leaderOf((view + 1) as View) !== context.self)
           return reject('not_the_leader', `this member does not lead view ${String(view + 1)}`);
         if (view + 1 < context.view) return reject('stale_view', `view ${String(view + 1)} is over`);
-        const known = this.ballots.newestOf(sender);
+        const known = this.collector.newestOf(sender);
         return this.addsTo(known, { kind, view, sender, digest })
           ? undefined
           : reject('redundant', 'a vote of that member is held');
@@ -131,7 +131,7 @@ export class HotstuffEngine implements Engine {
     }
   }
 
-  private onProposal(message: Verified<Proposal>): void {
+  private onProposal(message: Verified<BlockProposal>): void {
     this.noteFirst(message);
     this.views.learn(message);
     const refused = this.place(message) ?? this.vote(message);
@@ -140,7 +140,7 @@ export class HotstuffEngine implements Engine {
   }
 
   /** Two proposals of one view are proof against its leader. */
-  private noteFirst(message: Signed<Proposal>): void {
+  private noteFirst(message: Signed<BlockProposal>): void {
     const first = this.seen.get(message.view);
     if (first !== undefined) {
       if (first.statement.digest !== message.digest) this.context.accuseOfEquivocation(first, signedStatement(message));
@@ -152,7 +152,10 @@ export class HotstuffEngine implements Engine {
   }
 
   /** Puts a block into its place; undefined also where it has to wait for the one below. */
-  private place(proposal: Signed<Proposal>, isWanted = this.help.isWanted(proposal.digest)): Rejection | undefined {
+  private place(
+    proposal: Signed<BlockProposal>,
+    isWanted = this.help.isWanted(proposal.digest),
+  ): Rejection | undefined {
     const placed = this.chain.place(proposal, isWanted);
     switch (placed) {
       case 'orphan':
@@ -178,7 +181,7 @@ export class HotstuffEngine implements Engine {
     }
   }
 
-  private vote(proposal: Signed<Proposal>): Rejection | undefined {
+  private vote(proposal: Signed<BlockProposal>): Rejection | undefined {
     const block = this.chain.tree.get(proposal.digest);
     return block === undefined ? undefined : this.voter.vote(proposal, block);
   }
@@ -190,7 +193,7 @@ export class HotstuffEngine implements Engine {
       return;
     }
     if (this.context.committee.leaderOf((message.view + 1) as View) !== this.context.self) return;
-    const justify = this.ballots.onVote(message);
+    const justify = this.collector.onVote(message);
     if (justify !== undefined) this.views.learn({ justify, timeouts: undefined });
   }
 
@@ -311,7 +314,7 @@ export class HotstuffEngine implements Engine {
 
   /** Puts the blocks back that are not decided: what they decide by now is executed like anything new. */
   resume(recovered: Recovered): void {
-    const sealed = recovered.votes.filter((message): message is Signed<Proposal> => message.kind === 'proposal');
+    const sealed = recovered.votes.filter((message): message is Signed<BlockProposal> => message.kind === 'proposal');
     const proposals = [...recovered.proposals, ...sealed].sort((a, b) => a.view - b.view);
     for (const proposal of proposals) {
       this.noteFirst(proposal);

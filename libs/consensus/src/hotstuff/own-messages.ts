@@ -1,8 +1,8 @@
-import type { Proposal, Signed, Timeout, Verified, View, Vote } from '@concordat/protocol';
+import type { BlockProposal, Signed, Timeout, Verified, View, Vote } from '@concordat/protocol';
 
 /** The newest that this member sealed of each kind, to be sent again as they are (Spec §6). */
 export class OwnMessages {
-  proposal: Signed<Proposal> | undefined;
+  proposal: Signed<BlockProposal> | undefined;
   vote: Signed<Vote> | undefined;
   timeout: Signed<Timeout> | undefined;
 

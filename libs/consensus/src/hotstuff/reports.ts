@@ -1,7 +1,7 @@
-import { signersOf, type Digest, type MemberIndex, type Proposal, type Sequence } from '@concordat/protocol';
+import { signersOf, type Digest, type MemberIndex, type BlockProposal, type Sequence } from '@concordat/protocol';
 import type { Context } from '../member/context';
 import type { EnvelopeProgress, Phase, SlotProgress } from '../replica';
-import type { Ballots } from './ballots';
+import type { VoteCollector } from './vote-collector';
 import type { Chain } from './chain';
 import type { Views } from './views';
 
@@ -11,7 +11,7 @@ export class Reports {
     private readonly context: Context,
     private readonly chain: Chain,
     private readonly views: Views,
-    private readonly ballots: Ballots,
+    private readonly collector: VoteCollector,
   ) {}
 
   /** Phase of the sequence that is executed next. */
@@ -47,7 +47,7 @@ export class Reports {
   }
 
   /** Undecided blocks that stand on one another, up to the newest proposal here. */
-  private branch(): readonly Pick<Proposal, 'sequence' | 'digest'>[] {
+  private branch(): readonly Pick<BlockProposal, 'sequence' | 'digest'>[] {
     const { tree } = this.chain;
     const current = this.chain.proposalOf(this.context.view)?.digest;
     const path = current === undefined ? [] : tree.pathTo(current);
@@ -61,7 +61,7 @@ export class Reports {
     const certified = this.chain.tree.pathTo(this.views.newest.digest);
     const above = certified.filter((other) => other.sequence >= sequence).length;
     const isCertified = certified.some(({ digest }) => digest === block.digest);
-    if (!isCertified) return { sequence, phase: 'prepare', voters: this.ballots.votersFor(block.digest) };
+    if (!isCertified) return { sequence, phase: 'prepare', voters: this.collector.votersFor(block.digest) };
     return { sequence, phase: above > 1 ? 'commit' : 'pre-commit', voters: this.signers };
   }
 

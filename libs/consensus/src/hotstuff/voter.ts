@@ -3,7 +3,7 @@ import {
   reject,
   type Block,
   type Digest,
-  type Proposal,
+  type BlockProposal,
   type Rejection,
   type Signed,
   type View,
@@ -44,7 +44,7 @@ export class Voter {
   }
 
   /** Votes for a block of the tree, or says why not; undefined when it voted, or has nothing to say in that view. */
-  vote(proposal: Signed<Proposal>, block: Block): Rejection | undefined {
+  vote(proposal: Signed<BlockProposal>, block: Block): Rejection | undefined {
     const { context, safety } = this;
     const { view, sequence, digest } = proposal;
     if (!context.active || view !== context.view || safety.refusalOf(block) === 'voted-already') return undefined;
@@ -59,7 +59,7 @@ export class Voter {
     return undefined;
   }
 
-  private refuse(proposal: Proposal, block: Block): Rejection | undefined {
+  private refuse(proposal: BlockProposal, block: Block): Rejection | undefined {
     const { context } = this;
     const { sequence, batch } = proposal;
     if (this.safety.refusalOf(block) !== undefined)

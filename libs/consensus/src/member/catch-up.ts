@@ -20,10 +20,10 @@ import { fetchDraft, type Wanted } from './fetch-draft';
 import { Heartbeat } from './heartbeat';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
-import type { Succession, Supplier } from './succession';
+import type { Reconfiguration, Supplier } from './reconfiguration';
 
-/** A member that was not heard for so many heartbeats is silent. */
-const SILENT_INTERVALS = 3;
+/** A member that was not heard for so many heartbeats is named in STATUS as unheard. */
+const UNHEARD_INTERVALS = 3;
 /**
  * How often each supplier is asked in vain for the next decision before a whole state is fetched: a state in place of
  * decisions leaves a gap in the store, and members on a busy machine answer late.
@@ -64,7 +64,7 @@ export class CatchUp implements Touch {
     private readonly context: Context,
     private readonly help: Help,
     private readonly checkpoints: Checkpoints,
-    private readonly succession: Succession,
+    private readonly reconfiguration: Reconfiguration,
     private readonly snapshots: Snapshots,
     private readonly snapshotFetch: SnapshotFetch,
   ) {
@@ -95,13 +95,13 @@ export class CatchUp implements Touch {
         slots: this.help.openSlots(),
         waiting: context.pool.oldestIds(WAITING_IN_STATUS_MAX),
         viewChangesHeld: this.help.viewChangesHeld(),
-        silent: this.silent(),
+        unheard: this.unheard(),
       },
     });
   }
 
   /** Members that were not heard for long, ascending. Who has just begun to listen says it of nobody. */
-  private silent(): MemberIndex[] {
+  private unheard(): MemberIndex[] {
     const { committee, self, at, config } = this.context;
     const since = this.listeningSince ?? at;
     const silence = (member: MemberIndex): number => at - (this.peers.get(member)?.heardAt ?? since);
@@ -130,8 +130,8 @@ export class CatchUp implements Touch {
   /** False for another member that was not heard for several heartbeats. */
   hears(member: MemberIndex): boolean {
     const { self, at, config } = this.context;
-    const silentMs = at - (this.peers.get(member)?.heardAt ?? this.listeningSince ?? at);
-    return member === self || silentMs <= SILENT_INTERVALS * heartbeatMaxMs(config);
+    const unheardMs = at - (this.peers.get(member)?.heardAt ?? this.listeningSince ?? at);
+    return member === self || unheardMs <= UNHEARD_INTERVALS * heartbeatMaxMs(config);
   }
 
   /** True when one of them is heard and hears this member. Of nodes in later epochs only what they say is known. */
@@ -140,9 +140,9 @@ export class CatchUp implements Touch {
     const isNear = ({ node }: Supplier): boolean => {
       const member = committee.indexOf(node);
       const peer = member === undefined ? undefined : this.peers.get(member);
-      return peer !== undefined && this.hears(peer.member) && !peer.silent.includes(self);
+      return peer !== undefined && this.hears(peer.member) && !peer.unheard.includes(self);
     };
-    return this.succession.suppliers().length > 0 || suppliers.some(isNear);
+    return this.reconfiguration.suppliers().length > 0 || suppliers.some(isNear);
   }
 
   /** Says where this member stands and asks for what it lacks, whatever the time is. */
@@ -206,7 +206,7 @@ export class CatchUp implements Touch {
       stable: message.stableSequence,
       oldest: message.oldestSequence,
       headDigest: message.headDigest,
-      silent: message.silent,
+      unheard: message.unheard,
     });
     const answered = this.answeredAt.get(sender);
     if (answered !== undefined && context.at - answered < ANSWER_INTERVAL_MS) return;
@@ -298,7 +298,7 @@ export class CatchUp implements Touch {
         const node = this.context.committee.member(member)?.nodeId;
         return node === undefined ? [] : [{ node, executed, oldest, isHeard: this.hears(member) }];
       });
-    const ahead = this.succession.suppliers();
+    const ahead = this.reconfiguration.suppliers();
     if (self !== OBSERVER || this.stuckTicks < members.length + ahead.length) return [...members, ...ahead];
     // Who says to be ahead does not help, or nobody is heard where this node stands: the swarm may be epochs ahead. Unlike
     // a member, an observer says nothing that others answer by themselves. It asks all whom it knows in turn, whatever

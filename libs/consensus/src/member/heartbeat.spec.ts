@@ -24,7 +24,7 @@ const status = (executed = 0): DraftOf<'status'> => ({
   slots: [],
   waiting: [],
   viewChangesHeld: [],
-  silent: [],
+  unheard: [],
 });
 
 /** A member with its status timer run by virtual time. */

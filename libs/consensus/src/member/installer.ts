@@ -12,7 +12,7 @@ import { epochToResume, isExecuted, type Ledger } from '../ledger';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Decisions } from './engine';
-import type { Succession } from './succession';
+import type { Reconfiguration } from './reconfiguration';
 
 /**
  * Puts a certified state in place of a member's own (Spec §10): it is as if everything up to there had been executed.
@@ -24,7 +24,7 @@ export class Installer {
     private readonly context: Context,
     private readonly decisions: Decisions,
     private readonly checkpoints: Checkpoints,
-    private readonly succession: Succession,
+    private readonly reconfiguration: Reconfiguration,
   ) {}
 
   /** True when this replica goes on above the state; false when it has ended, or must not go on. */
@@ -41,7 +41,7 @@ export class Installer {
       done.map(({ envelope }) => envelope),
     );
     if (!inThisEpoch) {
-      this.succession.skipTo(ledger.committee, { sequence, bytes: state }, certificate);
+      this.reconfiguration.skipTo(ledger.committee, { sequence, bytes: state }, certificate);
       return false;
     }
     context.emit({ kind: 'persist', record: { kind: 'state', sequence, state } });

@@ -4,7 +4,7 @@ import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Engine } from './engine';
 import type { Snapshots } from './snapshots';
-import type { Succession } from './succession';
+import type { Reconfiguration } from './reconfiguration';
 
 /** What a new file of the vote log begins with: all that a restart needs of the files before it (Spec §6). */
 export function logBase(
@@ -12,18 +12,18 @@ export function logBase(
   engine: Engine,
   checkpoints: Checkpoints,
   snapshots: Snapshots,
-  succession: Succession,
+  reconfiguration: Reconfiguration,
 ): { records: DurableRecord[]; votes: Signed[] } {
   const { certificate } = checkpoints;
-  const start = succession.start();
+  const start = reconfiguration.start();
   const proofs = evidence.map((proof): DurableRecord => ({ kind: 'evidence', evidence: proof }));
-  if (start !== undefined) return { records: [...succession.past(), ...start, ...proofs], votes: [] };
+  if (start !== undefined) return { records: [...reconfiguration.past(), ...start, ...proofs], votes: [] };
   // The newest that it told of: older decisions are given up once that is stable, and others may count on it. The stable one too: members
   // that are far behind ask for it.
   const held = snapshots.from(stable);
   const states = held.length > 0 ? held : [{ sequence: ledger.executed, state: ledger.encode() }];
   const records: DurableRecord[] = [
-    ...succession.past(),
+    ...reconfiguration.past(),
     ...states.map((state): DurableRecord => ({ kind: 'state', ...state })),
   ];
   if (certificate !== undefined) records.push({ kind: 'stable', certificate });

@@ -52,7 +52,7 @@ import type { ReplayGuard } from './replay-guard';
 import { SnapshotFetch } from './snapshot-fetch';
 import { Snapshots } from './snapshots';
 import { stateOf } from './state-report';
-import { outlivesEpoch, Succession } from './succession';
+import { outlivesEpoch, Reconfiguration } from './reconfiguration';
 
 /** What a member is made of. */
 export interface ReplicaOptions {
@@ -86,7 +86,7 @@ export class MemberReplica implements Replica {
   private readonly engine: Engine;
   private readonly checkpoints: Checkpoints;
   private readonly executor: Executor;
-  private readonly succession: Succession;
+  private readonly reconfiguration: Reconfiguration;
   private readonly snapshots: Snapshots;
   private readonly snapshotFetch: SnapshotFetch;
   private readonly catchUp: CatchUp;
@@ -126,16 +126,16 @@ export class MemberReplica implements Replica {
     this.engine = engineOf(context, this.checkpoints);
     this.executor = new Executor(context, this.engine, this.checkpoints);
     this.recollection = new Recollection(context, this.engine);
-    this.succession = new Succession(context, this.checkpoints, this.snapshots);
-    const installer = new Installer(context, this.engine, this.checkpoints, this.succession);
+    this.reconfiguration = new Reconfiguration(context, this.checkpoints, this.snapshots);
+    const installer = new Installer(context, this.engine, this.checkpoints, this.reconfiguration);
     this.snapshotFetch = new SnapshotFetch(context, (certificate, state) => {
       if (installer.install(certificate, state)) this.catchUp.onInstalled(certificate.sequence);
     });
-    const { engine, checkpoints, succession, snapshots, snapshotFetch } = this;
-    this.catchUp = new CatchUp(context, engine.help, checkpoints, succession, snapshots, snapshotFetch);
+    const { engine, checkpoints, reconfiguration, snapshots, snapshotFetch } = this;
+    this.catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch);
     this.admission = new Admission(context, this.executor, this.catchUp);
     this.restore(recovered);
-    this.succession.adoptEnd();
+    this.reconfiguration.adoptEnd();
     for (const { envelope, origin } of waiting)
       this.admission.takeOver(envelope, committee.indexOf(origin) ?? context.self);
   }
@@ -169,7 +169,7 @@ export class MemberReplica implements Replica {
   }
 
   step(event: ReplicaEvent): readonly Effect[] {
-    if (this.halted || this.succession.isOver) return [];
+    if (this.halted || this.reconfiguration.isOver) return [];
     this.context.at = event.at;
     this.context.clock = event.clock;
     switch (event.kind) {
@@ -254,7 +254,7 @@ export class MemberReplica implements Replica {
 
   waiting(): readonly WaitingEnvelope[] {
     const { pool, committee, nodeId, self } = this.context;
-    const { next } = this.succession;
+    const { next } = this.reconfiguration;
     // By the table that ends here, by which they were found authentic: the one just before the next may be another.
     return pool
       .all()
@@ -275,7 +275,7 @@ export class MemberReplica implements Replica {
   }
 
   base(): { records: DurableRecord[]; votes: Signed[] } {
-    return logBase(this.context, this.engine, this.checkpoints, this.snapshots, this.succession);
+    return logBase(this.context, this.engine, this.checkpoints, this.snapshots, this.reconfiguration);
   }
 
   private start(): void {
@@ -334,7 +334,7 @@ export class MemberReplica implements Replica {
         for (const envelope of message.envelopes) this.admission.onRelayed(envelope as Authentic, message.sender);
         break;
       case 'epochChange':
-        this.succession.onProof(message);
+        this.reconfiguration.onProof(message);
         break;
       case 'snapshot':
         this.snapshotFetch.onOffer(message);
@@ -352,16 +352,16 @@ export class MemberReplica implements Replica {
   private onForeign(message: Verified): void {
     switch (message.kind) {
       case 'status':
-        this.succession.onForeignStatus(message);
+        this.reconfiguration.onForeignStatus(message);
         break;
       case 'fetch':
-        this.succession.onForeignFetch(message);
+        this.reconfiguration.onForeignFetch(message);
         break;
       case 'decided':
         this.engine.onDecided(message);
         break;
       case 'epochChange':
-        this.succession.onProof(message);
+        this.reconfiguration.onProof(message);
         break;
       case 'snapshot':
         this.snapshotFetch.onOffer(message);
@@ -396,6 +396,6 @@ export class MemberReplica implements Replica {
     this.catchUp.continueFetching();
     this.engine.updateTimer(this.catchUp);
     this.catchUp.update();
-    this.succession.settle();
+    this.reconfiguration.settle();
   }
 }

@@ -69,7 +69,7 @@ describe('a restarted member', () => {
         slots: [],
         waiting: [],
         viewChangesHeld: [],
-        silent: [],
+        unheard: [],
       });
       for (const effect of again.replica.step({
         kind: 'message',

@@ -16,7 +16,7 @@ import {
 import type { Context } from '../member/context';
 
 /** What the leader of `view` put into a slot, by PRE-PREPARE or as an entry of its NEW-VIEW. */
-export interface Proposal {
+export interface PrePrepared {
   readonly view: View;
   readonly digest: Digest;
   /** The leader's, under PRE-PREPARE. */
@@ -29,7 +29,7 @@ export type Recorded<M> =
 
 /** One sequence on its way to a decision. Holds at most one vote per member and phase: the one of its highest view (Spec §11). */
 export class Slot {
-  proposal: Proposal | undefined;
+  proposal: PrePrepared | undefined;
   /** Quorum of the highest view in which this member prepared; durable before its COMMIT left. */
   prepared: PreparedCertificate | undefined;
   decision: CommitCertificate | undefined;
@@ -75,7 +75,7 @@ export class Slot {
   }
 
   /** True when this member has a quorum for exactly that proposal. */
-  isPrepared(proposal: Proposal): boolean {
+  isPrepared(proposal: PrePrepared): boolean {
     return this.prepared?.view === proposal.view && this.prepared.digest === proposal.digest;
   }
 

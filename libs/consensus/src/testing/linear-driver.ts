@@ -117,7 +117,7 @@ export class LinearDriver extends Driver {
       slots: [],
       waiting: [],
       viewChangesHeld: [],
-      silent: [],
+      unheard: [],
     });
   }
 

@@ -163,7 +163,7 @@ function plainSamples(swarm: TestSwarm): Sample[] {
           { sender: memberIndex(0), view: view(2) },
           { sender: memberIndex(3), view: view(5) },
         ],
-        silent: [memberIndex(0), memberIndex(2)],
+        unheard: [memberIndex(0), memberIndex(2)],
       },
     ],
     [
@@ -180,7 +180,7 @@ function plainSamples(swarm: TestSwarm): Sample[] {
         slots: [],
         waiting: [],
         viewChangesHeld: [],
-        silent: [],
+        unheard: [],
       },
     ],
     [

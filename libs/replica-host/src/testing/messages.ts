@@ -244,7 +244,7 @@ export const statusOf = (inView: number): Effect => ({
     slots: [],
     waiting: [],
     viewChangesHeld: [],
-    silent: [],
+    unheard: [],
   },
 });
 

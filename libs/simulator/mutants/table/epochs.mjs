@@ -62,7 +62,9 @@ export const EPOCHS = [
     name: 'epoch-end-not-durable',
     section: '6',
     rule: 'The end of an epoch is durable before the next one begins.',
-    patches: [patch('member/succession', "context.emit({ kind: 'persist', record: { kind: 'epoch', change } });", '')],
+    patches: [
+      patch('member/reconfiguration', "context.emit({ kind: 'persist', record: { kind: 'epoch', change } });", ''),
+    ],
     killers: [epochSeeds(100, ['recovery', 'epochs'])],
   },
   {

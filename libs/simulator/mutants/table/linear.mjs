@@ -265,7 +265,7 @@ export const LINEAR = [
     name: 'linear-second-vote-counts',
     section: '8',
     rule: 'Two votes of one view are proof, and weigh once.',
-    patches: [patch('hotstuff/ballots', 'earlier.view >= vote.view', 'earlier.view > vote.view')],
+    patches: [patch('hotstuff/vote-collector', 'earlier.view >= vote.view', 'earlier.view > vote.view')],
     killers: [engine('counts a repeated vote once, and the second of a liar for nothing')],
   },
   {

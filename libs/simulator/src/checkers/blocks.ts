@@ -1,13 +1,13 @@
-import type { BlockReference, Digest, MemberIndex, Proposal, Signed } from '@concordat/protocol';
+import type { BlockReference, Digest, MemberIndex, BlockProposal, Signed } from '@concordat/protocol';
 import type { Append } from '../append';
 import type { Checker } from '../watch';
 
 /** Every block that a correct member proposed, heard of or kept: what other checkers look up votes in. Comes before them. */
 export class BlockIndex implements Checker {
-  private readonly proposals = new Map<Digest, Proposal>();
+  private readonly proposals = new Map<Digest, BlockProposal>();
 
   /** The proposal of a block, whatever certificates it came with first; undefined for one that nobody has seen. */
-  get(digest: Digest): Proposal | undefined {
+  get(digest: Digest): BlockProposal | undefined {
     return this.proposals.get(digest);
   }
 
@@ -24,7 +24,7 @@ export class BlockIndex implements Checker {
   }
 
   /** What a vote for a block locks its voter on: two blocks in a row are certified, its parent and the one below. */
-  lockedBy({ parent }: Proposal): BlockReference | undefined {
+  lockedBy({ parent }: BlockProposal): BlockReference | undefined {
     return this.proposals.get(parent.digest)?.parent;
   }
 

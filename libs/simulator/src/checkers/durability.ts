@@ -9,7 +9,7 @@ import {
   type Epoch,
   type Hash,
   type MemberIndex,
-  type Proposal,
+  type BlockProposal,
   type Sequence,
   type Signed,
 } from '@concordat/protocol';
@@ -72,7 +72,7 @@ class DurableIndex {
     if (record.kind === 'stable') this.stable = Math.max(this.stable, record.certificate.sequence);
   }
 
-  private addBlock({ digest, batch, batchDigest }: Proposal): void {
+  private addBlock({ digest, batch, batchDigest }: BlockProposal): void {
     if (batch !== undefined) this.batches.add(batch.digest);
     if (this.holds(batchDigest)) this.blocks.add(digest);
   }

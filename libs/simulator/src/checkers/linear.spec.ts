@@ -9,7 +9,7 @@ import {
   type CommitChain,
   type MemberIndex,
   type Millis,
-  type Proposal,
+  type BlockProposal,
   type QuorumCertificate,
   type Sequence,
   type Signed,
@@ -30,29 +30,29 @@ const member = (index: number): MemberIndex => index as MemberIndex;
 const penOf = (index: number) => ({ committee, hash: quickHash, sealer: signatures.sealerOf(member(index)) });
 const BATCH = createBatch(quickHash, 1 as Millis, []);
 
-const voteOf = (index: number, block: Proposal): Signed => voteFor(penOf(index), block);
+const voteOf = (index: number, block: BlockProposal): Signed => voteFor(penOf(index), block);
 
-function certify({ view, sequence, digest }: Proposal, ...signers: number[]): QuorumCertificate {
+function certify({ view, sequence, digest }: BlockProposal, ...signers: number[]): QuorumCertificate {
   const votes = (signers.length === 0 ? [0, 1, 2] : signers).map((index) =>
-    voteOf(index, { view, sequence, digest } as Proposal),
+    voteOf(index, { view, sequence, digest } as BlockProposal),
   );
   return { view, sequence, digest, signatures: votes.map(({ sender, signature }) => ({ sender, signature })) };
 }
 
 /** A block of a view's leader on another one; on the root without one. */
-function blockOn(parent: Proposal | undefined, view: number, batch?: Batch): Signed<Proposal> {
+function blockOn(parent: BlockProposal | undefined, view: number, batch?: Batch): Signed<BlockProposal> {
   const justify = parent === undefined ? undefined : certify(parent);
   return propose(penOf(committee.leaderOf(view as View)), view as View, { justify, timeouts: undefined }, batch);
 }
 
 /** Blocks in consecutive views on the root. */
-function row(length: number): Signed<Proposal>[] {
-  const blocks: Signed<Proposal>[] = [];
+function row(length: number): Signed<BlockProposal>[] {
+  const blocks: Signed<BlockProposal>[] = [];
   for (let view = 1; view <= length; view++) blocks.push(blockOn(blocks.at(-1), view));
   return blocks;
 }
 
-function timeoutOf(index: number, view: number, highest?: Proposal): Signed {
+function timeoutOf(index: number, view: number, highest?: BlockProposal): Signed {
   const of = { view: highest?.view ?? ROOT.view, digest: highest?.digest ?? ROOT.digest };
   const justify = highest === undefined ? undefined : certify(highest);
   const place = { kind: 'timeout', view: view as View, sequence: 0 as Sequence } as const;
@@ -70,7 +70,7 @@ const voted = (message: Signed): Append => append({ kind: 'vote', message });
 const record = (kept: DurableRecord): Append => append({ kind: 'record', record: kept });
 
 /** What is decided when the last of these blocks is certified: the first one. */
-function decisionOf(blocks: readonly Proposal[], ...signers: number[]): CommittedBlock {
+function decisionOf(blocks: readonly BlockProposal[], ...signers: number[]): CommittedBlock {
   const [first, ...above] = blocks;
   const last = blocks.at(-1);
   if (first === undefined || last === undefined) throw new RangeError('no block');
@@ -98,18 +98,27 @@ function broken(story: (blame: Blame) => void): string[] {
 }
 
 describe('LinearChecker', () => {
-  const tell = (known: readonly Proposal[], story: (checker: LinearChecker) => void, faulty: number[] = []): string[] =>
+  const tell = (
+    known: readonly BlockProposal[],
+    story: (checker: LinearChecker) => void,
+    faulty: number[] = [],
+  ): string[] =>
     broken((blame) => {
       const index = new BlockIndex();
-      for (const block of known) index.received(member(0), block as Signed<Proposal>);
+      for (const block of known) index.received(member(0), block as Signed<BlockProposal>);
       const checker = new LinearChecker(blame, quickHash, history, index, (node) => !faulty.includes(node));
       for (const node of [0, 1, 2, 3]) checker.began(member(node), { committee, self: member(node) });
       story(checker);
     });
-  const [a, b, c, d] = row(4) as [Signed<Proposal>, Signed<Proposal>, Signed<Proposal>, Signed<Proposal>];
+  const [a, b, c, d] = row(4) as [
+    Signed<BlockProposal>,
+    Signed<BlockProposal>,
+    Signed<BlockProposal>,
+    Signed<BlockProposal>,
+  ];
   /** Against what a vote for c locks its voter on. */
   const rival = blockOn(undefined, 4, BATCH);
-  const durably = (checker: LinearChecker, index: number, block: Proposal): void => {
+  const durably = (checker: LinearChecker, index: number, block: BlockProposal): void => {
     const message = voteOf(index, block);
     checker.sealed(member(index), message);
     checker.durable(member(index), [voted(message)]);
@@ -184,7 +193,7 @@ describe('LinearChecker', () => {
     const [other] = committee.indexesInOrder.filter((index) => index !== next && index !== 3);
     expect(tell([a], (checker) => checker.sent(member(3), next, voteOf(3, a)))).toEqual([]);
     expect(tell([a], (checker) => checker.sent(member(3), other ?? next, voteOf(3, a)))).toEqual(['vote-path']);
-    const after = (highest: Proposal | undefined) =>
+    const after = (highest: BlockProposal | undefined) =>
       tell([a, b, c], (checker) => {
         durably(checker, 1, c);
         checker.sealed(member(1), timeoutOf(1, 4, highest));
@@ -216,7 +225,7 @@ describe('CertificatesChecker, of the linear engine', () => {
         }),
       ),
     );
-  const [a, b, c] = row(3) as [Signed<Proposal>, Signed<Proposal>, Signed<Proposal>];
+  const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   const late = blockOn(b, 4);
   const decide = (block: CommittedBlock) => check((checker) => checker.executed(member(1), block));
 
@@ -247,7 +256,7 @@ describe('CertificatesChecker, of the linear engine', () => {
     });
     const onEnd = (of: readonly Signed[], justify: QuorumCertificate | undefined) =>
       propose(penOf(1), 3 as View, { justify, timeouts: given(of) }, undefined);
-    const kept = (message: Signed<Proposal>) =>
+    const kept = (message: Signed<BlockProposal>) =>
       check((checker) => checker.durable(member(1), [record({ kind: 'proposal', message })]));
     expect(kept(b)).toEqual([]);
     expect(kept(weak)).toEqual(['certificate']);
@@ -260,7 +269,7 @@ describe('CertificatesChecker, of the linear engine', () => {
 });
 
 describe('DurabilityChecker, of the linear engine', () => {
-  const [a, b, c] = row(3) as [Signed<Proposal>, Signed<Proposal>, Signed<Proposal>];
+  const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   const lock = (view: number): Append =>
     record({ kind: 'lock', epoch: committee.epoch, locked: { view: view as View, digest: a.digest } });
   const tell = (story: (checker: DurabilityChecker) => void): string[] =>
@@ -305,7 +314,7 @@ describe('DurabilityChecker, of the linear engine', () => {
 });
 
 describe('PromisesChecker, of the linear engine', () => {
-  const [a, b] = row(2) as [Signed<Proposal>, Signed<Proposal>];
+  const [a, b] = row(2) as [Signed<BlockProposal>, Signed<BlockProposal>];
   const twin = blockOn(undefined, 2, BATCH);
   const tell = (...said: (Signed | 'crash')[]): string[] =>
     broken((blame) => {
@@ -355,7 +364,7 @@ describe('PromisesChecker, of the linear engine', () => {
 
 it('an unknown block says nothing about what stands below it', () => {
   const index = new BlockIndex();
-  const [a, b, c] = row(3) as [Signed<Proposal>, Signed<Proposal>, Signed<Proposal>];
+  const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   index.received(member(0), a);
   index.received(member(0), c);
   const root = { view: ROOT.view, digest: ROOT.digest };

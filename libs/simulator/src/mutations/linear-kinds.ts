@@ -7,7 +7,7 @@ import {
   type Digest,
   type Hash,
   type Millis,
-  type Proposal,
+  type BlockProposal,
   type QuorumCertificate,
   type Sequence,
   type Signed,
@@ -22,8 +22,8 @@ import { forgedQuorum, forgedTimeouts } from './certificates';
 import { sealed, type Mutation, type Seen } from './mutation';
 
 /** A proposal with one thing changed; under the digest of what it then is, where it is not said otherwise. */
-export function* blocks(message: Signed<Proposal>, seen: Seen, hash: Hash): Generator<Mutation> {
-  const again = (name: string, change: Partial<Proposal>): Mutation => {
+export function* blocks(message: Signed<BlockProposal>, seen: Seen, hash: Hash): Generator<Mutation> {
+  const again = (name: string, change: Partial<BlockProposal>): Mutation => {
     const changed = { ...message, ...change };
     const { view, sequence, parent, batchDigest: batch } = changed;
     return sealed(name, { ...changed, digest: blockDigest(hash, { view, sequence, parent, batch }) });

@@ -36,7 +36,7 @@ const batchOf = (...names: string[]): Batch => ({
 interface Stand {
   readonly view?: number;
   readonly sequence?: number;
-  readonly silent?: readonly number[];
+  readonly unheard?: readonly number[];
   readonly waiting?: readonly string[];
 }
 
@@ -79,8 +79,8 @@ export class Script {
 
   /** A member says where it is. */
   status(sender: number): Content {
-    const { view = this.view, sequence = this.executed, silent = [], waiting = [] } = this.stands.get(sender) ?? {};
-    const content = { view, sequence, stableSequence: 0, silent, waiting: waiting.map(digestOf), slots: [] };
+    const { view = this.view, sequence = this.executed, unheard = [], waiting = [] } = this.stands.get(sender) ?? {};
+    const content = { view, sequence, stableSequence: 0, unheard, waiting: waiting.map(digestOf), slots: [] };
     return this.say('status', sender, { ...content, digest: digestOf(`beat ${String(this.beats++)}`) });
   }
 

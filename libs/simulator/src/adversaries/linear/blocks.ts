@@ -7,7 +7,7 @@ import {
   type Batch,
   type MemberIndex,
   type Millis,
-  type Proposal,
+  type BlockProposal,
   type Sequence,
   type Signed,
   type View,
@@ -23,18 +23,18 @@ export function propose(
   view: View,
   { justify, timeouts }: ViewProof,
   batch: Batch | undefined,
-): Signed<Proposal> {
+): Signed<BlockProposal> {
   const below = justifiedBy(hash, committee, justify);
   const parent = { view: below.view, digest: below.digest };
   const sequence = (below.sequence + 1) as Sequence;
   const batchDigest = batch?.digest ?? NULL_DIGEST;
   const digest = blockDigest(hash, { view, sequence, parent, batch: batchDigest });
   const draft = { kind: 'proposal', view, sequence, digest, parent, batchDigest, batch, justify, timeouts } as const;
-  return seal(sealer, draft) as Signed<Proposal>;
+  return seal(sealer, draft) as Signed<BlockProposal>;
 }
 
 /** What a vote names. */
-export type BallotPaper = Pick<Proposal, 'view' | 'sequence' | 'digest'>;
+export type BallotPaper = Pick<BlockProposal, 'view' | 'sequence' | 'digest'>;
 
 /** This member's vote for a block. */
 export const voteFor = ({ sealer }: Pen, { view, sequence, digest }: BallotPaper): Signed =>

@@ -1,4 +1,11 @@
-import { createBatch, type Batch, type Proposal, type Signed, type Verified, type View } from '@concordat/protocol';
+import {
+  createBatch,
+  type Batch,
+  type BlockProposal,
+  type Signed,
+  type Verified,
+  type View,
+} from '@concordat/protocol';
 import { othersOf, type Adversary, type AdversaryTools } from '../../adversary';
 import { packetOf } from '../../packet';
 import { Victim } from '../victim';
@@ -14,7 +21,7 @@ const VIEWS_MAX = 64;
  */
 export class BlockCensor implements Adversary {
   /** What it shows in its views. The engine around it knows of other blocks there. */
-  private readonly shown = new Map<View, Signed<Proposal>>();
+  private readonly shown = new Map<View, Signed<BlockProposal>>();
   private readonly victim: Victim;
   private readonly overheard: Overheard;
 
@@ -52,7 +59,7 @@ export class BlockCensor implements Adversary {
     for (const to of othersOf(tools)) tools.transmit(to, packet);
   }
 
-  private show(block: Signed<Proposal>): Signed<Proposal> {
+  private show(block: Signed<BlockProposal>): Signed<BlockProposal> {
     this.shown.set(block.view, block);
     this.overheard.note(voteFor(this.tools, block));
     const [oldest] = this.shown.keys();
@@ -60,7 +67,7 @@ export class BlockCensor implements Adversary {
     return block;
   }
 
-  private censored(block: Signed<Proposal>): Signed<Proposal> {
+  private censored(block: Signed<BlockProposal>): Signed<BlockProposal> {
     const { batch } = block;
     if (batch === undefined) return block;
     const kept = this.victim.spare(batch.envelopes);

@@ -1,4 +1,4 @@
-import type { Batch, Digest, MemberIndex, Proposal, Signed, Verified, View } from '@concordat/protocol';
+import type { Batch, Digest, MemberIndex, BlockProposal, Signed, Verified, View } from '@concordat/protocol';
 import { othersOf, type Adversary, type AdversaryTools } from '../../adversary';
 import { packetOf } from '../../packet';
 import { anotherBatch, collectorOf, propose, voteFor } from './blocks';
@@ -13,7 +13,7 @@ const TWINS_MAX = 64;
  */
 export class ForkingLeader implements Adversary {
   /** The second block of a view, by the digest of the first. */
-  private readonly twins = new Map<Digest, Signed<Proposal>>();
+  private readonly twins = new Map<Digest, Signed<BlockProposal>>();
   private readonly deceived: ReadonlySet<MemberIndex>;
   /** A member that is shown both, and so holds the proof. */
   private readonly witness: MemberIndex | undefined;
@@ -64,7 +64,7 @@ export class ForkingLeader implements Adversary {
     return [...this.twins.values()].some((twin) => twin.digest === digest);
   }
 
-  private twinOf(message: Signed<Proposal>): Signed<Proposal> | undefined {
+  private twinOf(message: Signed<BlockProposal>): Signed<BlockProposal> | undefined {
     const known = this.twins.get(message.digest);
     if (known !== undefined) return known;
     const batch = message.batch === undefined ? this.lastBatch : anotherBatch(this.tools, message.batch);

@@ -1,4 +1,4 @@
-import type { Digest, MemberIndex, Proposal, Signed, Verified, View, ViewProof } from '@concordat/protocol';
+import type { Digest, MemberIndex, BlockProposal, Signed, Verified, View, ViewProof } from '@concordat/protocol';
 import { othersOf, type Adversary, type AdversaryTools } from '../../adversary';
 import { propose } from './blocks';
 import { Overheard } from './overheard';
@@ -74,7 +74,7 @@ export class StaleLeader implements Adversary {
     this.overheard.note(message);
   }
 
-  private staler(message: Signed<Proposal>): ViewProof | undefined {
+  private staler(message: Signed<BlockProposal>): ViewProof | undefined {
     const { random } = this.tools;
     const before = (message.view - 1) as View;
     const older = this.overheard.certificates.filter(({ view }) => view < (message.justify?.view ?? 0));

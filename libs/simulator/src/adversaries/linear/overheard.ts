@@ -3,7 +3,7 @@ import {
   timeoutDigest,
   type Digest,
   type MemberIndex,
-  type Proposal,
+  type BlockProposal,
   type QuorumCertificate,
   type QuorumSignatures,
   type Sequence,
@@ -31,7 +31,7 @@ interface Ballot {
 
 /** What a liar heard of blocks, votes and timeouts: what it may make certificates from. Nothing that others did not sign. */
 export class Overheard {
-  private readonly blocks = new Map<Digest, Signed<Proposal>>();
+  private readonly blocks = new Map<Digest, Signed<BlockProposal>>();
   private readonly ballots = new Map<Digest, Ballot>();
   private readonly known = new Map<Digest, QuorumCertificate>();
   private readonly timeouts = new Map<View, Map<MemberIndex, Signed<Timeout>>>();
@@ -59,12 +59,12 @@ export class Overheard {
   }
 
   /** A block that was heard of; undefined for none. */
-  block(digest: Digest): Signed<Proposal> | undefined {
+  block(digest: Digest): Signed<BlockProposal> | undefined {
     return this.blocks.get(digest);
   }
 
   /** Blocks of a view. */
-  blocksOf(view: View): Signed<Proposal>[] {
+  blocksOf(view: View): Signed<BlockProposal>[] {
     return [...this.blocks.values()].filter((block) => block.view === view);
   }
 

@@ -87,7 +87,7 @@ const viewChange: Rule = (found) => {
     };
   return {
     reason: `A quorum asks for view ${view}, and its leader ${leader} has not begun it yet.`,
-    help: [`${leader} begins it, or ${String(found.successor)} gets its turn ${soon(found)}.`],
+    help: [`${leader} begins it, or ${String(found.nextLeader)} gets its turn ${soon(found)}.`],
   };
 };
 
@@ -103,8 +103,8 @@ const leaderSilent: Rule = (found) => {
     reason: `The leader ${leader.nodeId} ${how}.`,
     help: [
       found.stage === 'view-change'
-        ? `The next leader ${String(found.successor)} gets its turn ${soon(found)}.`
-        : `${found.isLinear ? 'Members give its views up until the turn of' : 'Members give it up and ask for a view under'} ${String(found.successor)}, here ${soon(found)}.`,
+        ? `The next leader ${String(found.nextLeader)} gets its turn ${soon(found)}.`
+        : `${found.isLinear ? 'Members give its views up until the turn of' : 'Members give it up and ask for a view under'} ${String(found.nextLeader)}, here ${soon(found)}.`,
     ],
   };
 };
@@ -148,7 +148,7 @@ const notProposed: Rule = (found) => {
   const who = leader.member === self ? 'This member leads and' : `The leader ${leader.nodeId}`;
   return {
     reason: `${who} has not proposed it yet; ${String(state.poolEnvelopes)} envelopes wait here.`,
-    help: [`It proposes it, or members ask for a view under ${String(found.successor)}, here ${soon(found)}.`],
+    help: [`It proposes it, or members ask for a view under ${String(found.nextLeader)}, here ${soon(found)}.`],
   };
 };
 

@@ -39,7 +39,7 @@ export const peerOf = (index: number, change: Partial<PeerState> = {}): PeerStat
   stable: sequence(0),
   oldest: sequence(1),
   headDigest: head,
-  silent: [],
+  unheard: [],
   ...change,
 });
 

@@ -39,7 +39,7 @@ export interface ConnectivityInput {
   readonly committee: Committee;
   readonly self: MemberIndex;
   /** Members that are heard now, this one not among them. */
-  readonly heard: readonly Pick<PeerState, 'member' | 'silent'>[];
+  readonly heard: readonly Pick<PeerState, 'member' | 'unheard'>[];
   /** Members that are heard and on whose votes nobody should count. */
   readonly idle: ReadonlySet<MemberIndex>;
 }
@@ -48,11 +48,11 @@ const ascending = (members: Iterable<MemberIndex>): MemberIndex[] => [...members
 
 /** Builds the picture. Words of others are claims: they decide what people are shown, and nothing else. */
 export function viewConnectivity({ committee, self, heard, idle }: ConnectivityInput): Connectivity {
-  const voices = new Map(heard.map(({ member, silent }) => [member, new Set(silent)]));
+  const voices = new Map(heard.map(({ member, unheard }) => [member, new Set(unheard)]));
   const unheard = committee.indexesInOrder.filter((member) => member !== self && !voices.has(member));
   if (committee.member(self) !== undefined) voices.set(self, new Set(unheard));
   const down: Link[] = [];
-  for (const [to, silent] of voices) for (const from of ascending(silent)) if (from !== to) down.push({ from, to });
+  for (const [to, lost] of voices) for (const from of ascending(lost)) if (from !== to) down.push({ from, to });
   const isDown = ({ from, to }: Link): boolean => voices.get(to)?.has(from) === true;
   const everyone = [...voices.keys()];
   const silent = unheard.filter((member) => everyone.every((by) => by === member || isDown({ from: member, to: by })));

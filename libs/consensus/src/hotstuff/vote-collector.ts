@@ -3,7 +3,7 @@ import type { Digest, MemberIndex, QuorumCertificate, Verified, Vote } from '@co
 import type { Context } from '../member/context';
 
 /** Votes on their way into a certificate, at the leader of the next view. One per member: its newest (Spec §11). */
-export class Ballots {
+export class VoteCollector {
   private readonly newest = new Map<MemberIndex, Verified<Vote>>();
 
   constructor(private readonly context: Context) {}

@@ -38,7 +38,7 @@ export function whyOf({
   const others = Object.entries(heard).filter(([member]) => Number(member) !== self);
   const replica = stateWith(
     others.map(([member, silent]) =>
-      peerOf(Number(member), { silent: membersOf(...silent), view: state.view ?? view(0) }),
+      peerOf(Number(member), { unheard: membersOf(...silent), view: state.view ?? view(0) }),
     ),
     { poolEnvelopes: 3, ...state },
   );

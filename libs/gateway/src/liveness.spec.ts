@@ -51,7 +51,7 @@ describe('the swarm as a member sees it', () => {
     ],
     [
       'two are silent to both',
-      state([peer(1, { silent: membersOf(2, 3) })]),
+      state([peer(1, { unheard: membersOf(2, 3) })]),
       1_100,
       { health: 'partitioned', reachesQuorum: false, consensusPossible: false, canLoseOneMore: false, faultMargin: -1 },
     ],
@@ -86,25 +86,29 @@ describe('the swarm as a member sees it', () => {
     ],
     [
       'one says not to hear this member',
-      state([peer(1), peer(2), peer(3, { silent: membersOf(0) })]),
+      state([peer(1), peer(2), peer(3, { unheard: membersOf(0) })]),
       1_100,
       { health: 'degraded', healthy: 4, reachesQuorum: true, consensusPossible: true },
     ],
     [
       'two say not to hear this member: it is mute',
-      state([peer(1), peer(2, { silent: membersOf(0) }), peer(3, { silent: membersOf(0) })]),
+      state([peer(1), peer(2, { unheard: membersOf(0) }), peer(3, { unheard: membersOf(0) })]),
       1_100,
       { health: 'partitioned', reachesQuorum: false, consensusPossible: true },
     ],
     [
       'a link between two others is down',
-      state([peer(1), peer(2), peer(3, { silent: membersOf(2) })]),
+      state([peer(1), peer(2), peer(3, { unheard: membersOf(2) })]),
       1_100,
       { health: 'degraded', reachesQuorum: true, consensusPossible: true, canLoseOneMore: false },
     ],
     [
       'links between others leave no quorum',
-      state([peer(1, { silent: membersOf(2) }), peer(2, { silent: membersOf(3) }), peer(3, { silent: membersOf(1) })]),
+      state([
+        peer(1, { unheard: membersOf(2) }),
+        peer(2, { unheard: membersOf(3) }),
+        peer(3, { unheard: membersOf(1) }),
+      ]),
       1_100,
       { health: 'degraded', reachesQuorum: true, consensusPossible: false },
     ],
@@ -163,7 +167,7 @@ describe('the swarm as a member sees it', () => {
   });
 
   it('says who is in reach', () => {
-    const seen = look(state([peer(1), peer(2, { silent: membersOf(0) })]));
+    const seen = look(state([peer(1), peer(2, { unheard: membersOf(0) })]));
     expect(seen.members.map(({ inReach }) => inReach)).toEqual([true, true, false, false]);
     expect(seen.members.map((member) => member.view)).toEqual([0, 0, 0, undefined]);
   });

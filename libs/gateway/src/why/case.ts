@@ -94,7 +94,7 @@ export class WhyCase {
   }
 
   /** The next member that leads: with HotStuff a leader has two views in a row. */
-  get successor(): NodeId | undefined {
+  get nextLeader(): NodeId | undefined {
     const { state, committee } = this.input;
     const view = Math.max(state.view, state.promisedView);
     const leader = committee.leaderOf(view as View);

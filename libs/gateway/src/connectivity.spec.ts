@@ -9,7 +9,7 @@ function picture(weights: readonly number[], heard: Readonly<Record<number, read
     self: memberIndex(0),
     heard: Object.entries(heard).map(([member, silent]) => ({
       member: memberIndex(Number(member)),
-      silent: membersOf(...silent),
+      unheard: membersOf(...silent),
     })),
     idle: new Set(membersOf(...idle)),
   });
@@ -107,7 +107,7 @@ describe('who reaches whom', () => {
     const seen = viewConnectivity({
       committee: committeeOf(four),
       self: memberIndex(0xffff),
-      heard: membersOf(0, 1, 2, 3).map((member) => ({ member, silent: [] })),
+      heard: membersOf(0, 1, 2, 3).map((member) => ({ member, unheard: [] })),
       idle: new Set(),
     });
     expect(told(seen)).toMatchObject({ down: '', groups: '0,1,2,3=4', able: '0,1,2,3' });

@@ -52,7 +52,7 @@ const PROOFS_PER_ANSWER = 8;
  * How an epoch gives way to the next (Spec §7), and how nodes of different epochs help each other across: whoever is behind
  * is told by proof that its epoch ended, then fetches what it lacks like anybody else.
  */
-export class Succession {
+export class Reconfiguration {
   /** Nodes of later epochs, by what they said last: where to ask. */
   private readonly ahead = new Map<NodeId, { readonly executed: Sequence; readonly oldest: Sequence }>();
   private readonly allowance = new Allowance<NodeId | 'observers'>();
