@@ -11,8 +11,9 @@ const graph = await createProjectGraphAsync({ exitOnError: true });
 const SOURCES = ['**/*.ts', '**/*.tsx'];
 const SPECS = ['**/*.spec.ts', 'e2e/src/**/*.ts', 'libs/conformance/src/**/*.ts'];
 const SCRIPTS = ['**/*.mjs', '**/*.cjs'];
+/** The host is as pure as the core: the simulator runs it. */
 const CORE = Object.values(graph.nodes)
-  .filter(({ data }) => data.tags?.includes('type:core'))
+  .filter(({ name, data }) => data.tags?.includes('type:core') || name === 'replica-host')
   .map(({ data }) => `${data.root}/src/**/*.ts`);
 
 /** Who may import whom: docs and code agree because this table is the rule. */
@@ -23,7 +24,7 @@ const BOUNDARIES = [
   { type: 'host', may: ['core'] },
   { type: 'kit', may: ['core', 'contract', 'adapter'] },
   { type: 'sdk', may: ['core', 'contract', 'adapter'] },
-  { type: 'harness', may: ['core'] },
+  { type: 'harness', may: ['core', 'host'] },
   { type: 'app', may: ['core', 'contract', 'adapter', 'host', 'kit', 'sdk', 'harness'] },
   { type: 'testing', may: ['core', 'contract', 'adapter', 'host', 'kit', 'sdk', 'harness', 'testing'] },
 ];
@@ -132,7 +133,7 @@ const CONSTANT_MESSAGE = {
  * `performance.now()`: after a clock was set back by an hour, whoever measures with it waits for an hour.
  */
 const TIME_STAMPS = [
-  'libs/replica-host/src/system-clock.ts',
+  'apps/consensus-node/src/clocks/system-clock.ts',
   'libs/service/src/guard-settings.ts',
   'libs/service/src/page/page-answers.ts',
   'libs/client/src/swarm/{swarm-client,swarm-time}.ts',

@@ -3,12 +3,12 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 /** What takes longest, the longest first: begun last, one of them would run alone while the other processor waits. */
 const LONG = [
   'simulator/src/twins/twins.spec.ts',
-  'consensus/src/attack/state-transfer.spec.ts',
+  'simulator/src/attack/state-transfer.spec.ts',
   'simulator/src/mutations/mutations.spec.ts',
   'simulator/src/run-schedule.spec.ts',
   'simulator/src/adversaries/conduct.spec.ts',
   'simulator/src/strategies.spec.ts',
-  'consensus/src/attack/epochs-fuzz.spec.ts',
+  'simulator/src/attack/epochs-fuzz.spec.ts',
   'simulator/src/sweep.spec.ts',
   'conformance/src/architecture/boundaries.spec.ts',
   'consensus/src/membership/membership-properties.spec.ts',

@@ -1,5 +1,5 @@
 import { createBatch, portableHash, type Millis, type Sequence } from '@concordat/protocol';
-import { batchOf, envelopeOf, testCommittee, testLedger, type EnvelopeOptions } from './testing/driver';
+import { batchOf, envelopeOf, testCommittee, testLedger, type EnvelopeOptions } from './testing/fixtures';
 import { isExecuted, type Ledger } from './ledger';
 
 const committee = testCommittee(4, { clientsMax: 3, nonceWindow: 64, requestLifetimeMaxMs: 60_000 });

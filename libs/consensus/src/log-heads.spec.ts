@@ -13,7 +13,7 @@ import {
 } from '@concordat/protocol';
 import { type Ledger } from './ledger';
 import { LOGS_MAX, type LogHeadsView } from './log-heads';
-import { envelopeOf, testCommittee, testLedger, testSignature } from './testing/driver';
+import { envelopeOf, testCommittee, testLedger, testSignature } from './testing/fixtures';
 import { gateway } from './testing/swarm-key';
 
 const penOf = (name: string): Pen => {

@@ -1,5 +1,5 @@
 import type { Authentic, MemberIndex, Priority, Sequence } from '@concordat/protocol';
-import { envelopeOf } from './testing/driver';
+import { envelopeOf } from './testing/fixtures';
 import { Pool } from './pool';
 
 const first = 1 as Sequence;

@@ -162,16 +162,10 @@ export type Effect =
   | { readonly kind: 'stable'; readonly sequence: Sequence }
   /**
    * The epoch has ended here, and all of it that matters is durable before this effect: the host builds the replica of the
-   * next epoch from it. This one does nothing more. After a state of a later epoch was taken over, that is the epoch that
-   * follows `change`, and `stable` proves the state if it lies above the epoch's beginning.
+   * next epoch from `handoverOf` this one, which does nothing more. After a state of a later epoch was taken over, that is
+   * the epoch that follows `change`.
    */
-  | {
-      readonly kind: 'epochEnded';
-      readonly change: EpochChange;
-      /** What the next replica starts from; as in the newest `state` record. */
-      readonly state: { readonly sequence: Sequence; readonly bytes: Uint8Array };
-      readonly stable: CheckpointCertificate | undefined;
-    }
+  | { readonly kind: 'epochEnded'; readonly change: EpochChange }
   /**
    * This member takes over a certified state: decisions from..sequence are not here, and never come as `commit`. Comes
    * before the state is made durable, in the order of the decisions, so that the decision store knows of the gap first.

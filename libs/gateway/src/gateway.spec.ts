@@ -54,9 +54,9 @@ class Bench {
         },
         openEnvelope: () => reject('malformed', 'no envelope'),
         isJson: () => true,
-        submit: (envelope) => {
+        submit: (envelope, answer) => {
           this.submitted.push(envelope);
-          return this.verdict(envelope);
+          this.verdict(envelope).then(answer, answer);
         },
         executionOf: () => Promise.resolve(undefined),
         state: () => ({ view: view(7) }),

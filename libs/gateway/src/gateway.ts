@@ -60,8 +60,11 @@ export interface GatewayPorts {
   readonly openEnvelope: (bytes: Uint8Array) => Authentic | Rejection;
   /** Says whether bytes are a JSON value that may be ordered; of an object, when one is asked for. */
   readonly isJson: (bytes: Uint8Array, shape: 'value' | 'object') => boolean;
-  /** `wrong_epoch`: signed with a key that is no longer this gateway's. */
-  readonly submit: (envelope: Authentic) => Promise<Rejection | undefined>;
+  /**
+   * Answers with nothing when it is in the pool, and with an error when the member stopped before it could tell. `wrong_epoch`:
+   * signed with a key that is no longer this gateway's.
+   */
+  readonly submit: (envelope: Authentic, answer: (outcome?: Rejection | Error) => void) => void;
   /** The envelope as this member executed it; undefined when it did not. */
   readonly executionOf: (envelope: Envelope) => Promise<ExecutedEnvelope | undefined>;
   readonly state: () => Pick<ReplicaState, 'view'>;
@@ -145,7 +148,7 @@ export class Gateway {
     if (unfit !== undefined) return unfit;
     if (!this.ports.admits(envelope.requests.length)) return limited();
     const submission = this.proposals.open(envelope);
-    const rejection = await this.ports.submit(envelope);
+    const rejection = await this.handIn(envelope);
     const ids = { firstId: proposalId(envelope, 0), lastId: proposalId(envelope, envelope.requests.length - 1) };
     if (rejection === undefined) return { ...ids, submission };
     // A client that missed the answer asks again and gets it, as long as it is the same envelope to the last byte. One that
@@ -215,16 +218,22 @@ export class Gateway {
         firstNonce,
         requests,
       });
-      this.handIn(envelope, group);
+      this.handInFor(envelope, group);
     } catch (error) {
       group.forEach(({ fail }) => fail(error));
     }
   }
 
-  private handIn(envelope: Authentic, group: readonly Pending[]): void {
+  private handIn(envelope: Authentic): Promise<Rejection | undefined> {
+    return new Promise((resolve, fail) =>
+      this.ports.submit(envelope, (outcome) => (outcome instanceof Error ? fail(outcome) : resolve(outcome))),
+    );
+  }
+
+  private handInFor(envelope: Authentic, group: readonly Pending[]): void {
     this.span.open(envelope);
     const submission = this.proposals.open(envelope);
-    this.ports.submit(envelope).then(
+    this.handIn(envelope).then(
       (rejection) => {
         if (rejection !== undefined) this.onDropped(envelope);
         if (rejection?.code === 'wrong_epoch') {
@@ -244,7 +253,7 @@ export class Gateway {
   /** The key that signed it went out of office on the way. The nonces are the same: it is executed once. */
   private signAnew({ signer, firstNonce, requests }: Envelope, group: readonly Pending[]): void {
     try {
-      this.handIn(this.ports.sign({ signer, firstNonce, requests }), group);
+      this.handInFor(this.ports.sign({ signer, firstNonce, requests }), group);
     } catch (error) {
       group.forEach(({ fail }) => fail(error));
     }

@@ -40,6 +40,13 @@ const SLOT_VOTES: ReadonlySet<MessageKind> = new Set([
   'vote',
 ]);
 
+/** What the vote log keeps: a vote that this member sealed, or what one rests on. */
+export type LogEntry = DurableRecord | { readonly kind: 'vote'; readonly message: Signed };
+
+/** An entry in the log's layout. */
+export const encodeLogEntry = (entry: LogEntry): LogRecord =>
+  entry.kind === 'vote' ? encodeOwnVote(entry.message) : encodeDurableRecord(entry);
+
 /** What this member sealed itself, in full: a restart sends the same bytes again (Spec §6). */
 export function encodeOwnVote(message: Signed): LogRecord {
   const sequence = SLOT_VOTES.has(message.kind) ? message.sequence : 0;

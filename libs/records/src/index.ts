@@ -20,7 +20,14 @@ export {
   type SegmentScan,
 } from './scan';
 export { decodeDecision, DURATION_UNKNOWN, encodeDecision, type DecisionRecord } from './decision-record';
-export { DURABLE_KINDS, encodeDurableRecord, encodeOwnVote, type DurableKind } from './durable';
+export {
+  DURABLE_KINDS,
+  encodeDurableRecord,
+  encodeLogEntry,
+  encodeOwnVote,
+  type DurableKind,
+  type LogEntry,
+} from './durable';
 export {
   recover,
   recoverEpochs,

@@ -1,237 +1,216 @@
-import type { CommittedBlock } from '@concordat/consensus';
 import type { Sequence } from '@concordat/protocol';
-import type { LogRecord } from '@concordat/records';
+import type { LogEntry } from '@concordat/records';
 import type { GroupCommitMode } from './config';
-import { onStorage, StoragePortError } from './halt';
-import type { ClockPort, DecisionsPort, VoteLogPort } from './ports';
+import { StoragePortError } from './halt';
+import type { ClockPort, DecisionsPort, Done, HostObserver, VoteLogPort } from './ports';
+import { Fifo } from './queues';
 
 /** What a group commit needs, and whom it tells. */
 export interface GroupCommitOptions {
   readonly log: VoteLogPort;
   readonly decisions: DecisionsPort;
   readonly clock: Pick<ClockPort, 'monotonicMs'>;
+  readonly observer: Pick<HostObserver, 'synced' | 'rotated'>;
   readonly mode: GroupCommitMode;
   /** Everything that must open a new file, as of the call. */
-  readonly base: () => readonly LogRecord[];
-  /** More is durable than before, or the log no longer stands still. */
-  readonly onDurable: () => void;
-  readonly onSynced: (durationMs: number, records: number) => void;
-  readonly onRotated: (durationMs: number) => void;
-  /** Called once. Nothing more becomes durable. */
-  readonly onFailure: (error: unknown) => void;
+  readonly base: () => readonly LogEntry[];
+  /** Runs what follows a port's callback, unless the host has halted; an error in it halts the host. */
+  readonly enter: (work: () => void) => void;
+}
+
+/** Something that leaves the process, or answers a client, once the first `after` entries are durable. */
+interface Departure {
+  readonly after: number;
+  readonly leave: () => void;
+}
+
+/** What follows a stable checkpoint: decisions first, then a new file when it is time, and only then old files go. */
+interface Compaction {
+  readonly sequence: Sequence;
+  readonly rotates: boolean;
+  readonly startedMs: number;
 }
 
 /**
- * Makes what was appended durable, many records with one fsync, one at a time (Spec §6).
+ * Makes what was appended durable, many entries with one sync and one sync at a time, and lets leave what waited for them, in the
+ * order in which the replica said it (Spec §6). No other place makes callers share a sync of the vote log.
  *
- * Decisions go first: a round that holds a state, or the CHECKPOINT that tells of it, begins with a flush of the decisions.
- * So a CHECKPOINT leaves only after every decision below it is durable (Spec §3), and a restart never finds a state whose
- * decisions are not in the store, which keeps them without gaps.
+ * Decisions go first: a sync of a state, or of the CHECKPOINT that tells of it, follows a flush of the decisions. So a CHECKPOINT
+ * leaves only after every decision below it is durable (Spec §3), and a restart never finds a state whose decisions are not in the store.
+ *
+ * Every method throws a StoragePortError when a port fails.
  */
 export class GroupCommit {
-  private appendedRecords = 0;
-  private durableRecords = 0;
+  private readonly outbox = new Fifo<Departure>();
+  private appended = 0;
+  private durable = 0;
   private appendedBytes = 0;
   private durableBytes = 0;
-  private appendedDecisions = 0;
-  private flushedDecisions = 0;
-  private lagging = 0;
+  private hasUnflushed = false;
   private decisionsFirst = false;
   /** A stable checkpoint up to which old files may go. */
   private stable: Sequence | undefined;
-  private round: Promise<void> | undefined;
-  private rotating = false;
-  private failed = false;
+  private compaction: Compaction | undefined;
+  private awaitsPort = false;
+  private isAbandoned = false;
 
   constructor(private readonly options: GroupCommitOptions) {}
 
-  /** Place in the log: records appended so far. */
+  /** Place in the log: entries appended so far. */
   get position(): number {
-    return this.appendedRecords;
+    return this.appended;
   }
 
-  /** Records that are durable. */
-  get durable(): number {
-    return this.durableRecords;
-  }
-
-  /** Bytes of records that are not durable yet. */
+  /** Bytes of entries that are not durable yet. */
   get unsyncedBytes(): number {
     return this.appendedBytes - this.durableBytes;
   }
 
+  /** Departures that wait for the disk. */
+  get departing(): number {
+    return this.outbox.size;
+  }
+
+  /** A sync or a flush is under way. */
+  get isBusy(): boolean {
+    return this.awaitsPort;
+  }
+
   /** Nothing may be appended now: a new file begins with the state of this moment, or the store of decisions lags. */
   get standsStill(): boolean {
-    return this.rotating || this.lagging > 0;
+    return this.compaction?.rotates === true || this.options.decisions.isLagging;
   }
 
-  /** Keeps a record for the next round. Throws a StoragePortError. */
-  append(record: LogRecord, needsDecisions: boolean): void {
-    onStorage(() => this.options.log.append(record));
-    this.appendedRecords++;
-    this.appendedBytes += record.payload.length;
-    this.decisionsFirst ||= needsDecisions;
+  /** Keeps an entry for the next sync. */
+  append(entry: LogEntry): void {
+    this.appendedBytes += onStorage(() => this.options.log.append(entry));
+    this.appended++;
+    this.decisionsFirst ||= entry.kind === 'state' || (entry.kind === 'vote' && entry.message.kind === 'checkpoint');
   }
 
-  /** Hands a decision to the store. Throws a StoragePortError. */
-  appendDecision(block: CommittedBlock, durationsMs: readonly number[]): void {
-    this.decide(() => this.options.decisions.append(block, durationsMs));
+  /** Hands a decision or a gap to the store. */
+  store(write: (decisions: DecisionsPort) => void): void {
+    const { decisions } = this.options;
+    onStorage(() => write(decisions));
+    this.hasUnflushed = true;
+    if (decisions.isLagging) this.decisionsFirst = true;
   }
 
-  /** Tells the store of decisions that never come. Throws a StoragePortError. */
-  appendGap(from: Sequence, through: Sequence): void {
-    this.decide(() => this.options.decisions.appendGap(from, through));
+  /** Runs `leave` behind all that waits, once the log is durable up to `after`. */
+  whenDurable(leave: () => void, after = this.appended): void {
+    this.outbox.push({ after, leave });
   }
 
-  private decide(work: () => undefined | Promise<void>): void {
-    const caughtUp = onStorage(work);
-    this.appendedDecisions++;
-    if (caughtUp === undefined) return;
-    this.lagging++;
-    caughtUp.then(
-      () => {
-        this.lagging--;
-        this.options.onDurable();
-      },
-      (error: unknown) => this.fail(new StoragePortError(error)),
-    );
+  /** Lets go whatever waits for nothing any more. */
+  release(): void {
+    for (let next = this.outbox.peek(); next !== undefined && next.after <= this.durable; next = this.outbox.peek()) {
+      this.outbox.shift();
+      next.leave();
+    }
   }
 
-  /** The checkpoint at `sequence` is stable and executed here: the next round sees to older files. */
+  /** The checkpoint at `sequence` is stable and executed here: the next commit sees to older files. */
   onStable(sequence: Sequence): void {
     this.stable = sequence;
   }
 
-  /** At the end of a turn: begins a round unless one is under way, which will begin the next itself. */
+  /** Does the next thing that is due on the disk, and goes on when that is done, until nothing is left. */
   commit(): void {
-    if (this.round !== undefined || this.failed) return;
-    const plain = this.stable === undefined && !this.decisionsFirst;
-    if (plain && this.durableRecords === this.appendedRecords) return;
-    if (plain && this.options.mode === 'sync') {
-      this.commitNow();
-      return;
+    if (this.awaitsPort || this.isAbandoned) return;
+    const { log, decisions, clock } = this.options;
+    if (this.stable !== undefined && this.compaction === undefined) {
+      this.compaction = { sequence: this.stable, rotates: log.isSegmentFull, startedMs: clock.monotonicMs() };
+      this.stable = undefined;
+      this.decisionsFirst = true;
     }
-    this.round = this.run().then(
-      () => {
-        this.round = undefined;
-        this.options.onDurable();
-        this.commit();
-      },
-      (error: unknown) => {
-        this.round = undefined;
-        this.fail(error);
-      },
-    );
-  }
-
-  /** Begins no further round: the host has stopped. */
-  abandon(): void {
-    this.failed = true;
-  }
-
-  /** Resolves when no round is under way. Never rejects. */
-  async idle(): Promise<void> {
-    while (this.round !== undefined) await this.round;
-  }
-
-  /** Makes everything durable, decisions too. Nothing may be appended meanwhile. Never rejects: a failure goes where all do. */
-  async finish(): Promise<void> {
-    await this.idle();
-    this.commit();
-    await this.idle();
-    if (this.failed) return;
-    try {
-      await this.flushDecisions();
-    } catch (error) {
-      this.fail(error);
-    }
-  }
-
-  private fail(error: unknown): void {
-    if (this.failed) return;
-    this.failed = true;
-    this.options.onFailure(error);
-  }
-
-  private async run(): Promise<void> {
-    if (this.stable !== undefined) await this.tidy(this.stable);
-    // More may have been appended while the decisions were flushed, a later state among it.
-    while (this.decisionsFirst) await this.flushDecisions();
-    if (this.failed || this.durableRecords === this.appendedRecords) return;
-    if (this.options.mode === 'sync') {
-      this.syncNow();
-      return;
-    }
-    const startedMs = this.options.clock.monotonicMs();
-    const covered = this.mark();
-    await onStorageLater(() => this.options.log.sync());
-    this.settle(covered, startedMs);
-  }
-
-  private commitNow(): void {
-    try {
-      this.syncNow();
-    } catch (error) {
-      this.fail(error);
-      return;
-    }
-    this.options.onDurable();
-    // What was let go may have made a checkpoint stable.
-    this.commit();
-  }
-
-  private syncNow(): void {
-    const startedMs = this.options.clock.monotonicMs();
-    const covered = this.mark();
-    onStorage(() => this.options.log.syncNow());
-    this.settle(covered, startedMs);
-  }
-
-  private mark(): { readonly records: number; readonly bytes: number } {
-    return { records: this.appendedRecords, bytes: this.appendedBytes };
-  }
-
-  private settle({ records, bytes }: ReturnType<GroupCommit['mark']>, startedMs: number): void {
-    const synced = records - this.durableRecords;
-    this.durableRecords = records;
-    this.durableBytes = bytes;
-    if (synced > 0) this.options.onSynced(this.options.clock.monotonicMs() - startedMs, synced);
-  }
-
-  /** After a stable checkpoint: decisions first, then a new file when it is time, and only then old files go. */
-  private async tidy(sequence: Sequence): Promise<void> {
-    const { log, clock } = this.options;
-    this.stable = undefined;
-    const startedMs = clock.monotonicMs();
-    // The base is a state too. It must not run ahead of the decisions, so the replica waits for the length of a flush.
-    this.rotating = log.isSegmentFull;
-    do await this.flushDecisions();
-    while (this.decisionsFirst);
-    if (this.failed) return;
-    if (this.rotating) {
-      const base = this.options.base();
-      const covered = this.mark();
-      await onStorageLater(() => log.rotate(base));
-      this.settle(covered, startedMs);
-    }
-    await onStorageLater(() => log.dropBelow(sequence));
-    if (!this.rotating) return;
-    this.rotating = false;
-    this.options.onRotated(clock.monotonicMs() - startedMs);
-  }
-
-  private async flushDecisions(): Promise<void> {
+    // Asked anew after each flush: more may have been appended meanwhile, a later state among it.
+    const flushes = this.decisionsFirst && this.hasUnflushed;
     this.decisionsFirst = false;
-    const through = this.appendedDecisions;
-    if (through === this.flushedDecisions) return;
-    await onStorageLater(() => this.options.decisions.flush());
-    this.flushedDecisions = through;
+    if (flushes) {
+      this.hasUnflushed = false;
+      this.whenDone((done) => decisions.flush(done));
+    } else if (this.compaction !== undefined) this.compact(this.compaction);
+    else if (this.durable < this.appended) this.sync();
+  }
+
+  /** Makes everything durable, decisions too. Nothing may be appended from now on. */
+  finish(): void {
+    this.decisionsFirst = true;
+    this.commit();
+  }
+
+  /** Nothing more becomes durable, and nothing more leaves: the host has halted. */
+  abandon(): void {
+    this.isAbandoned = true;
+    this.outbox.clear();
+  }
+
+  private sync(): void {
+    const { log, clock, mode } = this.options;
+    const settle = this.covering(clock.monotonicMs());
+    if (mode === 'async') {
+      this.whenDone((done) => log.sync(done), settle);
+      return;
+    }
+    onStorage(() => log.syncNow());
+    settle();
+    this.proceed();
+  }
+
+  private compact({ sequence, rotates, startedMs }: Compaction): void {
+    const { log, clock, observer } = this.options;
+    if (rotates) {
+      // The base is a state too, and must not run ahead of the decisions: the replica has stood still since their flush began.
+      const base = this.options.base();
+      onStorage(() => log.rotate(base));
+      this.covering(startedMs)();
+    }
+    onStorage(() => log.dropBelow(sequence));
+    this.compaction = undefined;
+    if (rotates) observer.rotated?.(clock.monotonicMs() - startedMs);
+    this.proceed();
+  }
+
+  /** What to call once all that is appended by now is durable. */
+  private covering(startedMs: number): () => void {
+    const { appended, appendedBytes } = this;
+    return () => {
+      const entries = appended - this.durable;
+      this.durable = appended;
+      this.durableBytes = appendedBytes;
+      if (entries > 0) this.options.observer.synced?.(this.options.clock.monotonicMs() - startedMs, entries);
+    };
+  }
+
+  /** A failure is never tried again: after a failed fsync the next one succeeds with the data gone. */
+  private whenDone(begin: (done: Done) => void, settle?: () => void): void {
+    this.awaitsPort = true;
+    const done: Done = (error) => {
+      this.awaitsPort = false;
+      this.options.enter(() => {
+        if (error !== undefined) throw new StoragePortError(error);
+        settle?.();
+        this.proceed();
+      });
+    };
+    try {
+      begin(done);
+    } catch (error) {
+      this.awaitsPort = false;
+      throw new StoragePortError(error);
+    }
+  }
+
+  /** What leaves may make a checkpoint stable, and more may have been appended. */
+  private proceed(): void {
+    this.release();
+    this.commit();
   }
 }
 
-async function onStorageLater(work: () => unknown): Promise<void> {
+function onStorage<T>(work: () => T): T {
   try {
-    await work();
+    return work();
   } catch (error) {
     throw new StoragePortError(error);
   }

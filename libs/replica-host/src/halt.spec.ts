@@ -1,3 +1,4 @@
+import { NOTHING_RECOVERED } from '@concordat/consensus';
 import { InvariantError } from '@concordat/protocol';
 import { HostStoppedError } from './halt';
 import { Bench } from './testing/bench';
@@ -47,15 +48,6 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'a store of decisions that fails later',
-    code: 'storage',
-    fault: (bench) => {
-      bench.decisions.lag = Promise.reject(new Error('EIO'));
-      bench.replica.on('prepare 2 of 0', decide(1));
-      receive(bench, 2);
-    },
-  },
-  {
     name: 'an InvariantError of the replica',
     code: 'invariant',
     fault: (bench) => {
@@ -98,7 +90,7 @@ const faults: Row[] = [
     code: 'invariant',
     fault: (bench) => {
       bench.replica.on('submit 4');
-      bench.host.submit(envelopeOf(4)).catch(() => undefined);
+      bench.submit(envelopeOf(4)).catch(() => undefined);
     },
   },
   {
@@ -122,7 +114,7 @@ describe('the host halts', () => {
     });
     receive(bench, 1);
     await bench.settle();
-    const waiting = bench.host.submit(envelopeOf(9));
+    const waiting = bench.submit(envelopeOf(9));
     const told = expect(waiting).rejects.toBeInstanceOf(HostStoppedError);
     bench.replica.on('submit 9', voteFor('prepare', 9), { kind: 'admitted', envelope: envelopeOf(9) });
     fault(bench);
@@ -135,11 +127,11 @@ describe('the host halts', () => {
     receive(bench, 5);
     bench.clock.advance(100);
     await bench.settle();
-    await bench.host.stop();
+    await bench.stop();
     expect(whileHalting.concat(bench.take()).filter((line) => LEAVES.test(line))).toEqual([]);
     expect(whileHalting.at(-1)).toBe('halted');
     expect(bench.halts).toHaveLength(1);
-    await expect(bench.host.submit(envelopeOf(1))).rejects.toBeInstanceOf(HostStoppedError);
+    await expect(bench.submit(envelopeOf(1))).rejects.toBeInstanceOf(HostStoppedError);
   });
 
   it('at a failed blocking sync', async () => {
@@ -152,6 +144,18 @@ describe('the host halts', () => {
     expect(bench.take().filter((line) => LEAVES.test(line))).toEqual([]);
   });
 
+  it('at a store of decisions that fails while it lags', async () => {
+    const bench = new Bench().started();
+    bench.decisions.flushes.held = true;
+    bench.decisions.append = () => (bench.decisions.isLagging = true);
+    bench.replica.on('prepare 1 of 0', decide(1), voteFor('commit', 2));
+    receive(bench, 1);
+    await bench.settle();
+    bench.take();
+    bench.decisions.flushes.let(new Error('EIO'));
+    expect([bench.take(), bench.halts]).toMatchObject([['halted'], [{ code: 'storage', message: 'EIO' }]]);
+  });
+
   it('in its first step, and takes no second', async () => {
     const bench = new Bench();
     bench.replica.on('start', { kind: 'halt', reason: 'state differs' });
@@ -162,7 +166,7 @@ describe('the host halts', () => {
 
   it('before it feeds a message with a vote of its own that its data do not know', async () => {
     const bench = new Bench().started();
-    bench.unknownVote = 'its key has voted';
+    bench.replica.unknownVote = () => 'its key has voted';
     receive(bench, 1);
     await bench.settle();
     expect(bench.take()).toEqual(['halted']);
@@ -221,7 +225,7 @@ describe('a vote that contradicts an earlier one', () => {
 
   it('is never signed after a restart either', async () => {
     const votes = [sealAs({ kind: 'commit', view: 0 as never, sequence: 5 as never, digest: digestOf('a') })];
-    const bench = new Bench({}, { recovered: { votes, newViews: [], stable: undefined } }).started();
+    const bench = new Bench({}, { recovered: { ...NOTHING_RECOVERED, votes } }).started();
     bench.replica.on('prepare 1 of 0', voteFor('commit', 5, { content: digestOf('b') }));
     receive(bench, 1);
     await bench.settle();
@@ -241,9 +245,8 @@ describe('stop', () => {
     receive(bench, 1);
     await bench.settle();
     bench.take();
-    const waiting = expect(bench.host.submit(envelopeOf(9))).rejects.toBeInstanceOf(HostStoppedError);
-    const stopped = bench.host.stop();
-    expect(bench.host.stop()).toBe(stopped);
+    const waiting = expect(bench.submit(envelopeOf(9))).rejects.toBeInstanceOf(HostStoppedError);
+    const stopped = Promise.all([bench.stop(), bench.stop()]);
     receive(bench, 2);
     bench.clock.advance(100);
     await bench.settle();
@@ -262,7 +265,7 @@ describe('stop', () => {
     bench.replica.on('prepare 1 of 0', decide(1));
     receive(bench, 1);
     await bench.settle();
-    const stopped = bench.host.stop();
+    const stopped = bench.stop();
     await bench.settle();
     bench.decisions.flushes.let(new Error('EIO'));
     await stopped;
@@ -271,7 +274,7 @@ describe('stop', () => {
 
   it('ends a host that never started, which then cannot start', async () => {
     const bench = new Bench();
-    await bench.host.stop();
+    await bench.stop();
     expect(bench.host.state).toBe('stopped');
     expect(() => bench.host.start()).toThrow('stopped');
   });

@@ -29,15 +29,6 @@ export class StoragePortError extends Error {
   }
 }
 
-/** Runs something of a storage port. Throws a StoragePortError. */
-export function onStorage<T>(work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    throw new StoragePortError(error);
-  }
-}
-
 /** Sorts an error that stops the host. */
 export function haltReasonOf(error: unknown): HaltReason {
   if (error instanceof StoragePortError) return { code: 'storage', message: error.message, cause: error.cause };

@@ -1,18 +1,22 @@
-export { type Patience } from './timers';
 export { DEFAULT_HOST_CONFIG, type GroupCommitMode, type HostConfig } from './config';
 export { HostStoppedError, type HaltCode, type HaltReason } from './halt';
+export type { Answer } from './inbox';
 export type {
   ClockPort,
   DecisionsPort,
+  Done,
+  EpochRuntime,
+  EpochRuntimeView,
+  EpochStart,
   HostObserver,
+  HostOptions,
   Lane,
   NetworkPort,
-  OpenPort,
-  SealPort,
+  Patience,
+  Sized,
   SlotVoteKind,
-  SuppliedDecision,
+  StoredDecision,
   VoteLogPort,
 } from './ports';
-export type { HostState, ReplicaHostOptions } from './options';
-export { ReplicaHost } from './replica-host';
-export { elapsedMs, systemClock } from './system-clock';
+export { recoverMember } from './recovery';
+export { ReplicaHost, type HostState } from './replica-host';

@@ -153,7 +153,7 @@ describe('the order of effects', () => {
     const envelope = envelopeOf(9);
     bench.replica.on('submit 9', voteFor('prepare', 2), { kind: 'admitted', envelope });
     let answer: unknown = 'none yet';
-    void bench.host.submit(envelope).then((given) => (answer = given));
+    void bench.submit(envelope).then((given) => (answer = given));
     await bench.settle();
     expect(answer).toBe('none yet');
     bench.log.syncs.let();
@@ -165,7 +165,7 @@ describe('the order of effects', () => {
     const bench = new Bench().started();
     const rejection = { rejected: true, code: 'nonce_used', reason: 'used' } as const;
     bench.replica.on('submit 9', { kind: 'refused', id: envelopeOf(9).id, rejection });
-    const answer = bench.host.submit(envelopeOf(9));
+    const answer = bench.submit(envelopeOf(9));
     await bench.settle();
     expect(await answer).toBe(rejection);
   });
@@ -177,9 +177,10 @@ describe('the order of effects', () => {
     bench.replica.on('drained', propose(6, batch));
     const payloads: number[] = [];
     const append = bench.log.append.bind(bench.log);
-    bench.log.append = (record) => {
-      payloads.push(record.payload.length);
-      append(record);
+    bench.log.append = (entry) => {
+      const bytes = append(entry);
+      payloads.push(bytes);
+      return bytes;
     };
     bench.host.receive(prepareFrom(0, 1));
     await bench.settle();

@@ -1,80 +1,83 @@
-import type { Address, BindingKind, DurableRecord, Effect, Replica } from '@concordat/consensus';
+import type { Address, BindingKind, DurableRecord, Effect, Recovered } from '@concordat/consensus';
 import {
-  encodeMessage,
   invariant,
   type DraftOf,
+  type EpochChange,
   type MemberIndex,
-  type NodeId,
   type MessageKind,
+  type Millis,
   type Signed,
   type Verified,
 } from '@concordat/protocol';
-import { encodeDurableRecord, encodeOwnVote, type LogRecord } from '@concordat/records';
+import type { LogEntry } from '@concordat/records';
 import type { Arrivals } from './arrivals';
 import type { GroupCommit } from './group-commit';
 import type { HaltReason } from './halt';
 import type { Answer } from './inbox';
-import type { Outbox } from './outbox';
-import type { ClockPort, HostObserver, NetworkPort, SealPort, SlotVoteKind, SuppliedDecision } from './ports';
+import type { EpochRuntime, HostObserver, NetworkPort, SlotVoteKind, StoredDecision } from './ports';
 import type { Supplier } from './supplier';
-import { elapsedMs } from './system-clock';
 import type { Timers } from './timers';
-import type { VoteBook } from './vote-book';
+import { VoteBook } from './vote-book';
 
-/** What a performer works with. */
+/** What the performers of all epochs work with. */
 export interface PerformerOptions {
-  readonly replica: Pick<Replica, 'base'>;
-  readonly seal: SealPort;
   readonly network: NetworkPort;
-  readonly clock: Pick<ClockPort, 'monotonicMs'>;
   readonly observer: HostObserver;
-  readonly book: VoteBook;
   readonly commits: GroupCommit;
-  readonly outbox: Outbox;
   readonly timers: Timers;
   readonly supplier: Supplier;
   readonly arrivals: Arrivals;
+  readonly bookSlotsMax: number;
+  readonly nowMs: () => Millis;
   /** A vote is durable and has left: it counts for this member too. */
   readonly onOwnVote: (message: Verified) => void;
-  /** The node's name behind an address; undefined when there is none. */
-  readonly nodeOf: (to: Address) => NodeId | undefined;
-  /** The replica's epoch is over: it takes no further event. */
-  readonly onEpochEnded: () => void;
+  /** The replica's epoch is over: it takes no further event. Not durable yet. */
+  readonly onEpochEnded: (change: EpochChange) => void;
   /** The replica itself found that it must not go on. */
   readonly onHalt: (reason: HaltReason) => void;
 }
 
 /**
- * Hop 5: turns effects into disk and network, strictly in their order (architecture).
+ * Turns the effects of one epoch's replica into disk, network and timers, strictly in their order. It is the only place that does, in
+ * production and in every simulation.
  *
- * Records go to the log at once. Whatever leaves the process or answers a client goes to the outbox, behind all records
- * that were appended before it. Only timers act at once: they show nothing to anybody.
+ * Records go to the log at once. Whatever leaves the process or answers a client waits behind all records that were appended
+ * before it. Only timers act at once: they show nothing to anybody.
  */
 export class Performer {
   /** Sealed, and not yet back at the replica, which therefore cannot put them into the base of a new log file. */
   private readonly underWay = new Set<Signed>();
+  private readonly book: VoteBook;
 
-  constructor(private readonly options: PerformerOptions) {}
+  /** Throws an InvariantError when the recovered votes contradict each other. */
+  constructor(
+    private readonly options: PerformerOptions,
+    private readonly runtime: Pick<EpochRuntime, 'committee' | 'replica' | 'seal'>,
+    { votes, newViews, stable }: Recovered,
+  ) {
+    this.book = new VoteBook(options.bookSlotsMax);
+    for (const vote of votes) this.book.recall(vote);
+    for (const { view } of newViews) this.book.promise(view);
+    if (stable !== undefined) this.book.forgetThrough(stable.sequence);
+  }
 
   /** Performs the effects of one step. `answer` belongs to the envelope that was submitted in it. */
   perform(effects: readonly Effect[], answer?: Answer): void {
     const { timers, observer, commits, supplier } = this.options;
-    const batchesLogged = new Set<string>();
     let unanswered = answer;
     for (const effect of effects) {
       switch (effect.kind) {
         case 'persist':
           this.persist(effect.record);
-          if (effect.record.kind === 'batch') batchesLogged.add(slotKey(effect.record.sequence, effect.record.batch));
           break;
         case 'vote':
-          this.vote(effect.draft, batchesLogged, effect.to);
+          this.vote(effect.draft, effect.to, isBatchLogged(effect, effects));
           break;
         case 'broadcast':
-          this.leave(() => this.broadcast(this.options.seal(effect.draft)));
+          this.leave(() => this.broadcast(this.runtime.seal(effect.draft)));
           break;
         case 'send':
-          this.leave(() => this.send(effect.to, this.options.seal(effect.draft)));
+          this.leave(() => this.send(effect.to, this.runtime.seal(effect.draft)));
           break;
         case 'forward':
           this.leave(() => this.send(effect.to, effect.message));
@@ -90,18 +93,15 @@ export class Performer {
           break;
         case 'commit': {
           const { block } = effect;
-          const durationsMs = this.options.arrivals.takeDurations(block.batch, elapsedMs(this.options.clock));
-          commits.appendDecision(block, durationsMs);
+          const durationsMs = this.options.arrivals.takeDurations(block.batch, this.options.nowMs());
+          commits.store((decisions) => decisions.append(block, durationsMs));
           this.leave(() => observer.committed?.(block, durationsMs));
           break;
         }
         case 'admitted':
         case 'refused': {
-          invariant(
-            unanswered !== undefined,
-            `${effect.kind} answers the envelope that was submitted in the same step`,
-          );
           const settle = unanswered;
+          invariant(settle !== undefined, 'an answer is for the envelope that was submitted in the same step');
           unanswered = undefined;
           this.leave(() => settle(effect.kind === 'refused' ? effect.rejection : undefined));
           break;
@@ -126,12 +126,11 @@ export class Performer {
           });
           break;
         case 'installed':
-          commits.appendGap(effect.from, effect.sequence);
+          commits.store((decisions) => decisions.appendGap(effect.from, effect.sequence));
           this.leave(() => observer.installed?.(effect));
           break;
         case 'epochEnded':
-          this.options.onEpochEnded();
-          this.leave(() => observer.epochEnded?.(effect.change));
+          this.options.onEpochEnded(effect.change);
           break;
         case 'halt':
           this.options.onHalt({ code: 'replica', message: effect.reason });
@@ -147,78 +146,70 @@ export class Performer {
   }
 
   /** What must open a new log file, so that older ones may go. */
-  base(): LogRecord[] {
-    const { records, votes } = this.options.replica.base();
-    return [...records.map(encodeDurableRecord), ...[...votes, ...this.underWay].map(encodeOwnVote)];
+  base(): LogEntry[] {
+    const { records, votes } = this.runtime.replica.base();
+    return [...records, ...[...votes, ...this.underWay].map((message): LogEntry => ({ kind: 'vote', message }))];
   }
 
   /** Seals and sends one decided sequence; returns its bytes. */
-  supply(to: Address, { sequence, batch, certificate }: SuppliedDecision): number {
+  supply(to: Address, { sequence, batch, certificate }: StoredDecision): number {
     const { view } = certificate;
-    return this.send(to, this.options.seal({ kind: 'decided', view, sequence, batch, certificate }));
+    return this.send(to, this.runtime.seal({ kind: 'decided', view, sequence, batch, certificate }));
   }
 
   private persist(record: DurableRecord): void {
-    const { book, commits } = this.options;
-    if (record.kind === 'newView') book.promise(record.message.view);
-    if (record.kind === 'stable') book.forgetThrough(record.certificate.sequence);
-    commits.append(encodeDurableRecord(record), record.kind === 'state');
+    if (record.kind === 'newView') this.book.promise(record.message.view);
+    if (record.kind === 'stable') this.book.forgetThrough(record.certificate.sequence);
+    this.options.commits.append(record);
   }
 
-  private vote(draft: DraftOf<BindingKind>, batchesLogged: ReadonlySet<string>, to: MemberIndex | undefined): void {
-    const { book, commits, seal, observer, onOwnVote } = this.options;
-    book.check(draft);
-    const message = seal(draft);
-    book.record(message);
-    // The batch is in the log already, by the record just before: it need not stand there twice.
-    const bare =
-      message.kind === 'prePrepare' &&
-      message.batch !== undefined &&
-      batchesLogged.has(slotKey(message.sequence, message.batch));
-    const record = encodeOwnVote(bare ? { ...message, batch: undefined } : message);
-    const bytes = bare ? encodeMessage(message) : record.payload;
+  private vote(draft: DraftOf<BindingKind>, to: MemberIndex | undefined, isBare: boolean): void {
+    const { commits, observer, onOwnVote } = this.options;
+    this.book.check(draft);
+    const message = this.runtime.seal(draft);
+    this.book.record(message);
     // A reservation before it stands for a proposal: it waits for that, and not for itself.
     const reserved = commits.position;
-    commits.append(record, message.kind === 'checkpoint');
+    const logged = isBare && message.kind === 'prePrepare' ? { ...message, batch: undefined } : message;
+    commits.append({ kind: 'vote', message: logged });
     this.underWay.add(message);
-    this.options.outbox.push(message.kind === 'proposal' ? reserved : commits.position, () => {
-      if (to === undefined) this.publish(message.kind, bytes);
-      else if (to !== message.sender) this.sendBytes(to, message.kind, bytes);
+    const leave = (): void => {
+      if (to === undefined) this.broadcast(message);
+      else if (to !== message.sender) this.send(to, message);
       if (isSlotVote(message.kind)) observer.voted?.(message.kind, message.sequence);
-      onOwnVote(ownVerified(message));
-    });
+      // What this member sealed itself needs no check: it is what its own replica asked for.
+      onOwnVote(message as Verified);
+    };
+    commits.whenDurable(leave, message.kind === 'proposal' ? reserved : commits.position);
   }
 
   private leave(act: () => void): void {
-    this.options.outbox.push(this.options.commits.position, act);
+    this.options.commits.whenDurable(act);
   }
 
   private broadcast(message: Signed): void {
-    this.publish(message.kind, encodeMessage(message));
-  }
-
-  private publish(kind: MessageKind, bytes: Uint8Array): void {
-    this.options.network.broadcast(kind, bytes);
-    this.options.observer.sent?.(kind, bytes.length);
+    const bytes = this.options.network.broadcast(message);
+    this.options.observer.sent?.(message.kind, bytes);
   }
 
   private send(to: Address, message: Signed): number {
-    return this.sendBytes(to, message.kind, encodeMessage(message));
-  }
-
-  private sendBytes(to: Address, kind: MessageKind, bytes: Uint8Array): number {
-    const node = this.options.nodeOf(to);
+    const node = typeof to === 'string' ? to : this.runtime.committee.member(to)?.nodeId;
     if (node === undefined) return 0;
-    this.options.network.send(node, kind, bytes);
-    this.options.observer.sent?.(kind, bytes.length);
-    return bytes.length;
+    const bytes = this.options.network.send(node, message);
+    this.options.observer.sent?.(message.kind, bytes);
+    return bytes;
   }
 }
 
 const isSlotVote = (kind: MessageKind): kind is SlotVoteKind =>
   kind === 'prePrepare' || kind === 'prepare' || kind === 'commit' || kind === 'vote';
 
-const slotKey = (sequence: number, batch: { readonly digest: string }): string => `${String(sequence)} ${batch.digest}`;
-
-/** What this member sealed itself needs no check: it is what the replica, which this process trusts, asked for. */
-const ownVerified = (message: Signed): Verified => message as Verified;
+/** True for a PRE-PREPARE whose batch an earlier effect of the step has put into the log: it need not stand there twice. */
+function isBatchLogged(vote: Extract<Effect, { kind: 'vote' }>, effects: readonly Effect[]): boolean {
+  const { draft } = vote;
+  if (draft.kind !== 'prePrepare') return false;
+  return effects.slice(0, effects.indexOf(vote)).some((effect) => {
+    const record = effect.kind === 'persist' ? effect.record : undefined;
+    return record?.kind === 'batch' && record.sequence === draft.sequence && record.batch.digest === draft.digest;
+  });
+}

@@ -1,10 +1,17 @@
-import type { CommittedBlock, Effect, LeavingReason } from '@concordat/consensus';
+import type {
+  CommittedBlock,
+  Effect,
+  LeavingReason,
+  Replica,
+  ReplicaEvent,
+  ReplicaOptions,
+  TimerId,
+} from '@concordat/consensus';
 import type { Evidence } from '@concordat/evidence';
 import type {
-  Batch,
-  CommitCertificate,
-  DraftOf,
-  EpochChange,
+  Committee,
+  Draft,
+  Envelope,
   MemberIndex,
   MessageKind,
   Millis,
@@ -12,11 +19,19 @@ import type {
   Rejection,
   Sequence,
   Signed,
+  Statement,
   Verified,
   View,
 } from '@concordat/protocol';
-import type { LogRecord } from '@concordat/records';
+import type { LogEntry } from '@concordat/records';
+import type { HostConfig } from './config';
 import type { HaltReason } from './halt';
+
+/**
+ * How a port says that its work has ended: once, with the error where it failed, and perhaps before the call returns. No port
+ * returns a promise: the order of what a host does then follows from the order of its ports' callbacks alone.
+ */
+export type Done = (error?: Error) => void;
 
 /**
  * Where promises are made durable (Spec §6). Any failure of it stops the host.
@@ -25,57 +40,63 @@ import type { HaltReason } from './halt';
  * that the host can make decisions durable before the state that covers them.
  */
 export interface VoteLogPort {
-  append(record: LogRecord): void;
-  /** Resolves when everything appended before the call is durable. The host never has two under way. */
-  sync(): Promise<void>;
+  /** Returns the bytes that the entry takes. */
+  append(entry: LogEntry): number;
+  /** Makes everything durable that was appended before the call. Until it is done the host only appends. */
+  sync(done: Done): void;
   /** `sync`, blocking. */
   syncNow(): void;
   /** Time to begin a new file. */
   readonly isSegmentFull: boolean;
-  /** Makes durable what was appended, then begins a new file with `base`, durable too when it returns or resolves. */
-  rotate(base: readonly LogRecord[]): unknown;
+  /** Makes durable what was appended, then begins a new file with `base`, durable too when it returns. */
+  rotate(base: readonly LogEntry[]): void;
   /** Gives up old files of which no record belongs to a sequence above `sequence`. */
-  dropBelow(sequence: Sequence): unknown;
+  dropBelow(sequence: Sequence): void;
 }
 
-/** A decided sequence as it is supplied to others. */
-export interface SuppliedDecision {
-  readonly sequence: Sequence;
-  readonly batch: Batch | undefined;
-  readonly certificate: CommitCertificate;
-}
+/** A decided sequence as the store gives it back. */
+export type StoredDecision = Pick<CommittedBlock, 'sequence' | 'batch' | 'certificate'>;
 
 /** Where decisions are kept. Any failure of it stops the host. */
 export interface DecisionsPort {
-  /**
-   * Keeps the next decision. `durationsMs`: for each envelope the milliseconds from its arrival here to its decision, or
-   * DURATION_UNKNOWN. A promise says that the store lags behind: the host takes no further event until it resolves.
-   */
-  append(block: CommittedBlock, durationsMs: readonly number[]): undefined | Promise<void>;
+  /** From this sequence on all decisions are here. */
+  readonly oldestSequence: number;
+  /** Of the last decision, or the end of a gap behind it; 0 for none. */
+  readonly lastSequence: number;
+  /** The store is behind with what was appended: the host flushes, and takes no further event meanwhile. */
+  readonly isLagging: boolean;
+  /** Keeps the next decision. `durationsMs`: for each envelope the milliseconds from its arrival here to its decision, or DURATION_UNKNOWN. */
+  append(block: CommittedBlock, durationsMs: readonly number[]): void;
   /**
    * Notes that decisions from..through, which come next, are not here: the member took over the state after them. While
-   * nothing is appended behind it the next decision may be `from` all the same. Promises as `append`.
+   * nothing is appended behind it the next decision may be `from` all the same.
    */
-  appendGap(from: Sequence, through: Sequence): undefined | Promise<void>;
-  /** Resolves when everything appended before the call is durable. The host never has two under way. */
-  flush(): Promise<void>;
+  appendGap(from: Sequence, through: Sequence): void;
+  /** Gives up all that stands behind the gap in which `from` lies, so that `from` may be appended next. */
+  reopenGap(from: Sequence, done: Done): void;
+  /** Makes everything durable that was appended before the call. The host never has two under way. */
+  flush(done: Done): void;
   /**
    * Decisions from `from` on, ascending without gaps, at most through `through`, and no more than about `bytesMax` bytes
-   * of batches; at least one when `from` is kept. Empty when it is not.
+   * of batches; at least one when `from` is kept, and none when it is not.
    */
   read(
     from: Sequence,
     through: Sequence,
     bytesMax: number,
-  ): readonly SuppliedDecision[] | Promise<readonly SuppliedDecision[]>;
+    done: (found: readonly StoredDecision[] | Error) => void,
+  ): void;
 }
 
-/** Carries bytes to members, at most once. What cannot be sent is lost, as on any network: it never throws for that. */
+/**
+ * Carries messages to members, at most once, and says how many bytes each took. What cannot be sent is lost, as on any network:
+ * it never throws for that.
+ */
 export interface NetworkPort {
-  broadcast(kind: MessageKind, bytes: Uint8Array): void;
-  send(to: NodeId, kind: MessageKind, bytes: Uint8Array): void;
-  /** Resolves when what was sent before has left this process; rejects when it cannot be known. */
-  flush(): Promise<void>;
+  broadcast(message: Signed): number;
+  send(to: NodeId, message: Signed): number;
+  /** Done when what was sent before has left this process; with an error when that cannot be known. */
+  flush(done: Done): void;
 }
 
 /** Time, and the event loop. */
@@ -90,11 +111,35 @@ export interface ClockPort {
   nextTurn(callback: () => void): void;
 }
 
-/** Hop 2: checks bytes from outside. Never throws for what they hold. */
-export type OpenPort = (bytes: Uint8Array) => Verified | Rejection;
+/** How long a timer really runs that the replica starts with `delayMs`: as long at least, or leaders would be given up too early. */
+export type Patience = (timer: TimerId, delayMs: number) => number;
 
-/** Signs a draft in this member's name. */
-export type SealPort = (draft: DraftOf<MessageKind>) => Signed;
+/** A message as the network brings it, not yet opened: its bytes, or what stands for so many of them. */
+export interface Sized {
+  readonly length: number;
+}
+
+/** What an epoch's replica starts from: the disk's contents, or what the replica of the epoch before left. */
+export type EpochStart = Required<Pick<ReplicaOptions, 'epochs' | 'committee' | 'recovered' | 'waiting'>>;
+
+/** One epoch's replica, verifier and signer. */
+export interface EpochRuntime<Packet = Uint8Array> {
+  readonly committee: Committee;
+  /** OBSERVER while the epoch's table does not name this node with its key. */
+  readonly self: MemberIndex;
+  readonly replica: Replica;
+  /** What a packet claims to be; checks no signature. */
+  headerOf(packet: Packet): Statement | Rejection;
+  /** Checks a packet in full. */
+  open(packet: Packet): Verified | Rejection;
+  /** Signs a draft in this member's name. */
+  seal(draft: Draft): Signed;
+}
+
+/** Of an epoch's runtime, what those need that only read these things of its replica. */
+export interface EpochRuntimeView<Read extends keyof Replica> extends Pick<EpochRuntime, 'committee' | 'self'> {
+  readonly replica: Pick<Replica, Read>;
+}
 
 /** Which lane of the inbox: what members say to each other, or requests on their way into the pool. */
 export type Lane = 'consensus' | 'client';
@@ -104,6 +149,8 @@ export type SlotVoteKind = 'prePrepare' | 'prepare' | 'commit' | 'vote';
 
 /** Who watches the host. All are called in order and must not throw: an error in one stops the host. */
 export interface HostObserver {
+  /** The replica took an event; the host performs these effects next. */
+  stepped?(event: ReplicaEvent, effects: readonly Effect[]): void;
   /** A sequence was decided and executed; as `DecisionsPort.append`. */
   committed?(block: CommittedBlock, durationsMs: readonly number[]): void;
   viewEntered?(view: View, leader: MemberIndex): void;
@@ -113,13 +160,13 @@ export interface HostObserver {
   rejected?(rejection: Rejection, sender: MemberIndex | undefined): void;
   /** A message found its sender's share of a lane full, and was dropped. */
   overflowed?(lane: Lane, sender: MemberIndex): void;
-  /** The replica's epoch is over, and durably so: another host begins the next one, when this one has stopped. */
-  epochEnded?(change: EpochChange): void;
+  /** The next epoch's runtime has taken over, and starts now. `dropped`: envelopes that waited, and that its pool did not take. */
+  epochBegan?(dropped: readonly Envelope[]): void;
   /** The member took over a state: decisions from..sequence never come. As the replica's effect. */
   installed?(gap: Omit<Extract<Effect, { kind: 'installed' }>, 'kind'>): void;
   /** The checkpoint at `sequence` is stable, and executed here. */
   stable?(sequence: Sequence): void;
-  /** A whole frame arrived. */
+  /** A message arrived whose header is sound. */
   received?(kind: MessageKind, bytes: number): void;
   /** A vote of this member for what stands at `sequence` is durable and has left. */
   voted?(kind: SlotVoteKind, sequence: Sequence): void;
@@ -131,4 +178,23 @@ export interface HostObserver {
   rotated?(durationMs: number): void;
   /** The host stopped for ever. The process must end with an error: it may not vote again before it has replayed its log. */
   halted?(reason: HaltReason): void;
+}
+
+/** What a host joins together. */
+export interface HostOptions<Runtime> {
+  /** What the disk held: see `recoverMember`. */
+  readonly start: EpochStart;
+  /** Builds the runtime of each epoch, the first one too. An error for a later one halts the host. */
+  readonly runtimeOf: (start: EpochStart) => Runtime;
+  readonly log: VoteLogPort;
+  readonly decisions: DecisionsPort;
+  readonly network: NetworkPort;
+  readonly clock: ClockPort;
+  /** What deadlines of envelopes that are handed in here are compared with. Default: the clock. */
+  readonly deadlineClock?: () => Millis;
+  /** Default: timers run as long as the replica says. */
+  readonly patience?: Patience;
+  readonly observer?: HostObserver;
+  /** What is not said stands in DEFAULT_HOST_CONFIG. */
+  readonly config?: Partial<HostConfig>;
 }

@@ -1,9 +1,11 @@
-import type { Moment, ReplicaEvent } from '@concordat/consensus';
+import { handoverOf, lateRefusal, type ReplicaEvent } from '@concordat/consensus';
 import {
+  invariant,
   InvariantError,
   isRejection,
   reject,
   type Authentic,
+  type EpochChange,
   type MemberIndex,
   type Millis,
   type Rejection,
@@ -11,235 +13,239 @@ import {
   type Verified,
   type View,
 } from '@concordat/protocol';
-import { Answers } from './answers';
 import { Arrivals } from './arrivals';
 import { DEFAULT_HOST_CONFIG, type HostConfig } from './config';
 import { GroupCommit } from './group-commit';
 import { haltReasonOf, HostStoppedError, type HaltReason } from './halt';
-import { Inbox, type Answer, type Arrival } from './inbox';
-import type { HostState, ReplicaHostOptions } from './options';
-import { Outbox } from './outbox';
-import { Performer } from './performer';
-import type { HostObserver } from './ports';
-import { Reception } from './reception';
+import { Inbox, type Answer, type Arrival, type Submission } from './inbox';
+import { Performer, type PerformerOptions } from './performer';
+import type { EpochRuntime, EpochStart, HostObserver, HostOptions, Sized } from './ports';
 import { Supplier } from './supplier';
-import { elapsedMs } from './system-clock';
 import { Timers } from './timers';
-import { VoteBook } from './vote-book';
 
-/** An event without its moment, one by one: `Omit` alone would leave of them all what they share. */
-type Timeless<Event> = Event extends unknown ? Omit<Event, keyof Moment> : never;
-type Happening = Timeless<ReplicaEvent>;
+/** `new` until started; `ended` between two epochs; `stopped` and `halted` are final. */
+export type HostState = 'new' | 'running' | 'ended' | 'stopping' | 'stopped' | 'halted';
 
 /** What a node tells its replica. */
-type Notice =
-  | { readonly kind: 'retained'; readonly oldest: Sequence }
-  | { readonly kind: 'giveUp'; readonly view: View }
-  | { readonly kind: 'reconcile' };
+type Notice = { readonly kind: 'giveUp'; readonly view: View } | { readonly kind: 'reconcile' };
+
+/** What a host has anew in each epoch. */
+interface Hosted<Packet extends Sized, Runtime> {
+  readonly runtime: Runtime;
+  readonly inbox: Inbox<Packet>;
+  readonly performer: Performer;
+  /** For the next turn: the last of each kind. */
+  readonly notices: Map<Notice['kind'], Notice>;
+  /** The oldest decision in the store, as the replica knows it. */
+  oldest: number;
+  /** What leads into the next epoch, once all before it is durable. */
+  next: EpochChange | undefined;
+}
 
 /**
- * The narrow place between the replica, which does nothing but think, and the world: hops 3 and 5 of the architecture.
+ * Feeds events to a member's replica and performs its effects, durable before sent, through all epochs of one process.
  *
- * Whatever arrives waits in bounded lanes. A turn of the event loop steps through some of it, one event at a time, ends
- * with `drained`, and makes what was promised durable in one group; only then does anything leave. An error where none may
- * be stops the host for ever: no further step, and nothing more leaves.
+ * Whatever arrives waits in bounded lanes. A turn steps through some of it, one event at a time, ends with `drained`, and makes what
+ * was promised durable in one group; only then does anything leave. An error where none may be stops the host for ever: no
+ * further step, and nothing more leaves. It has no clock, task or chance but those of its ports, so a simulation runs it as it is.
  */
-export class ReplicaHost {
+export class ReplicaHost<
+  Packet extends Sized = Uint8Array,
+  Runtime extends EpochRuntime<Packet> = EpochRuntime<Packet>,
+> {
   private readonly config: HostConfig;
   private readonly observer: HostObserver;
-  private readonly inbox: Inbox;
-  private readonly reception: Reception;
-  private readonly outbox = new Outbox();
-  private readonly timers: Timers;
-  private readonly arrivals: Arrivals;
-  private readonly answers = new Answers();
-  private readonly commits: GroupCommit;
-  private readonly supplier: Supplier;
-  private readonly performer: Performer;
+  private readonly shared: PerformerOptions;
+  /** Of clients that wait. Bounded by the inbox and the outbox, where their envelopes wait. */
+  private readonly answers = new Set<Answer>();
+  private readonly stoppers: (() => void)[] = [];
+  private hosted: Hosted<Packet, Runtime>;
   private phase: HostState = 'new';
-  private stopping: Promise<void> | undefined;
   private turnAwaited = false;
-  /** What its own node tells the replica in the next turn: the last of each kind. */
-  private readonly notices = new Map<Notice['kind'], Notice>();
 
-  /** Throws an InvariantError when the recovered votes contradict each other. */
-  constructor(private readonly options: ReplicaHostOptions) {
-    const {
-      replica,
-      committee,
-      self,
-      epochs,
-      log,
-      decisions,
-      network,
-      clock,
-      seal,
-      observer = {},
-      recovered,
-    } = options;
+  /** Throws an InvariantError when the recovered votes contradict each other, and whatever `runtimeOf` throws. */
+  constructor(private readonly options: HostOptions<Runtime>) {
+    const { log, decisions, network, clock, observer = {} } = options;
     const config = { ...DEFAULT_HOST_CONFIG, ...options.config };
+    const enter = (work: () => void): void => this.enter(work);
+    const base = (): ReturnType<Performer['base']> => this.hosted.performer.base();
+    const send: Performer['supply'] = (to, decision) => this.hosted.performer.supply(to, decision);
     this.config = config;
     this.observer = observer;
-    this.inbox = new Inbox(self, config);
-    this.reception = new Reception({ committee, epochs, self, clock, observer, inbox: this.inbox });
-    this.timers = new Timers(clock, () => this.awaitTurn(), options.patience);
-    this.arrivals = new Arrivals(config.arrivalsMax);
-    const book = new VoteBook(config.bookSlotsMax);
-    for (const vote of recovered?.votes ?? []) book.recall(vote);
-    for (const { view } of recovered?.newViews ?? []) book.promise(view);
-    if (recovered?.stable !== undefined) book.forgetThrough(recovered.stable.sequence);
-    this.commits = new GroupCommit({
-      log,
-      decisions,
-      clock,
-      mode: config.groupCommit,
-      base: () => this.performer.base(),
-      onDurable: () => this.onDurable(),
-      onSynced: (durationMs, records) => observer.synced?.(durationMs, records),
-      onRotated: (durationMs) => observer.rotated?.(durationMs),
-      onFailure: (error) => this.halt(haltReasonOf(error)),
-    });
-    this.supplier = new Supplier({
-      decisions,
+    this.shared = {
       network,
-      bytesPerMemberMax: config.supplyPerMemberBytesMax,
-      bytesMax: config.supplyBytesMax,
-      send: (to, decision) => this.performer.supply(to, decision),
-      onFailure: (error) => this.halt(haltReasonOf(error)),
-    });
-    this.performer = new Performer({
-      replica,
-      seal,
-      network,
-      clock,
       observer,
-      book,
-      commits: this.commits,
-      outbox: this.outbox,
-      timers: this.timers,
-      supplier: this.supplier,
-      arrivals: this.arrivals,
-      nodeOf: (to) => (typeof to === 'string' ? to : committee.member(to)?.nodeId),
-      onEpochEnded: () => {
-        this.phase = 'ended';
-        this.timers.cancelAll();
-      },
-      onOwnVote: (message) => this.inbox.pushOwn(message),
+      commits: new GroupCommit({ log, decisions, clock, observer, mode: config.groupCommit, base, enter }),
+      timers: new Timers(clock, () => this.awaitTurn(), options.patience),
+      supplier: new Supplier({ decisions, network, config, send, enter }),
+      arrivals: new Arrivals(config.arrivalsMax),
+      bookSlotsMax: config.bookSlotsMax,
+      nowMs: () => this.nowMs(),
+      onOwnVote: (message) => this.hosted.inbox.pushOwn(message),
+      onEpochEnded: (change) => this.endEpoch(change),
       onHalt: (reason) => this.halt(reason),
-    });
+    };
+    this.hosted = this.host(options.start);
   }
 
   get state(): HostState {
     return this.phase;
   }
 
-  /** Messages and envelopes that wait for their step. */
-  get waiting(): number {
-    return this.inbox.size;
+  /** Of the epoch that the member is in. */
+  get runtime(): Runtime {
+    return this.hosted.runtime;
   }
 
-  /** Effects that wait for the disk. */
-  get departing(): number {
-    return this.outbox.size;
+  /** Messages and envelopes that wait for their step. */
+  get waiting(): number {
+    return this.hosted.inbox.size;
   }
 
   /** Begins: feeds `start`, and from then on whatever arrives. What came before waits already. Throws an Error the second time. */
   start(): void {
     if (this.phase !== 'new') throw new Error(`a host that is ${this.phase} cannot start`);
-    this.phase = 'running';
-    this.guarded(() => {
-      this.tellNotices();
-      this.step({ kind: 'start' });
-      this.step({ kind: 'drained' });
-      this.endTurn();
-    });
-    this.awaitTurn();
+    this.enter(() => this.startReplica());
   }
 
   /**
-   * Takes a message from the bus. `via`: the member on whose subject it came, where the broker vouches for that, or OBSERVER
+   * Takes a message from the network. `via`: the member on whose subject it came, where the broker vouches for that, or OBSERVER
    * for a stranger's; its share of the inbox is used then, else that of whom the message names as its sender. Never throws.
    */
-  receive(bytes: Uint8Array, via?: MemberIndex): void {
-    if (this.phase !== 'running' && this.phase !== 'new') return;
-    this.guarded(() => {
-      if (this.reception.take(bytes, via)) this.awaitTurn();
-    });
+  receive(packet: Packet, via?: MemberIndex): void {
+    if (this.phase === 'running' || this.phase === 'new')
+      this.enter(() => this.hosted.inbox.pushPacket(packet, via, this.nowMs()));
   }
 
-  /**
-   * Takes an envelope of this member's own gateway. Resolves with undefined when it is in the pool, or with the reason why
-   * not. Rejects with a HostStoppedError when the host has stopped before it could tell.
-   */
-  submit(envelope: Authentic): Promise<Rejection | undefined> {
-    if (this.phase !== 'running') return Promise.reject(new HostStoppedError(`the host is ${this.phase}`));
-    const { answer, answered } = this.answers.open();
-    if (this.inbox.pushSubmit(elapsedMs(this.options.clock), envelope, answer)) this.awaitTurn();
-    else answer(reject('pool_full', 'too many requests wait at this member'));
-    return answered;
-  }
-
-  /** The decision store dropped old decisions: it has all from `oldest` on. The replica hears of it in its next turn. */
-  retained(oldest: Sequence): void {
-    this.notify({ kind: 'retained', oldest });
+  /** Takes an envelope that is authentic in this epoch. One that the end of the epoch surprises goes into the next. */
+  submit(envelope: Authentic, onAnswer: Answer): void {
+    if (this.phase !== 'running' && this.phase !== 'ended') {
+      onAnswer(new HostStoppedError(`the host is ${this.phase}`));
+      return;
+    }
+    const answer: Answer = (outcome) => {
+      if (this.answers.delete(answer)) onAnswer(outcome);
+    };
+    this.answers.add(answer);
+    this.enter(() => this.enqueue({ kind: 'submit', at: this.nowMs(), envelope, answer }));
   }
 
   /** Has the replica give that view's leader up, if it is in that view and in touch with the others. */
   giveUp(view: View): void {
-    this.notify({ kind: 'giveUp', view });
+    this.enter(() => this.hosted.notices.set('giveUp', { kind: 'giveUp', view }));
   }
 
   /** Has the replica say where it stands, and ask for what it lacks. */
   reconcile(): void {
-    this.notify({ kind: 'reconcile' });
-  }
-
-  private notify(notice: Notice): void {
-    this.notices.set(notice.kind, notice);
-    this.awaitTurn();
+    this.enter(() => this.hosted.notices.set('reconcile', { kind: 'reconcile' }));
   }
 
   /**
-   * Ends in good order: takes nothing more, makes durable what was promised, and lets leave what may. Resolves when no
-   * port is in use any more. Never rejects: a failure on the way halts the host.
+   * Ends in good order: takes nothing more, makes durable what was promised, and lets leave what may. Calls back when no
+   * port is in use any more. A failure on the way halts the host.
    */
-  stop(): Promise<void> {
-    this.stopping ??= this.end();
-    return this.stopping;
+  stop(onStopped: () => void): void {
+    const { commits, timers, supplier } = this.shared;
+    this.stoppers.push(onStopped);
+    this.enter(() => {
+      if (this.phase === 'stopping' || this.phase === 'stopped') return;
+      this.phase = 'stopping';
+      timers.cancelAll();
+      supplier.stop();
+      commits.release();
+      commits.finish();
+    });
   }
 
-  private async end(): Promise<void> {
-    this.timers.cancelAll();
-    this.supplier.stop();
-    if (this.phase !== 'halted') {
-      this.phase = 'stopping';
-      this.guarded(() => this.endTurn());
-      await this.commits.finish();
-      this.inbox.clear();
-      this.answers.failAll(new HostStoppedError('the host was stopped'));
+  private host(start: EpochStart): Hosted<Packet, Runtime> {
+    const runtime = this.options.runtimeOf(start);
+    const inbox = new Inbox(runtime, start.epochs, this.config, this.observer);
+    const performer = new Performer(this.shared, runtime, start.recovered);
+    return { runtime, inbox, performer, notices: new Map(), oldest: 1, next: undefined };
+  }
+
+  private startReplica(): void {
+    this.phase = 'running';
+    this.tellNotices();
+    this.step({ kind: 'start', ...this.moment() });
+    this.step({ kind: 'drained', ...this.moment() });
+    this.endTurn();
+  }
+
+  /** The replica hears nothing more, and the next one begins only when all that led to the end is durable. */
+  private endEpoch(change: EpochChange): void {
+    this.phase = 'ended';
+    this.shared.timers.cancelAll();
+    this.shared.commits.whenDurable(() => (this.hosted.next = change));
+  }
+
+  /** Hands over to the epoch that a proven change leads to. Messages that wait stay behind: the protocol sends again. */
+  private beginEpoch({ table }: EpochChange): void {
+    const { epochs } = this.options.start;
+    const ended = this.hosted;
+    const committee = epochs.of(table.epoch);
+    invariant(committee !== undefined, 'an ended epoch leaves a proof of the next');
+    const { recovered, waiting } = handoverOf(ended.runtime.replica);
+    try {
+      this.hosted = this.host({ epochs, committee, recovered, waiting });
+    } catch (error) {
+      const { message } = haltReasonOf(error);
+      this.halt({ code: 'replica', message: `epoch ${table.epoch} did not begin: ${message}` });
+      return;
     }
-    await this.commits.idle();
-    await this.supplier.idle();
-    if (this.phase !== 'halted') this.phase = 'stopped';
+    // Their addresses are places in the table that ended.
+    this.shared.supplier.clear();
+    for (const submission of ended.inbox.clear()) {
+      const refused = lateRefusal(submission.envelope, ended.runtime.committee, committee);
+      if (refused === undefined) this.enqueue(submission);
+      else submission.answer(refused);
+    }
+    const envelopes = waiting.map(({ envelope }) => envelope);
+    this.observer.epochBegan?.(envelopes.filter(({ id }) => this.runtime.replica.waitingEnvelope(id) === undefined));
+    if (this.phase === 'ended') this.startReplica();
+  }
+
+  private enqueue(submission: Submission): void {
+    if (!this.hosted.inbox.pushSubmission(submission))
+      submission.answer(reject('pool_full', 'too many requests wait at this member'));
+  }
+
+  /** Every way into the host leads through here: an error halts it, and what is left to do gets its turn. */
+  private enter(work: () => unknown): void {
+    try {
+      if (this.phase !== 'halted') work();
+    } catch (error) {
+      this.halt(haltReasonOf(error));
+    }
+    if (this.stoppers.length > 0) this.stopIfIdle();
+    else this.awaitTurn();
   }
 
   private awaitTurn(): void {
-    if (this.turnAwaited || !this.mayStep) return;
+    if (this.turnAwaited || !this.hasWork) return;
     this.turnAwaited = true;
-    this.options.clock.nextTurn(() => {
-      this.turnAwaited = false;
-      this.guarded(() => this.turn());
-    });
+    this.options.clock.nextTurn(this.onTurn);
+  }
+
+  private readonly onTurn = (): void => {
+    this.turnAwaited = false;
+    this.enter(() => this.turn());
+  };
+
+  private get hasWork(): boolean {
+    const { inbox, notices, next } = this.hosted;
+    if (this.phase === 'ended') return next !== undefined && !this.shared.commits.standsStill;
+    return (inbox.size > 0 || this.shared.timers.hasDue || notices.size > 0) && this.mayStep;
   }
 
   /** False also while the disk has fallen too far behind: then the lanes fill, and drop what is beyond their bounds. */
   private get mayStep(): boolean {
-    const { outboxEffectsMax, unsyncedBytesMax } = this.config;
+    const { commits } = this.shared;
     return (
       this.phase === 'running' &&
-      !this.commits.standsStill &&
-      this.outbox.size < outboxEffectsMax &&
-      this.commits.unsyncedBytes < unsyncedBytesMax
+      !commits.standsStill &&
+      commits.departing < this.config.outboxEffectsMax &&
+      commits.unsyncedBytes < this.config.unsyncedBytesMax
     );
   }
 
@@ -249,71 +255,87 @@ export class ReplicaHost {
    */
   private turn(): void {
     const { clock } = this.options;
+    const { timers } = this.shared;
+    const { inbox, next } = this.hosted;
+    if (next !== undefined) {
+      if (this.hasWork) this.beginEpoch(next);
+      return;
+    }
     const deadlineMs = clock.monotonicMs() + this.config.turnMs;
     let stepped = false;
     if (this.mayStep) this.tellNotices();
-    for (let events = 0; this.mayStep && events < this.config.eventsPerTurnMax; events++) {
+    for (let events = 0; inbox.size > 0 && this.mayStep && events < this.config.eventsPerTurnMax; events++) {
       if (events > 0 && clock.monotonicMs() >= deadlineMs) break;
-      const arrival = this.inbox.take();
-      if (arrival === undefined) break;
-      stepped = this.stepArrival(arrival) || stepped;
+      const arrival = inbox.take();
+      if (arrival !== undefined) stepped = this.stepArrival(arrival) || stepped;
     }
-    while (this.mayStep && this.timers.hasDue) {
-      const timer = this.timers.takeDue();
-      if (timer !== undefined) this.step({ kind: 'timer', timer });
+    while (timers.hasDue && this.mayStep) {
+      const timer = timers.takeDue();
+      if (timer !== undefined) this.step({ kind: 'timer', timer, ...this.moment() });
       stepped = true;
     }
-    if (stepped && this.phase === 'running') this.step({ kind: 'drained' });
+    if (stepped) this.step({ kind: 'drained', ...this.moment() });
     this.endTurn();
-    if (this.inbox.size > 0 || this.timers.hasDue) this.awaitTurn();
   }
 
   private tellNotices(): void {
-    const notices = [...this.notices.values()];
-    this.notices.clear();
-    for (const notice of notices) this.step(notice);
+    const { hosted } = this;
+    const oldest = this.options.decisions.oldestSequence as Sequence;
+    if (oldest > hosted.oldest) this.step({ kind: 'retained', oldest, ...this.moment() });
+    hosted.oldest = oldest;
+    if (hosted.notices.size === 0) return;
+    const notices = [...hosted.notices.values()];
+    hosted.notices.clear();
+    for (const notice of notices) this.step({ ...notice, ...this.moment() });
   }
 
   private endTurn(): void {
-    this.outbox.release(this.commits.durable);
+    const { commits } = this.shared;
+    commits.release();
     // A proposal that just left is back in the next turn, and with it the vote for it: one sync for both.
-    const comesAgain = this.inbox.hasOwn && this.mayStep;
-    if (this.phase !== 'halted' && !comesAgain) this.commits.commit();
+    const comesAgain = this.hosted.inbox.hasOwn && this.mayStep;
+    if (!comesAgain) commits.commit();
   }
 
   /** False when it came to no step. */
-  private stepArrival(arrival: Arrival): boolean {
+  private stepArrival(arrival: Arrival<Packet>): boolean {
+    const { arrivals } = this.shared;
     switch (arrival.kind) {
       case 'own':
-        this.performer.onReturned(arrival.message);
-        this.step({ kind: 'message', message: arrival.message });
+        this.hosted.performer.onReturned(arrival.message);
+        this.step({ kind: 'message', message: arrival.message, ...this.moment() });
         return true;
-      case 'frame': {
-        const message = this.open(arrival.bytes);
+      case 'packet': {
+        const message = this.open(arrival.packet);
         if (isRejection(message)) {
           this.observer.rejected?.(message, arrival.from);
           return false;
         }
-        const unknown = this.options.replica.unknownVote(message);
+        const unknown = this.runtime.replica.unknownVote(message);
         if (unknown !== undefined) {
           this.halt({ code: 'unknown-vote', message: unknown });
           return false;
         }
-        this.arrivals.noteMessage(message, arrival.at);
-        this.step({ kind: 'message', message }, arrival.at);
+        arrivals.noteMessage(message, arrival.at);
+        this.step({ kind: 'message', message, ...this.moment(arrival.at) });
         return true;
       }
-      case 'submit':
-        this.arrivals.note(arrival.envelope.id, arrival.at);
-        this.step({ kind: 'submit', envelope: arrival.envelope }, arrival.at, arrival.answer);
+      case 'submit': {
+        const { envelope, at, answer } = arrival;
+        const { deadlineClock } = this.options;
+        // Only the deadlines of what is handed in go by the other clock: proposals are judged in the same step.
+        const deadlines = deadlineClock && { deadlineClock: this.moment(at, deadlineClock()).clock };
+        arrivals.note(envelope.id, at);
+        this.step({ kind: 'submit', envelope, ...deadlines, ...this.moment(at) }, answer);
         return true;
+      }
     }
   }
 
   /** Only now, not on arrival: what the replica no longer needs by now costs no signature check. */
-  private open(bytes: Uint8Array): Verified | Rejection {
+  private open(packet: Packet): Verified | Rejection {
     try {
-      return this.options.open(bytes);
+      return this.runtime.open(packet);
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       // A decoder that stumbles over hostile bytes must not let one message stop every member.
@@ -321,42 +343,43 @@ export class ReplicaHost {
     }
   }
 
-  /** `arrivedAt`: when that was before now. What people did to the clock meanwhile counts for that moment, too. */
-  private step(event: Happening, arrivedAt?: Millis, answer?: Answer): void {
+  private step(event: ReplicaEvent, answer?: Answer): void {
     if (this.phase !== 'running') return;
-    const { clock, deadlineClock, replica } = this.options;
-    const nowMs = elapsedMs(clock);
+    const effects = this.runtime.replica.step(event);
+    this.observer.stepped?.(event, effects);
+    this.hosted.performer.perform(effects, answer);
+  }
+
+  private nowMs(): Millis {
+    return Math.floor(this.options.clock.monotonicMs()) as Millis;
+  }
+
+  /** Now, or when something arrived. What people did to the clock meanwhile counts for that moment, too. */
+  private moment(arrivedAt?: Millis, shown = this.options.clock.now()): { at: Millis; clock: Millis } {
+    const nowMs = this.nowMs();
     const at = arrivedAt ?? nowMs;
-    const then = (shown: Millis): Millis => Math.max(0, shown - (nowMs - at)) as Millis;
-    // Only the deadlines of what is handed in go by the other one: proposals are judged in the same step.
-    const deadlines = event.kind === 'submit' && deadlineClock ? { deadlineClock: then(deadlineClock()) } : {};
-    this.performer.perform(replica.step({ ...event, ...deadlines, at, clock: then(clock.now()) }), answer);
+    return { at, clock: Math.max(0, shown - (nowMs - at)) as Millis };
   }
 
-  private onDurable(): void {
-    if (this.phase === 'halted') return;
-    this.guarded(() => this.outbox.release(this.commits.durable));
-    if (this.inbox.size > 0 || this.timers.hasDue) this.awaitTurn();
-  }
-
-  private guarded(work: () => void): void {
-    if (this.phase === 'halted') return;
-    try {
-      work();
-    } catch (error) {
-      this.halt(haltReasonOf(error));
-    }
+  private stopIfIdle(): void {
+    if (this.shared.commits.isBusy || this.shared.supplier.isReading) return;
+    if (this.phase === 'stopping') this.close('stopped', new HostStoppedError('the host was stopped'));
+    for (const onStopped of this.stoppers.splice(0)) onStopped();
   }
 
   private halt(reason: HaltReason): void {
     if (this.phase === 'halted') return;
-    this.phase = 'halted';
-    this.outbox.clear();
-    this.inbox.clear();
-    this.timers.cancelAll();
-    this.supplier.stop();
-    this.commits.abandon();
-    this.answers.failAll(new HostStoppedError(`the host halted: ${reason.message}`, { cause: reason }));
+    this.close('halted', new HostStoppedError(`the host halted: ${reason.message}`, { cause: reason }));
     this.observer.halted?.(reason);
+  }
+
+  private close(phase: 'stopped' | 'halted', error: HostStoppedError): void {
+    const { commits, timers, supplier } = this.shared;
+    this.phase = phase;
+    commits.abandon();
+    timers.cancelAll();
+    supplier.stop();
+    this.hosted.inbox.clear();
+    for (const answer of this.answers) answer(error);
   }
 }

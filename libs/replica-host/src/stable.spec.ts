@@ -120,14 +120,15 @@ describe('a state that was taken over', () => {
 describe('decisions that were dropped', () => {
   it('are told to the replica before it says where it stands, and again when more go', async () => {
     const bench = new Bench();
-    bench.host.retained(sequence(5));
+    bench.decisions.oldestSequence = 5;
     bench.host.start();
     expect(bench.take().slice(0, 2)).toEqual(['step retained 5', 'step start']);
     await bench.settle();
     bench.take();
-    bench.host.retained(sequence(9));
+    bench.decisions.oldestSequence = 9;
+    bench.host.receive(prepareFrom(0, 1));
     await bench.settle();
-    expect(bench.take()).toEqual(['step retained 9']);
+    expect(bench.take()).toEqual(['step retained 9', 'step prepare 1 of 0', 'step drained']);
   });
 });
 
@@ -228,15 +229,16 @@ describe('a stable checkpoint', () => {
 describe('a store of decisions that lags', () => {
   it('is waited for', async () => {
     const bench = new Bench().started();
-    let caughtUp = (): void => undefined;
-    bench.decisions.lag = new Promise((resolve) => (caughtUp = resolve));
+    bench.decisions.flushes.held = true;
+    bench.decisions.append = () => (bench.decisions.isLagging = true);
     bench.replica.on('prepare 5 of 0', decide(1));
     bench.host.receive(prepareFrom(0, 5));
     bench.host.receive(prepareFrom(0, 6));
     await bench.settle();
-    expect(bench.take()).toEqual(['step prepare 5 of 0', 'decide 1', 'step drained', 'committed 1']);
-    caughtUp();
+    expect(bench.take()).toEqual(['step prepare 5 of 0', 'step drained', 'committed 1', 'flush begins']);
+    bench.decisions.isLagging = false;
+    bench.decisions.flushes.let();
     await bench.settle();
-    expect(bench.take()).toEqual(['step prepare 6 of 0', 'step drained']);
+    expect(bench.take()).toEqual(['flush ends', 'step prepare 6 of 0', 'step drained']);
   });
 });

@@ -1,20 +1,22 @@
 import type { Address } from '@concordat/consensus';
 import type { Sequence } from '@concordat/protocol';
+import type { HostConfig } from './config';
 import { StoragePortError } from './halt';
-import type { DecisionsPort, NetworkPort, SuppliedDecision } from './ports';
+import type { DecisionsPort, NetworkPort, StoredDecision } from './ports';
 
 /** What a supplier needs. */
 export interface SupplierOptions {
   readonly decisions: Pick<DecisionsPort, 'read'>;
   readonly network: Pick<NetworkPort, 'flush'>;
-  readonly bytesPerMemberMax: number;
-  readonly bytesMax: number;
+  readonly config: Pick<HostConfig, 'supplyPerMemberBytesMax' | 'supplyBytesMax'>;
   /** Seals and sends one decision; returns its bytes. */
-  readonly send: (to: Address, decision: SuppliedDecision) => number;
-  readonly onFailure: (error: unknown) => void;
+  readonly send: (to: Address, decision: StoredDecision) => number;
+  /** As for GroupCommit. */
+  readonly enter: (work: () => void) => void;
 }
 
 interface Job {
+  readonly account: Account;
   readonly to: Address;
   next: Sequence;
   through: Sequence;
@@ -28,70 +30,79 @@ type Account = Address | typeof OBSERVERS;
  * Sends decided sequences to members that lag (Spec §10), beside everything else: reading does not block, and after each
  * round it waits until the round has left the process, so that no more than the bounds is ever under way.
  *
- * One job per member, and one for all observers together: another one is not taken while it is served. Whoever asks again
+ * One job per member, and one for all observers together: another one is not taken while it is served. A member that asks again
  * while it is served is served on: what got lost it will ask for once more.
  */
 export class Supplier {
   private readonly jobs = new Map<Account, Job>();
-  private running = false;
-  private reading: Promise<unknown> | undefined;
-  private stopped = false;
+  private isServing = false;
+  private awaitsRead = false;
+  private isStopped = false;
 
   constructor(private readonly options: SupplierOptions) {}
 
+  /** The store is being read. */
+  get isReading(): boolean {
+    return this.awaitsRead;
+  }
+
   request(to: Address, from: Sequence, through: Sequence, isObserver = false): void {
-    if (this.stopped) return;
+    if (this.isStopped) return;
     const account = isObserver ? OBSERVERS : to;
     const job = this.jobs.get(account);
     if (job !== undefined && job.to !== to) return;
-    if (job === undefined) this.jobs.set(account, { to, next: from, through });
+    if (job === undefined) this.jobs.set(account, { account, to, next: from, through });
     else {
       job.next = Math.max(job.next, from) as Sequence;
       job.through = Math.max(job.through, through) as Sequence;
     }
-    if (this.running) return;
-    this.running = true;
-    this.run().catch((error: unknown) => this.options.onFailure(error));
+    if (!this.isServing) this.beginRound();
   }
 
-  /** Resolves when nothing is being read. Never rejects. */
-  async idle(): Promise<void> {
-    await this.reading;
+  /** Drops all jobs. A member that still lacks something says so in its next STATUS. */
+  clear(): void {
+    this.jobs.clear();
   }
 
   /** Sends nothing more. */
   stop(): void {
-    this.stopped = true;
-    this.jobs.clear();
+    this.isStopped = true;
+    this.clear();
   }
 
-  private async run(): Promise<void> {
-    while (this.jobs.size > 0) {
-      await this.serveRound();
-      try {
-        await this.options.network.flush();
-      } catch {
-        // Nobody is reached now. Whoever still lacks something says so in its next STATUS.
-        this.jobs.clear();
-      }
+  private beginRound(): void {
+    this.isServing = this.jobs.size > 0;
+    if (this.isServing) this.serve([...this.jobs.values()], this.options.config.supplyBytesMax);
+  }
+
+  /** A part for each job in turn, as far as the bound for all of them reaches. */
+  private serve([job, ...later]: readonly Job[], bytesLeft: number): void {
+    const { decisions, network, config, enter } = this.options;
+    if (this.isStopped) return;
+    if (job === undefined || bytesLeft <= 0) {
+      network.flush((error) =>
+        enter(() => {
+          if (error !== undefined) this.clear();
+          this.beginRound();
+        }),
+      );
+      return;
     }
-    this.running = false;
+    const bytesMax = Math.min(bytesLeft, config.supplyPerMemberBytesMax);
+    this.awaitsRead = true;
+    decisions.read(job.next, job.through, bytesMax, (found) => {
+      this.awaitsRead = false;
+      enter(() => {
+        if (found instanceof Error) throw new StoragePortError(found);
+        this.serve(later, bytesLeft - this.sendPart(job, found, bytesMax));
+      });
+    });
   }
 
-  /** A part for each member in turn, as far as the bound for all of them reaches. */
-  private async serveRound(): Promise<void> {
-    let left = this.options.bytesMax;
-    for (const [account, job] of [...this.jobs]) {
-      if (left <= 0) return;
-      left -= await this.servePart(account, job, Math.min(left, this.options.bytesPerMemberMax));
-    }
-  }
-
-  private async servePart(account: Account, job: Job, bytesMax: number): Promise<number> {
-    const decisions = await this.read(job.next, job.through, bytesMax);
-    // Last in line from now on; gone when it is done or the host has stopped.
-    this.jobs.delete(account);
-    if (this.stopped) return 0;
+  private sendPart(job: Job, decisions: readonly StoredDecision[], bytesMax: number): number {
+    if (this.jobs.get(job.account) !== job) return 0;
+    // Last in line from now on, or gone when it is done.
+    this.jobs.delete(job.account);
     let bytes = 0;
     for (const decision of decisions) {
       if (bytes >= bytesMax) break;
@@ -100,19 +111,7 @@ export class Supplier {
       bytes += this.options.send(job.to, decision);
       job.next = (decision.sequence + 1) as Sequence;
     }
-    if (decisions.length > 0 && job.next <= job.through) this.jobs.set(account, job);
+    if (decisions.length > 0 && job.next <= job.through) this.jobs.set(job.account, job);
     return bytes;
-  }
-
-  private async read(from: Sequence, through: Sequence, bytesMax: number): Promise<readonly SuppliedDecision[]> {
-    try {
-      const decisions = Promise.resolve(this.options.decisions.read(from, through, bytesMax));
-      this.reading = decisions.catch(() => undefined);
-      return await decisions;
-    } catch (error) {
-      throw new StoragePortError(error);
-    } finally {
-      this.reading = undefined;
-    }
   }
 }

@@ -1,13 +1,13 @@
 import type { Effect } from '@concordat/consensus';
 import { encodeMessage, memberIndex, nodeId, sequence, view } from '@concordat/protocol';
-import type { SuppliedDecision } from './ports';
+import type { StoredDecision } from './ports';
 import { Bench } from './testing/bench';
 import { batchOf, certificateFor, prepareFrom, sealAs, statusOf, voteFor } from './testing/messages';
 
 const supply = (to: number, from: number, through: number) =>
   ({ kind: 'supply', to: memberIndex(to), from: sequence(from), through: sequence(through) }) as const;
 
-const decisionOf = (n: number): SuppliedDecision => {
+const decisionOf = (n: number): StoredDecision => {
   const batch = batchOf(n, n + 100);
   return { sequence: sequence(n), batch, certificate: certificateFor(n, batch) };
 };
@@ -169,7 +169,7 @@ describe('supply', () => {
     ask(bench, 1, supply(2, 1, 1));
     await bench.settle();
     let stopped = false;
-    void bench.host.stop().then(() => (stopped = true));
+    void bench.stop().then(() => (stopped = true));
     await bench.settle();
     expect(stopped).toBe(false);
     bench.decisions.reads.let();

@@ -1,8 +1,5 @@
 import type { TimerId } from '@concordat/consensus';
-import type { ClockPort } from './ports';
-
-/** How long a timer really runs that the replica starts with `delayMs`: as long at least, or leaders would be given up too early. */
-export type Patience = (timer: TimerId, delayMs: number) => number;
+import type { ClockPort, Patience } from './ports';
 
 /**
  * The replica's timers. One that ran out waits until the messages that had arrived by then were stepped: a host that was

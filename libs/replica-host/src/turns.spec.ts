@@ -1,7 +1,6 @@
 import type { Effect } from '@concordat/consensus';
 import {
   Committee,
-  concatBytes,
   encodeMessage,
   Epochs,
   memberIndex,
@@ -27,7 +26,7 @@ import {
   proposeBlock,
   relayFrom,
   sealAs,
-  statusOf,
+  SELF,
   voteFor,
   voteForBlock,
 } from './testing/messages';
@@ -44,7 +43,7 @@ describe('a turn', () => {
     const bench = new Bench({}, { deadlineClock }).started();
     const step = jest.spyOn(bench.replica, 'step');
     bench.replica.on('submit 1', { kind: 'admitted', envelope: envelopeOf(1) });
-    void bench.host.submit(envelopeOf(1));
+    void bench.submit(envelopeOf(1));
     bench.host.receive(prepareFrom(0, 1));
     await bench.settle();
     const events = step.mock.calls.map(([event]) => event);
@@ -185,8 +184,8 @@ describe('the inbox', () => {
   it('refuses an envelope at once when as many wait as may', async () => {
     const bench = new Bench({ submitsMax: 1 }).started();
     bench.replica.on('submit 1', { kind: 'admitted', envelope: envelopeOf(1) });
-    const first = bench.host.submit(envelopeOf(1));
-    expect(await bench.host.submit(envelopeOf(2))).toMatchObject({ code: 'pool_full' });
+    const first = bench.submit(envelopeOf(1));
+    expect(await bench.submit(envelopeOf(2))).toMatchObject({ code: 'pool_full' });
     await bench.settle();
     expect(await first).toBeUndefined();
   });
@@ -223,12 +222,21 @@ describe('the inbox', () => {
     ]);
   });
 
-  it('passes over what the bus returns of this member’s own', async () => {
+  it('passes over this member’s own votes when others bring them', async () => {
     const bench = new Bench().started();
     bench.host.receive(prepareFrom(1, 1));
     await bench.settle();
     expect(bench.take()).toEqual([]);
     expect(bench.rejections).toEqual([]);
+  });
+
+  it('takes this member’s own block from others: it may have crashed before that was durable', async () => {
+    const committee = new Committee({ ...COMMITTEE.table, engine: 'hotstuff' }, portableHash);
+    const bench = new Bench({}, { committee }).started();
+    const inView = [1, 2, 3, 4, 5].find((each) => committee.leaderOf(view(each)) === SELF)!;
+    bench.host.receive(encodeMessage(sealAs(draftOf(proposeBlock(inView, 1)))), memberIndex(2));
+    await bench.settle();
+    expect(steps(bench)).toEqual(['proposal 1 of 1', 'drained']);
   });
 
   it('opens a message only when its turn comes', async () => {
@@ -239,16 +247,6 @@ describe('the inbox', () => {
     expect(opened).toEqual([]);
     await bench.settle();
     expect(opened).toEqual([1]);
-  });
-
-  it('keeps bytes of its own, not the socket’s', async () => {
-    const bench = new Bench().started();
-    const bytes = prepareFrom(0, 1);
-    const chunk = concatBytes(bytes, new Uint8Array(1000));
-    bench.host.receive(chunk.subarray(0, bytes.length));
-    chunk.fill(0xff);
-    await bench.settle();
-    expect(steps(bench)).toEqual(['prepare 1 of 0', 'drained']);
   });
 
   it('reports what the opener refuses', async () => {
@@ -323,7 +321,7 @@ describe('durations', () => {
   it('are from an envelope’s first arrival to its decision, known or not', async () => {
     const bench = new Bench({ arrivalsMax: 2 }).started();
     bench.replica.on('submit 1', { kind: 'admitted', envelope: envelopeOf(1) });
-    void bench.host.submit(envelopeOf(1));
+    void bench.submit(envelopeOf(1));
     await bench.settle();
     bench.clock.advance(30);
     bench.host.receive(relayFrom(0, 1));
@@ -367,10 +365,8 @@ describe('durations', () => {
 
 it('counts what waits', async () => {
   const bench = new Bench().started();
-  bench.log.syncs.held = true;
-  bench.replica.on('prepare 1 of 0', voteFor('commit', 1), statusOf(0));
   bench.host.receive(prepareFrom(0, 1));
-  expect([bench.host.waiting, bench.host.departing]).toEqual([1, 0]);
+  expect(bench.host.waiting).toBe(1);
   await bench.settle();
-  expect([bench.host.waiting, bench.host.departing]).toEqual([0, 2]);
+  expect(bench.host.waiting).toBe(0);
 });

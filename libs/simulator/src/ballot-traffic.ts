@@ -28,7 +28,7 @@ import { stubScheme, type KeyScheme, type SimulatedKey } from './key-scheme';
 import type { SimulatedMember } from './member';
 import type { Random } from './random';
 import { stubKey } from './stub-keys';
-import type { Tenure } from './tenure';
+import type { SimulatedRuntime } from './epoch-runtime';
 
 /** Between two things that are handed in. */
 const INTERVAL_MS = 10;
@@ -97,25 +97,25 @@ export class BallotTraffic {
   }
 
   /** Somebody at a node does what comes next, as far as that node knows. What was handed in there lately is waited for. */
-  private act({ tenure, index }: SimulatedMember): void {
+  private act({ runtime, index }: SimulatedMember): void {
     const { cluster, random } = this;
-    const ballots = tenure?.engine.ballots();
-    const key = tenure && cluster.keys[index]?.in(tenure.committee);
-    if (tenure === undefined || ballots === undefined || key === undefined || ballots.all.length === 0) return;
+    const ballots = runtime?.replica.ballots();
+    const key = runtime && cluster.keys[index]?.in(runtime.committee);
+    if (runtime === undefined || ballots === undefined || key === undefined || ballots.all.length === 0) return;
     const ballot = random.pick(ballots.all);
-    const stage = ballot.stageAt(tenure.engine.state().logTime);
+    const stage = ballot.stageAt(runtime.replica.state().logTime);
     const { now } = cluster.queue;
     const step = `${String(index)} ${ballot.id} ${stage}`;
     if (now < (this.waitsUntil.get(step) ?? 0)) return;
     this.waitsUntil.set(step, now + (stage === 'open' ? 0 : PATIENCE_MS));
-    const host = hostIn(tenure);
+    const host = hostIn(runtime);
     if (stage === 'key_being_made') {
-      const request = this.keyRequest(tenure, ballots, key);
+      const request = this.keyRequest(runtime, ballots, key);
       if (request !== undefined) this.handIn(index, host, 'ballot_key', encodeKeyRequest(request), key);
     } else if (stage === 'open' || random.chance(WRONG_RATE)) {
       if (random.chance(VOTE_RATE)) this.handIn(index, this.client, 'ballot', encodeBallotRequest(this.vote(ballot)));
-    } else if (stage === 'closed' && !ballot.hasSaid(tenure.self))
-      this.handIn(index, host, 'ballot', encodeBallotRequest(this.tally(tenure, ballot, key)), key);
+    } else if (stage === 'closed' && !ballot.hasSaid(runtime.self))
+      this.handIn(index, host, 'ballot', encodeBallotRequest(this.tally(runtime, ballot, key)), key);
   }
 
   /** Asks a question at a node that is a member and runs, as long as fewer are known than there are to be. */
@@ -123,10 +123,10 @@ export class BallotTraffic {
     const { cluster, random } = this;
     const { questions, openMs } = cluster.options.ballots;
     const { now } = cluster.queue;
-    const serving = cluster.members.flatMap(({ index, tenure }) =>
-      tenure === undefined || tenure.self === OBSERVER ? [] : { index, tenure },
+    const serving = cluster.members.flatMap(({ index, runtime }) =>
+      runtime === undefined || runtime.self === OBSERVER ? [] : { index, runtime },
     );
-    const known = Math.max(0, ...serving.map(({ tenure }) => tenure.engine.ballots()?.all.length ?? 0));
+    const known = Math.max(0, ...serving.map(({ runtime }) => runtime.replica.ballots()?.all.length ?? 0));
     if (serving.length === 0 || known >= questions || now < this.asksAgainAt) return;
     this.asksAgainAt = now + PATIENCE_MS;
     const question = {
@@ -136,13 +136,17 @@ export class BallotTraffic {
       closesAt: Math.floor(now + openMs) as Millis,
       ...(known % 2 === 0 ? {} : { secrecy: 'open' as const }),
     };
-    const { index, tenure } = random.pick(serving);
-    const key = cluster.keys[index]?.in(tenure.committee);
-    this.handIn(index, hostIn(tenure), 'ballot', encodeBallotRequest({ kind: 'open', question }), key);
+    const { index, runtime } = random.pick(serving);
+    const key = cluster.keys[index]?.in(runtime.committee);
+    this.handIn(index, hostIn(runtime), 'ballot', encodeBallotRequest({ kind: 'open', question }), key);
   }
 
   /** f + 1 deal; then everybody claims the same key, or a liar another one. */
-  private keyRequest({ committee, self }: Tenure, ballots: BallotsView, key: SimulatedKey): KeyRequest | undefined {
+  private keyRequest(
+    { committee, self }: SimulatedRuntime,
+    ballots: BallotsView,
+    key: SimulatedKey,
+  ): KeyRequest | undefined {
     const { random, cluster } = this;
     const { epoch, n, f, hash } = committee;
     const progress = ballots.keyIn(epoch);
@@ -174,7 +178,7 @@ export class BallotTraffic {
     return { kind: 'cast', ballot: id, voter, vote, signature };
   }
 
-  private tally({ committee }: Tenure, ballot: BallotView, key: SimulatedKey): BallotRequest {
+  private tally({ committee }: SimulatedRuntime, ballot: BallotView, key: SimulatedKey): BallotRequest {
     const { random, cluster, hash } = this;
     const record = random.chance(WRONG_RATE) ? ZERO_DIGEST : ballot.recordDigest(hash);
     const bytes = ballotRecordBytes({ swarmId: cluster.signatures.swarm, tableHash: committee.hash }, record);
@@ -202,7 +206,7 @@ export class BallotTraffic {
 }
 
 /** A node that is a member, as gateway. */
-const hostIn = ({ committee, self }: Tenure): Signer => ({
+const hostIn = ({ committee, self }: SimulatedRuntime): Signer => ({
   kind: 'gateway',
   nodeId: committee.member(self)?.nodeId ?? ('' as NodeId),
   acceptedView: 0 as View,

@@ -22,7 +22,6 @@ import { proofCheckers } from './checkers/of-proofs';
 import type { FramingChecker } from './checkers/framing';
 import { RequestsChecker } from './checkers/requests';
 import { StatesChecker } from './checkers/states';
-import { SimulatedDisk } from './disk';
 import { EpochHistory } from './epoch-history';
 import { EventQueue } from './event-queue';
 import type { SimulatorEvent } from './events';
@@ -42,18 +41,14 @@ import type { Change, Fault, ScheduleOptions } from './schedule';
 import { StubSignatures, stubKey } from './stub-keys';
 import { Trace } from './trace';
 import { noteEvent } from './trace-words';
-import { Trap } from './trap';
 import { Verdict, type Violation } from './verdict';
-import { Watch, type Blame, type Checker } from './watch';
+import { NOBODY, watchOf, type Blame, type Checker, type Watch } from './watch';
 
 /** Virtual time at which every run starts. */
 export const START = 1_750_000_000_000 as Millis;
 
 /** Until somebody asks again for a change that nobody could be asked for. */
 const ASK_AGAIN_MS = 30;
-
-/** Listens to nothing: what a Byzantine member does breaks no promise of ours. */
-const NOBODY = new Watch([]);
 
 /** A swarm in virtual time, with everything around it that can go wrong. */
 export class Cluster {
@@ -122,7 +117,7 @@ export class Cluster {
     this.epochs = new EpochsChecker(this.blame, history, isCorrect, blocks);
     const { watchdog, framing } = proofCheckers(this, seed, isCorrect);
     this.framing = framing;
-    const watch = new Watch([
+    const watch = watchOf([
       blocks,
       this.epochs,
       this.agreement,
@@ -193,12 +188,12 @@ export class Cluster {
   }
 
   /** Ends a process and starts it again after `downMs`; 'for-good' for never by itself. */
-  crash(index: number, downMs: number | 'for-good', cause: 'crash' | 'write-error' = 'crash'): void {
+  crash(index: number, downMs: number | 'for-good'): void {
     const member = this.member(index);
     if (!member.isUp) return;
     this.trace.note(this.queue.now, index, `  ${String(index)} crashes`, 0, 0, 0);
     this.paused.delete(member.index);
-    member.crash(cause);
+    member.crash();
     if (downMs !== 'for-good') this.queue.schedule(downMs, { kind: 'restart', member: member.index });
   }
 
@@ -230,42 +225,24 @@ export class Cluster {
     const { options, hash, queue, network, opener, trace, blame, witness, signatures, keys } = this;
     const liar = options.liars.find((candidate) => candidate.member === index);
     const own = random.fork();
-    const adversaryIn =
-      liar === undefined
-        ? (): undefined => undefined
-        : adversariesOf(liar, {
-            ...{ index, hash, opener, network, witness },
-            random: random.fork(),
-            config: options.replica,
-          });
+    const tools = { index, hash, opener, network, witness, config: options.replica };
+    const adversaryOf = liar && adversariesOf(liar, { ...tools, random: random.fork() });
     const nodeKeys = keys[index];
     if (nodeKeys === undefined) throw new RangeError(`no node ${String(index)}`);
     return new SimulatedMember({
-      index,
+      ...{ ...tools, signatures, queue, trace, blame, adversaryOf },
       nodes: keys.length,
       genesis: this.committee.table,
-      swarmId: signatures.swarm,
-      hash,
-      judge: signatures.judge,
       keys: nodeKeys,
-      signatures,
-      config: options.replica,
-      disk: new SimulatedDisk(own.u32()),
+      hostConfig: options.host,
       diskOptions: options.disk,
       retain: options.membership.retain,
-      queue,
-      network,
-      opener,
       random: own,
-      trace,
       watch: this.faulty.has(index) ? NOBODY : watch,
       isFaulty: this.faulty.has(index),
-      blame,
       clockSkewMs: own.between(-options.clockSkewMs, options.clockSkewMs),
       drainMs: options.drainMs,
-      adversaryIn,
       strategy: typeof liar?.strategy === 'string' ? liar.strategy : undefined,
-      witness,
       forgetsAtCrash: options.amnesiacs.includes(index),
     });
   }
@@ -278,6 +255,7 @@ export class Cluster {
   }
 
   private handle(event: SimulatorEvent): void {
+    if (event.kind === 'timer' && event.run === undefined) return;
     if (this.paused.size > 0 && this.defer(event)) return;
     noteEvent(this.trace, this.queue.now, event);
     switch (event.kind) {
@@ -304,7 +282,7 @@ export class Cluster {
         this.endFault(event.fault);
         break;
       case 'adversary':
-        this.member(event.member).adversary?.act?.();
+        this.member(event.member).runtime?.adversary?.act?.();
         this.queue.schedule(ADVERSARY_INTERVAL_MS, event);
         break;
       default:
@@ -350,10 +328,10 @@ export class Cluster {
     switch (fault.kind) {
       case 'crash':
         if (fault.point === 'now') this.crash(fault.member, fault.downMs);
-        else
-          this.member(fault.member).setTrap(
-            new Trap(fault.point, fault.step, () => this.crash(fault.member, fault.downMs)),
-          );
+        else {
+          const spring = (): void => this.crash(fault.member, fault.downMs);
+          this.member(fault.member).setTrap({ point: fault.point, step: fault.step, spring });
+        }
         break;
       case 'power-loss':
         for (const { index } of this.members) this.crash(index, this.random.between(0, fault.downMs));
@@ -387,8 +365,7 @@ export class Cluster {
 
   private failDisk({ member, operation, downMs, step }: Extract<Fault, { kind: 'disk-error' }>): void {
     if (operation === 'write') {
-      const spring = (): void => this.crash(member, downMs, 'write-error');
-      this.member(member).setTrap(new Trap('write-error', step, spring));
+      this.member(member).setTrap({ point: 'write-error', step, spring: () => this.crash(member, downMs) });
       return;
     }
     this.crash(member, downMs);

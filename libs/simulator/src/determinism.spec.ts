@@ -11,7 +11,9 @@ function sourcesIn(folder: string): string[] {
 }
 
 /** What a trace hash covers: the simulator, and every library that it runs. */
-const sources = ['protocol', 'consensus', 'records', 'simulator'].flatMap((name) => sourcesIn(join(LIBS, name, 'src')));
+const sources = ['protocol', 'consensus', 'records', 'replica-host', 'simulator'].flatMap((name) =>
+  sourcesIn(join(LIBS, name, 'src')),
+);
 
 /**
  * Whatever could differ between two runs, machines or major versions of Node. What is left is defined by ECMAScript to the
@@ -29,7 +31,7 @@ const FORBIDDEN: readonly (readonly [what: string, pattern: RegExp])[] = [
   ['the order of a collector', /\bWeakRef\b|\bFinalizationRegistry\b/],
   [
     'the order of tasks',
-    /\bsetTimeout\b|\bsetImmediate\b|\bsetInterval\b|\bqueueMicrotask\b|\bnew Promise\b|\bPromise\.|\bawait\b|\basync\b/,
+    /\bsetTimeout\b|\bsetImmediate\b|\bsetInterval\b|\bqueueMicrotask\b|\bnew Promise\b|\bPromise\.|\bawait\b|\basync\b(?!')/,
   ],
   [
     'the platform',

@@ -40,7 +40,7 @@ describe('epoch schedules', () => {
       else {
         scene.change({ kind: 'leave', node: 3 });
         scene.untilEpoch(2, 0, 1, 2, 3, 4);
-        expect(scene.cluster.member(3).tenure?.self).toBe(OBSERVER);
+        expect(scene.cluster.member(3).runtime?.self).toBe(OBSERVER);
       }
       scene.run(1500);
       const { requests, admissions } = scene.cluster;

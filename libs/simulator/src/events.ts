@@ -1,5 +1,4 @@
-import type { TimerId } from '@concordat/consensus';
-import type { Authentic, MemberIndex, Verified } from '@concordat/protocol';
+import type { Authentic, MemberIndex } from '@concordat/protocol';
 import type { Change, Fault } from './schedule';
 import type { Packet } from './packet';
 
@@ -24,12 +23,10 @@ export type SimulatorEvent =
   | ProcessEvent;
 
 /** What a member's own process waits for, with the number of that process: an event of an ended life is stale. */
-export type ProcessEvent = { readonly member: MemberIndex; readonly life: number } & (
-  | { readonly kind: 'timer'; readonly timer: TimerId; readonly generation: number }
-  | { readonly kind: 'drained' }
-  | { readonly kind: 'synced' }
-  /** Old decisions were dropped. */
-  | { readonly kind: 'retained' }
-  /** A vote that the member sealed returns to it. */
-  | { readonly kind: 'own'; readonly message: Verified }
-);
+export interface ProcessEvent {
+  readonly kind: 'turn' | 'timer' | 'disk';
+  readonly member: MemberIndex;
+  readonly life: number;
+  /** Undefined once it is cancelled. */
+  run: (() => void) | undefined;
+}

@@ -38,9 +38,9 @@ export class FrontDesk {
     const evidence = proof ?? framing.forged.get(accused);
     for (let tried = 0; tried < members.length; tried++) {
       const node = members[(change.to + tried) % members.length];
-      const tenure = node?.tenure;
-      if (node === undefined || tenure === undefined || tenure.self === OBSERVER || !node.isCorrect) continue;
-      const outlook = { committee: tenure.committee, state: tenure.engine.state(), evidence };
+      const runtime = node?.runtime;
+      if (node === undefined || runtime === undefined || runtime.self === OBSERVER || !node.isCorrect) continue;
+      const outlook = { committee: runtime.committee, state: runtime.replica.state(), evidence };
       node.submit(this.operators.envelopeOf(change, outlook, now) as Authentic);
       return true;
     }
@@ -53,14 +53,14 @@ export class FrontDesk {
    */
   handIn(node: SimulatedMember, envelope: Authentic): void {
     const { signatures, admissions } = this.swarm;
-    const { tenure } = node;
-    if (tenure === undefined || signatures.verifyEnvelopeIn(tenure.committee, envelope)) {
+    const { runtime } = node;
+    if (runtime === undefined || signatures.verifyEnvelopeIn(runtime.committee, envelope)) {
       node.submit(envelope);
       return;
     }
     const { signer, firstNonce, requests } = envelope;
     const isOwn = signer.kind === 'gateway' && signer.nodeId === nodeName(node.index);
-    const key = isOwn ? this.keys[node.index]?.in(tenure.committee) : undefined;
+    const key = isOwn ? this.keys[node.index]?.in(runtime.committee) : undefined;
     if (key === undefined) admissions.turnedAway(node.index, envelope);
     else node.submit(signatures.signEnvelope({ signer, firstNonce, requests }, key) as Authentic);
   }

@@ -1,199 +1,150 @@
+import { ReplayGuard, type Replica } from '@concordat/consensus';
 import {
-  handoverOf,
-  lateRefusal,
-  ReplayGuard,
-  type Effect,
-  type Moment,
-  type Replica,
-  type ReplicaEvent,
-} from '@concordat/consensus';
-import {
-  invariant,
-  isRejection,
+  OBSERVER,
   type Authentic,
-  type Committee,
-  type EpochChange,
   type EpochTable,
   type MemberIndex,
   type Millis,
   type Sequence,
+  type Signed,
 } from '@concordat/protocol';
 import { RecoveryError } from '@concordat/records';
-import type { Adversary } from './adversary';
-import { DamageError } from './disk';
-import type { ProcessEvent } from './events';
+import {
+  recoverMember,
+  type ClockPort,
+  type EpochStart,
+  type HaltReason,
+  type HostConfig,
+  type HostObserver,
+  type NetworkPort,
+  type ReplicaHost,
+} from '@concordat/replica-host';
+import { SimulatedDisk, type DiskParts } from './disk';
+import { nodeName, nodeNumber } from './epoch-history';
+import { createRuntime, type RuntimeParts, type SimulatedRuntime } from './epoch-runtime';
+import type { EventQueue } from './event-queue';
+import type { ProcessEvent, SimulatorEvent } from './events';
+import { DamageError } from './log';
+import type { SimulatedNetwork } from './network';
 import type { Packet } from './packet';
-import { stepOfKind, type ProtocolStep } from './protocol-steps';
-import { recoverNode } from './recovery';
-import { Reign, type ReignParts } from './reign';
-import type { Tenure, TenureStart } from './tenure';
+import { stepOfKind } from './protocol-steps';
+import type { Strategy } from './schedule';
 import type { Trace } from './trace';
-import { noteEffect } from './trace-words';
-import type { Trap } from './trap';
+import { noteStep } from './trace-words';
+import { ProcessEnded, Traps, WriteError, type Trap } from './trap';
 import type { Blame } from './watch';
+import { answerOf, blameHalt, watchedHost } from './watched-host';
 
 /** What a member is built from. */
-export interface MemberParts extends ReignParts {
+export interface MemberParts extends DiskParts, RuntimeParts {
+  /** Nodes in all: whatever is broadcast reaches every one of them. */
+  readonly nodes: number;
   /** Table of the first epoch. */
   readonly genesis: EpochTable;
   /** Decisions that it keeps behind the stable checkpoint; 0 for all. */
   readonly retain: number;
+  readonly queue: EventQueue<SimulatorEvent>;
+  readonly network: SimulatedNetwork;
   readonly trace: Trace;
   readonly blame: Blame;
+  readonly hostConfig: Partial<HostConfig>;
   /** This member's clock is so far from virtual time. */
   readonly clockSkewMs: number;
   /** An adversary steers it, or its disk will be damaged. */
   readonly isFaulty: boolean;
-  /** Time after an event until the inbox counts as empty: what arrives meanwhile is handled together with it. */
+  readonly strategy: Strategy | undefined;
+  /** Least time between two turns of its host. */
   readonly drainMs: number;
   readonly forgetsAtCrash: boolean;
 }
 
-/** Events between two inspections of a member's state. */
-const INSPECTION_INTERVAL = 16;
-
-/** A host in virtual time around the production engine: it starts, crashes, and feeds one event after the other. */
+/** A machine in virtual time on which the production host runs: its clock, its disk, its way to the network, and its crashes. */
 export class SimulatedMember {
-  private process: Reign | undefined;
+  private readonly traps = new Traps();
+  private disk: SimulatedDisk;
+  private host: ReplicaHost<Packet, SimulatedRuntime> | undefined;
+  /** Number of the process: what an earlier one waited for is stale. */
   private life = 0;
   /** Of this life; it remembers what the last one heard. */
   private replayGuard = new ReplayGuard(1n);
-  private drainScheduled = false;
-  private events = 0;
-  private trap: Trap | undefined;
   private clockJumpMs = 0;
   private readFails = false;
   private isDamaged = false;
-  private hasRun = false;
 
-  constructor(private readonly parts: MemberParts) {}
+  constructor(private readonly parts: MemberParts) {
+    this.disk = new SimulatedDisk(parts, this.traps);
+  }
 
   get index(): MemberIndex {
     return this.parts.index;
   }
 
   get isUp(): boolean {
-    return this.process !== undefined;
+    return this.host !== undefined;
   }
 
   get isCorrect(): boolean {
     return !this.parts.isFaulty;
   }
 
-  /** The running engine; undefined while the process is down. */
+  /** Of the epoch that the node is in; undefined while the process is down. */
+  get runtime(): SimulatedRuntime | undefined {
+    return this.host?.runtime;
+  }
+
   get engine(): Replica | undefined {
-    return this.process?.engine;
-  }
-
-  /** This moment by its two clocks: only one of them jumps. */
-  private get moment(): Moment {
-    const { now } = this.parts.queue;
-    return { at: Math.floor(now) as Millis, clock: Math.floor(now + this.clockOffsetMs) as Millis };
-  }
-
-  /** The epoch that the node is in, and its place there; undefined while the process is down. */
-  get tenure(): Tenure | undefined {
-    return this.process?.tenure;
-  }
-
-  /** Who steers it in the epoch that it is in. */
-  get adversary(): Adversary | undefined {
-    return this.process?.adversary;
+    return this.runtime?.replica;
   }
 
   /** Starts the process from what the disk holds. */
   start(): void {
     if (this.isUp) return;
-    const { hash, genesis, keys, disk } = this.parts;
+    const { hash, genesis, keys, witness, blame, index } = this.parts;
     if (this.readFails) {
       this.readFails = false;
-      this.parts.witness.hit('disk-error', 'restart');
+      witness.hit('disk-error', 'restart');
       return;
     }
     this.noteStart();
-    this.replayGuard = new ReplayGuard(BigInt(this.life + 1) << 32n, this.replayGuard.marks());
-    const { replayGuard } = this;
-    this.guard(() => {
-      const placeOf = (committee: Committee): MemberIndex => keys.placeIn(committee);
-      const { epochs, committee, recovered, decided } = recoverNode({ hash, genesis, placeOf }, disk.read());
-      this.reign({ epochs, committee, recovered, replayGuard }, decided);
-    });
-    this.begin();
-  }
-
-  /** Takes part in an epoch from here on. */
-  private reign(start: TenureStart, decided: readonly number[]): void {
-    const { watch, index } = this.parts;
-    const life = ++this.life;
-    this.drainScheduled = false;
-    const process = new Reign(this.parts, start, life, {
-      onSent: (step: ProtocolStep) => this.onSent(step),
-      onEpochEnded: (change: EpochChange) => this.onEpochEnded(change),
-      onStable: (sequence: Sequence) => this.retain(sequence),
-    });
-    this.process = process;
-    const { committee, self, engine } = process.tenure;
-    watch.began(index, { committee, self });
-    watch.started(index, engine, decided);
-  }
-
-  /** The first events of a replica. */
-  private begin(): void {
-    const { oldestDecision } = this.parts.disk;
-    if (oldestDecision > 1) this.step({ kind: 'retained', ...this.moment, oldest: oldestDecision as Sequence });
-    this.step({ kind: 'start', ...this.moment });
-  }
-
-  /** Begins the epoch that a proven change leads to: everything that led there is durable. */
-  private succeed({ epochs, engine, performer, tenure, late }: Reign, { table }: EpochChange): void {
-    this.guard(() => {
-      const committee = epochs.of(table.epoch);
-      invariant(committee !== undefined, 'an ended epoch leaves a proof of the next');
-      const { recovered, waiting } = handoverOf(engine);
-      performer.end();
-      this.reign({ epochs, committee, recovered, waiting, replayGuard: this.replayGuard }, []);
-    });
-    this.begin();
-    const { process } = this;
-    if (process === undefined) return;
-    for (const envelope of late) {
-      const refused = lateRefusal(envelope, tenure.committee, process.tenure.committee);
-      if (refused === undefined) this.submit(envelope);
-      else this.parts.watch.turnedAway(this.index, envelope);
+    this.replayGuard = new ReplayGuard(BigInt(++this.life) << 32n, this.replayGuard.marks());
+    const { log, decisions } = this.disk;
+    const { lastSequence } = decisions;
+    const decided = [...decisions.blocks.keys()];
+    try {
+      recoverMember({ hash, genesis, placeOf: (each) => keys.placeIn(each), ...log.read(), decisions }, (start) => {
+        if (start instanceof Error) throw start;
+        // A start gets over that, as over a damaged store; an undamaged one never lags behind a state.
+        if ((start.recovered.state?.sequence ?? 0) > lastSequence && this.isCorrect)
+          blame('recovery', index, `its state is ahead of its decisions, which end at ${lastSequence}`);
+        this.host = this.hostOf(start, decided);
+        this.host.start();
+      });
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      if (error instanceof DamageError) blame('bit-flip', index, error.message);
+      else if (!this.isCorrect) return;
+      else if (error instanceof RecoveryError)
+        blame('recovery', index, `cannot start on its own log: ${error.message}`);
+      else blame('engine-throws', index, String(error.stack));
     }
   }
 
-  private onEpochEnded(change: EpochChange): void {
-    if (this.process !== undefined) this.process.next = change;
-  }
-
-  /** Gives up decisions that are stable and older than what is to be retained. */
-  private retain(stable: Sequence): void {
-    const { retain, disk, queue, index } = this.parts;
-    const below = stable - retain + 1;
-    if (retain === 0 || below <= disk.oldestDecision) return;
-    disk.dropDecisions(below);
-    queue.schedule(0, { kind: 'retained', member: index, life: this.life });
-  }
-
   /** Ends the process: everything that is not durable is gone. */
-  crash(cause: 'crash' | 'write-error' = 'crash'): void {
+  crash(): void {
     if (!this.isUp) return;
-    const { disk, random, diskOptions, watch, index, forgetsAtCrash, witness } = this.parts;
-    if (cause === 'write-error') witness.hitAppends('disk-error', disk.underWay, index);
-    this.stop();
-    const { survived, lost, torn } = disk.crash(random, diskOptions.tornRate);
-    if (cause === 'crash') witness.hitAppends('crash-before-persist', lost, index);
-    witness.hitAppends('torn-write', torn, index);
-    witness.hitAppends('crash-after-persist', survived, index);
+    const { watch, witness, index, forgetsAtCrash } = this.parts;
+    this.host = undefined;
+    this.traps.set = undefined;
+    this.life++;
+    watch.stopped(index);
+    this.disk.crash();
     witness.settled(index);
-    watch.durable(index, survived);
-    if (forgetsAtCrash) disk.forget();
+    if (forgetsAtCrash) this.disk = new SimulatedDisk(this.parts, this.traps);
   }
 
   /** Lets a trap spring at its moment. */
   setTrap(trap: Trap): void {
-    this.trap = trap;
+    this.traps.set = trap;
   }
 
   /** The next start cannot read the disk. */
@@ -203,9 +154,8 @@ export class SimulatedMember {
 
   /** One bit of the log is another one from now on. The process must be down. */
   damage(): void {
-    const { disk, random, witness } = this.parts;
     this.isDamaged = true;
-    witness.hit('bit-flip', disk.flip(random));
+    this.parts.witness.hit('bit-flip', this.disk.log.flip(this.parts.random));
   }
 
   /** The clock jumps away from virtual time, or back for 0. */
@@ -215,175 +165,132 @@ export class SimulatedMember {
 
   /** The machine works from now on: no trap, no failing disk, a clock that is right again. */
   heal(): void {
-    this.trap = undefined;
+    this.traps.set = undefined;
     this.readFails = false;
     this.clockJumpMs = 0;
     this.start();
   }
 
-  /** A packet arrives. */
+  /** A packet arrives. The broker vouches for no sender. */
   receive(packet: Packet): void {
-    const { opener, trace, queue, watch } = this.parts;
-    const { process } = this;
-    if (process === undefined || process.isOver) return;
-    const message = opener.open(packet, process.eyes, (statement) => process.engine.admit(statement));
-    if (isRejection(message)) {
-      trace.note(queue.now, this.index, message, message.code.length, 0, 0);
-      return;
-    }
-    if (this.clockOffsetMs !== 0) this.parts.witness.hit('clock-skew', stepOfKind(message.kind), this.index);
-    watch.received(this.index, message);
-    const unknown = this.isCorrect ? process.engine.unknownVote(message) : undefined;
-    if (unknown !== undefined) {
-      this.halt(unknown);
-      return;
-    }
-    process.adversary?.observe?.(message);
-    this.step({ kind: 'message', ...this.moment, message });
+    this.host?.receive(packet);
   }
 
-  /** A client brings an envelope. Between two epochs it waits for the next. */
+  /** A client brings an envelope. */
   submit(envelope: Authentic): void {
-    if (this.process?.isOver === true) this.process.late.push(envelope);
-    else this.step({ kind: 'submit', ...this.moment, envelope });
+    this.host?.submit(envelope, answerOf(this.parts, envelope));
   }
 
   /** Something that the process waited for. Ignored when that process is gone. */
-  onProcessEvent(event: ProcessEvent): void {
-    const { process } = this;
-    if (event.life !== this.life || process === undefined) return;
-    switch (event.kind) {
-      case 'timer':
-        if (process.performer.takeTimer(event)) this.step({ kind: 'timer', ...this.moment, timer: event.timer });
-        break;
-      case 'drained':
-        this.drainScheduled = false;
-        this.step({ kind: 'drained', ...this.moment });
-        break;
-      case 'own':
-        process.performer.noteReturned(event.message);
-        this.step({ kind: 'message', ...this.moment, message: event.message });
-        break;
-      case 'retained':
-        this.step({ kind: 'retained', ...this.moment, oldest: this.parts.disk.oldestDecision as Sequence });
-        break;
-      case 'synced':
-        this.onSynced(process);
-        break;
-    }
-  }
-
-  private stop(): void {
-    this.process?.performer.end();
-    this.process = undefined;
-    this.life++;
-    this.drainScheduled = false;
-    this.trap = undefined;
-    this.parts.watch.stopped(this.index);
-  }
-
-  private step(event: ReplicaEvent): void {
-    const { process } = this;
-    if (process === undefined) return;
-    const { queue, drainMs, watch } = this.parts;
-    this.guard(() => {
-      for (const effect of process.engine.step(event)) {
-        if (!this.isUp) return;
-        this.perform(process, effect, event);
-      }
-      if (++this.events % INSPECTION_INTERVAL === 0) watch.inspected(this.index, process.engine.state());
-    });
-    if (!this.isUp) return;
-    if (event.kind !== 'drained' && !this.drainScheduled) {
-      this.drainScheduled = true;
-      queue.schedule(drainMs, { kind: 'drained', member: this.index, life: this.life });
-    }
-    this.sync(process);
-  }
-
-  private perform({ performer }: Reign, effect: Effect, event: ReplicaEvent): void {
-    const { trace, queue, watch, index } = this.parts;
-    noteEffect(trace, queue.now, this.index, effect);
-    if (effect.kind === 'rejected' && event.kind === 'message' && event.message.sender === effect.sender)
-      watch.refused(index, event.message, effect.rejection.code);
-    if (effect.kind === 'refused' && event.kind === 'submit' && effect.rejection.code !== 'redundant')
-      watch.turnedAway(index, event.envelope);
-    if (effect.kind === 'accuse') watch.found(index, effect.evidence);
-    if (effect.kind === 'installed') watch.installed(index, effect.sequence);
-    if (effect.kind === 'epochEnded') this.noteEnd(effect.change);
-    if (effect.kind === 'commit' && this.clockOffsetMs !== 0) this.parts.witness.hit('clock-skew', 'decision');
-    if (effect.kind !== 'halt') {
-      performer.perform(effect);
-      return;
-    }
-    this.halt(effect.reason);
-  }
-
-  private halt(reason: string): void {
-    this.stop();
-    if (this.isCorrect) this.parts.blame('halted', this.index, reason);
-  }
-
-  /** From here on nothing is heard: what the next epoch begins with must be durable first. */
-  private noteEnd(change: EpochChange): void {
-    const { process } = this;
-    if (process === undefined) return;
-    process.isOver = true;
-    this.parts.watch.ended(this.index, change, process.epochs);
-  }
-
-  /** Whatever a correct member's engine throws is our own bug: the process ends, and the run has failed. */
-  private guard(work: () => void): void {
+  onProcessEvent({ life, run }: ProcessEvent): void {
     try {
-      work();
+      if (life === this.life) run?.();
     } catch (error) {
-      if (!(error instanceof Error)) throw error;
-      this.stop();
-      if (error instanceof DamageError) this.parts.blame('bit-flip', this.index, error.message);
-      else if (error instanceof RecoveryError && this.isCorrect)
-        this.parts.blame('recovery', this.index, `cannot start on its own log: ${error.message}`);
-      else if (this.isCorrect) this.parts.blame('engine-throws', this.index, String(error.stack));
+      if (!(error instanceof ProcessEnded)) throw error;
     }
   }
 
-  private sync(process: Reign): void {
-    const { performer, next } = process;
-    const { disk } = this.parts;
-    if (disk.appended === disk.durable) {
-      if (next !== undefined && this.process === process) this.succeed(process, next);
-      return;
-    }
-    if (this.trap?.waitsFor('before-sync', disk.waiting, disk.underWay) === true) {
-      this.trap.spring();
-      return;
-    }
-    performer.beginSync();
-    if (this.trap?.waitsFor('during-sync', disk.underWay) === true) this.trap.spring();
+  private hostOf(start: EpochStart, decided: readonly number[]): ReplicaHost<Packet, SimulatedRuntime> {
+    const { parts, replayGuard } = this;
+    return watchedHost(
+      {
+        start,
+        runtimeOf: (next) => createRuntime(next, parts, replayGuard),
+        ...this.disk.ports((delayMs, run) => this.later('disk', delayMs, run)),
+        network: this.network(),
+        clock: this.clock(),
+        observer: this.observer(),
+        config: parts.hostConfig,
+      },
+      { ...parts, decided },
+    );
   }
 
-  private onSynced(process: Reign): void {
-    const { disk, watch, witness, index } = this.parts;
-    if (this.trap?.waitsFor('write-error', disk.underWay) === true) {
-      this.trap.spring();
-      return;
-    }
-    const written = disk.completeSync();
-    watch.durable(index, written);
-    if (this.trap?.waitsFor('after-sync', written) === true) {
-      witness.hitAppends('crash-after-persist', written, index);
-      this.trap.spring();
-      return;
-    }
-    this.guard(() => process.performer.releaseDurable());
-    if (!this.isUp) return;
-    witness.settled(index);
-    this.sync(process);
+  private later(kind: ProcessEvent['kind'], delayMs: number, run: () => void): ProcessEvent {
+    const event = { kind, member: this.index, life: this.life, run };
+    this.parts.queue.schedule(delayMs, event);
+    return event;
   }
 
-  private onSent(step: ProtocolStep): void {
-    if (this.trap?.waitsForMessage(step) !== true) return;
-    this.parts.witness.hit('crash-mid-send', step, this.index);
-    this.trap.spring();
+  private clock(): ClockPort {
+    const { queue, drainMs } = this.parts;
+    let busyUntil = 0;
+    return {
+      now: () => Math.floor(queue.now + this.clockOffsetMs) as Millis,
+      monotonicMs: () => queue.now,
+      setTimer: (callback, delayMs) => {
+        const event = this.later('timer', delayMs, callback);
+        return () => (event.run = undefined);
+      },
+      nextTurn: (callback) => {
+        const at = Math.max(queue.now, busyUntil);
+        busyUntil = at + drainMs;
+        this.later('turn', at - queue.now, callback);
+      },
+    };
+  }
+
+  private network(): NetworkPort {
+    const { nodes, index, opener } = this.parts;
+    return {
+      broadcast: (message) => {
+        const packet = opener.packetOf(message);
+        for (let to = 0; to < nodes; to++) if (to !== index) this.send(to as MemberIndex, message, packet);
+        return packet.length;
+      },
+      send: (name, message) => {
+        const [to, packet] = [nodeNumber(name), opener.packetOf(message)];
+        if (to !== undefined && to < nodes) this.send(to, message, packet);
+        return packet.length;
+      },
+      flush: (done) => done(),
+    };
+  }
+
+  /** Puts one copy of a message on the wire: as it is, or as the node's adversary wants it. */
+  private send(to: MemberIndex, message: Signed, packet: Packet): void {
+    const { watch, witness, network, opener, index, strategy } = this.parts;
+    const { runtime } = this;
+    const step = stepOfKind(message.kind);
+    if (runtime?.adversary === undefined) {
+      watch.sent(index, to, message);
+      network.send(index, to, packet);
+    } else {
+      const instead = runtime.adversary.divert(message, runtime.committee.indexOf(nodeName(to)) ?? OBSERVER);
+      const only = instead.length === 1 ? instead[0] : undefined;
+      const fault = only !== undefined && differsInShare(only, message) ? 'spoiled-share' : strategy;
+      if (only !== message && fault !== undefined) witness.hit(fault, step, to);
+      for (const lie of instead) network.send(index, to, opener.packetOf(lie));
+    }
+    if (this.traps.waitsFor('mid-send', step)) witness.hit('crash-mid-send', step, index);
+    this.traps.pass('mid-send', step);
+  }
+
+  private observer(): HostObserver {
+    const { trace, queue, witness, index } = this.parts;
+    const { life } = this;
+    return {
+      stepped: (event, effects) => {
+        noteStep(trace, queue.now, index, event, effects);
+        if (this.clockOffsetMs === 0) return;
+        if (event.kind === 'message') witness.hit('clock-skew', stepOfKind(event.message.kind), index);
+        if (effects.some(({ kind }) => kind === 'commit')) witness.hit('clock-skew', 'decision');
+      },
+      rejected: (rejection) => trace.note(queue.now, index, rejection, rejection.code.length, 0, 0),
+      stable: (sequence) => this.retain(sequence),
+      halted: (reason) => life === this.life && this.onHalted(reason),
+    };
+  }
+
+  /** Gives up decisions that are stable and older than what is to be retained. */
+  private retain(stable: Sequence): void {
+    if (this.parts.retain > 0) this.disk.decisions.dropBelow(stable - this.parts.retain + 1);
+  }
+
+  private onHalted(reason: HaltReason): void {
+    if (reason.cause instanceof WriteError) reason.cause.spring();
+    else if (this.isCorrect) blameHalt(this.parts.blame, this.index, reason);
+    this.crash();
   }
 
   private get clockOffsetMs(): number {
@@ -394,8 +301,11 @@ export class SimulatedMember {
     const { witness, index } = this.parts;
     if (this.isDamaged) witness.hit('bit-flip', 'restart');
     this.isDamaged = false;
-    if (this.hasRun) witness.restarted(index);
-    if (this.hasRun && this.clockOffsetMs !== 0) witness.hit('clock-skew', 'restart');
-    this.hasRun = true;
+    if (this.life > 0) witness.restarted(index);
+    if (this.life > 0 && this.clockOffsetMs !== 0) witness.hit('clock-skew', 'restart');
   }
 }
+
+/** True for the same message under the same signature with another share. */
+const differsInShare = (a: Signed, b: Signed): boolean =>
+  'share' in a && 'share' in b && a.share !== b.share && a.signature === b.signature;

@@ -2,7 +2,6 @@ import type { CommittedBlock } from '@concordat/consensus';
 import type { MemberIndex } from '@concordat/protocol';
 import { CALM } from './index';
 import { cutOff, late, lost, Scene } from './testing/scene';
-import { Trap } from './trap';
 
 describe('named schedules', () => {
   it('a member that left view 0 sends no late COMMIT in it, even when that would complete a quorum', () => {
@@ -229,8 +228,16 @@ describe('named schedules', () => {
         scene.submit(0);
         for (let round = 0; round <= vote; round++) {
           const victim = scene.cluster.member(member);
-          victim.setTrap(new Trap(point, undefined, () => scene.cluster.crash(member, 30)));
-          scene.until(() => !victim.isUp);
+          let sprung = false;
+          const spring = (): void => {
+            sprung = true;
+            scene.cluster.crash(member, 30);
+          };
+          victim.setTrap({ point, step: undefined, spring });
+          // A member that left its view after a torn log writes next at a checkpoint.
+          if (round > 0 && scene.promisedView(member) > scene.view(member))
+            for (let i = 0; i < 4; i++) scene.decide(1, 2);
+          scene.until(() => sprung);
           scene.until(() => victim.isUp);
           scene.submit(1);
           scene.submit(2);

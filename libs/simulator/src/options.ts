@@ -1,5 +1,6 @@
 import { DEFAULT_REPLICA_CONFIG } from '@concordat/consensus';
 import { faultsTolerated, type EngineName } from '@concordat/protocol';
+import { ENTRY_BYTES } from './disk';
 import { faultsOf, type FaultShape } from './fault-draws';
 import { Random } from './random';
 import { membershipOf } from './membership-draws';
@@ -19,8 +20,9 @@ export const CALM: ScheduleOptions = {
   logTimeBoundMs: 10_000,
   clockSkewMs: 0,
   drainMs: 0,
+  host: {},
   network: { latencyMinMs: 1, latencyMaxMs: 5, lossRate: 0, repeatRate: 0, slowRate: 0, slowMs: 0 },
-  disk: { syncMinMs: 0, syncMaxMs: 2, tornRate: 0, segmentRecordsMax: 40 },
+  disk: { syncMinMs: 0, syncMaxMs: 2, tornRate: 0, segmentRecordsMax: 40, unflushedMax: 1000 },
   workload: {
     clients: 3,
     envelopes: 0,
@@ -181,6 +183,15 @@ function stillOptions(
       syncMaxMs: random.pick([0, 1, 4, 20]),
       tornRate: random.pick([0, 0.5, 1]),
       segmentRecordsMax: random.pick([10, 40, 200]),
+      unflushedMax: random.pick([2, 1000, 1000, 1000]),
+    },
+    // Now and then so tight that turns end early, and that the host waits for its disk.
+    host: {
+      groupCommit: random.pick(['async', 'async', 'async', 'sync']),
+      eventsPerTurnMax: random.pick([16, 256, 256]),
+      outboxEffectsMax: random.pick([24, 16_384, 16_384, 16_384]),
+      unsyncedBytesMax: random.pick([8, 10_000, 10_000, 10_000]) * ENTRY_BYTES,
+      supplyPerMemberBytesMax: random.pick([1000, 1 << 19]),
     },
     workload: {
       clients: random.between(1, 4),

@@ -26,6 +26,7 @@ import type { StubSignatures } from './stub-keys';
 /** Bytes on their way, with what opening them gave: the same for every receiver that knows the same, so it is done once. */
 export interface Packet {
   readonly bytes: Uint8Array;
+  readonly length: number;
   frame: Frame | Rejection | undefined;
   /** By which eyes it was opened last, and what they saw. */
   eyes: Eyes | undefined;
@@ -38,6 +39,7 @@ export const packetOf = (message: Signed): Packet => packetOfBytes(encodeMessage
 /** Bytes as they are, well-formed or not. */
 export const packetOfBytes = (bytes: Uint8Array): Packet => ({
   bytes,
+  length: bytes.length,
   frame: undefined,
   eyes: undefined,
   opened: undefined,

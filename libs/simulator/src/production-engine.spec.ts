@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 
 interface Source {
   readonly path: string;
@@ -14,20 +14,18 @@ function sourcesIn(folder: string): Source[] {
   });
 }
 
+const LIBS = resolve(__dirname, '../..');
 const sources = sourcesIn(__dirname);
 
 /** What the simulator may take from the engine's library: its factory, its vocabulary, and nothing that follows a rule. */
 const ENGINE_VALUES = [
   'createReplica',
-  'handoverOf',
-  'lateRefusal',
   'approve',
   'provenKey',
   'encodeSystemRequest',
   'encodeBallotRequest',
   'encodeKeyRequest',
   'DEFAULT_REPLICA_CONFIG',
-  'NOTHING_RECOVERED',
   'ReplayGuard',
   'OUTCOMES',
 ];
@@ -39,16 +37,19 @@ const importsOf = ({ text }: Source): { readonly names: string; readonly from: s
     typeOnly: type !== undefined,
   }));
 
-describe('the simulator runs the production engine', () => {
+describe('the simulator runs the production engine on the production host', () => {
   it('and finds its own sources', () => expect(sources.length).toBeGreaterThan(20));
 
-  it.each(sources)('$path imports core libraries by their front door only', (source) => {
+  it.each(sources)('$path imports the host and core libraries by their front door only', (source) => {
     const outside = importsOf(source)
       .map(({ from }) => from)
       .filter((from) => !from.startsWith('.'));
     expect(
       outside.filter(
-        (from) => !/^@concordat\/(ballots|protocol|consensus|evidence|records|guards|threat-detection)$/.test(from),
+        (from) =>
+          !/^@concordat\/(ballots|protocol|consensus(\/testing)?|evidence|records|replica-host|guards|threat-detection)$/.test(
+            from,
+          ),
       ),
     ).toEqual([]);
   });
@@ -68,18 +69,26 @@ describe('the simulator runs the production engine', () => {
     expect(text).not.toMatch(/\bnew Date\b|\bDate\.now\b|\bMath\.random\b|\bsetTimeout\b|from 'node:/);
   });
 
-  it('makes replicas in two places, a host in each, and by the factory of the engine', () => {
-    const makers = sources.filter(({ text }) => text.includes('createReplica({'));
-    expect(makers.map(({ path }) => path.slice(__dirname.length + 1))).toEqual(['tenure.ts', 'twins/instance.ts']);
+  const pathsWith = (pattern: RegExp, among = sources): string[] =>
+    among.filter(({ text }) => pattern.test(text)).map(({ path }) => relative(LIBS, path));
+
+  it('makes replicas by the factory of the engine, and hosts in one place', () => {
+    expect(pathsWith(/\bcreateReplica\(/)).toEqual(['simulator/src/epoch-runtime.ts', 'simulator/src/lockstep.ts']);
+    expect(pathsWith(/\bnew ReplicaHost\b/)).toEqual(['simulator/src/watched-host.ts']);
   });
 
-  it('seals votes only as the engine drafted them, outside of adversaries', () => {
-    const sealing = sources.filter(({ path, text }) => !/adversaries|mutations/.test(path) && /\bseal\(/.test(text));
-    const drafts = sealing.flatMap(({ text }) =>
-      [...text.matchAll(/\bseal\([^,]+,\s*([^)]*)\)/g)].map(([, draft = '']) => draft),
+  it('steps no replica itself', () => expect(pathsWith(/\.step\(/)).toEqual([]));
+
+  it('and no library or app but the host performs an effect', () => {
+    const all = [LIBS, resolve(LIBS, '../apps')].flatMap((root) =>
+      readdirSync(root).flatMap((project) => sourcesIn(join(root, project, 'src'))),
     );
-    // The one draft of its own is a DECIDED from the decision store, as the contract's `supply` demands.
-    expect(drafts.filter((draft) => draft !== 'effect.draft' && !draft.includes("kind: 'decided'"))).toEqual([]);
-    expect(drafts.length).toBeGreaterThan(2);
+    // The three others put effects into words.
+    expect(pathsWith(/(case|===) '(cancelTimer|forward|supply)'/, all)).toEqual([
+      'consensus/src/testing/effect-words.ts',
+      'replica-host/src/performer.ts',
+      'simulator/src/trace-text.ts',
+      'simulator/src/trace-words.ts',
+    ]);
   });
 });

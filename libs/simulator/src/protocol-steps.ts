@@ -68,34 +68,22 @@ export const stepOfKind = (kind: MessageKind): ProtocolStep => STEP_OF_KIND[kind
 export const stepOfPacket = ({ frame }: Packet): ProtocolStep | undefined =>
   frame === undefined || isRejection(frame) ? undefined : stepOfKind(frame.statement.kind);
 
+const STEP_OF_APPEND: Readonly<Record<Exclude<Append['kind'], 'vote'>, ProtocolStep | undefined>> = {
+  decision: 'decision',
+  gap: 'decision',
+  batch: 'prepare',
+  prepared: 'commit',
+  newView: 'new-view',
+  proposal: 'vote',
+  lock: 'vote',
+  abstention: 'vote',
+  reservation: 'vote',
+  state: 'checkpoint',
+  stable: 'checkpoint',
+  epoch: 'epoch-change',
+  evidence: undefined,
+};
+
 /** The step that something durable belongs to; undefined for evidence. */
-export function stepOfAppend({ kept }: Append): ProtocolStep | undefined {
-  switch (kept.kind) {
-    case 'vote':
-      return stepOfKind(kept.message.kind);
-    case 'decision':
-    case 'gap':
-      return 'decision';
-    case 'record':
-      switch (kept.record.kind) {
-        case 'batch':
-          return 'prepare';
-        case 'prepared':
-          return 'commit';
-        case 'newView':
-          return 'new-view';
-        case 'proposal':
-        case 'lock':
-        case 'abstention':
-        case 'reservation':
-          return 'vote';
-        case 'state':
-        case 'stable':
-          return 'checkpoint';
-        case 'epoch':
-          return 'epoch-change';
-        case 'evidence':
-          return undefined;
-      }
-  }
-}
+export const stepOfAppend = (append: Append): ProtocolStep | undefined =>
+  append.kind === 'vote' ? stepOfKind(append.message.kind) : STEP_OF_APPEND[append.kind];

@@ -1,5 +1,6 @@
 import type { ReplicaConfig } from '@concordat/consensus';
 import type { CertificateForm, EngineName, LeaderElection, MessageKind } from '@concordat/protocol';
+import type { HostConfig } from '@concordat/replica-host';
 import type { AdversaryMaker } from './adversary';
 import type { ProtocolStep } from './protocol-steps';
 
@@ -41,6 +42,8 @@ export interface DiskOptions {
   readonly tornRate: number;
   /** Records in a log file from which a new one is begun at the next stable checkpoint. */
   readonly segmentRecordsMax: number;
+  /** Decisions that are not flushed from which the store lags, and the host waits for it. */
+  readonly unflushedMax: number;
 }
 
 /**
@@ -207,8 +210,9 @@ export interface ScheduleOptions {
   readonly logTimeBoundMs: number;
   /** Greatest distance of a member's clock from virtual time. */
   readonly clockSkewMs: number;
-  /** Virtual time that a member collects events before its inbox counts as empty. */
+  /** Virtual time that a turn of a host takes: what arrives meanwhile is stepped together in the next one. */
   readonly drainMs: number;
+  readonly host: Partial<HostConfig>;
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
   readonly workload: WorkloadOptions;

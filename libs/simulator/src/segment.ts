@@ -1,20 +1,14 @@
 import { concatBytes } from '@concordat/protocol';
 import {
   encodeGroup,
+  encodeLogEntry,
   GROUP_HEADER_BYTES,
   RECORD_OVERHEAD_BYTES,
   scanSegment,
+  type LogEntry,
   type LogRecord,
   type SegmentScan,
 } from '@concordat/records';
-import type { Append } from './append';
-
-const isRecord = (bytes: LogRecord | Uint8Array): bytes is LogRecord => !(bytes instanceof Uint8Array);
-
-const recordsOf = (appends: readonly Append[]): LogRecord[] => appends.map(({ bytes }) => bytes).filter(isRecord);
-
-/** True for what belongs into the log: decisions have a store of their own. */
-export const isLogged = ({ kept }: Append): boolean => kept.kind === 'record' || kept.kind === 'vote';
 
 /** Where a file stands among the others. */
 export interface SegmentPlace {
@@ -26,13 +20,13 @@ export interface SegmentPlace {
 interface Unwritten {
   readonly role: 'base' | 'records';
   readonly oldestSegment: number;
-  readonly appends: readonly Append[];
+  readonly entries: readonly LogEntry[];
 }
 
 interface Extent {
   readonly from: number;
   readonly to: number;
-  readonly append: Append;
+  readonly entry: LogEntry;
 }
 
 /**
@@ -41,7 +35,7 @@ interface Extent {
  */
 export class SimulatedSegment {
   private readonly groups: Uint8Array[] = [];
-  private unwritten: Unwritten[] = [];
+  private readonly unwritten: Unwritten[] = [];
   private length = 0;
   private greatest = 0;
   private count = 0;
@@ -75,32 +69,28 @@ export class SimulatedSegment {
   }
 
   /** Writes one group, whole. */
-  write(role: Unwritten['role'], oldestSegment: number, appends: readonly Append[]): void {
-    const logged = appends.filter(isLogged);
-    if (logged.length === 0 && role === 'records') return;
-    this.count += logged.length;
-    this.unwritten.push({ role, oldestSegment, appends: logged });
+  write(role: Unwritten['role'], oldestSegment: number, entries: readonly LogEntry[]): void {
+    if (entries.length === 0 && role === 'records') return;
+    this.count += entries.length;
+    this.unwritten.push({ role, oldestSegment, entries });
   }
 
   /** Writes the first part of a group: `keep` says how many of its bytes arrive. */
-  tear(oldestSegment: number, appends: readonly Append[], keep: (length: number) => number): boolean {
-    const records = recordsOf(appends);
-    if (records.length === 0) return false;
+  tear(oldestSegment: number, entries: readonly LogEntry[], keep: (length: number) => number): void {
     this.layOut();
-    const group = this.encode('records', oldestSegment, records);
+    const group = this.encode('records', oldestSegment, entries.map(encodeLogEntry));
     this.groups.push(group.slice(0, keep(group.length)));
-    return true;
   }
 
   /** Flips one bit of the file; `choose` picks its place. Returns what lay there; undefined for a header. */
-  flip(choose: (bits: number) => number): Append | undefined {
+  flip(choose: (bits: number) => number): LogEntry | undefined {
     const bytes = this.contents();
     this.sound ??= this.scanned(bytes).records;
     const bit = choose(bytes.length * 8);
     const at = bit >> 3;
     bytes[at] = (bytes[at] ?? 0) ^ (1 << (bit & 7));
     this.groups.splice(0, this.groups.length, bytes);
-    return this.extents.find(({ from, to }) => at >= from && at < to)?.append;
+    return this.extents.find(({ from, to }) => at >= from && at < to)?.entry;
   }
 
   /** Reads the file. */
@@ -142,25 +132,19 @@ export class SimulatedSegment {
   }
 
   private layOut(): void {
-    if (this.unwritten.length === 0) return;
-    for (const { role, oldestSegment, appends } of this.unwritten) {
-      const records = recordsOf(appends);
+    for (const { role, oldestSegment, entries } of this.unwritten.splice(0)) {
+      let from = this.length + GROUP_HEADER_BYTES;
+      const records = entries.map((entry) => {
+        const record = encodeLogEntry(entry);
+        const to = from + RECORD_OVERHEAD_BYTES + record.payload.length;
+        this.extents.push({ from, to, entry });
+        this.greatest = Math.max(this.greatest, record.sequence);
+        from = to;
+        return record;
+      });
       const group = this.encode(role, oldestSegment, records);
       this.groups.push(group);
-      this.noteExtents(appends);
       this.length += group.length;
-      for (const { sequence } of records) this.greatest = Math.max(this.greatest, sequence);
-    }
-    this.unwritten = [];
-  }
-
-  private noteExtents(appends: readonly Append[]): void {
-    let from = this.length + GROUP_HEADER_BYTES;
-    for (const append of appends) {
-      if (!isRecord(append.bytes)) continue;
-      const to = from + RECORD_OVERHEAD_BYTES + append.bytes.payload.length;
-      this.extents.push({ from, to, append });
-      from = to;
     }
   }
 

@@ -168,10 +168,8 @@ const EVENT_KINDS: ReadonlySet<string> = new Set<SimulatorEvent['kind']>([
   'resume',
   'adversary',
   'timer',
-  'drained',
-  'synced',
-  'own',
-  'retained',
+  'turn',
+  'disk',
   'change',
 ]);
 
@@ -195,12 +193,8 @@ function eventText(event: SimulatorEvent): string {
     case 'adversary':
       return `${String(event.member)} acts`;
     case 'timer':
-      return `${String(event.member)} timer ${event.timer}`;
-    case 'own':
-      return `${String(event.member)} has sealed ${statementText(event.message)}`;
-    case 'drained':
-    case 'synced':
-    case 'retained':
+    case 'turn':
+    case 'disk':
       return `${String(event.member)} ${event.kind}`;
   }
 }

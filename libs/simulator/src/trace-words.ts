@@ -1,4 +1,4 @@
-import type { Address, Effect } from '@concordat/consensus';
+import type { Address, Effect, ReplicaEvent } from '@concordat/consensus';
 import type { MemberIndex } from '@concordat/protocol';
 import type { SimulatorEvent } from './events';
 import { wordOf, wordOfText, type Trace } from './trace';
@@ -15,11 +15,9 @@ const EVENT_WORDS: Readonly<Record<SimulatorEvent['kind'], number>> = {
   resume: 6,
   adversary: 7,
   timer: 8,
-  drained: 9,
-  synced: 10,
-  own: 11,
-  retained: 12,
-  change: 13,
+  turn: 9,
+  disk: 10,
+  change: 11,
 };
 
 /** Notes an event. */
@@ -46,8 +44,19 @@ export function noteEvent(trace: Trace, at: number, event: SimulatorEvent): void
 
 const addressWord = (to: Address): number => (typeof to === 'number' ? to : wordOfText(to));
 
-/** Notes what an engine wants. */
-export function noteEffect(trace: Trace, at: number, member: MemberIndex, effect: Effect): void {
+/** Notes what an engine wants after an event, and which timer that was. */
+export function noteStep(
+  trace: Trace,
+  at: number,
+  member: MemberIndex,
+  event: ReplicaEvent,
+  effects: readonly Effect[],
+): void {
+  if (event.kind === 'timer') trace.note(at, member, `  ${member} timer ${event.timer}`, wordOfText(event.timer), 0, 0);
+  for (const effect of effects) noteEffect(trace, at, member, effect);
+}
+
+function noteEffect(trace: Trace, at: number, member: MemberIndex, effect: Effect): void {
   const kind = wordOfText(effect.kind);
   switch (effect.kind) {
     case 'vote':

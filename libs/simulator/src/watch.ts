@@ -11,7 +11,7 @@ import type {
   Signed,
   View,
 } from '@concordat/protocol';
-import type { Append } from './disk';
+import type { Append } from './append';
 
 /** Reports a broken rule. */
 export type Blame = (rule: string, member: MemberIndex, text: string) => void;
@@ -42,6 +42,8 @@ export interface Checker {
   sealed?(member: MemberIndex, message: Signed): void;
   /** Appends became durable. */
   durable?(member: MemberIndex, appends: readonly Append[]): void;
+  /** The log has begun a new file with these entries: older ones may go. */
+  rotated?(member: MemberIndex, base: readonly Append[]): void;
   /** A message leaves. Called once for each receiver. */
   sent?(member: MemberIndex, to: MemberIndex, message: Signed): void;
   /** A message arrived and holds. */
@@ -52,7 +54,7 @@ export interface Checker {
   executed?(member: MemberIndex, block: CommittedBlock): void;
   /** The engine took over a certified state: it executes none of the sequences up to there. */
   installed?(member: MemberIndex, sequence: Sequence): void;
-  /** A client may have been told: everything before the commit is durable, and the decision too. */
+  /** A client may have been told: everything before the commit is durable. The decision itself need not be. */
   acknowledged?(member: MemberIndex, block: CommittedBlock): void;
   admitted?(member: MemberIndex, envelope: Authentic): void;
   /** A client was told that its envelope is not admitted. */
@@ -67,108 +69,39 @@ export interface Checker {
   inspected?(member: MemberIndex, state: ReplicaState): void;
 }
 
-/** Passes what happens on to those checkers that want to hear of it. */
-export class Watch implements Required<Checker> {
-  private readonly listeners: { readonly [E in keyof Checker]-?: readonly Pick<Required<Checker>, E>[] };
+/** All checkers as one. */
+export type Watch = Required<Checker>;
 
-  constructor(checkers: readonly Checker[]) {
-    const hears = <E extends keyof Checker>(
-      checker: Pick<Checker, E>,
-      event: E,
-    ): checker is Pick<Required<Checker>, E> => checker[event] !== undefined;
-    const hearing = <E extends keyof Checker>(event: E): readonly Pick<Required<Checker>, E>[] =>
-      checkers.flatMap((checker) => (hears(checker, event) ? [checker] : []));
-    this.listeners = {
-      began: hearing('began'),
-      ended: hearing('ended'),
-      started: hearing('started'),
-      stopped: hearing('stopped'),
-      sealed: hearing('sealed'),
-      durable: hearing('durable'),
-      sent: hearing('sent'),
-      received: hearing('received'),
-      refused: hearing('refused'),
-      executed: hearing('executed'),
-      installed: hearing('installed'),
-      acknowledged: hearing('acknowledged'),
-      admitted: hearing('admitted'),
-      turnedAway: hearing('turnedAway'),
-      found: hearing('found'),
-      accused: hearing('accused'),
-      entered: hearing('entered'),
-      inspected: hearing('inspected'),
+/** Passes what happens on to those checkers that want to hear of it, in their order. */
+export function watchOf(checkers: readonly Checker[]): Watch {
+  const all = <Said extends unknown[]>(listenerOf: (checker: Checker) => ((...said: Said) => void) | undefined) => {
+    const listeners = checkers.flatMap((checker) => listenerOf(checker) ?? []);
+    return (...said: Said): void => {
+      for (const listener of listeners) listener(...said);
     };
-  }
-
-  began(member: MemberIndex, seat: Seat): void {
-    for (const checker of this.listeners.began) checker.began(member, seat);
-  }
-
-  ended(member: MemberIndex, change: EpochChange, epochs: Epochs): void {
-    for (const checker of this.listeners.ended) checker.ended(member, change, epochs);
-  }
-
-  started(member: MemberIndex, replica: Replica, decided: readonly number[]): void {
-    for (const checker of this.listeners.started) checker.started(member, replica, decided);
-  }
-
-  stopped(member: MemberIndex): void {
-    for (const checker of this.listeners.stopped) checker.stopped(member);
-  }
-
-  sealed(member: MemberIndex, message: Signed): void {
-    for (const checker of this.listeners.sealed) checker.sealed(member, message);
-  }
-
-  durable(member: MemberIndex, appends: readonly Append[]): void {
-    if (appends.length > 0) for (const checker of this.listeners.durable) checker.durable(member, appends);
-  }
-
-  sent(member: MemberIndex, to: MemberIndex, message: Signed): void {
-    for (const checker of this.listeners.sent) checker.sent(member, to, message);
-  }
-
-  received(member: MemberIndex, message: Signed): void {
-    for (const checker of this.listeners.received) checker.received(member, message);
-  }
-
-  refused(member: MemberIndex, message: Signed, code: Rejection['code']): void {
-    for (const checker of this.listeners.refused) checker.refused(member, message, code);
-  }
-
-  executed(member: MemberIndex, block: CommittedBlock): void {
-    for (const checker of this.listeners.executed) checker.executed(member, block);
-  }
-
-  installed(member: MemberIndex, sequence: Sequence): void {
-    for (const checker of this.listeners.installed) checker.installed(member, sequence);
-  }
-
-  acknowledged(member: MemberIndex, block: CommittedBlock): void {
-    for (const checker of this.listeners.acknowledged) checker.acknowledged(member, block);
-  }
-
-  admitted(member: MemberIndex, envelope: Authentic): void {
-    for (const checker of this.listeners.admitted) checker.admitted(member, envelope);
-  }
-
-  turnedAway(member: MemberIndex, envelope: Authentic): void {
-    for (const checker of this.listeners.turnedAway) checker.turnedAway(member, envelope);
-  }
-
-  found(member: MemberIndex, evidence: Evidence): void {
-    for (const checker of this.listeners.found) checker.found(member, evidence);
-  }
-
-  accused(member: MemberIndex, evidence: Evidence): void {
-    for (const checker of this.listeners.accused) checker.accused(member, evidence);
-  }
-
-  entered(member: MemberIndex, view: View): void {
-    for (const checker of this.listeners.entered) checker.entered(member, view);
-  }
-
-  inspected(member: MemberIndex, state: ReplicaState): void {
-    for (const checker of this.listeners.inspected) checker.inspected(member, state);
-  }
+  };
+  return {
+    began: all((checker) => checker.began?.bind(checker)),
+    ended: all((checker) => checker.ended?.bind(checker)),
+    started: all((checker) => checker.started?.bind(checker)),
+    stopped: all((checker) => checker.stopped?.bind(checker)),
+    sealed: all((checker) => checker.sealed?.bind(checker)),
+    durable: all((checker) => checker.durable?.bind(checker)),
+    rotated: all((checker) => checker.rotated?.bind(checker)),
+    sent: all((checker) => checker.sent?.bind(checker)),
+    received: all((checker) => checker.received?.bind(checker)),
+    refused: all((checker) => checker.refused?.bind(checker)),
+    executed: all((checker) => checker.executed?.bind(checker)),
+    installed: all((checker) => checker.installed?.bind(checker)),
+    acknowledged: all((checker) => checker.acknowledged?.bind(checker)),
+    admitted: all((checker) => checker.admitted?.bind(checker)),
+    turnedAway: all((checker) => checker.turnedAway?.bind(checker)),
+    found: all((checker) => checker.found?.bind(checker)),
+    accused: all((checker) => checker.accused?.bind(checker)),
+    entered: all((checker) => checker.entered?.bind(checker)),
+    inspected: all((checker) => checker.inspected?.bind(checker)),
+  };
 }
+
+/** Listens to nothing: what a Byzantine member does breaks no promise of ours. */
+export const NOBODY = watchOf([]);

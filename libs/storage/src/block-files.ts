@@ -2,7 +2,7 @@ import { decodeGroup, type LogRecord } from '@concordat/records';
 import { Coalesced } from './coalesced';
 import { StorageCorruption } from './errors';
 import type { FailureLatch } from './failure-latch';
-import type { FileSystem } from './file-system';
+import { untilSynced, type FileSystem } from './file-system';
 import { blockSegmentName, type BlockLocation, type StoredBlock } from './block-place';
 import type { BlockReplay } from './block-replay';
 import { BLOCK_KINDS, encodeGap, type Gap } from './gaps';
@@ -178,7 +178,7 @@ export class BlockFiles {
     this.latch.check();
     const upTo = this.last;
     const { refills } = this;
-    await this.newest.dataSync();
+    await untilSynced((done) => this.newest.dataSync(done));
     if (refills === this.refills) this.durable = Math.max(this.durable, upTo);
   }
 

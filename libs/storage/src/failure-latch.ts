@@ -1,4 +1,5 @@
 import { asFailure, type FileOperation, type StorageFailure } from './errors';
+import type { StorageFile, Synced } from './file-system';
 
 /**
  * Types the platform's errors, and remembers the first for ever.
@@ -38,6 +39,12 @@ export class FailureLatch {
     } catch (error) {
       throw this.close(path, operation, error);
     }
+  }
+
+  /** Syncs a file without blocking. Ends with a StorageFailure, from then on always the same. */
+  sync(path: string, file: StorageFile, done: Synced): void {
+    if (this.first !== undefined) done(this.first);
+    else file.dataSync((error) => done(error && this.close(path, 'sync', error)));
   }
 
   private close(path: string, operation: FileOperation, error: unknown): StorageFailure {

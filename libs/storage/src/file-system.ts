@@ -1,3 +1,10 @@
+/** Called once, when a sync has ended; with the error where it failed. */
+export type Synced = (error?: Error) => void;
+
+/** A sync as a promise. */
+export const untilSynced = (sync: (done: Synced) => void): Promise<void> =>
+  new Promise((resolve, reject) => sync((error) => (error === undefined ? resolve() : reject(error))));
+
 /** An open file. Every method throws or rejects with the platform's error; it is the caller who types it. */
 export interface StorageFile {
   /** Writes at `offset` and returns how many bytes it took: it may be fewer than given, as write(2) may. */
@@ -5,7 +12,7 @@ export interface StorageFile {
   /** Reads up to `length` bytes from `offset`; fewer only at the end of the file. */
   read(length: number, offset: number): Promise<Uint8Array>;
   /** fdatasync without blocking the event loop: covers every write that returned before the call. */
-  dataSync(): Promise<void>;
+  dataSync(done: Synced): void;
   /** fdatasync, blocking. */
   dataSyncNow(): void;
   truncate(length: number): void;

@@ -14,9 +14,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
-import type { FileSystem, StorageFile } from './file-system';
+import type { FileSystem, StorageFile, Synced } from './file-system';
 
-const dataSyncOf = promisify(fdatasync);
 const readFrom = promisify(read);
 
 class NodeFile implements StorageFile {
@@ -37,8 +36,8 @@ class NodeFile implements StorageFile {
     return bytes.subarray(0, filled);
   }
 
-  dataSync(): Promise<void> {
-    return dataSyncOf(this.descriptor);
+  dataSync(done: Synced): void {
+    fdatasync(this.descriptor, (error) => done(error ?? undefined));
   }
 
   dataSyncNow(): void {

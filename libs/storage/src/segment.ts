@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { encodeGroup, type GroupRole, type LogRecord, type SegmentScan } from '@concordat/records';
 import { StorageFailure } from './errors';
 import type { FailureLatch } from './failure-latch';
-import type { FileSystem, StorageFile } from './file-system';
+import type { FileSystem, StorageFile, Synced } from './file-system';
 import type { SegmentName } from './segment-names';
 
 /** Where a new file stands among the others. */
@@ -120,17 +120,16 @@ export class Segment {
     this.end += bytes.length;
   }
 
-  /** Makes everything written so far durable. Rejects with a StorageFailure. */
-  async dataSync(): Promise<void> {
+  /** Makes everything written so far durable. Ends with a StorageFailure. */
+  dataSync(done: Synced): void {
     const covered = this.end;
     this.syncsUnderWay++;
-    try {
-      await this.latch.runLater(this.name.path, 'sync', () => this.file.dataSync());
-      this.durable = Math.max(this.durable, covered);
-    } finally {
+    this.latch.sync(this.name.path, this.file, (error) => {
+      if (error === undefined) this.durable = Math.max(this.durable, covered);
       this.syncsUnderWay--;
       this.closeWhenRetired();
-    }
+      done(error);
+    });
   }
 
   /** `dataSync`, blocking. Throws a StorageFailure. */

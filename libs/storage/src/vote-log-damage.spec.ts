@@ -1,5 +1,6 @@
 import type { LogRecord } from '@concordat/records';
 import fc from 'fast-check';
+import { untilSynced } from './file-system';
 import { StorageCorruption } from './errors';
 import { MemoryFileSystem, platformError } from './testing/memory-file-system';
 import { VoteLog } from './vote-log';
@@ -20,7 +21,7 @@ async function threeFiles(): Promise<MemoryFileSystem> {
   const log = await open(disk);
   const append = async (sequence: number): Promise<void> => {
     log.append(record(sequence));
-    await log.sync();
+    await untilSynced((done) => log.sync(done));
   };
   await append(1);
   await append(2);
@@ -92,7 +93,7 @@ describe('a damaged vote log', () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     log.append(record(1));
-    await log.sync();
+    await untilSynced((done) => log.sync(done));
     disk.contents(path(1)).fill(0);
     await expect(open(disk)).rejects.toMatchObject({ name: 'StorageCorruption', path: path(1), offset: 0 });
   });
@@ -124,7 +125,7 @@ it('is torn no more once something is written behind what is left', async () => 
   disk.put(path(3), disk.contents(path(3)).subarray(0, -5));
   const log = await open(disk);
   log.append(record(6));
-  await log.sync();
+  await untilSynced((done) => log.sync(done));
   const again = await open(disk.crash());
   expect([again.tornTail, sequences(again)]).toEqual([false, [1, 2, 2, 3, 3, 4, 6]]);
   again.rotate([record(6)]);
@@ -136,7 +137,7 @@ it('does not bring back what stood behind a torn group', async () => {
   const log = await open(disk);
   disk.holdsSyncs = true;
   log.append(record(1));
-  const first = log.sync();
+  const first = untilSynced((done) => log.sync(done));
   const start = disk.contents(path(1)).length - 57 - 19;
   log.append(record(2));
   log.syncNow();
@@ -148,7 +149,7 @@ it('does not bring back what stood behind a torn group', async () => {
   const again = await open(survivor);
   expect([again.tornTail, sequences(again)]).toEqual([true, []]);
   again.append(record(3));
-  await again.sync();
+  await untilSynced((done) => again.sync(done));
   expect(sequences(await open(survivor.crash()))).toEqual([3]);
 });
 
@@ -172,7 +173,7 @@ describe('a vote log under power losses', () => {
         let durable = 0;
         for (const { kind, ...rest } of [...steps, { kind: 'crash', keep: 0 } as const]) {
           if (kind === 'append') log.append(record(++appended));
-          if (kind === 'sync') await log.sync();
+          if (kind === 'sync') await untilSynced((done) => log.sync(done));
           if (kind === 'syncNow') log.syncNow();
           // The base repeats the newest record, as a host's would.
           if (kind === 'rotate') log.rotate(appended === 0 ? [] : [record(appended)]);
@@ -203,14 +204,14 @@ describe('a vote log under power losses', () => {
         log.rotate([record(3)]);
         log.dropBelow(2);
         log.append(record(4));
-        await log.sync();
+        await untilSynced((done) => log.sync(done));
       };
       const prepare = async (): Promise<[MemoryFileSystem, VoteLog]> => {
         const disk = new MemoryFileSystem();
         const log = await open(disk);
         log.append(record(1));
         log.append(record(2));
-        await log.sync();
+        await untilSynced((done) => log.sync(done));
         return [disk, log];
       };
       const [complete, undisturbed] = await prepare();

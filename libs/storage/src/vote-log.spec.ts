@@ -1,4 +1,5 @@
 import { RECORD_OVERHEAD_BYTES, type LogRecord } from '@concordat/records';
+import { untilSynced } from './file-system';
 import { BufferFull } from './errors';
 import { MemoryFileSystem, platformError } from './testing/memory-file-system';
 import { VoteLog, type VoteLogOptions } from './vote-log';
@@ -17,7 +18,7 @@ const sequences = (log: VoteLog): number[] => log.takeRecords().map(({ sequence 
 
 async function appendAndSync(log: VoteLog, ...numbers: number[]): Promise<void> {
   for (const number of numbers) log.append(record(number));
-  await log.sync();
+  await untilSynced((done) => log.sync(done));
 }
 
 describe('VoteLog', () => {
@@ -51,61 +52,25 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk))).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('shares one commit among all syncs that come while another is under way', async () => {
-    const disk = new MemoryFileSystem();
-    const log = await open(disk);
-    const before = { writes: disk.count('write'), syncs: disk.count('sync') };
-    disk.holdsSyncs = true;
-    const returned: number[] = [];
-    const sync = (n: number): Promise<void> => log.sync().then(() => void returned.push(n));
-    log.append(record(1));
-    const first = sync(1);
-    log.append(record(2));
-    const second = sync(2);
-    log.append(record(3));
-    const third = sync(3);
-    expect(returned).toEqual([]);
-    disk.releaseSyncs();
-    await first;
-    expect(returned).toEqual([1]);
-    while (disk.syncsHeld === 0) await Promise.resolve();
-    disk.releaseSyncs();
-    await Promise.all([second, third]);
-    expect(disk.count('write') - before.writes).toBe(2);
-    expect(disk.count('sync') - before.syncs).toBe(2);
-    expect(sequences(await open(disk.crash()))).toEqual([1, 2, 3]);
-  });
-
   it('does not say that a record is durable while only an earlier commit is under way', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     disk.holdsSyncs = true;
     log.append(record(1));
-    const first = log.sync();
+    const first = untilSynced((done) => log.sync(done));
     log.append(record(2));
-    const second = log.sync();
     disk.releaseSyncs();
     await first;
     expect(sequences(await open(disk.crash()))).toEqual([1]);
-    while (disk.syncsHeld === 0) await Promise.resolve();
-    disk.releaseSyncs();
-    await second;
   });
 
-  it('joins a commit under way when nothing was appended since, and needs none when all is durable', async () => {
+  it('needs no sync when all is durable', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
-    await log.sync();
-    disk.holdsSyncs = true;
-    log.append(record(1));
-    let both = 0;
-    const syncs = [log.sync(), log.sync()].map((sync) => sync.then(() => both++));
-    const before = disk.count('write');
-    await new Promise(setImmediate);
-    expect(both).toBe(0);
-    disk.releaseSyncs();
-    await Promise.all(syncs);
-    expect([both, disk.count('write')]).toEqual([2, before]);
+    await appendAndSync(log, 1);
+    const before = disk.operations.length;
+    await untilSynced((done) => log.sync(done));
+    expect(disk.operations).toHaveLength(before);
   });
 
   it('makes everything durable at once with syncNow, also behind a commit under way', async () => {
@@ -113,7 +78,7 @@ describe('VoteLog', () => {
     const log = await open(disk);
     disk.holdsSyncs = true;
     log.append(record(1));
-    const first = log.sync();
+    const first = untilSynced((done) => log.sync(done));
     log.append(record(2));
     log.syncNow();
     expect(sequences(await open(disk.crash()))).toEqual([1, 2]);
@@ -128,7 +93,7 @@ describe('VoteLog', () => {
     log.append(record(1));
     log.append(record(2));
     expect(() => log.append(record(3, 0))).toThrow(BufferFull);
-    await log.sync();
+    await untilSynced((done) => log.sync(done));
     await appendAndSync(log, 3);
     expect(sequences(await open(disk.crash()))).toEqual([1, 2, 3]);
   });
@@ -139,7 +104,7 @@ describe('VoteLog', () => {
     log.append(record(1));
     expect(() => log.append({ ...record(1), kind: 256 })).toThrow(RangeError);
     expect(() => log.append({ ...record(1), sequence: -1 })).toThrow(RangeError);
-    await log.sync();
+    await untilSynced((done) => log.sync(done));
     expect(sequences(await open(disk.crash()))).toEqual([1]);
   });
 
@@ -171,7 +136,7 @@ describe('VoteLog', () => {
       const log = await open(disk);
       disk.holdsSyncs = true;
       log.append(record(1));
-      const sync = log.sync();
+      const sync = untilSynced((done) => log.sync(done));
       log.rotate([record(1)]);
       disk.releaseSyncs();
       await sync;
@@ -228,33 +193,20 @@ describe('VoteLog', () => {
       await appendAndSync(log, 1);
       disk.fault = (done) => (done === operation ? platformError(code) : undefined);
       log.append(record(2));
-      await expect(log.sync()).rejects.toMatchObject(failure);
+      await expect(untilSynced((done) => log.sync(done))).rejects.toMatchObject(failure);
       disk.fault = () => undefined;
       const done = disk.operations.length;
-      for (const use of [() => log.append(record(3)), () => log.sync(), () => log.syncNow(), () => log.rotate([])]) {
+      for (const use of [
+        () => log.append(record(3)),
+        () => untilSynced((done) => log.sync(done)),
+        () => log.syncNow(),
+        () => log.rotate([]),
+      ]) {
         await expect(Promise.resolve().then(use)).rejects.toMatchObject(failure);
       }
       log.close();
       expect(disk.operations).toHaveLength(done);
       expect(sequences(await open(disk.crash()))).toEqual([1]);
-    });
-
-    it('tells everyone who waits', async () => {
-      const disk = new MemoryFileSystem();
-      const log = await open(disk);
-      disk.holdsSyncs = true;
-      log.append(record(1));
-      const waiting = [log.sync()];
-      log.append(record(2));
-      waiting.push(log.sync(), log.sync());
-      disk.fault = (done) => (done === operation ? platformError(code) : undefined);
-      const settled = Promise.allSettled(waiting);
-      disk.holdsSyncs = false;
-      disk.releaseSyncs();
-      const reasons = (await settled).map((result) => result.status === 'rejected' && (result.reason as unknown));
-      const rejected = reasons.filter((reason) => reason !== false);
-      expect(rejected).toHaveLength(operation === 'sync' ? 3 : 2);
-      for (const reason of rejected) expect(reason).toMatchObject(failure);
     });
   });
 
@@ -268,7 +220,10 @@ describe('VoteLog', () => {
       return writes++ === 0 ? { bytesMax: 70 } : platformError('ENOSPC');
     };
     log.append(record(2));
-    await expect(log.sync()).rejects.toMatchObject({ name: 'StorageFailure', operation: 'write' });
+    await expect(untilSynced((done) => log.sync(done))).rejects.toMatchObject({
+      name: 'StorageFailure',
+      operation: 'write',
+    });
     disk.fault = () => undefined;
     const again = await open(disk);
     expect([again.tornTail, sequences(again)]).toEqual([true, [1]]);
@@ -282,7 +237,7 @@ describe('VoteLog', () => {
     await appendAndSync(log, 1);
     disk.fault = (operation) => (operation === 'sync' ? platformError('EIO') : undefined);
     log.append(record(2));
-    await expect(log.sync()).rejects.toThrow('EIO');
+    await expect(untilSynced((done) => log.sync(done))).rejects.toThrow('EIO');
     disk.fault = () => undefined;
     const restarted = await open(disk);
     expect(sequences(restarted)).toEqual([1, 2]);

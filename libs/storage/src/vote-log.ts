@@ -1,8 +1,7 @@
 import { RECORD_OVERHEAD_BYTES, type LogRecord } from '@concordat/records';
-import { Coalesced } from './coalesced';
 import { BufferFull } from './errors';
 import { FailureLatch } from './failure-latch';
-import type { FileSystem } from './file-system';
+import type { FileSystem, Synced } from './file-system';
 import { nodeFileSystem } from './node-file-system';
 import { Segment } from './segment';
 import { greatestSequence, replayVoteLog, voteSegmentName, type OlderSegment, type Replay } from './vote-log-replay';
@@ -42,7 +41,6 @@ export class VoteLog {
   private newest: Segment;
   private newestSequence: number;
   private readonly older: OlderSegment[];
-  private readonly commits = new Coalesced(() => this.commit());
 
   private constructor(
     private readonly fileSystem: FileSystem,
@@ -109,12 +107,14 @@ export class VoteLog {
   }
 
   /**
-   * Group commit: resolves when everything appended before the call is durable. Calls during a commit share the next
-   * one. Rejects with a StorageFailure.
+   * Makes everything durable that was appended before the call, as one group. Each call is a sync of its own: the caller
+   * decides what shares one. Throws a StorageFailure, or ends with one.
    */
-  sync(): Promise<void> {
-    if (this.pending.length > 0 || this.latch.failure !== undefined) return this.commits.run();
-    return this.commits.current ?? Promise.resolve();
+  sync(done: Synced): void {
+    this.latch.check();
+    this.writePending();
+    if (this.newest.durableBytes < this.newest.bytes) this.newest.dataSync(done);
+    else done();
   }
 
   /** `sync`, blocking: everything appended or written so far is durable when it returns. Throws a StorageFailure. */
@@ -163,12 +163,6 @@ export class VoteLog {
 
   private get oldest(): number {
     return this.older[0]?.name.number ?? this.newest.name.number;
-  }
-
-  private async commit(): Promise<void> {
-    this.latch.check();
-    this.writePending();
-    if (this.newest.durableBytes < this.newest.bytes) await this.newest.dataSync();
   }
 
   /** One group of everything that waits. `always`: an empty one too, for what its header says. */

@@ -7,7 +7,7 @@ import {
   whySettled,
   whyWaiting,
 } from '@concordat/gateway';
-import { elapsedMs } from '@concordat/replica-host';
+import { millis } from '@concordat/protocol';
 import { type MemberPort } from '../member/member-port';
 
 const timerAnswer = (
@@ -26,7 +26,12 @@ function whyOf(found: Exclude<Found, PrunedRequest>, member: MemberPort): Why {
   const { envelopeId, requestIndex, progress } = found;
   const { committee, self } = member;
   const expiresAt = member.waitingEnvelope(envelopeId)?.requests[requestIndex]?.expiresAt;
-  const [state, swarm, now, at] = [member.state(), member.swarm(), member.now(), elapsedMs(member)];
+  const [state, swarm, now, at] = [
+    member.state(),
+    member.swarm(),
+    member.now(),
+    millis(Math.floor(member.monotonicMs())),
+  ];
   const failedViews = member.views().failedSinceDecision;
   return whyWaiting({ envelope: envelopeId, progress, expiresAt, state, swarm, committee, self, now, at, failedViews });
 }

@@ -1,6 +1,7 @@
-import { type BallotsView, type Replica } from '@concordat/consensus';
+import { type BallotsView } from '@concordat/consensus';
 import { deriveDealerSeed, ed25519Scalar, type StoredKey } from '@concordat/crypto';
-import { type Committee, type Epoch, type Epochs, type MemberIndex } from '@concordat/protocol';
+import { type Epoch, type Epochs, type MemberIndex } from '@concordat/protocol';
+import { type EpochRuntimeView } from '@concordat/replica-host';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type KeyCeremony } from '../swarm-key/key-ceremony';
@@ -8,13 +9,6 @@ import { type CeremonyHost, createCeremony } from '../swarm-key/member-ceremony'
 import { type BallotShare } from '../worker/ballot-clerk';
 import { type KeyWork } from '../worker/key-maker';
 import { keyMakerThread } from '../worker/worker-thread';
-
-/** The epoch in which a member takes part. */
-export interface BallotReign {
-  readonly committee: Committee;
-  readonly self: MemberIndex;
-  readonly replica: Pick<Replica, 'ballots' | 'state'>;
-}
 
 /** What a member's shares of the ballots' keys need. */
 export interface BallotSharesOptions extends Omit<CeremonyHost, 'swarmId'> {
@@ -33,18 +27,18 @@ const secretsOf = ({ privateKey }: StoredKey): Pick<KeyWork, 'decryptionSecret' 
  * other one it opens again from the dealings in the state. Shares are in memory only.
  */
 export class BallotShares {
-  private reign: BallotReign | undefined;
+  private runtime: EpochRuntimeView<'ballots' | 'state'> | undefined;
   private ceremony: KeyCeremony | undefined;
   private readonly shares = new Map<Epoch, BallotShare>();
 
   constructor(private readonly options: BallotSharesOptions) {}
 
   /** A new epoch: a key that was not finished is begun anew. */
-  begin(reign: BallotReign): void {
+  begin(runtime: EpochRuntimeView<'ballots' | 'state'>): void {
     this.keep();
     this.stop();
     this.options.metrics.ballotKeySeconds.set(0);
-    this.reign = reign;
+    this.runtime = runtime;
   }
 
   /** Does what comes next in the making of this epoch's key, if a ballot needs one. */
@@ -71,8 +65,8 @@ export class BallotShares {
   /** What the ceremony gave outlives its epoch. */
   private keep(): void {
     const share = this.ceremony?.usable?.made.share;
-    if (share === undefined || this.reign === undefined) return;
-    const { committee, self } = this.reign;
+    if (share === undefined || this.runtime === undefined) return;
+    const { committee, self } = this.runtime;
     this.shares.set(committee.epoch, { member: self + 1, share });
   }
 
@@ -83,7 +77,7 @@ export class BallotShares {
 
   private ceremonyOf(): KeyCeremony | undefined {
     const { identity, metrics } = this.options;
-    const { committee, self, replica } = this.reign ?? {};
+    const { committee, self, replica } = this.runtime ?? {};
     const signing = committee && identity.keys.in(committee);
     if (committee === undefined || self === undefined || replica === undefined || signing === undefined)
       return undefined;

@@ -2,9 +2,10 @@ import { type BallotRefusal } from '@concordat/ballots';
 import { type BallotsView, type BallotView, encodeBallotRequest } from '@concordat/consensus';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type BallotCast, ballotRecordBytes, type BallotStage, type Millis } from '@concordat/protocol';
+import { type EpochRuntimeView } from '@concordat/replica-host';
 import { type Count } from '../worker/ballot-clerk';
 import { type TaskRunner } from '../worker/lazy-worker';
-import { type BallotReign, BallotShares, type BallotSharesOptions } from './ballot-shares';
+import { BallotShares, type BallotSharesOptions } from './ballot-shares';
 import { BallotWaiters } from './ballot-waiters';
 import { CountingRoom } from './counting-room';
 import { keyedBallot, type KeyedBallot } from './keyed-ballot';
@@ -28,7 +29,7 @@ export const TURN_MS = 1_000;
  * others, and decrypts its part of the sums. It compares what the log says with what is to be done, so a restart finds its place by itself.
  */
 export class MemberBallots {
-  private reign: BallotReign | undefined;
+  private runtime: EpochRuntimeView<'ballots' | 'state'> | undefined;
   private readonly shares: BallotShares;
   private readonly room: CountingRoom;
   private readonly voter: ProposalVoter;
@@ -48,7 +49,7 @@ export class MemberBallots {
 
   /** What the log says of ballots; undefined where there are none. */
   get log(): BallotsView | undefined {
-    return this.reign?.replica.ballots();
+    return this.runtime?.replica.ballots();
   }
 
   /** A secret ballot with its key; undefined while it has none, and for an open one. */
@@ -78,16 +79,16 @@ export class MemberBallots {
 
   /** Resolves once an open ballot has ended, a value that all must approve was rejected, or soon after `untilMs` by the clock that never goes back. */
   ended(id: string, untilMs: number): Promise<void> {
-    if (this.reign === undefined) return Promise.resolve();
+    if (this.runtime === undefined) return Promise.resolve();
     const ended = this.waiters.wait(id, untilMs);
     this.wake();
     return ended;
   }
 
   /** A new epoch. */
-  begin(reign: BallotReign): void {
-    this.reign = reign;
-    this.shares.begin(reign);
+  begin(runtime: EpochRuntimeView<'ballots' | 'state'>): void {
+    this.runtime = runtime;
+    this.shares.begin(runtime);
     this.tried.clear();
   }
 
@@ -103,10 +104,10 @@ export class MemberBallots {
 
   /** Does what comes next, one thing at a time. */
   look(): void {
-    const { log, reign } = this;
-    if (log === undefined || reign === undefined) return;
-    const { logTime } = reign.replica.state();
-    this.voter.look(log, reign, logTime);
+    const { log, runtime } = this;
+    if (log === undefined || runtime === undefined) return;
+    const { logTime } = runtime.replica.state();
+    this.voter.look(log, runtime, logTime);
     this.waiters.look(log, logTime, this.options.monotonicMs());
     this.shares.look(log);
     this.room.tidy(log);
@@ -129,18 +130,18 @@ export class MemberBallots {
     this.shares.stop();
     this.room.stop();
     this.waiters.close();
-    this.reign = undefined;
+    this.runtime = undefined;
   }
 
   private nextStep(log: BallotsView): (() => Promise<unknown>) | undefined {
-    const { reign, options } = this;
-    if (reign === undefined) return undefined;
-    const { logTime } = reign.replica.state();
+    const { runtime, options } = this;
+    if (runtime === undefined) return undefined;
+    const { logTime } = runtime.replica.state();
     for (const ballot of log.all) {
       const stage = ballot.stageAt(logTime);
       const last = this.tried.get(ballot.id);
       if (last?.stage === stage && options.monotonicMs() < last.againMs) continue;
-      const step = this.stepIn(stage, ballot, log, reign);
+      const step = this.stepIn(stage, ballot, log, runtime);
       if (step === undefined) continue;
       this.tried.set(ballot.id, { stage, againMs: options.monotonicMs() + RETRY_MS });
       return step;
@@ -152,9 +153,9 @@ export class MemberBallots {
     stage: BallotStage,
     ballot: BallotView,
     log: BallotsView,
-    reign: BallotReign,
+    runtime: EpochRuntimeView<'ballots' | 'state'>,
   ): (() => Promise<unknown>) | undefined {
-    const { committee, self } = reign;
+    const { committee, self } = runtime;
     if (stage === 'tallied' && this.tallied.delete(ballot.id)) {
       const keyed = this.keyed(ballot);
       return keyed && (() => this.count(keyed));
@@ -162,7 +163,7 @@ export class MemberBallots {
     if (!committee.isVoter(self)) return undefined;
     const isOver = this.options.now() >= ballot.question.closesAt + self * TURN_MS;
     if (stage === 'open' && isOver) return () => this.close(ballot);
-    return stage === 'closed' && !ballot.hasSaid(self) ? () => this.tally(ballot, log, reign) : undefined;
+    return stage === 'closed' && !ballot.hasSaid(self) ? () => this.tally(ballot, log, runtime) : undefined;
   }
 
   /** Log time stands still where nothing is asked for. */
@@ -170,7 +171,11 @@ export class MemberBallots {
     return this.options.order('ballot', encodeBallotRequest({ kind: 'close', ballot: id }));
   }
 
-  private async tally(view: BallotView, log: BallotsView, { committee, self }: BallotReign): Promise<void> {
+  private async tally(
+    view: BallotView,
+    log: BallotsView,
+    { committee, self }: EpochRuntimeView<'ballots' | 'state'>,
+  ): Promise<void> {
     const { identity, order } = this.options;
     const { swarmId, keys } = identity;
     const ballot = this.keyed(view);

@@ -3,9 +3,9 @@ import { readJson } from '@concordat/client';
 import { type BallotsView, type BallotView, encodeBallotRequest } from '@concordat/consensus';
 import { signatureSuite } from '@concordat/crypto';
 import { ballotCastBytes, equalBytes, type Millis } from '@concordat/protocol';
+import { type EpochRuntimeView } from '@concordat/replica-host';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type OrderRequest } from '../requests/order-request';
-import { type BallotReign } from './ballot-shares';
 
 /** What a member needs to say of values that all must approve. */
 export interface ProposalVoterOptions {
@@ -30,7 +30,7 @@ export class ProposalVoter {
   constructor(private readonly options: ProposalVoterOptions) {}
 
   /** Votes where it has not. `time`: log time. */
-  look(log: BallotsView, { committee, self }: BallotReign, time: Millis): void {
+  look(log: BallotsView, { committee, self }: EpochRuntimeView<'state'>, time: Millis): void {
     for (const id of this.triedUntil.keys()) if (log.find(id) === undefined) this.triedUntil.delete(id);
     const signing = this.options.identity.keys.in(committee);
     if (!this.options.approvesProposals || signing === undefined || !committee.isVoter(self)) return;

@@ -51,9 +51,8 @@ export class MemberEvents {
   }
 
   /** What this member says, as it goes. */
-  said(message: Signed): Signed {
+  onSaid(message: Signed): void {
     this.messages.onSaid(message);
-    return message;
   }
 
   /** The member entered a view. */

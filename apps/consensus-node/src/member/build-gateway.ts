@@ -1,27 +1,19 @@
 import { readJson } from '@concordat/client';
+import { type ReplicaHost } from '@concordat/replica-host';
 import { type Envelope, type Verified, wireLimits } from '@concordat/protocol';
 import { Gateway, type GatewayPorts, packLimits, type ProposalLookup, type Proposals } from '@concordat/gateway';
-import { systemClock } from '@concordat/replica-host';
+import { systemClock } from '../clocks/system-clock';
 import { type NodeSettings } from '../config/swarm-settings';
 import { type SwarmIdentity } from '../identity/read-swarm';
-import { type Tenure } from './tenure';
+import { type MemberRuntime } from './epoch-runtime';
 
 /** What a gateway is joined with. */
-export interface GatewayParts {
+export interface GatewayParts extends Pick<GatewayPorts, 'now' | 'drawNonces' | 'admits'> {
   readonly identity: SwarmIdentity;
   readonly settings: NodeSettings;
-  /** The tenure of the moment. */
-  readonly tenure: () => Tenure;
+  readonly host: Pick<ReplicaHost<Uint8Array, MemberRuntime>, 'runtime' | 'submit'>;
   readonly proposals: Proposals;
   readonly lookup: ProposalLookup;
-  /** See GatewayPorts. */
-  readonly now: GatewayPorts['now'];
-  /** See GatewayPorts. */
-  readonly submit: GatewayPorts['submit'];
-  /** See GatewayPorts. */
-  readonly drawNonces: GatewayPorts['drawNonces'];
-  /** See GatewayPorts. */
-  readonly admits: GatewayPorts['admits'];
 }
 
 const PENDING_PROPOSALS_MAX = 10_000;
@@ -34,7 +26,7 @@ function isJson(bytes: Uint8Array, shape: 'value' | 'object'): boolean {
 
 /** Builds this member's gateway. */
 export function buildGateway(options: GatewayParts): Gateway {
-  const { identity, settings, tenure, proposals, lookup, submit, drawNonces, admits } = options;
+  const { identity, settings, host, proposals, lookup, drawNonces, admits } = options;
   // What a gateway goes by is the same in all epochs.
   const { table } = identity.genesis;
   const limits = {
@@ -46,12 +38,12 @@ export function buildGateway(options: GatewayParts): Gateway {
     now: options.now,
     endOfTurn: (callback) => systemClock.nextTurn(callback),
     drawNonces,
-    sign: (body) => tenure().signer.signEnvelope(body),
-    openEnvelope: (bytes) => tenure().opener.openEnvelope(bytes),
+    sign: (body) => host.runtime.signer.signEnvelope(body),
+    openEnvelope: (bytes) => host.runtime.opener.openEnvelope(bytes),
     isJson,
-    submit,
+    submit: (envelope, answer) => host.submit(envelope, answer),
     executionOf: (envelope) => lookup.executionOf(envelope),
-    state: () => tenure().replica.state(),
+    state: () => host.runtime.replica.state(),
     admits,
   });
 }

@@ -1,31 +1,20 @@
-import {
-  handoverOf,
-  type LogHeadsView,
-  pacedFor,
-  silenceMaxMs,
-  type Recovered,
-  type ReplicaState,
-} from '@concordat/consensus';
+import { type LogHeadsView, pacedFor, silenceMaxMs, type ReplicaState } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
 import {
-  type Authentic,
   type CheckpointCertificate,
   type Committee,
   type Digest,
   type Envelope,
   type Epoch,
-  type EpochChange,
   type Epochs,
   type Genesis,
-  isRejection,
   type MemberIndex,
   type Millis,
   OBSERVER,
-  type Rejection,
-  sequence as toSequence,
 } from '@concordat/protocol';
 import { DecidedTotals, type Gateway, ProposalLookup, Proposals, type SwarmView } from '@concordat/gateway';
-import { elapsedMs, ReplicaHost, systemClock } from '@concordat/replica-host';
+import { type EpochStart, type HostObserver, ReplicaHost } from '@concordat/replica-host';
+import { systemClock } from '../clocks/system-clock';
 import { type DecisionRecord } from '@concordat/records';
 import { Control } from '../control/control';
 import { MemberBallots } from '../ballots/member-ballots';
@@ -41,25 +30,15 @@ import { FailedViews, TrafficCounts } from '../telemetry/counts';
 import { observeHost } from '../telemetry/member-observer';
 import { PhaseClock } from '../telemetry/phase-clock';
 import { buildGateway, noteEnvelopes } from './build-gateway';
-import { readableDecisions, StoredDecisions } from './decisions-port';
 import { EpochStopwatch, EpochWaiters } from './epoch-change';
-import { handIn } from './hand-in';
+import { createRuntime, type MemberRuntime, placeOf } from './epoch-runtime';
 import { canHandOn, Regroup } from './hand-on';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
 import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
-import { type RecoveredMember, recoverReplica } from './recover-replica';
 import { sampleMetrics } from './sample-metrics';
+import { readableDecisions, recoverFolder, StoredDecisions, storedVotes } from './storage-ports';
 import { type Earlier, SwarmWatch } from './swarm-watch';
-import { buildTenure, placeOf, type Tenure, type TenureOptions } from './tenure';
 import { failStop, KeptReplayGuard, Retention } from './upkeep';
-
-/** A tenure and what makes it act. */
-interface Reign {
-  readonly tenure: Tenure;
-  readonly host: ReplicaHost;
-  readonly watch: SwarmWatch;
-  readonly failedViews: FailedViews;
-}
 
 /** Sequences that a member may be behind at least: between two heartbeats a fast swarm decides more than a small window holds. */
 const LAG_MIN = 128;
@@ -94,29 +73,28 @@ export class ConsensusMember implements MemberPort {
   private readonly epochWaiters = new EpochWaiters();
   private readonly traffic = new TrafficCounts();
   private readonly phases: PhaseClock;
-  private readonly storedDecisions: StoredDecisions;
-  private current: Reign;
-  /** The next epoch is being begun. */
-  private succession: Promise<void> | undefined;
+  private readonly host: ReplicaHost<Uint8Array, MemberRuntime>;
+  /** These two are made anew with each epoch. */
+  private watch: SwarmWatch;
+  private failedViews: FailedViews;
   private readonly epochStopwatch: EpochStopwatch;
-  private stopped = false;
   private readonly retention: Retention;
   private readonly regroup = new Regroup(this, () => systemClock.monotonicMs());
 
   private constructor(
     private readonly options: MemberOptions,
-    { epochs, committee, recovered }: RecoveredMember,
+    start: EpochStart,
     last: DecisionRecord | undefined,
     readonly timeOrigin: LogTimeOrigin,
   ) {
     const { identity, settings, folder, bus, metrics, logger } = options;
     const { nodeId, swarmId, genesis } = identity;
+    const { epochs, committee } = start;
     this.nodeId = nodeId;
     this.swarmId = swarmId;
     this.genesis = genesis;
     this.epochs = epochs;
     this.decisions = readableDecisions(folder, options.onHalted);
-    this.storedDecisions = new StoredDecisions(folder.decisions);
     this.proposals = new Proposals({ seenMax: 2 * settings.replica.poolEnvelopesMax, waitersMax: WAITERS_MAX });
     const { traffic } = this;
     const pack = packerOf(settings.local, { limits: () => epochs.limits, traffic });
@@ -145,26 +123,36 @@ export class ConsensusMember implements MemberPort {
       approvesProposals: settings.local.APPROVE_PROPOSALS,
     });
     this.askValidator = askValidator(bus, genesis.swarm);
-    this.control = new Control({ identity, settings, logger, member: this, host: () => this.current.host });
+    this.control = new Control({ identity, settings, logger, member: this, host: () => this.host });
     this.events = new MemberEvents({ identity, committee: () => this.committee, clock: systemClock, bus });
     this.live = this.events.live;
-    this.relay = createRelay(this.network, () => this.current);
     this.replays = new KeptReplayGuard(folder.messageNumbers, options.onHalted);
-    const tenure = this.tenureOf({ committee, recovered });
-    const { executed, totalDecided } = tenure.replica.state();
-    this.totals = new DecidedTotals(executed, totalDecided, TOTALS_SEQUENCES_MAX);
-    this.current = this.reign(tenure, recovered);
-    if (last !== undefined) this.current.failedViews.onDecided(last.certificate.sequence, last.certificate.view);
-    this.lookup = new ProposalLookup(this.proposals, this.decisions, (id) => this.tenure.replica.progressOf(id));
+    this.host = new ReplicaHost({
+      start,
+      runtimeOf: (next) => this.runtimeOf(next, next === start),
+      log: storedVotes(folder.voteLog),
+      decisions: new StoredDecisions(folder.decisions),
+      network: this.network,
+      clock: systemClock,
+      deadlineClock: now,
+      patience: this.control.patience.stretch,
+      observer: this.observer(),
+      config: { groupCommit: settings.local.GROUP_COMMIT },
+    });
+    this.relay = createRelay(this.network, this.host);
+    this.totals = new DecidedTotals(this.state().executed, this.state().totalDecided, TOTALS_SEQUENCES_MAX);
+    this.watch = this.watchSwarm();
+    this.failedViews = new FailedViews(committee.table.baseSequence);
+    if (last !== undefined) this.failedViews.onDecided(last.certificate.sequence, last.certificate.view);
+    this.lookup = new ProposalLookup(this.proposals, this.decisions, (id) => this.host.runtime.replica.progressOf(id));
     const { lookup, proposals } = this;
     this.gateway = buildGateway({
       identity,
       settings,
-      tenure: () => this.tenure,
+      host: this.host,
       proposals,
       lookup,
       now,
-      submit: (envelope) => this.submit(envelope),
       admits: (requests) => this.control.clients.take(requests),
       drawNonces: failStop((count: number) => folder.gatewayCounter.next(count), options.onHalted),
     });
@@ -177,31 +165,29 @@ export class ConsensusMember implements MemberPort {
   /** Replays the data folder and joins the parts; sends nothing yet. Rejects with a BrokerLimitError, and with what replay refuses. */
   static async open(options: MemberOptions): Promise<ConsensusMember> {
     const { identity, folder, bus } = options;
-    const past = await recoverReplica(folder, identity.genesis.table, (committee) => placeOf(committee, identity.keys));
-    checkBroker(bus, past.epochs.limits);
+    const { genesis, keys } = identity;
+    const start = await recoverFolder(folder, { genesis: genesis.table, placeOf: (each) => placeOf(each, keys) });
+    checkBroker(bus, start.epochs.limits);
     const [last] = await folder.decisions.recent(1);
-    return new ConsensusMember(options, past, last, await LogTimeOrigin.find(folder.decisions));
+    return new ConsensusMember(options, start, last, await LogTimeOrigin.find(folder.decisions));
   }
 
   /** Its place in the epoch that it is in; OBSERVER for none. */
   get self(): MemberIndex {
-    return this.tenure.self;
+    return this.host.runtime.self;
   }
 
   /** Of the epoch that the member is in. */
   get committee(): Committee {
-    return this.tenure.committee;
+    return this.host.runtime.committee;
   }
 
   /** Listens to the others, and begins to take part. */
   start(): void {
-    this.network.listen((bytes, via) => {
-      const { host, tenure } = this.current;
-      // A stranger must not fill the share of the member that it names.
-      host.receive(bytes, tenure.committee.indexOf(via) ?? OBSERVER);
-    });
+    // A stranger must not fill the share of the member that it names.
+    this.network.listen((bytes, via) => this.host.receive(bytes, this.committee.indexOf(via) ?? OBSERVER));
     this.events.listen();
-    this.current.host.start();
+    this.host.start();
   }
 
   /** Takes no more proposals. */
@@ -214,17 +200,15 @@ export class ConsensusMember implements MemberPort {
   /** If it leads and the others can go on it gives itself up, so that they need not find out that it is gone. False when it has nothing to hand on. */
   handOn(): boolean {
     if (!canHandOn(this)) return false;
-    this.current.host.giveUp(this.state().view);
+    this.host.giveUp(this.state().view);
     return true;
   }
 
-  /** Ends in good order; see ReplicaHost.stop. Callers that wait are sent home. Never rejects. */
+  /** Ends in good order; see ReplicaHost.stop. Callers that wait are answered without a result. Never rejects. */
   async stop(): Promise<void> {
-    this.stopped = true;
     this.swarmKeys.stop();
     this.ballots.stop();
-    await this.succession;
-    await this.current.host.stop();
+    await new Promise<void>((resolve) => this.host.stop(resolve));
     this.proposals.close();
     this.epochWaiters.close();
   }
@@ -242,36 +226,36 @@ export class ConsensusMember implements MemberPort {
   }
 
   state(): ReplicaState {
-    return this.tenure.replica.state();
+    return this.host.runtime.replica.state();
   }
 
   evidence(): readonly Evidence[] {
-    return this.tenure.replica.evidence();
+    return this.host.runtime.replica.evidence();
   }
 
   logHeads(): LogHeadsView {
-    return this.tenure.replica.logHeads();
+    return this.host.runtime.replica.logHeads();
   }
 
   stableCheckpoint(): CheckpointCertificate | undefined {
-    return this.tenure.replica.stableCheckpoint();
+    return this.host.runtime.replica.stableCheckpoint();
   }
 
   waitingEnvelope(id: Digest): Envelope | undefined {
-    return this.tenure.replica.waitingEnvelope(id);
+    return this.host.runtime.replica.waitingEnvelope(id);
   }
 
   /** Messages and envelopes that wait for their step. */
   get waiting(): number {
-    return this.current.host.waiting;
+    return this.host.waiting;
   }
 
   swarm(): SwarmView {
-    return this.current.watch.view;
+    return this.watch.view;
   }
 
   views(): ViewCounts {
-    const { total, sinceDecision } = this.current.failedViews;
+    const { total, sinceDecision } = this.failedViews;
     if (this.committee.table.engine === 'pbft') return { changes: this.state().view, failedSinceDecision: 0 };
     return { changes: total, failedSinceDecision: sinceDecision };
   }
@@ -280,150 +264,84 @@ export class ConsensusMember implements MemberPort {
     return this.committee.epoch >= epoch ? Promise.resolve(true) : this.epochWaiters.wait(epoch, untilMs);
   }
 
-  /** Sends callers home whose time is over, and goes on with keys and ballots. */
+  /** Answers callers whose time is over, and goes on with keys and ballots. */
   sweep(): void {
     this.swarmKeys.look();
     this.control.look();
-    if (this.regroup.isDue()) this.current.host.giveUp(this.state().view);
+    if (this.regroup.isDue()) this.host.giveUp(this.state().view);
     this.replays.keep(systemClock.monotonicMs());
-    this.tellOfLost();
     this.ballots.look();
     this.clocks.look();
     this.proposals.sweep(this.monotonicMs(), this.now());
     this.epochWaiters.sweep(this.monotonicMs());
   }
 
-  /** A decision that turned out to be damaged is not here any more, nor are all before it: nobody is to wait for them. */
-  private tellOfLost(): void {
-    const { oldestSequence } = this.options.folder.decisions;
-    if (oldestSequence > this.state().oldest) this.current.host.retained(toSequence(oldestSequence));
-  }
-
   decidedUpTo(sequence: number): number | undefined {
     return this.totals.upTo(sequence);
   }
 
-  private get tenure(): Tenure {
-    return this.current.tenure;
+  private runtimeOf(start: EpochStart, isFirst: boolean): MemberRuntime {
+    const { identity, settings, logger } = this.options;
+    if (!isFirst)
+      identity.keys.lookWhileRunning((error) => logger.error({ err: error }, 'the next key cannot be used'));
+    const runtime = createRuntime(start, {
+      identity,
+      settings,
+      replayGuard: this.replays.guard,
+      onHeard: (message) => {
+        noteEnvelopes(this.proposals, message);
+        this.events.onHeard(message);
+      },
+      onSaid: (message) => this.events.onSaid(message),
+    });
+    this.swarmKeys.begin(runtime);
+    this.ballots.begin(runtime);
+    return runtime;
   }
 
-  private tenureOf(start: Pick<TenureOptions, 'committee' | 'recovered' | 'waiting'>): Tenure {
-    const { identity, settings } = this.options;
-    return buildTenure({ identity, settings, epochs: this.epochs, replayGuard: this.replays.guard, ...start });
+  private onEpochBegan(dropped: readonly Envelope[]): void {
+    const { epoch, baseSequence, members, f } = this.committee.table;
+    this.watch = this.watchSwarm(this.watch.heard);
+    this.failedViews = new FailedViews(baseSequence);
+    for (const envelope of dropped) this.gateway.onDropped(envelope);
+    this.epochWaiters.begun(epoch);
+    this.events.onEpoch(this.committee);
+    const fields = { epoch, from: baseSequence + 1, members: members.map(({ nodeId }) => nodeId), f };
+    this.options.logger.info({ ...fields, took_ms: this.epochStopwatch.stop() }, 'a new epoch began');
   }
 
-  private submit(envelope: Authentic): Promise<Rejection | undefined> {
-    return handIn(envelope, {
-      serving: () => ({ host: this.current.host, committee: this.committee }),
-      isSucceeding: () => this.succession !== undefined,
-      isStopped: () => this.stopped,
-      epochBegun: (epoch) => this.epochBegun(epoch, Infinity),
+  private observer(): HostObserver {
+    const { bus, metrics, logger, onHalted } = this.options;
+    const { nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals } = this;
+    return observeHost({
+      ...{ nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals, bus, metrics, logger, onHalted },
+      swarm: this.genesis.swarm,
+      engine: this.genesis.table.engine,
+      committee: () => this.committee,
+      failedViews: () => this.failedViews,
+      totals: () => this.totals,
+      gateway: () => this.gateway,
+      monotonicMs: () => systemClock.monotonicMs(),
+      onStable: (sequence) => {
+        this.swarmKeys.onStable();
+        this.retention.onStable(sequence);
+      },
+      onBallots: () => this.ballots.wake(),
+      onChangeDecided: () => this.epochStopwatch.start(),
+      onEpochBegan: (dropped) => this.onEpochBegan(dropped),
     });
   }
 
-  /** Begins the epoch that a proven change leads to, once the host of the last one has stopped. */
-  private succeed(change: EpochChange): void {
-    this.succession = this.begin(change).then(
-      () => (this.succession = undefined),
-      (error: unknown) => {
-        const message = error instanceof Error ? error.message : String(error);
-        this.options.onHalted({ code: 'replica', message: `epoch ${change.table.epoch} did not begin: ${message}` });
-      },
-    );
-  }
-
-  private async begin({ table }: EpochChange): Promise<void> {
-    const { identity, logger } = this.options;
-    const { host, tenure } = this.current;
-    identity.keys.lookWhileRunning((error) => logger.error({ err: error }, 'the next key cannot be used'));
-    await host.stop();
-    if (this.stopped || host.state === 'halted') return;
-    const committee = this.epochs.of(table.epoch);
-    if (committee === undefined) throw new Error('an ended epoch leaves a proof of the next');
-    const { recovered, waiting } = handoverOf(tenure.replica);
-    const next = this.tenureOf({ committee, recovered, waiting });
-    const earlier = { committee: tenure.committee, peers: tenure.replica.state().peers };
-    this.current = this.reign(next, recovered, earlier);
-    for (const { envelope } of waiting)
-      if (next.replica.waitingEnvelope(envelope.id) === undefined) this.gateway.onDropped(envelope);
-    const members = table.members.map(({ nodeId }) => nodeId);
-    this.current.host.start();
-    this.epochWaiters.begun(table.epoch);
-    this.events.onEpoch(committee);
-    const tookMs = this.epochStopwatch.stop();
-    const fields = { epoch: table.epoch, from: table.baseSequence + 1, members, f: table.f, took_ms: tookMs };
-    logger.info(fields, 'a new epoch began');
-  }
-
-  private reign(tenure: Tenure, recovered: Recovered, earlier?: Earlier): Reign {
-    const { identity, settings, folder, bus, metrics, logger, onHalted } = this.options;
-    const { committee, self, replica, opener, seal } = tenure;
-    const { proposals, totals, traffic, events } = this;
-    this.swarmKeys.begin(tenure);
-    this.ballots.begin(tenure);
-    const failedViews = new FailedViews(committee.table.baseSequence);
-    const host = new ReplicaHost({
-      replica,
+  private watchSwarm(earlier?: Earlier): SwarmWatch {
+    const { committee, self, replica } = this.host.runtime;
+    const options = {
       committee,
-      epochs: this.epochs,
       self,
-      open(bytes) {
-        const message = opener.open(bytes);
-        if (isRejection(message)) return message;
-        noteEnvelopes(proposals, message);
-        events.onHeard(message);
-        return message;
-      },
-      seal: (draft) => events.said(seal(draft)),
-      log: folder.voteLog,
-      decisions: this.storedDecisions,
-      network: this.network,
-      clock: systemClock,
-      deadlineClock: () => this.now(),
-      patience: this.control.patience.stretch,
-      observer: observeHost({
-        nodeId: this.nodeId,
-        swarm: identity.genesis.swarm,
-        committee,
-        metrics,
-        traffic,
-        failedViews,
-        phases: this.phases,
-        traces: this.traces,
-        events,
-        clocks: this.clocks,
-        timeOrigin: this.timeOrigin,
-        monotonicMs: () => systemClock.monotonicMs(),
-        proposals,
-        totals,
-        gateway: () => this.gateway,
-        bus,
-        logger,
-        onStable: (sequence) => {
-          this.swarmKeys.onStable();
-          this.retention.onStable(sequence, (oldest) => this.current.host.retained(oldest));
-        },
-        onBallots: () => this.ballots.wake(),
-        onChangeDecided: () => this.epochStopwatch.start(),
-        onEpochEnded: (change) => this.succeed(change),
-        onHalted,
-      }),
-      config: { groupCommit: settings.local.GROUP_COMMIT },
-      recovered,
-    });
-    const watch = new SwarmWatch(
-      () => replica.state(),
-      () => elapsedMs(systemClock),
-      {
-        committee,
-        self,
-        clocksApart: () => this.clocks.apart(),
-        silenceMaxMs: silenceMaxMs(pacedFor(committee.table, settings.replica)),
-        lagMax: Math.max(LAG_MIN, committee.table.windowSize),
-      },
-      earlier,
-    );
-    if (folder.decisions.oldestSequence > 1) host.retained(toSequence(folder.decisions.oldestSequence));
-    return { tenure, host, watch, failedViews };
+      clocksApart: () => this.clocks.apart(),
+      silenceMaxMs: silenceMaxMs(pacedFor(committee.table, this.options.settings.replica)),
+      lagMax: Math.max(LAG_MIN, committee.table.windowSize),
+    };
+    const nowMs = (): Millis => Math.floor(systemClock.monotonicMs()) as Millis;
+    return new SwarmWatch(() => replica.state(), nowMs, options, earlier);
   }
 }

@@ -5,8 +5,7 @@ import { nativeHash } from '@concordat/crypto';
 import { createEpochTable, memberIndex, nodeId, sequence, view } from '@concordat/protocol';
 import { DecisionStore } from '@concordat/storage';
 import { blockOf } from '../testing/blocks';
-import { StoredDecisions } from './decisions-port';
-import { recoverReplica } from './recover-replica';
+import { recoverFolder, StoredDecisions } from './storage-ports';
 
 const members = [1, 2, 3, 4].map((n) => ({
   nodeId: nodeId(`node-${n}`),
@@ -28,23 +27,20 @@ describe('killed between a decision behind a state that was taken over, and the 
   it.each(['decisions', 'a state'])('goes on with %s', async (how) => {
     const before = await DecisionStore.open({ folder, hash: nativeHash });
     const port = new StoredDecisions(before);
-    for (const at of [1, 2]) void port.append(blockOf(at, view(0)), []);
-    void port.appendGap(sequence(3), sequence(8));
-    void port.append(blockOf(9, view(0)), []);
+    for (const at of [1, 2]) port.append(blockOf(at, view(0)), []);
+    port.appendGap(sequence(3), sequence(8));
+    port.append(blockOf(9, view(0)), []);
     await before.close();
     const decisions = await DecisionStore.open({ folder, hash: nativeHash });
     try {
       const voteLog = { takeRecords: () => [], tornTail: false };
-      const { recovered } = await recoverReplica(
-        { voteLog, decisions } as unknown as Parameters<typeof recoverReplica>[0],
-        createEpochTable({ members }),
-        () => memberIndex(0),
-      );
+      const member = { genesis: createEpochTable({ members }), placeOf: () => memberIndex(0) };
+      const { recovered } = await recoverFolder({ voteLog, decisions }, member);
       const next = sequence(recovered.decided.length + 1);
       expect(next).toBe(3);
       const after = new StoredDecisions(decisions);
-      if (how === 'decisions') void after.append(blockOf(next, view(0)), []);
-      else void after.appendGap(next, sequence(16));
+      if (how === 'decisions') after.append(blockOf(next, view(0)), []);
+      else after.appendGap(next, sequence(16));
       expect(decisions.lastSequence).toBe(how === 'decisions' ? 3 : 16);
     } finally {
       await decisions.close();

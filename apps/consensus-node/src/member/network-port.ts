@@ -2,6 +2,7 @@ import { deflate } from '@concordat/crypto';
 import { type Bus, BusClosedError, PayloadTooLargeError } from '@concordat/nats';
 import {
   type Committee,
+  encodeMessage,
   isRejection,
   type MessageKind,
   type NodeId,
@@ -9,16 +10,17 @@ import {
   packMessage,
   reject,
   RELAYED,
+  type Signed,
   type Statement,
   subjectsOf,
   type View,
   type WireLimits,
 } from '@concordat/protocol';
-import { type NetworkPort, type ReplicaHost } from '@concordat/replica-host';
+import { type Done, type NetworkPort, type ReplicaHost } from '@concordat/replica-host';
 import { type LocalSettings } from '../config/settings';
 import { type TrafficCounts } from '../telemetry/counts';
+import { type MemberRuntime } from './epoch-runtime';
 import { type MemberPort } from './member-port';
-import { type Tenure } from './tenure';
 
 /** Subjects that are remembered: more than the largest swarm has of its own. */
 const NAMES_MAX = 16_384;
@@ -41,20 +43,16 @@ export class BusNetwork implements NetworkPort {
     this.subjects = subjectsOf(swarm);
   }
 
-  broadcast(kind: MessageKind, bytes: Uint8Array): void {
-    this.publish(
-      kind,
-      this.name(kind, () => this.subjects.consensus(this.self, kind)),
-      bytes,
-    );
+  broadcast(message: Signed): number {
+    const { kind } = message;
+    const subject = this.name(kind, () => this.subjects.consensus(this.self, kind));
+    return this.publish(kind, subject, encodeMessage(message));
   }
 
-  send(receiver: NodeId, kind: MessageKind, bytes: Uint8Array): void {
-    this.publish(
-      kind,
-      this.name(`${receiver} ${kind}`, () => this.subjects.direct(receiver, this.self, kind)),
-      bytes,
-    );
+  send(receiver: NodeId, message: Signed): number {
+    const { kind } = message;
+    const subject = this.name(`${receiver} ${kind}`, () => this.subjects.direct(receiver, this.self, kind));
+    return this.publish(kind, subject, encodeMessage(message));
   }
 
   /**
@@ -69,17 +67,22 @@ export class BusNetwork implements NetworkPort {
     this.publish(kind, subject, bytes);
   }
 
-  flush(): Promise<void> {
-    return this.bus.flush();
+  flush(done: Done): void {
+    this.bus.flush().then(() => done(), done);
   }
 
-  /** Hands every message for this member to `receive`, with the name of the node that it came from; '' for one that was passed on. */
+  /** Hands every message of others for this member to `receive`, with the name of the node that it came from; '' for one that was passed on. */
   listen(receive: (bytes: Uint8Array, via: string) => void): void {
     // bft.<swarm>.consensus.<sender>.<kind> and bft.<swarm>.direct.<receiver>.<sender>.<kind>
     const take =
       (senderToken: number) =>
-      (bytes: Uint8Array, subject: string): void =>
-        receive(bytes, subject.endsWith(`.${RELAYED}`) ? '' : (subject.split('.')[senderToken] ?? ''));
+      (bytes: Uint8Array, subject: string): void => {
+        const via = subject.endsWith(`.${RELAYED}`) ? '' : (subject.split('.')[senderToken] ?? '');
+        // The broker returns what this member sent.
+        if (via === this.self) return;
+        // A view would keep the socket's whole chunk in memory for as long as it waits.
+        receive(bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes), via);
+      };
     this.bus.subscribe(this.subjects.allConsensus, take(3));
     this.bus.subscribe(this.subjects.allDirect(this.self), take(4));
   }
@@ -95,13 +98,14 @@ export class BusNetwork implements NetworkPort {
     return name;
   }
 
-  private publish(kind: MessageKind, subject: string, bytes: Uint8Array): void {
+  private publish(kind: MessageKind, subject: string, bytes: Uint8Array): number {
     try {
       this.bus.publish(subject, this.pack?.(kind, bytes) ?? bytes);
     } catch (error) {
       if (!(error instanceof PayloadTooLargeError) && !(error instanceof BusClosedError)) throw error;
       this.onUnsendable(kind, error);
     }
+    return bytes.length;
   }
 }
 
@@ -154,21 +158,20 @@ export function createPacker({ bytesMin, limits, traffic }: PackerParts & { read
 }
 
 /** Who passes on what another member has signed. */
-interface Relaying {
-  readonly tenure: Pick<Tenure, 'opener' | 'committee'>;
-  readonly host: Pick<ReplicaHost, 'receive'>;
+interface Relaying extends Pick<ReplicaHost, 'receive'> {
+  readonly runtime: Pick<MemberRuntime, 'opener' | 'committee'>;
 }
 
 /** Passes messages of members on that came another way than the broker, to the others and to this member itself. */
 export const createRelay =
-  (network: Pick<BusNetwork, 'relay'>, current: () => Relaying): MemberPort['relay'] =>
+  (network: Pick<BusNetwork, 'relay'>, host: Relaying): MemberPort['relay'] =>
   (bytes, kinds) => {
-    const { tenure, host } = current();
-    const message = tenure.opener.open(bytes);
+    const { opener, committee } = host.runtime;
+    const message = opener.open(bytes);
     if (isRejection(message)) return message;
     const { kind } = message;
     if (!kinds.includes(kind)) return reject('unknown_kind', `it is a ${kind}, not a ${kinds.join(' or ')}`);
-    network.relay(message, bytes, tenure.committee);
+    network.relay(message, bytes, committee);
     host.receive(bytes, OBSERVER);
     return undefined;
   };

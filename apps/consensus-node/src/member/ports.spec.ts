@@ -1,14 +1,27 @@
 import { type CommittedBlock } from '@concordat/consensus';
 import { BusClosedError, type BusHandler, PayloadTooLargeError } from '@concordat/nats';
-import { nodeId, type Sequence } from '@concordat/protocol';
+import {
+  createBatch,
+  encodeMessage,
+  millis,
+  nodeId,
+  portableHash,
+  type Sequence,
+  type Signed,
+  ZERO_DIGEST,
+} from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
 import { BufferFull, StorageFailure } from '@concordat/storage';
-import { StoredDecisions, type StoreOfDecisions } from './decisions-port';
 import { BusNetwork } from './network-port';
+import { StoredDecisions, type StoreOfDecisions } from './storage-ports';
 import { failStop } from './upkeep';
 
 describe('the network port', () => {
   const bytes = Uint8Array.of(1);
+  const head = { epoch: 0, sender: 1, view: 0, sequence: 1, digest: ZERO_DIGEST, signature: new Uint8Array(64) };
+  const prePrepare = { ...head, kind: 'prePrepare', batch: undefined } as Signed;
+  const commit = { ...head, kind: 'commit' } as Signed;
+  const batch = { ...head, kind: 'batch', batch: createBatch(portableHash, millis(1), []) } as Signed;
   const busThat = (publish: (subject: string) => boolean) => {
     const handlers = new Map<string, BusHandler>();
     const bus = {
@@ -30,12 +43,12 @@ describe('the network port', () => {
   it('names subjects as the protocol does', () => {
     const sent: string[] = [];
     const { network } = busThat((subject) => sent.push(subject) > 0);
-    network.broadcast('prePrepare', bytes);
-    network.send(nodeId('n4'), 'fetch', bytes);
-    network.broadcast('prePrepare', bytes);
+    network.broadcast(prePrepare);
+    network.send(nodeId('n4'), commit);
+    network.broadcast(prePrepare);
     expect(sent).toEqual([
       'bft.s.consensus.n2.pre-prepare',
-      'bft.s.direct.n4.n2.fetch',
+      'bft.s.direct.n4.n2.commit',
       'bft.s.consensus.n2.pre-prepare',
     ]);
   });
@@ -49,15 +62,15 @@ describe('the network port', () => {
     };
     const pack = (kind: string, of: Uint8Array): Uint8Array => (kind === 'batch' ? Uint8Array.of(9) : of);
     const network = new BusNetwork(bus, 's', 'n2', () => undefined, pack);
-    network.broadcast('batch', bytes);
-    network.send(nodeId('n4'), 'batch', bytes);
-    network.broadcast('commit', bytes);
-    expect(sent).toEqual([Uint8Array.of(9), Uint8Array.of(9), bytes]);
+    network.broadcast(batch);
+    network.send(nodeId('n4'), batch);
+    network.broadcast(commit);
+    expect(sent).toEqual([Uint8Array.of(9), Uint8Array.of(9), encodeMessage(commit)]);
   });
 
   it('remembers a bounded number of subjects: observers call themselves what they like', () => {
     const { network } = busThat(() => true);
-    for (let i = 0; i < 40_000; i++) network.send(nodeId(`stranger-${i}`), 'snapshot', bytes);
+    for (let i = 0; i < 40_000; i++) network.send(nodeId(`stranger-${i}`), commit);
     const { names } = network as unknown as { names: Map<string, string> };
     expect(names.size).toBeLessThan(20_000);
   });
@@ -74,11 +87,22 @@ describe('the network port', () => {
     expect(heard).toEqual(['n3', 'stranger', '', 'n1']);
   });
 
+  it('passes over what the broker returns of its own, and keeps bytes of its own, not the socket’s', () => {
+    const { network, handlers } = busThat(() => true);
+    const heard: Uint8Array[] = [];
+    network.listen((message) => heard.push(message));
+    const chunk = Buffer.from([1, 2, 3]);
+    for (const sender of ['n2', 'n3'])
+      handlers.get('bft.s.consensus.>')?.(chunk.subarray(1), `bft.s.consensus.${sender}.proposal`);
+    chunk.fill(0xff);
+    expect(heard).toEqual([Uint8Array.of(2, 3)]);
+  });
+
   it.each([new PayloadTooLargeError(2, 1), new BusClosedError('closed')])('does not throw for %s', (error) => {
     const { network, unsendable } = busThat(() => {
       throw error;
     });
-    expect(() => network.broadcast('batch', bytes)).not.toThrow();
+    expect(() => network.broadcast(batch)).not.toThrow();
     expect(unsendable).toEqual(['batch']);
   });
 });
@@ -92,6 +116,9 @@ describe('the decisions port', () => {
     readonly kept: number[] = [];
     readonly calls: string[] = [];
     readonly waiting: (() => void)[] = [];
+    readonly oldestSequence = 1;
+    readonly lastSequence = 0;
+    readonly reopenGap = (): Promise<void> => Promise.resolve();
     full = false;
     failure: Error | undefined;
 
@@ -121,32 +148,37 @@ describe('the decisions port', () => {
     }
   }
 
+  const flushed = (port: StoredDecisions): Promise<Error | undefined> => new Promise((resolve) => port.flush(resolve));
+
   it('appends at once while the store keeps up', async () => {
     const store = new LaggingStore();
     const port = new StoredDecisions(store);
-    expect([port.append(block(1), []), port.append(block(2), [])]).toEqual([undefined, undefined]);
-    await port.flush();
-    expect(await port.read(1 as Sequence, 2 as Sequence, 1)).toEqual([]);
-    expect([store.kept, store.calls]).toEqual([[1, 2], ['flush after 2']]);
+    for (const sequence of [1, 2]) port.append(block(sequence), []);
+    expect([port.isLagging, store.kept]).toEqual([false, [1, 2]]);
+    expect([await flushed(port), store.calls]).toEqual([undefined, ['flush after 2']]);
   });
 
-  it('makes the host wait, in order, while the store lags', async () => {
+  it('lags while the store does, and a flush hands on what waits, in order', async () => {
     const store = new LaggingStore();
     const port = new StoredDecisions(store);
     store.full = true;
-    const first = port.append(block(1), []);
-    const second = port.append(block(2), []);
-    const flushed = port.flush();
-    expect([first, second]).toEqual([expect.any(Promise), expect.any(Promise)]);
+    for (const sequence of [1, 2]) port.append(block(sequence), []);
+    const flush = flushed(port);
     store.full = false;
-    const third = port.appendGap(3 as Sequence, 8 as Sequence);
-    while (store.kept.length < 4) {
-      store.waiting.shift()?.();
-      await Promise.resolve();
-    }
-    await Promise.all([first, second, third, flushed]);
-    expect([store.kept, store.calls]).toEqual([[1, 2, -3, -8], ['flush after 4']]);
-    expect(port.append(block(9), [])).toBeUndefined();
+    port.appendGap(3 as Sequence, 8 as Sequence);
+    expect([port.isLagging, store.kept]).toEqual([true, []]);
+    store.waiting.shift()?.();
+    await flush;
+    expect([port.isLagging, store.kept, store.calls]).toEqual([false, [1, 2, -3, -8], ['flush after 4']]);
+  });
+
+  it('ends a flush with what fails in it', async () => {
+    const store = new LaggingStore();
+    const port = new StoredDecisions(store);
+    store.full = true;
+    port.append(block(1), []);
+    Object.assign(store, { full: false, failure: new StorageFailure('file', 'write', new Error('disk')) });
+    expect(await flushed(port)).toBe(store.failure);
   });
 
   it('passes on what fails', () => {

@@ -34,6 +34,11 @@ export class SwarmWatch {
     return this.seen.view;
   }
 
+  /** For the watch of the next epoch. */
+  get heard(): Earlier {
+    return { committee: this.options.committee, peers: this.state().peers };
+  }
+
   /** Whoever was heard a moment ago is not unheard because an epoch began meanwhile. */
   private look(): ReplicaState {
     const state = this.state();

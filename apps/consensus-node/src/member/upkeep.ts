@@ -1,5 +1,5 @@
 import { ReplayGuard } from '@concordat/consensus';
-import { type Sequence, sequence as toSequence } from '@concordat/protocol';
+import { type Sequence } from '@concordat/protocol';
 import { type HaltReason } from '@concordat/replica-host';
 import { type DataFolder, type MessageNumbers, StorageFailure } from '@concordat/storage';
 
@@ -54,17 +54,14 @@ export class Retention {
     private readonly onHalted: (reason: HaltReason) => void,
   ) {}
 
-  /** A checkpoint became stable. `onDropped`: hears of the oldest decision that is left. */
-  onStable(stable: Sequence, onDropped: (oldest: Sequence) => void): void {
+  /** A checkpoint became stable. */
+  onStable(stable: Sequence): void {
     const { decisions, kept, onHalted } = this;
     const below = stable - kept + 1;
     if (kept === 0 || below <= decisions.oldestSequence || this.isDropping) return;
     this.isDropping = true;
     failStop(async () => decisions.dropBelow(below), onHalted)().then(
-      () => {
-        this.isDropping = false;
-        onDropped(toSequence(decisions.oldestSequence));
-      },
+      () => (this.isDropping = false),
       () => undefined,
     );
   }

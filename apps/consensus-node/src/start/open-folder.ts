@@ -1,5 +1,5 @@
 import { nativeHash } from '@concordat/crypto';
-import { systemClock } from '@concordat/replica-host';
+import { systemClock } from '../clocks/system-clock';
 import { DataFolder } from '@concordat/storage';
 import { type createLogger } from '@concordat/telemetry';
 import { type SwarmIdentity } from '../identity/read-swarm';

@@ -1,4 +1,4 @@
-import { type KeyProgress, type Replica } from '@concordat/consensus';
+import { type KeyProgress } from '@concordat/consensus';
 import { blsKeyOf, deriveBlsKey, deriveDealerSeed, nativeHash, type StoredKey } from '@concordat/crypto';
 import {
   type CheckpointCertificate,
@@ -12,19 +12,13 @@ import {
   swarmCheckpointBytes,
   swarmDecisionBytes,
 } from '@concordat/protocol';
+import { type EpochRuntimeView } from '@concordat/replica-host';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type MadeKey } from '../worker/key-maker';
 import { type KeyCeremony } from './key-ceremony';
 import { type CeremonyHost, createCeremony } from './member-ceremony';
 import { type Gathered, SwarmSigner } from './swarm-signer';
-
-/** The epoch whose key is made or used. */
-export interface KeyReign {
-  readonly committee: Committee;
-  readonly self: MemberIndex;
-  readonly replica: Pick<Replica, 'swarmKey' | 'stableCheckpoint'>;
-}
 
 /** What the swarm signs: that a batch was decided, or that a state is stable. */
 export type SwarmStatement =
@@ -59,19 +53,19 @@ const CHECKPOINTS_MAX = 16;
 /** A member's part in the keys that its swarm shares, one for each epoch (Spec §9.9). */
 export class SwarmKeys {
   private ceremony: KeyCeremony | undefined;
-  private reign: KeyReign | undefined;
+  private runtime: EpochRuntimeView<'swarmKey' | 'stableCheckpoint'> | undefined;
   private active: SwarmSigner | undefined;
   private stable: Checkpoint[] = [];
 
   constructor(private readonly options: SwarmKeysOptions) {}
 
   /** A new epoch: another table, another key. The last one's share is forgotten. */
-  begin(reign: KeyReign): void {
+  begin(runtime: EpochRuntimeView<'swarmKey' | 'stableCheckpoint'>): void {
     this.stop();
     this.options.metrics.swarmKeySeconds.set(0);
-    this.reign = reign;
-    const { committee, self } = reign;
-    if (committee.table.thresholdKey && committee.isVoter(self)) this.ceremony = this.ceremonyOf(reign);
+    this.runtime = runtime;
+    const { committee, self } = runtime;
+    if (committee.table.thresholdKey && committee.isVoter(self)) this.ceremony = this.ceremonyOf(runtime);
   }
 
   /** Does what comes next in the making of the key. */
@@ -81,7 +75,7 @@ export class SwarmKeys {
 
   /** How far the key of this epoch is, as the log says; undefined where the members share none. */
   get progress(): KeyProgress | undefined {
-    return this.reign?.replica.swarmKey();
+    return this.runtime?.replica.swarmKey();
   }
 
   /** What members' parts of a signature are checked with; undefined while this member has no share of the key. */
@@ -96,7 +90,7 @@ export class SwarmKeys {
 
   /** A checkpoint became stable. Others may still be at the one before, or ask for it. */
   onStable(): void {
-    const certificate = this.reign?.replica.stableCheckpoint();
+    const certificate = this.runtime?.replica.stableCheckpoint();
     if (certificate === undefined || certificate.sequence === this.stable.at(-1)?.sequence) return;
     const { sequence, content } = certificate;
     this.stable.push({ sequence, content });
@@ -105,19 +99,19 @@ export class SwarmKeys {
 
   /** This member's part of the signature under what it found to be true; undefined without a share of that epoch's key. */
   partOf(epoch: number, statement: SwarmStatement): Uint8Array | undefined {
-    const { reign, signer } = this;
-    if (reign?.committee.epoch !== epoch) return undefined;
-    return signer?.part(this.bytesOf(reign, statement));
+    const { runtime, signer } = this;
+    if (runtime?.committee.epoch !== epoch) return undefined;
+    return signer?.part(this.bytesOf(runtime, statement));
   }
 
   /** The swarm's signature under what this member found to be true, or how many parts of it came together. */
   async sign(statement: SwarmStatement): Promise<SwarmSignature | undefined> {
-    const { reign, signer } = this;
+    const { runtime, signer } = this;
     const { ask, logger, metrics } = this.options;
-    if (reign === undefined || signer === undefined) return undefined;
-    const { epoch } = reign.committee;
+    if (runtime === undefined || signer === undefined) return undefined;
+    const { epoch } = runtime.committee;
     const { sequence, what } = statement;
-    const gathered = await signer.gather(this.bytesOf(reign, statement), {
+    const gathered = await signer.gather(this.bytesOf(runtime, statement), {
       ask: (node) => ask(node, { epoch, sequence, what }).catch(() => undefined),
       onBadPart: (node) => {
         metrics.swarmKeyFaults.inc('signature');
@@ -127,7 +121,10 @@ export class SwarmKeys {
     return { epoch, ...gathered };
   }
 
-  private bytesOf({ committee }: KeyReign, statement: SwarmStatement): Uint8Array {
+  private bytesOf(
+    { committee }: EpochRuntimeView<'swarmKey' | 'stableCheckpoint'>,
+    statement: SwarmStatement,
+  ): Uint8Array {
     const domain = { swarmId: this.options.identity.swarmId, tableHash: committee.hash };
     return statement.what === 'decision'
       ? swarmDecisionBytes(domain, statement.sequence, statement.batchDigest)
@@ -135,10 +132,10 @@ export class SwarmKeys {
   }
 
   private get signer(): SwarmSigner | undefined {
-    const { reign, ceremony } = this;
+    const { runtime, ceremony } = this;
     const key = ceremony?.usable;
-    if (reign === undefined || key === undefined) return undefined;
-    this.active ??= new SwarmSigner(reign.committee, reign.self, key);
+    if (runtime === undefined || key === undefined) return undefined;
+    this.active ??= new SwarmSigner(runtime.committee, runtime.self, key);
     return this.active;
   }
 
@@ -149,7 +146,11 @@ export class SwarmKeys {
     this.stable = [];
   }
 
-  private ceremonyOf({ committee, self, replica }: KeyReign): KeyCeremony | undefined {
+  private ceremonyOf({
+    committee,
+    self,
+    replica,
+  }: EpochRuntimeView<'swarmKey' | 'stableCheckpoint'>): KeyCeremony | undefined {
     const { identity, logger, metrics } = this.options;
     const { swarmId, keys } = identity;
     const signing = keys.in(committee);

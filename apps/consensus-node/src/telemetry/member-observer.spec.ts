@@ -38,9 +38,10 @@ function observing(engine: EngineName) {
   const options = {
     nodeId: 'n1',
     swarm: 's',
-    committee,
+    engine,
+    committee: () => committee,
     metrics,
-    failedViews,
+    failedViews: () => failedViews,
     phases: new PhaseClock(metrics, () => clock.ms),
     events: {
       live: { onExecuted: () => told.push('decided') },
@@ -51,7 +52,7 @@ function observing(engine: EngineName) {
     clocks: { onDecided: () => undefined, onRefusedTime: () => undefined },
     monotonicMs: () => clock.ms,
     proposals: { onCommitted: () => undefined },
-    totals: { onCommitted: () => undefined },
+    totals: () => ({ onCommitted: () => undefined }),
     gateway: () => ({ onCommitted: () => undefined }),
     bus: {
       maxPayloadBytes: PAYLOAD_BYTES,

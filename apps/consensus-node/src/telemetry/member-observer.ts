@@ -18,17 +18,20 @@ import { type ProposalTraces } from './proposal-traces';
 export interface ObserverOptions {
   readonly nodeId: string;
   readonly swarm: string;
+  /** The same in all epochs. */
+  readonly engine: EngineName;
   /** Of the epoch that the host is in. */
-  readonly committee: Committee;
+  readonly committee: () => Committee;
   readonly onStable: NonNullable<HostObserver['stable']>;
   /** A change of the member table was decided. */
   readonly onChangeDecided: () => void;
   /** Something about secret ballots was executed. */
   readonly onBallots: () => void;
-  readonly onEpochEnded: NonNullable<HostObserver['epochEnded']>;
+  readonly onEpochBegan: NonNullable<HostObserver['epochBegan']>;
   readonly metrics: NodeMetrics;
   readonly traffic: TrafficCounts;
-  readonly failedViews: FailedViews;
+  /** Of that epoch. */
+  readonly failedViews: () => FailedViews;
   readonly phases: PhaseClock;
   readonly timeOrigin: Pick<LogTimeOrigin, 'onExecuted'>;
   readonly clocks: Pick<ClockWatch, 'onDecided' | 'onRefusedTime'>;
@@ -39,8 +42,8 @@ export interface ObserverOptions {
   /** A clock that never goes back, in milliseconds. */
   readonly monotonicMs: () => number;
   readonly proposals: Proposals;
-  readonly totals: DecidedTotals;
-  /** Late: the gateway hands in at the host that this observes. */
+  /** Late, these two: they are made after the host that this observes. */
+  readonly totals: () => DecidedTotals;
   readonly gateway: () => Gateway;
   /** Carries events to whoever watches; best effort. */
   readonly bus: Pick<Bus, 'maxPayloadBytes' | 'publish'>;
@@ -65,7 +68,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
   const evidenceSubject = subjects.threat(nodeId, 'evidence');
   const tell = (subject: string, event: Readonly<Record<string, unknown>>): boolean =>
     announce(options.bus, subject, utf8.encode(JSON.stringify({ node_id: nodeId, ...event })));
-  const viewLinesMs = FAILED_VIEW_LINES_MS[committee.table.engine];
+  const viewLinesMs = FAILED_VIEW_LINES_MS[options.engine];
   const enteredLog = new SparseLog((fields) => logger.info(fields, 'entered view'), viewLinesMs, options.monotonicMs);
   const leftLog = new SparseLog((fields) => logger.warn(fields, 'left view'), viewLinesMs, options.monotonicMs);
 
@@ -87,12 +90,12 @@ export function observeHost(options: ObserverOptions): HostObserver {
       const phases = options.phases.onDecided(block, durationsMs);
       options.traces?.executed(block, phases);
       const decided = measure(block, durationsMs);
-      options.failedViews.onDecided(block.sequence, block.certificate.view);
+      options.failedViews().onDecided(block.sequence, block.certificate.view);
       options.clocks.onDecided(block);
       options.timeOrigin.onExecuted(block);
       if (block.changes.some(({ accepted }) => accepted)) options.onChangeDecided();
       if (isAboutBallots(block)) options.onBallots();
-      totals.onCommitted(block);
+      totals().onCommitted(block);
       options.gateway().onCommitted(block);
       proposals.onCommitted(block, durationsMs);
       options.events.live.onExecuted(block);
@@ -107,8 +110,8 @@ export function observeHost(options: ObserverOptions): HostObserver {
       });
     },
     viewEntered(view, leader) {
-      const leaderNode = committee.member(leader)?.nodeId;
-      options.failedViews.onFailed();
+      const leaderNode = committee().member(leader)?.nodeId;
+      options.failedViews().onFailed();
       enteredLog.line({ view, leader: leaderNode });
       options.events.onView(view, leaderNode);
       tell(viewSubject, { view, leader_node: leaderNode });
@@ -116,12 +119,12 @@ export function observeHost(options: ObserverOptions): HostObserver {
     viewLeft(view, reason) {
       metrics.viewChanges.inc();
       metrics.viewsLeft.inc(reason);
-      leftLog.line({ view, leader: committee.member(committee.leaderOf(view))?.nodeId, reason });
+      leftLog.line({ view, leader: committee().member(committee().leaderOf(view))?.nodeId, reason });
     },
     accused(evidence) {
       metrics.detections.inc(evidence.kind);
       options.events.onProof(evidence);
-      const accused = committee.member(evidence.accused)?.nodeId;
+      const accused = committee().member(evidence.accused)?.nodeId;
       const published = announce(options.bus, evidenceSubject, encodeEvidence(evidence));
       logger.warn({ accused, kind: evidence.kind, published }, 'proof of misbehaviour');
     },
@@ -152,13 +155,13 @@ export function observeHost(options: ObserverOptions): HostObserver {
     installed({ from, sequence, totalDecided, envelopes }) {
       metrics.snapshotsInstalled.inc();
       metrics.gapSequences.inc(sequence - from + 1);
-      totals.onInstalled(sequence, totalDecided);
+      totals().onInstalled(sequence, totalDecided);
       // They were ordered elsewhere: what became of them is with the members that have the decisions.
       for (const { id } of envelopes) proposals.drop(id);
       logger.info({ from, through: sequence }, 'took over a state in place of decisions');
     },
     stable: options.onStable,
-    epochEnded: options.onEpochEnded,
+    epochBegan: options.onEpochBegan,
     halted: options.onHalted,
   };
 }

@@ -1,7 +1,7 @@
 import { type CommittedBlock } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { asciiBytes, proposalId, toHex } from '@concordat/protocol';
-import { systemClock } from '@concordat/replica-host';
+import { systemClock } from '../clocks/system-clock';
 import { type FinishedSpan, openTraces, type SpanPlace, type TraceSink } from '@concordat/telemetry';
 import { type LocalSettings } from '../config/settings';
 import { type SwarmIdentity } from '../identity/read-swarm';

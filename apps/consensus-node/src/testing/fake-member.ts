@@ -185,10 +185,10 @@ export class FakeMember implements MemberPort {
   readonly live = new LiveEvents();
   /** Kinds of messages that it passed on. */
   readonly relayed: string[] = [];
-  readonly relay = createRelay({ relay: ({ kind }) => void this.relayed.push(kind) }, () => ({
-    tenure: this,
-    host: { receive: () => undefined },
-  }));
+  readonly relay = createRelay(
+    { relay: ({ kind }) => void this.relayed.push(kind) },
+    { runtime: this, receive: () => undefined },
+  );
 
   constructor() {
     this.lookup = new ProposalLookup(this.proposals, this.decisions, (id) =>
@@ -223,7 +223,7 @@ export class FakeMember implements MemberPort {
       sign: (body) => this.pen(1).signEnvelope(body),
       openEnvelope: (bytes) => this.opener.openEnvelope(bytes),
       isJson: () => true,
-      submit: (envelope) => Promise.resolve(this.admit(envelope)),
+      submit: (envelope, answer) => answer(this.admit(envelope)),
       executionOf: (envelope) => this.lookup.executionOf(envelope),
       state: () => this.state(),
       admits: (requests) => this.control.clients.take(requests),

@@ -15,7 +15,8 @@ import {
 } from '@concordat/protocol';
 import type { Ledger } from '../ledger';
 import type { Address, Effect } from '../replica';
-import { Driver, envelopeOf, testCommittee, testLedger } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { envelopeOf, testCommittee, testLedger } from '../testing/fixtures';
 
 const ZERO = '00'.repeat(32) as Digest;
 

@@ -1,5 +1,6 @@
 import type { Signed } from '@concordat/protocol';
-import { Driver, summingCommittee } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { summingCommittee } from '../testing/fixtures';
 import { LinearDriver } from '../testing/linear-driver';
 
 /*

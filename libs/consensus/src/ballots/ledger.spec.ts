@@ -1,7 +1,8 @@
 import { createBatch, portableHash, proposalId, type Committee, type Millis, type Sequence } from '@concordat/protocol';
 import type { Ledger } from '../ledger';
 import { BallotBench } from '../testing/ballots';
-import { Driver, envelopeOf, testCommittee, testLedger } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { envelopeOf, testCommittee, testLedger } from '../testing/fixtures';
 import { gateway } from '../testing/swarm-key';
 import { encodeBallotRequest } from './ballot-request';
 

@@ -1,6 +1,6 @@
 import type { NodeId, Sequence, View } from '@concordat/protocol';
-import { NOTHING_RECOVERED, type DurableRecord, type Recovered } from '../replica';
-import { envelopeOf } from '../testing/driver';
+import { NOTHING_RECOVERED, type Recovered } from '../replica';
+import { envelopeOf } from '../testing/fixtures';
 import { LinearDriver, type TestBlock } from '../testing/linear-driver';
 
 // Leaders with two views each: 0 leads view 1, 1 leads 2 and 3, 2 leads 4 and 5, 3 leads 6 and 7, 0 leads 8 and 9.
@@ -335,11 +335,9 @@ describe('a member that runs HotStuff and was restarted', () => {
   /** What its data folder holds after it voted for these blocks. */
   function before(blocks: (member: LinearDriver) => readonly TestBlock[], rotated: boolean): Recovered {
     const member = new LinearDriver(3);
-    const records: DurableRecord[] = [];
-    member.onPersist = (record) => records.push(record);
     member.propose(...blocks(member));
     const base = member.replica.base();
-    const kept = rotated ? base.records : records;
+    const kept = rotated ? base.records : member.records;
     return {
       ...NOTHING_RECOVERED,
       votes: rotated ? base.votes : member.sealed,
@@ -394,10 +392,8 @@ describe('a member that runs HotStuff and was restarted', () => {
   it.each([false, true])('nor after one more restart, whose log is whole (new file: %s)', (rotated) => {
     const recovered = before((m) => m.row(1, 2), false);
     const torn = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
-    const records: DurableRecord[] = [];
-    torn.onPersist = (record) => records.push(record);
     torn.start();
-    const kept = rotated ? torn.replica.base().records : records;
+    const kept = rotated ? torn.replica.base().records : torn.records;
     const abstained = kept.flatMap((record) => (record.kind === 'abstention' ? [record.through] : [])).at(-1);
     const member = restarted({ ...recovered, abstained });
     const row = member.row(1, 2, 3, 4, 5, 6, 7);
@@ -435,11 +431,8 @@ describe('a member that runs HotStuff and was restarted', () => {
 
     it('has the views of this turn and the next on record before it proposes in them', () => {
       const member = new LinearDriver(0);
-      const reserved: number[] = [];
-      member.onPersist = (record) => {
-        if (record.kind === 'reservation') reserved.push(record.through);
-      };
       member.submit(envelopeOf('one')).drained();
+      const reserved = member.records.flatMap((record) => (record.kind === 'reservation' ? record.through : []));
       expect(reserved).toEqual([1, 9]);
       expect(member.replica.base().records).toContainEqual({ kind: 'reservation', epoch: 0, through: 9 });
     });

@@ -1,5 +1,5 @@
 import type { MemberIndex, View } from '@concordat/protocol';
-import { testCommittee } from '../testing/driver';
+import { testCommittee } from '../testing/fixtures';
 import { Pacemaker, type TimeoutOutcome } from './pacemaker';
 
 const createPacemaker = (members = 4): Pacemaker =>

@@ -7,7 +7,7 @@ import {
   type VoteSignature,
   ZERO_DIGEST,
 } from '@concordat/protocol';
-import { summingCommittee, testCommittee } from '../testing/driver';
+import { summingCommittee, testCommittee } from '../testing/fixtures';
 import { Certifier, type CertifiableVote, type ShareAdder } from './certifier';
 
 const SUM = Uint8Array.of(9);

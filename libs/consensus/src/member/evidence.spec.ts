@@ -11,7 +11,7 @@ import {
 } from '@concordat/protocol';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
 import { Pool } from '../pool';
-import { testCommittee, testLedger } from '../testing/driver';
+import { testCommittee, testLedger } from '../testing/fixtures';
 import { Context } from './context';
 import { ReplayGuard } from './replay-guard';
 

@@ -7,7 +7,8 @@ import {
   type Sequence,
   type View,
 } from '@concordat/protocol';
-import { Driver, envelopeOf, testCommittee } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { envelopeOf, testCommittee } from '../testing/fixtures';
 import { type Effect } from '../replica';
 import { DEFAULT_REPLICA_CONFIG, heartbeatMaxMs, pacedFor, silenceMaxMs, type ReplicaConfig } from '../replica-config';
 

@@ -16,7 +16,7 @@ import {
 } from '@concordat/protocol';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
-import type { DurableRecord, Effect } from '../replica';
+import type { DurableRecord, RecoveredState } from '../replica';
 import { Allowance, FETCH_DECIDED_MAX } from './answer-bounds';
 import type { Snapshots } from './snapshots';
 
@@ -43,7 +43,12 @@ export function outlivesEpoch({ signer }: Envelope, before: Committee, now: Comm
 }
 
 /** How an epoch ended, and what the next one begins with. */
-type EpochEnd = Omit<Extract<Effect, { kind: 'epochEnded' }>, 'kind'>;
+interface EpochEnd {
+  readonly change: EpochChange;
+  readonly state: RecoveredState;
+  /** Proves the state, where that lies above the next epoch's beginning. */
+  readonly stable: CheckpointCertificate | undefined;
+}
 
 /** Proofs of later epochs that one STATUS or FETCH from an old one is answered with. */
 const PROOFS_PER_ANSWER = 8;
@@ -113,7 +118,7 @@ export class Reconfiguration {
     this.end = { change, state: { sequence: boundary, bytes }, stable: undefined };
     context.epochs.add(change);
     context.emit({ kind: 'persist', record: { kind: 'epoch', change } });
-    context.emit({ kind: 'epochEnded', ...this.end });
+    context.emit({ kind: 'epochEnded', change });
   }
 
   /**
@@ -137,7 +142,7 @@ export class Reconfiguration {
     const stable = state.sequence > next.table.baseSequence ? certificate : undefined;
     if (stable !== undefined) context.emit({ kind: 'persist', record: { kind: 'stable', certificate: stable } });
     this.end = { change, state, stable };
-    context.emit({ kind: 'epochEnded', ...this.end });
+    context.emit({ kind: 'epochEnded', change });
   }
 
   /** Proof that an epoch ended: this one's own end is a stable checkpoint; a later one's tells who is there to be asked. */

@@ -13,7 +13,8 @@ import {
 } from '@concordat/protocol';
 import { Pool } from '../pool';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
-import { Driver, testCommittee, testLedger } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { testCommittee, testLedger } from '../testing/fixtures';
 import { LinearDriver } from '../testing/linear-driver';
 import { Context } from './context';
 import { ReplayGuard } from './replay-guard';

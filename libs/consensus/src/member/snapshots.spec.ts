@@ -12,7 +12,7 @@ import {
 } from '@concordat/protocol';
 import { Pool } from '../pool';
 import { DEFAULT_REPLICA_CONFIG } from '../replica-config';
-import { testCommittee, testLedger } from '../testing/driver';
+import { testCommittee, testLedger } from '../testing/fixtures';
 import { Context } from './context';
 import { ReplayGuard } from './replay-guard';
 import { Snapshots } from './snapshots';

@@ -1,5 +1,6 @@
 import type { Millis } from '@concordat/protocol';
-import { Driver, envelopeOf, testCommittee } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { envelopeOf, testCommittee } from '../testing/fixtures';
 
 interface Row {
   readonly name: string;

@@ -1,10 +1,10 @@
 import type { Sequence, Signed, View } from '@concordat/protocol';
 import { NOTHING_RECOVERED, type DurableRecord, type Recovered } from '../replica';
-import { Driver, envelopeOf } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { envelopeOf } from '../testing/fixtures';
 
 /** Drives a member and collects what a host would have made durable. */
 class Durable extends Driver {
-  private readonly records: DurableRecord[] = [];
   private readonly decided: Recovered['decided'][number][] = [];
 
   constructor(self: number) {
@@ -12,10 +12,7 @@ class Durable extends Driver {
     const step = this.replica.step.bind(this.replica);
     this.replica.step = (event) => {
       const effects = step(event);
-      for (const effect of effects) {
-        if (effect.kind === 'persist') this.records.push(effect.record);
-        if (effect.kind === 'commit') this.decided.push(effect.block);
-      }
+      for (const effect of effects) if (effect.kind === 'commit') this.decided.push(effect.block);
       return effects;
     };
   }

@@ -1,5 +1,6 @@
 import { portableHash, type MemberIndex, type Sequence, type Signed, type ViewChange } from '@concordat/protocol';
-import { Driver, envelopeOf, testCommittee } from '../testing/driver';
+import { Driver } from '../testing/driver';
+import { envelopeOf, testCommittee } from '../testing/fixtures';
 import { followsPlan, planNewView, type NewViewPlan } from './view-change-rules';
 
 const ALL = ['start ', 'cancel ', 'broadcast status', 'admit'];

@@ -25,7 +25,7 @@ import { encodeBallotRequest, type BallotRequest } from '../ballots/ballot-reque
 import { Ballots, type BallotsOptions, type BallotView } from '../ballots/ballots';
 import type { KeyProgress } from '../swarm-key/key-agreement';
 import { encodeKeyRequest, partsOf } from '../swarm-key/key-request';
-import { testJudge, testSignature } from './driver';
+import { testJudge, testSignature } from './fixtures';
 import { keyOf, SWARM_ID, tableOf } from './membership';
 import { gateway } from './swarm-key';
 

@@ -16,7 +16,8 @@ import {
   type View,
   type VoteSignature,
 } from '@concordat/protocol';
-import { Driver, testCommittee } from './driver';
+import { Driver } from './driver';
+import { testCommittee } from './fixtures';
 
 /** A block of a test, and where it stands. */
 export interface TestBlock extends BlockReference {

@@ -13,7 +13,7 @@ import {
 } from '@concordat/protocol';
 import type { Operation } from '../membership/operation';
 import { encodeSystemRequest, joinProofBytes, operationBytes } from '../membership/system-request';
-import { testSignature } from './driver';
+import { testSignature } from './fixtures';
 
 /** Key of the tests' operator. */
 export const OPERATOR = portableHash(asciiBytes('operator'));

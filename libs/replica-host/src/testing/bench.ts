@@ -1,50 +1,48 @@
-import type { Replica } from '@concordat/consensus';
-import { InvariantError, type Statement, type Verified, Epochs, portableHash } from '@concordat/protocol';
+import { NOTHING_RECOVERED, type Replica } from '@concordat/consensus';
+import {
+  decodeFrame,
+  Epochs,
+  isRejection,
+  portableHash,
+  type Authentic,
+  type Rejection,
+  type Statement,
+  type Verified,
+} from '@concordat/protocol';
 import type { HostConfig } from '../config';
 import type { HaltReason } from '../halt';
-import type { HostObserver } from '../ports';
-import type { ReplicaHostOptions } from '../options';
+import type { EpochRuntime, EpochStart, HostObserver, HostOptions } from '../ports';
 import { ReplicaHost } from '../replica-host';
 import { FakeClock, FakeDecisions, FakeLog, FakeNetwork, ScriptedReplica, type Journal } from './fake-ports';
-import { COMMITTEE, messageOf, sealAs, SELF } from './messages';
+import { COMMITTEE, LIMITS, messageOf, sealAs, SELF } from './messages';
+
+/** What a test may have otherwise. */
+type Otherwise = Partial<
+  Pick<HostOptions<never>, 'observer' | 'deadlineClock'> & Pick<EpochRuntime, 'open' | 'seal'> & EpochStart
+>;
 
 /** A host between a scripted replica and ports that a test works by hand. */
 export class Bench {
   readonly journal: Journal = [];
   readonly clock = new FakeClock();
   readonly log = new FakeLog(this.journal);
-  readonly decisions = new FakeDecisions(this.journal);
+  readonly decisions = new FakeDecisions(this.journal, (read) => this.clock.nextTurn(read));
   readonly network = new FakeNetwork(this.journal);
   readonly replica = new ScriptedReplica(this.journal);
   readonly halts: HaltReason[] = [];
   readonly rejections: string[] = [];
   readonly overflows: string[] = [];
-  /** What the replica says of each message. */
-  unknownVote: string | undefined;
   /** Called before a message is opened. */
   beforeOpen: (statement: Statement) => void = () => undefined;
   readonly host: ReplicaHost;
 
-  constructor(config: Partial<HostConfig> = {}, options: Partial<ReplicaHostOptions> = {}) {
+  constructor(config: Partial<HostConfig> = {}, otherwise: Otherwise = {}) {
     const { journal, clock, log, decisions, network } = this;
-    const unused = (): never => {
-      throw new InvariantError('the host asks only for steps and the base');
-    };
-    const replica: Replica = {
-      step: (event) => this.replica.step(event),
-      base: () => this.replica.base(),
-      unknownVote: () => this.unknownVote,
-      admit: unused,
-      state: unused,
-      swarmKey: unused,
-      ballots: unused,
-      logHeads: unused,
-      stableCheckpoint: unused,
-      progressOf: unused,
-      waitingEnvelope: unused,
-      waiting: unused,
-      evidence: unused,
-    };
+    const {
+      committee = COMMITTEE,
+      epochs = new Epochs(portableHash, committee.table),
+      recovered = NOTHING_RECOVERED,
+    } = otherwise;
     const observer: HostObserver = {
       committed: ({ sequence }) => journal.push(`committed ${String(sequence)}`),
       viewEntered: (view, leader) => journal.push(`entered ${String(view)} led by ${String(leader)}`),
@@ -54,30 +52,41 @@ export class Bench {
       overflowed: (lane, sender) => this.overflows.push(`${lane} of ${String(sender)}`),
       installed: ({ from, sequence }) => journal.push(`installed ${String(from)}..${String(sequence)}`),
       stable: (sequence) => journal.push(`stable ${String(sequence)}`),
+      epochBegan: () => journal.push(`began epoch ${this.host.runtime.committee.epoch}`),
       halted: (reason) => {
         journal.push('halted');
         this.halts.push(reason);
       },
     };
-    this.host = new ReplicaHost({
-      replica,
-      committee: COMMITTEE,
-      epochs: new Epochs(portableHash, COMMITTEE.table),
+    const runtimeOf = (start: EpochStart): EpochRuntime => ({
+      committee: start.committee,
       self: SELF,
+      replica: this.replica as Partial<Replica> as Replica,
+      headerOf: (bytes) => {
+        const frame = decodeFrame(bytes, LIMITS);
+        return isRejection(frame) ? frame : frame.statement;
+      },
       open: (bytes) => {
         const message = messageOf(bytes);
         this.beforeOpen(message);
         return message as Verified;
       },
       seal: (draft) => sealAs(draft),
-      log,
-      decisions,
-      network,
-      clock,
-      observer,
-      config: { turnMs: 1000, ...config },
-      ...options,
+      ...otherwise,
     });
+    const start = { epochs, committee, recovered, waiting: [] };
+    const ports = { log, decisions, network, clock, observer };
+    this.host = new ReplicaHost({ start, runtimeOf, ...ports, config: { turnMs: 1000, ...config }, ...otherwise });
+  }
+
+  submit(envelope: Authentic): Promise<Rejection | undefined> {
+    return new Promise((resolve, fail) =>
+      this.host.submit(envelope, (outcome) => (outcome instanceof Error ? fail(outcome) : resolve(outcome))),
+    );
+  }
+
+  stop(): Promise<void> {
+    return new Promise((resolve) => this.host.stop(resolve));
   }
 
   /** Starts, and forgets what the journal says of it. */
@@ -93,14 +102,9 @@ export class Bench {
     return this.journal.splice(0);
   }
 
-  /** Runs turns and promises until nothing moves by itself. */
+  /** Runs turns until nothing moves by itself. Resolves after the promises of `submit` and `stop` that settle by then. */
   async settle(): Promise<void> {
-    do await promises();
     while (this.clock.turn());
+    await Promise.resolve();
   }
-}
-
-/** Lets every promise go as far as it gets: no chain here is longer. */
-export async function promises(): Promise<void> {
-  for (let i = 0; i < 50; i++) await Promise.resolve();
 }

@@ -1,30 +1,14 @@
 import type { CommittedBlock, Effect, Replica, ReplicaEvent } from '@concordat/consensus';
-import {
-  isRejection,
-  type MessageKind,
-  type Millis,
-  type Sequence,
-  type Signed,
-  type NodeId,
-} from '@concordat/protocol';
-import { DURABLE_KINDS, type LogRecord } from '@concordat/records';
-import type { ClockPort, DecisionsPort, NetworkPort, SuppliedDecision, VoteLogPort } from '../ports';
-import { messageOf } from './messages';
+import { encodeMessage, type Millis, type NodeId, type Sequence, type Signed } from '@concordat/protocol';
+import { encodeLogEntry, type LogEntry } from '@concordat/records';
+import type { ClockPort, DecisionsPort, Done, NetworkPort, StoredDecision, VoteLogPort } from '../ports';
 
 /** What happened, in order, as short lines. */
 export type Journal = string[];
 
-/** A promise that a test settles. */
-class Gate {
-  settle: (error?: Error) => void = () => undefined;
-  readonly promise = new Promise<void>((resolve, reject) => {
-    this.settle = (error) => (error === undefined ? resolve() : reject(error));
-  });
-}
-
 /** A step that a test lets through, at once or one by one. */
 class Steps {
-  private readonly gates: Gate[] = [];
+  private readonly gates: Done[] = [];
   held = false;
 
   constructor(
@@ -36,21 +20,20 @@ class Steps {
     return this.gates.length;
   }
 
-  async pass(): Promise<void> {
+  pass(done: Done): void {
     this.journal.push(`${this.name} begins`);
-    if (this.held) {
-      const gate = new Gate();
-      this.gates.push(gate);
-      await gate.promise;
-    }
-    this.journal.push(`${this.name} ends`);
+    this.gates.push((error) => {
+      if (error === undefined) this.journal.push(`${this.name} ends`);
+      done(error);
+    });
+    if (!this.held) this.let();
   }
 
   /** Ends the oldest one that waits. */
   let(error?: Error): void {
     const gate = this.gates.shift();
     if (gate === undefined) throw new Error(`no ${this.name} waits`);
-    gate.settle(error);
+    gate(error);
   }
 }
 
@@ -109,7 +92,6 @@ export class FakeClock implements ClockPort {
 export class FakeLog implements VoteLogPort {
   readonly syncs: Steps;
   isSegmentFull = false;
-  bases: (readonly LogRecord[])[] = [];
   appendFails = false;
   syncNowFails = false;
 
@@ -117,13 +99,14 @@ export class FakeLog implements VoteLogPort {
     this.syncs = new Steps(journal, 'sync');
   }
 
-  append(record: LogRecord): void {
+  append(entry: LogEntry): number {
     if (this.appendFails) throw new Error('disk full');
-    this.journal.push(`append ${nameOfRecord(record)}`);
+    this.journal.push(`append ${nameOfEntry(entry)}`);
+    return encodeLogEntry(entry).payload.length;
   }
 
-  sync(): Promise<void> {
-    return this.syncs.pass();
+  sync(done: Done): void {
+    this.syncs.pass(done);
   }
 
   syncNow(): void {
@@ -131,24 +114,18 @@ export class FakeLog implements VoteLogPort {
     this.journal.push('sync now');
   }
 
-  rotate(base: readonly LogRecord[]): void {
-    this.journal.push(`rotate [${base.map(nameOfRecord).join(', ')}]`);
-    this.bases.push(base);
+  rotate(base: readonly LogEntry[]): void {
+    this.journal.push(`rotate [${base.map(nameOfEntry).join(', ')}]`);
     this.isSegmentFull = false;
   }
 
-  dropBelow(sequence: Sequence): number {
+  dropBelow(sequence: Sequence): void {
     this.journal.push(`drop below ${String(sequence)}`);
-    return 0;
   }
 }
 
-/** What a record is, in the words of the journal. */
-export function nameOfRecord(record: LogRecord): string {
-  const kind = Object.entries(DURABLE_KINDS).find(([, code]) => code === record.kind)?.[0] ?? 'unknown';
-  if (kind !== 'vote') return kind === 'batch' ? `batch ${String(record.sequence)}` : kind;
-  return nameOf(messageOf(record.payload));
-}
+const nameOfEntry = (entry: LogEntry): string =>
+  entry.kind === 'vote' ? nameOf(entry.message) : entry.kind === 'batch' ? `batch ${entry.sequence}` : entry.kind;
 
 /** A message in the words of the journal: its kind, and its sequence or view. */
 export const nameOf = (message: Pick<Signed, 'kind' | 'sequence' | 'view'>): string =>
@@ -159,73 +136,81 @@ export class FakeDecisions implements DecisionsPort {
   readonly flushes: Steps;
   readonly reads: Steps;
   readonly durations: (readonly number[])[] = [];
-  kept: SuppliedDecision[] = [];
-  /** Set: the store lags until it is settled. */
-  lag: Promise<void> | undefined;
+  kept: StoredDecision[] = [];
+  oldestSequence = 1;
+  lastSequence = 0;
+  isLagging = false;
   appendFails = false;
 
-  constructor(private readonly journal: Journal) {
+  /** `later`: when a read begins. */
+  constructor(
+    private readonly journal: Journal,
+    private readonly later = (read: () => void): void => read(),
+  ) {
     this.flushes = new Steps(journal, 'flush');
     this.reads = new Steps([], 'read');
   }
 
-  append(block: CommittedBlock, durationsMs: readonly number[]): undefined | Promise<void> {
+  append(block: CommittedBlock, durationsMs: readonly number[]): void {
     if (this.appendFails) throw new Error('disk full');
-    this.journal.push(`decide ${String(block.sequence)}`);
+    this.journal.push(`decide ${block.sequence}`);
     this.durations.push(durationsMs);
-    return this.lag;
   }
 
-  appendGap(from: Sequence, through: Sequence): undefined | Promise<void> {
-    this.journal.push(`gap ${String(from)}..${String(through)}`);
-    return this.lag;
+  appendGap(from: Sequence, through: Sequence): void {
+    this.journal.push(`gap ${from}..${through}`);
   }
 
-  flush(): Promise<void> {
-    return this.flushes.pass();
+  reopenGap(from: Sequence, done: Done): void {
+    this.journal.push(`reopen ${from}`);
+    done();
   }
 
-  async read(from: Sequence, through: Sequence, bytesMax: number): Promise<readonly SuppliedDecision[]> {
-    this.journal.push(`read ${String(from)}..${String(through)} of ${String(bytesMax)}`);
-    await this.reads.pass();
-    return this.kept.filter(({ sequence }) => sequence >= from && sequence <= through);
+  flush(done: Done): void {
+    this.flushes.pass(done);
+  }
+
+  read(from: Sequence, through: Sequence, bytesMax: number, done: (found: StoredDecision[] | Error) => void): void {
+    this.journal.push(`read ${from}..${through} of ${bytesMax}`);
+    const found = this.kept.filter(({ sequence }) => sequence >= from && sequence <= through);
+    this.later(() => this.reads.pass((error) => done(error ?? found)));
   }
 }
 
 /** A network that only notes what was given to it. */
 export class FakeNetwork implements NetworkPort {
-  readonly flushes: Steps;
+  readonly flushes = new Steps([], 'network flush');
   readonly sentBytes: Uint8Array[] = [];
 
-  constructor(private readonly journal: Journal) {
-    this.flushes = new Steps([], 'network flush');
+  constructor(private readonly journal: Journal) {}
+
+  broadcast(message: Signed): number {
+    return this.note('broadcast', message);
   }
 
-  broadcast(kind: MessageKind, bytes: Uint8Array): void {
-    this.note('broadcast', kind, bytes);
+  send(to: NodeId, message: Signed): number {
+    return this.note(`send to ${to.replace('node-', '')}`, message);
   }
 
-  send(to: NodeId, kind: MessageKind, bytes: Uint8Array): void {
-    this.note(`send to ${to.replace('node-', '')}`, kind, bytes);
+  flush(done: Done): void {
+    this.flushes.pass(done);
   }
 
-  flush(): Promise<void> {
-    return this.flushes.pass();
-  }
-
-  private note(how: string, kind: MessageKind, bytes: Uint8Array): void {
-    const message = messageOf(bytes);
-    if (isRejection(message) || message.kind !== kind) throw new Error(`not a ${kind}`);
+  private note(how: string, message: Signed): number {
+    const bytes = encodeMessage(message);
     this.sentBytes.push(bytes);
     this.journal.push(`${how}: ${nameOf(message)}`);
+    return bytes.length;
   }
 }
 
 /** A replica that does what a test says. */
-export class ScriptedReplica implements Pick<Replica, 'step' | 'base'> {
+export class ScriptedReplica implements Pick<Replica, 'step' | 'base' | 'unknownVote' | 'waiting'> {
   /** Effects of the next steps of an event of that name, one list for each. */
   readonly script = new Map<string, (readonly Effect[])[]>();
   baseVotes: readonly Signed[] = [];
+  unknownVote: Replica['unknownVote'] = () => undefined;
+  waiting: Replica['waiting'] = () => [];
 
   constructor(private readonly journal: Journal) {}
 

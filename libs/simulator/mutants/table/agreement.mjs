@@ -38,7 +38,7 @@ export const AGREEMENT = [
     killers: [
       seeds(40, ['agreement', 'certificate'], liar(0, 'equivocating-leader')),
       test(
-        'consensus/attack/splits',
+        'simulator/attack/splits',
         'every split of four members and a twin of member 0, over four rounds (scenario 4)',
       ),
     ],

@@ -131,7 +131,7 @@ export const CATCH_UP = [
     name: 'shares-unbounded',
     section: '11',
     rule: 'Each peer’s queue is bounded.',
-    patches: [patch('host/fair-queue', 'if (size >= share.itemsMax ||', 'if (size < 0 ||')],
+    patches: [patch('host/queues', 'if (size >= share.itemsMax ||', 'if (size < 0 ||')],
     killers: [test('host/turns', 'drops the newest of a member beyond its share, and nobody else’s')],
   },
   {

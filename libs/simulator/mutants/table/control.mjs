@@ -46,7 +46,7 @@ export const CONTROL = [
     patches: [
       patch('member/member-replica', 'if (!this.catchUp.isOutOfTouch) this.engine.giveUp', 'this.engine.giveUp'),
     ],
-    killers: [test('consensus/attack/requested-views', 'do nothing while they are out of touch')],
+    killers: [test('simulator/attack/requested-views', 'do nothing while they are out of touch')],
   },
   {
     name: 'clients-shut-out',

@@ -165,7 +165,7 @@ export const DURABILITY = [
         'if (sequence > 0 || !this.holdsOwn(sequence, signatures)) return undefined;',
       ),
     ],
-    killers: [test('consensus/attack/old-copy', 'stops when 20 sequences are missing')],
+    killers: [test('simulator/attack/old-copy', 'stops when 20 sequences are missing')],
   },
   {
     name: 'unknown-votes-ignored',
@@ -195,7 +195,7 @@ export const DURABILITY = [
     patches: [patch('member/member-replica', '[...olderStates, state]', '[state]')],
     killers: [
       test(
-        'consensus/attack/behind-after-restart',
+        'simulator/attack/behind-after-restart',
         'gets it, when members [0,1] were restarted between a newer state and its stability',
       ),
     ],
@@ -207,7 +207,7 @@ export const DURABILITY = [
     patches: [
       patch('member/snapshots', 'Math.ceil(windowSize / checkpointInterval)', 'Math.ceil(windowSize / windowSize)'),
     ],
-    killers: [test('consensus/attack/middle-state', 'when the window holds more than two checkpoints')],
+    killers: [test('simulator/attack/middle-state', 'when the window holds more than two checkpoints')],
   },
   {
     name: 'votes-in-stable-slots',
@@ -225,7 +225,7 @@ export const DURABILITY = [
     patches: [patch('hotstuff/hotstuff-engine', 'this.voter.recalls(chain', 'this.safety.hasVoted(chain')],
     killers: [
       test(
-        'consensus/attack/old-copy-under-load',
+        'simulator/attack/old-copy-under-load',
         'with hotstuff a member on a copy that lacks 12 sequences stops, though requests wait when it starts',
       ),
     ],
@@ -243,7 +243,7 @@ export const DURABILITY = [
     ],
     killers: [
       test(
-        'consensus/attack/forgotten-certificate',
+        'simulator/attack/forgotten-certificate',
         'with hotstuff a member learns that the state which it executed is stable, though too few are left who told of it',
       ),
     ],
@@ -282,7 +282,7 @@ export const DURABILITY = [
     ],
     killers: [
       test(
-        'consensus/attack/stable-without-state',
+        'simulator/attack/stable-without-state',
         'with pbft a member that catches up calls nothing stable that is above its newest durable state: decisions are given up by that',
       ),
     ],
@@ -299,27 +299,6 @@ export const DURABILITY = [
       ),
     ],
     killers: [test('host/vote-book', 'seals nothing below a view that was entered')],
-  },
-  {
-    name: 'sends-before-durable',
-    section: '6',
-    rule: 'Nothing leaves before what it promises is durable.',
-    patches: [patch('host/performer', 'this.options.outbox.push(this.options.commits.position, act);', 'act();')],
-    killers: [test('host/order', 'holds back a vote, and everything after it, until it is durable')],
-  },
-  {
-    name: 'checkpoint-before-decisions',
-    section: '3',
-    rule: 'CHECKPOINT leaves only after every decision below it is durable.',
-    patches: [
-      patch('host/group-commit', 'this.decisionsFirst ||= needsDecisions;', 'this.decisionsFirst &&= needsDecisions;'),
-    ],
-    killers: [
-      test(
-        'host/stable',
-        'leaves only after the decisions below it are durable, and the state; both before the log’s sync',
-      ),
-    ],
   },
   {
     name: 'failed-fsync-tried-again',
@@ -378,13 +357,6 @@ export const DURABILITY = [
       ),
     ],
     killers: [seeds(60, ['prefix'])],
-  },
-  {
-    name: 'closed-gap-kept',
-    section: '6',
-    rule: 'A member whose state did not become durable goes on below the gap that it left.',
-    patches: [patch('node/member/recover-replica', 'await decisions.reopenGap(next);', '')],
-    killers: [test('node/member/gap-behind', 'goes on with decisions')],
   },
   {
     name: 'proofs-forgotten',

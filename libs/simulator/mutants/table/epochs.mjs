@@ -75,11 +75,11 @@ export const EPOCHS = [
     killers: [
       epochSeeds(300, ['recovery', 'halted']),
       test(
-        'consensus/attack/restart',
+        'simulator/attack/restart',
         'R6 power loss of all, whose logs began new files between a state and its stability, and who gave older decisions up: nothing is lost',
       ),
       test(
-        'consensus/attack/epochs',
+        'simulator/attack/epochs',
         'a restart in the next epoch, after the log began anew between the last checkpoint and the end',
       ),
     ],
@@ -103,7 +103,10 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test('consensus/handover', 'not what a gateway signed with an earlier key, however many epochs were skipped'),
+      test(
+        'simulator/attack/handover',
+        'not what a gateway signed with an earlier key, however many epochs were skipped',
+      ),
     ],
   },
   {
@@ -113,7 +116,7 @@ export const EPOCHS = [
     patches: [
       patch('consensus/handover', 'if (outlivesEpoch(envelope, before, now)) return undefined;', 'return undefined;'),
     ],
-    killers: [test('consensus/handover', 'one of a gateway with another key does not')],
+    killers: [test('simulator/attack/handover', 'one of a gateway with another key does not')],
   },
   {
     name: 'observers-vote',
@@ -222,9 +225,10 @@ export const EPOCHS = [
     name: 'gap-noted-too-late',
     section: '10',
     rule: 'A gap in the decisions is noted before the state that makes it is durable.',
-    patches: [patch('host/performer', 'commits.appendGap(effect.from, effect.sequence);', '')],
+    patches: [
+      patch('host/performer', 'commits.store((decisions) => decisions.appendGap(effect.from, effect.sequence));', ''),
+    ],
     killers: [
-      // The simulated host has its own: what a step brings is written in one go there.
       test('host/stable', 'is durable only after the store knows what will never come, and nothing leaves before'),
     ],
   },
@@ -278,7 +282,7 @@ export const EPOCHS = [
     patches: [patch('member/catch-up', 'members.filter(({ isHeard }) => isHeard)', 'members')],
     killers: [
       test(
-        'consensus/attack/epochs',
+        'simulator/attack/epochs',
         'an observer asks those that had dropped what it needs, once nobody else is heard',
       ),
     ],
@@ -296,7 +300,7 @@ export const EPOCHS = [
     ],
     killers: [
       epochSeeds(200, ['liveness'], BAD_SUPPLIER),
-      test('consensus/attack/epochs', 'an observer that a liar once told of great heights asks the others too'),
+      test('simulator/attack/epochs', 'an observer that a liar once told of great heights asks the others too'),
     ],
   },
   {

@@ -117,14 +117,14 @@ export const EXECUTION = [
     section: '6',
     rule: 'Deadlines are counted from log time where that is later than the clock.',
     patches: [patch('member/admission', 'Math.max(deadlineClock, ledger.logTime)', 'deadlineClock')],
-    killers: [test('consensus/attack/clocks', 'refuses a deadline that log time has passed, and speaks of clocks')],
+    killers: [test('simulator/attack/clocks', 'refuses a deadline that log time has passed, and speaks of clocks')],
   },
   {
     name: 'waits-by-the-clock',
     section: '10',
     rule: 'How long something takes is measured by a clock that never goes back.',
     patches: [patch('member/member-replica', 'this.context.at = event.at', 'this.context.at = event.clock')],
-    killers: [test('consensus/attack/clocks', 'brings a member back that was cut off meanwhile')],
+    killers: [test('simulator/attack/clocks', 'brings a member back that was cut off meanwhile')],
   },
   {
     name: 'old-batch-refused',

@@ -10,6 +10,7 @@ import { DURABILITY } from './durability.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
+import { HOST } from './host.mjs';
 import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { SIGNATURES } from './signatures.mjs';
@@ -25,6 +26,7 @@ export const MUTANTS = [
   ...VIEWS,
   ...LINEAR,
   ...DURABILITY,
+  ...HOST,
   ...EXECUTION,
   ...VALIDITY,
   ...SIGNATURES,

@@ -6,7 +6,7 @@ import { patch, seeds, test } from './build.mjs';
 const engine = (title) => test('consensus/hotstuff/hotstuff-engine', title);
 
 /** An adversarial schedule of whole swarms. @param {string} title */
-const linear = (title) => test('consensus/attack/linear', title);
+const linear = (title) => test('simulator/attack/linear', title);
 
 const apart = test('consensus/hotstuff/agreement', 'nobody decides apart from the others');
 

@@ -44,7 +44,7 @@ export const VIEWS = [
     ],
     killers: [
       test(
-        'consensus/attack/views',
+        'simulator/attack/views',
         'A7 a second NEW-VIEW of one leader is evidence, also once the first one was entered',
       ),
     ],
@@ -56,7 +56,7 @@ export const VIEWS = [
     patches: [
       patch('pbft/view-changes', 'this.received.has(context.leader)', 'this.received.size > context.committee.n'),
     ],
-    killers: [test('consensus/attack/requested-views', 'follow the leader that gives itself up, with what waits')],
+    killers: [test('simulator/attack/requested-views', 'follow the leader that gives itself up, with what waits')],
   },
   {
     name: 'gives-up-under-load',
@@ -98,7 +98,7 @@ export const VIEWS = [
     ],
     killers: [
       test(
-        'consensus/attack/restart',
+        'simulator/attack/restart',
         'R1 SAFETY: NEW-VIEW durable, the checkpoint that it adopts is not: no second decision at a stable sequence',
       ),
     ],
@@ -209,7 +209,7 @@ export const VIEWS = [
     rule: 'Where leaders go by reputation, who has less leads less often.',
     patches: [patch('protocol/leader-schedule', '(reputation * (TURNS_MAX - 1)) / REPUTATION_ONE', 'TURNS_MAX - 1')],
     killers: [
-      test('consensus/attack/slow-leader', 'loses the lead, and most of its turns, once reputation decisions say so'),
+      test('simulator/attack/slow-leader', 'loses the lead, and most of its turns, once reputation decisions say so'),
     ],
   },
   {

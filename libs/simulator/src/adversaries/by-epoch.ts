@@ -2,13 +2,13 @@ import type { ReplicaConfig } from '@concordat/consensus';
 import type { Epoch, Hash, MemberIndex } from '@concordat/protocol';
 import type { Adversary } from '../adversary';
 import { nodeNumber } from '../epoch-history';
+import type { Signatory } from '../epoch-runtime';
 import type { FaultWitness } from '../fault-coverage';
 import type { SimulatedNetwork } from '../network';
 import type { Opener, Packet } from '../packet';
 import { stepOfPacket } from '../protocol-steps';
 import type { Random } from '../random';
 import type { Liar } from '../schedule';
-import type { Tenure } from '../tenure';
 import { createAdversary } from './index';
 import { Revenant } from './revenant';
 import { ShareSpoiler } from './shares';
@@ -25,7 +25,7 @@ export interface LiarParts {
 }
 
 /** Makes a liar's adversaries: one for each epoch, which outlives the process there. */
-export function adversariesOf({ strategy }: Liar, parts: LiarParts): (tenure: Tenure) => Adversary {
+export function adversariesOf({ strategy }: Liar, parts: LiarParts): (signatory: Signatory) => Adversary {
   const { index, hash, random, config, opener, network, witness } = parts;
   let latest: { readonly epoch: Epoch; readonly adversary: Adversary } | undefined;
   return ({ committee, self, sealer }) => {

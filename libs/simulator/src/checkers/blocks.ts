@@ -37,8 +37,7 @@ export class BlockIndex implements Checker {
   }
 
   durable(_member: MemberIndex, appends: readonly Append[]): void {
-    for (const { kept } of appends)
-      if (kept.kind === 'record' && kept.record.kind === 'proposal') this.note(kept.record.message);
+    for (const kept of appends) if (kept.kind === 'proposal') this.note(kept.message);
   }
 
   private note(message: Signed): void {

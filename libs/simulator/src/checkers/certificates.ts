@@ -26,10 +26,9 @@ import {
   type View,
   type ViewProof,
 } from '@concordat/protocol';
-import { decodeDecision } from '@concordat/records';
-import type { Append } from '../disk';
+import { decodeDecision, encodeDecision } from '@concordat/records';
+import type { Append } from '../append';
 import type { EpochHistory } from '../epoch-history';
-import { decisionAppend } from '../recovery';
 import type { Blame, Checker } from '../watch';
 import { leaderOf, tooLight } from './weights';
 
@@ -65,9 +64,7 @@ export class CertificatesChecker implements Checker {
   }
 
   durable(member: MemberIndex, appends: readonly Append[]): void {
-    for (const { kept } of appends) {
-      if (kept.kind !== 'record') continue;
-      const { record } = kept;
+    for (const record of appends) {
       if (record.kind === 'prepared') this.checkPrepared(member, record.certificate);
       if (record.kind === 'stable') this.checkStable(member, record.certificate);
       if (record.kind === 'proposal') this.checkViewProof(member, record.message, record.message);
@@ -155,8 +152,8 @@ export class CertificatesChecker implements Checker {
 
   /** What others will read of it. */
   private wrongInBytes(block: CommittedBlock): string | undefined {
-    const bytes = decisionAppend(block).bytes;
-    if (!(bytes instanceof Uint8Array)) return 'it is no decision';
+    const durationsMs = (block.batch?.envelopes ?? []).map(() => 0);
+    const bytes = encodeDecision({ ...block, view: block.certificate.view, durationsMs });
     const committee = this.history.epochs.at(block.sequence);
     const { certificate } = decodeDecision(this.hash, bytes);
     return checkCommitCertificate(committee, this.hash, certificate, this.by)?.reason;

@@ -13,7 +13,7 @@ import {
   type VoteSignature,
 } from '@concordat/protocol';
 import { CALM, Cluster, quickHash, Random, START, Workload } from '../index';
-import type { Append } from '../disk';
+import type { Append } from '../append';
 import { AgreementChecker } from './agreement';
 import { BlockIndex } from './blocks';
 import { CertificatesChecker } from './certificates';
@@ -65,7 +65,7 @@ const vote = (
     batch: undefined,
   }) as unknown as Signed;
 
-const durable = (message: Signed): Append => ({ kept: { kind: 'vote', message }, bytes: new Uint8Array(0) });
+const durable = (message: Signed): Append => ({ kind: 'vote', message });
 const replicaAt = (executed: number, headDigest: Digest): Replica =>
   ({ state: () => ({ executed, headDigest }) as unknown as ReplicaState }) as Replica;
 
@@ -220,9 +220,7 @@ describe('DurabilityChecker', () => {
         quickHash,
         new BlockIndex(),
       );
-      checker.durable(member(1), [
-        { kept: { kind: 'record', record: { kind: 'prepared', certificate } }, bytes: new Uint8Array(0) },
-      ]);
+      checker.durable(member(1), [{ kind: 'prepared', certificate }]);
       checker.sent(member(1), member(2), vote('commit', 0, NULL_DIGEST));
       checker.acknowledged(member(2), block(1, NULL_DIGEST));
     });
@@ -376,10 +374,7 @@ describe('CertificatesChecker', () => {
       leaderSignature: signed('prePrepare', leader).signature,
       signatures: votes.map((sender) => signed('prepare', sender)),
     };
-    const append: Append = {
-      kept: { kind: 'record', record: { kind: 'prepared', certificate } },
-      bytes: new Uint8Array(0),
-    };
+    const append: Append = { kind: 'prepared', certificate };
     expect(check((checker) => checker.durable(member(1), [append]))).toEqual(rules);
   });
 });
@@ -462,10 +457,7 @@ describe('EvidenceChecker', () => {
   });
 
   it('a durable proof outlasts the process', () => {
-    const kept: Append = {
-      kept: { kind: 'record', record: { kind: 'evidence', evidence: proof('prepare') } },
-      bytes: new Uint8Array(0),
-    };
+    const kept: Append = { kind: 'evidence', evidence: proof('prepare') };
     const story = (append: readonly Append[]) => (checker: EvidenceChecker) => {
       checker.durable(member(0), append);
       checker.stopped(member(0));

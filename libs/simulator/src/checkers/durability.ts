@@ -13,10 +13,10 @@ import {
   type Sequence,
   type Signed,
 } from '@concordat/protocol';
-import type { Append } from '../disk';
+import type { Append } from '../append';
 import { baseOf, type EpochHistory } from '../epoch-history';
 import { statementText } from '../trace-text';
-import type { Blame, Checker } from '../watch';
+import type { Blame, Checker, Seat } from '../watch';
 import type { BlockIndex } from './blocks';
 import { tooLight } from './weights';
 
@@ -34,14 +34,14 @@ class DurableIndex {
   readonly decisions = new Map<number, Digest>();
   /** Every decision from 1 up to here, but for those whose place a state took. */
   decidedThrough = 0;
-  /** A state that is being taken over. */
-  installing: number | undefined;
+  /** States that were taken over, durable or not. */
+  readonly installing = new Set<number>();
   state = 0;
   stable = 0;
 
   constructor(private readonly epochAt: (sequence: Sequence) => Epoch) {}
 
-  add({ kept }: Append): void {
+  add(kept: Append): void {
     if (kept.kind === 'gap') return;
     if (kept.kind === 'vote') {
       // A leader's own block is kept as what it sealed.
@@ -53,23 +53,28 @@ class DurableIndex {
       if (certificate.chain !== undefined) this.lock(this.epochAt(sequence), certificate.view);
       this.decisions.set(sequence, certificate.digest);
       this.batches.add(certificate.digest);
-      while (this.decisions.has(this.decidedThrough + 1)) this.decidedThrough++;
+      this.reach(this.decidedThrough);
       return;
     }
-    const { record } = kept;
-    if (record.kind === 'lock') this.lock(record.epoch, record.locked.view);
-    if (record.kind === 'proposal') this.addBlock(record.message);
-    if (record.kind === 'batch') this.batches.add(record.batch.digest);
-    if (record.kind === 'prepared') {
-      const { view, sequence, digest } = record.certificate;
+    if (kept.kind === 'lock') this.lock(kept.epoch, kept.locked.view);
+    if (kept.kind === 'proposal') this.addBlock(kept.message);
+    if (kept.kind === 'batch') this.batches.add(kept.batch.digest);
+    if (kept.kind === 'prepared') {
+      const { view, sequence, digest } = kept.certificate;
       this.prepared.add(`${String(view)} ${String(sequence)} ${digest}`);
       this.preparedView.set(sequence, Math.max(view, this.preparedView.get(sequence) ?? 0));
     }
-    if (record.kind === 'state') {
-      this.state = Math.max(this.state, record.sequence);
-      if (record.sequence === this.installing) this.decidedThrough = Math.max(this.decidedThrough, record.sequence);
+    if (kept.kind === 'state') {
+      this.state = Math.max(this.state, kept.sequence);
+      if (this.installing.has(kept.sequence)) this.reach(kept.sequence);
     }
-    if (record.kind === 'stable') this.stable = Math.max(this.stable, record.certificate.sequence);
+    if (kept.kind === 'stable') this.stable = Math.max(this.stable, kept.certificate.sequence);
+  }
+
+  /** Decisions above a state that was taken over are durable before it. */
+  private reach(sequence: number): void {
+    this.decidedThrough = Math.max(this.decidedThrough, sequence);
+    while (this.decisions.has(this.decidedThrough + 1)) this.decidedThrough++;
   }
 
   private addBlock({ digest, batch, batchDigest }: BlockProposal): void {
@@ -111,8 +116,13 @@ export class DurabilityChecker implements Checker {
     for (const append of appends) index.add(append);
   }
 
+  began(member: MemberIndex, { committee: { epoch, table } }: Seat): void {
+    if (this.of(member).state < table.baseSequence)
+      this.blame('durable-content', member, `began epoch ${String(epoch)} without the state at the end of the last`);
+  }
+
   installed(member: MemberIndex, sequence: Sequence): void {
-    this.of(member).installing = sequence;
+    this.of(member).installing.add(sequence);
   }
 
   /** A VIEW-CHANGE tells of everything that is prepared here, in its highest view: what it leaves out, the new view may drop. */

@@ -9,7 +9,7 @@ import {
   type Statement,
 } from '@concordat/protocol';
 import { statementText } from '../trace-text';
-import type { Append } from '../disk';
+import type { Append } from '../append';
 import type { EpochHistory } from '../epoch-history';
 import type { Blame, Checker } from '../watch';
 
@@ -94,9 +94,9 @@ export class EvidenceChecker implements Checker {
   }
 
   durable(member: MemberIndex, appends: readonly Append[]): void {
-    for (const { kept } of appends) {
-      if (kept.kind !== 'record' || kept.record.kind !== 'evidence') continue;
-      const { evidence } = kept.record;
+    for (const kept of appends) {
+      if (kept.kind !== 'evidence') continue;
+      const { evidence } = kept;
       if (evidence.kind !== 'equivocation') continue;
       const proofs = this.kept.get(member) ?? new Set();
       proofs.add(this.proofOf(evidence.first.statement));

@@ -65,9 +65,8 @@ function timeoutOf(index: number, view: number, highest?: BlockProposal): Signed
   });
 }
 
-const append = (kept: Append['kept']): Append => ({ kept, bytes: new Uint8Array(0) });
-const voted = (message: Signed): Append => append({ kind: 'vote', message });
-const record = (kept: DurableRecord): Append => append({ kind: 'record', record: kept });
+const voted = (message: Signed): Append => ({ kind: 'vote', message });
+const record = (kept: DurableRecord): Append => kept;
 
 /** What is decided when the last of these blocks is certified: the first one. */
 function decisionOf(blocks: readonly BlockProposal[], ...signers: number[]): CommittedBlock {

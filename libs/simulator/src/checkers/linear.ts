@@ -90,7 +90,7 @@ export class LinearChecker implements Checker {
   }
 
   durable(member: MemberIndex, appends: readonly Append[]): void {
-    for (const { kept } of appends) {
+    for (const kept of appends) {
       if (kept.kind === 'vote' && kept.message.kind === 'vote') {
         this.count(member, kept.message);
         this.tighten(member, kept.message, ['durable']);

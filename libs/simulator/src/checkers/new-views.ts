@@ -1,6 +1,6 @@
 import { startsAsItMust } from '@concordat/evidence';
 import type { Digest, MemberIndex, NewView, Sequence, Signed, Statement, ViewChange } from '@concordat/protocol';
-import type { Append } from '../disk';
+import type { Append } from '../append';
 import { baseOf, type EpochHistory } from '../epoch-history';
 import { statementText } from '../trace-text';
 import type { Blame, Checker } from '../watch';
@@ -24,9 +24,9 @@ export class NewViewsChecker implements Checker {
   }
 
   durable(member: MemberIndex, appends: readonly Append[]): void {
-    for (const { kept } of appends) {
-      if (kept.kind !== 'record' || kept.record.kind !== 'newView') continue;
-      const { message } = kept.record;
+    for (const kept of appends) {
+      if (kept.kind !== 'newView') continue;
+      const { message } = kept;
       if (this.checked.has(message.digest)) continue;
       this.checked.add(message.digest);
       const wrong = this.wrongIn(message);

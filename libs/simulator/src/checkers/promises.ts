@@ -8,7 +8,7 @@ import {
   type Signed,
   type View,
 } from '@concordat/protocol';
-import type { Append } from '../disk';
+import type { Append } from '../append';
 import type { EpochHistory } from '../epoch-history';
 import { statementText } from '../trace-text';
 import type { Blame, Checker, Seat } from '../watch';
@@ -23,6 +23,8 @@ class Promises {
   reserved = 0;
   durableView = 0;
   sealedView = 0;
+  /** View of the last VIEW-CHANGE that was signed in this life. */
+  askedView = 0;
 }
 
 const PHASES: readonly MessageKind[] = ['prePrepare', 'prepare', 'commit', 'proposal', 'vote'];
@@ -69,6 +71,7 @@ export class PromisesChecker implements Checker {
   stopped(member: MemberIndex): void {
     for (const promises of this.members.get(member)?.values() ?? []) {
       promises.sealed.clear();
+      promises.askedView = 0;
       promises.sealedView = promises.durableView;
     }
   }
@@ -91,18 +94,29 @@ export class PromisesChecker implements Checker {
       );
     }
     promises.sealedView = Math.max(promises.sealedView, promisedBy(message));
+    if (message.kind === 'viewChange') promises.askedView = message.view;
+  }
+
+  /** Older files go whatever views they promise: the base alone keeps a restart from voting in a view that was left. */
+  rotated(member: MemberIndex, base: readonly Append[]): void {
+    const epoch = this.committees.get(member)?.epoch;
+    if (epoch === undefined || base.some((kept) => kept.kind === 'epoch' && kept.change.table.epoch > epoch)) return;
+    const told = base.flatMap((kept) => (kept.kind === 'vote' || kept.kind === 'newView' ? kept.message.view : []));
+    const { askedView } = this.of(member, epoch);
+    if (askedView > Math.max(0, ...told))
+      this.blame('log-base', member, `began a file of its log without its promise of view ${String(askedView)}`);
   }
 
   durable(member: MemberIndex, appends: readonly Append[]): void {
-    for (const { kept } of appends) {
-      if (kept.kind === 'record' && kept.record.kind === 'newView') {
-        const { epoch, view } = kept.record.message;
+    for (const kept of appends) {
+      if (kept.kind === 'newView') {
+        const { epoch, view } = kept.message;
         const promises = this.of(member, epoch);
         promises.durableView = Math.max(promises.durableView, view);
       }
-      if (kept.kind === 'record' && kept.record.kind === 'reservation') {
-        const promises = this.of(member, kept.record.epoch);
-        promises.reserved = Math.max(promises.reserved, kept.record.through);
+      if (kept.kind === 'reservation') {
+        const promises = this.of(member, kept.epoch);
+        promises.reserved = Math.max(promises.reserved, kept.through);
       }
       if (kept.kind !== 'vote') continue;
       const promises = this.of(member, kept.message.epoch);

@@ -6,10 +6,10 @@ import {
   type Authentic,
   type Envelope,
   type MemberIndex,
+  type NodeId,
   type Rejection,
   type Signed,
   type ValidityContext,
-  type Verified,
 } from '@concordat/protocol';
 import { AdmissionsChecker } from '../checkers/admissions';
 import { AgreementChecker } from '../checkers/agreement';
@@ -18,21 +18,19 @@ import { ConductChecker } from '../checkers/conduct';
 import { voteCheckers } from '../checkers/of-engine';
 import { RequestsChecker } from '../checkers/requests';
 import { START } from '../cluster';
-import { EpochHistory } from '../epoch-history';
+import { EpochHistory, nodeName } from '../epoch-history';
+import type { LockstepParts } from '../lockstep';
 import { quickHash } from '../quick-hash';
 import { Verdict, type Violation } from '../verdict';
-import { Watch, type Blame, type Checker } from '../watch';
+import { NOBODY, watchOf, type Blame, type Checker } from '../watch';
 import { memberOf, TWIN_OPTIONS, type Ground } from './ground';
 import { Instance } from './instance';
 import { MEMBERS, SECOND_COPY, sideOf, type Partition } from './scenario';
 import { RegisteredSignatures } from './signatures';
 
-/** Listens to nothing: the copies break no promise of ours. */
-const NOBODY = new Watch([]);
-
 interface Mail {
   readonly to: number;
-  readonly message: Verified;
+  readonly message: Signed;
 }
 
 interface Submission {
@@ -53,6 +51,9 @@ export class TwinSwarm {
   readonly conduct: ConductChecker;
   /** The four members, then the second copy. */
   readonly instances: readonly Instance[];
+  /** Virtual time, which all clocks show. */
+  now: number = START;
+  readonly clocksAheadMs = 0;
   private readonly verdict = new Verdict([], () => this.elapsedMs);
   private readonly validity: ValidityContext;
   private readonly checked = new WeakSet<Signed>();
@@ -61,7 +62,6 @@ export class TwinSwarm {
   private readonly copies: readonly number[];
   private partition: Partition = 0;
   private proposalsLostThrough = -1;
-  private now: number = START;
   private mail: Mail[] = [];
   private submissions: Submission[] = [];
 
@@ -88,7 +88,7 @@ export class TwinSwarm {
     this.requests = new RequestsChecker(this.blame, (envelope) => signatures.isGenuine(envelope));
     this.conduct = new ConductChecker(this.blame, isCorrect, registered.verify, history);
     const blocks = new BlockIndex();
-    const watch = new Watch([
+    const watch = watchOf([
       blocks,
       this.agreement,
       this.requests,
@@ -106,18 +106,20 @@ export class TwinSwarm {
     ]);
     this.instances = Array.from({ length: MEMBERS + 1 }, (_, instance) => {
       const index = memberOf(instance, twin);
-      return new Instance({
-        index,
-        committee,
-        hash: quickHash,
-        register: registered,
+      const told = isCorrect(index) ? watch : NOBODY;
+      const transmit = (message: Signed, name?: NodeId): void => {
+        for (const to of committee.indexesInOrder) {
+          if (name === undefined ? to === index : to !== committee.indexOf(name)) continue;
+          told.sent(index, to, message);
+          this.send(instance, to, message);
+        }
+      };
+      const parts: LockstepParts = {
+        ...{ index, transmit, time: this, watch: told, isFaulty: !isCorrect(index) },
+        ...{ nodeId: nodeName(index), genesis: committee.table, hash: quickHash, judge: signatures.judge },
         config: TWIN_OPTIONS.replica,
-        isCorrect: isCorrect(index),
-        watch: isCorrect(index) ? watch : NOBODY,
-        blame: this.blame,
-        now: () => this.now,
-        transmit: (to, message) => this.send(instance, to, message),
-      });
+      };
+      return new Instance(parts, registered.sealerOf(index), this.blame);
     });
     this.copies = [leading, leading === SECOND_COPY ? twin : SECOND_COPY];
     const honest = [0, 1, 2, 3].filter((member) => member !== twin);
@@ -155,7 +157,7 @@ export class TwinSwarm {
 
   /** Starts all processes. */
   start(): void {
-    for (const instance of this.order) instance.feed({ kind: 'start' });
+    for (const instance of this.order) instance.start();
   }
 
   /** From now on messages stay on their side, and proposals of views up to `proposalsLostThrough` are lost. */
@@ -199,11 +201,9 @@ export class TwinSwarm {
     const { mail, submissions, now } = this;
     this.mail = [];
     this.submissions = submissions.filter(({ at }) => at > now);
-    for (const instance of this.order) instance.wake();
-    for (const { at, to, envelope } of submissions)
-      if (at <= now) this.instances[to]?.feed({ kind: 'submit', envelope });
+    for (const { at, to, envelope } of submissions) if (at <= now) this.instances[to]?.submit(envelope);
     for (const { to, message } of mail) this.instances[to]?.receive(message);
-    for (const instance of this.order) instance.drain();
+    for (const instance of this.order) instance.work();
   }
 
   /** To every instance of the member that is on the sender's side. */
@@ -212,8 +212,7 @@ export class TwinSwarm {
     if (proposes && message.view <= this.proposalsLostThrough) return;
     this.check(message);
     for (const instance of to === this.twin ? this.copies : [to]) {
-      if (sideOf(this.partition, instance) === sideOf(this.partition, from))
-        this.mail.push({ to: instance, message: message as Verified });
+      if (sideOf(this.partition, instance) === sideOf(this.partition, from)) this.mail.push({ to: instance, message });
     }
   }
 

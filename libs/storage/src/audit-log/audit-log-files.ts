@@ -15,7 +15,7 @@ import { equalBytes, leafHash, toHex, utf8Bytes, utf8Text, type Digest, type Has
 import { Coalesced } from '../coalesced';
 import { BufferFull, StorageCorruption, StorageFailure } from '../errors';
 import { FailureLatch } from '../failure-latch';
-import type { FileSystem, StorageFile } from '../file-system';
+import { untilSynced, type FileSystem, type StorageFile } from '../file-system';
 import { nodeFileSystem } from '../node-file-system';
 import { listSegments, segmentName } from '../segment-names';
 import { LogArchive } from './log-archive';
@@ -321,7 +321,7 @@ export class AuditLogFiles {
       return line;
     });
     writeAll(this.latch, path, file, Buffer.concat(lines), start);
-    await this.latch.runLater(path, 'sync', () => file.dataSync());
+    await untilSynced((done) => this.latch.sync(path, file, done));
     this.durable = synced + entries.length;
   }
 }

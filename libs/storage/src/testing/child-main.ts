@@ -1,4 +1,5 @@
 import { portableHash } from '@concordat/protocol';
+import { untilSynced } from '../file-system';
 import { DataFolder } from '../data-folder';
 import { sketchDecision } from './decisions';
 
@@ -18,7 +19,7 @@ async function work({ voteLog, decisions, gatewayCounter }: DataFolder): Promise
       voteLog.rotate([{ kind: 2, sequence: vote, payload: new Uint8Array(0) }]);
       voteLog.dropBelow(vote - 100);
     }
-    await Promise.all([voteLog.sync(), decisions.flush()]);
+    await Promise.all([untilSynced((done) => voteLog.sync(done)), decisions.flush()]);
     tell({ vote, decided, nonce: Number(await gatewayCounter.next(100)) });
   }
 }

@@ -170,6 +170,16 @@ export class MemoryFileSystem implements FileSystem {
         throw error;
       }
     };
+    const dataSync = async (): Promise<void> => {
+      const [bytes, dirty] = [inode.cached.slice(), inode.dirty.slice()];
+      if (this.holdsSyncs) await new Promise<void>((resolve) => this.held.push(resolve));
+      else await Promise.resolve();
+      sync();
+      flush(bytes, dirty);
+      inode.dirty.forEach((_, i) => {
+        if (i < bytes.length && inode.cached[i] === bytes[i]) inode.dirty[i] = 0;
+      });
+    };
     return {
       write: (bytes, offset) => {
         const taken = bytes.subarray(0, use('write'));
@@ -183,16 +193,7 @@ export class MemoryFileSystem implements FileSystem {
         use('read');
         return Promise.resolve(inode.cached.slice(offset, offset + length));
       },
-      dataSync: async () => {
-        const [bytes, dirty] = [inode.cached.slice(), inode.dirty.slice()];
-        if (this.holdsSyncs) await new Promise<void>((resolve) => this.held.push(resolve));
-        else await Promise.resolve();
-        sync();
-        flush(bytes, dirty);
-        inode.dirty.forEach((_, i) => {
-          if (i < bytes.length && inode.cached[i] === bytes[i]) inode.dirty[i] = 0;
-        });
-      },
+      dataSync: (done) => void dataSync().then(() => done(), done),
       dataSyncNow: () => {
         sync();
         flush(inode.cached, inode.dirty);

@@ -1,0 +1,149 @@
+import { type CommittedBlock } from '@concordat/consensus';
+import { nativeHash } from '@concordat/crypto';
+import { ApiError } from '@concordat/nats';
+import { type Sequence } from '@concordat/protocol';
+import { encodeLogEntry, type PastOptions } from '@concordat/records';
+import {
+  type DecisionsPort,
+  type Done,
+  type EpochStart,
+  type HaltReason,
+  recoverMember,
+  type VoteLogPort,
+} from '@concordat/replica-host';
+import { BufferFull, type DataFolder, type DecisionStore, StorageCorruption, type VoteLog } from '@concordat/storage';
+import { type MemberPort } from './member-port';
+import { failStop } from './upkeep';
+
+/** The vote log as the host wants it. */
+export const storedVotes = (log: VoteLog): VoteLogPort => ({
+  append(entry) {
+    const record = encodeLogEntry(entry);
+    log.append(record);
+    return record.payload.length;
+  },
+  sync: (done) => log.sync(done),
+  syncNow: () => log.syncNow(),
+  get isSegmentFull() {
+    return log.isSegmentFull;
+  },
+  rotate: (base) => log.rotate(base.map(encodeLogEntry)),
+  dropBelow: (sequence) => log.dropBelow(sequence),
+});
+
+/** What the adapter needs of the store. */
+export type StoreOfDecisions = Pick<
+  DecisionStore,
+  'oldestSequence' | 'lastSequence' | 'append' | 'appendGap' | 'reopenGap' | 'flush' | 'settle' | 'read'
+>;
+
+/** The decision store as the host wants it. What a store whose index lags does not take waits here, in order, for the next flush. */
+export class StoredDecisions implements DecisionsPort {
+  private readonly backlog: (() => void)[] = [];
+
+  constructor(private readonly store: StoreOfDecisions) {}
+
+  get oldestSequence(): number {
+    return this.store.oldestSequence;
+  }
+
+  get lastSequence(): number {
+    return this.store.lastSequence;
+  }
+
+  get isLagging(): boolean {
+    return this.backlog.length > 0;
+  }
+
+  append({ sequence, logTime, batch, certificate, outcomes }: CommittedBlock, durationsMs: readonly number[]): void {
+    const record = { sequence, view: certificate.view, logTime, batch, certificate, outcomes, durationsMs };
+    this.enter(() => this.store.append(record));
+  }
+
+  appendGap(from: Sequence, through: Sequence): void {
+    this.enter(() => this.store.appendGap({ from, through }));
+  }
+
+  reopenGap(from: Sequence, done: Done): void {
+    this.store.reopenGap(from).then(() => done(), done);
+  }
+
+  flush(done: Done): void {
+    this.drain().then(() => done(), done);
+  }
+
+  read(from: Sequence, through: Sequence, bytesMax: number, done: Parameters<DecisionsPort['read']>[3]): void {
+    this.store.read(from, through, bytesMax).then(done, done);
+  }
+
+  private enter(write: () => void): void {
+    if (this.isLagging || !isTaken(write)) this.backlog.push(write);
+  }
+
+  private async drain(): Promise<void> {
+    for (let write = this.backlog[0]; write !== undefined; write = this.backlog[0]) {
+      if (isTaken(write)) this.backlog.shift();
+      else await this.store.settle();
+    }
+    await this.store.flush();
+  }
+}
+
+function isTaken(write: () => void): boolean {
+  try {
+    write();
+    return true;
+  } catch (error) {
+    if (error instanceof BufferFull) return false;
+    throw error;
+  }
+}
+
+/** What the member goes on from. Rejects with a RecoveryError for a log that is not this member's, and with the store's own errors. */
+export function recoverFolder(
+  { voteLog, decisions }: { voteLog: Pick<VoteLog, 'takeRecords' | 'tornTail'>; decisions: StoreOfDecisions },
+  member: Omit<PastOptions, 'hash'>,
+): Promise<EpochStart> {
+  const found = {
+    records: voteLog.takeRecords(),
+    tornTail: voteLog.tornTail,
+    decisions: new StoredDecisions(decisions),
+  };
+  return new Promise((resolve, reject) =>
+    recoverMember({ ...member, ...found, hash: nativeHash }, (start) =>
+      start instanceof Error ? reject(start) : resolve(start),
+    ),
+  );
+}
+
+/** Others can tell, and the next start mends it. */
+const damagedIndex = (cause: StorageCorruption): ApiError =>
+  new ApiError(503, 'INDEX_DAMAGED', `ask another member, or restart this one, which mends it: ${cause.message}`);
+
+/** The store for whoever asks: a disk that cannot be read stops the member. */
+export function readableDecisions(
+  { decisions }: DataFolder,
+  onHalted: (reason: HaltReason) => void,
+): MemberPort['decisions'] {
+  return {
+    find: failStop(
+      (signerKey: string, nonce: bigint) =>
+        decisions.find(signerKey, nonce).catch((error: unknown) => {
+          throw error instanceof StorageCorruption ? damagedIndex(error) : error;
+        }),
+      onHalted,
+    ),
+    get: failStop((sequence: number) => decisions.get(sequence), onHalted),
+    read: failStop(
+      (from: number, through: number, bytesMax: number) => decisions.read(from, through, bytesMax),
+      onHalted,
+    ),
+    recent: failStop((limit: number, before?: number) => decisions.recent(limit, before), onHalted),
+    get gaps() {
+      return decisions.gaps;
+    },
+    get statistics() {
+      return decisions.statistics;
+    },
+  };
+}

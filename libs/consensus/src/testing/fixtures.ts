@@ -1,0 +1,140 @@
+import {
+  BLS_PUBLIC_KEY_BYTES,
+  BLS_SIGNATURE_BYTES,
+  asciiBytes,
+  Committee,
+  concatBytes,
+  createBatch,
+  createEpochTable,
+  encodeEnvelopeBody,
+  Epochs,
+  equalBytes,
+  portableHash,
+  sealEnvelope,
+  ZERO_DIGEST,
+  type Authentic,
+  type Batch,
+  type Category,
+  type EpochTable,
+  type MemberIndex,
+  type Millis,
+  type NodeId,
+  type Priority,
+  type Sealer,
+  type Signer,
+} from '@concordat/protocol';
+import type { ShareAdder } from '../member/certifier';
+import type { Judge } from '../judge';
+import { Ledger } from '../ledger';
+
+/** Signatures are checked outside the core, so that its tests need none that hold: these only tell who signed. */
+export const stubSignature = (sender: MemberIndex): Uint8Array => Uint8Array.from({ length: 64 }, () => sender + 1);
+
+/** A member's share in an aggregate. */
+export const stubShare = (sender: number): Uint8Array => new Uint8Array(BLS_SIGNATURE_BYTES).fill(sender + 1);
+
+/** Signs as a member of a committee, with stubs. */
+export const stubSealer = ({ epoch, table }: Committee, sender: number, nextNumber: () => bigint): Sealer => ({
+  hash: portableHash,
+  epoch,
+  sender: sender as MemberIndex,
+  sign: () => stubSignature(sender as MemberIndex),
+  nextNumber,
+  ...(table.certificateForm === 'bls-aggregate' ? { share: () => stubShare(sender) } : {}),
+});
+
+/** Adds up stub shares: those that are not their sender's spoil the sum. */
+export const addStubShares: ShareAdder = (_said, shares) => {
+  const spoiled = shares.filter(({ sender, signature }) => !equalBytes(signature, stubShare(sender)));
+  if (spoiled.length > 0) return spoiled.map(({ sender }) => sender);
+  return { signers: shares.map(({ sender }) => sender), signature: new Uint8Array(BLS_SIGNATURE_BYTES) };
+};
+
+/** A test committee whose certificates are aggregates. */
+export const summingCommittee = (n = 4, overrides: Partial<EpochTable> = {}): Committee =>
+  testCommittee(n, {
+    certificateForm: 'bls-aggregate',
+    members: testCommittee(n).table.members.map((member, index) => ({
+      ...member,
+      bls: { publicKey: new Uint8Array(BLS_PUBLIC_KEY_BYTES).fill(index), possession: stubShare(index) },
+    })),
+    ...overrides,
+  });
+
+/** What testJudge takes for the signature of whoever has the key. */
+export const testSignature = (publicKey: Uint8Array, bytes: Uint8Array): Uint8Array =>
+  concatBytes(portableHash(publicKey, bytes), portableHash(bytes, publicKey));
+
+/** Its signatures anybody can make; a proof against a member is that member's name. */
+export const testJudge: Judge = {
+  verify: (publicKey, bytes, signature) => equalBytes(testSignature(publicKey, bytes), signature),
+  possesses: () => true,
+  proves: (_epochs, _current, proof, accused) => equalBytes(proof, asciiBytes(accused.nodeId)),
+};
+
+/** A committee of `n` with small windows: K = 4, L = 8 unless said otherwise. */
+export function testCommittee(n = 4, overrides: Partial<EpochTable> = {}): Committee {
+  const members = Array.from({ length: n }, (_, index) => ({
+    nodeId: `node-${String(index)}` as NodeId,
+    publicKey: new Uint8Array(32).fill(index + 1),
+    weight: 1,
+  }));
+  return new Committee(createEpochTable({ members, checkpointInterval: 4, windowSize: 8, ...overrides }), portableHash);
+}
+
+/** A test committee in which votes count by these weights. */
+export function weightedCommittee(weights: readonly number[], overrides: Partial<EpochTable> = {}): Committee {
+  const members = testCommittee(weights.length).table.members.map((member, index) => ({
+    ...member,
+    weight: weights[index] ?? 1,
+  }));
+  return testCommittee(weights.length, { members, weightedVoting: true, ...overrides });
+}
+
+/** The genesis state of a committee. */
+export const testLedger = (committee = testCommittee()): Ledger =>
+  new Ledger({
+    hash: portableHash,
+    swarmId: ZERO_DIGEST,
+    epochs: new Epochs(portableHash, committee.table),
+    committee,
+    judge: testJudge,
+  });
+
+/** What an envelope of the tests may say. */
+export interface EnvelopeOptions {
+  readonly nonce?: bigint;
+  readonly count?: number;
+  readonly expiresAt?: number;
+  readonly priority?: Priority;
+  readonly text?: string;
+  readonly category?: Category;
+  /** In place of the text. */
+  readonly value?: Uint8Array;
+  /** In place of the client. */
+  readonly signer?: Signer;
+}
+
+/** An envelope of the client `name`. */
+export function envelopeOf(
+  name: string,
+  { nonce = 1n, count = 1, expiresAt = 60_000, priority = 'normal', text = name, ...request }: EnvelopeOptions = {},
+): Authentic {
+  const body = {
+    signer: request.signer ?? ({ kind: 'client', publicKey: portableHash(asciiBytes(name)) } as const),
+    firstNonce: nonce,
+    requests: Array.from({ length: count }, () => ({
+      value: request.value ?? asciiBytes(JSON.stringify(text)),
+      category: request.category ?? 'general',
+      priority,
+      proposer: '',
+      metadata: new Uint8Array(0),
+      expiresAt: expiresAt as Millis,
+    })),
+  };
+  return sealEnvelope(portableHash, body, encodeEnvelopeBody(body), new Uint8Array(64)) as Authentic;
+}
+
+/** A batch with one envelope of the client `name`, built at time 1000. */
+export const batchOf = (name: string, options?: EnvelopeOptions): Batch =>
+  createBatch(portableHash, 1000 as Millis, [envelopeOf(name, options)]);

@@ -1,0 +1,82 @@
+import type { Effect } from '@concordat/consensus';
+import { epoch, Epochs, portableHash, sequence, ZERO_DIGEST, type EpochChange } from '@concordat/protocol';
+import { HostStoppedError } from './halt';
+import { Bench } from './testing/bench';
+import { COMMITTEE, envelopeOf, persistState, prepareFrom, SELF } from './testing/messages';
+
+/** A bench whose epoch ends with the next PREPARE of member 0, and whose sync of that end waits. */
+function ending({ keyChanges = false } = {}) {
+  const members = COMMITTEE.table.members.map((member, index) =>
+    keyChanges && index === SELF ? { ...member, publicKey: new Uint8Array(32).fill(99) } : member,
+  );
+  const content = { stateDigest: ZERO_DIGEST, boundary: sequence(64), nextTableHash: ZERO_DIGEST };
+  const change: EpochChange = {
+    table: { ...COMMITTEE.table, epoch: epoch(1), baseSequence: sequence(64), members },
+    certificate: { sequence: sequence(64), content, signatures: [] },
+  };
+  const epochs = new Epochs(portableHash, COMMITTEE.table);
+  epochs.add(change);
+  const bench = new Bench({}, { epochs }).started();
+  const end: Effect = { kind: 'epochEnded', change };
+  bench.log.syncs.held = true;
+  bench.replica.on('prepare 1 of 0', { kind: 'startTimer', timer: 'status', delayMs: 5 }, persistState(64), end);
+  bench.host.receive(prepareFrom(0, 1));
+  return bench;
+}
+
+async function begin(bench: Bench): Promise<void> {
+  await bench.settle();
+  bench.log.syncs.let();
+  await bench.settle();
+}
+
+describe('the end of an epoch', () => {
+  it('is durable before the next one begins, and its replica hears nothing more', async () => {
+    const bench = ending();
+    bench.host.receive(prepareFrom(2, 1));
+    await bench.settle();
+    bench.clock.advance(10);
+    await bench.settle();
+    expect([bench.take(), bench.host.state]).toEqual([['step prepare 1 of 0', 'append state', 'sync begins'], 'ended']);
+    await begin(bench);
+    expect([bench.take(), bench.host.state]).toEqual([
+      ['sync ends', 'began epoch 1', 'step start', 'step drained'],
+      'running',
+    ]);
+  });
+
+  it('lets envelopes that it surprises into the next, in their order', async () => {
+    const bench = ending();
+    const before = bench.submit(envelopeOf(1));
+    await bench.settle();
+    const meanwhile = bench.submit(envelopeOf(2));
+    for (const nonce of [1, 2]) bench.replica.on(`submit ${nonce}`, { kind: 'admitted', envelope: envelopeOf(nonce) });
+    await begin(bench);
+    expect(await Promise.all([before, meanwhile])).toEqual([undefined, undefined]);
+    expect(bench.take().slice(-5)).toEqual([
+      'step start',
+      'step drained',
+      'step submit 1',
+      'step submit 2',
+      'step drained',
+    ]);
+  });
+
+  it('refuses an envelope whose gateway has another key in the next: nobody would order it', async () => {
+    const bench = ending({ keyChanges: true });
+    const answer = bench.submit(envelopeOf(1));
+    await begin(bench);
+    expect(await answer).toMatchObject({ code: 'wrong_epoch' });
+    expect(bench.take()).not.toContain('step submit 1');
+  });
+
+  it('leads to no next one in a host that stops, which tells who waits', async () => {
+    const bench = ending();
+    const told = expect(bench.submit(envelopeOf(1))).rejects.toBeInstanceOf(HostStoppedError);
+    await bench.settle();
+    const stopped = bench.stop();
+    await begin(bench);
+    await Promise.all([stopped, told]);
+    expect([bench.host.state, bench.host.runtime.committee.epoch]).toEqual(['stopped', 0]);
+  });
+});

@@ -1,0 +1,124 @@
+import { epochSeeds, patch, seeds, test } from './build.mjs';
+
+/** @import { Mutant } from '../types' */
+
+/** A disk that takes its time, and a log that begins a new file at each stable checkpoint. */
+const SLOW_DISK = { syncMinMs: 5, syncMaxMs: 20, tornRate: 0.5, segmentRecordsMax: 1, unflushedMax: 1000 };
+
+/**
+ * The host's own rules: the order of disk and network, turns, the hand-over between epochs, and the start.
+ *
+ * @type {readonly Mutant[]}
+ */
+export const HOST = [
+  {
+    name: 'vote-before-its-sync',
+    section: '6',
+    rule: 'A vote leaves only when it is durable itself.',
+    patches: [patch('host/performer', "message.kind === 'proposal' ? reserved : commits.position", 'reserved')],
+    killers: [seeds(10, ['durable-first']), seeds(10, ['durable-first'], { engine: 'hotstuff' })],
+  },
+  {
+    name: 'block-before-its-reservation',
+    section: '6',
+    rule: 'A block leaves only when the reservation of its view is durable.',
+    patches: [patch('host/performer', 'const reserved = commits.position;', 'const reserved = 0;')],
+    killers: [seeds(10, ['durable-first'], { engine: 'hotstuff' })],
+  },
+  {
+    name: 'sends-before-durable',
+    section: '6',
+    rule: 'Nothing leaves before what it promises is durable.',
+    patches: [patch('host/performer', 'this.options.commits.whenDurable(act);', 'act();')],
+    killers: [test('host/order', 'holds back a vote, and everything after it, until it is durable')],
+  },
+  {
+    name: 'sync-covers-what-came-later',
+    section: '6',
+    rule: 'A sync makes durable only what was appended before it began.',
+    patches: [patch('host/group-commit', 'this.durable = appended;', 'this.durable = this.appended;')],
+    killers: [seeds(10, ['durable-first', 'durable-content'])],
+  },
+  {
+    name: 'failed-sync-tried-again',
+    section: '6',
+    rule: 'A host whose sync failed halts: the next one would succeed with the data gone.',
+    patches: [
+      patch(
+        'host/group-commit',
+        'if (error !== undefined) throw new StoragePortError(error);',
+        'if (error !== undefined) return this.whenDone(begin, settle);',
+      ),
+    ],
+    killers: [seeds(60, ['durable-first', 'durable-content'])],
+  },
+  {
+    name: 'checkpoint-before-decisions',
+    section: '3',
+    rule: 'CHECKPOINT leaves only after every decision below it is durable.',
+    patches: [patch('host/group-commit', 'this.decisionsFirst ||= entry.kind', 'this.decisionsFirst &&= entry.kind')],
+    killers: [
+      seeds(10, ['durable-content']),
+      test(
+        'host/stable',
+        'leaves only after the decisions below it are durable, and the state; both before the log’s sync',
+      ),
+    ],
+  },
+  {
+    name: 'base-without-votes-under-way',
+    section: '6',
+    rule: 'A new log file repeats the votes that the replica does not have back yet.',
+    patches: [patch('host/performer', '[...votes, ...this.underWay]', '[...votes]')],
+    killers: [seeds(400, ['log-base'], { disk: SLOW_DISK })],
+  },
+  {
+    name: 'turn-without-drained',
+    section: '6',
+    rule: 'Every turn that stepped ends with `drained`.',
+    patches: [patch('host/replica-host', 'if (stepped) this.step(', 'if (stepped && inbox.size < 0) this.step(')],
+    killers: [seeds(10, ['liveness'])],
+  },
+  {
+    name: 'epoch-begun-before-durable',
+    section: '7',
+    rule: 'The next epoch begins only when the end of the last one is durable.',
+    patches: [
+      patch(
+        'host/replica-host',
+        'this.shared.commits.whenDurable(() => (this.hosted.next = change));',
+        'this.hosted.next = change;',
+      ),
+    ],
+    killers: [epochSeeds(20, ['durable-content'], { disk: SLOW_DISK })],
+  },
+  {
+    name: 'envelopes-lost-between-epochs',
+    section: '7',
+    rule: 'An envelope that the end of an epoch surprises goes into the next.',
+    patches: [
+      patch(
+        'host/replica-host',
+        'if (refused === undefined) this.enqueue(submission);',
+        'if (refused === undefined) continue;',
+      ),
+    ],
+    killers: [epochSeeds(200, ['liveness'], { disk: SLOW_DISK })],
+  },
+  {
+    name: 'closed-gap-kept',
+    section: '6',
+    rule: 'A member whose state did not become durable goes on below the gap that it left.',
+    patches: [patch('host/recovery', 'decisions.reopenGap(next, finish);', 'finish();')],
+    killers: [test('node/member/gap-behind', 'goes on with decisions')],
+  },
+  {
+    name: 'own-block-taken-for-an-echo',
+    section: '4',
+    rule: 'A leader that crashed between sending its block and syncing it takes that block from the others.',
+    patches: [patch('host/inbox', "sender === runtime.self && kind !== 'proposal'", 'sender === runtime.self')],
+    killers: [
+      test('simulator/attack/linear', 'gets it back from the others, and decides with them while a fourth is down'),
+    ],
+  },
+];

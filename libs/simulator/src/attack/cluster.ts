@@ -1,0 +1,172 @@
+import { DEFAULT_REPLICA_CONFIG, type ReplicaConfig } from '@concordat/consensus';
+import { stubSealer, testCommittee, testJudge } from '@concordat/consensus/testing';
+import {
+  contradict,
+  portableHash,
+  seal,
+  type Authentic,
+  type Committee,
+  type Draft,
+  type MemberIndex,
+  type NodeId,
+  type Signed,
+} from '@concordat/protocol';
+import { nodeName } from '../epoch-history';
+import { watchOf } from '../watch';
+import { Node } from './node';
+
+export { Node } from './node';
+
+/** True when a message may pass; called for each receiver. */
+export type Filter = (from: number, to: number, message: Signed) => boolean;
+
+/** Production hosts in lockstep, a network that obeys a filter, virtual time in steps of 1 ms. Deterministic. */
+export class Cluster {
+  readonly committee: Committee;
+  readonly nodes: Node[] = [];
+  readonly config: ReplicaConfig;
+  now = 1000;
+  /** By how much people set all members' clocks. */
+  clocksAheadMs = 0;
+  filter: Filter = () => true;
+  /** What a member, honest or not, really sends; its signature is not looked at. */
+  rewrite: (from: number, to: number, message: Signed) => Signed = (_from, _to, message) => message;
+  /** Hosts ask replica.admit before they check a signature; a schedule can switch that off. */
+  useAdmit = true;
+  /** How many times as long a member's timers take. */
+  slowness: (index: number) => number = () => 1;
+  /** Milliseconds that a message takes. */
+  delay: (from: number, to: number, message: Signed) => number = () => 1;
+  private wire: { due: number; to: number; message: Signed }[] = [];
+
+  constructor(
+    n: number,
+    options: {
+      committee?: Committee;
+      config?: Partial<ReplicaConfig>;
+      dead?: readonly number[];
+      twinOf?: readonly number[];
+      /** Nodes beyond the members: they follow, and may join. */
+      observers?: number;
+    } = {},
+  ) {
+    this.committee = options.committee ?? testCommittee(n);
+    this.config = { ...DEFAULT_REPLICA_CONFIG, ...options.config };
+    const { dead = [], twinOf = [], observers = 0 } = options;
+    const members = [...Array.from({ length: n + observers }).keys(), ...twinOf];
+    for (const [index, member] of members.entries())
+      this.nodes.push(this.nodeOf(index, member, twinOf.includes(member)));
+    for (const node of this.nodes) if (!dead.includes(node.index)) node.start();
+  }
+
+  node(index: number): Node {
+    const node = this.nodes[index];
+    if (node === undefined) throw new Error(`no node ${String(index)}`);
+    return node;
+  }
+
+  sealAs(sender: number, draft: Draft): Signed {
+    return seal(
+      stubSealer(this.committee, sender, () => this.node(sender).replayGuard.next()),
+      draft,
+    );
+  }
+
+  crash(index: number): void {
+    this.node(index).crash();
+  }
+
+  restart(index: number, tornTail = false): void {
+    this.node(index).start(tornTail);
+  }
+
+  /** Drops decisions from a member's disk: all that are stable but the newest `keep`. */
+  prune(index: number, keep = 0): void {
+    const { replica, decisions } = this.node(index);
+    const { executed, stable } = replica.state();
+    decisions.dropBelow(Math.min(executed, stable) + 1 - keep);
+  }
+
+  submit(index: number, envelope: Authentic): void {
+    this.node(index).submit(envelope);
+  }
+
+  /** Brings a message to one member, at once, past the filter. */
+  inject(to: number, message: Signed): void {
+    this.node(to).receive(message);
+    this.node(to).work();
+  }
+
+  /** Lets `ms` pass. */
+  run(ms: number): this {
+    for (const end = this.now + ms; this.now < end; this.now++) {
+      for (const { due, to, message } of this.wire) if (due <= this.now) this.node(to).receive(message);
+      this.wire = this.wire.filter(({ due }) => due > this.now);
+      for (const node of this.nodes) node.work();
+    }
+    return this;
+  }
+
+  /** Throws when two members executed different batches at one sequence. */
+  checkAgreement(honest: (node: Node) => boolean = () => true): void {
+    const seen = new Map<number, string>();
+    for (const node of this.nodes.filter(honest)) {
+      for (const { sequence, certificate } of node.blocks) {
+        const earlier = seen.get(sequence);
+        if (earlier !== undefined && earlier !== certificate.digest)
+          throw new Error(`two decisions at ${String(sequence)}`);
+        seen.set(sequence, certificate.digest);
+      }
+    }
+  }
+
+  /** Throws when a member sealed two statements that no honest member seals both, in whichever life. */
+  checkPromises(honest: (node: Node) => boolean = () => true): void {
+    for (const node of this.nodes.filter(honest)) {
+      const first = new Map<string, Signed>();
+      for (const vote of node.sealed) {
+        const { kind, epoch, view, sequence } = vote;
+        const ofView = kind === 'proposal' || kind === 'vote' || kind === 'timeout';
+        const place = [kind, epoch, view, ofView ? '' : sequence].join(' ');
+        const earlier = first.get(place);
+        if (earlier !== undefined && contradict(earlier, vote)) throw new Error(`${node.nodeId} seals two of ${place}`);
+        first.set(place, earlier ?? vote);
+      }
+    }
+  }
+
+  executed(): number[] {
+    return this.nodes.map((node) => (node.effects.length > 0 || node.isUp ? node.replica.state().executed : -1));
+  }
+
+  views(): string[] {
+    return this.nodes.map((node) => {
+      if (!node.isUp) return 'down';
+      const { view, promisedView } = node.replica.state();
+      return `${String(view)}/${String(promisedView)}`;
+    });
+  }
+
+  /** `member`: whose key it has. A twin shall go on lying when it is shown what the other one signed. */
+  private nodeOf(index: number, member: number, isTwin: boolean): Node {
+    const node: Node = new Node(
+      {
+        ...{ index: index as MemberIndex, nodeId: nodeName(member), isFaulty: isTwin },
+        ...{ genesis: this.committee.table, hash: portableHash, judge: testJudge, config: this.config, time: this },
+        watch: watchOf([{ sealed: (_, message) => node.sealed.push(message) }]),
+        transmit: (message, to) => this.transmit(node, message, to),
+      },
+      this,
+    );
+    return node;
+  }
+
+  /** What goes to a member goes to its twins too. */
+  private transmit({ index: from, nodeId: sender }: Node, message: Signed, receiver?: NodeId): void {
+    for (const { index: to, nodeId } of this.nodes) {
+      const isFor = receiver === undefined ? nodeId !== sender : nodeId === receiver;
+      if (!isFor || !this.filter(from, to, message)) continue;
+      this.wire.push({ due: this.now + this.delay(from, to, message), to, message: this.rewrite(from, to, message) });
+    }
+  }
+}

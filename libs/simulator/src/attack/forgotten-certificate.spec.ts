@@ -1,0 +1,44 @@
+import { envelopeOf, testCommittee } from '@concordat/consensus/testing';
+import type { EngineName } from '@concordat/protocol';
+import { Cluster } from './cluster';
+
+const K = 16;
+
+/**
+ * Member 2 lies: of its states it tells member 1 alone, and in the end it is silent. So member 1 has a certificate that member 3 lacks, and
+ * member 0, which was away, takes over the state with it. Too few are left who told of that state themselves: the window of member 3 stays
+ * behind, and with HotStuff it refuses all batches of the others until blocks have grown through their windows too.
+ */
+it.each<EngineName>(['pbft', 'hotstuff'])(
+  'with %s a member learns that the state which it executed is stable, though too few are left who told of it',
+  (engine) => {
+    const committee = testCommittee(4, { engine, clientsMax: 100_000, checkpointInterval: K, windowSize: 2 * K });
+    const swarm = new Cluster(4, { committee });
+    const state = (index: number) => swarm.node(index).replica.state();
+    let clients = 0;
+    const ask = (to: number): void =>
+      swarm.submit(to, envelopeOf(`client ${String(clients++)}`, { expiresAt: swarm.now + 100_000 }));
+    const until = (isDone: () => boolean): void => {
+      for (let i = 0; i < 1000 && !isDone(); i++) {
+        ask(1);
+        swarm.run(20);
+      }
+      if (!isDone()) throw new Error(`stands at ${swarm.executed().join()}`);
+    };
+    swarm.run(20);
+    swarm.crash(0);
+    until(() => [1, 2, 3].every((index) => state(index).stable >= K));
+    const before = state(3).stable;
+    swarm.filter = (from, to, { kind }) => from !== 2 || to !== 3 || (kind !== 'checkpoint' && kind !== 'stable');
+    until(() => state(1).stable > before && state(3).executed >= before + 2 * K - 1);
+    swarm.run(3000);
+    swarm.crash(2);
+    for (const index of [1, 3]) swarm.prune(index, 1);
+    swarm.restart(0);
+    swarm.run(1000);
+    const decided = state(1).totalDecided;
+    for (const index of [0, 1, 3]) ask(index);
+    swarm.run(60_000);
+    expect(state(1).totalDecided).toBeGreaterThan(decided);
+  },
+);

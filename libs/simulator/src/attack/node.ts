@@ -1,0 +1,141 @@
+import type { CommittedBlock, DurableRecord, Effect, Replica, ReplicaOptions } from '@concordat/consensus';
+import { stubSealer } from '@concordat/consensus/testing';
+import type { Evidence } from '@concordat/evidence';
+import {
+  checkContent,
+  portableHash,
+  seal,
+  type Committee,
+  type Draft,
+  type MemberIndex,
+  type NodeId,
+  type Rejection,
+  type Signed,
+  type View,
+} from '@concordat/protocol';
+import type { LogEntry } from '@concordat/records';
+import type { EpochRuntime, EpochStart, HaltReason } from '@concordat/replica-host';
+import { LockstepMember, type LockstepParts } from '../lockstep';
+
+const BELIEVED = { verifyStatement: () => true, verifyAggregate: () => false, verifyEnvelope: () => true };
+
+/** One member of an attack, with all that it ever did. It believes every signature. */
+export class Node extends LockstepMember {
+  /** All that it ever sealed, also what is gone from its disk. */
+  readonly sealed: Signed[] = [];
+  readonly effects: Effect[] = [];
+  /** What it heard of a vote of its own that its data do not know. */
+  unknownVote: string | undefined;
+  /** Ends the process at that effect, before it happens; those before it do happen. */
+  crashBefore: ((effect: Effect) => boolean) | undefined;
+  private isDying = false;
+
+  constructor(
+    parts: LockstepParts,
+    private readonly rules: { readonly useAdmit: boolean; readonly slowness: (index: number) => number },
+  ) {
+    super(parts);
+  }
+
+  get nodeId(): NodeId {
+    return this.parts.nodeId;
+  }
+
+  get replica(): Replica {
+    return this.runtime.replica;
+  }
+
+  get committee(): Committee {
+    return this.runtime.committee;
+  }
+
+  get self(): MemberIndex {
+    return this.runtime.self;
+  }
+
+  /** Votes in its log. */
+  get votes(): Signed[] {
+    return this.entries.flatMap((entry) => (entry.kind === 'vote' ? entry.message : []));
+  }
+
+  get records(): DurableRecord[] {
+    return this.entries.filter((entry) => entry.kind !== 'vote');
+  }
+
+  get blocks(): CommittedBlock[] {
+    return this.effects.flatMap((effect) => (effect.kind === 'commit' ? effect.block : []));
+  }
+
+  get accused(): Evidence[] {
+    return this.effects.flatMap((effect) => (effect.kind === 'accuse' ? effect.evidence : []));
+  }
+
+  /** States that it took over. */
+  get installs(): Extract<Effect, { kind: 'installed' }>[] {
+    return this.effects.filter((effect) => effect.kind === 'installed');
+  }
+
+  override start(tornTail = false): void {
+    this.crashBefore = undefined;
+    this.isDying = false;
+    super.start(tornTail);
+  }
+
+  giveUp(view: number): void {
+    if (this.isUp) this.host?.giveUp(view as View);
+  }
+
+  /** Its log begins a new file, and all older ones go. */
+  rotate(): void {
+    const { records, votes } = this.replica.base();
+    this.entries.splice(0, Infinity, ...records, ...votes.map((message): LogEntry => ({ kind: 'vote', message })));
+  }
+
+  /** Remembers what is on its disk now: what puts that back is returned. */
+  copyDisk(): () => void {
+    const [entries, { lastSequence }] = [[...this.entries], this.decisions];
+    return () => {
+      this.entries.splice(0, Infinity, ...entries);
+      this.decisions.cutBehind(lastSequence);
+    };
+  }
+
+  protected seal(draft: Draft, { committee, self }: Pick<EpochRuntime, 'committee' | 'self'>): Signed {
+    return seal(
+      stubSealer(committee, self, () => this.replayGuard.next()),
+      draft,
+    );
+  }
+
+  protected refusalOf(message: Signed, replica: Replica, { committee, epochs }: EpochStart): Rejection | undefined {
+    const unwanted = this.rules.useAdmit ? replica.admit(message) : undefined;
+    return unwanted ?? checkContent({ committee, epochs, hash: portableHash, ...BELIEVED }, message);
+  }
+
+  protected override replicaOf(options: ReplicaOptions): Replica {
+    const replica = super.replicaOf(options);
+    const step = replica.step.bind(replica);
+    replica.step = (event) => (this.isDying ? [] : step(event).filter((effect) => this.happens(effect)));
+    return replica;
+  }
+
+  protected override onTurnEnded(): void {
+    if (this.isDying) this.crash();
+  }
+
+  protected onHalted({ code, message, cause }: HaltReason): void {
+    if (code === 'unknown-vote') this.unknownVote = message;
+    // A process that is about to end leaves its client without an answer, which its host takes for a bug.
+    else if (!this.isDying) throw new Error(`${this.nodeId} halts: ${message}`, { cause });
+  }
+
+  protected override stretch(delayMs: number): number {
+    return Math.ceil(delayMs * this.rules.slowness(this.index));
+  }
+
+  private happens(effect: Effect): boolean {
+    this.isDying ||= this.crashBefore?.(effect) === true;
+    if (!this.isDying) this.effects.push(effect);
+    return !this.isDying;
+  }
+}

@@ -1,0 +1,54 @@
+import type { EngineName } from '@concordat/protocol';
+import { LeftBehind } from './left-behind';
+
+/** A member whose disk was put back to what it held before the swarm, and it with it, decided `later` sequences more. */
+function onOldCopy(engine: EngineName, later: number, arePruned = false): LeftBehind {
+  const swarm = new LeftBehind(engine);
+  swarm.sequences(6);
+  swarm.untilDecided();
+  const putBack = swarm.node(2).copyDisk();
+  swarm.sequences(later);
+  swarm.untilDecided();
+  swarm.crash(2);
+  putBack();
+  if (arePruned) swarm.pruneAll(0, 1, 3);
+  swarm.restart(2);
+  swarm.run(1000);
+  swarm.checkPromises();
+  expect(swarm.nodes.flatMap(({ accused }) => accused)).toEqual([]);
+  return swarm;
+}
+
+describe.each<EngineName>(['pbft', 'hotstuff'])('a member on an old copy of its data, with %s', (engine) => {
+  it.each([3, 20])('stops when %i sequences are missing', (later) => {
+    const unknownVote: unknown = expect.stringMatching(
+      /^its key has voted for (the state after )?sequence \d+, of which its data know nothing: /,
+    );
+    expect(onOldCopy(engine, later).node(2)).toMatchObject({ isUp: false, unknownVote });
+  });
+
+  it('votes as it did before, or stops, when others still collect votes for what is missing', () => {
+    onOldCopy(engine, 1);
+  });
+
+  it('stops when it gets a state in place of decisions', () => {
+    const unknownVote: unknown = expect.stringMatching(/^its key has voted for the state after sequence \d+, /);
+    expect(onOldCopy(engine, 20, true).node(2)).toMatchObject({ isUp: false, unknownVote });
+  });
+});
+
+it.each<EngineName>(['pbft', 'hotstuff'])(
+  'with %s a member goes on with its own data, however far it is behind',
+  (engine) => {
+    for (const away of [1, 3, 20]) {
+      const swarm = new LeftBehind(engine);
+      swarm.sequences(6);
+      swarm.crash(2);
+      swarm.sequences(away);
+      swarm.restart(2);
+      swarm.run(1000);
+      expect(swarm.node(2).unknownVote).toBeUndefined();
+      swarm.checkCaughtUp(2);
+    }
+  },
+);

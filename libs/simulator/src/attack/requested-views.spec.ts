@@ -1,0 +1,101 @@
+import { envelopeOf, testCommittee } from '@concordat/consensus/testing';
+import type { EngineName } from '@concordat/protocol';
+import { Cluster } from './cluster';
+
+const clusterOf = (engine: EngineName, dead: number[] = []): Cluster =>
+  new Cluster(4, { committee: testCommittee(4, { engine }), dead }).run(300);
+
+let clients = 0;
+/** Milliseconds until one request is executed by all who are up. */
+function latency(cluster: Cluster, at = 2): number {
+  const up = cluster.nodes.filter((node) => node.isUp);
+  const decided = cluster.node(at).replica.state().totalDecided;
+  const start = cluster.now;
+  cluster.submit(at, envelopeOf(`client ${String(clients++)}`, { expiresAt: cluster.now + 60_000 }));
+  while (up.some((node) => node.replica.state().totalDecided === decided) && cluster.now < start + 30_000)
+    cluster.run(1);
+  return cluster.now - start;
+}
+const viewOf = (cluster: Cluster, index: number): number => cluster.node(index).replica.state().view;
+
+describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give a leader up: %s', (engine) => {
+  it('do so together, also when nothing waits', () => {
+    const cluster = clusterOf(engine);
+    const view = viewOf(cluster, 0);
+    for (const { index } of cluster.nodes) cluster.node(index).giveUp(view);
+    cluster.run(50);
+    expect(viewOf(cluster, 0)).toBeGreaterThan(view);
+    expect(latency(cluster)).toBeLessThan(100);
+    const reasons = cluster.nodes.flatMap((node) => node.effects.filter((effect) => effect.kind === 'viewLeft'));
+    expect(reasons.map(({ reason }) => reason)).toContain('asked');
+  });
+
+  it('follow the leader that gives itself up, with what waits', () => {
+    const cluster = clusterOf(engine);
+    const { view, leader } = cluster.node(0).replica.state();
+    cluster.submit(2, envelopeOf(`client ${String(clients++)}`, { expiresAt: cluster.now + 60_000 }));
+    cluster.node(leader).giveUp(view);
+    cluster.run(50);
+    cluster.crash(leader);
+    expect(cluster.nodes.filter(({ isUp }) => isUp).map(({ index }) => viewOf(cluster, index) > view)).toEqual([
+      true,
+      true,
+      true,
+    ]);
+    expect(latency(cluster, (leader + 1) % 4)).toBeLessThan(engine === 'pbft' ? 100 : 1_000);
+  });
+
+  it('vote together again when one has given a view up alone, and its leader follows', () => {
+    const cluster = clusterOf(engine);
+    const { view, leader } = cluster.node(0).replica.state();
+    const alone = (leader + 1) % 4;
+    cluster.node(alone).giveUp(view);
+    cluster.run(1_000);
+    if (engine === 'pbft') expect(cluster.node(leader).replica.state().asking).toEqual([alone]);
+    cluster.node(leader).giveUp(viewOf(cluster, leader));
+    cluster.run(1_000);
+    const states = cluster.nodes.map((node) => node.replica.state());
+    expect(states.map(({ view: its, promisedView }) => promisedView - its)).toEqual([0, 0, 0, 0]);
+    // Each of the four is needed for a quorum of the three that are left.
+    cluster.crash((leader + 3) % 4);
+    expect(latency(cluster, alone)).toBeLessThan(engine === 'pbft' ? 100 : 3_000);
+  });
+
+  it('do nothing when they are in another view', () => {
+    const cluster = clusterOf(engine);
+    const view = viewOf(cluster, 0);
+    for (const { index } of cluster.nodes) for (const other of [view + 1, view + 2]) cluster.node(index).giveUp(other);
+    cluster.run(50);
+    expect(cluster.nodes.map(({ index }) => viewOf(cluster, index))).toEqual(Array(4).fill(view));
+  });
+
+  it('do nothing while they are out of touch', () => {
+    const cluster = clusterOf(engine);
+    cluster.filter = (from, to) => from !== 3 && to !== 3;
+    cluster.run(10_000);
+    cluster.node(3).giveUp(viewOf(cluster, 3));
+    expect(cluster.node(3).effects.filter((effect) => effect.kind === 'viewLeft')).toEqual([]);
+  });
+
+  it('go on within seconds when only one is asked, and nobody can be spared', () => {
+    const cluster = clusterOf(engine, [3]);
+    expect(latency(cluster)).toBeLessThan(3_000);
+    cluster.node(1).giveUp(viewOf(cluster, 1));
+    expect(latency(cluster)).toBeLessThan(10_000);
+  });
+
+  it('agree however often whoever is asked', () => {
+    const cluster = clusterOf(engine);
+    let random = 1;
+    for (let round = 0; round < 200; round++) {
+      random = (random * 48_271) % 2_147_483_647;
+      const index = random % 4;
+      cluster.node(index).giveUp(viewOf(cluster, index));
+      cluster.submit((random >> 8) % 4, envelopeOf(`asked ${String(round)}`, { expiresAt: cluster.now + 60_000 }));
+      cluster.run(random % 100);
+    }
+    cluster.checkAgreement();
+    cluster.checkPromises();
+    expect(latency(cluster)).toBeLessThan(10_000);
+  });
+});

@@ -1,0 +1,221 @@
+import { envelopeOf, joinEnvelope } from '@concordat/consensus/testing';
+import { listedSignatures, type Authentic, type EngineName, type Sequence } from '@concordat/protocol';
+import { is, isVote, LeftBehind } from './left-behind';
+
+/** A restart is tried after each effect; with the second engine after every fourth, for what differs there is its own part. */
+const STRIDE: Readonly<Record<EngineName, number>> = { pbft: 1, hotstuff: 4 };
+
+describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
+  describe('catching up by a whole state', () => {
+    it('a member a little behind fetches decisions as long as somebody has them', () => {
+      const cluster = new LeftBehind(engine);
+      cluster.crash(3);
+      cluster.sequences(30);
+      cluster.pruneAll(0, 1);
+      cluster.restart(3);
+      cluster.run(1500);
+      expect(cluster.node(3).installs).toEqual([]);
+      expect(cluster.node(3).blocks[0]?.sequence).toBe(1);
+      cluster.checkCaughtUp(3);
+    });
+
+    it('and a state when nobody has them any more, however little it is behind', () => {
+      const cluster = new LeftBehind(engine);
+      cluster.crash(3);
+      cluster.sequences(6);
+      cluster.untilDecided();
+      cluster.pruneAll(0, 1, 2);
+      const { stable } = cluster.node(0).replica.state();
+      cluster.restart(3);
+      cluster.run(1000);
+      expect(stable).toBeGreaterThan(0);
+      expect(cluster.node(3).installs).toMatchObject([{ from: 1, sequence: stable }]);
+      cluster.checkCaughtUp(3);
+    });
+  });
+
+  describe('lying and failing sources', () => {
+    it('an offer that no quorum signed, or of another state than was signed, counts for nothing', () => {
+      for (const lie of ['light', 'longer'] as const) {
+        const cluster = LeftBehind.member3(engine, false);
+        cluster.rewrite = (from, _to, message) => {
+          if (from !== 1 || !is('snapshot', message)) return message;
+          const { certificate, shape } = message;
+          return lie === 'light'
+            ? {
+                ...message,
+                certificate: { ...certificate, signatures: listedSignatures(certificate.signatures).slice(1) },
+              }
+            : { ...message, shape: { ...shape, bytes: shape.bytes + 1 } };
+        };
+        cluster.filter = (from, _to, message) => from === 1 || message.kind !== 'snapshot';
+        cluster.restart(3);
+        cluster.run(1500);
+        expect(cluster.node(3).installs).toEqual([]);
+        cluster.filter = () => true;
+        cluster.run(1500);
+        expect(cluster.node(3).installs).toHaveLength(1);
+        cluster.checkCaughtUp(3);
+      }
+    });
+
+    it('a claimed height alone leads to no state: what is near comes as decisions', () => {
+      const cluster = new LeftBehind(engine);
+      cluster.crash(3);
+      cluster.sequences(10);
+      cluster.rewrite = (from, _to, message) =>
+        from === 2 && is('status', message) ? { ...message, sequence: 1_000_000 as Sequence } : message;
+      cluster.restart(3);
+      cluster.run(1500);
+      expect(cluster.node(3).installs).toEqual([]);
+      cluster.checkCaughtUp(3);
+    });
+  });
+
+  describe('taking over a state', () => {
+    it('leaves views and votes alone: what was promised before is not voted against after', () => {
+      for (let at = 0; at < 60; at += 3 * STRIDE[engine]) {
+        const cluster = LeftBehind.member3(engine, false);
+        cluster.restart(3);
+        // The leader goes while member 3 catches up, at a different moment each time.
+        cluster.run(90 + at);
+        cluster.submit(1, envelopeOf('waits', { expiresAt: cluster.now + 60_000 }));
+        cluster.crash(0);
+        cluster.run(4000);
+        const { promisedView, view } = cluster.node(3).replica.state();
+        expect([at, promisedView >= 1, view]).toEqual([at, true, cluster.node(1).replica.state().view]);
+        const views = cluster
+          .node(3)
+          .votes.filter(isVote)
+          .map((vote) => vote.view);
+        expect([at, views]).toEqual([at, [...views].sort((a, b) => a - b)]);
+        expect([at, cluster.node(3).installs.length]).toEqual([at, 1]);
+        expect([at, cluster.node(3).replica.state().totalDecided]).toEqual([
+          at,
+          cluster.node(1).replica.state().totalDecided,
+        ]);
+        cluster.restart(0);
+        cluster.run(1500);
+        cluster.checkCaughtUp(3);
+      }
+    });
+
+    it('ends the wait of what was executed in the gap, and proposes the rest anew', () => {
+      const cluster = LeftBehind.member3(engine, false);
+      const [known] = cluster.node(0).blocks.flatMap(({ batch }) => batch?.envelopes ?? []);
+      cluster.filter = (from, to) => from !== 3 && to !== 3;
+      cluster.restart(3);
+      cluster.submit(3, known as Authentic);
+      cluster.submit(3, envelopeOf('fresh', { expiresAt: cluster.now + 60_000 }));
+      cluster.run(50);
+      cluster.filter = () => true;
+      cluster.run(2500);
+      expect(cluster.node(3).installs.flatMap(({ envelopes }) => envelopes.map(({ id }) => id))).toEqual([known?.id]);
+      expect(cluster.node(3).replica.state().poolEnvelopes).toBe(0);
+      cluster.checkCaughtUp(3);
+    });
+
+    it('a restart at any point of it ends where all are', () => {
+      for (let at = 0; at < 40; at += STRIDE[engine]) {
+        const cluster = LeftBehind.member3(engine, false);
+        cluster.restart(3);
+        let steps = 0;
+        let begun = false;
+        cluster.node(3).crashBefore = (effect) => {
+          begun ||= effect.kind === 'installed';
+          return begun && steps++ === at;
+        };
+        cluster.run(1200);
+        cluster.node(3).crashBefore = undefined;
+        if (!cluster.node(3).isUp) cluster.restart(3);
+        cluster.run(1500);
+        expect([at, cluster.states().size]).toEqual([at, 1]);
+        cluster.checkCaughtUp(3);
+      }
+    });
+  });
+
+  describe('across epochs', () => {
+    /** Member 3 missed two epochs; node 4 and 5 joined meanwhile. */
+    function twoEpochsBehind(after = 20): LeftBehind {
+      const cluster = new LeftBehind(engine, {}, 2);
+      cluster.crash(3);
+      for (const [index, epoch] of [
+        [4, 0],
+        [5, 1],
+      ] as const) {
+        cluster.submit(0, joinEnvelope(index, epoch));
+        cluster.run(1000);
+        cluster.sequences(6);
+      }
+      cluster.sequences(after);
+      cluster.run(300);
+      expect(cluster.node(0).replica.state().epoch).toBe(2);
+      return cluster;
+    }
+
+    it('a member that missed two epochs whose decisions all are gone takes over a state of the newest, and votes there', () => {
+      const cluster = twoEpochsBehind();
+      cluster.pruneAll(0, 1, 2, 4, 5);
+      cluster.restart(3);
+      cluster.run(3000);
+      expect(cluster.node(3).replica.state()).toMatchObject({ epoch: 2, votes: true });
+      expect(cluster.node(3).installs).toHaveLength(1);
+      expect(cluster.node(3).records.filter((record) => record.kind === 'epoch')).toHaveLength(2);
+      cluster.checkCaughtUp(3);
+      cluster.crash(3);
+      cluster.restart(3);
+      cluster.run(500);
+      expect(cluster.node(3).replica.state().epoch).toBe(2);
+      cluster.checkCaughtUp(3);
+    });
+
+    it('takes over the state with which the newest epoch began, when that is the newest stable one', () => {
+      const cluster = new LeftBehind(engine, {}, 1);
+      cluster.crash(3);
+      cluster.submit(0, joinEnvelope(4, 0));
+      cluster.run(1000);
+      cluster.pruneAll(0, 1, 2, 4);
+      const base = cluster.node(0).committee.table.baseSequence;
+      expect(cluster.node(0).replica.state()).toMatchObject({ epoch: 1, stable: base });
+      cluster.restart(3);
+      cluster.run(3000);
+      expect(cluster.node(3).installs).toMatchObject([{ from: 1, sequence: base }]);
+      cluster.checkCaughtUp(3);
+    });
+
+    it('an observer that never was a member comes in by a state too, and may join', () => {
+      const cluster = new LeftBehind(engine, {}, 1);
+      cluster.crash(4);
+      cluster.sequences(30);
+      cluster.pruneAll(0, 1, 2, 3);
+      cluster.restart(4);
+      cluster.run(3000);
+      expect(cluster.node(4).installs).toHaveLength(1);
+      cluster.submit(0, joinEnvelope(4, 0));
+      cluster.run(1500);
+      expect(cluster.node(4).replica.state()).toMatchObject({ epoch: 1, votes: true });
+      cluster.checkCaughtUp(4);
+    });
+
+    it('a restart at any point of the way ends in the newest epoch', () => {
+      for (let at = 0; at < 24; at += STRIDE[engine]) {
+        const cluster = twoEpochsBehind(6);
+        cluster.pruneAll(0, 1, 2, 4, 5);
+        cluster.restart(3);
+        let steps = 0;
+        let begun = false;
+        cluster.node(3).crashBefore = (effect) => {
+          begun ||= effect.kind === 'installed';
+          return begun && steps++ === at;
+        };
+        cluster.run(2500);
+        cluster.node(3).crashBefore = undefined;
+        if (!cluster.node(3).isUp) cluster.restart(3);
+        cluster.run(2500);
+        expect([at, cluster.node(3).replica.state().epoch]).toEqual([at, 2]);
+        cluster.checkCaughtUp(3);
+      }
+    });
+  });
+});

@@ -1,0 +1,228 @@
+import { envelopeOf, joinEnvelope } from '@concordat/consensus/testing';
+import type { Sequence, Signed } from '@concordat/protocol';
+import { is, LeftBehind, rejections } from './left-behind';
+
+describe('catching up by a whole state', () => {
+  it('a member far behind takes over a stable state, then the rest by decisions, and votes again', () => {
+    const cluster = new LeftBehind('pbft');
+    cluster.crash(3);
+    cluster.manyClients();
+    cluster.sequences(49);
+    cluster.restart(3);
+    cluster.run(1500);
+    const node = cluster.node(3);
+    expect(node.installs).toHaveLength(1);
+    expect(node.installs[0]).toMatchObject({ from: 1, envelopes: [] });
+    expect(node.blocks[0]?.sequence).toBe(node.installs[0]!.sequence + 1);
+    cluster.checkCaughtUp(3);
+  });
+});
+
+describe('lying and failing sources', () => {
+  it('a chunk that is not of the certified state is dropped, and its sender reported and not asked again', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    let lies = 0;
+    cluster.rewrite = (from, _to, message) => {
+      if (from !== 1 || !is('chunk', message)) return message;
+      lies++;
+      return { ...message, bytes: message.bytes.map((byte) => byte ^ 1) };
+    };
+    cluster.restart(3);
+    cluster.run(1500);
+    // Of the request that was under way only the first lie is looked at.
+    expect(rejections(cluster.node(3)).filter((text) => text.startsWith('1 '))).toContain('1 bad_chunk');
+    expect(rejections(cluster.node(3)).filter((text) => text === '1 bad_chunk')).toHaveLength(1);
+    expect(lies).toBeLessThanOrEqual(8);
+    expect(cluster.node(3).installs).toHaveLength(1);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('whoever claims a height that it has not, or one height and then a lower one, keeps nobody from catching up', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    let claims = 0;
+    cluster.rewrite = (from, _to, message) => {
+      if (from !== 2 || !is('status', message)) return message;
+      const sequence = (claims++ % 2 === 0 ? 1_000_000 : 1) as Sequence;
+      return { ...message, sequence, stableSequence: sequence, oldestSequence: 1 as Sequence };
+    };
+    // It has nothing to show for it.
+    cluster.filter = (from, _to, message) => from !== 2 || !['decided', 'snapshot', 'chunk'].includes(message.kind);
+    cluster.restart(3);
+    cluster.run(3000);
+    expect(cluster.node(3).installs).toHaveLength(1);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('a source that stops in the middle is replaced, and what it sent is kept', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    const sent = new Map<number, number>();
+    const indexes: number[] = [];
+    cluster.filter = (from, _to, message) => {
+      if (!is('chunk', message)) return true;
+      const count = (sent.get(from) ?? 0) + 1;
+      sent.set(from, count);
+      // The first two stop after two chunks each; only the third goes on.
+      if (from !== 2 && count > 2) return false;
+      indexes.push(message.index);
+      return true;
+    };
+    cluster.restart(3);
+    cluster.run(3000);
+    expect(cluster.node(3).installs).toHaveLength(1);
+    expect(new Set(indexes).size).toBe(indexes.length);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('nothing that was not asked for is looked at', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    const caught: Signed[] = [];
+    cluster.filter = (_from, _to, message) => {
+      if (is('chunk', message) || is('snapshot', message)) caught.push(message);
+      return true;
+    };
+    cluster.restart(3);
+    cluster.run(1500);
+    expect(caught.length).toBeGreaterThan(3);
+    cluster.node(3).work();
+    const before = cluster.node(3).effects.length;
+    cluster.useAdmit = false;
+    for (const message of caught) cluster.inject(3, message);
+    const after = cluster.node(3).effects.slice(before);
+    expect(after.every((effect) => effect.kind === 'rejected' && effect.rejection.code === 'unsolicited')).toBe(true);
+    expect(after).toHaveLength(caught.length);
+  });
+});
+
+describe('a swarm that moves on', () => {
+  it('does not take away the progress of who is fetching: the state that it fetches stays', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    let chunks = 0;
+    let target: number | undefined;
+    // A slow line: every other chunk is lost.
+    cluster.filter = (_from, _to, message) => message.kind !== 'chunk' || chunks++ % 2 === 0;
+    cluster.restart(3);
+    for (let i = 0; i < 500 && target === undefined; i++)
+      target = cluster.run(1).node(3).replica.state().snapshot?.sequence;
+    expect(target).toBeGreaterThan(0);
+    for (let i = 0; i < 30 && cluster.node(3).installs.length === 0; i++) cluster.sequences(5);
+    expect(cluster.node(3).installs[0]?.sequence).toBe(target);
+    expect(cluster.node(0).replica.state().stable).toBeGreaterThan(target!);
+    cluster.filter = () => true;
+    cluster.run(1500);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('a state that nobody serves any more is given up for a newer one', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    let first: number | undefined;
+    cluster.filter = (_from, _to, message) => {
+      if (is('snapshot', message)) first ??= message.sequence;
+      return message.kind !== 'chunk' || message.sequence !== first;
+    };
+    cluster.restart(3);
+    for (let i = 0; i < 10; i++) {
+      cluster.sequences(3);
+      cluster.run(400);
+      cluster.pruneAll(0, 1, 2);
+    }
+    expect(cluster.node(3).installs.length).toBeGreaterThan(0);
+    expect(cluster.node(3).installs[0]!.sequence).toBeGreaterThan(first!);
+    cluster.checkCaughtUp(3);
+  });
+});
+
+describe('taking over a state', () => {
+  it('executes nothing twice, whatever decisions come at the same time', () => {
+    const cluster = new LeftBehind('pbft');
+    cluster.crash(3);
+    cluster.manyClients();
+    cluster.sequences(50);
+    const decided: Signed[] = [];
+    cluster.filter = (_from, to, message) => {
+      if (to === 3 && is('decided', message)) decided.push(message);
+      return true;
+    };
+    cluster.restart(3);
+    for (let i = 0; i < 60; i++) {
+      cluster.run(10);
+      for (const message of decided.splice(0)) cluster.inject(3, message);
+      cluster.submit(i % 3, envelopeOf(`more ${String(i)}`, { expiresAt: cluster.now + 60_000 }));
+    }
+    cluster.run(1000);
+    const executed = cluster.node(3).blocks.map((block) => block.sequence);
+    expect(executed).toEqual([...new Set(executed)].sort((a, b) => a - b));
+    for (const { from, sequence } of cluster.node(3).installs)
+      expect(executed.filter((at) => at >= from && at <= sequence)).toEqual([]);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('a restart in the middle of a transfer begins it again', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    cluster.filter = (_from, _to, message) => !is('chunk', message) || message.index < 2;
+    cluster.restart(3);
+    cluster.run(1000);
+    expect(cluster.node(3).replica.state().snapshot).toMatchObject({ chunks: 2 });
+    cluster.crash(3);
+    cluster.filter = () => true;
+    cluster.restart(3);
+    cluster.run(1500);
+    expect(cluster.node(3).installs).toHaveLength(1);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('is possible from members that were all restarted on new log files, idle ever since', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    for (const index of [0, 1, 2]) {
+      cluster.run(100);
+      cluster.node(index).rotate();
+      cluster.crash(index);
+    }
+    for (const index of [0, 1, 2, 3]) cluster.restart(index);
+    cluster.run(2000);
+    expect(cluster.node(3).installs).toHaveLength(1);
+    cluster.checkCaughtUp(3);
+  });
+
+  it('a member that took over a state serves it to the next one', () => {
+    const cluster = LeftBehind.member3('pbft', true);
+    cluster.restart(3);
+    cluster.run(1500);
+    expect(cluster.node(3).replica.state().oldest).toBe(cluster.node(3).installs[0]!.sequence + 1);
+    cluster.crash(2);
+    cluster.sequences(1);
+    cluster.node(2).entries.length = 0;
+    cluster.node(2).decisions.cutBehind(0);
+    cluster.filter = (from, _to, message) => from === 3 || !['snapshot', 'chunk'].includes(message.kind);
+    cluster.restart(2);
+    cluster.run(2500);
+    expect(cluster.node(2).installs).toHaveLength(1);
+    cluster.checkCaughtUp(2);
+  });
+});
+
+describe('across epochs', () => {
+  it('a member that missed 50,000 decisions and two epochs is back soon, and holds no more than any', () => {
+    const cluster = new LeftBehind('pbft', { pipelineDepth: 4 }, 2);
+    cluster.crash(3);
+    let client = 0;
+    const many = (envelopes: number): void => {
+      for (let i = 0; i < envelopes; i++)
+        cluster.submit(i % 3, envelopeOf(`many ${String(client++)}`, { count: 100, expiresAt: cluster.now + 100_000 }));
+      cluster.run(100);
+    };
+    for (let i = 0; i < 13; i++) many(20);
+    cluster.submit(0, joinEnvelope(4, 0));
+    cluster.run(500);
+    for (let i = 0; i < 13; i++) many(20);
+    cluster.submit(0, joinEnvelope(5, 1));
+    cluster.run(500);
+    cluster.pruneAll(0, 1, 2, 4, 5);
+    expect(cluster.node(0).replica.state()).toMatchObject({ epoch: 2, totalDecided: 52_002 });
+    cluster.restart(3);
+    cluster.run(2000);
+    expect(cluster.node(3).installs).toHaveLength(1);
+    cluster.checkCaughtUp(3);
+    const sizes = cluster.nodes.map((node) => node.replica.state().slots);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(2 * cluster.committee.table.windowSize);
+  });
+});

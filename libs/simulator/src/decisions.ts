@@ -1,0 +1,88 @@
+import type { CommittedBlock } from '@concordat/consensus';
+import type { MemberIndex } from '@concordat/protocol';
+import type { DecisionsPort, Done } from '@concordat/replica-host';
+import { Unsynced, type CrashOutcome, type StoreEntry } from './append';
+import type { Random } from './random';
+import type { Watch } from './watch';
+
+/**
+ * A decision store in memory that takes what the real one takes: decisions in order, gaps, and a decision or a gap in place of the gap
+ * at its end. What is appended can be read at once; a crash keeps a part of what was not flushed, from its beginning.
+ */
+export class SimulatedDecisions extends Unsynced<StoreEntry> implements DecisionsPort {
+  readonly blocks = new Map<number, CommittedBlock>();
+  lastSequence = 0;
+  readonly isLagging = false;
+  private readonly gaps: { readonly from: number; readonly through: number }[] = [];
+  private droppedBelow = 1;
+
+  constructor(private readonly member: { readonly index: MemberIndex; readonly watch: Watch }) {
+    super();
+  }
+
+  get oldestSequence(): number {
+    return Math.max(this.droppedBelow, (this.gaps.at(-1)?.through ?? 0) + 1);
+  }
+
+  append(block: CommittedBlock): void {
+    this.member.watch.executed(this.member.index, block);
+    this.extend(block.sequence, block.sequence);
+    this.blocks.set(block.sequence, block);
+    this.waiting.push({ kind: 'decision', block });
+  }
+
+  appendGap(from: number, through: number): void {
+    this.extend(from, through);
+    this.gaps.push({ from, through });
+    this.waiting.push({ kind: 'gap', from, through });
+  }
+
+  reopenGap(from: number, done: Done): void {
+    const gap = this.gaps.find((each) => each.from <= from && from <= each.through);
+    if (gap !== undefined) {
+      this.cutBehind(gap.through);
+      if (gap.from < from) this.appendGap(gap.from, from - 1);
+    }
+    done();
+  }
+
+  /** Takes no time. */
+  flush(done: Done): void {
+    this.begin();
+    this.member.watch.durable(this.member.index, this.complete());
+    done();
+  }
+
+  read(from: number, through: number, _bytesMax: number, done: (found: CommittedBlock[]) => void): void {
+    const found: CommittedBlock[] = [];
+    for (let at = from, block; at <= through && (block = this.blocks.get(at)) !== undefined; at++) found.push(block);
+    done(found);
+  }
+
+  /** Gives up the decisions below a sequence. */
+  dropBelow(sequence: number): void {
+    for (; this.droppedBelow < sequence; this.droppedBelow++) this.blocks.delete(this.droppedBelow);
+  }
+
+  /** Everything above a sequence is gone. */
+  cutBehind(last: number): void {
+    for (; this.lastSequence > last; this.lastSequence--) this.blocks.delete(this.lastSequence);
+    while ((this.gaps.at(-1)?.from ?? 0) > last) this.gaps.pop();
+  }
+
+  /** Power loss, or a write that fails. */
+  crash(random: Random): CrashOutcome {
+    const survived = [...this.complete(), ...this.waiting.splice(0)];
+    const lost = survived.splice(random.below(survived.length + 1));
+    const [first] = lost;
+    if (first !== undefined) this.cutBehind((first.kind === 'gap' ? first.from : first.block.sequence) - 1);
+    return { survived, lost, torn: [] };
+  }
+
+  private extend(from: number, through: number): void {
+    const gap = this.gaps.at(-1);
+    if (gap?.through === this.lastSequence && gap.from === from) this.gaps.pop();
+    else if (from !== this.lastSequence + 1) throw new RangeError(`${from} does not follow ${this.lastSequence}`);
+    this.lastSequence = through;
+  }
+}

@@ -1,0 +1,74 @@
+import { createReplica, type ReplayGuard, type ReplicaConfig } from '@concordat/consensus';
+import {
+  isRejection,
+  OBSERVER,
+  seal,
+  type Committee,
+  type Hash,
+  type MemberIndex,
+  type Sealer,
+} from '@concordat/protocol';
+import type { EpochRuntime, EpochStart } from '@concordat/replica-host';
+import type { Adversary } from './adversary';
+import { nodeName } from './epoch-history';
+import type { NodeKeys } from './node-keys';
+import type { Eyes, Opener, Packet } from './packet';
+import type { StubSignatures } from './stub-keys';
+
+/** A node's place in an epoch, and how it signs there. */
+export interface Signatory {
+  readonly committee: Committee;
+  readonly self: MemberIndex;
+  readonly sealer: Sealer;
+}
+
+/** An epoch's runtime, with the adversary that steers the node there. */
+export interface SimulatedRuntime extends EpochRuntime<Packet> {
+  readonly adversary: Adversary | undefined;
+}
+
+/** What a node's runtimes are built from. */
+export interface RuntimeParts {
+  readonly index: MemberIndex;
+  readonly hash: Hash;
+  readonly config: ReplicaConfig;
+  readonly keys: NodeKeys;
+  readonly signatures: StubSignatures;
+  readonly opener: Opener;
+  /** Absent for a node that nobody steers. */
+  readonly adversaryOf: ((signatory: Signatory) => Adversary) | undefined;
+}
+
+/** Builds the production engine for one epoch, with the simulator's signatures. */
+export function createRuntime(start: EpochStart, parts: RuntimeParts, replayGuard: ReplayGuard): SimulatedRuntime {
+  const { epochs, committee } = start;
+  const { index, hash, config, keys, signatures, opener } = parts;
+  const self = keys.placeIn(committee);
+  const replica = createReplica({
+    ...{ ...start, self, hash, config, replayGuard },
+    swarmId: signatures.swarm,
+    nodeId: nodeName(index),
+    judge: signatures.judge,
+    addShares: signatures.shareAdderOf(committee),
+  });
+  // An observer signs nothing that counts.
+  const signer = signatures.sealer(committee, self, keys.in(committee) ?? keys.newest);
+  const sealer = { ...signer, nextNumber: () => (self === OBSERVER ? 0n : replayGuard.next()) };
+  const adversary = parts.adversaryOf?.({ committee, self, sealer });
+  const admit = replica.admit.bind(replica);
+  let sight: { readonly eyes: Eyes; readonly newest: Committee } | undefined;
+  return {
+    ...{ committee, self, replica, adversary },
+    headerOf(packet) {
+      const frame = opener.frame(packet);
+      return isRejection(frame) ? frame : frame.statement;
+    },
+    open(packet) {
+      if (sight?.newest !== epochs.newest) sight = { eyes: opener.eyesOf(epochs, committee), newest: epochs.newest };
+      const message = opener.open(packet, sight.eyes, admit);
+      if (!isRejection(message)) adversary?.observe?.(message);
+      return message;
+    },
+    seal: (draft) => seal(sealer, draft),
+  };
+}

@@ -1,0 +1,219 @@
+import { createReplica, ReplayGuard, type Replica, type ReplicaOptions } from '@concordat/consensus';
+import {
+  OBSERVER,
+  ZERO_DIGEST,
+  type Authentic,
+  type Committee,
+  type Draft,
+  type EpochTable,
+  type MemberIndex,
+  type Millis,
+  type NodeId,
+  type Rejection,
+  type Signed,
+  type Verified,
+} from '@concordat/protocol';
+import { encodeLogEntry, type LogEntry } from '@concordat/records';
+import {
+  recoverMember,
+  type ClockPort,
+  type EpochRuntime,
+  type EpochStart,
+  type HaltReason,
+  type ReplicaHost,
+} from '@concordat/replica-host';
+import { SimulatedDecisions } from './decisions';
+import { answerOf, watchedHost, type Watched } from './watched-host';
+
+/** A message that travels as it is, and never becomes bytes. */
+interface Letter {
+  readonly message: Signed;
+  readonly length: 1;
+}
+
+/** What a member in lockstep is built from. */
+export interface LockstepParts
+  extends Omit<Watched, 'decided'>, Pick<ReplicaOptions, 'nodeId' | 'hash' | 'judge' | 'config'> {
+  readonly genesis: EpochTable;
+  /** Virtual time, and what the clock that people set shows. */
+  readonly time: { readonly now: number; readonly clocksAheadMs: number };
+  /** Puts a message on the wire: to one node, or to all others. */
+  readonly transmit: (message: Signed, to?: NodeId) => void;
+}
+
+const NOTHING = (): void => undefined;
+
+/**
+ * The production host on a machine without chance: time passes in whole milliseconds, and the disk takes none and loses nothing.
+ * What arrives waits for `work`. A subclass says how messages are signed and checked.
+ */
+export abstract class LockstepMember {
+  /** The vote log. */
+  readonly entries: LogEntry[] = [];
+  readonly decisions: SimulatedDecisions;
+  readonly replayGuard = new ReplayGuard(1n);
+  /** Of the last process, also when that has ended. */
+  protected host: ReplicaHost<Letter> | undefined;
+  private isRunning = false;
+  private readonly timers = new Set<{ readonly at: number; readonly callback: () => void }>();
+  private turn: (() => void) | undefined;
+
+  constructor(protected readonly parts: LockstepParts) {
+    this.decisions = new SimulatedDecisions(parts);
+  }
+
+  get index(): MemberIndex {
+    return this.parts.index;
+  }
+
+  /** Of the epoch that its last process was in. Throws an Error for a member that never ran. */
+  get runtime(): EpochRuntime<Letter> {
+    if (this.host === undefined) throw new Error(`${this.parts.nodeId} never ran`);
+    return this.host.runtime;
+  }
+
+  get isUp(): boolean {
+    return this.isRunning;
+  }
+
+  /** When the next timer runs out; infinity when none runs. */
+  get nextTimerAt(): number {
+    let next = Infinity;
+    for (const { at } of this.timers) next = Math.min(next, at);
+    return next;
+  }
+
+  /** Starts a process from what the disk holds. */
+  start(tornTail = false): void {
+    const { hash, genesis } = this.parts;
+    const found = { records: this.entries.map(encodeLogEntry), tornTail, decisions: this.decisions };
+    this.crash();
+    recoverMember({ ...found, hash, genesis, placeOf: (committee) => this.placeIn(committee) }, (start) => {
+      if (start instanceof Error) throw start;
+      this.host = this.hostOf(start);
+      this.isRunning = true;
+      this.host.start();
+    });
+  }
+
+  crash(): void {
+    this.isRunning = false;
+    this.timers.clear();
+    this.turn = undefined;
+  }
+
+  receive(message: Signed): void {
+    if (this.isRunning) this.host?.receive({ message, length: 1 });
+  }
+
+  submit(envelope: Authentic): void {
+    if (this.isRunning) this.host?.submit(envelope, answerOf(this.parts, envelope));
+  }
+
+  /** Lets timers run out, and the host take turns until it has nothing left to do. */
+  work(): void {
+    for (const timer of this.timers) if (timer.at <= this.parts.time.now && this.timers.delete(timer)) timer.callback();
+    for (let { turn } = this; turn !== undefined; { turn } = this) {
+      this.turn = undefined;
+      turn();
+      this.onTurnEnded();
+    }
+  }
+
+  protected abstract seal(draft: Draft, runtime: Pick<EpochRuntime, 'committee' | 'self'>): Signed;
+
+  /** Why a message is not taken; undefined when it is. */
+  protected abstract refusalOf(message: Signed, replica: Replica, start: EpochStart): Rejection | undefined;
+
+  protected abstract onHalted(reason: HaltReason): void;
+
+  protected replicaOf(options: ReplicaOptions): Replica {
+    return createReplica(options);
+  }
+
+  protected onTurnEnded(): void {
+    return;
+  }
+
+  /** Whole milliseconds that a timer really runs. */
+  protected stretch(delayMs: number): number {
+    return Math.ceil(delayMs);
+  }
+
+  private placeIn(committee: Committee): EpochRuntime['self'] {
+    return committee.indexOf(this.parts.nodeId) ?? OBSERVER;
+  }
+
+  private runtimeOf(start: EpochStart): EpochRuntime<Letter> {
+    const { nodeId, hash, judge, config } = this.parts;
+    const { replayGuard } = this;
+    const place = { committee: start.committee, self: this.placeIn(start.committee) };
+    const replica = this.replicaOf({
+      ...start,
+      ...place,
+      swarmId: ZERO_DIGEST,
+      nodeId,
+      hash,
+      judge,
+      config,
+      replayGuard,
+    });
+    return {
+      ...place,
+      replica,
+      headerOf: ({ message }) => message,
+      open: ({ message }) => this.refusalOf(message, replica, start) ?? (message as Verified),
+      seal: (draft) => this.seal(draft, place),
+    };
+  }
+
+  private hostOf(start: EpochStart): ReplicaHost<Letter> {
+    const { index, watch, time, transmit } = this.parts;
+    const { decisions } = this;
+    const clock: ClockPort = {
+      now: () => (time.now + time.clocksAheadMs) as Millis,
+      monotonicMs: () => time.now,
+      setTimer: (callback, delayMs) => {
+        const timer = { at: time.now + this.stretch(delayMs), callback };
+        this.timers.add(timer);
+        return () => this.timers.delete(timer);
+      },
+      nextTurn: (callback) => (this.turn = callback),
+    };
+    const append = (entry: LogEntry): number => {
+      watch.durable(index, [entry]);
+      this.entries.push(entry);
+      return 1;
+    };
+    const send = (message: Signed, to?: NodeId): number => {
+      transmit(message, to);
+      return 1;
+    };
+    return watchedHost(
+      {
+        ...{ start, decisions, clock },
+        runtimeOf: (next) => this.runtimeOf(next),
+        log: {
+          append,
+          sync: (done) => done(),
+          syncNow: NOTHING,
+          isSegmentFull: false,
+          rotate: NOTHING,
+          dropBelow: NOTHING,
+        },
+        network: {
+          broadcast: (message) => send(message),
+          send: (to, message) => send(message, to),
+          flush: (done) => done(),
+        },
+        observer: {
+          halted: (reason) => {
+            this.crash();
+            this.onHalted(reason);
+          },
+        },
+      },
+      { ...this.parts, decided: [...decisions.blocks.keys()] },
+    );
+  }
+}

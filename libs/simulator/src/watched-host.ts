@@ -1,0 +1,88 @@
+import type { Effect, ReplicaEvent } from '@concordat/consensus';
+import { EVIDENCE_KINDS, isRejection, type Authentic, type MemberIndex } from '@concordat/protocol';
+import {
+  ReplicaHost,
+  type Answer,
+  type EpochRuntime,
+  type EpochStart,
+  type HaltReason,
+  type HostOptions,
+  type Sized,
+} from '@concordat/replica-host';
+import type { Blame, Watch } from './watch';
+
+/** Events between two inspections of a member's state. */
+const INSPECTION_INTERVAL = 16;
+
+/** Who is watched, and by whom. */
+export interface Watched {
+  readonly index: MemberIndex;
+  readonly watch: Watch;
+  /** It goes on when others show it a vote of its key that it does not know: a liar has signed that, or its twin. */
+  readonly isFaulty: boolean;
+  /** Sequences that its decision store held at the start, ascending. */
+  readonly decided: readonly number[];
+}
+
+/** The production host, with all that it does told to the checkers. They only listen. */
+export function watchedHost<Packet extends Sized, Runtime extends EpochRuntime<Packet>>(
+  options: HostOptions<Runtime>,
+  { index, watch, isFaulty, decided }: Watched,
+): ReplicaHost<Packet, Runtime> {
+  const { observer } = options;
+  let events = 0;
+  const runtimeOf = (start: EpochStart): Runtime => {
+    const runtime = options.runtimeOf(start);
+    if (isFaulty) runtime.replica.unknownVote = () => undefined;
+    watch.began(index, runtime);
+    watch.started(index, runtime.replica, start === options.start ? decided : []);
+    const open: Runtime['open'] = (packet) => {
+      const message = runtime.open(packet);
+      if (!isRejection(message)) watch.received(index, message);
+      return message;
+    };
+    const seal: Runtime['seal'] = (draft) => {
+      const message = runtime.seal(draft);
+      if (EVIDENCE_KINDS.includes(message.kind)) watch.sealed(index, message);
+      return message;
+    };
+    return { ...runtime, open, seal };
+  };
+  const stepped = (event: ReplicaEvent, effects: readonly Effect[]): void => {
+    observer?.stepped?.(event, effects);
+    for (const effect of effects) {
+      if (effect.kind === 'accuse') watch.found(index, effect.evidence);
+      else if (effect.kind === 'installed') watch.installed(index, effect.sequence);
+      else if (effect.kind === 'epochEnded') watch.ended(index, effect.change, options.start.epochs);
+      else if (effect.kind === 'rejected' && event.kind === 'message' && event.message.sender === effect.sender)
+        watch.refused(index, event.message, effect.rejection.code);
+    }
+    if (++events % INSPECTION_INTERVAL === 0) watch.inspected(index, host.runtime.replica.state());
+  };
+  const host: ReplicaHost<Packet, Runtime> = new ReplicaHost({
+    ...options,
+    runtimeOf,
+    observer: {
+      ...observer,
+      stepped,
+      committed: (block) => watch.acknowledged(index, block),
+      accused: (evidence) => watch.accused(index, evidence),
+      viewEntered: (view) => watch.entered(index, view),
+    },
+  });
+  return host;
+}
+
+/** Tells the checkers what a client is told of its envelope. */
+export const answerOf =
+  ({ index, watch }: Pick<Watched, 'index' | 'watch'>, envelope: Authentic): Answer =>
+  (outcome) => {
+    if (outcome === undefined) watch.admitted(index, envelope);
+    else if (!(outcome instanceof Error) && outcome.code !== 'redundant') watch.turnedAway(index, envelope);
+  };
+
+/** A correct member's host never halts: whatever its engine throws is our own bug. */
+export function blameHalt(blame: Blame, index: MemberIndex, { code, message, cause }: HaltReason): void {
+  if (code === 'replica' || code === 'unknown-vote') blame('halted', index, message);
+  else blame('engine-throws', index, cause instanceof Error ? String(cause.stack) : message);
+}
