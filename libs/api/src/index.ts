@@ -1,6 +1,6 @@
-export { type ErrorCode, ERRORS } from './errors';
+export { type ErrorCode } from './errors';
 export { fromText, httpParts } from './http-parts';
-export { type Operation, type Role, ROLES, type Service, SERVICES } from './operation';
+export { type Operation, type Role, ROLES, type Service } from './operation';
 export { observer } from './operations/members';
 export { docsPage } from './reference/docs-page';
 export { type OpenApiDocument, openApiDocument } from './reference/openapi';

@@ -1,6 +1,6 @@
 export { agreedHead } from './agreed-head';
 export { FIRST, isChainFault, LogChain, readEntry, type ChainBase, type ChainFault } from './chain';
-export { ENTRY_BYTES_MAX, entryLeaf, entryText, type LogEntry, type LogEvent } from './entry';
+export { type LogEntry, type LogEvent } from './entry';
 export {
   encodeGrowth,
   faultOfGrowth,
@@ -13,7 +13,6 @@ export {
   type LogGrowth,
   type LogHead,
 } from './head';
-export { LogTree, type TreeBase } from './log-tree';
 export {
   baseOf,
   faultOfReceipts,
@@ -24,4 +23,4 @@ export {
   type KeptEntry,
   type PruningReceipt,
 } from './receipt';
-export { faultOfHeads, verifyLog, type KnownHeads, type LogVerdict } from './verify';
+export { faultOfHeads, verifyLog, type KnownHeads } from './verify';

@@ -1,7 +1,6 @@
 export { BALLOT_REFUSAL_CODES, isBallotRefusal, type BallotRefusal, type BallotRefusalCode } from './refusal';
 export { choiceBytes, CHOICES_MAX, CHOICES_MIN } from './choice-codec';
-export { encryptChoice, VOTE_SEED_BYTES, type ChoiceStatement } from './encrypt-choice';
-export { checkChoices, type CheckedChoice, type ChoiceClaim } from './check-choice';
+export { VOTE_SEED_BYTES } from './encrypt-choice';
 export {
   CHOICE_LENGTH_MAX,
   encodeQuestion,
@@ -10,21 +9,11 @@ export {
   BALLOT_DURATION_MAX_MS,
   type BallotQuestion,
 } from './question';
+export { VOTER_KEY_BYTES, VOTER_NAME_LENGTH_MAX, VOTER_TAGS, VOTER_WEIGHT_MAX, VOTERS_MAX } from './electorate';
+export { APPROVAL_CHOICES } from './proposal';
+export { BALLOT_RULES, THRESHOLD_PERCENT_MIN } from './rule';
+export { PARTS_PER_VOTE } from './weights';
 export {
-  VOTER_KEY_BYTES,
-  VOTER_NAME_LENGTH_MAX,
-  VOTER_TAGS,
-  VOTER_WEIGHT_MAX,
-  VOTERS_MAX,
-  type BallotVoter,
-  type TagCap,
-  type VoterTag,
-} from './electorate';
-export { APPROVAL_CHOICES, type BallotProposal } from './proposal';
-export { BALLOT_RULES, THRESHOLD_PERCENT_MIN, type BallotRule, type OutcomeRule } from './rule';
-export { countedWeights, PARTS_PER_VOTE } from './weights';
-export {
-  ABSTAIN,
   ballotOutcome,
   countChoices,
   countSecretly,
@@ -34,7 +23,7 @@ export {
   type VoterChoice,
 } from './outcome';
 export { decodeOpenVote, encodeOpenVote, REASON_BYTES_MAX, type OpenVote } from './open-vote';
-export { BALLOT_KEY_PURPOSE, ballotKeyOptions, readBallotKey, writeBallotKey, type TallyKey } from './ballot-key';
+export { ballotKeyOptions, readBallotKey, writeBallotKey, type TallyKey } from './ballot-key';
 export { encryptVote, judgeVotes, type BallotTerms, type CastVote, type Voter } from './vote';
 export {
   checkTallyParts,
@@ -42,7 +31,6 @@ export {
   tallyResult,
   tallyVotes,
   type BallotResult,
-  type InvalidVote,
   type Tally,
   type TallyParts,
 } from './tally';

@@ -11,12 +11,10 @@ export {
 } from './evidence';
 export { decodeEvidence, encodeEvidence, evidenceId, type LimitsOfEpoch } from './evidence-codec';
 export {
-  judgeEvidence,
   judgeForIsolation,
   judgeIsolation,
   judgeProof,
   type Accused,
-  type CommitteeOf,
   type EvidenceVerdict,
   type JudgingBasis,
 } from './judge';

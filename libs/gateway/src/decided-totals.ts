@@ -1,4 +1,4 @@
-import { OUTCOMES } from '@concordat/protocol';
+import { OUTCOMES, dropOldest } from '@concordat/protocol';
 import type { CommittedBlock } from '@concordat/consensus';
 
 /**
@@ -38,8 +38,6 @@ export class DecidedTotals {
   private note(sequence: number): void {
     this.last = sequence;
     this.totals.set(sequence, this.total);
-    if (this.totals.size <= this.sequencesMax) return;
-    const [oldest] = this.totals.keys();
-    if (oldest !== undefined) this.totals.delete(oldest);
+    dropOldest(this.totals, this.sequencesMax);
   }
 }

@@ -14,8 +14,7 @@ import {
   type Rejection,
   type Request,
 } from '@concordat/protocol';
-import { requestBytes, takeWhileFitting, type PackLimits } from './envelope-packer';
-import { NonceSpan } from './nonce-span';
+import { requestBytes, takeWhileFitting, type PackLimits, NonceSpan } from './envelope-packer';
 import type { ExecutedEnvelope, Proposals, Submission } from './proposals';
 
 /** What a caller without a key proposes. */

@@ -1,7 +1,7 @@
 import type { CommittedBlock, RequestedChange } from '@concordat/consensus';
 import type { Digest, Envelope, Millis, ProposalKey, View } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
-import { lastDeadline } from './nonce-span';
+import { lastDeadline } from './envelope-packer';
 
 /** An envelope that was decided and executed, as this member saw it. */
 export interface ExecutedEnvelope {
@@ -183,7 +183,7 @@ export class Proposals {
   }
 
   /**
-   * Sends callers home whose deadline has passed, and gives up submissions that nobody waits for once they have expired: not
+   * Resolves expired waiters with undefined, and gives up submissions that nobody waits for once they have expired: not
    * every one comes to its execution here. Called now and then: a timer for each would cost more than it is worth. `nowMs` is of the clock
    * that callers wait by, `time` what deadlines are compared with.
    */
@@ -199,7 +199,7 @@ export class Proposals {
     }
   }
 
-  /** Sends every caller home: the member stops. */
+  /** Resolves every waiter with undefined: the member stops. */
   close(): void {
     for (const submission of this.submissions.values()) this.settle(submission, undefined);
   }

@@ -3,29 +3,18 @@ export {
   faultOfAppointment,
   GUARD_ROLES,
   signedAppointment,
-  type Appointment,
   type GuardRole,
   type SignedAppointment,
 } from './appointment';
-export {
-  memberCommandShape,
-  operatorCommandShape,
-  PROTECTION_LEVELS,
-  type MemberCommand,
-  type OperatorCommand,
-  type ProtectionLevel,
-} from './command';
+export { PROTECTION_LEVELS, type MemberCommand, type OperatorCommand, type ProtectionLevel } from './command';
 export {
   isNoteRefusal,
   isSaidAfter,
-  NOTE_AGE_MAX_MS,
   NoteReader,
   NoteWriter,
   type HeardNote,
-  type NoteBasis,
   type NoteContent,
   type NoteKind,
-  type NoteRefusal,
   type SignedNote,
 } from './note';
 export { COUNTERMEASURES, DETAIL_MAX, type Countermeasure, type Response } from './response';
@@ -42,7 +31,6 @@ export {
   ShapeFault,
   text,
   variants,
-  type Shape,
   type Shaped,
 } from './shape';
 export { SpeakingBudget } from './speaking-budget';
@@ -59,7 +47,6 @@ export {
 export {
   THREAT_KINDS,
   THREAT_LEVELS,
-  threatShape,
   type ProvenThreat,
   type SuspectedThreat,
   type Threat,

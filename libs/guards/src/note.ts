@@ -1,4 +1,4 @@
-import { toBase64Url, type Digest } from '@concordat/protocol';
+import { toBase64Url, type Digest, dropOldest } from '@concordat/protocol';
 import { faultOfAppointment, signedAppointment, type GuardRole, type SignedAppointment } from './appointment';
 import { memberCommandShape, operatorCommandShape } from './command';
 import { responseShape } from './response';
@@ -151,9 +151,7 @@ export class NoteReader {
   private remember(key: string, at: number): void {
     this.lastOf.delete(key);
     this.lastOf.set(key, at);
-    if (this.lastOf.size <= SPEAKERS_MAX) return;
-    const [oldest = ''] = this.lastOf.keys();
-    this.lastOf.delete(oldest);
+    dropOldest(this.lastOf, SPEAKERS_MAX);
   }
 }
 

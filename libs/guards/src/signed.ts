@@ -8,7 +8,7 @@ import {
   utf8Bytes,
   type Digest,
 } from '@concordat/protocol';
-import { anyObject, base64Url, record, type Shape } from './shape';
+import { base64Url, record, type Shape } from './shape';
 
 /** Says whether a signature by a key holds over bytes. */
 export type KeyVerifier = (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => boolean;
@@ -60,6 +60,3 @@ export function isSignedByItsKey(
 /** A signed value whose content is read by `shape`. */
 export const signedShape = <T>(shape: Shape<T>): Shape<Signed<T>> =>
   record({ value: shape, key: base64Url, signature: base64Url });
-
-/** A signed value of whichever kind. */
-export const anySigned = signedShape(anyObject);

@@ -22,14 +22,12 @@ export {
 } from './block';
 export { canonicalJson } from './canonical-json';
 export { cursorText, type HistoryCursor, parseCursor } from './history-cursor';
-export { isShallowJson, JSON_DEPTH_MAX } from './json-depth';
+export { isShallowJson, JSON_DEPTH_MAX, eachItem, eachMember, endOfValue, memberTexts, skipSpace } from './json-scan';
 export { compactJson, isExactJson, isExactNumber, jsonMeaning } from './json-meaning';
-export { eachItem, eachMember, endOfValue, memberTexts, skipSpace } from './json-scan';
 export { JsonText, writeJson } from './json-text';
 export {
   digest,
   epoch,
-  idBytes,
   isId,
   memberIndex,
   millis,
@@ -54,7 +52,6 @@ export {
   purposeHash,
   ZERO_DIGEST,
   type Hash,
-  type HashPurpose,
 } from './hash';
 export { memberBits, membersOfBits } from './member-set';
 export { LayoutError, Reader, Writer } from './wire';
@@ -68,7 +65,7 @@ export {
   type RejectionCode,
 } from './rejection';
 export { leafHash, merklePath, merkleRoot, MerkleTree, nodeHash, splitOf, verifyMerklePath } from './merkle';
-export { merkleConsistency, verifyMerkleConsistency, type MerkleRange } from './merkle-consistency';
+export { merkleConsistency, verifyMerkleConsistency } from './merkle-consistency';
 export {
   STATE_CHUNK_BYTES,
   stateChunkCount,
@@ -90,12 +87,9 @@ export {
   LEADER_ELECTIONS,
   MEMBERS_MAX,
   needsBlsKeys,
-  OPERATORS_MAX,
   PROTOCOL_MAX,
   REPUTATION_ONE,
-  SIGNATURE_BYTES,
   SIGNATURE_SCHEMES,
-  SWARM_KEY_MEMBERS_MAX,
   type BlsKey,
   type CertificateForm,
   type EngineName,
@@ -108,9 +102,7 @@ export { PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
 export { decodeEpochTable, encodeEpochTable, epochTableHash } from './epoch-table-codec';
 export { epochTableFromJson, epochTableToJson } from './epoch-table-json';
 export { Committee, placeIn } from './committee';
-export { leaderSchedule } from './leader-schedule';
 export {
-  AGGREGATE_SIGNERS_MIN,
   cheapestCertificateForm,
   createEpochTable,
   genesisFromJson,
@@ -124,11 +116,10 @@ export { Epochs } from './epochs';
 export { checkEpochChange, type EpochChange } from './epoch-change';
 export { noOutcomes, OUTCOME_NAMES, OUTCOMES, type Outcome, type OutcomeName } from './outcomes';
 export { BROKER_PAYLOAD_BYTES } from './broker';
-export { widestLimits, wireLimits } from './limits';
+export { wireLimits } from './limits';
 export {
   CATEGORIES,
   CLIENT_CATEGORIES,
-  clientId,
   decodeEnvelope,
   encodeEnvelopeBody,
   envelopeBodyHash,
@@ -145,7 +136,6 @@ export {
   type Category,
   type Envelope,
   type EnvelopeBody,
-  type EnvelopeLimits,
   type KnownEnvelopes,
   type Priority,
   type ProposalKey,
@@ -161,8 +151,6 @@ export {
   requestCount,
   verifyEnvelopeInBatch,
   type Batch,
-  type BatchLimits,
-  type BatchProof,
 } from './batch';
 export {
   CERTIFIED_KINDS,
@@ -175,7 +163,6 @@ export {
   SLOTS_IN_STATUS_MAX,
   WAITING_IN_STATUS_MAX,
   type Authentic,
-  type BatchSupply,
   type Checkpoint,
   type Commit,
   type Content,
@@ -192,7 +179,6 @@ export {
   type RequestRelay,
   type Signed,
   type SlotStatus,
-  type StableProof,
   type SnapshotChunk,
   type SnapshotOffer,
   type SnapshotRequest,
@@ -217,7 +203,6 @@ export {
   joinBallotKey,
   splitBallotKey,
   type BallotCast,
-  type BallotKey,
   type BallotStage,
 } from './ballot';
 export { envelopeSigningBytes, sharedStatementBytes, statementBytes, type SigningDomain } from './statement';
@@ -228,7 +213,6 @@ export {
   swarmDecisionBytes,
   swarmKeyClaimBytes,
   TRANSCRIPT_BYTES,
-  type ClaimVerifier,
   type SwarmKey,
   type SwarmKeyCertificate,
   type SwarmKeyClaim,
@@ -238,7 +222,6 @@ export {
   checkCheckpointCertificate,
   checkCommitCertificate,
   checkpointDigest,
-  checkPreparedCertificate,
   UNDECIDED_MAX,
   type CheckpointCertificate,
   type CheckpointContent,
@@ -258,16 +241,7 @@ export {
   type StatementVerifier,
   type VoteSignature,
 } from './quorum-signatures';
-export {
-  checkProposal,
-  checkQuorumCertificate,
-  checkTimeout,
-  checkTimeoutCertificate,
-  checkViewProof,
-  justifiedBy,
-  rootOf,
-  timeoutDigest,
-} from './quorum-certificates';
+export { justifiedBy, rootOf, timeoutDigest } from './quorum-certificates';
 export type { QuorumCertificate, TimeoutCertificate, TimeoutSignature, ViewProof } from './linear-certificates';
 export {
   decodeFrame,
@@ -281,36 +255,18 @@ export {
   type Frame,
 } from './codec';
 export type { WireLimits } from './wire-limits';
-export {
-  decodeTransportFrame,
-  PACKED_VERSION,
-  packMessage,
-  unpackFrame,
-  type Deflate,
-  type Inflate,
-  type TransportFrame,
-} from './packing';
+export { decodeTransportFrame, PACKED_VERSION, packMessage, unpackFrame, type Deflate, type Inflate } from './packing';
 export {
   checkContent,
   checkMembership,
   committeeOf,
-  isNullDigest,
+  envelopesIn,
   provesItself,
   type EnvelopeVerifier,
   type ValidityContext,
 } from './validity';
-export {
-  EVENT_KINDS,
-  RELAYED,
-  SUBJECT_KINDS,
-  subjectsOf,
-  THREAT_SUBJECT_KINDS,
-  VALIDATION_KINDS,
-  type EventKind,
-  type ThreatSubjectKind,
-  type ValidationKind,
-} from './subjects';
-export { seal, type CheckpointDraft, type Draft, type DraftOf, type NewViewDraft, type Sealer } from './seal';
+export { RELAYED, SUBJECT_KINDS, subjectsOf, VALIDATION_KINDS, type EventKind, type ValidationKind } from './subjects';
+export { seal, type Draft, type DraftOf, type Sealer } from './seal';
 export {
   readCheckpointCertificate,
   readCommitCertificate,
@@ -320,3 +276,4 @@ export {
   writePreparedCertificate,
   type CertificateLimits,
 } from './certificate-codec';
+export { dropOldest } from './bounded';

@@ -6,7 +6,7 @@ import { epoch, memberIndex, nodeId, sequence, view, type Digest } from './ids';
 import { MESSAGE_KINDS, type ContentOf, type MessageKind, type Signed, type Statement } from './messages';
 import { sampleMessage, sampleMessages, someBatch } from './testing/samples';
 import { createSwarm, someContent, someDigest, someRequest, type TestSwarm } from './testing/swarm';
-import { checkContent, checkMembership, isNullDigest } from './validity';
+import { checkContent, checkMembership, envelopesIn } from './validity';
 
 const swarm = createSwarm();
 const linear = createSwarm({ engine: 'hotstuff' });
@@ -352,7 +352,15 @@ it('an epoch cannot change the engine', () => {
   );
 });
 
-it('knows the null digest', () => {
-  expect(isNullDigest(NULL_DIGEST)).toBe(true);
-  expect(isNullDigest(someDigest('batch'))).toBe(false);
+describe('envelopes that a message brings', () => {
+  const envelopes = [{ id: 'a' }, { id: 'b' }];
+  it.each([
+    ['another pool', { kind: 'requests', envelopes }, ['a', 'b']],
+    ['a proposal of PBFT', { kind: 'prePrepare', batch: { envelopes } }, ['a', 'b']],
+    ['a block of HotStuff', { kind: 'proposal', batch: { envelopes } }, ['a', 'b']],
+    ['a block that orders nothing', { kind: 'proposal', batch: undefined }, []],
+    ['a vote', { kind: 'vote' }, []],
+  ])('are those of %s', (_, message, ids) => {
+    expect(envelopesIn(message as unknown as Signed).map(({ id }) => id)).toEqual(ids);
+  });
 });

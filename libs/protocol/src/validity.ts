@@ -2,7 +2,7 @@ import { checkCheckpointCertificate, checkCommitCertificate, checkPreparedCertif
 import { ROOT_VIEW } from './block';
 import type { Committee } from './committee';
 import type { EngineName } from './epoch-table';
-import { NULL_DIGEST, type Hash } from './hash';
+import type { Hash } from './hash';
 import type {
   Checkpoint,
   Commit,
@@ -231,5 +231,8 @@ function checkNewView(context: ValidityContext, message: NewView): Rejection | u
   return undefined;
 }
 
-/** True for the digest of a batch that orders nothing. */
-export const isNullDigest = (digest: string): boolean => digest === NULL_DIGEST;
+/** Envelopes that a message brings: of the pool of another member, or of a leader's proposal. */
+export function envelopesIn(message: Signed): readonly Envelope[] {
+  if (message.kind === 'requests') return message.envelopes;
+  return message.kind === 'prePrepare' || message.kind === 'proposal' ? (message.batch?.envelopes ?? []) : [];
+}

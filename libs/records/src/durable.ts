@@ -41,10 +41,10 @@ const SLOT_VOTES: ReadonlySet<MessageKind> = new Set([
 ]);
 
 /** What the vote log keeps: a vote that this member sealed, or what one rests on. */
-export type LogEntry = DurableRecord | { readonly kind: 'vote'; readonly message: Signed };
+export type VoteLogEntry = DurableRecord | { readonly kind: 'vote'; readonly message: Signed };
 
 /** An entry in the log's layout. */
-export const encodeLogEntry = (entry: LogEntry): LogRecord =>
+export const encodeVoteLogEntry = (entry: VoteLogEntry): LogRecord =>
   entry.kind === 'vote' ? encodeOwnVote(entry.message) : encodeDurableRecord(entry);
 
 /** What this member sealed itself, in full: a restart sends the same bytes again (Spec §6). */

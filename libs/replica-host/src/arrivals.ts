@@ -1,4 +1,4 @@
-import type { Batch, Digest, Millis, Verified } from '@concordat/protocol';
+import { type Batch, type Digest, type Millis, dropOldest } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
 
 /** When envelopes came here first, until they are decided. Bounded: the oldest go first. For measuring only. */
@@ -10,16 +10,7 @@ export class Arrivals {
   note(id: Digest, at: Millis): void {
     if (this.times.has(id)) return;
     this.times.set(id, at);
-    if (this.times.size <= this.max) return;
-    const [oldest] = this.times.keys();
-    if (oldest !== undefined) this.times.delete(oldest);
-  }
-
-  /** Notes whatever envelopes a message brings. */
-  noteMessage(message: Verified, at: Millis): void {
-    if (message.kind === 'requests') for (const { id } of message.envelopes) this.note(id, at);
-    if (message.kind === 'prePrepare' || message.kind === 'proposal')
-      for (const { id } of message.batch?.envelopes ?? []) this.note(id, at);
+    dropOldest(this.times, this.max);
   }
 
   /** For each envelope of a decided batch the milliseconds since its arrival; forgets them. */

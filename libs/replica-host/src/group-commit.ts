@@ -1,5 +1,5 @@
 import type { Sequence } from '@concordat/protocol';
-import type { LogEntry } from '@concordat/records';
+import type { VoteLogEntry } from '@concordat/records';
 import type { GroupCommitMode } from './config';
 import { StoragePortError } from './halt';
 import type { ClockPort, DecisionsPort, Done, HostObserver, VoteLogPort } from './ports';
@@ -13,7 +13,7 @@ export interface GroupCommitOptions {
   readonly observer: Pick<HostObserver, 'synced' | 'rotated'>;
   readonly mode: GroupCommitMode;
   /** Everything that must open a new file, as of the call. */
-  readonly base: () => readonly LogEntry[];
+  readonly base: () => readonly VoteLogEntry[];
   /** Runs what follows a port's callback, unless the host has halted; an error in it halts the host. */
   readonly enter: (work: () => void) => void;
 }
@@ -82,7 +82,7 @@ export class GroupCommit {
   }
 
   /** Keeps an entry for the next sync. */
-  append(entry: LogEntry): void {
+  append(entry: VoteLogEntry): void {
     this.appendedBytes += onStorage(() => this.options.log.append(entry));
     this.appended++;
     this.decisionsFirst ||= entry.kind === 'state' || (entry.kind === 'vote' && entry.message.kind === 'checkpoint');

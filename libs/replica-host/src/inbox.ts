@@ -18,7 +18,7 @@ import { FairQueue, Fifo } from './queues';
 export type Answer = (outcome?: Rejection | HostStoppedError) => void;
 
 /** An envelope of this member's own gateway. */
-export interface Submission {
+export interface SubmittedEnvelope {
   readonly kind: 'submit';
   readonly at: Millis;
   readonly envelope: Authentic;
@@ -30,7 +30,7 @@ export type Arrival<Packet> =
   /** Sealed here, and durable unless it is a proposal. */
   | { readonly kind: 'own'; readonly message: Verified }
   | { readonly kind: 'packet'; readonly at: Millis; readonly from: MemberIndex; readonly packet: Packet }
-  | Submission;
+  | SubmittedEnvelope;
 
 /**
  * What arrived in one epoch and was not stepped yet, bounded per member. First this member's own votes, then consensus, then
@@ -95,7 +95,7 @@ export class Inbox<Packet extends Sized> {
   }
 
   /** False when as much waits of this member's own gateway as may. */
-  pushSubmission(submission: Submission): boolean {
+  pushSubmission(submission: SubmittedEnvelope): boolean {
     return this.lanes.client.push(this.runtime.self, submission, submission.envelope.bytes.length);
   }
 
@@ -114,8 +114,8 @@ export class Inbox<Packet extends Sized> {
   }
 
   /** Drops all messages, and gives back the envelopes whose clients wait for an answer, in their order. */
-  clear(): Submission[] {
-    const submissions: Submission[] = [];
+  clear(): SubmittedEnvelope[] {
+    const submissions: SubmittedEnvelope[] = [];
     for (let arrival = this.take(); arrival !== undefined; arrival = this.take())
       if (arrival.kind === 'submit') submissions.push(arrival);
     return submissions;

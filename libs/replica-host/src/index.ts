@@ -1,5 +1,5 @@
-export { DEFAULT_HOST_CONFIG, type GroupCommitMode, type HostConfig } from './config';
-export { HostStoppedError, type HaltCode, type HaltReason } from './halt';
+export { type HostConfig } from './config';
+export { HostStoppedError, type HaltReason } from './halt';
 export type { Answer } from './inbox';
 export type {
   ClockPort,
@@ -15,8 +15,7 @@ export type {
   Patience,
   Sized,
   SlotVoteKind,
-  StoredDecision,
   VoteLogPort,
 } from './ports';
 export { recoverMember } from './recovery';
-export { ReplicaHost, type HostState } from './replica-host';
+export { ReplicaHost } from './replica-host';

@@ -9,7 +9,7 @@ import {
   type Signed,
   type Verified,
 } from '@concordat/protocol';
-import type { LogEntry } from '@concordat/records';
+import type { VoteLogEntry } from '@concordat/records';
 import type { Arrivals } from './arrivals';
 import type { GroupCommit } from './group-commit';
 import type { HaltReason } from './halt';
@@ -146,9 +146,9 @@ export class Performer {
   }
 
   /** What must open a new log file, so that older ones may go. */
-  base(): LogEntry[] {
+  base(): VoteLogEntry[] {
     const { records, votes } = this.runtime.replica.base();
-    return [...records, ...[...votes, ...this.underWay].map((message): LogEntry => ({ kind: 'vote', message }))];
+    return [...records, ...[...votes, ...this.underWay].map((message): VoteLogEntry => ({ kind: 'vote', message }))];
   }
 
   /** Seals and sends one decided sequence; returns its bytes. */

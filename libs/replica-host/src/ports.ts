@@ -23,7 +23,7 @@ import type {
   Verified,
   View,
 } from '@concordat/protocol';
-import type { LogEntry } from '@concordat/records';
+import type { VoteLogEntry } from '@concordat/records';
 import type { HostConfig } from './config';
 import type { HaltReason } from './halt';
 
@@ -41,7 +41,7 @@ export type Done = (error?: Error) => void;
  */
 export interface VoteLogPort {
   /** Returns the bytes that the entry takes. */
-  append(entry: LogEntry): number;
+  append(entry: VoteLogEntry): number;
   /** Makes everything durable that was appended before the call. Until it is done the host only appends. */
   sync(done: Done): void;
   /** `sync`, blocking. */
@@ -49,7 +49,7 @@ export interface VoteLogPort {
   /** Time to begin a new file. */
   readonly isSegmentFull: boolean;
   /** Makes durable what was appended, then begins a new file with `base`, durable too when it returns. */
-  rotate(base: readonly LogEntry[]): void;
+  rotate(base: readonly VoteLogEntry[]): void;
   /** Gives up old files of which no record belongs to a sequence above `sequence`. */
   dropBelow(sequence: Sequence): void;
 }

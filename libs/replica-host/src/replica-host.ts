@@ -12,12 +12,13 @@ import {
   type Sequence,
   type Verified,
   type View,
+  envelopesIn,
 } from '@concordat/protocol';
 import { Arrivals } from './arrivals';
 import { DEFAULT_HOST_CONFIG, type HostConfig } from './config';
 import { GroupCommit } from './group-commit';
 import { haltReasonOf, HostStoppedError, type HaltReason } from './halt';
-import { Inbox, type Answer, type Arrival, type Submission } from './inbox';
+import { Inbox, type Answer, type Arrival, type SubmittedEnvelope } from './inbox';
 import { Performer, type PerformerOptions } from './performer';
 import type { EpochRuntime, EpochStart, HostObserver, HostOptions, Sized } from './ports';
 import { Supplier } from './supplier';
@@ -166,7 +167,7 @@ export class ReplicaHost<
 
   private startReplica(): void {
     this.phase = 'running';
-    this.tellNotices();
+    this.tellRetained();
     this.step({ kind: 'start', ...this.moment() });
     this.step({ kind: 'drained', ...this.moment() });
     this.endTurn();
@@ -205,7 +206,7 @@ export class ReplicaHost<
     if (this.phase === 'ended') this.startReplica();
   }
 
-  private enqueue(submission: Submission): void {
+  private enqueue(submission: SubmittedEnvelope): void {
     if (!this.hosted.inbox.pushSubmission(submission))
       submission.answer(reject('pool_full', 'too many requests wait at this member'));
   }
@@ -256,20 +257,22 @@ export class ReplicaHost<
   private turn(): void {
     const { clock } = this.options;
     const { timers } = this.shared;
-    const { inbox, next } = this.hosted;
+    const { inbox, notices, next } = this.hosted;
     if (next !== undefined) {
       if (this.hasWork) this.beginEpoch(next);
       return;
     }
     const deadlineMs = clock.monotonicMs() + this.config.turnMs;
     let stepped = false;
-    if (this.mayStep) this.tellNotices();
+    for (const notice of notices.values())
+      if (this.mayStep && notices.delete(notice.kind)) this.step({ ...notice, ...this.moment() });
     for (let events = 0; inbox.size > 0 && this.mayStep && events < this.config.eventsPerTurnMax; events++) {
       if (events > 0 && clock.monotonicMs() >= deadlineMs) break;
       const arrival = inbox.take();
       if (arrival !== undefined) stepped = this.stepArrival(arrival) || stepped;
     }
     while (timers.hasDue && this.mayStep) {
+      this.tellRetained();
       const timer = timers.takeDue();
       if (timer !== undefined) this.step({ kind: 'timer', timer, ...this.moment() });
       stepped = true;
@@ -278,15 +281,11 @@ export class ReplicaHost<
     this.endTurn();
   }
 
-  private tellNotices(): void {
-    const { hosted } = this;
+  /** At the start, and before timers: often enough for STATUS to say what can be supplied here. */
+  private tellRetained(): void {
     const oldest = this.options.decisions.oldestSequence as Sequence;
-    if (oldest > hosted.oldest) this.step({ kind: 'retained', oldest, ...this.moment() });
-    hosted.oldest = oldest;
-    if (hosted.notices.size === 0) return;
-    const notices = [...hosted.notices.values()];
-    hosted.notices.clear();
-    for (const notice of notices) this.step({ ...notice, ...this.moment() });
+    if (oldest > this.hosted.oldest) this.step({ kind: 'retained', oldest, ...this.moment() });
+    this.hosted.oldest = oldest;
   }
 
   private endTurn(): void {
@@ -316,7 +315,7 @@ export class ReplicaHost<
           this.halt({ code: 'unknown-vote', message: unknown });
           return false;
         }
-        arrivals.noteMessage(message, arrival.at);
+        for (const { id } of envelopesIn(message)) arrivals.note(id, arrival.at);
         this.step({ kind: 'message', message, ...this.moment(arrival.at) });
         return true;
       }

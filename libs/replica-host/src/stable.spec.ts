@@ -121,14 +121,15 @@ describe('decisions that were dropped', () => {
   it('are told to the replica before it says where it stands, and again when more go', async () => {
     const bench = new Bench();
     bench.decisions.oldestSequence = 5;
+    bench.replica.on('start', { kind: 'startTimer', timer: 'status', delayMs: 10 });
     bench.host.start();
     expect(bench.take().slice(0, 2)).toEqual(['step retained 5', 'step start']);
     await bench.settle();
     bench.take();
     bench.decisions.oldestSequence = 9;
-    bench.host.receive(prepareFrom(0, 1));
+    bench.clock.advance(10);
     await bench.settle();
-    expect(bench.take()).toEqual(['step retained 9', 'step prepare 1 of 0', 'step drained']);
+    expect(bench.take()).toEqual(['step retained 9', 'step timer status', 'step drained']);
   });
 });
 

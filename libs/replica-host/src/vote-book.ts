@@ -5,8 +5,8 @@ type SlotKind = 'prePrepare' | 'prepare' | 'commit' | 'checkpoint';
 type ViewKind = 'viewChange' | 'newView' | LinearKind;
 type LinearKind = 'proposal' | 'vote' | 'timeout';
 
-const isLinearDraft = (draft: DraftOf<BindingKind>): draft is DraftOf<LinearKind> =>
-  draft.kind === 'proposal' || draft.kind === 'vote' || draft.kind === 'timeout';
+const isLinear = <Said extends { readonly kind: string }>(said: Said): said is Extract<Said, { kind: LinearKind }> =>
+  said.kind === 'proposal' || said.kind === 'vote' || said.kind === 'timeout';
 
 interface Entry {
   readonly view: View;
@@ -46,12 +46,8 @@ class Shelf {
     if (oldest !== undefined) this.forget(oldest, (known) => known === oldest);
   }
 
-  /** As `set`, for votes of which older ones may follow newer ones: a log's base repeats some. */
-  recall(view: View, sequence: Sequence, digest: Digest): void {
-    const earlier = this.entries.get(sequence);
-    if (earlier !== undefined && earlier.view > view) return;
-    this.check(view, sequence, digest);
-    this.set(view, sequence, digest);
+  viewAt(sequence: Sequence): number {
+    return this.entries.get(sequence)?.view ?? -1;
   }
 
   forget(through: number, covers = (sequence: Sequence): boolean => sequence <= through): void {
@@ -87,7 +83,7 @@ export class VoteBook {
   /** Before sealing: throws an InvariantError for a draft that must not be signed. */
   check(draft: DraftOf<BindingKind>): void {
     if (draft.kind === 'checkpoint') return;
-    if (isLinearDraft(draft)) {
+    if (isLinear(draft)) {
       this.checkLinear(draft.kind, draft.view, draft.digest);
       return;
     }
@@ -104,33 +100,34 @@ export class VoteBook {
 
   /** After sealing, and before the message goes anywhere: some digests are known only now. Throws an InvariantError. */
   record(message: Signed): void {
-    const { kind, view, sequence, digest } = message;
-    switch (kind) {
-      case 'prePrepare':
-      case 'prepare':
-      case 'commit':
-      case 'checkpoint':
-        this.shelves[kind].check(view, sequence, digest);
-        this.shelves[kind].set(view, sequence, digest);
-        return;
-      case 'proposal':
-      case 'vote':
-      case 'timeout':
-        this.checkLinear(kind, view, digest);
-        this.newest[kind] = { view, digest };
-        return;
-      case 'viewChange':
-      case 'newView': {
-        this.checkOnce(kind, view, digest);
-        this.newest[kind] = { view, digest };
-        this.promise(view);
-        if (kind === 'newView')
-          for (const entry of message.entries) this.shelves.prePrepare.set(view, entry.sequence, entry.digest);
-        return;
-      }
-      default:
-        throw new TypeError(`a ${kind} binds nobody`);
+    if (isLinear(message)) this.checkLinear(message.kind, message.view, message.digest);
+    this.note(message, false);
+  }
+
+  /** Takes up what was sealed before a restart, in log order. Throws an InvariantError when it contradicts itself. */
+  recall(message: Signed): void {
+    this.note(message, true);
+  }
+
+  /** `skipsOlder`: a log's base repeats some votes, so that older ones may follow newer ones. */
+  private note(message: Signed, skipsOlder: boolean): void {
+    const { kind, view, digest } = message;
+    const shelve = (shelf: Shelf, slot: { readonly sequence: Sequence; readonly digest: Digest }): void => {
+      if (skipsOlder && shelf.viewAt(slot.sequence) > view) return;
+      shelf.check(view, slot.sequence, slot.digest);
+      shelf.set(view, slot.sequence, slot.digest);
+    };
+    if (kind === 'prePrepare' || kind === 'prepare' || kind === 'commit' || kind === 'checkpoint') {
+      shelve(this.shelves[kind], message);
+      return;
     }
+    if (!isLinear(message) && message.kind !== 'viewChange' && message.kind !== 'newView')
+      throw new TypeError(`a ${kind} binds nobody`);
+    if (skipsOlder && (this.newest[message.kind]?.view ?? -1) > view) return;
+    this.checkOnce(message.kind, view, digest);
+    this.newest[message.kind] = { view, digest };
+    if (!isLinear(message)) this.promise(view);
+    if (message.kind === 'newView') for (const entry of message.entries) shelve(this.shelves.prePrepare, entry);
   }
 
   /** Of a kind that binds for a whole view: none below the last, and no second one with it. */
@@ -161,38 +158,5 @@ export class VoteBook {
   forgetThrough(stable: Sequence): void {
     for (const kind of ['prePrepare', 'prepare', 'commit'] as const) this.shelves[kind].forget(stable);
     this.shelves.checkpoint.forget(stable - 1);
-  }
-
-  /** Takes up what was sealed before a restart, in log order. Throws an InvariantError when it contradicts itself. */
-  recall(message: Signed): void {
-    const { kind, view, sequence, digest } = message;
-    switch (kind) {
-      case 'prePrepare':
-      case 'prepare':
-      case 'commit':
-      case 'checkpoint':
-        this.shelves[kind].recall(view, sequence, digest);
-        return;
-      case 'proposal':
-      case 'vote':
-      case 'timeout': {
-        if ((this.newest[kind]?.view ?? -1) > view) return;
-        this.checkOnce(kind, view, digest);
-        this.newest[kind] = { view, digest };
-        return;
-      }
-      case 'viewChange':
-      case 'newView': {
-        const earlier = this.newest[kind];
-        if (earlier !== undefined && earlier.view > view) return;
-        if (kind === 'newView')
-          for (const entry of message.entries) this.shelves.prePrepare.recall(view, entry.sequence, entry.digest);
-        this.newest[kind] = { view, digest };
-        this.promise(view);
-        return;
-      }
-      default:
-        throw new TypeError(`a ${kind} binds nobody`);
-    }
   }
 }

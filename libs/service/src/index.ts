@@ -1,28 +1,26 @@
-export { type Access, type Caller, EVERYBODY, mayAs } from './access/access';
-export { byMethod, callerOf, type LeastRoleOf } from './access/caller-check';
+export { type Access, type Caller, EVERYBODY, mayAs, callerOf } from './access/caller-check';
 export { type Door, OPEN_DOOR, openDoor } from './access/door';
 export { ApiModule, type HandlersOf, healthHandler, leastRolesOf, type ServiceHealth } from './api/api.module';
 export { evidenceHandlers, type EvidenceSource } from './api/evidence-handlers';
-export { type Call, type Handlers } from './api/handlers';
+export { type Call } from './api/handlers';
 export { withTexts } from './api/read-request';
 export { busLog } from './bus-log';
 export { openBroker } from './broker-settings';
-export { type StateHeaders } from './answer-headers';
+export { createHttpApp } from './http-app';
 export { isLocalHost, Pages } from './access/pages';
 export { configureGuard, GUARD_SETTINGS, type GuardIdentity } from './guard-settings';
 export { meantSetting } from './given';
 export { readGenesis } from './genesis-setting';
-export { createHttpApp, type BodyReading, type HttpAppOptions } from './http-app';
 export { type ErrorLogger } from './http-errors';
-export { LongWork, WAITING_MAX } from './long-work';
+export { LongWork } from './long-work';
 export { OpenRequests, settledWithin } from './open-requests';
 export { leadToMembers } from './page/lead-to-members';
 export { PAGE_DEFAULTS, PAGE_SETTINGS, pageSource } from './page/page-settings';
 export { type PageAsk, type PageSource } from './page/page-source';
 export { type FieldProblem, invalidFields, parsed } from './parsed';
-export { runAll, runProcess, type Running, type StopNotice } from './run-process';
-export { type HeardMessage, MemberTraffic, type MemberTrafficOptions } from './traffic/member-traffic';
-export { type ServiceLogger, type ServiceOptions, type ServiceWork, startService } from './start-service';
+export { runAll, runProcess, type Running } from './run-process';
+export { type HeardMessage, MemberTraffic } from './traffic/member-traffic';
+export { type ServiceLogger, startService } from './start-service';
 export {
   ADDRESS_SETTINGS,
   choiceSetting,
@@ -32,10 +30,9 @@ export {
   integerSetting,
   readSetting,
   readSettings,
-  type ReadSettings,
   type SettingProblem,
   SettingsError,
   shownSetting,
 } from './settings';
-export { onWebSockets, refuseWebSocket, type TakeWebSocket } from './web-sockets';
+export { onWebSockets } from './web-sockets';
 export { webSocketCaller } from './access/web-socket-caller';

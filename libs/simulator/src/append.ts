@@ -1,5 +1,5 @@
 import type { CommittedBlock } from '@concordat/consensus';
-import type { LogEntry } from '@concordat/records';
+import type { VoteLogEntry } from '@concordat/records';
 
 /** What a host hands to its decision store. A gap: decisions from..through never come, for a state has taken their place. */
 export type StoreEntry =
@@ -7,7 +7,7 @@ export type StoreEntry =
   | { readonly kind: 'gap'; readonly from: number; readonly through: number };
 
 /** What a host asked its disk to keep. */
-export type Append = LogEntry | StoreEntry;
+export type Append = VoteLogEntry | StoreEntry;
 
 /** What a power loss left of what was not durable yet. */
 export interface CrashOutcome {

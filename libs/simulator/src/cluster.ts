@@ -40,7 +40,6 @@ import { Random } from './random';
 import type { Change, Fault, ScheduleOptions } from './schedule';
 import { StubSignatures, stubKey } from './stub-keys';
 import { Trace } from './trace';
-import { noteEvent } from './trace-words';
 import { Verdict, type Violation } from './verdict';
 import { NOBODY, watchOf, type Blame, type Checker, type Watch } from './watch';
 
@@ -191,7 +190,7 @@ export class Cluster {
   crash(index: number, downMs: number | 'for-good'): void {
     const member = this.member(index);
     if (!member.isUp) return;
-    this.trace.note(this.queue.now, index, `  ${String(index)} crashes`, 0, 0, 0);
+    this.trace.note(this.queue.now, index, 'crashes', 0, 0, 0);
     this.paused.delete(member.index);
     member.crash();
     if (downMs !== 'for-good') this.queue.schedule(downMs, { kind: 'restart', member: member.index });
@@ -257,7 +256,7 @@ export class Cluster {
   private handle(event: SimulatorEvent): void {
     if (event.kind === 'timer' && event.run === undefined) return;
     if (this.paused.size > 0 && this.defer(event)) return;
-    noteEvent(this.trace, this.queue.now, event);
+    this.trace.noteEvent(this.queue.now, event);
     switch (event.kind) {
       case 'deliver':
         this.network.arrived(event);

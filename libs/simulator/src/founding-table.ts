@@ -9,7 +9,7 @@ export function foundingTable(
   hash: Hash,
   options: ScheduleOptions,
   keys: readonly SimulatedKey[],
-  operator: SimulatedKey,
+  operator?: SimulatedKey,
 ): EpochTable {
   const { engine, certificateForm, f, checkpointInterval, windowSize, logTimeBoundMs, membership } = options;
   const { observers, weights, leaderElection, changes } = membership;
@@ -22,7 +22,7 @@ export function foundingTable(
   return createEpochTable({
     members: nodes,
     weightedVoting: weights.length > 0,
-    operators: observers > 0 || changes.length > 0 ? [operator.publicKey] : [],
+    operators: operator !== undefined && (observers > 0 || changes.length > 0) ? [operator.publicKey] : [],
     ...{ engine, certificateForm, leaderElection, f, checkpointInterval, windowSize, logTimeBoundMs },
   });
 }

@@ -13,7 +13,7 @@ import {
   type Signed,
   type Verified,
 } from '@concordat/protocol';
-import { encodeLogEntry, type LogEntry } from '@concordat/records';
+import { encodeVoteLogEntry, type VoteLogEntry } from '@concordat/records';
 import {
   recoverMember,
   type ClockPort,
@@ -49,7 +49,7 @@ const NOTHING = (): void => undefined;
  */
 export abstract class LockstepMember {
   /** The vote log. */
-  readonly entries: LogEntry[] = [];
+  readonly entries: VoteLogEntry[] = [];
   readonly decisions: SimulatedDecisions;
   readonly replayGuard = new ReplayGuard(1n);
   /** Of the last process, also when that has ended. */
@@ -86,7 +86,7 @@ export abstract class LockstepMember {
   /** Starts a process from what the disk holds. */
   start(tornTail = false): void {
     const { hash, genesis } = this.parts;
-    const found = { records: this.entries.map(encodeLogEntry), tornTail, decisions: this.decisions };
+    const found = { records: this.entries.map(encodeVoteLogEntry), tornTail, decisions: this.decisions };
     this.crash();
     recoverMember({ ...found, hash, genesis, placeOf: (committee) => this.placeIn(committee) }, (start) => {
       if (start instanceof Error) throw start;
@@ -180,7 +180,7 @@ export abstract class LockstepMember {
       },
       nextTurn: (callback) => (this.turn = callback),
     };
-    const append = (entry: LogEntry): number => {
+    const append = (entry: VoteLogEntry): number => {
       watch.durable(index, [entry]);
       this.entries.push(entry);
       return 1;

@@ -1,11 +1,11 @@
 import { createBatch, millis, portableHash, sequence as toSequence } from '@concordat/protocol';
-import type { LogEntry, LogRecord } from '@concordat/records';
+import type { VoteLogEntry, LogRecord } from '@concordat/records';
 import { Random } from './index';
 import { SimulatedLog } from './log';
 import { SimulatedSegment } from './segment';
 
 const batch = createBatch(portableHash, millis(1), []);
-const append = (sequence: number): LogEntry => ({ kind: 'batch', sequence: toSequence(sequence), batch });
+const append = (sequence: number): VoteLogEntry => ({ kind: 'batch', sequence: toSequence(sequence), batch });
 
 const sequences = (records: readonly LogRecord[]): number[] => records.map(({ sequence }) => sequence);
 

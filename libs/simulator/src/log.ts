@@ -1,4 +1,4 @@
-import type { LogEntry, LogRecord } from '@concordat/records';
+import type { VoteLogEntry, LogRecord } from '@concordat/records';
 import { Unsynced, type CrashOutcome } from './append';
 import { stepOfAppend, type ProtocolStep } from './protocol-steps';
 import type { Random } from './random';
@@ -13,7 +13,7 @@ export class DamageError extends Error {
  * One member's vote log: groups in the files' real layout. What was appended since the last sync began is lost in a crash; what a
  * sync was about to write may be lost, whole, or torn.
  */
-export class SimulatedLog extends Unsynced<LogEntry> {
+export class SimulatedLog extends Unsynced<VoteLogEntry> {
   private readonly older: SimulatedSegment[] = [];
   private newest: SimulatedSegment;
 
@@ -27,14 +27,14 @@ export class SimulatedLog extends Unsynced<LogEntry> {
     return this.newest.records;
   }
 
-  override complete(): readonly LogEntry[] {
+  override complete(): readonly VoteLogEntry[] {
     const written = super.complete();
     this.newest.write('records', this.oldest, written);
     return written;
   }
 
   /** Begins a new file with `base`, durable at once. */
-  rotate(base: readonly LogEntry[]): void {
+  rotate(base: readonly VoteLogEntry[]): void {
     this.older.push(this.newest);
     this.newest = this.segmentOf(this.newest.number + 1, this.newest.bytes, base);
   }
@@ -87,7 +87,7 @@ export class SimulatedLog extends Unsynced<LogEntry> {
     return (this.older[0] ?? this.newest).number;
   }
 
-  private segmentOf(number: number, previousBytes: number, base: readonly LogEntry[]): SimulatedSegment {
+  private segmentOf(number: number, previousBytes: number, base: readonly VoteLogEntry[]): SimulatedSegment {
     const segment = new SimulatedSegment({ segment: number, salt: this.salt + number, previousBytes });
     segment.write('base', this.older[0]?.number ?? number, base);
     return segment;

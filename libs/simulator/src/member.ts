@@ -30,7 +30,6 @@ import type { Packet } from './packet';
 import { stepOfKind } from './protocol-steps';
 import type { Strategy } from './schedule';
 import type { Trace } from './trace';
-import { noteStep } from './trace-words';
 import { ProcessEnded, Traps, WriteError, type Trap } from './trap';
 import type { Blame } from './watch';
 import { answerOf, blameHalt, watchedHost } from './watched-host';
@@ -271,7 +270,7 @@ export class SimulatedMember {
     const { life } = this;
     return {
       stepped: (event, effects) => {
-        noteStep(trace, queue.now, index, event, effects);
+        trace.noteStep(queue.now, index, event, effects);
         if (this.clockOffsetMs === 0) return;
         if (event.kind === 'message') witness.hit('clock-skew', stepOfKind(event.message.kind), index);
         if (effects.some(({ kind }) => kind === 'commit')) witness.hit('clock-skew', 'decision');

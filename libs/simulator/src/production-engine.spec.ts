@@ -83,12 +83,10 @@ describe('the simulator runs the production engine on the production host', () =
     const all = [LIBS, resolve(LIBS, '../apps')].flatMap((root) =>
       readdirSync(root).flatMap((project) => sourcesIn(join(root, project, 'src'))),
     );
-    // The three others put effects into words.
+    // The first puts effects into words for tables.
     expect(pathsWith(/(case|===) '(cancelTimer|forward|supply)'/, all)).toEqual([
       'consensus/src/testing/effect-words.ts',
       'replica-host/src/performer.ts',
-      'simulator/src/trace-text.ts',
-      'simulator/src/trace-words.ts',
     ]);
   });
 });

@@ -1,11 +1,11 @@
 import { concatBytes } from '@concordat/protocol';
 import {
   encodeGroup,
-  encodeLogEntry,
+  encodeVoteLogEntry,
   GROUP_HEADER_BYTES,
   RECORD_OVERHEAD_BYTES,
   scanSegment,
-  type LogEntry,
+  type VoteLogEntry,
   type LogRecord,
   type SegmentScan,
 } from '@concordat/records';
@@ -20,13 +20,13 @@ export interface SegmentPlace {
 interface Unwritten {
   readonly role: 'base' | 'records';
   readonly oldestSegment: number;
-  readonly entries: readonly LogEntry[];
+  readonly entries: readonly VoteLogEntry[];
 }
 
 interface Extent {
   readonly from: number;
   readonly to: number;
-  readonly entry: LogEntry;
+  readonly entry: VoteLogEntry;
 }
 
 /**
@@ -69,21 +69,21 @@ export class SimulatedSegment {
   }
 
   /** Writes one group, whole. */
-  write(role: Unwritten['role'], oldestSegment: number, entries: readonly LogEntry[]): void {
+  write(role: Unwritten['role'], oldestSegment: number, entries: readonly VoteLogEntry[]): void {
     if (entries.length === 0 && role === 'records') return;
     this.count += entries.length;
     this.unwritten.push({ role, oldestSegment, entries });
   }
 
   /** Writes the first part of a group: `keep` says how many of its bytes arrive. */
-  tear(oldestSegment: number, entries: readonly LogEntry[], keep: (length: number) => number): void {
+  tear(oldestSegment: number, entries: readonly VoteLogEntry[], keep: (length: number) => number): void {
     this.layOut();
-    const group = this.encode('records', oldestSegment, entries.map(encodeLogEntry));
+    const group = this.encode('records', oldestSegment, entries.map(encodeVoteLogEntry));
     this.groups.push(group.slice(0, keep(group.length)));
   }
 
   /** Flips one bit of the file; `choose` picks its place. Returns what lay there; undefined for a header. */
-  flip(choose: (bits: number) => number): LogEntry | undefined {
+  flip(choose: (bits: number) => number): VoteLogEntry | undefined {
     const bytes = this.contents();
     this.sound ??= this.scanned(bytes).records;
     const bit = choose(bytes.length * 8);
@@ -135,7 +135,7 @@ export class SimulatedSegment {
     for (const { role, oldestSegment, entries } of this.unwritten.splice(0)) {
       let from = this.length + GROUP_HEADER_BYTES;
       const records = entries.map((entry) => {
-        const record = encodeLogEntry(entry);
+        const record = encodeVoteLogEntry(entry);
         const to = from + RECORD_OVERHEAD_BYTES + record.payload.length;
         this.extents.push({ from, to, entry });
         this.greatest = Math.max(this.greatest, record.sequence);

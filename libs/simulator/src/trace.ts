@@ -1,4 +1,4 @@
-import type { Effect } from '@concordat/consensus';
+import type { Effect, ReplicaEvent } from '@concordat/consensus';
 import type { Rejection } from '@concordat/protocol';
 import type { SimulatorEvent } from './events';
 
@@ -11,6 +11,9 @@ export interface TraceEntry {
   readonly member: number;
   readonly subject: TraceSubject;
 }
+
+/** Where a packet's signature begins: behind the header and a length. */
+const SIGNATURE_OFFSET = 62;
 
 /** Entries that a report shows. */
 const KEPT = 256;
@@ -45,6 +48,24 @@ export class Trace {
     this.fold(c);
   }
 
+  noteEvent(at: number, event: SimulatorEvent): void {
+    const kind = wordOfText(event.kind);
+    if (event.kind === 'deliver') {
+      const { bytes } = event.packet;
+      this.note(at, event.to, event, kind ^ event.from, bytes.length, wordOf(bytes, SIGNATURE_OFFSET));
+    } else this.note(at, 'member' in event ? event.member : 'to' in event ? event.to : -1, event, kind, 0, 0);
+  }
+
+  /** Notes what an engine wants after an event. What it sends enters the hash by its signature, where it arrives. */
+  noteStep(at: number, member: number, event: ReplicaEvent, effects: readonly Effect[]): void {
+    if (event.kind === 'timer') this.note(at, member, `timer ${event.timer}`, wordOfText(event.timer), 0, 0);
+    for (const effect of effects) {
+      const number = 'draft' in effect ? effect.draft.sequence : 'delayMs' in effect ? effect.delayMs : 0;
+      const head = 'block' in effect ? wordOfText(effect.block.headDigest) : 0;
+      this.note(at, member, effect, wordOfText(effect.kind), number, head);
+    }
+  }
+
   /** 16 hexadecimal characters. */
   get hash(): string {
     const text = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
@@ -70,7 +91,7 @@ export class Trace {
 }
 
 /** First four bytes from `offset` as an integer: enough of a signature to tell two runs apart. */
-export const wordOf = (bytes: Uint8Array, offset: number): number =>
+const wordOf = (bytes: Uint8Array, offset: number): number =>
   ((bytes[offset] ?? 0) << 24) |
   ((bytes[offset + 1] ?? 0) << 16) |
   ((bytes[offset + 2] ?? 0) << 8) |

@@ -83,6 +83,6 @@ export const answerOf =
 
 /** A correct member's host never halts: whatever its engine throws is our own bug. */
 export function blameHalt(blame: Blame, index: MemberIndex, { code, message, cause }: HaltReason): void {
-  if (code === 'replica' || code === 'unknown-vote') blame('halted', index, message);
+  if (code !== 'invariant' && code !== 'defect') blame('halted', index, message);
   else blame('engine-throws', index, cause instanceof Error ? String(cause.stack) : message);
 }

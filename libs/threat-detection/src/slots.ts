@@ -1,5 +1,5 @@
-import type { MessageKind, Sequence, View } from '@concordat/protocol';
-import { dropOldest, keep } from './bounded';
+import { type MessageKind, type Sequence, type View, dropOldest } from '@concordat/protocol';
+import { REMEMBERED_MAX, keep } from './bounded';
 import type { Picture } from './picture';
 import type { Said } from './said';
 
@@ -57,7 +57,7 @@ export class Slots {
     if (slot === undefined) {
       slot = { phase, view, sequence, votes: new Map(), beganMs: atMs };
       this.open.set(key, slot);
-      dropOldest(this.open);
+      dropOldest(this.open, REMEMBERED_MAX);
     }
     if (!slot.votes.has(by)) slot.votes.set(by, atMs);
   }
@@ -82,7 +82,7 @@ export class Slots {
     const first = this.firstViews.get(sequence);
     if (first !== undefined) return view !== first;
     this.firstViews.set(sequence, view);
-    dropOldest(this.firstViews);
+    dropOldest(this.firstViews, REMEMBERED_MAX);
     return false;
   }
 }

@@ -1,5 +1,5 @@
-import { envelopePriority, type Batch, type Digest, type Envelope, type Status } from '@concordat/protocol';
-import { dropOldest, keep } from './bounded';
+import { envelopePriority, type Batch, type Digest, type Envelope, type Status, dropOldest } from '@concordat/protocol';
+import { REMEMBERED_MAX, keep } from './bounded';
 import type { Picture } from './picture';
 import type { Said } from './said';
 
@@ -39,7 +39,7 @@ export class WaitingRequests {
         toldMs: undefined,
         passedOver: 0,
       });
-      dropOldest(this.waiting);
+      dropOldest(this.waiting, REMEMBERED_MAX);
     }
   }
 
@@ -47,7 +47,7 @@ export class WaitingRequests {
   hearStatus({ waiting }: Pick<Status, 'waiting'>, atMs: number): void {
     for (const id of waiting) {
       if (!this.mentioned.has(id)) this.mentioned.set(id, atMs);
-      dropOldest(this.mentioned);
+      dropOldest(this.mentioned, REMEMBERED_MAX);
       const request = this.waiting.get(id);
       if (request !== undefined && request.toldMs === undefined && this.toldUntilMs(id) !== undefined)
         request.toldMs = atMs;

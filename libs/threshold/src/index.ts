@@ -1,9 +1,4 @@
-export {
-  isThresholdRefusal,
-  THRESHOLD_REFUSAL_CODES,
-  type ThresholdRefusal,
-  type ThresholdRefusalCode,
-} from './refusal';
+export { isThresholdRefusal, type ThresholdRefusal, type ThresholdRefusalCode } from './refusal';
 export {
   blsGroup,
   decodeScalar,
@@ -18,45 +13,15 @@ export {
   type Term,
 } from './group';
 export { GROUP_IDS } from './group-ids';
-export {
-  createKeyInstance,
-  DEALING_ROUNDS,
-  keyContext,
-  KEY_MEMBERS_MAX,
-  PURPOSE_LENGTH_MAX,
-  type KeyInstance,
-  type KeyInstanceOptions,
-} from './instance';
-export { dealingBytesMax, THRESHOLD_KINDS, THRESHOLD_VERSION } from './dealing-codec';
-export { DEALER_SEED_BYTES, makeDealing } from './dealing';
-export {
-  KeyGeneration,
-  keyTranscript,
-  transcriptText,
-  type DealingVerdict,
-  type GeneratedKey,
-  type KeyDealing,
-  type SharedKey,
-} from './key-generation';
-export { hashToScalar, thresholdHash, u16, type ThresholdPurpose } from './hashing';
+export { createKeyInstance, keyContext, type KeyInstance, type KeyInstanceOptions } from './instance';
+export { dealingBytesMax } from './dealing-codec';
+export { makeDealing } from './dealing';
+export { KeyGeneration, keyTranscript, type KeyDealing, type SharedKey } from './key-generation';
+export { hashToScalar, thresholdHash, u16 } from './hashing';
 export { KeyShare } from './key-share';
+export { decodeSignature, joinParts, SIGNATURE_TAG, signPartially, verifySignature, type PlainPart } from './signature';
 export {
-  combineSignature,
-  decodeSignature,
-  joinParts,
-  SIGNATURE_BYTES,
-  SIGNATURE_TAG,
-  signPartially,
-  verifyPartialSignature,
-  verifySignature,
-  type PartialSignature,
-  type PlainPart,
-  type SignaturePoint,
-} from './signature';
-export {
-  combineDecryption,
   decryptPartially,
-  encryptPoint,
   joinDecryptions,
   verifyPartialDecryption,
   type Ciphertext,

@@ -1,4 +1,4 @@
-import { invariant, toHex } from '@concordat/protocol';
+import { invariant } from '@concordat/protocol';
 import { checkDealing, openShare, type CheckedDealing } from './dealing';
 import type { Group } from './group';
 import { thresholdHash, u16 } from './hashing';
@@ -120,6 +120,3 @@ export class KeyGeneration<P> {
     return { group, threshold, publicKey, publicShares, dealings: parts, transcript };
   }
 }
-
-/** Hexadecimal transcript of a key: what members compare. */
-export const transcriptText = ({ transcript }: SharedKey<unknown>): string => toHex(transcript);

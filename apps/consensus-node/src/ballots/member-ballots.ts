@@ -1,12 +1,12 @@
-import { type BallotRefusal } from '@concordat/ballots';
+import { type BallotRefusal, APPROVAL_CHOICES, decodeOpenVote, isBallotRefusal } from '@concordat/ballots';
 import { type BallotsView, type BallotView, encodeBallotRequest } from '@concordat/consensus';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type BallotCast, ballotRecordBytes, type BallotStage, type Millis } from '@concordat/protocol';
 import { type EpochRuntimeView } from '@concordat/replica-host';
+import { Waiters } from '../clocks/waiters';
 import { type Count } from '../worker/ballot-clerk';
 import { type TaskRunner } from '../worker/lazy-worker';
 import { BallotShares, type BallotSharesOptions } from './ballot-shares';
-import { BallotWaiters } from './ballot-waiters';
 import { CountingRoom } from './counting-room';
 import { keyedBallot, type KeyedBallot } from './keyed-ballot';
 import { ProposalVoter, type ProposalVoterOptions } from './proposal-voter';
@@ -33,7 +33,8 @@ export class MemberBallots {
   private readonly shares: BallotShares;
   private readonly room: CountingRoom;
   private readonly voter: ProposalVoter;
-  private readonly waiters = new BallotWaiters();
+  /** Each has opened its ballot, which bounds their number. */
+  private readonly waiters = new Waiters<string>();
   /** By ballot: the stage of the step that was tried last, and when it may be tried again. */
   private readonly tried = new Map<string, { readonly stage: BallotStage; readonly againMs: number }>();
   /** Ballots that this process gave its parts for: their votes are judged, and counting them costs little. */
@@ -80,7 +81,7 @@ export class MemberBallots {
   /** Resolves once an open ballot has ended, a value that all must approve was rejected, or soon after `untilMs` by the clock that never goes back. */
   ended(id: string, untilMs: number): Promise<void> {
     if (this.runtime === undefined) return Promise.resolve();
-    const ended = this.waiters.wait(id, untilMs);
+    const ended = this.waiters.wait(id, untilMs).then(() => undefined);
     this.wake();
     return ended;
   }
@@ -108,7 +109,7 @@ export class MemberBallots {
     if (log === undefined || runtime === undefined) return;
     const { logTime } = runtime.replica.state();
     this.voter.look(log, runtime, logTime);
-    this.waiters.look(log, logTime, this.options.monotonicMs());
+    this.waiters.look(this.options.monotonicMs(), (id) => hasEnded(log.find(id), logTime));
     this.shares.look(log);
     this.room.tidy(log);
     for (const known of [this.tried, this.tallied])
@@ -200,3 +201,17 @@ export class MemberBallots {
     logger.info({ ballot, counted, invalid: invalid.length }, 'a ballot was counted');
   }
 }
+
+const REJECT = APPROVAL_CHOICES.indexOf('reject');
+
+/** True for a value that all must approve, once a member has rejected it. */
+const isRejected = ({ question, casts }: BallotView): boolean =>
+  question.proposal !== undefined &&
+  casts.some(({ vote }) => {
+    const read = decodeOpenVote(vote, question.choices.length);
+    return !isBallotRefusal(read) && read.choice === REJECT;
+  });
+
+/** True once nothing more can come of a ballot's votes, or it is gone. */
+const hasEnded = (ballot: BallotView | undefined, logTime: Millis): boolean =>
+  ballot === undefined || ballot.stageAt(logTime) !== 'open' || isRejected(ballot);

@@ -3,8 +3,7 @@ import { type HeardNote, isNoteRefusal, type MemberCommand, type NoteReader } fr
 import { ApiError } from '@concordat/nats';
 import { type Committee, type NodeId, type View, view } from '@concordat/protocol';
 import { type Approvals } from './approvals';
-import { type ClientLimit } from './client-limit';
-import { type LeaderPatience } from './leader-patience';
+import { type ClientLimit, type LeaderPatience } from './measures';
 
 /** What obeying needs of the member. */
 export interface ControlPorts {

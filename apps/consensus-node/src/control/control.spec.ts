@@ -1,9 +1,7 @@
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { Committee, createEpochTable, digest, type EpochTable, Epochs, nodeId } from '@concordat/protocol';
 import { Approvals } from './approvals';
-import { ClientLimit } from './client-limit';
-import { IsolationClock } from './isolation-clock';
-import { LeaderPatience } from './leader-patience';
+import { ClientLimit, LeaderPatience, IsolationClock } from './measures';
 
 const suite = signatureSuite('ed25519');
 const { publicKey, privateKey } = suite.generate();

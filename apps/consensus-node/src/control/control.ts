@@ -10,10 +10,8 @@ import { type LocalSettings } from '../config/settings';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type MemberLogger } from '../telemetry/member-log';
 import { Approvals } from './approvals';
-import { ClientLimit } from './client-limit';
+import { ClientLimit, LeaderPatience, IsolationClock } from './measures';
 import { ControlDesk } from './control-desk';
-import { IsolationClock } from './isolation-clock';
-import { LeaderPatience } from './leader-patience';
 
 /** What stands around it in the member. */
 export interface ControlParts {

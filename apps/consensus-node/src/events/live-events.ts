@@ -45,7 +45,7 @@ export class LiveEvents {
     });
   }
 
-  /** Sends home who waits for the next batch. */
+  /** Resolves all that wait for the next batch. */
   wake(): void {
     for (const wake of this.waiters) wake();
   }

@@ -1,13 +1,20 @@
 import { type Evidence } from '@concordat/evidence';
 import { NoteReader } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
-import { type Committee, type Signed, subjectsOf, type View } from '@concordat/protocol';
+import {
+  type Committee,
+  type Signed,
+  subjectsOf,
+  type View,
+  type MessageKind,
+  dropOldest,
+  proposalId,
+} from '@concordat/protocol';
 import { type ClockPort } from '@concordat/replica-host';
 import { signatureSuite } from '@concordat/crypto';
 import { type SwarmIdentity } from '../identity/read-swarm';
-import { frameBytes } from './frames';
+import { frameBytes, type LiveEvent } from './frames';
 import { LiveEvents } from './live-events';
-import { MessageEvents } from './message-events';
 import { ThreatEvents } from './threat-events';
 
 /** What a member's events are made of. */
@@ -73,5 +80,65 @@ export class MemberEvents {
     const { bus, identity } = this.options;
     const subject = subjectsOf(identity.genesis.swarm).event('member');
     announce(bus, subject, frameBytes({ node_id: identity.nodeId, ...event }));
+  }
+}
+
+/** Votes by the names of their phases, as people read them. */
+const PHASES: Partial<Record<MessageKind, string>> = { prepare: 'prepare', commit: 'commit', vote: 'prepare' };
+/** Events that are remembered as told: more than a window has slots, phases and voters that matter at a time. */
+const TOLD_MAX = 4_096;
+
+/** Makes events of what members say to each other. Members repeat themselves where messages get lost: each thing is told once. */
+export class MessageEvents {
+  private readonly told = new Set<string>();
+
+  constructor(
+    private readonly live: LiveEvents,
+    /** Of the epoch that the member is in. */
+    private readonly committee: () => Committee,
+  ) {}
+
+  /** Another member said it, and its signature holds. */
+  onHeard(message: Signed): void {
+    this.onProposal(message);
+    this.onVote(message);
+  }
+
+  /** This member says it. */
+  onSaid(message: Signed): void {
+    this.onHeard(message);
+    const phase = PHASES[message.kind];
+    if (phase === undefined) return;
+    const { view, sequence, digest } = message;
+    this.tellOnce('phase', `${phase} ${view} ${sequence}`, () => ({ view, sequence, digest, phase }));
+  }
+
+  private onProposal(message: Signed): void {
+    if (message.kind !== 'prePrepare' && message.kind !== 'proposal') return;
+    const { view, sequence, digest, sender, batch } = message;
+    if (batch === undefined) return;
+    this.tellOnce('proposal', `${view} ${sequence}`, () => ({
+      ...{ view, sequence, digest, leader_node: this.committee().member(sender)?.nodeId },
+      proposals: batch.envelopes.flatMap((envelope) =>
+        envelope.requests.map((_, index) => proposalId(envelope, index)),
+      ),
+    }));
+  }
+
+  private onVote(message: Signed): void {
+    const phase = PHASES[message.kind];
+    if (phase === undefined) return;
+    const { view, sequence, digest, sender } = message;
+    const voter = this.committee().member(sender)?.nodeId;
+    this.tellOnce('vote', `${phase} ${view} ${sequence} ${sender}`, () => ({ view, sequence, digest, voter, phase }));
+  }
+
+  private tellOnce(event: LiveEvent, key: string, fields: () => Readonly<Record<string, unknown>>): void {
+    if (!this.live.wants(event)) return;
+    const name = `${event} ${key}`;
+    if (this.told.has(name)) return;
+    this.told.add(name);
+    dropOldest(this.told, TOLD_MAX);
+    this.live.tell(event, () => ({ type: event, ...fields() }));
   }
 }

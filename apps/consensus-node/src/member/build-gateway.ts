@@ -1,6 +1,6 @@
 import { readJson } from '@concordat/client';
 import { type ReplicaHost } from '@concordat/replica-host';
-import { type Envelope, type Verified, wireLimits } from '@concordat/protocol';
+import { wireLimits } from '@concordat/protocol';
 import { Gateway, type GatewayPorts, packLimits, type ProposalLookup, type Proposals } from '@concordat/gateway';
 import { systemClock } from '../clocks/system-clock';
 import { type NodeSettings } from '../config/swarm-settings';
@@ -46,22 +46,4 @@ export function buildGateway(options: GatewayParts): Gateway {
     state: () => host.runtime.replica.state(),
     admits,
   });
-}
-
-/** Envelopes that a message brings: of the pool of another member, or of a leader's proposal. */
-function envelopesIn(message: Verified): readonly Envelope[] {
-  switch (message.kind) {
-    case 'requests':
-      return message.envelopes;
-    case 'prePrepare':
-    case 'proposal':
-      return message.batch?.envelopes ?? [];
-    default:
-      return [];
-  }
-}
-
-/** Whatever envelopes a message brings may be asked for from now on. */
-export function noteEnvelopes(proposals: Pick<Proposals, 'note'>, message: Verified): void {
-  for (const envelope of envelopesIn(message)) proposals.note(envelope);
 }

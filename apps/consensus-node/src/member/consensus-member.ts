@@ -11,11 +11,13 @@ import {
   type MemberIndex,
   type Millis,
   OBSERVER,
+  envelopesIn,
 } from '@concordat/protocol';
 import { DecidedTotals, type Gateway, ProposalLookup, Proposals, type SwarmView } from '@concordat/gateway';
 import { type EpochStart, type HostObserver, ReplicaHost } from '@concordat/replica-host';
 import { systemClock } from '../clocks/system-clock';
 import { type DecisionRecord } from '@concordat/records';
+import { Waiters } from '../clocks/waiters';
 import { Control } from '../control/control';
 import { MemberBallots } from '../ballots/member-ballots';
 import { askClock, ClockWatch } from '../clocks/clock-watch';
@@ -26,11 +28,10 @@ import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
 import { askForPart } from '../swarm-key/ask-for-part';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
-import { FailedViews, TrafficCounts } from '../telemetry/counts';
+import { FailedViews, TrafficCounts, EpochStopwatch } from '../telemetry/counts';
 import { observeHost } from '../telemetry/member-observer';
 import { PhaseClock } from '../telemetry/phase-clock';
-import { buildGateway, noteEnvelopes } from './build-gateway';
-import { EpochStopwatch, EpochWaiters } from './epoch-change';
+import { buildGateway } from './build-gateway';
 import { createRuntime, type MemberRuntime, placeOf } from './epoch-runtime';
 import { canHandOn, Regroup } from './hand-on';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
@@ -70,7 +71,8 @@ export class ConsensusMember implements MemberPort {
   private readonly network: BusNetwork;
   private readonly totals: DecidedTotals;
   private readonly replays: KeptReplayGuard;
-  private readonly epochWaiters = new EpochWaiters();
+  /** They have waited for a change's decision first, which bounds their number. */
+  private readonly epochWaiters = new Waiters<Epoch>();
   private readonly traffic = new TrafficCounts();
   private readonly phases: PhaseClock;
   private readonly host: ReplicaHost<Uint8Array, MemberRuntime>;
@@ -273,7 +275,7 @@ export class ConsensusMember implements MemberPort {
     this.ballots.look();
     this.clocks.look();
     this.proposals.sweep(this.monotonicMs(), this.now());
-    this.epochWaiters.sweep(this.monotonicMs());
+    this.epochWaiters.look(this.monotonicMs(), () => false);
   }
 
   decidedUpTo(sequence: number): number | undefined {
@@ -289,7 +291,7 @@ export class ConsensusMember implements MemberPort {
       settings,
       replayGuard: this.replays.guard,
       onHeard: (message) => {
-        noteEnvelopes(this.proposals, message);
+        for (const envelope of envelopesIn(message)) this.proposals.note(envelope);
         this.events.onHeard(message);
       },
       onSaid: (message) => this.events.onSaid(message),
@@ -304,7 +306,7 @@ export class ConsensusMember implements MemberPort {
     this.watch = this.watchSwarm(this.watch.heard);
     this.failedViews = new FailedViews(baseSequence);
     for (const envelope of dropped) this.gateway.onDropped(envelope);
-    this.epochWaiters.begun(epoch);
+    this.epochWaiters.look(this.monotonicMs(), (awaited) => awaited <= epoch);
     this.events.onEpoch(this.committee);
     const fields = { epoch, from: baseSequence + 1, members: members.map(({ nodeId }) => nodeId), f };
     this.options.logger.info({ ...fields, took_ms: this.epochStopwatch.stop() }, 'a new epoch began');

@@ -2,7 +2,7 @@ import { type CommittedBlock } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
 import { ApiError } from '@concordat/nats';
 import { type Sequence } from '@concordat/protocol';
-import { encodeLogEntry, type PastOptions } from '@concordat/records';
+import { encodeVoteLogEntry, type PastOptions } from '@concordat/records';
 import {
   type DecisionsPort,
   type Done,
@@ -18,7 +18,7 @@ import { failStop } from './upkeep';
 /** The vote log as the host wants it. */
 export const storedVotes = (log: VoteLog): VoteLogPort => ({
   append(entry) {
-    const record = encodeLogEntry(entry);
+    const record = encodeVoteLogEntry(entry);
     log.append(record);
     return record.payload.length;
   },
@@ -27,7 +27,7 @@ export const storedVotes = (log: VoteLog): VoteLogPort => ({
   get isSegmentFull() {
     return log.isSegmentFull;
   },
-  rotate: (base) => log.rotate(base.map(encodeLogEntry)),
+  rotate: (base) => log.rotate(base.map(encodeVoteLogEntry)),
   dropBelow: (sequence) => log.dropBelow(sequence),
 });
 

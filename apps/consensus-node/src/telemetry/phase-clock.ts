@@ -1,4 +1,5 @@
 import { type CommittedBlock } from '@concordat/consensus';
+import { dropOldest } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
 import { type SlotVoteKind } from '@concordat/replica-host';
 import { type NodeMetrics, type PhaseName } from '@concordat/telemetry';
@@ -46,13 +47,11 @@ export class PhaseClock {
       return;
     }
     this.votes.set(sequence, { isChained: kind === 'vote', first: at, commit: undefined });
-    if (this.votes.size <= SEQUENCES_MAX) return;
-    const [oldest] = this.votes.keys();
-    if (oldest !== undefined) this.votes.delete(oldest);
+    dropOldest(this.votes, SEQUENCES_MAX);
   }
 
   /**
-   * Was decided; `durationsMs` as in HostObserver.committed. What orders nothing is measured by nobody. The result is what was measured, by the
+   * Was decided; `durationsMs` as in HostObserver.committed. Null batches are not measured. The result is what was measured, by the
    * monotonic clock.
    */
   onDecided(

@@ -14,7 +14,7 @@ import {
   tallyVotes,
 } from '@concordat/ballots';
 import { nativeHash } from '@concordat/crypto';
-import { Committee, type Digest, type EpochTable, type SwarmKey } from '@concordat/protocol';
+import { Committee, type Digest, type EpochTable, type SwarmKey, dropOldest } from '@concordat/protocol';
 import { integerOf, isThresholdRefusal, KeyShare } from '@concordat/threshold';
 
 /** A closed ballot as plain data: it goes to another thread. */
@@ -73,10 +73,7 @@ export class BallotClerk {
     if (known !== undefined) return known;
     const tally = tallyVotes(terms, record, casts);
     this.tallies.set(record, tally);
-    for (const oldest of this.tallies.keys()) {
-      if (this.tallies.size <= TALLIES_MAX) break;
-      this.tallies.delete(oldest);
-    }
+    dropOldest(this.tallies, TALLIES_MAX);
     return tally;
   }
 }

@@ -1,4 +1,5 @@
 import { type SwarmKeyProof } from '@concordat/client';
+import { dropOldest } from '@concordat/protocol';
 
 /** A key of the swarm with the certificate that proves it. */
 export interface KnownSwarmKey {
@@ -34,7 +35,6 @@ export class SwarmKeyBook {
 
   private remember(key: KnownSwarmKey): void {
     this.known.set(key.proof.epoch, key);
-    const [oldest] = this.known.keys();
-    if (this.known.size > KEYS_MAX && oldest !== undefined) this.known.delete(oldest);
+    dropOldest(this.known, KEYS_MAX);
   }
 }

@@ -7,7 +7,7 @@ import {
   verifySwarmShares,
 } from '@concordat/client';
 import { ApiError } from '@concordat/nats';
-import { type Epoch, type Genesis } from '@concordat/protocol';
+import { type Epoch, type Genesis, dropOldest } from '@concordat/protocol';
 import { type SwarmKeyBook } from './swarm-key-book';
 import { invalid, UNKNOWN_EPOCH_CONFIDENCE, valid, type Verdict } from './verdict';
 
@@ -57,8 +57,7 @@ export class ThresholdShareCheck {
       throw new ApiError(503, 'SWARM_KEY_UNKNOWN', message);
     }
     this.proven.set(epoch, verdict);
-    const [oldest] = this.proven.keys();
-    if (this.proven.size > EPOCHS_MAX && oldest !== undefined) this.proven.delete(oldest);
+    dropOldest(this.proven, EPOCHS_MAX);
     return verdict;
   }
 }

@@ -18,6 +18,7 @@ import {
   type Verified,
   type View,
   type Vote,
+  dropOldest,
 } from '@concordat/protocol';
 import type { Context } from '../member/context';
 import type { Decided, Engine, Report, Touch } from '../member/engine';
@@ -147,8 +148,7 @@ export class HotstuffEngine implements Engine {
       return;
     }
     this.seen.set(message.view, signedStatement(message));
-    const [oldest] = this.seen.keys();
-    if (oldest !== undefined && this.seen.size > SEEN_MAX) this.seen.delete(oldest);
+    dropOldest(this.seen, SEEN_MAX);
   }
 
   /** Puts a block into its place; undefined also where it has to wait for the one below. */

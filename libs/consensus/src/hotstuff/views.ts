@@ -12,9 +12,8 @@ import {
   type View,
   type ViewProof,
 } from '@concordat/protocol';
-import type { Context } from '../member/context';
+import { type Context, oldestWaiting } from '../member/context';
 import type { Touch } from '../member/engine';
-import { oldestWaiting } from '../member/waiting';
 import type { LeavingReason, RunningTimer } from '../replica';
 import type { Chain } from './chain';
 import { Pacemaker } from './pacemaker';

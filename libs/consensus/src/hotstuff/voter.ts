@@ -9,7 +9,7 @@ import {
   type View,
 } from '@concordat/protocol';
 import type { Context } from '../member/context';
-import { KnownVotes } from '../member/known-votes';
+import { KnownVotes } from '../member/recollection';
 import type { Safety } from './safety';
 
 /** Votes for blocks: each vote goes to the leader of the next view, behind everything that it rests on (Spec §4, §6). */

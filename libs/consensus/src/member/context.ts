@@ -17,8 +17,9 @@ import {
   type Statement,
   type Verified,
   type View,
+  type Digest,
 } from '@concordat/protocol';
-import type { Ledger } from '../ledger';
+import { type Ledger, isExecuted } from '../ledger';
 import type { Pool } from '../pool';
 import { Certifier, spoiledShare, type CertifiableVote, type ShareAdder } from './certifier';
 import type { Address, BindingKind, Effect } from '../replica';
@@ -220,4 +221,14 @@ export class Context {
   accuseOfEquivocation(first: SignedStatement, second: SignedStatement): void {
     this.accuse({ kind: 'equivocation', accused: first.statement.sender, first, second });
   }
+}
+
+/** The longest waiting envelope. One whose nonces were executed in another envelope waits for nothing, and is dropped. */
+export function oldestWaiting({ pool, ledger }: Context): Digest | undefined {
+  for (let oldest = pool.oldest(); oldest !== undefined; oldest = pool.oldest()) {
+    const envelope = pool.get(oldest);
+    if (envelope === undefined || !isExecuted(ledger, envelope)) return oldest;
+    pool.remove(oldest);
+  }
+  return undefined;
 }

@@ -1,5 +1,4 @@
-import { OUTCOMES } from '@concordat/protocol';
-import type { Digest, Sequence } from '@concordat/protocol';
+import { OUTCOMES, type Digest, type Sequence, dropOldest } from '@concordat/protocol';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Decisions } from './engine';
@@ -36,11 +35,7 @@ export class Executor {
 
   private remember(id: Digest): void {
     this.spent.add(id);
-    if (this.spent.size <= SPENT_MAX) return;
-    for (const oldest of this.spent) {
-      this.spent.delete(oldest);
-      return;
-    }
+    dropOldest(this.spent, SPENT_MAX);
   }
 
   private executeNext(sequence: Sequence): boolean {

@@ -11,14 +11,16 @@ import {
   type Verified,
   type View,
   type ViewChangeHeld,
+  type Digest,
+  type Millis,
+  dropOldest,
 } from '@concordat/protocol';
 import { Resends } from '../member/answer-bounds';
 import type { Context } from '../member/context';
 import type { Help, Lack, TakeBytes } from '../member/engine';
 import type { Agreement } from './agreement';
-import { openSlots } from './open-slots';
 import type { OwnVotes } from './own-votes';
-import { ViewChangeAnswers } from './view-change-answers';
+import { type Slot } from './slot';
 import type { ViewChanges } from './view-changes';
 
 /** What members that run PBFT return to each other, and what they ask for (Spec §10.1). */
@@ -114,5 +116,48 @@ export class PbftHelp implements Help {
 
   private forward(to: MemberIndex, message: Signed): void {
     this.context.emit({ kind: 'forward', to, message });
+  }
+}
+
+/** What this member has of the slots that it has not executed, ascending: what STATUS says of them (Spec §10.1). */
+export function openSlots(context: Context, agreement: Agreement): SlotStatus[] {
+  const { executed } = context.ledger;
+  const open: SlotStatus[] = [];
+  for (const slot of agreement.slotsInOrder()) {
+    if (slot.sequence <= executed || open.length >= SLOTS_IN_STATUS_MAX) continue;
+    open.push({ sequence: slot.sequence, flags: flagsOf(context, slot) });
+  }
+  return open;
+}
+
+function flagsOf({ view }: Context, slot: Slot): number {
+  const { proposal, prepared, decision } = slot;
+  const here = proposal?.view === view && slot.holds(proposal.digest);
+  return (
+    (here ? SLOT_FLAGS.batch : 0) |
+    (prepared?.view === view ? SLOT_FLAGS.prepared : 0) |
+    (decision !== undefined && slot.holds(decision.digest) ? SLOT_FLAGS.decided : 0)
+  );
+}
+
+/** A VIEW-CHANGE is sent to a member that asks for it at most so often: it may be as large as a broker carries. */
+const VIEW_CHANGE_INTERVAL_MS = 250;
+/** Answers with VIEW-CHANGEs that are remembered. */
+const VIEW_CHANGES_REMEMBERED = 4096;
+
+/** When VIEW-CHANGEs were last sent to members that asked for them. */
+export class ViewChangeAnswers {
+  private readonly sentAt = new Map<string, Millis>();
+
+  /** Whether that VIEW-CHANGE may be sent to the member now. */
+  allow(member: MemberIndex, digest: Digest, at: Millis): boolean {
+    const key = `${String(member)} ${digest}`;
+    const last = this.sentAt.get(key);
+    if (last !== undefined && at - last < VIEW_CHANGE_INTERVAL_MS) return false;
+    // Behind all others: the first is the one sent longest ago.
+    this.sentAt.delete(key);
+    this.sentAt.set(key, at);
+    dropOldest(this.sentAt, VIEW_CHANGES_REMEMBERED);
+    return true;
   }
 }

@@ -10,7 +10,7 @@ import {
   type ViewChange,
 } from '@concordat/protocol';
 import type { Context } from '../member/context';
-import { KnownVotes } from '../member/known-votes';
+import { KnownVotes } from '../member/recollection';
 
 type SlotKind = 'prePrepare' | 'prepare' | 'commit';
 

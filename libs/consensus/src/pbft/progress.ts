@@ -1,6 +1,5 @@
 import type { Digest, View } from '@concordat/protocol';
-import type { Context } from '../member/context';
-import { oldestWaiting } from '../member/waiting';
+import { type Context, oldestWaiting } from '../member/context';
 import type { RunningTimer } from '../replica';
 
 /** Stands for a part of the way to the epoch's last sequence. */

@@ -1,6 +1,6 @@
 import type { CommittedBlock, Effect, Replica, ReplicaEvent } from '@concordat/consensus';
 import { encodeMessage, type Millis, type NodeId, type Sequence, type Signed } from '@concordat/protocol';
-import { encodeLogEntry, type LogEntry } from '@concordat/records';
+import { encodeVoteLogEntry, type VoteLogEntry } from '@concordat/records';
 import type { ClockPort, DecisionsPort, Done, NetworkPort, StoredDecision, VoteLogPort } from '../ports';
 
 /** What happened, in order, as short lines. */
@@ -99,10 +99,10 @@ export class FakeLog implements VoteLogPort {
     this.syncs = new Steps(journal, 'sync');
   }
 
-  append(entry: LogEntry): number {
+  append(entry: VoteLogEntry): number {
     if (this.appendFails) throw new Error('disk full');
     this.journal.push(`append ${nameOfEntry(entry)}`);
-    return encodeLogEntry(entry).payload.length;
+    return encodeVoteLogEntry(entry).payload.length;
   }
 
   sync(done: Done): void {
@@ -114,7 +114,7 @@ export class FakeLog implements VoteLogPort {
     this.journal.push('sync now');
   }
 
-  rotate(base: readonly LogEntry[]): void {
+  rotate(base: readonly VoteLogEntry[]): void {
     this.journal.push(`rotate [${base.map(nameOfEntry).join(', ')}]`);
     this.isSegmentFull = false;
   }
@@ -124,7 +124,7 @@ export class FakeLog implements VoteLogPort {
   }
 }
 
-const nameOfEntry = (entry: LogEntry): string =>
+const nameOfEntry = (entry: VoteLogEntry): string =>
   entry.kind === 'vote' ? nameOf(entry.message) : entry.kind === 'batch' ? `batch ${entry.sequence}` : entry.kind;
 
 /** A message in the words of the journal: its kind, and its sequence or view. */

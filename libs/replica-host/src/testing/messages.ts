@@ -1,16 +1,12 @@
 import type { BindingKind, CommittedBlock, Effect } from '@concordat/consensus';
+import { envelopeOf as envelopeBy, stubSealer, testCommittee } from '@concordat/consensus/testing';
 import {
-  asciiBytes,
   blockDigest,
-  Committee,
   createBatch,
-  createEpochTable,
   decodeFrame,
   decodePayload,
   digest,
-  encodeEnvelopeBody,
   encodeMessage,
-  epoch,
   isRejection,
   memberIndex,
   millis,
@@ -18,9 +14,7 @@ import {
   NULL_DIGEST,
   portableHash,
   seal,
-  sealEnvelope,
   sequence,
-  statementBytes,
   timeoutDigest,
   view,
   wireLimits,
@@ -33,35 +27,22 @@ import {
   type DraftOf,
   type MemberIndex,
   type NewView,
-  type Sealer,
   type Signed,
 } from '@concordat/protocol';
 
 /** The member under test. */
 export const SELF = memberIndex(1);
 /** Four members of equal weight. */
-export const COMMITTEE = new Committee(
-  createEpochTable({
-    members: [0, 1, 2, 3].map((i) => ({
-      nodeId: nodeId(`node-${String(i)}`),
-      publicKey: new Uint8Array(32).fill(i + 1),
-      weight: 1,
-    })),
-  }),
-  portableHash,
-);
+export const COMMITTEE = testCommittee(4, { checkpointInterval: 64, windowSize: 128 });
 /** Bounds of COMMITTEE's table. */
 export const LIMITS = wireLimits(COMMITTEE.table);
 
-const DOMAIN = { swarmId: ZERO_DIGEST, tableHash: ZERO_DIGEST };
-const sign: Sealer['sign'] = (statement) => {
-  const half = portableHash(statementBytes(DOMAIN, statement));
-  return Uint8Array.of(...half, ...half);
-};
-
 /** Seals a draft for a member, SELF unless said otherwise. */
 export const sealAs = (draft: Draft, sender: MemberIndex = SELF): Signed =>
-  seal({ hash: portableHash, epoch: epoch(0), sender, sign, nextNumber: () => 1n }, draft);
+  seal(
+    stubSealer(COMMITTEE, sender, () => 1n),
+    draft,
+  );
 
 /** The draft of a vote. Throws for another effect. */
 export function draftOf(effect: Effect): DraftOf<BindingKind> {
@@ -77,25 +58,12 @@ export function messageOf(bytes: Uint8Array): Signed {
   return message;
 }
 
-/** An authentic envelope of one request. */
-export function envelopeOf(nonce: number, valueBytes = 8): Authentic {
-  const body = {
+/** An envelope of one request, signed by this member's gateway. */
+export const envelopeOf = (nonce: number): Authentic =>
+  envelopeBy('', {
+    nonce: BigInt(nonce),
     signer: { kind: 'gateway', nodeId: nodeId('node-1'), acceptedView: view(0) },
-    firstNonce: BigInt(nonce),
-    requests: [
-      {
-        value: asciiBytes('1'.repeat(valueBytes)),
-        category: 'general',
-        priority: 'normal',
-        proposer: '',
-        metadata: new Uint8Array(0),
-        expiresAt: millis(99),
-      },
-    ],
-  } as const;
-  const sealed = sealEnvelope(portableHash, body, encodeEnvelopeBody(body), new Uint8Array(64).fill(7));
-  return sealed as Authentic;
-}
+  });
 
 /** A batch of envelopes of one request. */
 export const batchOf = (...nonces: number[]): Batch =>

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type SettingProblem } from '../settings';
-import { type Access } from './access';
+import { type Access } from './caller-check';
 import { readApiTokens } from './api-tokens';
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');

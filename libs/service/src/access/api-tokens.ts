@@ -5,7 +5,7 @@ import { fileJson, JsonFileError } from '@concordat/crypto';
 import { isId } from '@concordat/protocol';
 import { z } from 'zod';
 import { type SettingProblem } from '../settings';
-import { type Access, type Caller } from './access';
+import { type Access, type Caller } from './caller-check';
 
 /** Each call compares with every token. */
 const TOKENS_MAX = 256;

@@ -1,10 +1,9 @@
 import { OPERATIONS } from '@concordat/api';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 import { type SettingProblem } from '../settings';
-import { type Access, EVERYBODY } from './access';
+import { type Access, EVERYBODY, byMethod, checkRole, identify, type LeastRoleOf } from './caller-check';
 import { readApiTokens } from './api-tokens';
 import { type Certificate, readCertificate } from './certificate';
-import { byMethod, checkRole, identify, type LeastRoleOf } from './caller-check';
 import { clientLimit } from './client-limit';
 import { Pages } from './pages';
 

@@ -2,7 +2,7 @@ import { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { type Role } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { tokenOfProtocol } from '@concordat/protocol';
-import { type Caller, mayAs } from './access';
+import { type Caller, mayAs } from './caller-check';
 import { type Door } from './door';
 
 function authorizationOf(headers: IncomingHttpHeaders): string | undefined {

@@ -1,4 +1,4 @@
-import { attack, liar, patch, schedule, seeds, test } from './build.mjs';
+import { attack, liar, patch, schedule, seeds, test, WITHOUT_VOTE_BOOK } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -103,6 +103,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'Of two digests of one leader for one slot the second is refused.',
     patches: [
+      ...WITHOUT_VOTE_BOOK,
       patch(
         'pbft/agreement',
         "return reject('conflicting_proposal',",
@@ -142,6 +143,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member that asked for a view signs no COMMIT in an earlier one.',
     patches: [
+      ...WITHOUT_VOTE_BOOK,
       patch(
         'pbft/agreement',
         'if (!context.active || proposal?.view !== context.view || !slot.holds(proposal.digest)) return;',
@@ -159,6 +161,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member that asked for a view signs no PREPARE in an earlier one.',
     patches: [
+      ...WITHOUT_VOTE_BOOK,
       patch(
         'pbft/agreement',
         'if (!context.active || proposal?.view !== context.view || context.leader === context.self) return;',
@@ -173,6 +176,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A leader that asked for a view proposes nothing in an earlier one.',
     patches: [
+      ...WITHOUT_VOTE_BOOK,
       patch('member/context', 'return this.active && this.leader === this.self;', 'return this.leader === this.self;'),
       patch('pbft/own-votes', ACTIVE_ONLY, 'draft.view === context.view,'),
     ],

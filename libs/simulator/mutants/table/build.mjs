@@ -36,6 +36,12 @@ function pathOf(short) {
 /** In `file`, `find` becomes `replace`. @param {string} file @param {string} find @param {string} replace @returns {Patch} */
 export const patch = (file, find, replace) => ({ file: pathOf(file), find, replace });
 
+/** Beside a mutant of an engine: the host's vote book would stop it before the checker that is to notice sees anything. */
+export const WITHOUT_VOTE_BOOK = [
+  patch('host/performer', 'this.book.check(draft);', ''),
+  patch('host/performer', 'this.book.record(message);', ''),
+];
+
 /**
  * Up to `max` seeds must break one of the rules.
  *

@@ -52,7 +52,7 @@ export const CONTROL = [
     name: 'clients-shut-out',
     section: '12.4',
     rule: 'No request limits clients below what the member itself says.',
-    patches: [patch('node/control/client-limit', 'Math.max(perSecond, this.perSecondMin)', 'perSecond')],
+    patches: [patch('node/control/measures', 'Math.max(perSecond, this.perSecondMin)', 'perSecond')],
     killers: [asked('cannot limit clients below what the member itself says, nor its own business')],
   },
   {

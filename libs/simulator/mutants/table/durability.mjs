@@ -1,4 +1,4 @@
-import { liar, patch, schedule, seeds, test } from './build.mjs';
+import { liar, patch, schedule, seeds, test, WITHOUT_VOTE_BOOK } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
@@ -57,7 +57,10 @@ export const DURABILITY = [
     name: 'votes-forgotten',
     section: '6',
     rule: 'A restarted member knows what it has signed.',
-    patches: [patch('pbft/pbft-engine', 'for (const message of recovered.votes) ownVotes.keep(message);', '')],
+    patches: [
+      ...WITHOUT_VOTE_BOOK,
+      patch('pbft/pbft-engine', 'for (const message of recovered.votes) ownVotes.keep(message);', ''),
+    ],
     killers: [seeds(20, ['one-vote'], liar(0, 'equivocating-leader'))],
   },
   {

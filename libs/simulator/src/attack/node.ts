@@ -13,7 +13,7 @@ import {
   type Signed,
   type View,
 } from '@concordat/protocol';
-import type { LogEntry } from '@concordat/records';
+import type { VoteLogEntry } from '@concordat/records';
 import type { EpochRuntime, EpochStart, HaltReason } from '@concordat/replica-host';
 import { LockstepMember, type LockstepParts } from '../lockstep';
 
@@ -88,7 +88,7 @@ export class Node extends LockstepMember {
   /** Its log begins a new file, and all older ones go. */
   rotate(): void {
     const { records, votes } = this.replica.base();
-    this.entries.splice(0, Infinity, ...records, ...votes.map((message): LogEntry => ({ kind: 'vote', message })));
+    this.entries.splice(0, Infinity, ...records, ...votes.map((message): VoteLogEntry => ({ kind: 'vote', message })));
   }
 
   /** Remembers what is on its disk now: what puts that back is returned. */

@@ -15,6 +15,7 @@ import {
   type NewView,
   type Signed,
   type ViewChange,
+  dropOldest,
 } from '@concordat/protocol';
 import type { EpochHistory } from '../epoch-history';
 import { FORGED_NEW_VIEWS } from '../framing/forged-new-views';
@@ -128,7 +129,6 @@ export class FramingChecker implements Checker {
 
   private keep(message: Signed<ViewChange>): void {
     this.viewChanges.set(message.digest, message);
-    const [oldest] = this.viewChanges.keys();
-    if (this.viewChanges.size > VIEW_CHANGES_MAX && oldest !== undefined) this.viewChanges.delete(oldest);
+    dropOldest(this.viewChanges, VIEW_CHANGES_MAX);
   }
 }

@@ -1,13 +1,6 @@
-import {
-  Committee,
-  createEpochTable,
-  nodeId,
-  purposeDigest,
-  type EngineName,
-  type Envelope,
-  type MemberIndex,
-} from '@concordat/protocol';
+import { Committee, purposeDigest, type EngineName, type Envelope, type MemberIndex } from '@concordat/protocol';
 import { START } from '../cluster';
+import { foundingTable } from '../founding-table';
 import { CALM } from '../options';
 import { quickHash } from '../quick-hash';
 import { Random } from '../random';
@@ -44,16 +37,10 @@ export interface Ground {
 export function createGround(engine: EngineName): Ground {
   const random = new Random(1);
   const keys = Array.from({ length: MEMBERS }, () => stubKey(quickHash, random));
-  const { checkpointInterval, windowSize, f, workload: clients } = TWIN_OPTIONS;
-  const members = keys.map(({ publicKey }, index) => ({
-    nodeId: nodeId(`node-${String(index)}`),
-    publicKey,
-    weight: 1,
-  }));
-  const committee = new Committee(createEpochTable({ engine, members, f, checkpointInterval, windowSize }), quickHash);
+  const committee = new Committee(foundingTable(quickHash, { ...TWIN_OPTIONS, engine }, keys), quickHash);
   const swarm = purposeDigest(quickHash, 'genesis', random.bytes(32));
   const signatures = new StubSignatures(quickHash, committee, swarm, keys);
-  const workload = new Workload(quickHash, random, signatures, START, clients);
+  const workload = new Workload(quickHash, random, signatures, START, TWIN_OPTIONS.workload);
   const envelopes: Envelope[] = [];
   return {
     committee,

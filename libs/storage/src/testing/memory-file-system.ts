@@ -48,11 +48,6 @@ export class MemoryFileSystem implements FileSystem {
     return this.operations.filter((done) => done === operation).length;
   }
 
-  /** Syncs that wait. */
-  get syncsHeld(): number {
-    return this.held.length;
-  }
-
   /** Lets every waiting sync go on. */
   releaseSyncs(): void {
     const held = this.held;

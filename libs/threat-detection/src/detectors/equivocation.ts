@@ -1,3 +1,4 @@
+import { dropOldest } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { Observation } from '../observation';
 
@@ -18,8 +19,7 @@ export class Equivocation implements Detector {
     if (known.some(({ id }) => id === proof.id)) return;
     this.proofs.delete(proof.accused);
     this.proofs.set(proof.accused, [...known, proof].slice(-PROOFS_MAX));
-    const [oldest = ''] = this.proofs.keys();
-    if (this.proofs.size > MEMBERS_MAX) this.proofs.delete(oldest);
+    dropOldest(this.proofs, MEMBERS_MAX);
   }
 
   look(atMs: number): Sign[] {

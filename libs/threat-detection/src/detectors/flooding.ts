@@ -1,4 +1,4 @@
-import type { EngineName, MessageKind } from '@concordat/protocol';
+import { type EngineName, type MessageKind, dropOldest } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { Picture } from '../picture';
 import type { DetectionSettings } from '../settings';
@@ -90,8 +90,6 @@ export class Flooding implements Detector {
   private noteAsked(pair: string, atMs: number): void {
     this.asked.delete(pair);
     this.asked.set(pair, atMs);
-    if (this.asked.size <= ASKED_MAX) return;
-    const [oldest = ''] = this.asked.keys();
-    this.asked.delete(oldest);
+    dropOldest(this.asked, ASKED_MAX);
   }
 }

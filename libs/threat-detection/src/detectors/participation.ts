@@ -1,4 +1,4 @@
-import { dropOldest } from '../bounded';
+import { dropOldest } from '@concordat/protocol';
 import type { Detector, Sign } from '../detector';
 import type { Picture } from '../picture';
 import type { DetectionSettings } from '../settings';

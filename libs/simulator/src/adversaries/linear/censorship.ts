@@ -5,6 +5,7 @@ import {
   type Signed,
   type Verified,
   type View,
+  dropOldest,
 } from '@concordat/protocol';
 import { othersOf, type Adversary, type AdversaryTools } from '../../adversary';
 import { packetOf } from '../../packet';
@@ -62,8 +63,7 @@ export class BlockCensor implements Adversary {
   private show(block: Signed<BlockProposal>): Signed<BlockProposal> {
     this.shown.set(block.view, block);
     this.overheard.note(voteFor(this.tools, block));
-    const [oldest] = this.shown.keys();
-    if (this.shown.size > VIEWS_MAX && oldest !== undefined) this.shown.delete(oldest);
+    dropOldest(this.shown, VIEWS_MAX);
     return block;
   }
 

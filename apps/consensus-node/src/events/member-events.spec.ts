@@ -2,7 +2,7 @@ import { type MessageKind, type Signed } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { type LiveEvent } from './frames';
 import { LiveEvents } from './live-events';
-import { MessageEvents } from './message-events';
+import { MessageEvents } from './member-events';
 
 describe('events of what members say', () => {
   const { committee } = new FakeMember();
