@@ -1,5 +1,5 @@
 import {
-  Committee,
+  type Committee,
   Epochs,
   NULL_DIGEST,
   portableHash,

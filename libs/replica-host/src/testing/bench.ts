@@ -103,8 +103,8 @@ export class Bench {
   }
 
   /** Runs turns until nothing moves by itself. Resolves after the promises of `submit` and `stop` that settle by then. */
-  async settle(): Promise<void> {
+  settle(): Promise<void> {
     while (this.clock.turn());
-    await Promise.resolve();
+    return Promise.resolve();
   }
 }

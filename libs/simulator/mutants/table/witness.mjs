@@ -45,7 +45,7 @@ export const WITNESS = [
     rule: 'Whoever watches compares what stands in certificates, too.',
     patches: [patch('evidence/witness/witness', '.flatMap((said) => this.hear(said))', '.flatMap(() => [])')],
     killers: [
-      seeds(100, ['watchdog-owed'], liar(0, 'equivocating-leader')),
+      seeds(1000, ['watchdog-owed'], liar(0, 'equivocating-leader')),
       test('evidence/witness/new-views', 'brings votes along that contradict others'),
     ],
   },

@@ -83,6 +83,7 @@ export class Node extends LockstepMember {
 
   giveUp(view: number): void {
     if (this.isUp) this.host?.giveUp(view as View);
+    this.work();
   }
 
   /** Its log begins a new file, and all older ones go. */
