@@ -1,4 +1,4 @@
-import type { Effect } from '@concordat/consensus';
+import type { Effect, TimerId } from '@concordat/consensus';
 import { epoch, Epochs, portableHash, sequence, ZERO_DIGEST, type EpochChange } from '@concordat/protocol';
 import { HostStoppedError } from './halt';
 import { Bench } from './testing/bench';
@@ -18,8 +18,9 @@ function ending({ keyChanges = false } = {}) {
   epochs.add(change);
   const bench = new Bench({}, { epochs }).started();
   const end: Effect = { kind: 'epochEnded', change };
+  const timer = (id: TimerId): Effect => ({ kind: 'startTimer', timer: id, delayMs: 5 });
   bench.log.syncs.held = true;
-  bench.replica.on('prepare 1 of 0', { kind: 'startTimer', timer: 'status', delayMs: 5 }, persistState(64), end);
+  bench.replica.on('prepare 1 of 0', timer('status'), persistState(64), end, timer('progress'));
   bench.host.receive(prepareFrom(0, 1));
   return bench;
 }

@@ -259,6 +259,23 @@ describe('stop', () => {
     expect([bench.host.state, bench.clock.timersRunning, bench.halts]).toEqual(['stopped', 0, []]);
   });
 
+  it('is not cut short by an answer that calls the host', async () => {
+    const bench = new Bench().started();
+    bench.log.syncs.held = true;
+    bench.replica.on(
+      'submit 1',
+      voteFor('prepare', 1),
+      decide(1),
+      { kind: 'admitted', envelope: envelopeOf(1) },
+      statusOf(0),
+    );
+    bench.host.submit(envelopeOf(1), () => bench.host.reconcile());
+    await bench.settle();
+    bench.host.stop(() => bench.journal.push('stopped'));
+    bench.log.syncs.let();
+    expect(bench.take().slice(-4)).toEqual(['broadcast: status 0', 'flush begins', 'flush ends', 'stopped']);
+  });
+
   it('tells of a failure on the way', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;

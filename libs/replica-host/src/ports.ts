@@ -149,7 +149,7 @@ export type SlotVoteKind = 'prePrepare' | 'prepare' | 'commit' | 'vote';
 
 /** Who watches the host. All are called in order and must not throw: an error in one stops the host. */
 export interface HostObserver {
-  /** The replica took an event; the host performs these effects next. */
+  /** The replica took an event; the host performs these effects next. Must not call the host. */
   stepped?(event: ReplicaEvent, effects: readonly Effect[]): void;
   /** A sequence was decided and executed; as `DecisionsPort.append`. */
   committed?(block: CommittedBlock, durationsMs: readonly number[]): void;

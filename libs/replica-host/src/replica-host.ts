@@ -28,7 +28,10 @@ import { Timers } from './timers';
 export type HostState = 'new' | 'running' | 'ended' | 'stopping' | 'stopped' | 'halted';
 
 /** What a node tells its replica. */
-type Notice = { readonly kind: 'giveUp'; readonly view: View } | { readonly kind: 'reconcile' };
+type Notice =
+  | { readonly kind: 'retained'; readonly oldest: Sequence }
+  | { readonly kind: 'giveUp'; readonly view: View }
+  | { readonly kind: 'reconcile' };
 
 /** What a host has anew in each epoch. */
 interface Hosted<Packet extends Sized, Runtime> {
@@ -63,6 +66,7 @@ export class ReplicaHost<
   private hosted: Hosted<Packet, Runtime>;
   private phase: HostState = 'new';
   private turnAwaited = false;
+  private depth = 0;
 
   /** Throws an InvariantError when the recovered votes contradict each other, and whatever `runtimeOf` throws. */
   constructor(private readonly options: HostOptions<Runtime>) {
@@ -131,6 +135,12 @@ export class ReplicaHost<
     this.enter(() => this.enqueue({ kind: 'submit', at: this.nowMs(), envelope, answer }));
   }
 
+  /** The store has dropped old decisions: the replica hears of it in the next turn. Of what else it loses, with the next timer. */
+  retained(): void {
+    const oldest = this.options.decisions.oldestSequence as Sequence;
+    this.enter(() => this.hosted.notices.set('retained', { kind: 'retained', oldest }));
+  }
+
   /** Has the replica give that view's leader up, if it is in that view and in touch with the others. */
   giveUp(view: View): void {
     this.enter(() => this.hosted.notices.set('giveUp', { kind: 'giveUp', view }));
@@ -186,15 +196,16 @@ export class ReplicaHost<
     const ended = this.hosted;
     const committee = epochs.of(table.epoch);
     invariant(committee !== undefined, 'an ended epoch leaves a proof of the next');
-    const { recovered, waiting } = handoverOf(ended.runtime.replica);
+    const waiting = ended.runtime.replica.waiting();
     try {
-      this.hosted = this.host({ epochs, committee, recovered, waiting });
+      this.hosted = this.host({ epochs, committee, ...handoverOf(ended.runtime.replica) });
     } catch (error) {
       const { message } = haltReasonOf(error);
       this.halt({ code: 'replica', message: `epoch ${table.epoch} did not begin: ${message}` });
       return;
     }
-    // Their addresses are places in the table that ended.
+    // Both belong to the epoch that ended: addresses are places in its table.
+    this.shared.timers.cancelAll();
     this.shared.supplier.clear();
     for (const submission of ended.inbox.clear()) {
       const refused = lateRefusal(submission.envelope, ended.runtime.committee, committee);
@@ -213,11 +224,14 @@ export class ReplicaHost<
 
   /** Every way into the host leads through here: an error halts it, and what is left to do gets its turn. */
   private enter(work: () => unknown): void {
+    this.depth++;
     try {
       if (this.phase !== 'halted') work();
     } catch (error) {
       this.halt(haltReasonOf(error));
     }
+    // A port or an observer may call back while the host is at work, which is then not idle.
+    if (--this.depth > 0) return;
     if (this.stoppers.length > 0) this.stopIfIdle();
     else this.awaitTurn();
   }

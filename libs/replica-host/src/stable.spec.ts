@@ -130,6 +130,10 @@ describe('decisions that were dropped', () => {
     bench.clock.advance(10);
     await bench.settle();
     expect(bench.take()).toEqual(['step retained 9', 'step timer status', 'step drained']);
+    bench.decisions.oldestSequence = 12;
+    bench.host.retained();
+    await bench.settle();
+    expect(bench.take()).toEqual(['step retained 12']);
   });
 });
 

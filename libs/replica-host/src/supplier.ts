@@ -89,14 +89,19 @@ export class Supplier {
       return;
     }
     const bytesMax = Math.min(bytesLeft, config.supplyPerMemberBytesMax);
-    this.awaitsRead = true;
-    decisions.read(job.next, job.through, bytesMax, (found) => {
+    const onRead = (found: readonly StoredDecision[] | Error): void => {
       this.awaitsRead = false;
       enter(() => {
         if (found instanceof Error) throw new StoragePortError(found);
         this.serve(later, bytesLeft - this.sendPart(job, found, bytesMax));
       });
-    });
+    };
+    this.awaitsRead = true;
+    try {
+      decisions.read(job.next, job.through, bytesMax, onRead);
+    } catch (error) {
+      onRead(error instanceof Error ? error : new StoragePortError(error));
+    }
   }
 
   private sendPart(job: Job, decisions: readonly StoredDecision[], bytesMax: number): number {

@@ -163,6 +163,17 @@ describe('supply', () => {
     expect(bench.halts).toMatchObject([{ code: 'storage', message: 'EIO' }]);
   });
 
+  it('halts the host at a read that throws, which can be stopped then', async () => {
+    const bench = benchWith(1);
+    bench.decisions.read = () => {
+      throw new Error('EIO');
+    };
+    ask(bench, 1, supply(2, 1, 1));
+    await bench.settle();
+    await bench.stop();
+    expect(bench.halts).toMatchObject([{ code: 'storage', message: 'EIO' }]);
+  });
+
   it('sends nothing once the host stops, which waits for the read under way', async () => {
     const bench = benchWith(1);
     bench.decisions.reads.held = true;

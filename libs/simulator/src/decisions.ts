@@ -14,6 +14,8 @@ export class SimulatedDecisions extends Unsynced<StoreEntry> implements Decision
   lastSequence = 0;
   readonly isLagging = false;
   private readonly gaps: { readonly from: number; readonly through: number }[] = [];
+  /** The last gap that something took the place of: it is there again if that is lost. */
+  private replaced: { readonly from: number; readonly through: number } | undefined;
   private droppedBelow = 1;
 
   constructor(private readonly member: { readonly index: MemberIndex; readonly watch: Watch }) {
@@ -76,12 +78,16 @@ export class SimulatedDecisions extends Unsynced<StoreEntry> implements Decision
     const lost = survived.splice(random.below(survived.length + 1));
     const [first] = lost;
     if (first !== undefined) this.cutBehind((first.kind === 'gap' ? first.from : first.block.sequence) - 1);
+    if (first !== undefined && this.replaced?.from === this.lastSequence + 1) {
+      this.gaps.push(this.replaced);
+      this.lastSequence = this.replaced.through;
+    }
     return { survived, lost, torn: [] };
   }
 
   private extend(from: number, through: number): void {
     const gap = this.gaps.at(-1);
-    if (gap?.through === this.lastSequence && gap.from === from) this.gaps.pop();
+    if (gap?.through === this.lastSequence && gap.from === from) this.replaced = this.gaps.pop();
     else if (from !== this.lastSequence + 1) throw new RangeError(`${from} does not follow ${this.lastSequence}`);
     this.lastSequence = through;
   }

@@ -326,7 +326,7 @@ export class ConsensusMember implements MemberPort {
       monotonicMs: () => systemClock.monotonicMs(),
       onStable: (sequence) => {
         this.swarmKeys.onStable();
-        this.retention.onStable(sequence);
+        this.retention.onStable(sequence, () => this.host.retained());
       },
       onBallots: () => this.ballots.wake(),
       onChangeDecided: () => this.epochStopwatch.start(),

@@ -54,14 +54,17 @@ export class Retention {
     private readonly onHalted: (reason: HaltReason) => void,
   ) {}
 
-  /** A checkpoint became stable. */
-  onStable(stable: Sequence): void {
+  /** A checkpoint became stable. `onDropped`: called when decisions have gone. */
+  onStable(stable: Sequence, onDropped: () => void): void {
     const { decisions, kept, onHalted } = this;
     const below = stable - kept + 1;
     if (kept === 0 || below <= decisions.oldestSequence || this.isDropping) return;
     this.isDropping = true;
     failStop(async () => decisions.dropBelow(below), onHalted)().then(
-      () => (this.isDropping = false),
+      () => {
+        this.isDropping = false;
+        onDropped();
+      },
       () => undefined,
     );
   }
