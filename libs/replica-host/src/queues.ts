@@ -44,13 +44,8 @@ export interface Share {
   readonly bytesMax: number;
 }
 
-interface Sized<T> {
-  readonly item: T;
-  readonly bytes: number;
-}
-
 interface Line<T> {
-  readonly items: Fifo<Sized<T>>;
+  readonly items: Fifo<{ readonly item: T; readonly bytes: number }>;
   bytes: number;
 }
 

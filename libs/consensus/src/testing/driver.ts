@@ -33,6 +33,9 @@ import {
   batchOf,
 } from './fixtures';
 
+/** View 0 and sequence 1, unless a row says otherwise. */
+type Where = Readonly<Partial<Record<'view' | 'sequence', number>>>;
+
 /**
  * Feeds events to one replica for a table of `step`, and tells its effects in short words. It performs none: no disk, no network, no
  * timer. What depends on their order is tested on the host, in `libs/simulator`.
@@ -129,52 +132,34 @@ export class Driver {
     return this.feed({ kind: 'message', ...this.moment, message: message as Verified });
   }
 
-  prePrepare(
-    name: string,
-    { view = 0, sequence = 1, from }: { view?: number; sequence?: number; from?: number } = {},
-  ): this {
-    const sender = from ?? this.committee.leaderOf(view as View);
+  prePrepare(name: string, { from, ...where }: Where & { from?: number } = {}): this {
+    const slot = this.slotOf(name, where);
     const batch = name === 'null' ? undefined : this.batch(name);
-    return this.from(sender, {
-      kind: 'prePrepare',
-      view: view as View,
-      sequence: sequence as Sequence,
-      digest: this.digest(name),
-      batch,
-    });
+    return this.from(from ?? this.committee.leaderOf(slot.view), { kind: 'prePrepare', ...slot, batch });
   }
 
-  prepare(sender: number, name: string, { view = 0, sequence = 1 }: { view?: number; sequence?: number } = {}): this {
-    return this.from(sender, {
-      kind: 'prepare',
-      view: view as View,
-      sequence: sequence as Sequence,
-      digest: this.digest(name),
-    });
+  prepare(sender: number, name: string, where?: Where): this {
+    return this.from(sender, { kind: 'prepare', ...this.slotOf(name, where) });
   }
 
-  commit(sender: number, name: string, { view = 0, sequence = 1 }: { view?: number; sequence?: number } = {}): this {
-    return this.from(sender, {
-      kind: 'commit',
-      view: view as View,
-      sequence: sequence as Sequence,
-      digest: this.digest(name),
-    });
+  commit(sender: number, name: string, where?: Where): this {
+    return this.from(sender, { kind: 'commit', ...this.slotOf(name, where) });
+  }
+
+  /** What a vote for the batch of that name says. */
+  slotOf(name: string, { view = 0, sequence = 1 }: Where = {}): { view: View; sequence: Sequence; digest: Digest } {
+    return { view: view as View, sequence: sequence as Sequence, digest: this.digest(name) };
   }
 
   /** A prepared certificate by the leader of `view` and enough others. */
-  certificate(
-    name: string,
-    { view = 0, sequence = 1 }: { view?: number; sequence?: number } = {},
-  ): PreparedCertificate {
-    const leader = this.committee.leaderOf(view as View);
+  certificate(name: string, where?: Where): PreparedCertificate {
+    const slot = this.slotOf(name, where);
+    const leader = this.committee.leaderOf(slot.view);
     const others = this.committee.indexesInOrder
       .filter((member) => member !== leader)
       .slice(0, this.committee.quorumWeight - 1);
     return {
-      view: view as View,
-      sequence: sequence as Sequence,
-      digest: this.digest(name),
+      ...slot,
       leaderSignature: stubSignature(leader),
       signatures: others.map((sender) => ({ sender, signature: stubSignature(sender) })),
     };

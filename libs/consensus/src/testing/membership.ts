@@ -25,8 +25,6 @@ export const SWARM_ID: Digest = digestOfBytes(portableHash(asciiBytes('swarm of 
 
 /** Public key of whoever has that name. */
 export const keyOf = (name: string): Uint8Array => portableHash(asciiBytes(`key of ${name}`));
-/** The key in JSON. */
-export const keyText = (name: string): string => toBase64Url(keyOf(name));
 
 /** Such a key for BLS12-381, with the proof that the tests' judge accepts. */
 export const blsKeyOf = (publicKey: Uint8Array): BlsKey => ({

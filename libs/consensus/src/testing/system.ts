@@ -1,19 +1,16 @@
 import {
   asciiBytes,
-  encodeEnvelopeBody,
   portableHash,
-  sealEnvelope,
   toBase64Url,
   ZERO_DIGEST,
   type Authentic,
   type Epoch,
-  type Millis,
   type NodeId,
   type Sequence,
 } from '@concordat/protocol';
 import type { Operation } from '../membership/operation';
 import { encodeSystemRequest, joinProofBytes, operationBytes } from '../membership/system-request';
-import { testSignature } from './fixtures';
+import { envelopeOf, testSignature } from './fixtures';
 
 /** Key of the tests' operator. */
 export const OPERATOR = portableHash(asciiBytes('operator'));
@@ -34,21 +31,8 @@ export function systemEnvelope(asked: Asked, expiresAt = 60_000): Authentic {
     operation,
     approvals: [{ publicKey: OPERATOR, signature }],
   });
-  const body = {
-    signer: { kind: 'client', publicKey: OPERATOR } as const,
-    firstNonce: BigInt(nonce),
-    requests: [
-      {
-        value,
-        category: 'system' as const,
-        priority: 'critical' as const,
-        proposer: '',
-        metadata: new Uint8Array(0),
-        expiresAt: expiresAt as Millis,
-      },
-    ],
-  };
-  return sealEnvelope(portableHash, body, encodeEnvelopeBody(body), new Uint8Array(64)) as Authentic;
+  const signer = { kind: 'client', publicKey: OPERATOR } as const;
+  return envelopeOf('', { signer, nonce: BigInt(nonce), value, category: 'system', priority: 'critical', expiresAt });
 }
 
 /** node-`index` joins with a proof of its key made in `epoch`. */
