@@ -25,6 +25,9 @@ const says = (member: MemberProcess, expected: Record<string, unknown>): Promise
 /** Waits for a decision that carries the COMMIT of a member. */
 const commits = (swarm: Swarm, name: string): Promise<true> =>
   until(`${name} is among those who commit`, 20_000, async () => {
+    // One that gave its view up alone gets its vote back only while nothing waits.
+    const { body } = await swarm.named(name).get('/api/v1/health');
+    if (body['current_phase'] === 'view-change') throw new Error(`${name} asks for another view`);
     const { certificate } = await swarm.named(name).decide('count me');
     const { commits: signers } = certificate as { commits: { node_id: string }[] };
     return signers.some(({ node_id: node }) => node === name) ? true : undefined;

@@ -112,12 +112,18 @@ describe('a strategy does what it is there for, and breaks no rule', () => {
       const { withheld = [], changed = [], unasked = false, proven = false } = row;
       const misdeeds: Misdeeds = { withheld: new Map(), changed: new Map(), unasked: 0 };
       let accused = 0;
-      // Not every lie is heard by two: where a proof is owed, the search goes on for one.
-      for (let seed = 1; seed <= SEEDS || (proven && accused === 0 && seed <= 10 * SEEDS); seed++) {
+      // Not every lie is heard by two, nor is there an occasion for each in every schedule: the search goes on for what is owed.
+      const isOwed = (): boolean =>
+        (proven && accused === 0) ||
+        changed.some((kind) => !misdeeds.changed.has(kind)) ||
+        withheld.some((kind) => !misdeeds.withheld.has(kind));
+      for (let seed = 1; seed <= SEEDS || (isOwed() && seed <= 10 * SEEDS); seed++) {
         // Every other liar leads from the start; the others come to it by view changes, or vote only.
         const member = seed % 2 === 0 ? 0 : 1 + (seed % 3);
         const liars = [{ member, strategy: observed(strategy, misdeeds) }];
-        const { report, stats } = runSchedule(5000 + seed, { engine, members: 4, f: 1, liars });
+        // Only a crowd brings the requests of two clients into one relay.
+        const crowd = seed > SEEDS ? { workload: { ...CALM.workload, envelopes: 80 } } : {};
+        const { report, stats } = runSchedule(5000 + seed, { engine, members: 4, f: 1, liars, ...crowd });
         expect(report).toBe('');
         accused += stats.accused;
       }
