@@ -74,11 +74,13 @@ export class FaultCoverage {
 
   /**
    * Cells that were hit although they are said to be impossible with the engine. Noise is left out: the byte that it damages may be
-   * the one that says what a message is.
+   * the one that says what a message is. So are steps of another engine: the network may meet such a message.
    */
   surprising(engine: EngineName): string[] {
+    const steps: readonly ProtocolStep[] = STEPS_OF[engine];
     return this.cellsWhere(
-      (fault, step) => fault !== 'noise' && !possible(fault, step, engine) && this.hits(fault, step) > 0,
+      (fault, step) =>
+        fault !== 'noise' && steps.includes(step) && !possible(fault, step, engine) && this.hits(fault, step) > 0,
     );
   }
 
