@@ -5,6 +5,12 @@ import { until } from './until';
 /** Refusals of a member that has taken nothing. */
 const NOT_TAKEN = ['LEAVING', 'NO_QUORUM'];
 
+/** The system's code of an error, however many others are wrapped around it. */
+function codeOf(error: unknown): unknown {
+  const { code, cause } = error as { readonly code?: unknown; readonly cause?: unknown };
+  return code ?? (cause === undefined ? undefined : codeOf(cause));
+}
+
 /** Clients that stay with a member for as long as it takes their proposals, and tell what came of each. */
 export class DirectLoad {
   readonly acknowledged: Acknowledged[] = [];
@@ -58,8 +64,8 @@ export class DirectLoad {
       const { code = '' } = (body['error'] ?? {}) as { readonly code?: string };
       return NOT_TAKEN.includes(code) ? 'not taken' : `${String(status)} ${JSON.stringify(body)}`;
     } catch (error) {
-      const { cause } = error as { readonly cause?: { readonly code?: string } };
-      return cause?.code === 'ECONNREFUSED' ? 'not taken' : `${String(error)} ${String(cause?.code)}`;
+      const code = codeOf(error);
+      return code === 'ECONNREFUSED' ? 'not taken' : `${String(error)} ${String(code)}`;
     }
   }
 
