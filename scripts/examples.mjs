@@ -7,6 +7,8 @@ import { ROOT, ensureBuilt, ensureDependencies, ensureNode, withSetupErrors } fr
 const protocol = (name) => join(ROOT, 'libs/protocol/golden', `${name}.json`);
 const client = (name) => join(ROOT, 'libs/client/golden', `${name}.json`);
 
+const FAST = [protocol('genesis'), client('decision-fast'), client('epochs-fast')];
+
 /** Golden certificates with what they are checked against, and what is decided there. */
 const LISTED = [
   { files: [protocol('genesis'), client('decision')], said: /:8, sequence 9 of epoch 0: "c"$/ },
@@ -15,6 +17,7 @@ const LISTED = [
     said: /:8, sequence 33 of epoch 1: "c"$/,
   },
   { files: [protocol('genesis-hotstuff'), client('decision-hotstuff')], said: /:8, sequence 9 of epoch 0: "c"$/ },
+  { files: FAST, said: /:8, sequence 33 of epoch 1: "c"$/ },
 ];
 const SUMMED = [
   { files: [protocol('genesis-aggregate'), client('decision-aggregate')], said: /:8, sequence 1 of epoch 0: "c"$/ },
@@ -84,6 +87,16 @@ function faultsOfWriting({ command, args, runs: [{ files, said }] }, folder) {
   ];
 }
 
+/** What an example says wrongly of the PREPAREs of a quorum: they decide nothing. */
+function faultsOfFastPath({ command, args, runs }, folder) {
+  if (!runs.some(({ files }) => files === FAST)) return [];
+  const [trusted, certificate, chain] = FAST;
+  const { fields } = JSON.parse(readFileSync(certificate, 'utf8'));
+  const path = join(folder, 'quorum.json');
+  writeFileSync(path, JSON.stringify({ ...fields, prepares: fields.prepares.slice(1) }));
+  return run(command, [...args, trusted, path, chain]).holds ? ['holds without the PREPARE of one member'] : [];
+}
+
 /** What an example says wrongly: each certificate must hold, and must not with a character changed. */
 function faultsOf({ command, args, runs }, folder) {
   return runs.flatMap(({ files, said }) => {
@@ -104,7 +117,7 @@ function holds(example, folder) {
     console.log(`${name}: left out, there is no ${command} here`);
     return true;
   }
-  const faults = [...faultsOf(example, folder), ...faultsOfWriting(example, folder)];
+  const faults = [faultsOf, faultsOfWriting, faultsOfFastPath].flatMap((check) => check(example, folder));
   console.log([`${name}: ${runs.length} run, ${faults.length} wrong`, ...faults].join('\n  '));
   return faults.length === 0;
 }

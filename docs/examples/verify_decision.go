@@ -174,15 +174,39 @@ func (t table) bytes() []byte {
 type epoch struct {
 	table
 	swarmID, hash []byte
+	protocol      int
 }
 
 func newEpoch(t table, swarmID []byte) epoch {
-	isKnown := false
+	protocol := math.MaxInt
 	for _, m := range t.Members {
-		isKnown = isKnown || m.protocol() == 1
+		if m.protocol() < protocol {
+			protocol = m.protocol()
+		}
 	}
-	must(isKnown, "epoch %d follows a protocol that this example does not know (7.10)", t.Epoch)
-	return epoch{t, swarmID, hash("epoch-table", t.bytes())}
+	must(protocol == 1 || protocol == 2, "epoch %d follows a protocol that this example does not know (7.10)", t.Epoch)
+	return epoch{t, swarmID, hash("epoch-table", t.bytes()), protocol}
+}
+
+// leaderOf is the place of who leads a view of PBFT (5).
+func (e epoch) leaderOf(view uint64) (leader int) {
+	turns, credits, total := make([]int, len(e.Members)), make([]int, len(e.Members)), 0
+	for i, m := range e.Members {
+		more := bit(e.LeaderElection == "reputation") * (int(math.Round(m.Reputation*1_000_000)) * 3 / 1_000_000)
+		turns[i] = bit(!m.Isolated) * (1 + more)
+		total += turns[i]
+	}
+	for turn := uint64(0); turn <= view%uint64(total); turn++ {
+		leader = -1
+		for i := range credits {
+			credits[i] += turns[i]
+			if turns[i] > 0 && (leader < 0 || credits[i] > credits[leader]) {
+				leader = i
+			}
+		}
+		credits[leader] -= total
+	}
+	return leader
 }
 
 func (e epoch) place(name string) int {
@@ -205,7 +229,8 @@ type named struct {
 	Signature string `json:"signature"`
 }
 
-// checkQuorum: distinct members that weigh more than (W + F) / 2 have signed this statement (0.5, 2.2).
+// checkQuorum: distinct members that weigh more than (W + F) / 2 have signed this statement (0.5, 2.2). In place of a
+// PREPARE (2) the leader has signed its PRE-PREPARE (1).
 func (e epoch) checkQuorum(kind int, view, sequence uint64, digest []byte, signatures []named) {
 	weights, all, weight, previous := []int{}, 0, 0, -1
 	for _, m := range e.Members {
@@ -222,7 +247,8 @@ func (e epoch) checkQuorum(kind int, view, sequence uint64, digest []byte, signa
 		if !e.Members[place].Isolated {
 			weight += e.Members[place].Weight
 		}
-		said := join([]byte("concordat/1 statement\n"), e.swarmID, e.hash, number(1, kind), number(2, place), number(8, e.Epoch), number(8, view), number(8, sequence), digest)
+		own := kind - bit(kind == 2 && place == e.leaderOf(view))
+		said := join([]byte("concordat/1 statement\n"), e.swarmID, e.hash, number(1, own), number(2, place), number(8, e.Epoch), number(8, view), number(8, sequence), digest)
 		held := signedBy(unbase64(e.Members[place].PublicKey), said, unbase64(one.Signature))
 		must(held, "the signature of %s does not hold", one.NodeID)
 	}
@@ -268,9 +294,9 @@ type decision struct {
 		Path         []string
 		HeaderPath   []string `json:"header_path"`
 	}
-	BatchDigest    string `json:"batch_digest"`
-	Commits, Votes []named
-	Chain          struct {
+	BatchDigest              string `json:"batch_digest"`
+	Commits, Prepares, Votes []named
+	Chain                    struct {
 		Parent struct {
 			View   uint64
 			Digest string
@@ -336,6 +362,20 @@ func checkPlace(d decision, envelope, digest []byte) {
 }
 
 func (e epoch) checkDecided(d decision, digest []byte) {
+	if e.Engine == "pbft" && d.Prepares != nil {
+		// 3.7: the PREPAREs of a quorum decide nothing, those of all members that are not isolated do.
+		must(e.protocol >= 2, "the epoch has no fast path")
+		must(d.Commits == nil, "it has both commits and prepares")
+		e.checkQuorum(2, d.View, d.Sequence, digest, d.Prepares)
+		signed := map[string]bool{}
+		for _, one := range d.Prepares {
+			signed[one.NodeID] = true
+		}
+		for _, m := range e.Members {
+			must(m.Isolated || signed[m.NodeID], "%s has not signed", m.NodeID)
+		}
+		return
+	}
 	if e.Engine == "pbft" {
 		e.checkQuorum(3, d.View, d.Sequence, digest, d.Commits)
 		return

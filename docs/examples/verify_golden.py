@@ -228,6 +228,14 @@ def decision(f):
     assert len(voters) >= (len(t["members"]) + t["f"]) // 2 + 1
     return {}, [statement("commit", index[c["node_id"]], f["view"], f["sequence"], d, f["epoch"], table_hash) for c in f["commits"]]
 
+def decision_of_fast_path(f):
+    epochs(golden["epochs-fast"]["fields"])
+    t, table_hash = later[f["epoch"]]
+    order, voters = schedule(t, 1), [i for i, m in enumerate(t["members"]) if not m.get("isolated")]
+    assert f["table_hash"] == table_hash.hex() and [p["node_id"] for p in f["prepares"]] == [t["members"][i]["node_id"] for i in voters]
+    kind = lambda i: "prePrepare" if i == order[f["view"] % len(order)] else "prepare"
+    return {}, [statement(kind(i), i, f["view"], f["sequence"], placed(f), f["epoch"], table_hash) for i in voters]
+
 def decision_with_aggregate(f):
     names = [m["node_id"] for m in summing["members"]]
     assert f["table_hash"] == SUMMING["table_hash"].hex() and f["swarm_id"] == SUMMING["swarm"].hex()
@@ -339,6 +347,10 @@ def expected(name, f, g):
         return {}, ballot.check_record(f, genesis, TABLE_HASH, SWARM_ID, H)
     if name == "ballot-open":
         return {}, ballot.check_open_record(f, TABLE_HASH, SWARM_ID, H)
+    if name == "epochs-fast":
+        return epochs(f)
+    if name == "decision-fast":
+        return decision_of_fast_path(f)
     if name == "decision-hotstuff":
         return decision_of_linear(f)
     if name == "genesis-hotstuff":

@@ -3,6 +3,7 @@ import { connect } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { patience } from '../src/testing/busyness';
 import { signersOf } from '../src/testing/certificates';
+import { concordat } from '../src/testing/command-line';
 import { DirectLoad } from '../src/testing/direct-load';
 import { expectAllThere } from '../src/testing/load';
 import { ready } from '../src/testing/readiness';
@@ -22,7 +23,7 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
   let load: DirectLoad | undefined;
   beforeAll(async () => {
     const program = join(folder, 'dist/apps/consensus-node/main.cjs');
-    swarm = await Swarm.start({ engine, program, environment: patience() });
+    swarm = await Swarm.start({ engine, program, protocol: 1, environment: patience() });
   });
   afterAll(async () => {
     await load?.stop();
@@ -75,6 +76,30 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
         signersOf(await killed.decide({ with: killed.name })).includes(killed.name) ? true : undefined,
       );
     }
+  });
+
+  it('go on to the newest protocol under load, once all are upgraded and told of', async () => {
+    load = new DirectLoad(swarm.members, 1);
+    for (const member of [swarm.member(2), swarm.member(3)]) {
+      await load.more();
+      await member.end('SIGTERM');
+      member.install();
+      await restart(member);
+    }
+    for (const { url } of swarm.members) {
+      expect((await swarm.member(0).decide('before'))['certificate']).not.toHaveProperty('prepares');
+      const told = await concordat('upgrade', '--server', url, '--genesis', join(swarm.folder, 'genesis.json'));
+      expect(told).toMatchObject({ exitCode: 0, body: { status: 'effective' } });
+    }
+    await load.more();
+    await load.stop();
+    expect(load.unanswered).toEqual([]);
+    for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
+    const agent = await connect({ servers: swarm.member(0).url, genesis: genesisToJson(swarm.genesis) });
+    const signed = engine === 'pbft' ? 'prepares' : 'votes';
+    await until(`a client verifies ${signed}`, 60_000, async () =>
+      signed in (await agent.decide('after')).certificate ? true : undefined,
+    ).finally(() => agent.close());
   });
 
   it('tell the same decisions in the same order, and accuse nobody', async () => {

@@ -3,6 +3,7 @@ import { readKeyFile, verifierPrimitives } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { nodeId } from '@concordat/protocol';
 import { CatchUpLiar } from './testing/catch-up-liar';
+import { signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
 import { metric } from './testing/metrics';
 import { proposeMany } from './testing/signed-load';
@@ -118,11 +119,10 @@ describe(`a member that missed ${String(MISSED)} decisions and two epochs`, () =
         : undefined;
     });
     // Four of five are a quorum, and the liar's key signs no vote.
-    const { certificate } = await until('a decision that needs its vote', 60_000, () =>
+    const decided = await until('a decision that needs its vote', 60_000, () =>
       swarm.member(0).decide('with all four'),
     );
-    const { commits } = certificate as { commits: { node_id: string }[] };
-    expect(commits.map(({ node_id: node }) => node)).toEqual(['node-0', 'node-1', 'node-2', AWAY]);
+    expect(signersOf(decided)).toEqual(['node-0', 'node-1', 'node-2', AWAY]);
     peak = Math.max(peak, await resident(away));
     const others = Math.max(...(await Promise.all(honest().map(resident))));
     expect(peak).toBeLessThan(RSS_FACTOR * others + RSS_MARGIN_BYTES);

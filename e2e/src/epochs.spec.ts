@@ -5,6 +5,7 @@ import { approve, encodeSystemRequest } from '@concordat/consensus';
 import { createClientSigner, createKeyFile, nativeHash, signatureSuite, type KeyPair } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { millis, subjectsOf } from '@concordat/protocol';
+import { signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
 import { type MemberProcess, ROOT, Swarm } from './testing/swarm';
 import { settledSequence } from './testing/swarm-checks';
@@ -22,15 +23,13 @@ const says = (member: MemberProcess, expected: Record<string, unknown>): Promise
     return Object.entries(expected).every(([field, value]) => body[field] === value) ? true : undefined;
   });
 
-/** Waits for a decision that carries the COMMIT of a member. */
+/** Waits for a decision that carries the vote of a member. */
 const commits = (swarm: Swarm, name: string): Promise<true> =>
   until(`${name} is among those who commit`, 20_000, async () => {
     // One that gave its view up alone gets its vote back only while nothing waits.
     const { body } = await swarm.named(name).get('/api/v1/health');
     if (body['current_phase'] === 'view-change') throw new Error(`${name} asks for another view`);
-    const { certificate } = await swarm.named(name).decide('count me');
-    const { commits: signers } = certificate as { commits: { node_id: string }[] };
-    return signers.some(({ node_id: node }) => node === name) ? true : undefined;
+    return signersOf(await swarm.named(name).decide('count me')).includes(name) ? true : undefined;
   });
 
 describe('members through the epochs', () => {

@@ -6,6 +6,7 @@ import {
   EpochTableError,
   genesisFromJson,
   genesisToJson,
+  PROTOCOL_VERSION,
   toHex,
   type CertificateForm,
   type EngineName,
@@ -32,6 +33,8 @@ export function createGenesis(options: {
   readonly leaderElection?: LeaderElection;
   readonly weightedVoting?: boolean;
   readonly engine?: EngineName;
+  /** Number of the rules that it starts with; by default the newest. */
+  readonly protocol?: number;
   readonly certificateForm?: CertificateForm;
   readonly thresholdKey?: boolean;
   readonly batchRequestsMax?: number;
@@ -45,6 +48,7 @@ export function createGenesis(options: {
   try {
     const table = createEpochTable({
       engine,
+      protocol: options.protocol ?? PROTOCOL_VERSION,
       members,
       operators,
       signatureScheme: scheme,

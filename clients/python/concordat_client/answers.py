@@ -26,9 +26,10 @@ class BatchPlace(TypedDict):
 
 
 class _Quorum(TypedDict, total=False):
-    """PBFT has `commits`, HotStuff `chain` and `votes`."""
+    """PBFT has `commits`, or `prepares` by its fast path; HotStuff has `chain` and `votes`."""
 
     commits: list[Signature]
+    prepares: list[Signature]
     chain: dict[str, Any]
     votes: list[Signature]
 

@@ -39,6 +39,10 @@ def check_place(certificate: Json, data: bytes, digest: bytes) -> None:
 def check_decided(epoch: Epoch, certificate: Json, digest: bytes) -> None:
     """Step 5: the quorum that decided the batch."""
     view, sequence = certificate["view"], certificate["sequence"]
+    if epoch.table["engine"] == "pbft" and "prepares" in certificate:
+        must("commits" not in certificate, "it has both commits and prepares")
+        epoch.check_all(view, sequence, digest, certificate["prepares"])
+        return
     if epoch.table["engine"] == "pbft":
         epoch.check_quorum("commit", view, sequence, digest, certificate["commits"])
         return

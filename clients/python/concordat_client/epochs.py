@@ -9,7 +9,8 @@ from .ed25519 import signed_by
 from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
 
-KINDS = {"commit": 3, "checkpoint": 4, "vote": 16}
+PROTOCOL = 2
+KINDS = {"prePrepare": 1, "prepare": 2, "commit": 3, "checkpoint": 4, "vote": 16}
 CHOICES = {
     "engine": ["pbft", "hotstuff"],
     "signature_scheme": ["ed25519", "rsa-pss-2048"],
@@ -53,10 +54,9 @@ class Epoch:
         self.table, self.swarm_id, self.hash = table, swarm_id, H("epoch-table", table_bytes(table))
         self.number, self.base = table.get("epoch", 0), table.get("base_sequence", 0)
         self.names = [member["node_id"] for member in table["members"]]
-        followed = min(member.get("protocol", 1) for member in table["members"])
-        must(
-            followed == 1, f"epoch {self.number} follows protocol {followed}, which this verifier does not know (7.10)"
-        )
+        self.protocol = min(member.get("protocol", 1) for member in table["members"])
+        unknown = f"epoch {self.number} follows protocol {self.protocol}, which this verifier does not know (7.10)"
+        must(1 <= self.protocol <= PROTOCOL, unknown)
 
     def key_of(self, name: str) -> bytes:
         must(name in self.names, f"{name} is no member")
@@ -64,9 +64,39 @@ class Epoch:
 
     def check_quorum(self, kind: str, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
         """A quorum has signed this statement (0.5)."""
-        head = b"concordat/1 statement\n" + self.swarm_id + self.hash + u8(KINDS[kind])
-        tail = u64(self.number) + u64(view) + u64(sequence) + digest
-        self.check_signers(signatures, lambda place: head + u16(place) + tail)
+        self.check_signers(signatures, lambda place: self.statement(kind, place, view, sequence, digest))
+
+    def check_all(self, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
+        """All members that are not isolated have voted: the leader by PRE-PREPARE, others by PREPARE (3.7)."""
+        must(self.protocol >= 2 and self.table["certificate_form"] == "signature-list", "the epoch has no fast path")
+        leader = self.leader_of(view)
+        self.check_signers(
+            signatures,
+            lambda place: self.statement("prePrepare" if place == leader else "prepare", place, view, sequence, digest),
+        )
+        signers = {one["node_id"] for one in signatures}
+        for member in self.table["members"]:
+            must(member.get("isolated") or member["node_id"] in signers, f"{member['node_id']} has not signed")
+
+    def leader_of(self, view: int) -> int:
+        """The place of who leads a view of PBFT (5)."""
+        by_reputation = self.table["leader_election"] == "reputation"
+        turns = {
+            place: 1 + by_reputation * (round(member["reputation"] * 1_000_000) * 3 // 1_000_000)
+            for place, member in enumerate(self.table["members"])
+            if not member.get("isolated")
+        }
+        total, credits = sum(turns.values()), dict.fromkeys(turns, 0)
+        for _ in range(view % total + 1):
+            credits = {place: credit + turns[place] for place, credit in credits.items()}
+            leader = max(credits, key=credits.__getitem__)
+            credits[leader] -= total
+        return leader
+
+    def statement(self, kind: str, place: int, view: int, sequence: int, digest: bytes) -> bytes:
+        """What the member at that place signs (0.5)."""
+        head = b"concordat/1 statement\n" + self.swarm_id + self.hash + u8(KINDS[kind]) + u16(place)
+        return head + u64(self.number) + u64(view) + u64(sequence) + digest
 
     def check_signers(self, signatures: list[Json], said: Callable[[int], bytes]) -> None:
         """Distinct members that weigh more than (W + F) / 2 have each signed what `said` gives for its place (2.2)."""

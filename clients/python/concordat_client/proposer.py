@@ -148,12 +148,13 @@ class Proposer:
         }
         # The first two parts set the order of keys (9.8), which verifiers before 0.2.0 require of a file.
         certificate = {**dict.fromkeys(CERTIFICATE_HEAD), **own, **shared, **own}
+        of_pbft = "prepares" if "prepares" in certificate else "commits"
         told = {
             "proposal_id": certificate["proposal_id"],
             "status": "decided",
             "duration_ms": answer.get("duration_ms"),
             "view": certificate["view"],
-            "votes_received": len(certificate["commits" if self._genesis["engine"] == "pbft" else "votes"]),
+            "votes_received": len(certificate[of_pbft if self._genesis["engine"] == "pbft" else "votes"]),
             "byzantine_detected": byzantine,
             "certificate": certificate,
         }

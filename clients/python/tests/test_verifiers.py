@@ -54,6 +54,16 @@ class GoldenFiles(unittest.TestCase):
             for forged in [*changed(certificate), {}, None]:
                 self.assertRaises(Refused, verify_decision, genesis, forged)
 
+    def test_the_fast_path_needs_the_votes_of_all_members_that_are_not_isolated(self) -> None:
+        genesis, certificate, chain = golden("genesis"), golden("decision-fast"), golden("epochs-fast")
+        self.assertEqual(verify_decision(genesis, certificate, chain), b'"c"')
+        quorum = {**certificate, "prepares": certificate["prepares"][1:]}
+        self.assertRaisesRegex(Refused, "n0 has not signed", verify_decision, genesis, quorum, chain)
+        for forged in [*changed(certificate), {**certificate, "commits": certificate["prepares"]}]:
+            self.assertRaises(Refused, verify_decision, genesis, forged, chain)
+        older = {key.replace("commits", "prepares"): value for key, value in golden("decision").items()}
+        self.assertRaisesRegex(Refused, "no fast path", verify_decision, genesis, older)
+
     def test_a_ballot_holds_and_with_any_field_changed_does_not(self) -> None:
         for name, status in ("ballot", "chosen"), ("ballot-open", "approved"):
             self.assertEqual(verify_ballot(golden("genesis"), golden(name))["outcome"]["status"], status)

@@ -1,9 +1,9 @@
 import type { NamedSignatures } from '@concordat/client';
 
-/** Members whose signatures make a decision: COMMITs of PBFT, votes of HotStuff, one by one or summed up. */
+/** Members whose signatures make a decision: COMMITs or PREPAREs of PBFT, votes of HotStuff, one by one or summed up. */
 export function signersOf(decided: Record<string, unknown>): readonly string[] {
-  const { commits, votes } = decided['certificate'] as Partial<Record<'commits' | 'votes', NamedSignatures>>;
-  const signatures = commits ?? votes;
+  const signed = decided['certificate'] as Partial<Record<'commits' | 'prepares' | 'votes', NamedSignatures>>;
+  const signatures = signed.commits ?? signed.prepares ?? signed.votes;
   if (signatures === undefined) throw new Error(`no signatures in ${JSON.stringify(decided).slice(0, 300)}`);
   return 'node_ids' in signatures ? signatures.node_ids : signatures.map(({ node_id: node }) => node);
 }

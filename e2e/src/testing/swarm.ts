@@ -11,6 +11,7 @@ import {
   digest,
   genesisToJson,
   nodeId,
+  PROTOCOL_VERSION,
   swarmId,
   toHex,
   type CertificateForm,
@@ -48,6 +49,8 @@ export interface SwarmOptions {
   readonly checkpointInterval?: number;
   /** Whether its members share a key. */
   readonly thresholdKey?: boolean;
+  /** Number of the rules that it is founded with; by default the newest. */
+  readonly protocol?: number;
   /** What its members run. Default: the release that is tested. */
   readonly program?: string;
 }
@@ -244,6 +247,7 @@ export class Swarm {
       members,
       signatureScheme: scheme,
       operators: [operator.publicKey],
+      protocol: options.protocol ?? PROTOCOL_VERSION,
       ...(options.checkpointInterval === undefined ? {} : { checkpointInterval: options.checkpointInterval }),
     });
     const founding = options.thresholdKey === true ? sharingKey(table, keys) : table;

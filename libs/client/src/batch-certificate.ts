@@ -21,10 +21,10 @@ import {
   type View,
 } from '@concordat/protocol';
 import { batchHeaderLeaf, batchTree } from './batch-tree';
-import { chainToJson, readChain, type DecisionChain } from './decision-format';
+import { quorumToJson, readChain, signedFieldOf, type DecisionChain } from './decision-format';
 import { CertificateFault, Fields } from './json-fields';
 import { committeeOf } from './named-epoch';
-import { namedSignatures, readSignatures, type NamedSignatures } from './named-signatures';
+import { readSignatures, type NamedSignatures } from './named-signatures';
 import { checkQuorum } from './verify-decision';
 import { must, verdictOf, type DecisionRefusal } from './verdict';
 import type { VerifierPrimitives } from './verifier';
@@ -43,6 +43,7 @@ export interface BatchCertificate {
   /** Its envelopes in base64url, where it holds nothing but heads of logs. */
   readonly log_heads?: readonly string[];
   readonly commits?: NamedSignatures;
+  readonly prepares?: NamedSignatures;
   readonly chain?: DecisionChain;
   readonly votes?: NamedSignatures;
 }
@@ -73,10 +74,10 @@ const bytesOf = ({ envelopes }: Pick<Batch, 'envelopes'>): number =>
 export function batchCertificate(
   hash: Hash,
   committee: Committee,
-  { view, sequence, digest, signatures, chain }: CommitCertificate,
+  certificate: CommitCertificate,
   batch: Batch | undefined,
 ): BatchCertificate {
-  const signed = namedSignatures(committee, signatures);
+  const { view, sequence, digest } = certificate;
   const { epoch, hash: tableHash } = committee;
   return {
     ...{ epoch, table_hash: tableHash, view, sequence, batch_digest: digest },
@@ -87,7 +88,7 @@ export function batchCertificate(
     ...(batch !== undefined && holdsHeadsOnly(batch) && bytesOf(batch) <= HEADS_BYTES_MAX
       ? { log_heads: batch.envelopes.map(({ bytes }) => toBase64Url(bytes)) }
       : {}),
-    ...(chain === undefined ? { commits: signed } : { chain: chainToJson(chain), votes: signed }),
+    ...quorumToJson(committee, certificate),
   };
 }
 
@@ -101,8 +102,8 @@ export const verifyBatch = (
   primitives: VerifierPrimitives,
 ): DecidedBatch | DecisionRefusal =>
   verdictOf(() => {
-    const chained = typeof certificate === 'object' && certificate !== null && Object.hasOwn(certificate, 'chain');
-    const signed = chained ? 'votes' : 'commits';
+    const signed = signedFieldOf(certificate);
+    const chained = signed === 'votes';
     const fields = new Fields(certificate, '', [...KEYS, signed, ...(chained ? ['chain'] : [])], ['log_heads']);
     const place = {
       epoch: fields.count('epoch'),

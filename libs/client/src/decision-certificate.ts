@@ -11,8 +11,7 @@ import {
   type Hash,
 } from '@concordat/protocol';
 import { batchTree } from './batch-tree';
-import { namedSignatures } from './named-signatures';
-import { chainToJson, DECISION_FORMAT, type DecisionCertificate, type DecisionPlace } from './decision-format';
+import { DECISION_FORMAT, quorumToJson, type DecisionCertificate, type DecisionPlace } from './decision-format';
 
 /** What a decision certificate is made of. */
 export interface DecisionParts {
@@ -50,7 +49,6 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
   if (envelope?.requests[requestIndex] === undefined)
     throw new RangeError(`no request ${String(requestIndex)} in envelope ${String(envelopeIndex)} of the batch`);
   const tree = remembered(trees, batch, () => batchTree(hash, batch));
-  const signatures = namedSignatures(committee, certificate.signatures);
   const place: DecisionPlace = {
     format: DECISION_FORMAT,
     swarm_id: swarmId,
@@ -70,9 +68,7 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
     },
     batch_digest: batch.digest,
   };
-  const { chain } = certificate;
-  if (chain === undefined) return { ...place, commits: signatures };
-  return { ...place, chain: chainToJson(chain), votes: signatures };
+  return { ...place, ...quorumToJson(committee, certificate) };
 }
 
 /** A certificate as the text of a file: JSON, indented by two, with a line feed at the end. */

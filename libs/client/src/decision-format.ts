@@ -1,6 +1,14 @@
-import { UNDECIDED_MAX, type CommitChain, type Digest, type Sequence, type View } from '@concordat/protocol';
+import {
+  UNDECIDED_MAX,
+  type CommitCertificate,
+  type CommitChain,
+  type Committee,
+  type Digest,
+  type Sequence,
+  type View,
+} from '@concordat/protocol';
 import { CertificateFault, Fields } from './json-fields';
-import { readSignatures, type NamedSignatures, type ReadSignatures } from './named-signatures';
+import { namedSignatures, readSignatures, type NamedSignatures, type ReadSignatures } from './named-signatures';
 
 /** Name and version of the form of a decision certificate. */
 export const DECISION_FORMAT = 'concordat.decision.v1';
@@ -9,12 +17,18 @@ export const DECISION_FORMAT = 'concordat.decision.v1';
  * A decision certificate as a JSON value: portable, and provable with the genesis alone (Spec §9). Fields stand in this order;
  * those of the engine stand before `decided_value`.
  */
-export type DecisionCertificate = CommittedDecision | ChainedDecision;
+export type DecisionCertificate = CommittedDecision | UnanimousDecision | ChainedDecision;
 
 /** A decision of PBFT. */
 export interface CommittedDecision extends DecisionPlace {
   /** Of a quorum's COMMITs. */
   readonly commits: NamedSignatures;
+}
+
+/** A decision of PBFT's fast path. */
+export interface UnanimousDecision extends DecisionPlace {
+  /** Of all members that are not isolated: the leader's under its PRE-PREPARE, the others' under their PREPAREs. */
+  readonly prepares: NamedSignatures;
 }
 
 /** A decision of the linear engine. */
@@ -90,7 +104,7 @@ export interface ReadDecision {
   /** Of the linear engine only. */
   readonly chain?: CommitChain;
   /** Field that the signatures stand in. */
-  readonly signed: 'commits' | 'votes';
+  readonly signed: SignedField;
   readonly signatures: ReadSignatures;
   /** Absent when the certificate carries no value. */
   readonly carried?: { readonly value: unknown };
@@ -109,14 +123,31 @@ const KEYS = [
   'batch',
   'batch_digest',
 ];
-const PBFT_KEYS = ['commits'];
-const CHAINED_KEYS = ['chain', 'votes'];
 const BATCH_KEYS = ['count', 'index', 'time', 'path', 'header_path'];
 /** A batch has fewer than 2^16 envelopes. */
 const PATH_MAX = 17;
 
-/** Writes the blocks around a decided one. */
-export const chainToJson = ({ parent, above }: CommitChain): DecisionChain => ({
+/** Field that a certificate's signatures stand in: it says what they sign. */
+export type SignedField = 'commits' | 'prepares' | 'votes';
+
+/** By the fields that a certificate has. With those of two forms, its reader finds one of them unknown. */
+export function signedFieldOf(value: unknown): SignedField {
+  const has = (key: string): boolean => typeof value === 'object' && value !== null && Object.hasOwn(value, key);
+  if (has('chain')) return 'votes';
+  return has('prepares') ? 'prepares' : 'commits';
+}
+
+/** Writes what decided a batch. Throws a RangeError for a signer that is not in the table. */
+export function quorumToJson(
+  committee: Committee,
+  { signatures, chain, unanimous }: CommitCertificate,
+): Pick<CommittedDecision, 'commits'> | Pick<UnanimousDecision, 'prepares'> | Pick<ChainedDecision, 'chain' | 'votes'> {
+  const named = namedSignatures(committee, signatures);
+  if (chain !== undefined) return { chain: chainToJson(chain), votes: named };
+  return unanimous === true ? { prepares: named } : { commits: named };
+}
+
+const chainToJson = ({ parent, above }: CommitChain): DecisionChain => ({
   parent: { view: parent.view, digest: parent.digest },
   above: above.map((block) => ({ view: block.view, batch_digest: block.batch })),
 });
@@ -137,9 +168,9 @@ export function readChain(value: unknown): CommitChain {
  * CertificateFault.
  */
 export function readDecision(value: unknown, membersMax: number): ReadDecision {
-  const chained = typeof value === 'object' && value !== null && Object.hasOwn(value, 'chain');
-  const fields = new Fields(value, '', [...KEYS, ...(chained ? CHAINED_KEYS : PBFT_KEYS)], ['decided_value']);
-  const signed = chained ? 'votes' : 'commits';
+  const signed = signedFieldOf(value);
+  const chained = signed === 'votes';
+  const fields = new Fields(value, '', [...KEYS, ...(chained ? ['chain'] : []), signed], ['decided_value']);
   if (fields.get('format') !== DECISION_FORMAT) throw new CertificateFault(`format must be ${DECISION_FORMAT}`);
   const batch = new Fields(fields.get('batch'), 'batch', BATCH_KEYS);
   return {

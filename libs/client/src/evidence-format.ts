@@ -64,6 +64,8 @@ export interface ViewChangeJson {
   readonly node_id: string;
   readonly stable: CheckpointJson | null;
   readonly prepared: readonly PreparedJson[];
+  /** Its sender's last votes, where there is a fast path; absent for none. Digests in hex. */
+  readonly votes?: readonly { readonly view: number; readonly sequence: number; readonly digest: string }[];
   /** base64url. */
   readonly signature: string;
 }
@@ -108,6 +110,9 @@ const viewChangeToJson = (message: Signed<ViewChange>, committee: Committee): Vi
   node_id: nameOf(message.sender, committee),
   stable: message.stable === undefined ? null : checkpointToJson(message.stable, committee),
   prepared: message.prepared.map((certificate) => preparedToJson(certificate, committee)),
+  ...(message.votes === undefined
+    ? {}
+    : { votes: message.votes.map(({ view, sequence, digest }) => ({ view, sequence, digest })) }),
   signature: toBase64Url(message.signature),
 });
 

@@ -17,6 +17,7 @@ import {
   epoch,
   Epochs,
   epochTableHash,
+  firstVoteOf,
   fromHex,
   genesisFromJson,
   memberIndex,
@@ -36,6 +37,7 @@ import {
   type Digest,
   type EpochTable,
   type MemberIndex,
+  type NodeId,
   type Statement,
   type VoteSignature,
 } from '@concordat/protocol';
@@ -144,6 +146,34 @@ epochs.add({ table, certificate: { sequence: END, content, signatures: checkpoin
 
 const slot = { view: view(2), sequence: sequence(33), digest: batch.digest };
 const commits = signedBy(second, { kind: 'commit', epoch: epoch(1), ...slot }, [0, 1, 2, 3]);
+
+/** Another epoch 1, of protocol 2: six members, of which one is isolated, that lead by their reputations. */
+const fastTable: EpochTable = {
+  ...table,
+  leaderElection: 'reputation',
+  members: [1_000_000, 0, 500_000, 1_000_000, 1_000_000, 340_000].map((reputation, index) => {
+    const { publicKey } = nacl.sign.keyPair.fromSeed(portableHash(asciiBytes(`concordat golden key of n${index}`)));
+    const nodeId = `n${index}` as NodeId;
+    return { nodeId, publicKey, weight: 1, reputation, isolated: index === 3, protocol: 2, capabilities: [] };
+  }),
+};
+const fast = new Committee(fastTable, portableHash);
+const upgrade = { ...content, nextTableHash: fast.hash };
+const upgraded = signedBy(
+  first,
+  {
+    kind: 'checkpoint',
+    epoch: epoch(0),
+    view: view(0),
+    sequence: END,
+    digest: checkpointDigest(portableHash, END, upgrade),
+  },
+  [0, 1, 2],
+);
+const fastEpochs = new Epochs(portableHash, genesis.table);
+fastEpochs.add({ table: fastTable, certificate: { sequence: END, content: upgrade, signatures: upgraded.votes } });
+const fastSlot = { ...slot, view: view(19) };
+const firstVotes = fast.voters.map((voter) => signedBy(fast, firstVoteOf(fast, fastSlot, voter), [voter]));
 
 /** The swarm of the linear engine: as above, in one epoch. */
 const linear = genesisFromJson((read('protocol', 'golden', 'genesis-hotstuff.json') as { fields: unknown }).fields);
@@ -294,6 +324,24 @@ const goldens: Readonly<Record<string, unknown>> = {
     fields: decidedInSecond,
     signatures: commits.explained,
   },
+  'epochs-fast.json': {
+    name: 'chain of epochs that leads to protocol 2',
+    description:
+      'Another end of epoch 0 than in epochs.json: n4 and n5 join, n3 is isolated, and members lead by reputation.',
+    fields: epochChainToJson(fastEpochs, SWARM_ID, epoch(0), 1),
+    table_hashes: [fast.hash],
+    signatures: upgraded.explained,
+  },
+  'decision-fast.json': {
+    name: 'decision certificate of the fast path',
+    description:
+      "The client's second request in batch.json, decided at sequence 33 in epoch 1 of epochs-fast.json by all members but n3.",
+    fields: buildDecisionCertificate({
+      ...{ hash: portableHash, committee: fast, swarmId: SWARM_ID, batch, envelopeIndex: 1, requestIndex: 1 },
+      certificate: { ...fastSlot, signatures: firstVotes.flatMap((one) => one.votes), unanimous: true },
+    }),
+    signatures: firstVotes.flatMap((one) => one.explained),
+  },
   'swarm-key.json': {
     name: 'key of the swarm in epoch 1',
     description: 'Claimed by n0, n1 and n2. Its secret and transcript are made up.',
@@ -354,6 +402,20 @@ describe('golden files', () => {
     ['decision-aggregate.json', summing, ['n0', 'n1', 'n3']],
   ])('%s holds with its genesis alone', (file, trusted, committed) => {
     expect(verifyDecision(fieldsOf(file), trusted, primitives)).toMatchObject({ holds: true, committed_by: committed });
+  });
+
+  it('the certificate of the fast path holds, and fails with the votes of a quorum or under another name', () => {
+    const { prepares, ...place } = fieldsOf('decision-fast.json') as { prepares: unknown[] };
+    const verdictOn = (signed: object) =>
+      verifyDecision({ ...place, ...signed }, genesis, primitives, { chain: fieldsOf('epochs-fast.json') });
+    expect(verdictOn({ prepares })).toMatchObject({ holds: true, committed_by: ['n0', 'n1', 'n2', 'n4', 'n5'] });
+    expect(verdictOn({ prepares: prepares.slice(1) })).toMatchObject({
+      reason: expect.stringContaining('member 0 has not signed') as string,
+    });
+    expect(verdictOn({ commits: prepares })).toMatchObject({
+      reason: expect.stringContaining('does not hold') as string,
+    });
+    expect(verdictOn({ prepares, commits: prepares })).toMatchObject({ holds: false });
   });
 
   it('the certificate of the linear engine holds, and fails without one of its blocks', () => {

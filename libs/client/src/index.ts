@@ -35,6 +35,7 @@ export {
   DECISION_FORMAT,
   type ChainedDecision,
   type CommittedDecision,
+  type UnanimousDecision,
   type DecisionBatch,
   type DecisionCertificate,
   type DecisionChain,

@@ -7,6 +7,7 @@ import {
   type Digest,
   type Epochs,
   type Hash,
+  type LastVote,
   type MemberIndex,
   type NewView,
   type NewViewEntry,
@@ -101,15 +102,26 @@ function newViewIn(fields: Fields, accused: MemberIndex, committee: Committee, h
 
 function viewChangeIn(value: unknown, path: string, place: ViewPlace): Signed<ViewChange> {
   const { committee } = place;
-  const fields = new Fields(value, path, ['node_id', 'stable', 'prepared', 'signature']);
+  const fields = new Fields(value, path, ['node_id', 'stable', 'prepared', 'signature'], ['votes']);
   const [sender, checkpoint] = [memberIn(fields, 'node_id', committee), fields.get('stable')];
   const stable = checkpoint === null ? undefined : checkpointFromJson(checkpoint, committee, `${path}.stable`);
   const prepared = fields
     .list('prepared', committee.table.windowSize)
     .map((item, at) => preparedIn(item, `${path}.prepared[${String(at)}]`, committee));
+  const told = fields.has('votes') ? { votes: votesIn(fields, `${path}.votes`, committee) } : {};
   const signature = fields.signature();
   const sealer = sealerOf(place, sender, () => signature);
-  return seal(sealer, { kind: 'viewChange', ...place.at, stable, prepared }) as Signed<ViewChange>;
+  return seal(sealer, { kind: 'viewChange', ...place.at, stable, prepared, ...told }) as Signed<ViewChange>;
+}
+
+function votesIn(fields: Fields, path: string, { table }: Committee): LastVote[] {
+  const votes = fields.list('votes', table.windowSize).map((item, at) => {
+    const vote = new Fields(item, `${path}[${String(at)}]`, ['view', 'sequence', 'digest']);
+    const sequence = vote.count('sequence', 1) as Sequence;
+    return { view: vote.count('view') as View, sequence, digest: vote.digest('digest') };
+  });
+  must(votes.length > 0, `${path} must be left out where it is empty`);
+  return votes;
 }
 
 function entryIn(value: unknown, path: string): NewViewEntry {

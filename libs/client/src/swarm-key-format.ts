@@ -44,7 +44,10 @@ export interface SwarmKeyJson {
 }
 
 /** A decision certificate whose proof is one signature of the swarm, as a JSON value. Fields stand in this order. */
-export interface CompactDecision extends Omit<DecisionCertificate, 'format' | 'view' | 'commits' | 'chain' | 'votes'> {
+export interface CompactDecision extends Omit<
+  DecisionCertificate,
+  'format' | 'view' | 'commits' | 'prepares' | 'chain' | 'votes'
+> {
   readonly format: typeof COMPACT_DECISION_FORMAT;
   /** Epoch whose key signed: that of the decision, or a later one. */
   readonly key_epoch: number;

@@ -21,7 +21,7 @@ import { certificateVerifier, type VerifierPrimitives } from './verifier';
 export interface DecisionProof extends PlacedRequest {
   readonly holds: true;
   readonly view: number;
-  /** Members whose COMMITs or votes it carries; isolated ones are left out, for they count for nothing. */
+  /** Members whose votes it carries; isolated ones are left out, for they count for nothing. */
   readonly committed_by: readonly NodeId[];
   readonly weight: number;
   readonly quorum_weight: number;
@@ -45,7 +45,8 @@ export function checkQuorum(
 ): QuorumSignatures {
   const { view, sequence, batchDigest: digest, chain, signed } = read;
   const signatures = signersIn(committee, signed, read.signatures);
-  const certificate = { view, sequence, digest, signatures, ...(chain === undefined ? {} : { chain }) };
+  const form = signed === 'prepares' ? ({ unanimous: true } as const) : {};
+  const certificate = { view, sequence, digest, signatures, ...form, ...(chain === undefined ? {} : { chain }) };
   const verify = certificateVerifier(committee, swarm, primitives);
   const failed = checkCommitCertificate(committee, primitives.hash, certificate, verify);
   must(failed === undefined, `${signed}: ${failed?.reason ?? ''}`);
@@ -69,7 +70,7 @@ const votersOf = ({ signatures }: ReadDecision, committee: Committee): NodeId[] 
  * Verifies a decision certificate against the genesis that its reader trusts: pure, without network, the same in a browser.
  *
  * It recomputes all of it: swarm id and table hash from the genesis, the envelope's id and signature, the proposal id, the
- * Merkle paths, and a quorum of distinct members' signatures by weight: COMMITs, or of the linear engine votes for the last of
+ * Merkle paths, and a quorum of distinct members' signatures by weight: COMMITs, the PREPAREs of all members, or of the linear engine votes for the last of
  * the blocks that stand on the decided one, each block's digest recomputed from the one below. For a certificate of a later epoch, `across` brings the chain
  * of epoch changes that leads there; where the chain shows that the certificate's epoch ended, nothing beyond its end holds.
  * It proves that the members decided the request at that place of the log; that executing it came to something else than a

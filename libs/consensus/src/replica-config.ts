@@ -21,6 +21,8 @@ export interface ReplicaConfig {
   readonly pipelineDepth: number;
   /** Of these, how many a leader opens however little there is to order; further ones for full batches only. */
   readonly eagerDepth: number;
+  /** Whether this member waits for the PREPAREs of all, and decides by them, in epochs that have the fast path. */
+  readonly fastPath: boolean;
   readonly poolEnvelopesMax: number;
   readonly poolBytesMax: number;
   /** More decisions than this behind, a member fetches a whole state instead. */
@@ -79,6 +81,7 @@ export const DEFAULT_REPLICA_CONFIG: ReplicaConfig = {
   batchSize: 500,
   pipelineDepth: 8,
   eagerDepth: 1,
+  fastPath: true,
   poolEnvelopesMax: 20_000,
   poolBytesMax: 32 * 1024 * 1024,
   snapshotGap: 5000,

@@ -30,7 +30,7 @@ import type { BallotsView } from './ballots/ballots';
 import type { LogHeadsView } from './log-heads';
 
 /** Timers that an engine asks its host for. Starting one that runs replaces it. */
-export type TimerId = 'status' | 'progress' | 'new-view' | 'relay';
+export type TimerId = 'status' | 'progress' | 'new-view' | 'commit' | 'relay';
 
 /** When something happened, by the host's two clocks. */
 export interface Moment {

@@ -2,6 +2,7 @@ import {
   blockDigest,
   chainHeaders,
   checkpointDigest,
+  firstVoteOf,
   isAggregate,
   timeoutDigest,
   type CheckpointCertificate,
@@ -36,9 +37,15 @@ function ofCheckpoint(hash: Hash, epoch: Epoch, certificate: CheckpointCertifica
   return listed({ kind: 'checkpoint', epoch, view: 0 as View, sequence, digest }, signatures);
 }
 
-function ofCommit(hash: Hash, epoch: Epoch, certificate: CommitCertificate): SignedStatement[] {
+function ofCommit(hash: Hash, committee: Committee, certificate: CommitCertificate): SignedStatement[] {
+  const { epoch } = committee;
   const { view, sequence, digest, signatures, chain } = certificate;
   if (isAggregate(signatures)) return [];
+  if (certificate.unanimous === true)
+    return signatures.map(({ sender, signature }) => ({
+      statement: firstVoteOf(committee, certificate, sender),
+      signature,
+    }));
   if (chain === undefined) return listed({ kind: 'commit', epoch, view, sequence, digest }, signatures);
   // The votes are for the last block on top of the decided one (Spec §4.4).
   const last = chainHeaders(hash, certificate, chain).at(-1);
@@ -107,7 +114,7 @@ export function certifiedStatements(
       return ofCheckpoint(hash, epoch, message.certificate);
     // Whoever brings these may be in a later epoch than the one that signed.
     case 'decided':
-      return ofCommit(hash, epochs.at(message.certificate.sequence).epoch, message.certificate);
+      return ofCommit(hash, epochs.at(message.certificate.sequence), message.certificate);
     case 'snapshot':
       return ofCheckpoint(hash, epochs.at(message.certificate.sequence).epoch, message.certificate);
     case 'epochChange':

@@ -164,7 +164,7 @@ function excuseFor(a: Statement, b: Statement): string | undefined {
 function faultOfContradiction(
   { newView, viewChanges, accused }: ContradictoryNewView,
   signers: Signers,
-  { table }: Committee,
+  committee: Committee,
 ): string | undefined {
   if (newView.sender !== accused) return `the NEW-VIEW is not member ${String(accused)}’s`;
   const named = new Set(newView.viewChanges.map(nameOf));
@@ -173,7 +173,7 @@ function faultOfContradiction(
     return 'its VIEW-CHANGEs are not the ones that the NEW-VIEW names';
   if (viewChanges.some(({ view, epoch }) => view !== newView.view || epoch !== newView.epoch))
     return 'a VIEW-CHANGE is for another view than the NEW-VIEW';
-  if (startsAsItMust(newView.entries, viewChanges, table.baseSequence))
+  if (startsAsItMust(newView.entries, viewChanges, committee))
     return 'the NEW-VIEW follows from the VIEW-CHANGEs that it names';
   for (const message of [newView, ...viewChanges]) {
     const fault = signers.faultOfMessage(message);

@@ -1,14 +1,22 @@
-import { NULL_DIGEST, type Digest, type NewViewEntry, type Sequence, type ViewChange } from '@concordat/protocol';
+import {
+  NULL_DIGEST,
+  type Committee,
+  type Digest,
+  type NewViewEntry,
+  type Sequence,
+  type ViewChange,
+} from '@concordat/protocol';
 
-/** The highest view in which something was prepared at a sequence, and what that was. */
-interface LastPrepared {
+/** What may be decided at a sequence, and the highest view that speaks for it. */
+interface Claim {
   readonly view: number;
   readonly digests: Set<Digest>;
 }
 
 /**
  * Says whether a leader starts a view as it must (Spec §3.4): with exactly one entry for each sequence from min-s + 1 to
- * max-s, which has the digest that was prepared there in the highest view, or the null digest where none was.
+ * max-s. It has the digest that was prepared there in the highest view, unless nearly all voted for one in a view above that
+ * (Spec §3.7); the null digest where there is neither.
  *
  * Written from the specification and on its own: members have this rule too, and a mistake of theirs must be found here.
  *
@@ -18,23 +26,26 @@ interface LastPrepared {
 export function startsAsItMust(
   entries: readonly NewViewEntry[],
   viewChanges: readonly ViewChange[],
-  base: Sequence,
+  committee: Committee,
 ): boolean {
+  const base = committee.table.baseSequence;
   const lowest = viewChanges.reduce<number>((highest, { stable }) => Math.max(highest, stable?.sequence ?? base), base);
   const last = lastPreparedAbove(lowest, viewChanges);
+  for (const [sequence, voted] of votedAbove(lowest, viewChanges, committee))
+    if (voted.view > (last.get(sequence)?.view ?? -1)) last.set(sequence, voted);
   const highest = [...last.keys()].reduce((most, sequence) => Math.max(most, sequence), lowest);
   return (
     entries.length === highest - lowest &&
     entries.every(({ sequence, digest }, index) => {
-      const prepared = last.get(sequence);
-      const isRight = prepared === undefined ? digest === NULL_DIGEST : prepared.digests.has(digest);
+      const claim = last.get(sequence);
+      const isRight = claim === undefined ? digest === NULL_DIGEST : claim.digests.has(digest);
       return isRight && sequence === lowest + 1 + index;
     })
   );
 }
 
-function lastPreparedAbove(lowest: number, viewChanges: readonly ViewChange[]): ReadonlyMap<Sequence, LastPrepared> {
-  const last = new Map<Sequence, LastPrepared>();
+function lastPreparedAbove(lowest: number, viewChanges: readonly ViewChange[]): Map<Sequence, Claim> {
+  const last = new Map<Sequence, Claim>();
   for (const { sequence, view, digest } of viewChanges.flatMap(({ prepared }) => prepared)) {
     if (sequence <= lowest) continue;
     const known = last.get(sequence);
@@ -42,4 +53,20 @@ function lastPreparedAbove(lowest: number, viewChanges: readonly ViewChange[]): 
     else if (view === known.view) known.digests.add(digest);
   }
   return last;
+}
+
+/** By sequence: the highest view since which all of the senders but those that may lie have voted for one digest. */
+function votedAbove(lowest: number, viewChanges: readonly ViewChange[], committee: Committee): Map<Sequence, Claim> {
+  const needed = committee.weightOf(viewChanges.map(({ sender }) => sender)) - committee.faultyWeight;
+  const told = viewChanges.flatMap(({ sender, votes = [] }) => votes.map((vote) => ({ sender, ...vote })));
+  const voted = new Map<Sequence, Claim>();
+  for (const sequence of new Set(told.map((vote) => vote.sequence))) {
+    const here = told.filter((vote) => vote.sequence === sequence && sequence > lowest);
+    for (const { view, digest } of here) {
+      if (view <= (voted.get(sequence)?.view ?? -1)) continue;
+      const backers = here.filter((vote) => vote.digest === digest && vote.view >= view).map(({ sender }) => sender);
+      if (committee.weightOf(backers) >= needed) voted.set(sequence, { view, digests: new Set([digest]) });
+    }
+  }
+  return voted;
 }

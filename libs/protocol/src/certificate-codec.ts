@@ -22,16 +22,18 @@ export interface CertificateLimits {
 
 /** In place of the number of signatures: what follows is an aggregate. No table has so many members. */
 const AGGREGATE = 0xffff;
+/** Added to the number of signatures in a commit certificate of the fast path. */
+const UNANIMOUS = 0x8000;
 
 /** Appends what a quorum signed with. */
-export function writeSignatures(writer: Writer, signatures: QuorumSignatures): void {
+export function writeSignatures(writer: Writer, signatures: QuorumSignatures, mark = 0): void {
   if (isAggregate(signatures)) {
     writer.u16(AGGREGATE);
     writeMemberSet(writer, signatures.signers);
     writer.raw(signatures.signature);
     return;
   }
-  writer.u16(signatures.length);
+  writer.u16(mark + signatures.length);
   for (const { sender, signature } of signatures) writer.u16(sender).short(signature);
 }
 
@@ -41,8 +43,7 @@ export function readSignatureList(reader: Reader, limits: CertificateLimits): Vo
 }
 
 /** Reads what a quorum signed with, in either form. Throws a LayoutError. */
-export function readSignatures(reader: Reader, limits: CertificateLimits): QuorumSignatures {
-  const count = reader.u16();
+export function readSignatures(reader: Reader, limits: CertificateLimits, count = reader.u16()): QuorumSignatures {
   if (count !== AGGREGATE) return readListed(reader, reader.checkCount(count, limits.membersMax, 4), limits);
   return { signers: readMemberSet(reader, limits.membersMax), signature: reader.raw(BLS_SIGNATURE_BYTES) };
 }
@@ -74,7 +75,7 @@ export const readContent = (reader: Reader): CheckpointContent => ({
 /** Appends a commit certificate. */
 export function writeCommitCertificate(writer: Writer, certificate: CommitCertificate): void {
   writer.u64(certificate.view).u64(certificate.sequence).digest(certificate.digest);
-  writeSignatures(writer, certificate.signatures);
+  writeSignatures(writer, certificate.signatures, certificate.unanimous === true ? UNANIMOUS : 0);
   if (certificate.chain === undefined) return;
   const { parent, above } = certificate.chain;
   writer.u64(parent.view).digest(parent.digest).u16(above.length);
@@ -83,12 +84,11 @@ export function writeCommitCertificate(writer: Writer, certificate: CommitCertif
 
 /** Reads a commit certificate. Throws a LayoutError. */
 export function readCommitCertificate(reader: Reader, limits: CertificateLimits): CommitCertificate {
-  const certificate = {
-    view: reader.u64() as View,
-    sequence: reader.u64() as Sequence,
-    digest: reader.digest(),
-    signatures: readSignatures(reader, limits),
-  };
+  const slot = { view: reader.u64() as View, sequence: reader.u64() as Sequence, digest: reader.digest() };
+  const count = reader.u16();
+  if (count >= UNANIMOUS && count !== AGGREGATE && !limits.chained)
+    return { ...slot, signatures: readSignatures(reader, limits, count - UNANIMOUS), unanimous: true };
+  const certificate = { ...slot, signatures: readSignatures(reader, limits, count) };
   return limits.chained ? { ...certificate, chain: readChain(reader) } : certificate;
 }
 

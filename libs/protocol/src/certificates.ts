@@ -1,7 +1,7 @@
 import { blockDigest, type BlockHeader, type BlockReference } from './block';
 import type { Committee } from './committee';
 import { digestBytes, purposeDigest, type Hash } from './hash';
-import type { Digest, Sequence, View } from './ids';
+import type { Digest, MemberIndex, Sequence, View } from './ids';
 import type { Statement } from './kinds';
 import { invariant, reject, type Rejection } from './rejection';
 import {
@@ -9,6 +9,7 @@ import {
   checkQuorumSignatures,
   checkSignatureList,
   checkSigners,
+  isAggregate,
   signersOf,
   type CertificateVerifier,
   type QuorumSignatures,
@@ -34,6 +35,8 @@ export interface CommitCertificate {
   readonly digest: Digest;
   readonly signatures: QuorumSignatures;
   readonly chain?: CommitChain;
+  /** Of PBFT's fast path: in place of COMMITs, the leader's PRE-PREPARE and the PREPARE of every other voter (Spec §3.7). */
+  readonly unanimous?: true;
 }
 
 /** Blocks that stand undecided on one another at most; with a decision now and then there are only a few (Spec §4). */
@@ -88,6 +91,7 @@ export function checkCommitCertificate(
 ): Rejection | undefined {
   const what = 'commit certificate';
   const { view, sequence, digest, signatures, chain } = certificate;
+  if (certificate.unanimous === true) return checkUnanimous(committee, certificate, by);
   if (committee.table.engine === 'pbft') {
     if (chain !== undefined) return reject('bad_certificate', `${what}: it has a chain`);
     return checkQuorumSignatures(committee, by, what, { kind: 'commit', view, sequence, digest }, signatures);
@@ -108,6 +112,39 @@ export function checkCommitCertificate(
     digest: blockDigest(hash, third),
   } as const;
   return checkQuorumSignatures(committee, by, what, statement, signatures);
+}
+
+/** What a member signed who stands in a certificate of the fast path. */
+export const firstVoteOf = (
+  committee: Committee,
+  { view, sequence, digest }: Pick<CommitCertificate, 'view' | 'sequence' | 'digest'>,
+  sender: MemberIndex,
+): Statement => {
+  const kind = sender === committee.leaderOf(view) ? 'prePrepare' : 'prepare';
+  return { kind, epoch: committee.epoch, view, sequence, digest, sender };
+};
+
+/** The PREPAREs of a quorum decide nothing: a new view may not hear of them. Only those of all voters do. */
+function checkUnanimous(
+  committee: Committee,
+  certificate: CommitCertificate,
+  by: CertificateVerifier,
+): Rejection | undefined {
+  const what = 'certificate of the fast path';
+  const { sequence, signatures, chain } = certificate;
+  if (!committee.hasFastPath) return reject('bad_certificate', `${what}: its epoch has none`);
+  if (isAggregate(signatures) || chain !== undefined)
+    return reject('bad_certificate', `${what}: it is a list of signatures and nothing else`);
+  const signers = signersOf(signatures);
+  const failed = checkPlace(committee, what, sequence) ?? checkSigners(committee, what, signers);
+  if (failed !== undefined) return failed;
+  const absent = committee.voters.find((member) => !signers.includes(member));
+  if (absent !== undefined) return reject('bad_certificate', `${what}: member ${String(absent)} has not signed`);
+  for (const { sender, signature } of signatures) {
+    if (!by.verifyStatement(firstVoteOf(committee, certificate, sender), signature))
+      return reject('bad_certificate', `${what}: signature of member ${String(sender)} does not hold`);
+  }
+  return undefined;
 }
 
 function checkChain(what: string, decided: CommitCertificate, { parent, above }: CommitChain): Rejection | undefined {

@@ -2,7 +2,7 @@ import { BROKER_PAYLOAD_BYTES } from './broker';
 import { decodeBatch, encodeBatch, type Batch } from './batch';
 import { blockDigest } from './block';
 import { ANY_EPOCH_LIMITS, readChunk, readFetch, readSnapshot, readStatus, writeCatchUp } from './catch-up-codec';
-import { checkpointDigest, type PreparedCertificate } from './certificates';
+import { checkpointDigest } from './certificates';
 import {
   readCheckpointCertificate,
   readCommitCertificate,
@@ -21,6 +21,7 @@ import type { Digest, Epoch, MemberIndex, Sequence, View } from './ids';
 import {
   MESSAGE_KINDS,
   type Content,
+  type LastVote,
   type MessageKind,
   type NewViewEntry,
   type Signed,
@@ -75,6 +76,7 @@ function encodeComposite(
       if (message.stable !== undefined) writeCheckpointCertificate(writer, message.stable);
       writer.u32(message.prepared.length);
       for (const certificate of message.prepared) writePreparedCertificate(writer, certificate);
+      writeLastVotes(writer, message.votes ?? []);
       break;
     case 'newView':
       writer.u16(message.viewChanges.length);
@@ -326,26 +328,43 @@ function readPayload(
   }
 }
 
+/** Nothing for none: the layout of protocol 1. */
+function writeLastVotes(writer: Writer, votes: readonly LastVote[]): void {
+  if (votes.length > 0) writer.u32(votes.length);
+  for (const { view, sequence, digest } of votes) writer.u64(view).u64(sequence).digest(digest);
+}
+
+const readLastVote = (reader: Reader): LastVote => ({
+  view: reader.u64() as View,
+  sequence: reader.u64() as Sequence,
+  digest: reader.digest(),
+});
+
 function readViewChange(reader: Reader, statement: Statement<'viewChange'>, limits: WireLimits): Content {
   zero(statement.sequence, 'sequence');
   const flag = reader.u8();
   if (flag > 1) throw new LayoutError('checkpoint flag must be 0 or 1');
   const stable = flag === 1 ? readCheckpointCertificate(reader, limits) : undefined;
-  const count = reader.u32();
-  if (count > limits.windowSize) throw new LayoutError(`${String(count)} prepared certificates`);
-  const prepared: PreparedCertificate[] = [];
   const low = stable?.sequence ?? limits.baseSequence;
-  let previous: number = low;
-  for (let i = 0; i < count; i++) {
-    const certificate = readPreparedCertificate(reader, limits);
-    if (certificate.sequence <= previous || certificate.sequence > low + limits.windowSize)
-      throw new LayoutError('prepared sequences do not ascend in the window');
-    if (certificate.view >= statement.view) throw new LayoutError('prepared in a view that is not below the new one');
-    previous = certificate.sequence;
-    prepared.push(certificate);
-  }
+  const readSlots = <T extends LastVote>(what: 'prepared' | 'voted', counted: string, read: () => T): T[] => {
+    const count = reader.u32();
+    if (count > limits.windowSize) throw new LayoutError(`${String(count)} ${counted}`);
+    const slots: T[] = [];
+    for (let i = 0; i < count; i++) {
+      const slot = read();
+      if (slot.sequence <= (slots.at(-1)?.sequence ?? low) || slot.sequence > low + limits.windowSize)
+        throw new LayoutError(`${what} sequences do not ascend in the window`);
+      if (slot.view >= statement.view) throw new LayoutError(`${what} in a view that is not below the new one`);
+      slots.push(slot);
+    }
+    return slots;
+  };
+  const prepared = readSlots('prepared', 'prepared certificates', () => readPreparedCertificate(reader, limits));
+  if (reader.left === 0) return { ...statement, stable, prepared };
+  const votes = readSlots('voted', 'votes', () => readLastVote(reader));
+  if (votes.length === 0) throw new LayoutError('a list of no votes is left out');
   reader.end();
-  return { ...statement, stable, prepared };
+  return { ...statement, stable, prepared, votes };
 }
 
 function readNewView(reader: Reader, statement: Statement<'newView'>, limits: WireLimits): Content {

@@ -3,7 +3,8 @@ import { epochTableHash } from './epoch-table-codec';
 import type { Hash } from './hash';
 import { OBSERVER, type Digest, type Epoch, type MemberIndex, type NodeId, type View } from './ids';
 import { leaderSchedule } from './leader-schedule';
-import { quorumByCount, quorumByWeight } from './quorum';
+import { hasFastPath } from './protocol-version';
+import { faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
 
 /**
  * Views that a leader has in a row. With one each and one crashed member of four, no three blocks of HotStuff ever stand in
@@ -17,6 +18,12 @@ export class Committee {
   readonly f: number;
   /** Least weight of a quorum. With equal weights: floor((n + f) / 2) + 1 members. */
   readonly quorumWeight: number;
+  /** F: the greatest weight that any f members hold together. */
+  readonly faultyWeight: number;
+  /** Members whose signatures count, ascending. */
+  readonly voters: readonly MemberIndex[];
+  /** The PREPAREs of all voters decide (Spec §3.7). */
+  readonly hasFastPath: boolean;
   readonly hash: Digest;
   private readonly indexes = new Map<string, MemberIndex>();
   private readonly schedule: readonly MemberIndex[];
@@ -31,6 +38,9 @@ export class Committee {
     this.f = table.f;
     const weights = table.members.map((member) => member.weight);
     this.quorumWeight = table.weightedVoting ? quorumByWeight(weights, this.f) : quorumByCount(this.n, this.f);
+    this.faultyWeight = faultyWeightMax(weights, this.f);
+    this.voters = this.indexesInOrder.filter((member) => this.isVoter(member));
+    this.hasFastPath = hasFastPath(table);
     this.hash = epochTableHash(hash, table);
     table.members.forEach((member, index) => this.indexes.set(member.nodeId, index as MemberIndex));
     this.schedule = leaderSchedule(table);

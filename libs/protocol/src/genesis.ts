@@ -67,15 +67,17 @@ export const cheapestCertificateForm = (engine: EngineName, n: number, f = fault
   engine === 'hotstuff' && quorumByCount(n, f) >= AGGREGATE_SIGNERS_MIN ? 'bls-aggregate' : 'signature-list';
 
 /** Fields of a table that its maker may choose; the rest has defaults. */
-export type TableOptions = { readonly members: readonly MemberOptions[] } & Partial<
-  Omit<EpochTable, 'members' | 'epoch' | 'baseSequence'>
->;
+export interface TableOptions extends Partial<Omit<EpochTable, 'members' | 'epoch' | 'baseSequence'>> {
+  readonly members: readonly MemberOptions[];
+  /** Of each member that names none; by default the newest. */
+  readonly protocol?: number;
+}
 
-const firstMember = (member: MemberOptions): Member => ({
+const firstMember = (member: MemberOptions, protocol: number): Member => ({
   weight: 1,
   reputation: REPUTATION_ONE,
   capabilities: [],
-  protocol: PROTOCOL_VERSION,
+  protocol,
   ...member,
   isolated: false,
 });
@@ -84,7 +86,7 @@ const firstMember = (member: MemberOptions): Member => ({
 const CHECKPOINT_INTERVAL = 16;
 
 /** A table for the first epoch with defaults for what is not said. The window shrinks with the committee, so that a VIEW-CHANGE fits the broker. */
-export function createEpochTable(options: TableOptions): EpochTable {
+export function createEpochTable({ protocol = PROTOCOL_VERSION, ...options }: TableOptions): EpochTable {
   const make = (checkpointInterval: number): EpochTable => ({
     engine: 'pbft',
     signatureScheme: 'ed25519',
@@ -103,7 +105,7 @@ export function createEpochTable(options: TableOptions): EpochTable {
     clientsMax: 20_000,
     operators: [],
     ...options,
-    members: options.members.map(firstMember),
+    members: options.members.map((member) => firstMember(member, protocol)),
     epoch: 0 as Epoch,
     baseSequence: 0 as Sequence,
   });

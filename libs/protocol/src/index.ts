@@ -98,7 +98,7 @@ export {
   type Member,
   type SignatureScheme,
 } from './epoch-table';
-export { PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
+export { hasFastPath, PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
 export { decodeEpochTable, encodeEpochTable, epochTableHash } from './epoch-table-codec';
 export { epochTableFromJson, epochTableToJson } from './epoch-table-json';
 export { Committee, placeIn } from './committee';
@@ -190,6 +190,7 @@ export {
   type ViewChange,
   type ViewChangeHeld,
   type ViewChangeReference,
+  type LastVote,
   type Vote,
 } from './messages';
 export {
@@ -227,6 +228,7 @@ export {
   type CheckpointContent,
   type CommitCertificate,
   type CommitChain,
+  firstVoteOf,
   type PreparedCertificate,
 } from './certificates';
 export {

@@ -22,6 +22,7 @@ export function wireLimits(table: EpochTable): WireLimits {
   const commitCertificate = 8 + 8 + 32 + signatures + (chained ? 8 + 32 + 2 + UNDECIDED_MAX * 40 : 0);
   // A certificate for a block, one that a view was given up, and what they are about.
   const viewProof = 1 + (8 + 8 + 32 + signatures) + (8 + 2 + n * (2 + 40 + 2 + signature));
+  // It never lists its leader: the last vote that a VIEW-CHANGE tells beside it is smaller than that place.
   const preparedCertificate = 8 + 8 + 32 + 2 + signature + listed;
   const checkpointCertificate = 8 + 32 + 8 + 32 + signatures;
   const messageBytesMax = Math.max(

@@ -41,6 +41,15 @@ export interface ViewChange extends Statement<'viewChange'> {
   readonly stable: CheckpointCertificate | undefined;
   /** What it prepared above that, ascending, one per sequence: the one of its highest view. */
   readonly prepared: readonly PreparedCertificate[];
+  /** Where there is a fast path: its last vote at each sequence above that, ascending. Absent for none. */
+  readonly votes?: readonly LastVote[];
+}
+
+/** The PRE-PREPARE or PREPARE of the highest view in which a member voted at a sequence. Only its VIEW-CHANGE vouches for it. */
+export interface LastVote {
+  readonly sequence: Sequence;
+  readonly view: View;
+  readonly digest: Digest;
 }
 
 /** Names one VIEW-CHANGE. */

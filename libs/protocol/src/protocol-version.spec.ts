@@ -1,3 +1,4 @@
+import { createEpochTable } from './genesis';
 import { epoch } from './ids';
 import { PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
 import { createSwarm } from './testing/swarm';
@@ -9,7 +10,8 @@ const known = (...protocols: readonly number[]) => ({
 });
 
 it('new swarms follow the newest rules', () => {
-  expect(protocolOf({ members: [first!, ...others] })).toBe(PROTOCOL_VERSION);
+  const members = [first!, ...others].map(({ nodeId, publicKey }) => ({ nodeId, publicKey }));
+  expect(protocolOf(createEpochTable({ members }))).toBe(PROTOCOL_VERSION);
 });
 
 it('an epoch follows the newest rules that all its members know', () => {

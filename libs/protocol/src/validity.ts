@@ -200,6 +200,8 @@ function checkEnvelopes(context: ValidityContext, envelopes: readonly Envelope[]
 function checkViewChange(context: ValidityContext, message: ViewChange): Rejection | undefined {
   const { committee, hash } = context;
   if (message.view === 0) return reject('malformed', 'view 0 needs no VIEW-CHANGE');
+  if ((message.votes ?? []).length > 0 && !committee.hasFastPath)
+    return reject('malformed', 'VIEW-CHANGE tells of votes in an epoch without the fast path');
   if (message.stable !== undefined) {
     const failed = checkCheckpointCertificate(committee, hash, message.stable, context);
     if (failed !== undefined) return failed;

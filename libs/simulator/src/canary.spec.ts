@@ -19,10 +19,11 @@ describe('the checkers see', () => {
       amnesiacs: [1],
       liars: [{ member: 0, strategy: 'equivocating-leader' as const }],
     };
-    const found = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].find((seed) => {
+    const found = Array.from({ length: 100 }, (_, index) => index + 1).find((seed) => {
       const { violations } = runSchedule(seed, { ...broken, faults: amnesia(seed) });
       return violations[0]?.rule === 'one-vote';
     });
+    expect(found).toBeDefined();
     const seed = found ?? 0;
     const smallest = shrinkSchedule(seed, { ...broken, faults: amnesia(seed) });
     expect(smallest.violations[0]?.rule).toBe('one-vote');

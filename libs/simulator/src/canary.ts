@@ -14,7 +14,7 @@ const EXPECTED: Readonly<Record<EngineName, readonly string[]>> = {
 };
 /** What else follows from it, and must not end the run. */
 const TOLERATED: Readonly<Record<EngineName, readonly string[]>> = {
-  pbft: ['one-vote', 'promised-view', 'view-change', 'durable-content', 'liveness'],
+  pbft: ['one-vote', 'promised-view', 'view-change', 'fast-decision', 'durable-content', 'liveness'],
   hotstuff: ['one-vote', 'promised-view', 'durable-content', 'liveness', 'framing', 'lock', 'hidden-certificate'],
 };
 

@@ -17,6 +17,7 @@ import { CertificatesChecker } from './checkers/certificates';
 import { ConductChecker } from './checkers/conduct';
 import { EpochsChecker } from './checkers/epochs';
 import { EvidenceChecker } from './checkers/evidence';
+import { FastPathChecker } from './checkers/fast-path';
 import { voteCheckers } from './checkers/of-engine';
 import { proofCheckers } from './checkers/of-proofs';
 import type { FramingChecker } from './checkers/framing';
@@ -66,6 +67,7 @@ export class Cluster {
   readonly evidence: EvidenceChecker;
   readonly epochs: EpochsChecker;
   readonly framing: FramingChecker;
+  readonly fastPath: FastPathChecker;
   /** The epochs that correct nodes went through. */
   readonly history: EpochHistory;
   readonly random: Random;
@@ -107,6 +109,7 @@ export class Cluster {
     this.faulty = new Set([...options.liars.map((liar) => liar.member), ...flipped]);
     const isCorrect = (member: MemberIndex): boolean => !this.faulty.has(member);
     const { history } = this;
+    this.fastPath = new FastPathChecker(this.blame, history, isCorrect);
     const verifyStatement = this.signatures.verifierIn(history.epochs);
     this.agreement = new AgreementChecker(this.blame);
     this.requests = new RequestsChecker(this.blame, (envelope) => this.signatures.isGenuine(envelope));
@@ -132,6 +135,7 @@ export class Cluster {
       framing,
       this.admissions,
       ...voteCheckers({ engine: options.engine, blame: this.blame, hash, history, blocks, isCorrect }),
+      this.fastPath,
       ...listeners,
     ]);
     this.members = all.map((_, index) =>

@@ -21,6 +21,7 @@ export function foundingTable(
   }));
   return createEpochTable({
     members: nodes,
+    protocol: options.protocol,
     weightedVoting: weights.length > 0,
     operators: operator !== undefined && (observers > 0 || changes.length > 0) ? [operator.publicKey] : [],
     ...{ engine, certificateForm, leaderElection, f, checkpointInterval, windowSize, logTimeBoundMs },

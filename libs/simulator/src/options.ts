@@ -1,14 +1,15 @@
 import { DEFAULT_REPLICA_CONFIG } from '@concordat/consensus';
-import { faultsTolerated, type EngineName } from '@concordat/protocol';
+import { faultsTolerated, PROTOCOL_VERSION, type EngineName } from '@concordat/protocol';
 import { ENTRY_BYTES } from './disk';
 import { faultsOf, type FaultShape } from './fault-draws';
 import { Random } from './random';
 import { membershipOf } from './membership-draws';
 import { STRATEGIES_OF, type Fault, type Liar, type Profile, type ScheduleOptions, type Strategy } from './schedule';
 
-/** A quiet swarm of four: what named schedules start from. */
+/** A quiet swarm of four that decides in three steps: what named schedules start from. */
 export const CALM: ScheduleOptions = {
   engine: 'pbft',
+  protocol: 1,
   certificateForm: 'signature-list',
   profile: 'standard',
   members: 4,
@@ -73,6 +74,9 @@ const CHANGING_PERCENT = 25;
 /** Of a hundred schedules so many have aggregates in their certificates. */
 const AGGREGATED_PERCENT: Readonly<Record<EngineName, number>> = { pbft: 10, hotstuff: 25 };
 
+/** Of a hundred schedules so many follow protocol 1, the others the newest. */
+const OLDER_PERCENT = 20;
+
 /** Of a hundred schedules so many have secret ballots. */
 const ASKING_PERCENT = 5;
 
@@ -109,7 +113,8 @@ export function optionsOf(seed: number, overrides: Partial<ScheduleOptions> = {}
   const aggregated = new Random(seed ^ 0xb15).fork().below(100) < AGGREGATED_PERCENT[still.engine];
   const certificateForm = overrides.certificateForm ?? (aggregated ? 'bls-aggregate' : 'signature-list');
   const ballots = overrides.ballots ?? ballotsOf(new Random(seed ^ 0xba110).fork());
-  const further = { certificateForm, ballots };
+  const isOlder = new Random(seed ^ 0xfa57).fork().below(100) < OLDER_PERCENT;
+  const further = { protocol: overrides.protocol ?? (isOlder ? 1 : PROTOCOL_VERSION), certificateForm, ballots };
   return changes ? { ...still, ...further, ...changingOptions(apart, still), ...overrides } : { ...still, ...further };
 }
 

@@ -29,6 +29,8 @@ export interface ScheduleStats {
   /** Changes of epochs that correct members went through, and states that they took over. */
   readonly crossings: number;
   readonly takeovers: number;
+  /** NEW-VIEWs that took a decided digest from votes alone. */
+  readonly rescues: number;
   /** Secret ballots that came to a record which a quorum signed. */
   readonly tallied: number;
   /** Virtual milliseconds until the healed swarm had finished everything. */
@@ -95,6 +97,7 @@ export function resultOf(seed: number, cluster: Cluster): ScheduleResult {
       epochs: cluster.history.epochs.newest.epoch,
       crossings: cluster.epochs.crossings,
       takeovers: cluster.epochs.takeovers,
+      rescues: cluster.fastPath.rescues,
       tallied: Math.max(...cluster.correctMembers.map(talliedAt)),
       settledMs: cluster.elapsedMs - options.durationMs,
     },

@@ -196,6 +196,8 @@ export type Profile = 'quick' | 'standard' | 'harsh' | 'epochs';
 /** Everything that a run depends on, besides its seed. */
 export interface ScheduleOptions {
   readonly engine: EngineName;
+  /** Number of the rules that the swarm follows. */
+  readonly protocol: number;
   readonly certificateForm: CertificateForm;
   readonly profile: Profile;
   readonly members: number;

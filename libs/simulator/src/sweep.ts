@@ -25,6 +25,8 @@ export interface SweepFigures {
   epochs: number;
   /** States that members took over. */
   takeovers: number;
+  /** Schedules in which a NEW-VIEW took a decided digest from votes alone. */
+  rescued: number;
   /** Schedules with real signatures. */
   real: number;
 }
@@ -63,6 +65,7 @@ const NO_FIGURES: SweepFigures = {
   accused: 0,
   epochs: 0,
   takeovers: 0,
+  rescued: 0,
   real: 0,
 };
 
@@ -116,6 +119,7 @@ function sweptOf(
       accused: stats.accused,
       epochs: stats.epochs,
       takeovers: stats.takeovers,
+      rescued: stats.rescues > 0 ? 1 : 0,
       real: isReal(seed) && real !== undefined ? 1 : 0,
     },
     profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0, [options.profile]: 1 },

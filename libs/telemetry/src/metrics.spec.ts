@@ -69,7 +69,7 @@ describe('createMetrics', () => {
 
   it('documents every metric', async () => {
     const described = await node().registry.getMetricsAsJSON();
-    expect(described).toHaveLength(44);
+    expect(described).toHaveLength(45);
     for (const { help } of described) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 

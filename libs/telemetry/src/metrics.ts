@@ -96,6 +96,10 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'byzantine_consensus_rounds',
       'Sequences that this node has seen decided, those that order nothing among them.',
     ),
+    fastRounds: counter(
+      'consensus_fast_path_sequences_total',
+      'Of the sequences that this node has seen decided, those that the PREPAREs of all members decided.',
+    ),
     detections: closed('byzantine_detections', 'Proofs of misbehaviour found, by kind.', 'kind', detectionKinds),
     viewChanges: counter('byzantine_view_changes', 'Views that this node has given up.'),
     viewsLeft: closed<ViewEndReason>(

@@ -141,9 +141,16 @@ const decisions = [
   }),
   lines({
     title: 'Sequences decided',
-    description: 'Each orders one batch, or nothing. The same at all members but for those that are behind.',
+    description:
+      'Each orders one batch, or nothing. The same at all members but for those that are behind. The fast path needs the votes of all members.',
     unit: RequestsPerSecond,
-    queries: [{ expr: `rate(byzantine_consensus_rounds{${MEMBERS}}[$__rate_interval])`, legend: '{{node}}' }],
+    queries: [
+      { expr: `rate(byzantine_consensus_rounds{${MEMBERS}}[$__rate_interval])`, legend: '{{node}}' },
+      {
+        expr: `avg(rate(consensus_fast_path_sequences_total{${MEMBERS}}[$__rate_interval]))`,
+        legend: 'by the fast path',
+      },
+    ],
   }),
   lines({
     title: 'Requests waiting',

@@ -83,6 +83,13 @@ describe('concordat genesis', () => {
     expect(table.members.map(({ reputation }) => reputation)).toEqual([1_000_000, 250_000, 0, 1_000_000, 1_000_000]);
   });
 
+  it('founds a swarm with the newest protocol, or with an older one that is asked for', async () => {
+    const founded = (...more: string[]) => run(['genesis', ...memberArgs(4), ...more]);
+    expect(parsed((await founded()).out).table.members[0]?.protocol).toBe(2);
+    expect((await founded('--protocol-version', '1')).out).toMatch(/^(?!.*"protocol")\{.*"members"/s);
+    expect(await founded('--protocol-version', '3')).toMatchObject({ exitCode: EXIT.usage });
+  });
+
   it('weighs members by their reputations when no weights are given', async () => {
     const args = ['genesis', ...memberArgs(5), '--weighted-voting', '--reputation', 'm1=0.25', '--reputation', 'm2=0'];
     const { table } = parsed((await run(args)).out);

@@ -53,7 +53,7 @@ describe('commands that change the member table', () => {
 
   beforeAll(async () => {
     const made = await run([
-      ...['genesis', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')],
+      ...['genesis', '--protocol-version', '1', '--nodes', '4', '--keys', folder.path, '--out', file('genesis.json')],
       ...['--operator-key-out', file('operator.json')],
     ]);
     if (made.exitCode !== EXIT.done) throw new Error(made.err);

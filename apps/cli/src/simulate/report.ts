@@ -75,6 +75,7 @@ const AVERAGED = [
   'accused',
   'epochs',
   'takeovers',
+  'rescued',
 ] as const;
 
 const meansOf = (figures: SweepFigures): Record<string, number> =>

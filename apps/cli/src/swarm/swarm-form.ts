@@ -2,16 +2,20 @@ import {
   CERTIFICATE_FORMS,
   cheapestCertificateForm,
   ENGINES,
+  PROTOCOL_VERSION,
+  protocolOf,
   type CertificateForm,
   type EngineName,
   type EpochTable,
 } from '@concordat/protocol';
 import { Option, type Command } from 'commander';
 import { usageError } from '../errors';
+import { integer } from '../options';
 
 /** What a swarm is made as, besides its members: what `up`, `genesis` and `bench` alike are told. */
 export interface SwarmForm {
   readonly protocol?: EngineName;
+  readonly protocolVersion?: number;
   readonly certificates?: CertificateForm | 'auto';
   readonly threshold?: boolean;
   readonly profile?: SwarmProfile;
@@ -39,6 +43,11 @@ export const swarmFormOptions = (command: Command): Command =>
         Object.keys(ENGINES),
       ),
     )
+    .option(
+      '--protocol-version <n>',
+      `rules that the swarm starts with; an older one for older verifiers (default: ${String(PROTOCOL_VERSION)})`,
+      integer(1, PROTOCOL_VERSION),
+    )
     .addOption(
       new Option(
         '--certificates <form>',
@@ -54,12 +63,15 @@ export const swarmFormOptions = (command: Command): Command =>
 
 /** The settings of a table that follow from what was said about a swarm of `n` members. */
 export function settingsOf(
-  { protocol: engine = 'pbft', certificates = 'auto', threshold: thresholdKey = false, profile }: SwarmForm,
+  form: SwarmForm,
   n: number,
   f?: number,
-): Pick<EpochTable, 'engine' | 'certificateForm' | 'thresholdKey'> & Partial<BatchBounds> {
+): Pick<EpochTable, 'engine' | 'certificateForm' | 'thresholdKey'> &
+  Partial<BatchBounds> & { readonly protocol: number } {
+  const { protocol: engine = 'pbft', certificates = 'auto', threshold: thresholdKey = false, profile } = form;
+  const protocol = form.protocolVersion ?? PROTOCOL_VERSION;
   const certificateForm = certificates === 'auto' ? cheapestCertificateForm(engine, n, f) : certificates;
-  return { engine, certificateForm, thresholdKey, ...(profile === undefined ? {} : PROFILES[profile]) };
+  return { engine, protocol, certificateForm, thresholdKey, ...(profile === undefined ? {} : PROFILES[profile]) };
 }
 
 /** The environment of members that run on this machine. What it says itself wins over the profile. */
@@ -76,6 +88,10 @@ export function checkForm(folder: string, asked: SwarmForm, table: EpochTable, w
   for (const [option, wanted, has] of rows)
     if (wanted !== undefined && wanted !== has)
       throw usageError(`${folder} holds a swarm with ${has}, and ${option} asks for ${wanted}: ${way}.`);
+  if (asked.protocolVersion !== undefined && asked.protocolVersion !== protocolOf(table)) {
+    const founded = `${folder} holds a swarm that was founded with protocol ${String(protocolOf(table))}`;
+    throw usageError(`${founded}, and --protocol-version asks for ${String(asked.protocolVersion)}: ${way}.`);
+  }
   const bounds = asked.profile === undefined ? undefined : PROFILES[asked.profile];
   if (bounds !== undefined && table.batchBytesMax !== bounds.batchBytesMax)
     throw usageError(`${folder} holds a swarm that was not made with --profile ${String(asked.profile)}: ${way}.`);

@@ -96,11 +96,12 @@ export function consensusAnswer(
   if (status === 'decided') return decidedAnswer({ ...found, status }, context);
   // Its place in the log was decided, but executing it came to nothing.
   const reason = clockFault(found, context.epochs.at(block.certificate.sequence));
+  const lastPhase = block.certificate.unanimous === true ? 'prepare' : 'commit';
   return {
     proposal_id: proposalId,
     status,
     current_phase: 'decided',
-    votes_by_phase: { commit: signersOf(block.certificate.signatures).length },
+    votes_by_phase: { [lastPhase]: signersOf(block.certificate.signatures).length },
     view: block.certificate.view,
     proposer: proposerOf(envelope.signerKey, request.proposer),
     ...(reason === undefined ? {} : { reason }),

@@ -287,6 +287,7 @@ describe('the REST interface', () => {
     member.proven = [0];
     const { body } = await call('GET', '/api/v1/cluster/status');
     expect(body).toEqual({
+      fast_path_share: 0.75,
       total_nodes: 4,
       healthy_nodes: 2,
       byzantine_nodes: 1,

@@ -104,6 +104,7 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
     next_epoch: nextEpoch(state),
     executed_sequence: state.executed,
     stable_sequence: state.stable,
+    fast_path_share: committee.hasFastPath ? (member.fastPathShare() ?? null) : null,
     oldest_waiting: member.lookup.oldestWaiting() ?? null,
   };
 }

@@ -52,6 +52,7 @@ describe('settings', () => {
       batchSize: 500,
       pipelineDepth: 8,
       eagerDepth: 1,
+      fastPath: true,
       poolEnvelopesMax: 20_000,
       snapshotGap: 5000,
       poolBytesMax: 32 * 1024 * 1024,

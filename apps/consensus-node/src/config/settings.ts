@@ -71,6 +71,8 @@ export const LOCAL = {
   PIPELINE_DEPTH: integer(1, 1 << 17),
   /** Of these, how many are opened however little there is to order; further ones for full batches only. */
   EAGER_DEPTH: integer(1, 1 << 17),
+  /** Whether the PREPAREs of all members decide here, in swarms whose protocol has that. */
+  FAST_PATH: flag,
   POOL_ENVELOPES_MAX: integer(1, 1_000_000),
   POOL_BYTES_MAX: integer(1 << 20, 2 ** 34),
   /** More decisions than this behind, a member fetches a whole state instead. */
@@ -145,6 +147,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   BATCH_SIZE: String(batchSize),
   PIPELINE_DEPTH: String(pipelineDepth),
   EAGER_DEPTH: String(eagerDepth),
+  FAST_PATH: 'true',
   POOL_ENVELOPES_MAX: String(poolEnvelopesMax),
   POOL_BYTES_MAX: String(poolBytesMax),
   SNAPSHOT_GAP: String(snapshotGap),

@@ -92,6 +92,7 @@ export function settleSettings(
       batchSize,
       pipelineDepth,
       eagerDepth: local.EAGER_DEPTH,
+      fastPath: local.FAST_PATH,
       poolEnvelopesMax: local.POOL_ENVELOPES_MAX,
       poolBytesMax: local.POOL_BYTES_MAX,
       snapshotGap: local.SNAPSHOT_GAP,

@@ -29,6 +29,7 @@ import { createOrder } from '../requests/order-request';
 import { askForPart } from '../swarm-key/ask-for-part';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
 import { FailedViews, TrafficCounts, EpochStopwatch } from '../telemetry/counts';
+import { FastPathShare } from '../telemetry/fast-path-share';
 import { observeHost } from '../telemetry/member-observer';
 import { PhaseClock } from '../telemetry/phase-clock';
 import { buildGateway } from './build-gateway';
@@ -75,6 +76,7 @@ export class ConsensusMember implements MemberPort {
   private readonly epochWaiters = new Waiters<Epoch>();
   private readonly traffic = new TrafficCounts();
   private readonly phases: PhaseClock;
+  private readonly fastPath = new FastPathShare();
   private readonly host: ReplicaHost<Uint8Array, MemberRuntime>;
   /** These two are made anew with each epoch. */
   private watch: SwarmWatch;
@@ -256,6 +258,10 @@ export class ConsensusMember implements MemberPort {
     return this.watch.view;
   }
 
+  fastPathShare(): number | undefined {
+    return this.fastPath.value;
+  }
+
   views(): ViewCounts {
     const { total, sinceDecision } = this.failedViews;
     if (this.committee.table.engine === 'pbft') return { changes: this.state().view, failedSinceDecision: 0 };
@@ -317,6 +323,7 @@ export class ConsensusMember implements MemberPort {
     const { nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals } = this;
     return observeHost({
       ...{ nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals, bus, metrics, logger, onHalted },
+      fastPath: this.fastPath,
       swarm: this.genesis.swarm,
       engine: this.genesis.table.engine,
       committee: () => this.committee,

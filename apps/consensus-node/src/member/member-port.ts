@@ -90,6 +90,8 @@ export interface MemberPort {
   /** The swarm as this member sees it now, give or take a heartbeat. */
   swarm(): SwarmView;
   views(): ViewCounts;
+  /** Of the newest sequences; undefined until one is decided in this process. */
+  fastPathShare(): number | undefined;
   /** Resolves with true once the member is in that epoch or a later one; with false when `untilMs` passes before. */
   epochBegun(epoch: Epoch, untilMs: number): Promise<boolean>;
   /** Requests decided up to a sequence; undefined when that is too long ago. */

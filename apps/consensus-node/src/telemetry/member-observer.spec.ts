@@ -15,6 +15,7 @@ import {
 import { createMetrics } from '@concordat/telemetry';
 import { blockOf } from '../testing/blocks';
 import { FailedViews } from './counts';
+import { FastPathShare } from './fast-path-share';
 import { type ObserverOptions, observeHost } from './member-observer';
 import { PhaseClock } from './phase-clock';
 
@@ -42,6 +43,7 @@ function observing(engine: EngineName) {
     committee: () => committee,
     metrics,
     failedViews: () => failedViews,
+    fastPath: new FastPathShare(),
     phases: new PhaseClock(metrics, () => clock.ms),
     events: {
       live: { onExecuted: () => told.push('decided') },

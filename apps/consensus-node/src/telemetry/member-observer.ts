@@ -10,6 +10,7 @@ import { type ClockWatch } from '../clocks/clock-watch';
 import { type LogTimeOrigin } from '../clocks/log-time-origin';
 import { type MemberEvents } from '../events/member-events';
 import { type FailedViews, type TrafficCounts } from './counts';
+import { type FastPathShare } from './fast-path-share';
 import { type MemberLogger, SparseLog } from './member-log';
 import { type PhaseClock } from './phase-clock';
 import { type ProposalTraces } from './proposal-traces';
@@ -33,6 +34,7 @@ export interface ObserverOptions {
   /** Of that epoch. */
   readonly failedViews: () => FailedViews;
   readonly phases: PhaseClock;
+  readonly fastPath: FastPathShare;
   readonly timeOrigin: Pick<LogTimeOrigin, 'onExecuted'>;
   readonly clocks: Pick<ClockWatch, 'onDecided' | 'onRefusedTime'>;
   /** None where nobody wants traces. */
@@ -74,6 +76,8 @@ export function observeHost(options: ObserverOptions): HostObserver {
 
   const measure = (block: CommittedBlock, durationsMs: readonly number[]): number => {
     metrics.consensusRounds.inc();
+    if (block.certificate.unanimous === true) metrics.fastRounds.inc();
+    options.fastPath.onDecided(block.certificate);
     for (const duration of durationsMs) if (duration !== DURATION_UNKNOWN) metrics.latencyMs.observe(duration);
     const counts = noOutcomes();
     for (const outcome of block.outcomes) {

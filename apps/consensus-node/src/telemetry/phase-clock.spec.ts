@@ -84,3 +84,11 @@ it('keeps a bounded number of sequences', () => {
   const votes = Array.from({ length: 5_000 }, (_, index): Event => [index, 'prepare', index + 1]);
   expect(run(votes).underWay).toBe(4_096);
 });
+
+it('ends the phase prepare with a decision of the fast path', () => {
+  const times = [10, 14];
+  const clock = new PhaseClock({ phaseSeconds: { observe: () => undefined } as never }, () => times.shift()!);
+  clock.onVote('prepare', 1);
+  const block = { sequence: 1, outcomes: Uint8Array.of(0), certificate: { unanimous: true } };
+  expect(clock.onDecided(block as never, [])).toEqual([{ phase: 'prepare', fromMs: 10, toMs: 14 }]);
+});

@@ -55,12 +55,20 @@ export class PhaseClock {
    * monotonic clock.
    */
   onDecided(
-    { sequence, outcomes }: Pick<CommittedBlock, 'sequence' | 'outcomes'>,
+    {
+      sequence,
+      outcomes,
+      certificate,
+    }: Pick<CommittedBlock, 'sequence' | 'outcomes'> & Partial<Pick<CommittedBlock, 'certificate'>>,
     durationsMs: readonly number[],
   ): readonly TimedPhase[] {
     const now = this.monotonicMs();
     const votes = this.votes.get(sequence);
-    const phases = votes === undefined || outcomes.length === 0 ? [] : this.phasesOf(sequence, votes, now, durationsMs);
+    const isFast = certificate?.unanimous === true;
+    const phases =
+      votes === undefined || outcomes.length === 0
+        ? []
+        : this.phasesOf(sequence, { ...votes, isFast }, now, durationsMs);
     for (const { phase, fromMs, toMs } of phases) this.metrics.phaseSeconds.observe(phase, (toMs - fromMs) / 1_000);
     for (const each of this.votes.keys()) if (each <= sequence) this.votes.delete(each);
     return phases;
@@ -68,7 +76,7 @@ export class PhaseClock {
 
   private phasesOf(
     sequence: number,
-    { isChained, first, commit }: VoteTimes,
+    { isChained, first, commit, isFast }: VoteTimes & { readonly isFast: boolean },
     now: number,
     durationsMs: readonly number[],
   ): readonly TimedPhase[] {
@@ -76,6 +84,7 @@ export class PhaseClock {
     // Requests are timed by a clock of whole milliseconds.
     const phases = known.length === 0 ? [] : [timed('waiting', Math.min(first, now - Math.max(...known)), first)];
     if (commit !== undefined) phases.push(timed('prepare', first, commit), timed('commit', commit, now));
+    else if (isFast) phases.push(timed('prepare', first, now));
     const [next, last] = [this.votes.get(sequence + 1), this.votes.get(sequence + 2)];
     if (isChained && next !== undefined && last !== undefined) {
       phases.push(timed('prepare', first, next.first), timed('pre-commit', next.first, last.first));

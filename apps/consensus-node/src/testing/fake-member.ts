@@ -348,6 +348,10 @@ export class FakeMember implements MemberPort {
     });
   }
 
+  fastPathShare(): number | undefined {
+    return 0.75;
+  }
+
   views(): ViewCounts {
     return { changes: this.state().view, failedSinceDecision: 0 };
   }

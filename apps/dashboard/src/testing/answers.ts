@@ -41,7 +41,7 @@ export function swarm(
     epoch: 0,
     executed_sequence: 7,
     ...{ status: 'healthy', healthy_nodes: heard.length, byzantine_nodes: 0, stable_sequence: 0 },
-    ...{ epoch_ends_at: null, next_epoch: null, oldest_waiting: null },
+    ...{ epoch_ends_at: null, next_epoch: null, oldest_waiting: null, fast_path_share: null },
     ...status,
   };
 }

@@ -76,7 +76,7 @@ function Body({ state, answer, status }: { state: PageState; answer: PageAnswer;
         </div>
         <div class="column">
           {answer.local !== null && <TryIt local={answer.local} order={order} />}
-          <RoundList rounds={state.rounds} quorum={status.quorum} isFast={state.isFast} />
+          <RoundList rounds={state.rounds} status={status} isFast={state.isFast} />
           <Decisions decisions={answer.decisions} now={state.now} onOpen={setOpened} />
         </div>
       </div>

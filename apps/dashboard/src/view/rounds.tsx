@@ -1,3 +1,4 @@
+import type { SwarmStatus } from '../model/answers';
 import { STEPS, type Round, type Rounds } from '../model/rounds';
 import { durationText } from '../model/words';
 
@@ -21,7 +22,8 @@ function Track({ round, quorum }: { round: Round; quorum: number }) {
 }
 
 /** The newest batches and how far each has come. */
-export function RoundList({ rounds, quorum, isFast }: { rounds: Rounds; quorum: number; isFast: boolean }) {
+export function RoundList({ rounds, status, isFast }: { rounds: Rounds; status: SwarmStatus; isFast: boolean }) {
+  const { quorum, fast_path_share: share } = status;
   return (
     <section class="card rounds">
       <h2>Agreement, step by step</h2>
@@ -37,6 +39,11 @@ export function RoundList({ rounds, quorum, isFast }: { rounds: Rounds; quorum: 
             <Track key={round.sequence} round={round} quorum={quorum} />
           ))}
         </ol>
+      )}
+      {typeof share === 'number' && (
+        <p class="quiet">
+          Fast path: {Math.round(100 * share)} % of the newest batches took one round of votes, not two.
+        </p>
       )}
     </section>
   );

@@ -86,6 +86,10 @@ const clusterStatus = z.object({
   next_epoch: nextEpoch.nullable().describe('As decided so far.'),
   executed_sequence: whole,
   stable_sequence: whole.describe('Of the last stable checkpoint.'),
+  fast_path_share: z
+    .number()
+    .nullable()
+    .describe('Of the last 100 sequences here, 0 to 1. Null before the first, and in an epoch without the fast path.'),
   oldest_waiting: text.nullable().describe('The proposal that has waited here for longest.'),
 });
 

@@ -141,6 +141,7 @@ export class Decided {
     } = options;
     const keys = weights.map(() => suite.generate());
     const table = createEpochTable({
+      protocol: 1,
       engine,
       certificateForm,
       members: keys.map(({ publicKey, privateKey }, i) => ({

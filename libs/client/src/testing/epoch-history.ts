@@ -52,6 +52,7 @@ export class EpochHistory {
 
   constructor(seed = 'a') {
     const first = createEpochTable({
+      protocol: 1,
       checkpointInterval: 8,
       members: [0, 1, 2, 3].map((index) => ({ nodeId: nodeId(`n${String(index)}`), publicKey: this.newKey() })),
     });

@@ -1,8 +1,11 @@
 import { followsPlan, planNewView } from '@concordat/consensus';
+import { weightedCommittee } from '@concordat/consensus/testing';
 import { startsAsItMust } from '@concordat/evidence';
 import {
   asciiBytes,
+  Committee,
   digest,
+  epoch,
   memberIndex,
   NULL_DIGEST,
   portableHash,
@@ -101,8 +104,12 @@ const changes = fc
     return entry === undefined ? [entryAt(place, preparedIn(inView, place))] : change(entries, at, entry, inView);
   });
 
+const UNEQUAL = weightedCommittee([3, 2, 2, 2, 2, 1, 1], { f: 1, checkpointInterval: INTERVAL, protocol: 2 });
+const committeeAt = (base: Sequence): Committee =>
+  new Committee({ ...UNEQUAL.table, epoch: epoch(base === 0 ? 0 : 1), baseSequence: base }, portableHash);
+
 const plannedFor = (viewChanges: readonly ViewChange[], base: Sequence): Entries =>
-  planNewView(viewChanges, base).entries.map((entry) => entryAt(entry.sequence, entry.digest));
+  planNewView(viewChanges, committeeAt(base)).entries.map((entry) => entryAt(entry.sequence, entry.digest));
 
 describe('the rule by which leaders are judged, and the one that members follow', () => {
   it('agree about whatever a leader starts with', () => {
@@ -111,11 +118,11 @@ describe('the rule by which leaders are judged, and the one that members follow'
     fc.assert(
       fc.property(starts, ([base, all, changed]) => {
         const viewChanges = all.map((one, sender) => viewChangeOf(base, one, sender));
-        const plan = planNewView(viewChanges, base);
+        const plan = planNewView(viewChanges, committeeAt(base));
         const entries = changed.reduce((sum, change) => change(sum), plannedFor(viewChanges, base));
         const follows = followsPlan(entries, plan);
         seen[follows ? 'right' : 'wrong']++;
-        expect(startsAsItMust(entries, viewChanges, base)).toBe(follows);
+        expect(startsAsItMust(entries, viewChanges, committeeAt(base))).toBe(follows);
       }),
       { numRuns: 3000 },
     );
@@ -127,8 +134,8 @@ describe('the rule by which leaders are judged, and the one that members follow'
       fc.property(bases, members, members, (base, named, taken) => {
         const [a, b] = [named, taken].map((all) => all.map((one, sender) => viewChangeOf(base, one, sender)));
         const entries = plannedFor(b ?? [], base);
-        const plan = planNewView(a ?? [], base);
-        expect(startsAsItMust(entries, a ?? [], base)).toBe(followsPlan(entries, plan));
+        const plan = planNewView(a ?? [], committeeAt(base));
+        expect(startsAsItMust(entries, a ?? [], committeeAt(base))).toBe(followsPlan(entries, plan));
       }),
       { numRuns: 2000 },
     );
@@ -142,9 +149,39 @@ describe('the rule by which leaders are judged, and the one that members follow'
           ...liars.map((one, index) => viewChangeOf(base, one, honest.length + index, `liar ${String(index)}`)),
         ];
         for (const order of [viewChanges, [...viewChanges].reverse()])
-          expect(startsAsItMust(plannedFor(order, base), viewChanges, base)).toBe(true);
+          expect(startsAsItMust(plannedFor(order, base), viewChanges, committeeAt(base))).toBe(true);
       }),
       { numRuns: 1000 },
     );
+  });
+
+  it('agree about what the votes of a quorum demand, and that is often something else than certificates do', () => {
+    const vote = fc.record({
+      view: fc.nat({ max: VIEWS - 1 }),
+      name: fc.constantFrom('a', 'a', 'a', 'a', 'b', 'null'),
+    });
+    const voter = fc.tuple(said, fc.array(vote, { minLength: 3, maxLength: WINDOW }));
+    let byVotes = 0;
+    fc.assert(
+      fc.property(bases, fc.array(voter, { minLength: 4, maxLength: 7 }), changes, (base, all, change) => {
+        const plain = all.map(([one], sender) => viewChangeOf(base, { ...one, checkpoints: 0 }, sender));
+        const viewChanges = plain.map((message, sender) => ({
+          ...message,
+          votes: all[sender]![1].map((each, index) => ({
+            view: view(each.view),
+            sequence: sequence(base + 1 + index),
+            digest: each.name === 'null' ? NULL_DIGEST : digestOf(each.name),
+          })),
+        }));
+        const [committee, entries] = [committeeAt(base), plannedFor(viewChanges, base)];
+        const plan = planNewView(viewChanges, committee);
+        expect(startsAsItMust(entries, viewChanges, committee)).toBe(true);
+        for (const other of [change(entries), plannedFor(plain, base)])
+          expect(startsAsItMust(other, viewChanges, committee)).toBe(followsPlan(other, plan));
+        if (!followsPlan(plannedFor(plain, base), plan)) byVotes++;
+      }),
+      { numRuns: 2000, seed: 21 },
+    );
+    expect(byVotes).toBeGreaterThan(300);
   });
 });

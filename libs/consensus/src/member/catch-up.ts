@@ -52,8 +52,8 @@ export class CatchUp implements Touch {
   /** Whose turn it is to be asked: for what a view names, and for decided sequences. */
   private turn = 0;
   private supplier = 0;
-  /** Digests that were asked for since the last tick: a further event is no reason to ask again. */
-  private readonly asked = new Set<Digest>();
+  /** What was asked for since the last tick, and of whom if that matters: a further event is no reason to ask again. */
+  private readonly asked = new Set<string>();
   /** Envelopes that were asked of each member at its last STATUS. */
   private readonly askedEnvelopes = new Map<MemberIndex, ReadonlySet<Digest>>();
   private listeningSince: Millis | undefined;
@@ -268,9 +268,11 @@ export class CatchUp implements Touch {
     digests: readonly Digest[],
     fromOthersToo = true,
   ): void {
-    const fresh = digests.filter((digest) => !this.asked.has(digest));
+    // A liar that names a batch and keeps it must not be the only one who is ever asked.
+    const keyOf = (digest: Digest): string => (fromOthersToo ? digest : `${preferred} ${digest}`);
+    const fresh = digests.filter((digest) => !this.asked.has(keyOf(digest)));
     if (fresh.length === 0) return;
-    for (const digest of fresh) this.asked.add(digest);
+    for (const digest of fresh) this.asked.add(keyOf(digest));
     this.ask(fromOthersToo ? this.rotate(preferred) : preferred, { [what]: fresh });
   }
 

@@ -38,7 +38,7 @@ export interface Lack {
   readonly what: 'batches' | 'viewChanges';
   readonly digests: readonly Digest[];
   readonly preferred: MemberIndex;
-  /** Nobody else has it. */
+  /** It has said to have it: nobody is asked in its place. */
   readonly onlyThere?: boolean;
 }
 

@@ -295,6 +295,7 @@ export class MemberReplica implements Replica {
         break;
       case 'progress':
       case 'new-view':
+      case 'commit':
         this.engine.onTimer(timer, this.catchUp);
         break;
     }

@@ -10,18 +10,20 @@ import {
   type DecidedSupply,
   type Digest,
   type NewViewEntry,
-  type PrePrepare,
   type Prepare,
   type PreparedCertificate,
+  type PrePrepare,
   type Rejection,
   type Sequence,
   type Statement,
   type Verified,
+  type View,
 } from '@concordat/protocol';
 import { isExecuted } from '../ledger';
 import type { Context } from '../member/context';
+import { type FastPath } from './fast-path';
 import type { OwnVotes } from './own-votes';
-import { Slot } from './slot';
+import { Slot, type PrePrepared } from './slot';
 
 /**
  * The normal case of PBFT: PRE-PREPARE, PREPARE, COMMIT over a window of slots (Spec §3), and what a new view changes in
@@ -35,6 +37,7 @@ export class Agreement {
   constructor(
     private readonly context: Context,
     private readonly ownVotes: OwnVotes,
+    private readonly fastPath: FastPath,
   ) {
     this.nextSequence = (context.committee.table.baseSequence + 1) as Sequence;
   }
@@ -81,11 +84,19 @@ export class Agreement {
     const slot = this.slots.get(sequence);
     if (slot === undefined) return undefined;
     // Past the quorum a vote for the same digest adds nothing. One for another digest may be evidence, and is opened.
-    if (kind === 'commit' && slot.decision?.digest === digest) return reject('redundant', 'decided already');
-    if (kind === 'prepare' && slot.prepared?.digest === digest && slot.prepared.view === view) {
+    if (kind === 'commit' && slot.decision?.digest === digest && !this.owesCommit(slot, view))
+      return reject('redundant', 'decided already');
+    const mayDecide = this.fastPath.isOn && slot.decision === undefined;
+    if (kind === 'prepare' && slot.prepared?.digest === digest && slot.prepared.view === view && !mayDecide) {
       return reject('redundant', 'prepared already');
     }
     return undefined;
+  }
+
+  /** Who decided by the fast path gives its COMMIT only when another member's shows that one needs it. */
+  private owesCommit({ sequence, decision }: Slot, view: View): boolean {
+    if (!this.fastPath.isOn || decision?.unanimous !== true || !this.context.active) return false;
+    return view === this.context.view && this.ownVotes.check('commit', view, sequence, decision.digest) === 'new';
   }
 
   onPrePrepare(message: Verified<PrePrepare>): void {
@@ -131,7 +142,7 @@ export class Agreement {
     if (recorded.kind === 'conflict') {
       // The first vote stands. A second one is proof, never weight: a liar cannot weigh on both sides.
       this.context.accuseOfEquivocation(signedStatement(recorded.earlier), signedStatement(message));
-    } else if (recorded.kind === 'new') this.commitIfPrepared(slot);
+    } else if (recorded.kind === 'new') this.count(slot);
   }
 
   onCommit(message: Verified<Commit>): void {
@@ -147,6 +158,15 @@ export class Agreement {
     } else if (recorded.kind === 'new') {
       const certificate = slot.commitQuorum(message, (votes, forget) => this.context.certify(votes, forget));
       if (certificate !== undefined) this.decide(slot, certificate);
+      if (this.fastPath.isOn) this.commitIfPrepared(slot);
+    }
+  }
+
+  /** The last PREPAREs did not come in time. */
+  onCommitTimer(): void {
+    for (const sequence of this.fastPath.takeDue()) {
+      const slot = this.slots.get(sequence);
+      if (slot !== undefined) this.advance(slot);
     }
   }
 
@@ -175,7 +195,9 @@ export class Agreement {
       this.context.emit({ kind: 'halt', reason });
       return;
     }
-    slot.decision ??= certificate;
+    if (slot.decision !== undefined) return;
+    slot.decision = certificate;
+    this.fastPath.onDecided(slot);
   }
 
   /** A batch that was asked for by its digest. True when a slot wanted it. */
@@ -210,6 +232,7 @@ export class Agreement {
       const batch = createBatch(context.hash, context.clock, envelopes);
       this.nextSequence = (sequence + 1) as typeof sequence;
       this.persistBatch(this.slotAt(sequence), batch);
+      this.slotAt(sequence).votedAt = context.at;
       this.ownVotes.cast({ kind: 'prePrepare', view: context.view, sequence, digest: batch.digest, batch });
     }
     this.fillToBoundary();
@@ -236,18 +259,26 @@ export class Agreement {
   }
 
   /** Starts a view with what its NEW-VIEW says; everything above that is open again. */
-  enterView(entries: readonly NewViewEntry[], lowest: Sequence): void {
+  enterView(entries: readonly NewViewEntry[], lowest: Sequence, uncertified: readonly Sequence[] = []): void {
     const { context } = this;
-    for (const slot of this.slots.values()) slot.proposal = undefined;
+    for (const slot of this.slots.values()) slot.proposal = slot.votedAt = slot.quorumAt = undefined;
+    this.fastPath.viewEntered();
     context.pool.unproposeAll();
     const last = entries.at(-1)?.sequence ?? lowest;
     this.nextSequence = (Math.max(last, context.stable, context.ledger.executed) + 1) as Sequence;
     for (const { sequence, digest, signature } of entries) {
       if (sequence <= context.stable) continue;
-      this.slotAt(sequence).proposal = { view: context.view, digest, signature };
+      this.slotAt(sequence).proposal = {
+        view: context.view,
+        digest,
+        signature,
+        isUncertified: uncertified.includes(sequence),
+      };
     }
     for (const slot of this.slotsInOrder()) {
-      slot.dropUnnamedBatches();
+      slot.dropUnnamedBatches(
+        context.committee.hasFastPath ? this.ownVotes.lastVote(slot.sequence)?.digest : undefined,
+      );
       this.noteProposed(slot);
       this.advance(slot);
     }
@@ -321,6 +352,19 @@ export class Agreement {
     }
   }
 
+  /**
+   * Whether a batch that a view takes from votes alone has a time that no right clock can have accepted (Spec §3.7). Log time never goes
+   * back: a few wrong clocks must not set it. What this member has not voted for, the fast path has not decided.
+   */
+  isFromTheFuture(sequence: Sequence, digest: Digest): boolean {
+    const { clock, ledger, committee } = this.context;
+    const slot = this.slots.get(sequence);
+    const batch = slot?.batchOf(digest);
+    if (batch === undefined || batch === 'null' || slot?.decision?.digest === digest) return false;
+    if (this.ownVotes.lastVote(sequence)?.digest === digest) return false;
+    return batch.time > Math.max(clock, ledger.logTime) + 2 * committee.table.logTimeBoundMs;
+  }
+
   /** Makes the batch of an entry durable, so that the leader of a new view can serve what it proposes again. */
   makeDurable(sequence: Sequence, digest: Digest): void {
     const slot = this.slots.get(sequence);
@@ -336,17 +380,33 @@ export class Agreement {
   /** What stands in a proposal waits for its execution from now on, whoever brought it here; unless it was executed before. */
   private noteProposed(slot: Slot): void {
     const { ledger, pool } = this.context;
-    const digest = slot.decision?.digest ?? slot.proposal?.digest;
+    const digest = slot.decision?.digest ?? slot.proposal?.digest ?? this.votedInThisView(slot);
     const batch = digest === undefined ? undefined : slot.batchOf(digest);
     if (slot.sequence <= ledger.executed || batch === undefined || batch === 'null') return;
     for (const envelope of batch.envelopes)
       if (!isExecuted(ledger, envelope)) pool.noteProposed(envelope, slot.sequence);
   }
 
+  /** After a restart its PREPARE may be all that is left here of a decision: the timer must run for it. */
+  private votedInThisView({ sequence }: Slot): Digest | undefined {
+    const vote = this.context.committee.hasFastPath ? this.ownVotes.lastVote(sequence) : undefined;
+    return vote?.view === this.context.view ? vote.digest : undefined;
+  }
+
   private advance(slot: Slot): void {
     // A member that lags keeps stable slots to execute them, but has forgotten its votes there: its host would halt rather than sign one.
     if (slot.sequence <= this.context.stable) return;
     this.prepareIfAccepted(slot);
+    this.count(slot);
+  }
+
+  /** The PREPAREs of all decide, also for who only follows (Spec §3.7); those of a quorum lead to a COMMIT. */
+  private count(slot: Slot): void {
+    const certificate = this.fastPath.isOn ? slot.unanimity(this.context.committee) : undefined;
+    if (certificate !== undefined) {
+      this.fastPath.onQuorum(slot);
+      this.decide(slot, certificate);
+    }
     this.commitIfPrepared(slot);
   }
 
@@ -357,8 +417,10 @@ export class Agreement {
     if (!context.active || proposal?.view !== context.view || context.leader === context.self) return;
     if (!slot.holds(proposal.digest) || this.contradictsDecision(slot, proposal.digest)) return;
     if (this.ownVotes.check('prepare', proposal.view, sequence, proposal.digest) !== 'new') return;
+    if (proposal.isUncertified === true && this.isFromTheFuture(sequence, proposal.digest)) return;
     const batch = slot.batchOf(proposal.digest);
     if (batch !== undefined && batch !== 'null') this.persistBatch(slot, batch);
+    slot.votedAt = context.at;
     this.ownVotes.cast({ kind: 'prepare', view: proposal.view, sequence, digest: proposal.digest });
   }
 
@@ -370,12 +432,23 @@ export class Agreement {
     if (this.contradictsDecision(slot, proposal.digest)) return;
     if (this.ownVotes.check('commit', proposal.view, sequence, proposal.digest) !== 'new') return;
     const certificate = slot.isPrepared(proposal) ? slot.prepared : slot.prepareQuorum(context.committee);
-    if (certificate === undefined) return;
+    if (certificate === undefined || this.holdsCommitBack(slot, proposal)) return;
+    this.fastPath.release(sequence);
     const batch = slot.batchOf(proposal.digest);
     if (batch !== undefined && batch !== 'null') this.persistBatch(slot, batch);
     slot.prepared = certificate;
     context.emit({ kind: 'persist', record: { kind: 'prepared', certificate } });
     this.ownVotes.cast({ kind: 'commit', view: proposal.view, sequence, digest: proposal.digest });
+  }
+
+  /** Never once another member has given its COMMIT: that one does not count on the fast path any more. */
+  private holdsCommitBack(slot: Slot, proposal: PrePrepared): boolean {
+    const { context, fastPath } = this;
+    if (!fastPath.isOn || slot.isPrepared(proposal)) return false;
+    const waits = slot.decision === undefined ? fastPath.holdsBack(slot) : slot.decision.unanimous === true;
+    return (
+      waits && !slot.commitsFor(proposal.view, proposal.digest).some(({ sender }) => context.committee.isVoter(sender))
+    );
   }
 
   /** A leader that equivocates may show this member another digest than the one that a quorum decided. */

@@ -21,7 +21,7 @@ import type { Help, Lack, TakeBytes } from '../member/engine';
 import type { Agreement } from './agreement';
 import type { OwnVotes } from './own-votes';
 import { type Slot } from './slot';
-import type { ViewChanges } from './view-changes';
+import type { NamedBatch, ViewChanges } from './view-changes';
 
 /** What members that run PBFT return to each other, and what they ask for (Spec §10.1). */
 export class PbftHelp implements Help {
@@ -105,7 +105,7 @@ export class PbftHelp implements Help {
     const parts = this.viewChanges
       .missingParts()
       .map(({ leader, digests }): Lack => ({ what: 'viewChanges', preferred: leader, digests }));
-    const named = this.viewChanges.missingBatches();
+    const named = fewHolders(this.viewChanges.missingBatches(), this.context.committee.f + 1);
     const prepared = [...new Set(named.map((batch) => batch.from))].map((from): Lack => {
       const digests = named.filter((batch) => batch.from === from).map((batch) => batch.digest);
       return { what: 'batches', preferred: from, digests, onlyThere: true };
@@ -117,6 +117,17 @@ export class PbftHelp implements Help {
   private forward(to: MemberIndex, message: Signed): void {
     this.context.emit({ kind: 'forward', to, message });
   }
+}
+
+/** Of those who name a batch so many at most: one of f + 1 is honest. */
+function fewHolders(named: readonly NamedBatch[], max: number): NamedBatch[] {
+  const holders = new Map<Digest, Set<MemberIndex>>();
+  return named.filter(({ from, digest }) => {
+    const asked = holders.get(digest) ?? new Set();
+    holders.set(digest, asked);
+    if (asked.size < max) asked.add(from);
+    return asked.has(from);
+  });
 }
 
 /** What this member has of the slots that it has not executed, ascending: what STATUS says of them (Spec §10.1). */

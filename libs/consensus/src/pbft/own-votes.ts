@@ -3,6 +3,7 @@ import {
   type CommitCertificate,
   type Digest,
   type DraftOf,
+  type LastVote,
   type NewView,
   type Sequence,
   type Signed,
@@ -36,6 +37,8 @@ export class OwnVotes {
   };
   /** Sequences with a COMMIT. */
   private readonly committed = new KnownVotes();
+  /** Sequences with a PRE-PREPARE or a PREPARE. */
+  private readonly accepted = new KnownVotes();
   /** The view that it had promised when it started: after a torn log votes of earlier ones may be lost. */
   private startedIn = 0 as View;
   /** Newest own VIEW-CHANGE and NEW-VIEW, sealed. */
@@ -48,12 +51,13 @@ export class OwnVotes {
   resume(): void {
     const { stable, promisedView } = this.context;
     this.committed.start(Math.max(stable, ...this.slots.commit.keys()));
+    this.accepted.start(Math.max(stable, ...this.slots.prePrepare.keys(), ...this.slots.prepare.keys()));
     this.startedIn = promisedView;
   }
 
-  /** Whether it may have given its COMMIT for that decision. */
-  recalls({ sequence, view }: CommitCertificate): boolean {
-    return this.committed.has(sequence) || view < this.startedIn;
+  /** Whether it may have given the vote with which it stands in that decision. */
+  recalls({ sequence, view, unanimous }: CommitCertificate): boolean {
+    return (unanimous === true ? this.accepted : this.committed).has(sequence) || view < this.startedIn;
   }
 
   /**
@@ -79,6 +83,8 @@ export class OwnVotes {
         invariant(draft.view === context.promisedView, `${draft.kind} is for the promised view`);
         break;
     }
+    // Now, not when it returns from the host: a VIEW-CHANGE in between must tell of them.
+    if (draft.kind === 'newView') this.promiseEntries(draft);
     context.vote(draft);
   }
 
@@ -112,10 +118,7 @@ export class OwnVotes {
         break;
       case 'newView':
         if (this.newView === undefined || this.newView.view <= message.view) this.newView = message;
-        for (const { sequence, digest } of message.entries) {
-          if (this.check('prePrepare', message.view, sequence, digest) === 'new')
-            this.promise('prePrepare', message.view, sequence, digest);
-        }
+        this.promiseEntries(message);
         break;
       default:
         break;
@@ -133,6 +136,22 @@ export class OwnVotes {
     return this.slots[kind].get(sequence)?.message;
   }
 
+  /** The PRE-PREPARE or PREPARE of the highest view in which this member voted at a sequence. */
+  lastVote(sequence: Sequence): LastVote | undefined {
+    const [proposed, accepted] = [this.slots.prePrepare.get(sequence), this.slots.prepare.get(sequence)];
+    const last = (proposed?.view ?? -1) > (accepted?.view ?? -1) ? proposed : accepted;
+    return last === undefined ? undefined : { view: last.view, sequence, digest: last.digest };
+  }
+
+  /** Those above `low`, ascending: what a VIEW-CHANGE must tell where there is a fast path. */
+  lastVotesAbove(low: Sequence): LastVote[] {
+    const sequences = new Set([...this.slots.prePrepare.keys(), ...this.slots.prepare.keys()]);
+    return [...sequences]
+      .filter((sequence) => sequence > low)
+      .sort((a, b) => a - b)
+      .flatMap((sequence) => this.lastVote(sequence) ?? []);
+  }
+
   /** Highest sequence that was proposed in `view`; 0 for none. */
   lastProposed(view: View): Sequence {
     let last = 0;
@@ -145,6 +164,13 @@ export class OwnVotes {
     for (const kind of ['prePrepare', 'prepare', 'commit'] as const) {
       for (const sequence of this.slots[kind].keys()) if (sequence <= stable) this.slots[kind].delete(sequence);
     }
+  }
+
+  /** Each entry of its NEW-VIEW is a PRE-PREPARE of the leader. */
+  private promiseEntries({ view, entries }: Pick<DraftOf<'newView'>, 'view' | 'entries'>): void {
+    for (const { sequence, digest } of entries)
+      if (this.check('prePrepare', view, sequence, digest) === 'new')
+        this.promise('prePrepare', view, sequence, digest);
   }
 
   private keepSlotVote(kind: SlotKind, message: Signed): void {
@@ -160,6 +186,6 @@ export class OwnVotes {
 
   private set(kind: SlotKind, sequence: Sequence, vote: OwnVote): void {
     this.slots[kind].set(sequence, vote);
-    if (kind === 'commit') this.committed.add(sequence);
+    (kind === 'commit' ? this.committed : this.accepted).add(sequence);
   }
 }

@@ -16,6 +16,7 @@ import type { Context } from '../member/context';
 import type { Decided, Engine, Report, Touch } from '../member/engine';
 import type { DurableRecord, EnvelopeProgress, Recovered, TimerId } from '../replica';
 import { Agreement } from './agreement';
+import { FastPath } from './fast-path';
 import { PbftHelp } from './help';
 import { OwnVotes } from './own-votes';
 import { Progress } from './progress';
@@ -25,6 +26,7 @@ import { ViewChanges } from './view-changes';
 /** PBFT (Spec §3): hands what comes to the part that it concerns. */
 export class PbftEngine implements Engine {
   private readonly ownVotes: OwnVotes;
+  private readonly fastPath: FastPath;
   private readonly agreement: Agreement;
   private readonly progress: Progress;
   private readonly viewChanges: ViewChanges;
@@ -35,7 +37,8 @@ export class PbftEngine implements Engine {
     checkpoints: Checkpoints,
   ) {
     this.ownVotes = new OwnVotes(context);
-    this.agreement = new Agreement(context, this.ownVotes);
+    this.fastPath = new FastPath(context);
+    this.agreement = new Agreement(context, this.ownVotes, this.fastPath);
     this.progress = new Progress(context);
     this.viewChanges = new ViewChanges(context, this.agreement, checkpoints, this.progress, this.ownVotes);
     this.help = new PbftHelp(context, this.agreement, this.viewChanges, this.ownVotes);
@@ -84,6 +87,7 @@ export class PbftEngine implements Engine {
 
   onTimer(timer: TimerId, touch: Touch): void {
     const { context } = this;
+    if (timer === 'commit') this.agreement.onCommitTimer();
     if (timer === 'new-view') this.viewChanges.onNewViewTimeout();
     if (timer !== 'progress' || !context.active || !this.progress.awaits) return;
     if (this.progress.isLeadersFault(touch.isOutOfTouch)) this.viewChanges.ask((context.view + 1) as View, 'timeout');
@@ -102,7 +106,8 @@ export class PbftEngine implements Engine {
     this.viewChanges.build();
   }
 
-  updateTimer(): void {
+  updateTimer(touch: Touch): void {
+    this.fastPath.updateTimer(touch);
     this.progress.update();
   }
 

@@ -6,6 +6,7 @@ import {
   type Committee,
   type Digest,
   type MemberIndex,
+  type Millis,
   type Prepare,
   type PreparedCertificate,
   type Sequence,
@@ -21,6 +22,8 @@ export interface PrePrepared {
   readonly digest: Digest;
   /** The leader's, under PRE-PREPARE. */
   readonly signature: Uint8Array;
+  /** An entry that was taken from votes alone. */
+  readonly isUncertified?: boolean;
 }
 
 /** What came of recording a vote. */
@@ -33,6 +36,9 @@ export class Slot {
   /** Quorum of the highest view in which this member prepared; durable before its COMMIT left. */
   prepared: PreparedCertificate | undefined;
   decision: CommitCertificate | undefined;
+  /** When this member gave its first vote for the proposal, and when those of a quorum were here. For pacing only. */
+  votedAt: Millis | undefined;
+  quorumAt: Millis | undefined;
   private readonly prepares = new Map<MemberIndex, Verified<Prepare>>();
   private readonly commits = new Map<MemberIndex, Verified<Commit>>();
   private readonly batches = new Map<Digest, Batch>();
@@ -74,6 +80,20 @@ export class Slot {
     return { view, sequence: this.sequence, digest, leaderSignature: signature, signatures };
   }
 
+  /** PRE-PREPARE and PREPAREs of all voters for what is proposed now (Spec §3.7). */
+  unanimity(committee: Committee): CommitCertificate | undefined {
+    if (this.prepares.size < committee.voters.length - 1) return undefined;
+    const quorum = this.prepareQuorum(committee);
+    if (quorum === undefined) return undefined;
+    const { view, sequence, digest, leaderSignature } = quorum;
+    const signatures = [{ sender: committee.leaderOf(view), signature: leaderSignature }, ...quorum.signatures]
+      .filter(({ sender }) => committee.isVoter(sender))
+      .sort((a, b) => a.sender - b.sender);
+    return signatures.length < committee.voters.length
+      ? undefined
+      : { view, sequence, digest, signatures, unanimous: true };
+  }
+
   /** True when this member has a quorum for exactly that proposal. */
   isPrepared(proposal: PrePrepared): boolean {
     return this.prepared?.view === proposal.view && this.prepared.digest === proposal.digest;
@@ -105,9 +125,9 @@ export class Slot {
     return [...new Set(named.filter((digest) => digest !== undefined))].filter((digest) => !this.holds(digest));
   }
 
-  /** Drops batches that nothing names any more, once a new view has put its own proposals. */
-  dropUnnamedBatches(): void {
-    const named = new Set([this.proposal?.digest, this.prepared?.digest, this.decision?.digest]);
+  /** Drops batches that nothing names any more, once a new view has put its own proposals. `voted`: what its next VIEW-CHANGE would name. */
+  dropUnnamedBatches(voted: Digest | undefined): void {
+    const named = new Set([this.proposal?.digest, this.prepared?.digest, this.decision?.digest, voted]);
     for (const digest of this.batches.keys()) {
       if (named.has(digest)) continue;
       this.batches.delete(digest);

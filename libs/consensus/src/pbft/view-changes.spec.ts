@@ -281,7 +281,7 @@ describe('starting a view', () => {
 });
 
 describe('the plan of a new view', () => {
-  const plan0 = (viewChanges: readonly ViewChange[]): NewViewPlan => planNewView(viewChanges, 0 as Sequence);
+  const plan0 = (viewChanges: readonly ViewChange[]): NewViewPlan => planNewView(viewChanges, testCommittee());
   const member = new Driver(0, { committee: testCommittee(4) });
   const viewChange = (sender: number, prepared: Parameters<Driver['viewChange']>[2], stable?: number): ViewChange => ({
     ...(member.viewChange(sender, 9, prepared) as Signed<ViewChange>),

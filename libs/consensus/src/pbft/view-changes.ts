@@ -4,6 +4,7 @@ import {
   reject,
   type Batch,
   type Digest,
+  type LastVote,
   type MemberIndex,
   type NewView,
   type Rejection,
@@ -20,9 +21,9 @@ import type { Context } from '../member/context';
 import type { OwnVotes } from './own-votes';
 import type { LeavingReason } from '../replica';
 import type { Progress } from './progress';
-import { followsPlan, planNewView } from './view-change-rules';
+import { followsPlan, planNewView, type NewViewPlan } from './view-change-rules';
 
-/** A batch that the VIEW-CHANGE of `from` says to be prepared at `sequence`. */
+/** A batch that the VIEW-CHANGE of `from` says to be prepared, or voted for, at `sequence`. */
 export interface NamedBatch {
   readonly from: MemberIndex;
   readonly sequence: Sequence;
@@ -88,12 +89,14 @@ export class ViewChanges {
     context.promisedView = view;
     context.emit({ kind: 'viewLeft', view: context.view, reason });
     this.progress.viewFailed();
+    const votes = context.committee.hasFastPath ? this.ownVotes.lastVotesAbove(context.stable) : [];
     this.ownVotes.cast({
       kind: 'viewChange',
       view,
       sequence: 0 as Sequence,
       stable: this.checkpoints.certificate,
       prepared: this.agreement.preparedAbove(context.stable),
+      ...(votes.length > 0 ? { votes } : {}),
     });
   }
 
@@ -143,12 +146,14 @@ export class ViewChanges {
     const view = context.promisedView;
     if (!context.votes || context.active || context.committee.leaderOf(view) !== context.self) return;
     if (this.ownVotes.newView?.view === view || this.building === view) return;
-    // Only VIEW-CHANGEs whose batches are here: a batch that a liar alone holds would leave the view without it for ever.
-    const usable = this.votesFor(view).filter((message) => this.missingBatchesOf(message).length === 0);
-    const senders = usable.map((message) => message.sender);
-    if (!senders.includes(context.self) || !context.committee.isQuorum(senders)) return;
+    const usable = this.usableFor(view);
+    if (usable.length === 0 || this.missingVotedIn(usable).length > 0) return;
+    const plan = planNewView(usable, context.committee);
+    // With the VIEW-CHANGEs of more members such an entry goes away.
+    const isRefused = ({ sequence, digest }: NewViewPlan['entries'][number]): boolean =>
+      plan.uncertified.includes(sequence) && this.agreement.isFromTheFuture(sequence, digest);
+    if (plan.entries.some(isRefused)) return;
     this.building = view;
-    const plan = planNewView(usable, context.committee.table.baseSequence);
     for (const { sequence, digest } of plan.entries) this.agreement.makeDurable(sequence, digest);
     // Its own NEW-VIEW binds the leader as soon as it is durable, so the checkpoint that it starts from must be before.
     if (plan.stable !== undefined) this.checkpoints.adopt(plan.stable);
@@ -165,7 +170,8 @@ export class ViewChanges {
   missingBatches(): NamedBatch[] {
     const { context } = this;
     if (context.active || context.committee.leaderOf(context.promisedView) !== context.self) return [];
-    return this.votesFor(context.promisedView).flatMap((message) => this.missingBatchesOf(message));
+    const prepared = this.votesFor(context.promisedView).flatMap((message) => this.missingBatchesOf(message));
+    return [...prepared, ...this.missingVotedIn(this.usableFor(context.promisedView))];
   }
 
   /** Takes a batch that a VIEW-CHANGE for the view to be led names. True when one did. */
@@ -229,7 +235,7 @@ export class ViewChanges {
     this.pending.delete(message.sender);
     if (message.view <= context.view || message.view < context.promisedView) return;
     const parts = [...byDigest.values()];
-    const plan = planNewView(parts, context.committee.table.baseSequence);
+    const plan = planNewView(parts, context.committee);
     if (!followsPlan(message.entries, plan)) {
       context.accuse({ kind: 'contradictory-new-view', accused: message.sender, newView: message, viewChanges: parts });
       context.reject(
@@ -244,10 +250,10 @@ export class ViewChanges {
     // other, and propose again below what is stable. Both are durable before anything is voted in the view.
     if (plan.stable !== undefined) this.checkpoints.adopt(plan.stable);
     context.emit({ kind: 'persist', record: { kind: 'newView', message } });
-    this.enter(message, plan.lowest);
+    this.enter(message, plan);
   }
 
-  private enter(message: Signed<NewView>, lowest: Sequence): void {
+  private enter(message: Signed<NewView>, { lowest, uncertified }: NewViewPlan): void {
     const { context } = this;
     context.view = message.view;
     context.promisedView = message.view;
@@ -257,7 +263,7 @@ export class ViewChanges {
       if (other.view <= message.view) this.pending.delete(sender);
     this.progress.viewEntered();
     context.emit({ kind: 'viewEntered', view: context.view, leader: context.leader });
-    this.agreement.enterView(message.entries, lowest);
+    this.agreement.enterView(message.entries, lowest, uncertified);
   }
 
   /**
@@ -284,15 +290,36 @@ export class ViewChanges {
     return this.heldFrom(view).filter((message) => message.view === view);
   }
 
+  /** What a NEW-VIEW can be built from; none until that is a quorum with this member in it. */
+  private usableFor(view: View): Verified<ViewChange>[] {
+    const { context } = this;
+    // Only VIEW-CHANGEs whose batches are here: a batch that a liar alone holds would leave the view without it for ever.
+    const usable = this.votesFor(view).filter((message) => this.missingBatchesOf(message).length === 0);
+    const senders = usable.map((message) => message.sender);
+    return senders.includes(context.self) && context.committee.isQuorum(senders) ? usable : [];
+  }
+
   private missingBatchesOf(message: ViewChange): NamedBatch[] {
-    return message.prepared
+    return this.missingAmong(message.prepared, message.sender);
+  }
+
+  /** Batches that the view would start with for votes alone. It is worth waiting for them: an honest member is among their voters. */
+  private missingVotedIn(usable: readonly ViewChange[]): NamedBatch[] {
+    const { entries } = planNewView(usable, this.context.committee);
+    const planned = new Map(entries.map(({ sequence, digest }) => [sequence, digest]));
+    const isPlanned = ({ sequence, digest }: LastVote): boolean => planned.get(sequence) === digest;
+    return usable.flatMap(({ sender, votes = [] }) => this.missingAmong(votes.filter(isPlanned), sender));
+  }
+
+  private missingAmong(named: readonly LastVote[], from: MemberIndex): NamedBatch[] {
+    return named
       .filter(
         ({ sequence, digest }) =>
           sequence > this.context.stable &&
           this.agreement.slot(sequence)?.holds(digest) !== true &&
           digest !== NULL_DIGEST,
       )
-      .map(({ sequence, digest }) => ({ from: message.sender, sequence, digest }));
+      .map(({ sequence, digest }) => ({ from, sequence, digest }));
   }
 }
 

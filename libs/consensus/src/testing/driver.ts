@@ -1,5 +1,4 @@
 import {
-  type Committee,
   Epochs,
   NULL_DIGEST,
   portableHash,
@@ -7,8 +6,10 @@ import {
   ZERO_DIGEST,
   type Authentic,
   type Batch,
+  type Committee,
   type Digest,
   type Draft,
+  type LastVote,
   type MemberIndex,
   type Millis,
   type NodeId,
@@ -165,14 +166,20 @@ export class Driver {
     };
   }
 
-  /** VIEW-CHANGE of `sender` with what it says to have prepared. */
-  viewChange(sender: number, view: number, prepared: readonly PreparedCertificate[] = []): Signed {
+  /** VIEW-CHANGE of `sender` with what it says to have prepared, and voted for. */
+  viewChange(
+    sender: number,
+    view: number,
+    prepared: readonly PreparedCertificate[] = [],
+    votes: readonly LastVote[] = [],
+  ): Signed {
     return this.sealAs(sender, {
       kind: 'viewChange',
       view: view as View,
       sequence: 0 as Sequence,
       stable: undefined,
       prepared,
+      ...(votes.length > 0 ? { votes } : {}),
     });
   }
 

@@ -52,7 +52,7 @@ function voteWords(draft: DraftOf<BindingKind>, name: (digest: Digest) => string
     case 'checkpoint':
       return `checkpoint ${draft.sequence}`;
     case 'viewChange':
-      return `viewChange ${draft.view} {${draft.prepared.map(place).join(', ')}}`;
+      return `viewChange ${draft.view} {${draft.prepared.map(place).join(', ')}}${(draft.votes ?? []).map((vote) => ` voted ${place(vote)}`).join('')}`;
     case 'newView':
       return `newView ${draft.view} {${draft.entries.map((entry) => `${entry.sequence} ${name(entry.digest)}`).join(', ')}}`;
     default:

@@ -1,7 +1,7 @@
 import {
+  asciiBytes,
   BLS_PUBLIC_KEY_BYTES,
   BLS_SIGNATURE_BYTES,
-  asciiBytes,
   Committee,
   concatBytes,
   createBatch,
@@ -22,6 +22,7 @@ import {
   type Priority,
   type Sealer,
   type Signer,
+  type TableOptions,
 } from '@concordat/protocol';
 import type { ShareAdder } from '../member/certifier';
 import type { Judge } from '../judge';
@@ -72,19 +73,22 @@ export const testJudge: Judge = {
   proves: (_epochs, _current, proof, accused) => equalBytes(proof, asciiBytes(accused.nodeId)),
 };
 
-/** A committee of `n` with small windows: K = 4, L = 8 unless said otherwise. */
-export function testCommittee(n = 4, overrides: Partial<EpochTable> = {}): Committee {
+/** A committee of `n` with small windows: K = 4, L = 8 and protocol 1 unless said otherwise. */
+export function testCommittee(n = 4, overrides: Partial<TableOptions> = {}): Committee {
   const members = Array.from({ length: n }, (_, index) => ({
     nodeId: `node-${String(index)}` as NodeId,
     publicKey: new Uint8Array(32).fill(index + 1),
     weight: 1,
   }));
-  return new Committee(createEpochTable({ members, checkpointInterval: 4, windowSize: 8, ...overrides }), portableHash);
+  return new Committee(
+    createEpochTable({ members, protocol: 1, checkpointInterval: 4, windowSize: 8, ...overrides }),
+    portableHash,
+  );
 }
 
 /** A test committee in which votes count by these weights. */
-export function weightedCommittee(weights: readonly number[], overrides: Partial<EpochTable> = {}): Committee {
-  const members = testCommittee(weights.length).table.members.map((member, index) => ({
+export function weightedCommittee(weights: readonly number[], overrides: Partial<TableOptions> = {}): Committee {
+  const members = testCommittee(weights.length, overrides).table.members.map((member, index) => ({
     ...member,
     weight: weights[index] ?? 1,
   }));

@@ -39,6 +39,7 @@ const signerOf = (name: string) => (bytes: Uint8Array) => signatureOf(keyOf(name
 /** A table of members n0, n1, ... and the operators `root` and `deputy`; K = 8, L = 16. */
 export const tableOf = (n: number, overrides: Partial<TableOptions> = {}): EpochTable =>
   createEpochTable({
+    protocol: 1,
     checkpointInterval: 8,
     windowSize: 16,
     operators: [keyOf('root'), keyOf('deputy')],

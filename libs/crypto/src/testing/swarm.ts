@@ -90,6 +90,7 @@ export class TestSwarm {
     const suite = signatureSuite(scheme);
     this.keys = Array.from({ length: n }, () => suite.generate());
     const table = createEpochTable({
+      protocol: 1,
       members: this.keys.map(({ publicKey, privateKey }, i) => ({
         nodeId: nodeId(`n${String(i)}`),
         publicKey,

@@ -1,4 +1,4 @@
-import type { Digest, MemberIndex, NewView, Sequence, Signed, ViewChange } from '@concordat/protocol';
+import type { Committee, Digest, MemberIndex, NewView, Signed, ViewChange } from '@concordat/protocol';
 import type { Evidence } from '../evidence';
 import { startsAsItMust } from '../new-view-rule';
 
@@ -29,8 +29,7 @@ export class NewViews {
   private readonly viewChanges = new Map<MemberIndex, Signed<ViewChange>[]>();
   private readonly waiting = new Map<MemberIndex, Waiting[]>();
 
-  /** `base`: where the epoch begins. */
-  constructor(private readonly base: Sequence) {}
+  constructor(private readonly committee: Committee) {}
 
   /** Takes a VIEW-CHANGE; gives the proof against each leader whose NEW-VIEW was waiting for it and does not follow. */
   onViewChange(message: Signed<ViewChange>): Evidence[] {
@@ -63,7 +62,7 @@ export class NewViews {
       // Only what asks for this view can be a reason for it; a leader that names anything else proves nothing, and is not followed.
       return part?.sender === sender && part.view === newView.view ? [part] : [];
     });
-    if (viewChanges.length < newView.viewChanges.length || startsAsItMust(newView.entries, viewChanges, this.base))
+    if (viewChanges.length < newView.viewChanges.length || startsAsItMust(newView.entries, viewChanges, this.committee))
       return [];
     return [{ kind: 'contradictory-new-view', accused: newView.sender, newView, viewChanges }];
   }

@@ -99,14 +99,14 @@ export class Witness {
   }
 
   private termOf(committee: Committee): Term {
-    const { epoch, table } = committee;
+    const { epoch } = committee;
     const known = this.terms.get(epoch);
     if (known !== undefined) return known;
     for (const old of this.terms.keys())
       if (old + EPOCHS_WATCHED <= this.options.epochs.newest.epoch) this.terms.delete(old);
     const term: Term = {
       statements: new EpochWitness(committee, this.options.verifyStatement),
-      newViews: new NewViews(table.baseSequence),
+      newViews: new NewViews(committee),
       contradictory: new Set(),
     };
     this.terms.set(epoch, term);

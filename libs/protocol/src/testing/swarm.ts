@@ -178,6 +178,7 @@ export function createSwarm(options: TestSwarmOptions = {}): TestSwarm {
   const names = memberNames(n);
   const withBlsKeys = needsBlsKeys({ certificateForm: 'signature-list', thresholdKey: false, ...options.table });
   const first = createEpochTable({
+    protocol: 1,
     checkpointInterval: 8,
     windowSize: 16,
     weightedVoting: weights !== undefined,

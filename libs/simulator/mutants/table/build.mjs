@@ -43,14 +43,19 @@ export const WITHOUT_VOTE_BOOK = [
 ];
 
 /**
- * Up to `max` seeds must break one of the rules.
+ * Up to `max` seeds must break one of the rules. They follow protocol 1 unless the options say otherwise: there every decision takes all steps.
  *
  * @param {number} max
  * @param {readonly string[]} rules
  * @param {object} [options] overrides of runSchedule
  * @returns {SeedKiller}
  */
-export const seeds = (max, rules, options = {}) => ({ kind: 'seeds', options, max, rules });
+export const seeds = (max, rules, options = {}) => ({
+  kind: 'seeds',
+  options: { protocol: 1, ...options },
+  max,
+  rules,
+});
 
 /**
  * The same in schedules whose members change.

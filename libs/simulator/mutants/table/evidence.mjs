@@ -96,8 +96,8 @@ export const EVIDENCE = [
     patches: [
       patch(
         'evidence/certified-statements',
-        'ofCommit(hash, epochs.at(message.certificate.sequence).epoch,',
-        'ofCommit(hash, epoch,',
+        'ofCommit(hash, epochs.at(message.certificate.sequence),',
+        'ofCommit(hash, epochs.of(epoch),',
       ),
     ],
     killers: [
@@ -130,7 +130,7 @@ export const EVIDENCE = [
     section: '3',
     rule: 'The null batch stands where nothing was prepared, and only there.',
     patches: [
-      patch('evidence/new-view-rule', 'prepared === undefined ? digest === NULL_DIGEST :', 'prepared === undefined ||'),
+      patch('evidence/new-view-rule', 'claim === undefined ? digest === NULL_DIGEST :', 'claim === undefined ||'),
     ],
     killers: [RULES_AGREE],
   },

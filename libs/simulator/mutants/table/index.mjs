@@ -10,6 +10,7 @@ import { DURABILITY } from './durability.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
+import { FAST_PATH } from './fast-path.mjs';
 import { HOST } from './host.mjs';
 import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
@@ -24,6 +25,7 @@ import { WITNESS } from './witness.mjs';
 export const MUTANTS = [
   ...AGREEMENT,
   ...VIEWS,
+  ...FAST_PATH,
   ...LINEAR,
   ...DURABILITY,
   ...HOST,

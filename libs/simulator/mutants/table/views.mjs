@@ -69,7 +69,7 @@ export const VIEWS = [
     name: 'lowest-view-wins',
     section: '3',
     rule: 'Of two certificates for one slot the one of the higher view goes on.',
-    patches: [patch('pbft/view-change-rules', 'earlier.view < certificate.view', 'earlier.view > certificate.view')],
+    patches: [patch('pbft/view-change-rules', 'earlier.view < claim.view', 'earlier.view > claim.view')],
     killers: [schedule('of two certificates for a slot, the one of the higher view goes on')],
   },
   {
@@ -83,7 +83,7 @@ export const VIEWS = [
         'candidate.sequence < (stable?.sequence ?? Infinity)',
       ),
     ],
-    killers: [seeds(200, ['new-view']), schedule('a view starts with members at different stable checkpoints')],
+    killers: [seeds(1000, ['new-view']), schedule('a view starts with members at different stable checkpoints')],
   },
   {
     name: 'checkpoint-not-adopted',

@@ -16,7 +16,7 @@ import { packetOf } from '../packet';
 
 /**
  * Starts views with less than was prepared: leaves out the last slot, or puts null where something was prepared, and
- * hides its own prepared certificates when it asks for a view.
+ * hides its own prepared certificates when it asks for a view. Of its votes it tells what suits it.
  */
 export class NewViewLiar implements Adversary {
   private readonly deceived: ReadonlySet<MemberIndex>;
@@ -43,9 +43,21 @@ export class NewViewLiar implements Adversary {
     return forged;
   }
 
-  private hide({ view, sequence, stable, prepared }: Signed<ViewChange>): Signed {
-    const kept = prepared.slice(0, this.tools.random.below(prepared.length + 1));
-    return seal(this.tools.sealer, { kind: 'viewChange', view, sequence, stable, prepared: kept });
+  private hide({ view, sequence, stable, prepared, votes = [] }: Signed<ViewChange>): Signed {
+    const { random, sealer } = this.tools;
+    const kept = prepared.slice(0, random.below(prepared.length + 1));
+    const told = votes.flatMap((vote) => {
+      const digest = random.pick([vote.digest, NULL_DIGEST, random.pick(votes).digest]);
+      return random.chance(0.25) ? [] : { ...vote, digest, view: random.pick([0, vote.view, view - 1]) as View };
+    });
+    return seal(sealer, {
+      kind: 'viewChange',
+      view,
+      sequence,
+      stable,
+      prepared: kept,
+      ...(told.length > 0 ? { votes: told } : {}),
+    });
   }
 
   private forge({ view, sequence, viewChanges, entries }: Signed<NewView>): Signed {

@@ -28,6 +28,8 @@ export class Node extends LockstepMember {
   unknownVote: string | undefined;
   /** Ends the process at that effect, before it happens; those before it do happen. */
   crashBefore: ((effect: Effect) => boolean) | undefined;
+  /** What it signs in place of what its replica wants to say: it believes its lie, and so can follow a view that names it. */
+  falsify = (draft: Draft): Draft => draft;
   private isDying = false;
 
   constructor(
@@ -104,7 +106,7 @@ export class Node extends LockstepMember {
   protected seal(draft: Draft, { committee, self }: Pick<EpochRuntime, 'committee' | 'self'>): Signed {
     return seal(
       stubSealer(committee, self, () => this.replayGuard.next()),
-      draft,
+      this.falsify(draft),
     );
   }
 

@@ -128,8 +128,18 @@ export class CertificatesChecker implements Checker {
     this.blame('certificate', member, `a certificate for ${what}: ${wrong}`);
   }
 
-  private wrongInCommit({ view, sequence, digest, signatures }: CommitCertificate): string | undefined {
-    return this.wrongIn('commit', { view, sequence, digest }, signatures, []);
+  private wrongInCommit({ view, sequence, digest, signatures, unanimous }: CommitCertificate): string | undefined {
+    if (unanimous !== true) return this.wrongIn('commit', { view, sequence, digest }, signatures, []);
+    const committee = this.history.epochs.at(sequence);
+    const { members } = committee.table;
+    if (isAggregate(signatures) || members.some(({ protocol }) => protocol < 2)) return 'its epoch has no fast path';
+    const leader = leaderOf(committee, view);
+    const signed = new Map(signatures.map(({ sender, signature }) => [sender, signature]));
+    const absent = members.findIndex(({ isolated }, place) => !isolated && !signed.has(place as MemberIndex));
+    if (absent >= 0) return `member ${String(absent)} has not voted`;
+    const leaderSignature = signed.get(leader) ?? new Uint8Array(0);
+    const prepares = signatures.filter(({ sender }) => sender !== leader);
+    return this.wrongInPrepared({ view, sequence, digest, leaderSignature, signatures: prepares });
   }
 
   /** Counts blocks and views upwards from what is decided. */

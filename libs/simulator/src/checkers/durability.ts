@@ -176,14 +176,14 @@ export class DurabilityChecker implements Checker {
   }
 
   private checkCommitted(member: MemberIndex, certificate: CommitCertificate): void {
-    const { view, sequence, digest } = certificate;
+    const { view, sequence, digest, unanimous = false } = certificate;
     for (const sender of signersOf(certificate.signatures)) {
       const signer = this.history.signerAt(sequence, sender);
       if (signer === undefined || !this.isCorrect(signer)) continue;
       const index = this.of(signer);
       const recoverable =
         index.decisions.has(sequence) ||
-        (index.holds(digest) && index.prepared.has(`${String(view)} ${String(sequence)} ${digest}`));
+        (index.holds(digest) && (unanimous || index.prepared.has(`${String(view)} ${String(sequence)} ${digest}`)));
       if (!recoverable) {
         this.blame(
           'acknowledged',
@@ -210,9 +210,12 @@ export class DurabilityChecker implements Checker {
         return (locked?.view ?? 0) > (index.lockedView.get(message.epoch) ?? 0) ? 'what it locks' : undefined;
       }
       case 'prePrepare':
+      case 'prepare':
         return index.holds(message.digest) ? undefined : 'its batch';
       case 'viewChange': {
-        const missing = message.prepared.find(({ sequence, digest }) => index.lacks(sequence, digest));
+        const missing = [...message.prepared, ...(message.votes ?? [])].find(({ sequence, digest }) =>
+          index.lacks(sequence, digest),
+        );
         return missing === undefined ? undefined : `the batch of ${String(missing.sequence)}`;
       }
       case 'newView': {

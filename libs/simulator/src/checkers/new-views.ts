@@ -1,7 +1,7 @@
 import { startsAsItMust } from '@concordat/evidence';
-import type { Digest, MemberIndex, NewView, Sequence, Signed, Statement, ViewChange } from '@concordat/protocol';
+import type { Digest, MemberIndex, NewView, Signed, Statement, ViewChange } from '@concordat/protocol';
 import type { Append } from '../append';
-import { baseOf, type EpochHistory } from '../epoch-history';
+import type { EpochHistory } from '../epoch-history';
 import { statementText } from '../trace-text';
 import type { Blame, Checker } from '../watch';
 
@@ -45,11 +45,18 @@ export class NewViewsChecker implements Checker {
       if (part === undefined) return `nobody has sent the VIEW-CHANGE of ${String(sender)} that it names`;
       parts.push(part);
     }
-    return startsAsItMust(message.entries, parts, baseOf(this.history, message) as Sequence)
+    const committee = this.history.epochs.of(message.epoch);
+    return committee !== undefined && startsAsItMust(message.entries, parts, committee)
       ? undefined
       : 'its entries do not follow from the VIEW-CHANGEs that it names';
   }
 }
 
-const keyOf = ({ sender, digest, view, epoch }: Pick<Statement, 'sender' | 'digest' | 'view' | 'epoch'>): string =>
+/** Names a message of a view change. */
+export const keyOf = ({
+  sender,
+  digest,
+  view,
+  epoch,
+}: Pick<Statement, 'sender' | 'digest' | 'view' | 'epoch'>): string =>
   `${String(epoch)} ${String(sender)} ${String(view)} ${digest}`;

@@ -1,4 +1,11 @@
-import { Committee, purposeDigest, type EngineName, type Envelope, type MemberIndex } from '@concordat/protocol';
+import {
+  Committee,
+  PROTOCOL_VERSION,
+  purposeDigest,
+  type EngineName,
+  type Envelope,
+  type MemberIndex,
+} from '@concordat/protocol';
 import { START } from '../cluster';
 import { foundingTable } from '../founding-table';
 import { CALM } from '../options';
@@ -34,10 +41,10 @@ export interface Ground {
 }
 
 /** Makes the ground of an engine's swarm. */
-export function createGround(engine: EngineName): Ground {
+export function createGround(engine: EngineName, protocol = PROTOCOL_VERSION): Ground {
   const random = new Random(1);
   const keys = Array.from({ length: MEMBERS }, () => stubKey(quickHash, random));
-  const committee = new Committee(foundingTable(quickHash, { ...TWIN_OPTIONS, engine }, keys), quickHash);
+  const committee = new Committee(foundingTable(quickHash, { ...TWIN_OPTIONS, engine, protocol }, keys), quickHash);
   const swarm = purposeDigest(quickHash, 'genesis', random.bytes(32));
   const signatures = new StubSignatures(quickHash, committee, swarm, keys);
   const workload = new Workload(quickHash, random, signatures, START, TWIN_OPTIONS.workload);

@@ -15,6 +15,7 @@ import { AdmissionsChecker } from '../checkers/admissions';
 import { AgreementChecker } from '../checkers/agreement';
 import { BlockIndex } from '../checkers/blocks';
 import { ConductChecker } from '../checkers/conduct';
+import { FastPathChecker } from '../checkers/fast-path';
 import { voteCheckers } from '../checkers/of-engine';
 import { RequestsChecker } from '../checkers/requests';
 import { START } from '../cluster';
@@ -102,6 +103,7 @@ export class TwinSwarm {
         blocks,
         isCorrect,
       }),
+      new FastPathChecker(this.blame, history, isCorrect),
       ...listeners,
     ]);
     this.instances = Array.from({ length: MEMBERS + 1 }, (_, instance) => {

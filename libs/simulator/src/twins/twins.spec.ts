@@ -1,4 +1,5 @@
 import { Trace } from '../trace';
+import { createGround } from './ground';
 import { runTwins } from './run-twins';
 import {
   allScenarios,
@@ -59,6 +60,12 @@ describe('scenarios', () => {
 });
 
 describe('twins', () => {
+  it('the scenarios of 2 rounds break no rule of protocol 1 either', () => {
+    const ground = createGround('pbft', 1);
+    const broken = [...reducedScenarios(2)].flatMap((scenario) => runTwins(scenario, undefined, ground).violations);
+    expect(broken).toEqual([]);
+  }, 120_000);
+
   it('all scenarios of 2 rounds, without any reduction: no rule is broken, and mirror images run alike', () => {
     const hashes = new Map<string, string>();
     let apart = 0;

@@ -1,0 +1,88 @@
+import { join, resolve } from 'node:path';
+import { startNatsServer } from '@concordat/nats';
+import { Link } from '../src/testing/link';
+import { metric } from '../src/testing/metrics';
+import { natsServerBinary, Swarm, type SwarmOptions } from '../src/testing/swarm';
+
+const ROUNDS = 7;
+const DECISIONS = 200;
+const WARM_UP_DECISIONS = 1200;
+
+/** What is the matter with the last member. */
+const CASES: readonly { readonly name: string; readonly lateMs?: number; readonly isDead?: boolean }[] = [
+  { name: 'all well' },
+  { name: 'one 20 ms late', lateMs: 20 },
+  { name: 'one 3 ms late', lateMs: 3 },
+  { name: 'one dead', isDead: true },
+];
+
+/** Of one round: milliseconds for a decision, and of the members' processor time. */
+interface Round {
+  readonly p50: number;
+  readonly p99: number;
+  readonly cpu: number;
+  readonly fast: number;
+}
+
+const quantile = (values: readonly number[], share: number): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(share * values.length)] ?? NaN;
+
+/** Four members in a case, and the way to have them decide so many requests, one after the other. */
+async function startSwarm({ lateMs, isDead }: (typeof CASES)[number], options: SwarmOptions) {
+  const broker = await startNatsServer({ binary: natsServerBinary() });
+  const link = await Link.open(Number(new URL(broker.url).port));
+  const natsUrls = [broker.url, broker.url, broker.url, lateMs === undefined ? broker.url : link.url];
+  const swarm = await Swarm.start({ ...options, broker, natsUrls });
+  link.delayMs = lateMs ?? 0;
+  if (isDead === true) await swarm.member(3).end('SIGKILL');
+  const running = swarm.members.slice(0, isDead === true ? 3 : 4);
+  const cpuMs = async (): Promise<number> => {
+    const each = await Promise.all(running.map((member) => metric(member, 'process_cpu_seconds_total')));
+    return 1000 * each.reduce((sum, seconds) => sum + seconds, 0);
+  };
+  const measure = async (decisions: number): Promise<Round> => {
+    const [times, before]: [number[], number] = [[], await cpuMs()];
+    let fast = 0;
+    while (times.length < decisions) {
+      const startMs = performance.now();
+      const { certificate } = await swarm.member(0).decide(times.length);
+      times.push(performance.now() - startMs);
+      if ('prepares' in (certificate as object)) fast++;
+    }
+    const cpu = ((await cpuMs()) - before) / decisions;
+    return { p50: quantile(times, 0.5), p99: quantile(times, 0.99), cpu, fast: fast / decisions };
+  };
+  const stop = async (): Promise<void> => {
+    await swarm.stop();
+    await link.close();
+  };
+  return { measure, stop };
+}
+
+/** One request in flight, in turns with a swarm of protocol 1: of this build, or of the one in the checkout that is named. */
+export async function main(checkout?: string): Promise<void> {
+  const program =
+    checkout === undefined ? {} : { program: join(resolve(checkout), 'dist/apps/consensus-node/main.cjs') };
+  const rows = [];
+  for (const each of CASES) {
+    const [before, now] = [await startSwarm(each, { protocol: 1, ...program }), await startSwarm(each, {})];
+    const rounds: (readonly [Round, Round])[] = [];
+    try {
+      for (const swarm of [before, now]) await swarm.measure(WARM_UP_DECISIONS);
+      while (rounds.length < ROUNDS) rounds.push([await before.measure(DECISIONS), await now.measure(DECISIONS)]);
+    } finally {
+      for (const swarm of [before, now]) await swarm.stop();
+    }
+    const median = (of: (round: readonly [Round, Round]) => number): string => quantile(rounds.map(of), 0.5).toFixed(2);
+    const told = (figure: keyof Round): string =>
+      `${median(([a]) => a[figure])} to ${median(([, b]) => b[figure])}: ${median(([a, b]) => b[figure] / a[figure])}`;
+    rows.push({
+      case: each.name,
+      p50: told('p50'),
+      p99: told('p99'),
+      cpu: told('cpu'),
+      fast: median(([, b]) => b.fast),
+    });
+  }
+  console.table(rows);
+}

@@ -1,0 +1,128 @@
+import { envelopeOf, testCommittee } from '@concordat/consensus/testing';
+import { NULL_DIGEST, type LastVote, type Signed, type ViewChange } from '@concordat/protocol';
+import { Cluster, type Filter } from './cluster';
+
+const fastSwarm = (): Cluster => new Cluster(4, { committee: testCommittee(4, { protocol: 2 }) }).run(50);
+const request = (name: string) => envelopeOf(name, { expiresAt: 100_000 });
+const firstOf = (swarm: Cluster, index: number) => swarm.node(index).blocks[0]?.certificate;
+const said = (swarm: Cluster, index: number, kind: Signed['kind'], view: number): Signed | undefined =>
+  swarm.node(index).sealed.findLast((message) => message.kind === kind && message.view === view);
+
+/** Only these kinds pass, besides heartbeats, and only where the function says so. */
+const only =
+  (rules: Partial<Record<Signed['kind'], Filter>>): Filter =>
+  (from, to, message) =>
+    message.kind === 'status' || rules[message.kind]?.(from, to, message) === true;
+const without =
+  (member: number): Filter =>
+  (from, to) =>
+    from !== member && to !== member;
+
+/** From now on the liar's VIEW-CHANGE for a view tells that, and nothing else. */
+function lie(swarm: Cluster, liar: number, told: (view: number) => Partial<ViewChange> = () => ({})): void {
+  swarm.node(liar).falsify = (draft) =>
+    draft.kind === 'viewChange' ? { ...draft, prepared: [], votes: [], ...told(draft.view) } : draft;
+}
+
+function runUntil(swarm: Cluster, isDone: () => boolean): void {
+  for (let ms = 0; ms < 20_000 && !isDone(); ms++) swarm.run(1);
+  expect(isDone()).toBe(true);
+}
+
+/** The one member that has decided is heard no more, and the others must come to the same without it. */
+function expectKept(swarm: Cluster, decider: number, liar: number): void {
+  const others = [0, 1, 2, 3].filter((index) => index !== decider && index !== liar);
+  expect(others.map((index) => firstOf(swarm, index))).toEqual([undefined, undefined]);
+  // Votes of the views so far stay lost: only a view change can find the decision.
+  const { view: last } = swarm.node(decider).replica.state();
+  swarm.filter = (from, to, message) =>
+    without(decider)(from, to, message) &&
+    (message.view > last || !['prepare', 'commit', 'newView'].includes(message.kind));
+  for (const index of [...others, liar]) swarm.submit(index, request('later'));
+  runUntil(swarm, () => others.every((index) => firstOf(swarm, index) !== undefined));
+  for (const index of others) expect(firstOf(swarm, index)?.digest).toBe(firstOf(swarm, decider)?.digest);
+}
+
+describe('attack: the fast path', () => {
+  it('a healthy swarm decides without a COMMIT, and one with a dead member as soon as without the fast path', () => {
+    const [fast, plain] = [fastSwarm(), new Cluster(4).run(50)];
+    const timeOf = (swarm: Cluster, name: string): number => {
+      const [start, before] = [swarm.now, swarm.node(0).blocks.length];
+      swarm.submit(0, request(name));
+      runUntil(swarm, () => swarm.node(0).blocks.length > before);
+      const tookMs = swarm.now - start;
+      swarm.run(10);
+      return tookMs;
+    };
+    expect(timeOf(fast, 'a')).toBe(timeOf(plain, 'a') - 1);
+    expect(fast.nodes.flatMap(({ sealed }) => sealed).filter(({ kind }) => kind === 'commit')).toEqual([]);
+    for (const swarm of [fast, plain]) swarm.crash(3);
+    const lostMs = ['b', 'c', 'd', 'e', 'f'].map((name) => timeOf(fast, name) - timeOf(plain, name));
+    expect(lostMs.map((ms) => ms > 0)).toEqual([true, true, true, false, false]);
+  });
+
+  it('an old certificate does not replace a decided value, though a liar dates its vote back', () => {
+    const swarm = fastSwarm();
+    // View 0: the liar, member 3, alone is prepared for a batch that member 1 never sees.
+    swarm.filter = only({ prePrepare: without(1), prepare: (_, to) => to === 3 });
+    swarm.submit(0, request('old'));
+    swarm.run(20);
+    const prepared = swarm.node(3).records.flatMap((record) => (record.kind === 'prepared' ? record.certificate : []));
+    expect(prepared).toHaveLength(1);
+    // View 1: it hides that. All vote for another batch, and member 0 alone hears so.
+    lie(swarm, 3);
+    swarm.filter = only({
+      viewChange: (_, __, { sender }) => sender !== 0,
+      newView: () => true,
+      fetch: () => true,
+      prePrepare: (_, __, { view }) => view === 1,
+      prepare: (_, to, { view }) => view === 1 && to === 0,
+    });
+    for (const index of [2, 3]) swarm.node(index).giveUp(0);
+    swarm.run(20).submit(1, request('new'));
+    runUntil(swarm, () => firstOf(swarm, 0) !== undefined);
+    const { view, sequence, digest } = firstOf(swarm, 0)!;
+    expect([view, digest === prepared[0]?.digest]).toEqual([1, false]);
+    lie(swarm, 3, () => ({ prepared, votes: [{ view: 0, sequence, digest } as LastVote] }));
+    expectKept(swarm, 0, 3);
+  });
+
+  it('one liar’s claim of a later view does not replace a committed value', () => {
+    const swarm = fastSwarm();
+    // The liar, member 0, leads. Member 2 is told the null batch; member 1 alone hears the COMMITs for the other one.
+    swarm.filter = only({ prePrepare: without(2), prepare: without(2), commit: (_, to) => to === 1 });
+    swarm.submit(0, request('a'));
+    runUntil(swarm, () => firstOf(swarm, 1) !== undefined);
+    const { view, sequence } = firstOf(swarm, 1)!;
+    swarm.inject(2, swarm.sealAs(0, { kind: 'prePrepare', view, sequence, digest: NULL_DIGEST, batch: undefined }));
+    expect(said(swarm, 2, 'prepare', 0)?.digest).toBe(NULL_DIGEST);
+    lie(swarm, 0, (asked) => ({ votes: [{ view: asked - 1, sequence, digest: NULL_DIGEST } as LastVote] }));
+    expectKept(swarm, 1, 0);
+  });
+
+  it('null does not replace a decided value for which one member has voted again in between', () => {
+    const swarm = fastSwarm();
+    // Member 1 alone hears all PREPAREs. It starts view 1, of which member 2 alone hears.
+    swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 1 });
+    swarm.submit(0, request('a'));
+    runUntil(swarm, () => firstOf(swarm, 1) !== undefined);
+    lie(swarm, 0);
+    swarm.filter = only({ viewChange: () => true, newView: (_, to) => to === 2 });
+    for (const index of [2, 3]) swarm.node(index).giveUp(0);
+    swarm.run(20);
+    expect([said(swarm, 2, 'prepare', 1)?.digest, said(swarm, 3, 'prepare', 1)]).toEqual([
+      firstOf(swarm, 1)?.digest,
+      undefined,
+    ]);
+    expectKept(swarm, 1, 0);
+  });
+
+  it('a decision outlives a power loss in which nobody has more than its PREPARE', () => {
+    const swarm = fastSwarm();
+    swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 0 });
+    swarm.submit(0, request('a'));
+    runUntil(swarm, () => firstOf(swarm, 0) !== undefined);
+    for (const index of [1, 2, 3]) swarm.restart(index, index === 2);
+    expectKept(swarm, 0, 3);
+  });
+});
