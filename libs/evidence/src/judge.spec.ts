@@ -226,6 +226,19 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
     const verdict = judgeEvidence(swarm.basis, () => swarm.committee, proof(starts(parts), parts, 2));
     expect(verdict).toEqual({ holds: false, reason: 'the NEW-VIEW is not member 2’s' });
   });
+
+  // A release that knows protocol 1 alone cannot read such a proof, and executes the same `isolate` beside this one.
+  it.each([
+    [1, 'a VIEW-CHANGE tells of votes in an epoch without the fast path'],
+    [2, 'convicts n1'],
+  ])('is a proof with votes in it only where there is a fast path: protocol %i', (protocol, verdict) => {
+    const own = new TestSwarm({ protocol });
+    const votes = [{ view: view(0), sequence: sequence(1), digest: digestOf('A') }];
+    const part = own.seal(1, { kind: 'viewChange', ...AT, stable: undefined, prepared: [], votes });
+    const entries = [{ sequence: sequence(1), digest: digestOf('B') }];
+    const viewChanges = [{ sender: part.sender, digest: part.digest }];
+    expect(judged(own, proof(own.seal(1, { kind: 'newView', ...AT, viewChanges, entries }), [part]))).toBe(verdict);
+  });
 });
 
 it('bytes that are no proof convict nobody', () => {

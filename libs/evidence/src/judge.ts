@@ -173,6 +173,9 @@ function faultOfContradiction(
     return 'its VIEW-CHANGEs are not the ones that the NEW-VIEW names';
   if (viewChanges.some(({ view, epoch }) => view !== newView.view || epoch !== newView.epoch))
     return 'a VIEW-CHANGE is for another view than the NEW-VIEW';
+  // Releases that know protocol 1 alone cannot read these, and must come to the same verdict.
+  if (!committee.hasFastPath && viewChanges.some(({ votes = [] }) => votes.length > 0))
+    return 'a VIEW-CHANGE tells of votes in an epoch without the fast path';
   if (startsAsItMust(newView.entries, viewChanges, committee))
     return 'the NEW-VIEW follows from the VIEW-CHANGEs that it names';
   for (const message of [newView, ...viewChanges]) {

@@ -9,6 +9,7 @@ import {
   memberIndex,
   nodeId,
   portableHash,
+  PROTOCOL_VERSION,
   purposeDigest,
   seal,
   sequence,
@@ -44,6 +45,8 @@ export interface Place {
 export interface TestSwarmOptions {
   readonly engine?: EngineName;
   readonly n?: number;
+  /** By default the newest. */
+  readonly protocol?: number;
   /** Swarms of other names have other ids, and members with the same keys. */
   readonly name?: string;
 }
@@ -59,12 +62,12 @@ export class TestSwarm {
   readonly epochs: Epochs;
   readonly id: Digest;
 
-  constructor({ engine = 'pbft', n = 4, name = 'test' }: TestSwarmOptions = {}) {
+  constructor({ engine = 'pbft', n = 4, name = 'test', protocol = PROTOCOL_VERSION }: TestSwarmOptions = {}) {
     const members = Array.from({ length: n }, (_, index) => ({
       nodeId: nodeId(`n${String(index)}`),
       publicKey: portableHash(asciiBytes(`key ${String(index)}`)),
     }));
-    const table = createEpochTable({ engine, members, checkpointInterval: 8, windowSize: 16 });
+    const table = createEpochTable({ engine, members, protocol, checkpointInterval: 8, windowSize: 16 });
     this.epochs = new Epochs(portableHash, table);
     this.id = purposeDigest(portableHash, 'genesis', asciiBytes(name));
   }

@@ -146,4 +146,11 @@ export const EVIDENCE = [
       ),
     ],
   },
+  {
+    name: 'convicted-by-votes-in-protocol-1',
+    section: '8',
+    rule: 'A VIEW-CHANGE with votes is part of no proof where there is no fast path.',
+    patches: [patch('evidence/judge', '!committee.hasFastPath && viewChanges', 'committee.n < 0 && viewChanges')],
+    killers: [test('evidence/judge', 'is a proof with votes in it only where there is a fast path: protocol 1')],
+  },
 ];
