@@ -2,6 +2,7 @@ import {
   FETCH_ITEMS_MAX,
   SLOT_FLAGS,
   SLOTS_IN_STATUS_MAX,
+  type Committee,
   type Fetch,
   type MemberIndex,
   type Sequence,
@@ -105,7 +106,7 @@ export class PbftHelp implements Help {
     const parts = this.viewChanges
       .missingParts()
       .map(({ leader, digests }): Lack => ({ what: 'viewChanges', preferred: leader, digests }));
-    const named = fewHolders(this.viewChanges.missingBatches(), this.context.committee.f + 1);
+    const named = fewHolders(this.viewChanges.missingBatches(), this.context.committee);
     const prepared = [...new Set(named.map((batch) => batch.from))].map((from): Lack => {
       const digests = named.filter((batch) => batch.from === from).map((batch) => batch.digest);
       return { what: 'batches', preferred: from, digests, onlyThere: true };
@@ -119,13 +120,13 @@ export class PbftHelp implements Help {
   }
 }
 
-/** Of those who name a batch so many at most: one of f + 1 is honest. */
-function fewHolders(named: readonly NamedBatch[], max: number): NamedBatch[] {
+/** Of those who name a batch the first ones, until one of them is honest. */
+function fewHolders(named: readonly NamedBatch[], committee: Committee): NamedBatch[] {
   const holders = new Map<Digest, Set<MemberIndex>>();
   return named.filter(({ from, digest }) => {
     const asked = holders.get(digest) ?? new Set();
     holders.set(digest, asked);
-    if (asked.size < max) asked.add(from);
+    if (!committee.hasHonest(asked)) asked.add(from);
     return asked.has(from);
   });
 }

@@ -1,4 +1,12 @@
-import { portableHash, type MemberIndex, type Sequence, type Signed, type ViewChange } from '@concordat/protocol';
+import {
+  Committee,
+  portableHash,
+  type Epoch,
+  type MemberIndex,
+  type Sequence,
+  type Signed,
+  type ViewChange,
+} from '@concordat/protocol';
 import { Driver } from '../testing/driver';
 import { envelopeOf, testCommittee } from '../testing/fixtures';
 import { followsPlan, planNewView, type NewViewPlan } from './view-change-rules';
@@ -338,4 +346,12 @@ describe('the plan of a new view', () => {
   it('knows its own member', () => {
     expect(member.committee.leaderOf(1 as never)).toBe(1 as MemberIndex);
   });
+});
+
+it('a new leader counts no isolated member among the f + 1 that it asks for a batch', () => {
+  const { table } = testCommittee(7, { f: 1, protocol: 2 });
+  const members = table.members.map((member, index) => ({ ...member, isolated: index === 0 }));
+  const leader = new Driver(2, { committee: new Committee({ ...table, epoch: 1 as Epoch, members }, portableHash) });
+  for (const sender of [0, 1, 3, 4, 5, 6]) leader.receive(leader.viewChange(sender, 1, [leader.certificate('A')]));
+  expect(leader.told().filter((told) => told.includes('fetch'))).toEqual([0, 1, 3].map((to) => `send fetch to ${to}`));
 });

@@ -295,4 +295,16 @@ export const VIEWS = [
       ),
     ],
   },
+  {
+    name: 'isolated-holder-counted',
+    section: '3',
+    rule: 'An isolated member is none of the f + 1 that a new leader asks for a batch.',
+    patches: [patch('pbft/help', '!committee.hasHonest(asked)', 'asked.size <= committee.f')],
+    killers: [
+      test(
+        'consensus/pbft/view-changes',
+        'a new leader counts no isolated member among the f + 1 that it asks for a batch',
+      ),
+    ],
+  },
 ];
