@@ -196,6 +196,8 @@ export class PbftEngine implements Engine {
 
   start(): void {
     const { context } = this;
+    // Only now does it know its clock, by which it judges the time of an entry (Spec §3.7).
+    if (context.committee.hasFastPath) this.agreement.resume();
     const asked = this.ownVotes.viewChange;
     if (context.active || asked === undefined) return;
     for (const member of context.committee.indexesInOrder) {

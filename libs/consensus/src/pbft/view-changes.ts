@@ -283,7 +283,10 @@ export class ViewChanges {
       this.received.set(context.self, asked as Verified<ViewChange>);
     // What is torn off may be the entry into the view that it asked for, and votes there: that view is left as well.
     if (tornTail) this.ask((context.promisedView + 1) as View, 'torn-log');
-    if (newView !== undefined) this.agreement.enterView(newView.entries, context.stable);
+    if (newView === undefined) return;
+    // Its VIEW-CHANGEs are gone, and with them which entries a certificate names: any may be from votes alone (Spec §3.7).
+    const uncertified = context.committee.hasFastPath ? newView.entries.map(({ sequence }) => sequence) : [];
+    this.agreement.enterView(newView.entries, context.stable, uncertified);
   }
 
   private votesFor(view: View): Verified<ViewChange>[] {

@@ -307,4 +307,20 @@ export const VIEWS = [
       ),
     ],
   },
+  {
+    name: 'time-unjudged-after-restart',
+    section: '3',
+    rule: 'A member that restarts in a view still gives no vote to an entry from the future.',
+    patches: [patch('pbft/view-changes', 'context.stable, uncertified);', 'context.stable);')],
+    killers: [
+      test('simulator/attack/clocks', 'gets no vote for a time from the future, also of a member that restarts in it'),
+    ],
+  },
+  {
+    name: 'time-judged-without-a-clock',
+    section: '3',
+    rule: 'A restarted member judges the time of entries once it knows its clock.',
+    patches: [patch('pbft/pbft-engine', 'if (context.committee.hasFastPath) this.agreement.resume();', '')],
+    killers: [test('simulator/attack/clocks', 'gets the vote for a right time that a crash kept from being made')],
+  },
 ];

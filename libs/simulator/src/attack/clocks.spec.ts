@@ -57,3 +57,44 @@ describe.each(['pbft', 'hotstuff'] as const)(
     });
   },
 );
+
+describe('a view that starts with what two of four voted for', () => {
+  const logTimes = (swarm: Cluster): number[] => swarm.nodes.map(({ replica }) => replica.state().logTime);
+  const decided = (swarm: Cluster): number[] => swarm.nodes.map(({ replica }) => replica.state().totalDecided);
+
+  /** Members 0 and 1 vote by clocks that are so far ahead, and are set right. Member 3 is down from then on. */
+  function votedByTwo(aheadMs: number): Cluster {
+    const swarm = new Cluster(4, { committee: testCommittee(4, { protocol: 2 }) });
+    swarm.now = HOUR_MS;
+    swarm.run(300);
+    swarm.crash(3);
+    swarm.filter = (_from, to, { kind, view }) => !(kind === 'prePrepare' && view === 0 && to === 2);
+    swarm.clocksAheadMs = aheadMs;
+    swarm.submit(0, envelopeOf('alice', { expiresAt: swarm.now + aheadMs + 10_000 }));
+    swarm.run(10);
+    swarm.clocksAheadMs = 0;
+    return swarm;
+  }
+
+  it('gets no vote for a time from the future, also of a member that restarts in it', () => {
+    const swarm = votedByTwo(HOUR_MS).run(700);
+    expect(swarm.views()).toEqual(['1/1', '1/1', '1/1', 'down']);
+    swarm.restart(2);
+    swarm.run(2_000);
+    expect(logTimes(swarm)).toEqual([0, 0, 0, 0]);
+    swarm.restart(3);
+    swarm.submit(2, envelopeOf('bob', { expiresAt: swarm.now + 30_000 }));
+    swarm.run(8_000);
+    expect(decided(swarm)).toEqual([1, 1, 1, 1]);
+    expect(Math.max(...logTimes(swarm))).toBeLessThan(swarm.now);
+  });
+
+  it('gets the vote for a right time that a crash kept from being made', () => {
+    const swarm = votedByTwo(0);
+    swarm.node(2).crashBefore = (effect) => effect.kind === 'vote' && effect.draft.kind === 'prepare';
+    swarm.run(700);
+    expect(swarm.views()).toEqual(['1/1', '1/1', 'down', 'down']);
+    swarm.restart(2);
+    expect(decided(swarm.run(200))).toEqual([1, 1, 1, 0]);
+  });
+});
