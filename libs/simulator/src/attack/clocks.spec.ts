@@ -89,6 +89,13 @@ describe('a view that starts with what two of four voted for', () => {
     expect(Math.max(...logTimes(swarm))).toBeLessThan(swarm.now);
   });
 
+  it('waits for the fourth member, or for the third clock to be set ahead too', () => {
+    const swarm = votedByTwo(HOUR_MS).run(10_000);
+    expect(swarm.executed()).toEqual([0, 0, 0, 0]);
+    swarm.clocksAheadMs = HOUR_MS;
+    expect(decided(swarm.run(10_000))).toEqual([1, 1, 1, 0]);
+  });
+
   it('gets the vote for a right time that a crash kept from being made', () => {
     const swarm = votedByTwo(0);
     swarm.node(2).crashBefore = (effect) => effect.kind === 'vote' && effect.draft.kind === 'prepare';
