@@ -37,8 +37,10 @@ export class OwnVotes {
   };
   /** Sequences with a COMMIT. */
   private readonly committed = new KnownVotes();
-  /** Sequences with a PRE-PREPARE or a PREPARE. */
+  /** Sequences with a PREPARE, an entry of its NEW-VIEW, or a PRE-PREPARE from before its start. */
   private readonly accepted = new KnownVotes();
+  /** What it has proposed since, until that is executed. By digest: a leader on an old copy proposes just where its lost votes begin. */
+  private readonly proposed = new Map<Sequence, Digest>();
   /** The view that it had promised when it started: after a torn log votes of earlier ones may be lost. */
   private startedIn = 0 as View;
   /** Newest own VIEW-CHANGE and NEW-VIEW, sealed. */
@@ -56,7 +58,8 @@ export class OwnVotes {
   }
 
   /** Whether it may have given the vote with which it stands in that decision. */
-  recalls({ sequence, view, unanimous }: CommitCertificate): boolean {
+  recalls({ sequence, view, digest, unanimous }: CommitCertificate): boolean {
+    if (unanimous === true && this.proposed.get(sequence) === digest) return true;
     return (unanimous === true ? this.accepted : this.committed).has(sequence) || view < this.startedIn;
   }
 
@@ -85,6 +88,7 @@ export class OwnVotes {
     }
     // Now, not when it returns from the host: a VIEW-CHANGE in between must tell of them.
     if (draft.kind === 'newView') this.promiseEntries(draft);
+    if (draft.kind === 'prePrepare') this.proposed.set(draft.sequence, draft.digest);
     context.vote(draft);
   }
 
@@ -159,18 +163,22 @@ export class OwnVotes {
     return last as Sequence;
   }
 
-  /** Forgets slots at or below a stable checkpoint. */
+  /** Forgets slots at or below a stable checkpoint, and proposals that are executed. */
   dropThrough(stable: Sequence): void {
     for (const kind of ['prePrepare', 'prepare', 'commit'] as const) {
       for (const sequence of this.slots[kind].keys()) if (sequence <= stable) this.slots[kind].delete(sequence);
     }
+    for (const sequence of this.proposed.keys())
+      if (sequence <= this.context.ledger.executed) this.proposed.delete(sequence);
   }
 
   /** Each entry of its NEW-VIEW is a PRE-PREPARE of the leader. */
   private promiseEntries({ view, entries }: Pick<DraftOf<'newView'>, 'view' | 'entries'>): void {
-    for (const { sequence, digest } of entries)
+    for (const { sequence, digest } of entries) {
+      this.accepted.add(sequence);
       if (this.check('prePrepare', view, sequence, digest) === 'new')
         this.promise('prePrepare', view, sequence, digest);
+    }
   }
 
   private keepSlotVote(kind: SlotKind, message: Signed): void {
@@ -186,6 +194,7 @@ export class OwnVotes {
 
   private set(kind: SlotKind, sequence: Sequence, vote: OwnVote): void {
     this.slots[kind].set(sequence, vote);
-    (kind === 'commit' ? this.committed : this.accepted).add(sequence);
+    if (kind === 'commit') this.committed.add(sequence);
+    if (kind === 'prepare') this.accepted.add(sequence);
   }
 }

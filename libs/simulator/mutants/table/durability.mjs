@@ -171,6 +171,30 @@ export const DURABILITY = [
     killers: [test('simulator/attack/old-copy', 'stops when 20 sequences are missing')],
   },
   {
+    name: 'proposal-vouches-for-a-copy',
+    section: '6',
+    rule: 'What a leader proposes after its start excuses no other vote of its own there.',
+    patches: [patch('pbft/own-votes', 'this.proposed.get(sequence) === digest', 'this.proposed.has(sequence)')],
+    killers: [
+      test(
+        'simulator/attack/fast-path-restarts',
+        'protocol 2: stops on an old copy that lacks 20 sequences, though it has proposed since',
+      ),
+    ],
+  },
+  {
+    name: 'own-proposal-taken-for-a-copy',
+    section: '6',
+    rule: 'A leader knows its proposal until it has executed it, whatever is stable.',
+    patches: [patch('pbft/own-votes', 'sequence <= this.context.ledger.executed', 'sequence <= stable')],
+    killers: [
+      test(
+        'simulator/attack/fast-path-restarts',
+        'goes on with its own data, also where a checkpoint has made it forget its votes',
+      ),
+    ],
+  },
+  {
     name: 'unknown-votes-ignored',
     section: '6',
     rule: 'The host stops before a member goes on from data that are not its newest.',
