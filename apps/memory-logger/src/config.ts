@@ -14,21 +14,23 @@ export const SCHEMAS = {
   ...GUARD_SETTINGS,
   /** Folder of the log. */
   DATA_DIR: z.string(),
-  /** File with the secret that the log's lines are written under. Default: `log-key` in DATA_DIR. It is made when it is missing. */
+  /** Secret that authenticates the log's lines; created if missing, safer on another disk. Unset: `DATA_DIR/log-key`. */
   LOG_KEY_FILE: z.string(),
-  /** Days that entries are kept, and critical ones. */
+  /** Days for which the logger keeps entries, by the members' time. */
   RETENTION_DAYS: integerSetting(1, 3_650),
+  /** The same for critical entries. */
   CRITICAL_RETENTION_DAYS: integerSetting(1, 3_650),
-  /** Size of the log's files: beyond it the oldest entries go before their time. */
+  /** Above this size the logger drops the oldest witnessed entries early. At twice the size it stops logging. */
   LOG_MEBIBYTES_MAX: integerSetting(16, 65_536),
-  /** Time between two heads that the members are asked to witness. A critical entry does not wait. */
+  /** Interval at which the logger asks the members to witness its head. A critical entry does not wait. */
   HEAD_INTERVAL_MS: integerSetting(100, 3_600_000),
   LOG_LEVEL: choiceSetting(...LOG_LEVELS),
   /** Lines for people instead of JSON. */
   LOG_PRETTY: flagSetting,
 };
 
-const DEFAULTS = {
+/** Defaults as text, besides those that the schemas have. */
+export const DEFAULTS = {
   NATS_URL: 'nats://127.0.0.1:4222',
   HTTP_HOST: '127.0.0.1',
   HTTP_PORT: '8103',

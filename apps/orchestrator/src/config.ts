@@ -15,16 +15,17 @@ import { z } from 'zod';
 export const SCHEMAS = {
   ...GUARD_SETTINGS,
   ...PAGE_SETTINGS,
-  /** Folder of what it remembers over restarts. */
+  /** Folder of the state that the orchestrator keeps across restarts. */
   DATA_DIR: z.string(),
-  /** Until an operator says otherwise. */
+  /** The level until an operator chooses one. The operator's choice survives restarts. */
   PROTECTION_LEVEL: choiceSetting(...PROTECTION_LEVELS),
   LOG_LEVEL: choiceSetting(...LOG_LEVELS),
   /** Lines for people instead of JSON. */
   LOG_PRETTY: flagSetting,
 };
 
-const DEFAULTS = {
+/** Defaults as text, besides those that the schemas have. */
+export const DEFAULTS = {
   NATS_URL: 'nats://127.0.0.1:4222',
   HTTP_HOST: '127.0.0.1',
   HTTP_PORT: '8100',

@@ -10,20 +10,33 @@ const tolerated = z
   .transform(Number)
   .pipe(z.number().positive('must be a number above 0'));
 
-/** What is tolerated: docs/operating.md explains each. */
+/** Each is the least that counts as a threat. */
 const THRESHOLDS = {
+  /** The members' `PHASE_TIMEOUT_MS`: set both together. */
   DETECT_PATIENCE_MS: 'patienceMs',
+  /** Silence after which members report a peer: 1 s, or ten of their longest heartbeat intervals. */
   DETECT_SILENCE_MS: 'silenceMs',
+  /** Window over which the monitor counts messages. */
   DETECT_RATE_WINDOW_MS: 'rateWindowMs',
+  /** A member floods when it signs this many times as much as its peers, plus `DETECT_FLOOD_PER_SECOND`. */
   DETECT_FLOOD_TIMES_PEERS: 'floodTimesPeers',
+  /** Messages a second that a member may sign on top of that multiple. */
   DETECT_FLOOD_PER_SECOND: 'floodPerSecond',
+  /** Messages a second in which a member may relay requests. */
   DETECT_RELAYS_PER_SECOND: 'relaysPerSecond',
+  /** Replayed messages in one window. */
   DETECT_REPLAYS: 'replays',
+  /** Malformed messages in one window. */
   DETECT_MALFORMED: 'malformed',
+  /** Share of its last 20 votes in a phase that a member did not give. */
   DETECT_MISSED_SHARE: 'missedShare',
+  /** Lateness of a member's votes, as a share of `DETECT_PATIENCE_MS`. */
   DETECT_LATE_SHARE: 'lateShare',
+  /** Time for which an idle leader lets requests wait, as a share of `DETECT_PATIENCE_MS`. */
   DETECT_IDLE_SHARE: 'idleShare',
+  /** Time for which a leader skips a request and orders later ones, as a share of `DETECT_PATIENCE_MS`. */
   DETECT_PASSED_OVER_SHARE: 'passedOverShare',
+  /** Time for which running members do not hear each other. */
   DETECT_APART_MS: 'apartMs',
 } as const satisfies Readonly<Record<string, keyof DetectionSettings>>;
 type Threshold = keyof typeof THRESHOLDS;
@@ -34,7 +47,7 @@ const eachThreshold = <T>(make: (name: Threshold) => T): Readonly<Record<Thresho
 /** Every setting by its name in the environment. */
 export const SCHEMAS = {
   ...GUARD_SETTINGS,
-  /** How little is tolerated, until the orchestrator says otherwise. */
+  /** How strict the monitor is until the orchestrator announces a level. */
   PROTECTION_LEVEL: choiceSetting(...PROTECTION_LEVELS),
   ...eachThreshold(() => tolerated),
   LOG_LEVEL: choiceSetting(...LOG_LEVELS),
@@ -42,7 +55,8 @@ export const SCHEMAS = {
   LOG_PRETTY: flagSetting,
 };
 
-const DEFAULTS = {
+/** Defaults as text, besides those that the schemas have. */
+export const DEFAULTS = {
   NATS_URL: 'nats://127.0.0.1:4222',
   HTTP_HOST: '127.0.0.1',
   HTTP_PORT: '8101',

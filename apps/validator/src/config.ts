@@ -15,9 +15,9 @@ import { z } from 'zod';
 export const SCHEMAS = {
   /** The swarm that it watches. */
   GENESIS_FILE: z.string(),
-  /** Name of this validator in subjects and logs. It has no key, and is no member. */
+  /** The validator's name in subjects and logs. Several validators need different names. */
   NODE_ID: z.string().refine(isId, 'must be [A-Za-z0-9_-]{1,63}'),
-  /** Folder of the proofs that it finds. */
+  /** Folder with one file for each proof. Members keep the proofs too. */
   DATA_DIR: z.string(),
   ...ADDRESS_SETTINGS,
   LOG_LEVEL: choiceSetting(...LOG_LEVELS),
@@ -25,7 +25,8 @@ export const SCHEMAS = {
   LOG_PRETTY: flagSetting,
 };
 
-const DEFAULTS = {
+/** Defaults as text, besides those that the schemas have. */
+export const DEFAULTS = {
   NODE_ID: 'validator',
   NATS_URL: 'nats://127.0.0.1:4222',
   HTTP_HOST: '127.0.0.1',

@@ -17,9 +17,9 @@ import { ADDRESS_SETTINGS, type Environment, readSettings, type SettingProblem, 
 export const GUARD_SETTINGS = {
   /** The swarm that it watches over. */
   GENESIS_FILE: z.string(),
-  /** Its private key, in a file that nobody else can read. */
+  /** The guard's private key, readable by its owner only. */
   KEY_FILE: z.string(),
-  /** What an operator signed for that key (Spec §12.1). It says the guard's name, too. */
+  /** The appointment that an operator signed for that key. It holds the guard's name. */
   APPOINTMENT_FILE: z.string(),
   ...ADDRESS_SETTINGS,
 };

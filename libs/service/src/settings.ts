@@ -68,34 +68,37 @@ const isHost = (text: string): boolean => isIP(text) !== 0 || /^[A-Za-z0-9._-]+$
 
 /** Where a service finds its broker, and where it listens itself. */
 export const ADDRESS_SETTINGS = {
-  /** `nats://[user:password@]host:port` or `tls://...`, or several with commas. */
+  /** The broker: `nats://[user:password@]host:port`, or several with commas. `tls://` requires TLS. */
   NATS_URL: brokerSetting,
-  /** Seed of the nkey that it shows to the broker. */
+  /** Seed of the nkey with which the process authenticates to the broker. */
   NATS_NKEY_FILE: z.string().default(''),
-  /** Who may sign the broker's certificate, in PEM; without it those whom Node.js trusts. */
+  /** Authorities that may sign the broker's certificate, in PEM. Unset: those that Node.js trusts. */
   NATS_TLS_CA_FILE: z.string().default(''),
-  /** What it shows to a broker that asks for certificates, in PEM. */
+  /** Client certificate in PEM, for a broker that requires one. */
   NATS_TLS_CERT_FILE: z.string().default(''),
+  /** Private key of that certificate, in PEM. */
   NATS_TLS_KEY_FILE: z.string().default(''),
-  /** Longest wait for a broker that is not there yet. */
+  /** How long a starting process waits for the broker before it exits. */
   NATS_WAIT_MS: integerSetting(0, 3_600_000).default(10_000),
+  /** Address on which the process serves HTTP. */
   HTTP_HOST: z.string().refine(isHost, 'must be an address or a name, without a port'),
-  /** 0: any free one. */
+  /** Port of its API and metrics. 0: any free port. */
   HTTP_PORT: integerSetting(0, 65_535),
-  /** How long it goes on as before when it is told to stop, while it says that it is not ready: who sends requests here may learn of it late. */
+  /** How long the process keeps serving after SIGTERM while `/readyz` fails, so that load balancers notice. */
   SHUTDOWN_DELAY_MS: integerSetting(0, 600_000).default(0),
-  /** Names of hosts that it is called by, besides local ones: `node-0,node-0.example.org`. */
+  /** Host names that it answers to besides local ones, with commas. Unset: any name, unless `HTTP_HOST` is local. */
   HTTP_NAMES: listSetting((name) => /^[\w.-]+$/.test(name), 'must be names of hosts, with commas between them').default(
     [],
   ),
-  /** Certificate, and those between it and its authority, in PEM: with it all that is HTTP is HTTPS. */
+  /** Certificate chain in PEM. With it the process serves HTTPS only. It loads renewed files within 10 s. */
   HTTP_TLS_CERT_FILE: z.string().default(''),
+  /** Private key of that certificate, in PEM. */
   HTTP_TLS_KEY_FILE: z.string().default(''),
-  /** Who may call: a JSON list of names, roles and digests of tokens. Without it everybody who reaches the port. */
+  /** JSON list of callers: names, roles and digests of tokens. Unset: any caller may read and propose. */
   API_TOKENS_FILE: z.string().default(''),
-  /** Requests that one client may send each second: one token, else one address; 0: any number. */
+  /** HTTP rate limit of one client, identified by its token or else its address. 0: no limit. */
   CLIENT_REQUESTS_PER_SECOND: integerSetting(0, 1_000_000).default(1_000),
-  /** Pages that may call from elsewhere: `https://example.org`, several with commas. */
+  /** Other origins whose web pages may call, with commas: `https://example.org`. */
   CORS_ORIGINS: listSetting(isOrigin, 'must be origins such as https://example.org, with commas between them').default(
     [],
   ),

@@ -17,14 +17,17 @@ const DAY_MS = 86_400_000;
 const { phaseTimeoutMs, viewChangeTimeoutMs, viewChangeTimeoutMaxMs, statusIntervalMs } = DEFAULT_REPLICA_CONFIG;
 const { batchSize, pipelineDepth, eagerDepth, poolEnvelopesMax, poolBytesMax, snapshotGap } = DEFAULT_REPLICA_CONFIG;
 
+// `npm run generate` copies the one-line comment of each setting, here and in the guards, into docs/operating/settings.md.
+
 /** Settings that have no default. */
 export const REQUIRED = {
-  /** This member's name in the genesis. */
+  /** The member's name in the member table. */
   NODE_ID: z.string().refine(isId, 'must be [A-Za-z0-9_-]{1,63}'),
-  /** Folder of vote log, decisions and gateway counter. */
+  /** Folder of the vote log, the decisions and the gateway counter. */
   DATA_DIR: path,
+  /** The swarm's genesis. */
   GENESIS_FILE: path,
-  /** Readable by its owner only. */
+  /** The member's private key, readable by its owner only. */
   KEY_FILE: path,
 };
 
@@ -32,71 +35,75 @@ export const REQUIRED = {
 export const LOCAL = {
   ...ADDRESS_SETTINGS,
   ...PAGE_SETTINGS,
-  /** Longest wait of a known request without its execution before VIEW-CHANGE. */
+  /** How long a known request may wait for its execution before the member asks for a view change. */
   PHASE_TIMEOUT_MS: integer(10, DAY_MS),
-  /** Longest wait for NEW-VIEW; doubles with each failed view. */
+  /** PBFT: how long the member waits for NEW-VIEW once a quorum has asked. It doubles with each failed view. */
   VIEW_CHANGE_TIMEOUT_MS: integer(10, DAY_MS),
+  /** Cap of the doubling, at least `VIEW_CHANGE_TIMEOUT_MS`. Messages must eventually arrive within this time. */
   VIEW_CHANGE_TIMEOUT_MAX_MS: integer(10, DAY_MS),
-  /** Between two heartbeats. */
+  /** Interval of heartbeats, which also trigger the retransmission of lost messages. */
   STATUS_INTERVAL_MS: integer(10, 60_000),
-  /** Between two heartbeats while nothing is under way or the member moves on; 0: no difference is made. */
+  /** The same while the member is idle or makes progress; below a third of `PHASE_TIMEOUT_MS`. 0: no difference. */
   IDLE_STATUS_INTERVAL_MS: integer(0, 60_000),
-  /** Between two pings of the broker; after two without an answer the connection counts as lost. */
+  /** Interval of pings to the broker. After two unanswered pings the member reconnects. */
   NATS_PING_INTERVAL_MS: integer(100, 600_000),
-  /** Longest wait, when the member is told to stop, for what was handed in here and is not answered yet. */
+  /** How long a stopping member waits for pending requests. */
   DRAIN_TIMEOUT_MS: integer(0, 600_000),
-  /** Where a collector takes traces, as OTLP over HTTP; none without it. */
+  /** Collector of traces, OTLP over HTTP. Unset: no traces. */
   TRACES_URL: z
     .string()
     .refine(
       (text) => text === '' || (/^https?:\/\/\S+$/i.test(text) && URL.canParse(text)),
       'must be an address such as http://127.0.0.1:4318/v1/traces',
     ),
-  /** Share of all proposals that are traced. */
+  /** Share of proposals that the member traces, from 0 to 1. */
   TRACES_RATIO: z
     .string()
     .regex(/^(0(\.\d{1,9})?|1(\.0{1,9})?)$/, 'must be a number from 0 to 1')
     .transform(Number),
-  /** How finely the lag of the event loop is measured: as often the process wakes up for it. */
+  /** Interval at which the member samples the event loop's lag. Each sample wakes the process. */
   EVENT_LOOP_SAMPLE_MS: integer(10, 60_000),
-  /** Whether messages to other members are compressed. Everybody understands those that are. */
+  /** Compress messages to other members where that shortens them. Every member reads compressed messages. */
   COMPRESSION_ENABLED: flag,
-  /** Smaller messages are not. */
+  /** The member compresses no message below this size, and none above 128 KiB. */
   COMPRESSION_MIN_BYTES: integer(64, 1 << 20),
-  /** What PROFILE=edge says, below what another profile says. */
+  /** Apply the profile `edge`. Where `PROFILE` names another one, its values win. */
   EDGE_OPTIMIZED: flag,
-  /** Requests in one batch. */
+  /** Requests in one batch; at most `batch_requests_max` of the genesis. */
   BATCH_SIZE: integer(1, 10_000),
-  /** Proposed and not yet executed sequences. */
+  /** PBFT: sequences that are proposed and not yet executed; at most `window_size` of the genesis. */
   PIPELINE_DEPTH: integer(1, 1 << 17),
-  /** Of these, how many are opened however little there is to order; further ones for full batches only. */
+  /** PBFT: how many of these the leader opens for a partial batch. It opens further ones for full batches only. */
   EAGER_DEPTH: integer(1, 1 << 17),
-  /** Whether the PREPAREs of all members decide here, in swarms whose protocol has that. */
+  /** PBFT: decide on the PREPAREs of all members, where the swarm's protocol allows it. */
   FAST_PATH: flag,
+  /** Envelopes that may wait for a decision. Each member has an equal share of the pool. */
   POOL_ENVELOPES_MAX: integer(1, 1_000_000),
+  /** Bytes that may wait for a decision, shared in the same way. */
   POOL_BYTES_MAX: integer(1 << 20, 2 ** 34),
-  /** More decisions than this behind, a member fetches a whole state instead. */
+  /** A member that is more sequences behind than this fetches a whole state instead of decisions. */
   SNAPSHOT_GAP: integer(1, 2 ** 32),
-  /** Decisions that are kept below the stable checkpoint, at least; 0 keeps all. */
+  /** Decisions to keep below the stable checkpoint, at least: the member deletes whole files. 0: keep all. */
   RETAIN_SEQUENCES: integer(0, 2 ** 52),
-  /** Bytes of decisions that are kept with the broker for late readers; 0 for none. */
+  /** Size of the JetStream stream of the newest decisions, for late readers. 0: no stream. */
   DECISION_STREAM_BYTES: integer(0, 2 ** 52),
-  /** Requests of clients a second: nobody can ask this member to take fewer. */
+  /** Floor, in requests a second, of the limit that an orchestrator can put on this member's clients. */
   CLIENT_RATE_MIN: integer(1, 1_000_000),
-  /** How long a member has to be isolated before this one agrees to its release without an operator. */
+  /** How long a member must have been isolated before this one agrees to release it without an operator. */
   PROBATION_MS: integer(1_000, 365 * DAY_MS),
-  /** Whether this member approves by itself what all members must approve; else its operator votes with its key. */
+  /** Approve well-formed unanimous proposals automatically. `false`: the operator votes with the member's key. */
   APPROVE_PROPOSALS: flag,
-  /** The genesis does not name this node with this key: it joined later, or its key was rotated. Until then it follows. */
+  /** `true` for a node that the genesis does not name with this key: it joined later, or its key was rotated. */
   JOIN: flag,
-  /** Key of a local swarm's operator, with which the member signs changes that are asked for on this machine. */
+  /** Local swarms only: an operator's key, with which the member signs changes requested from its own machine. */
   LOCAL_OPERATOR_KEY_FILE: path,
-  /** Key that the member changes to, once the epoch's table names it. Its file may come while the member runs. */
+  /** The key that the member switches to once the member table names it. The file may appear while it runs. */
   NEXT_KEY_FILE: path,
-  /** Whether the vote log is synced beside the event loop, or once per turn of it. */
+  /** `async`: sync the vote log beside the event loop. `sync`: one blocking write and sync in each turn. */
   GROUP_COMMIT: choiceSetting('async', 'sync'),
+  /** Lowest level that the process logs. */
   LOG_LEVEL: choiceSetting(...LOG_LEVELS),
-  /** Lines for people instead of JSON. */
+  /** Log readable lines instead of JSON. */
   LOG_PRETTY: flag,
 };
 

@@ -20,9 +20,9 @@ function origins(text: string, context: z.RefinementCtx): readonly string[] {
 
 /** Settings of whoever serves the live page. */
 export const PAGE_SETTINGS = {
-  /** Where else the same page is served, with commas: it goes on there when its own server is gone. */
+  /** Other servers of the live page, members first, with commas: `http://10.0.0.2:8002`. */
   PAGE_URLS: z.string().transform(origins),
-  /** The socket of the `concordat up` that runs this local swarm: the page has buttons then. */
+  /** Local swarms only: the socket of `concordat up`, which gives the live page its buttons. */
   LOCAL_CONTROL: z.string(),
 };
 
