@@ -1,10 +1,13 @@
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { bundled } from '../scripts/bundled.mjs';
 import { ROOT } from '../scripts/ensure.mjs';
 import { keepWritten, withParts } from '../scripts/generated-files.mjs';
+import { DOCS_URL, readText } from '../scripts/packages/manifest.mjs';
 
-// `node observability/generate.mjs` writes what follows from the code: dashboards, the list of metrics, and their table in docs/operating.md.
+// `node observability/generate.mjs` writes what follows from the code: dashboards, the list of metrics, their tables in
+// docs/operating/metrics.md, and each alert's runbook address, from `config.docsUrl` of package.json.
 // With `--check` it writes nothing, and fails when a file is not what it would write.
 
 const SERVICES = [
@@ -14,7 +17,9 @@ const SERVICES = [
   { service: 'orchestrator', project: 'apps/orchestrator', create: 'createOrchestratorMetrics' },
   { service: 'memory-logger', project: 'apps/memory-logger', create: 'createLoggerMetrics' },
 ];
-const DOCS = 'docs/operating.md';
+const DOCS = 'docs/operating/metrics.md';
+const RULES = 'observability/prometheus/rules';
+const RUNBOOK = `${DOCS_URL}/operating/alerts.md`;
 
 /** What a service shows at /metrics, by name. */
 async function metricsOf({ project, create }) {
@@ -48,11 +53,19 @@ function markdownOf(catalogue) {
     `| \`${name}\` | ${[type, ...labels.map((label) => `\`${label}\``)].join(', ')} | ${help} |`;
   return tablesOf(catalogue)
     .map(([title, metrics]) =>
-      [`**${title}**`, '', '| metric | type, labels | meaning |', '| --- | --- | --- |', ...metrics.map(lineOf)].join(
+      [`### ${title}`, '', '| metric | type, labels | meaning |', '| --- | --- | --- |', ...metrics.map(lineOf)].join(
         '\n',
       ),
     )
     .join('\n\n');
+}
+
+/** A file of rules in which each `runbook` annotation leads to the entry of the alert above it. */
+function withRunbooks(rules) {
+  return rules.replaceAll(
+    /(- alert: (\w+)(?:(?!- alert: )[^])*? runbook:).*/g,
+    (_, before, alert) => `${before} ${RUNBOOK}#${alert.toLowerCase()}`,
+  );
 }
 
 const style = await resolveConfig(join(ROOT, DOCS));
@@ -69,12 +82,13 @@ async function generated() {
       await pretty(dashboard),
     ]),
   );
+  const rules = readdirSync(join(ROOT, RULES)).map((name) => `${RULES}/${name}`);
   return {
     'observability/metrics.json': await pretty(catalogue),
     ...Object.fromEntries(dashboards),
+    ...Object.fromEntries(rules.map((path) => [path, withRunbooks(readText(path))])),
     [DOCS]: await withParts(DOCS, { metrics: markdownOf(catalogue) }),
   };
 }
 
-for (const [path, content] of Object.entries(await generated()))
-  keepWritten(path, content, 'node observability/generate.mjs');
+for (const [path, content] of Object.entries(await generated())) keepWritten(path, content, 'npm run generate');

@@ -41,7 +41,7 @@ members:
   spreadOver: [topology.kubernetes.io/zone]
   # true: two members never share a machine, and one that finds no machine of its own does not start.
   ownMachines: false
-  # Settings of docs/operating.md, such as PHASE_TIMEOUT_MS: '1000'.
+  # Settings of docs/operating/settings.md, such as PHASE_TIMEOUT_MS: '1000'.
   settings: {}
   nodeSelector: {}
   tolerations: []

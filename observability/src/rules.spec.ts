@@ -17,9 +17,10 @@ const fired = new Set(
     .flatMap(({ promql_expr_test: tests }) => tests.flatMap(({ exp_samples: samples }) => samples))
     .map(({ labels }) => /alertname="(\w+)"/.exec(labels)?.[1]),
 );
-const headings = readFileSync(join(ROOT, 'docs/operating.md'), 'utf8')
+const headings = readFileSync(join(ROOT, 'docs/operating/alerts.md'), 'utf8')
   .split('\n')
   .flatMap((line) => /^### (\w+)$/.exec(line)?.[1] ?? []);
+const { config } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { config: { docsUrl: string } };
 
 /** Metrics behind an expression, recording rules resolved. */
 function measured(expr: string): string[] {
@@ -38,7 +39,7 @@ describe.each(alerts)('the alert $alert', ({ alert, expr, labels, annotations = 
 
   it('has an entry in the runbook', () => {
     expect(headings).toContain(alert);
-    expect(annotations['runbook']).toBe(`docs/operating.md#${alert.toLowerCase()}`);
+    expect(annotations['runbook']).toBe(`${config.docsUrl}/operating/alerts.md#${alert.toLowerCase()}`);
   });
 
   it('fires in a test, and is quiet in normal work with all that it looks at', () => {
@@ -52,6 +53,11 @@ describe.each(alerts)('the alert $alert', ({ alert, expr, labels, annotations = 
 
 it('rules ask for metrics that there are', () => {
   expect(rules.flatMap(({ expr }) => [...metricsIn(expr)]).filter((name) => !known.has(name))).toEqual([]);
+});
+
+it('runbook addresses are absolute, and each entry of the runbook has its alert', () => {
+  expect(config.docsUrl).toMatch(/^https?:\/\/[^\s#?]+[^/]$/);
+  expect(headings.toSorted()).toEqual(alerts.map(({ alert }) => alert).toSorted());
 });
 
 it('no name is used twice', () => {

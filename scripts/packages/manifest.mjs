@@ -6,9 +6,10 @@ import { ROOT } from '../ensure.mjs';
 export const readText = (path) => readFileSync(resolve(ROOT, path), 'utf8');
 export const readJson = (path) => JSON.parse(readText(path));
 
-/** The root's package.json: the one place of the version, and of the default image registry. */
+/** The root's package.json: the one place of the version, the default image registry and the address of the docs. */
 export const MANIFEST = readJson('package.json');
 export const VERSION = MANIFEST.version;
+export const DOCS_URL = MANIFEST.config.docsUrl;
 export const REGISTRY = MANIFEST.config.imageRegistry;
 
 /** Where `npm run pack` puts its files, from the root. */

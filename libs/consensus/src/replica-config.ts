@@ -72,7 +72,7 @@ export function pacedFor(
   return { ...paced, phaseTimeoutMs: Math.max(phaseTimeoutMs, INTERVALS_PER_PHASE_TIMEOUT * heartbeatMaxMs(paced)) };
 }
 
-/** Defaults; `docs/operating.md` says how they were chosen. */
+/** Defaults of a member's settings: docs/operating/settings.md. */
 export const DEFAULT_REPLICA_CONFIG: ReplicaConfig = {
   phaseTimeoutMs: 500,
   viewChangeTimeoutMs: 1000,

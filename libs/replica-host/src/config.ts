@@ -32,7 +32,7 @@ export interface HostConfig {
   readonly bookSlotsMax: number;
 }
 
-/** Defaults; `docs/operating.md` says how they were chosen. */
+/** Defaults. An operator can set `groupCommit` only. */
 export const DEFAULT_HOST_CONFIG: HostConfig = {
   inboxPerMemberMessagesMax: 4096,
   inboxPerMemberBytesMax: 8 * 1024 * 1024,

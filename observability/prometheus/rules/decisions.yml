@@ -12,7 +12,7 @@ groups:
         annotations:
           summary: 'Swarm {{ $labels.swarm }} has no quorum'
           description: 'Most members reach too few others to decide, or none answers. Nothing is lost, and nothing is decided.'
-          runbook: docs/operating.md#quorumlost
+          runbook: https://concordat.example/docs/operating/alerts.md#quorumlost
       - alert: DecisionsStalled
         expr: quantile by (swarm) (0.5, consensus_pool_requests) > 0 and quantile by (swarm) (0.5, increase(byzantine_consensus_rounds[2m])) == 0
         for: 1m
@@ -21,7 +21,7 @@ groups:
         annotations:
           summary: 'Swarm {{ $labels.swarm }} decides nothing though requests wait'
           description: 'Requests wait at most members, and for two minutes most of them have seen no decision.'
-          runbook: docs/operating.md#decisionsstalled
+          runbook: https://concordat.example/docs/operating/alerts.md#decisionsstalled
       - alert: SuccessRateLow
         expr: swarm:consensus_success:ratio_rate5m < 0.95
         for: 5m
@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: 'Only {{ $value | humanizePercentage }} of the requests of swarm {{ $labels.swarm }} are decided'
           description: 'More than 5 % of what was ordered expired, was refused or was invalid.'
-          runbook: docs/operating.md#successratelow
+          runbook: https://concordat.example/docs/operating/alerts.md#successratelow
       - alert: DecisionsSlow
         expr: swarm:consensus_latency_seconds:mean5m > 1
         for: 5m
@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: 'Decisions of swarm {{ $labels.swarm }} take {{ $value | humanizeDuration }} on average'
           description: 'From the arrival of a request at a member to its decision.'
-          runbook: docs/operating.md#decisionsslow
+          runbook: https://concordat.example/docs/operating/alerts.md#decisionsslow
       - alert: LeaderFlapping
         expr: |
           max by (swarm) (increase(byzantine_view_changes[10m])) > 5
@@ -53,7 +53,7 @@ groups:
         annotations:
           summary: 'Swarm {{ $labels.swarm }} gave up {{ $value | humanize }} views in ten minutes'
           description: 'Leaders are given up again and again. With HotStuff a member that is down costs views by design; then MemberDown says it alone.'
-          runbook: docs/operating.md#leaderflapping
+          runbook: https://concordat.example/docs/operating/alerts.md#leaderflapping
       - alert: PoolNearlyFull
         expr: consensus_pool_used_ratio > 0.8
         for: 1m
@@ -62,4 +62,4 @@ groups:
         annotations:
           summary: 'The pool of {{ $labels.node }} is {{ $value | humanizePercentage }} full'
           description: 'New requests will be refused when it is full.'
-          runbook: docs/operating.md#poolnearlyfull
+          runbook: https://concordat.example/docs/operating/alerts.md#poolnearlyfull

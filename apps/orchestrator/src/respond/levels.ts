@@ -20,7 +20,7 @@ export interface Policy {
   readonly auditEveryMs: number;
 }
 
-/** The table in docs/operating.md. */
+/** The table in docs/operating/guards.md. */
 export const POLICIES: Readonly<Record<ProtectionLevel, Policy>> = {
   minimal: {
     suspicionFrom: undefined,

@@ -29,7 +29,7 @@ const RECENT_EVENTS = 20;
 /** The greatest number that more than f members say to have reached, one of them honest; null for none. */
 const reached = (values: readonly number[], f: number): number | null => values.toSorted((a, b) => b - a)[f] ?? null;
 
-/** How secure a swarm is, in the words of docs/operating.md. What nobody here knows is null. */
+/** How secure a swarm is (docs/operating/guards.md). What the orchestrator cannot know is null. */
 export function securityStatus(parts: StatusParts): SwarmSecurityStatus {
   const { identity, committee, members, guards, book, coolDowns, level, startedAt, integrity } = parts;
   const { validation = null, memory = null, monitor } = guards;

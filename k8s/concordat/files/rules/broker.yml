@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: '{{ $labels.node }} has no connection to the broker'
           description: 'It hears nobody, and nobody hears it.'
-          runbook: docs/operating.md#brokerunreachable
+          runbook: https://concordat.example/docs/operating/alerts.md#brokerunreachable
       - alert: BrokerDrops
         expr: sum by (swarm, node, reason) (increase(bus_dropped_messages_total[5m])) > 0
         labels:
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: '{{ $labels.node }} dropped messages: {{ $labels.reason }}'
           description: 'What is dropped is lost; members ask again for what they need.'
-          runbook: docs/operating.md#brokerdrops
+          runbook: https://concordat.example/docs/operating/alerts.md#brokerdrops
       - alert: BrokerReconnects
         expr: sum by (swarm, node) (increase(bus_reconnects_total[15m])) > 3
         labels:
@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: '{{ $labels.node }} lost the broker {{ $value | humanize }} times in a quarter of an hour'
           description: 'The way to the broker is bad, or the broker restarts again and again.'
-          runbook: docs/operating.md#brokerreconnects
+          runbook: https://concordat.example/docs/operating/alerts.md#brokerreconnects
       - alert: CertificateEnding
         expr: (tls_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
         for: 1h
@@ -34,4 +34,4 @@ groups:
         annotations:
           summary: 'The certificate of {{ $labels.node }} for {{ $labels.use }} ends in {{ $value | humanizeDuration }}'
           description: 'Afterwards nobody who checks certificates connects to it, or the broker refuses it.'
-          runbook: docs/operating.md#certificateending
+          runbook: https://concordat.example/docs/operating/alerts.md#certificateending

@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: 'Guard {{ $labels.node }} does not answer'
           description: 'Members decide without it; what it watches for goes unseen.'
-          runbook: docs/operating.md#guarddown
+          runbook: https://concordat.example/docs/operating/alerts.md#guarddown
       - alert: LogDamaged
         expr: audit_log_damaged == 1
         labels:
@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: 'The log of {{ $labels.node }} is not the one that was written'
           description: 'Somebody or something changed it. Nothing more is written to it.'
-          runbook: docs/operating.md#logdamaged
+          runbook: https://concordat.example/docs/operating/alerts.md#logdamaged
       - alert: LogNotWitnessed
         expr: audit_log_unwitnessed_seconds > 300
         for: 1m
@@ -26,7 +26,7 @@ groups:
         annotations:
           summary: 'The members have witnessed nothing of the log of {{ $labels.node }} for {{ $value | humanizeDuration }}'
           description: 'Until they do, whoever holds its key could rewrite its newest entries.'
-          runbook: docs/operating.md#lognotwitnessed
+          runbook: https://concordat.example/docs/operating/alerts.md#lognotwitnessed
       - alert: AppointmentEnding
         expr: guard_appointment_end_timestamp_seconds - time() < 14 * 86400
         for: 1h
@@ -35,4 +35,4 @@ groups:
         annotations:
           summary: 'The appointment of {{ $labels.node }} ends in {{ $value | humanizeDuration }}'
           description: 'Afterwards nobody believes what this guard says.'
-          runbook: docs/operating.md#appointmentending
+          runbook: https://concordat.example/docs/operating/alerts.md#appointmentending

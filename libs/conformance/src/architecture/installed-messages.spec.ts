@@ -6,6 +6,7 @@ const ROOT = resolve(__dirname, '../../../..');
 const CLONE_COMMAND = /\bnpm (start|test|run)\b|\bnpx (concordat|nx)\b/;
 const CLONE_PATH = /(?<![\w/.-])(apps|libs|dist|docs|scripts|k8s|tools|e2e)\/\w/;
 const COMMENT = /^\s*(\/\*|\*|\/\/)/;
+const MARKDOWN_COMMENT = /^<!--.*-->$/;
 /** Tests, and the tools that write the repository's own files. */
 const NOT_SHIPPED = /\.spec\.tsx?$|\/testing\/|^libs\/conformance\/|^libs\/api\/src\/reference\/generated\.ts$/;
 
@@ -16,7 +17,7 @@ const offending = (files: readonly string[]): string[] =>
   files.flatMap((file) =>
     readFileSync(join(ROOT, file), 'utf8')
       .split('\n')
-      .filter((line) => file.endsWith('.md') || !COMMENT.test(line))
+      .filter((line) => !(file.endsWith('.md') ? MARKDOWN_COMMENT : COMMENT).test(line))
       .filter((line) => CLONE_COMMAND.test(line) || CLONE_PATH.test(line))
       .map((line) => `${file}: ${line.trim()}`),
   );
@@ -36,6 +37,6 @@ describe('who has installed Concordat is sent to no clone, and to no package tha
     const pages = filesBelow('docs/operating').filter((file) => file.endsWith('.md'));
     // Images are built in a clone.
     const installed = pages.filter((file) => file !== 'docs/operating/docker.md');
-    expect(offending(['docs/operating.md', 'docs/nats.md', ...installed])).toEqual([]);
+    expect(offending(['docs/nats.md', ...installed])).toEqual([]);
   });
 });

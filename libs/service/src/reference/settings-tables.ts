@@ -1,0 +1,76 @@
+import { z } from 'zod';
+
+/** A service's settings as its code declares them. */
+export interface DeclaredSettings {
+  readonly schemas: Readonly<Record<string, z.ZodType>>;
+  /** As text. A schema may have a default of its own instead. */
+  readonly defaults: Readonly<Record<string, string>>;
+  /** Texts of the files that declare them. Where several comment on one name, the first counts. */
+  readonly sources: readonly string[];
+}
+
+type Row = readonly string[];
+
+const COMMENTED_NAME = /^ *\/\*\* (.+) \*\/\r?\n *([A-Z][A-Z\d_]*):/gm;
+const HEAD = ['setting', 'default', 'values', 'meaning'];
+
+const code = (text: string): string => (text === '' ? '' : `\`${text}\``);
+
+const table = (head: Row, rows: readonly Row[]): string =>
+  [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+
+function meaningOf(name: string, { sources }: DeclaredSettings): string {
+  const comments = sources.flatMap((source) => [...source.matchAll(COMMENTED_NAME)]);
+  const meaning = comments.find(([, , commented]) => commented === name)?.[1];
+  if (meaning === undefined) throw new Error(`the setting ${name} needs a one-line comment where it is declared`);
+  return meaning;
+}
+
+function defaultOf(name: string, { schemas, defaults }: DeclaredSettings): string {
+  const text = defaults[name];
+  if (text !== undefined) return code(text);
+  const unset = schemas[name]?.safeParse(undefined);
+  return unset?.success === true ? code(String(unset.data)) : 'required';
+}
+
+function valuesOf(schema: z.ZodType): string {
+  if (schema.safeParse('true').data === true) return '`true`, `false`';
+  const { enum: words, minimum, maximum } = z.toJSONSchema(schema, { unrepresentable: 'any' });
+  if (words !== undefined) return words.map((word) => code(String(word))).join(', ');
+  return minimum === undefined || maximum === undefined ? '' : `${minimum} to ${maximum}`;
+}
+
+const rowsOf = (service: DeclaredSettings, isListed: (name: string) => boolean): Row[] =>
+  Object.entries(service.schemas)
+    .filter(([name]) => isListed(name))
+    .map(([name, schema]) => [code(name), defaultOf(name, service), valuesOf(schema), meaningOf(name, service)]);
+
+/**
+ * A Markdown table for each service, and `common` for the settings that all have with the same default; these take their meaning
+ * from the first service. Throws for a setting without a comment.
+ */
+export function settingsTables(services: Readonly<Record<string, DeclaredSettings>>): Record<string, string> {
+  const [first, ...others] = Object.values(services);
+  if (first === undefined) return {};
+  const isCommon = (name: string): boolean =>
+    name in first.schemas &&
+    others.every((other) => name in other.schemas && defaultOf(name, other) === defaultOf(name, first));
+  const isOwn = (name: string): boolean => !isCommon(name);
+  const own = Object.entries(services).map(([name, service]) => [name, table(HEAD, rowsOf(service, isOwn))] as const);
+  return { common: table(HEAD, rowsOf(first, isCommon)), ...Object.fromEntries(own) };
+}
+
+/** A Markdown table of each setting that a profile changes: its default, and its value in each profile. */
+export function profilesTable(
+  profiles: Readonly<Record<string, Readonly<Record<string, string>>>>,
+  defaults: Readonly<Record<string, string>>,
+): string {
+  const columns = Object.values(profiles);
+  const rows = Object.entries(defaults)
+    .filter(([name]) => columns.some((profile) => name in profile))
+    .map(([name, text]) => [name, text, ...columns.map((profile) => profile[name] ?? '')].map(code));
+  return table(['setting', 'default', ...Object.keys(profiles).map(code)], rows);
+}
+
+/** Names as a list in Markdown. */
+export const namesList = (names: readonly string[]): string => names.map(code).join(', ');
