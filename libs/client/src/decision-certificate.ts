@@ -1,14 +1,15 @@
 import {
+  merged,
   proposalId,
   toBase64Url,
   toHex,
-  type MerkleTree,
   type Batch,
   type CommitCertificate,
   type Committee,
   type Digest,
   type Envelope,
   type Hash,
+  type MerkleTree,
 } from '@concordat/protocol';
 import { batchTree } from './batch-tree';
 import { DECISION_FORMAT, quorumToJson, type DecisionCertificate, type DecisionPlace } from './decision-format';
@@ -68,7 +69,7 @@ export function buildDecisionCertificate(parts: DecisionParts): DecisionCertific
     },
     batch_digest: batch.digest,
   };
-  return { ...place, ...quorumToJson(committee, certificate) };
+  return merged(place, quorumToJson(committee, certificate));
 }
 
 /** A certificate as the text of a file: JSON, indented by two, with a line feed at the end. */

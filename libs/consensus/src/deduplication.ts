@@ -30,10 +30,14 @@ export class Deduplication {
   /** Their keys in order; undefined when some have come or gone. */
   private sortedKeys: readonly string[] | undefined;
 
+  private readonly bigWindow: bigint;
+
   constructor(
     private readonly window: number,
     private readonly clientsMax: number,
-  ) {}
+  ) {
+    this.bigWindow = BigInt(window);
+  }
 
   /** Signers with a record. */
   get size(): number {
@@ -44,7 +48,7 @@ export class Deduplication {
   verdict(signerKey: string, nonce: bigint): NonceVerdict {
     const client = this.clients.get(signerKey);
     if (client === undefined || nonce > client.highest) return 'fresh';
-    if (nonce + BigInt(this.window) <= client.highest) return 'below-window';
+    if (nonce + this.bigWindow <= client.highest) return 'below-window';
     return this.bit(client, nonce) ? 'used' : 'fresh';
   }
 
@@ -55,7 +59,7 @@ export class Deduplication {
 
   /** Marks a fresh nonce as executed; its signer is remembered up to `forgetAfter` in log time, at least. */
   mark(signerKey: string, nonce: bigint, forgetAfter: Millis): void {
-    invariant(this.verdict(signerKey, nonce) === 'fresh', `nonce ${nonce.toString()} of ${signerKey} is executed once`);
+    invariant(this.verdict(signerKey, nonce) === 'fresh', 'a nonce is executed once');
     let client = this.clients.get(signerKey);
     if (client === undefined) {
       invariant(this.hasRoomFor(signerKey), 'room for a client is checked before its nonce is marked');
@@ -63,8 +67,8 @@ export class Deduplication {
       this.clients.set(signerKey, client);
       this.sortedKeys = undefined;
     }
-    this.advance(client, nonce);
     const at = this.place(nonce);
+    this.advance(client, nonce, at);
     client.used[at >>> 5] = (client.used[at >>> 5] ?? 0) | (1 << (at & 31));
     if (forgetAfter > client.forgetAfter) client.forgetAfter = forgetAfter;
     client.record = undefined;
@@ -130,7 +134,7 @@ export class Deduplication {
   }
 
   private place(nonce: bigint): number {
-    return Number(nonce % BigInt(this.window));
+    return Number(nonce % this.bigWindow);
   }
 
   private bit(client: Client, nonce: bigint): boolean {
@@ -138,13 +142,14 @@ export class Deduplication {
     return ((client.used[at >>> 5] ?? 0) & (1 << (at & 31))) !== 0;
   }
 
-  private advance(client: Client, nonce: bigint): void {
+  private advance(client: Client, nonce: bigint, place: number): void {
     if (nonce <= client.highest) return;
-    if (nonce - client.highest >= BigInt(this.window)) client.used.fill(0);
+    const step = Number(nonce - client.highest);
+    if (step >= this.window) client.used.fill(0);
     else {
       // The places between now stand for nonces one window higher, which nobody has executed.
-      for (let next = client.highest + 1n; next <= nonce; next++) {
-        const at = this.place(next);
+      for (let back = 0; back < step; back++) {
+        const at = (place - back + this.window) % this.window;
         client.used[at >>> 5] = (client.used[at >>> 5] ?? 0) & ~(1 << (at & 31));
       }
     }

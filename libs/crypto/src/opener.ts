@@ -29,11 +29,10 @@ import {
   type ValidityContext,
   type Verified,
   type KnownEnvelopes,
-  toHex,
   wireLimits,
 } from '@concordat/protocol';
 import { verifyAggregateOf } from './bls/aggregates';
-import { keepable } from './bytes';
+import { keepable, textKey } from './bytes';
 import { inflate } from './deflate';
 import { RecentCache } from './recent-cache';
 import type { SignatureSuite } from './signature-suite';
@@ -69,6 +68,8 @@ export interface Opener {
    * sealEnvelope make it.
    */
   readonly verifyEnvelope: EnvelopeVerifier;
+  /** Remembers an envelope that this member has signed with its key of this epoch: it comes back in a proposal. */
+  trustOwn(envelope: Authentic): void;
 }
 
 /**
@@ -82,7 +83,7 @@ const AGGREGATES_MAX = 256;
 
 /** Names everything that a vote's verdict follows from: an epoch has one table, and its members their keys in it. */
 const voteKey = ({ kind, epoch, view, sequence, digest, sender }: Statement, signature: Uint8Array): string =>
-  `${kind} ${epoch} ${sender} ${view} ${sequence} ${digest} ${toHex(signature)}`;
+  `${kind} ${epoch} ${sender} ${view} ${sequence} ${digest} ${textKey(signature)}`;
 
 /** Whose key must have signed the envelope; undefined when nobody's could have. */
 function signingKeyOf(committee: Committee, { signer }: Envelope): Uint8Array | undefined {
@@ -149,6 +150,7 @@ export function createOpener(options: OpenerOptions): Opener {
   return {
     verifyStatement,
     verifyEnvelope,
+    trustOwn: ({ id }) => verifiedEnvelopes.set(id, true),
     open(bytes) {
       const frame = decodeTransportFrame(bytes, epochs.limits);
       if (isRejection(frame)) return frame;

@@ -4,6 +4,7 @@ import {
   checkpointDigest,
   firstVoteOf,
   isAggregate,
+  merged,
   timeoutDigest,
   type CheckpointCertificate,
   type CommitCertificate,
@@ -29,7 +30,7 @@ type Shared = Omit<Statement, 'sender'>;
 const listed = (shared: Shared, signatures: QuorumSignatures): SignedStatement[] =>
   isAggregate(signatures)
     ? []
-    : signatures.map(({ sender, signature }) => ({ statement: { ...shared, sender }, signature }));
+    : signatures.map(({ sender, signature }) => ({ statement: merged(shared, { sender }), signature }));
 
 function ofCheckpoint(hash: Hash, epoch: Epoch, certificate: CheckpointCertificate): SignedStatement[] {
   const { sequence, content, signatures } = certificate;

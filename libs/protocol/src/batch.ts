@@ -46,12 +46,15 @@ export function createBatch(hash: Hash, time: Millis, envelopes: readonly Envelo
   };
 }
 
-/** Canonical bytes of a batch. */
-export function encodeBatch({ time, envelopes, size }: Batch): Uint8Array {
-  const writer = new Writer(size).u8(LAYOUT).u64(time).u16(envelopes.length);
+/** Appends the canonical bytes of a batch: `size` of them. */
+export function writeBatch(writer: Writer, { time, envelopes }: Batch): Writer {
+  writer.u8(LAYOUT).u64(time).u16(envelopes.length);
   for (const envelope of envelopes) writer.long(envelope.bytes);
-  return writer.bytes();
+  return writer;
 }
+
+/** Canonical bytes of a batch. */
+export const encodeBatch = (batch: Batch): Uint8Array => writeBatch(new Writer(batch.size), batch).bytes();
 
 /** Requests in a batch. */
 export const requestCount = (batch: Pick<Batch, 'envelopes'>): number =>

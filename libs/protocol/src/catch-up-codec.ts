@@ -3,6 +3,7 @@ import { MEMBERS_MAX, SIGNATURE_BYTES } from './epoch-table';
 import { isId, type Digest, type MemberIndex, type NodeId, type Sequence, type View } from './ids';
 import type { Statement } from './kinds';
 import { readMemberSet, writeMemberSet } from './member-set';
+import { merged } from './merged';
 import {
   FETCH_CHUNKS_MAX,
   FETCH_ITEMS_MAX,
@@ -96,8 +97,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
     viewChangesHeld.push({ sender: reader.u16() as MemberIndex, view: reader.u64() as View });
   const unheard = readMemberSet(reader, limits.membersMax);
   reader.end();
-  return {
-    ...statement,
+  return merged(statement, {
     number,
     promisedView,
     stableSequence,
@@ -107,7 +107,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
     waiting,
     viewChangesHeld,
     unheard,
-  };
+  });
 }
 
 /** Reads a FETCH. Throws a LayoutError. */

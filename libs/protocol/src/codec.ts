@@ -18,6 +18,7 @@ import { NULL_DIGEST, purposeDigest, type Hash } from './hash';
 import { decodeEpochTable, encodeEpochTable } from './epoch-table-codec';
 import { headerOf, readProposal, readStable, readSyncInfo, readTimeout, writeLinear } from './linear-codec';
 import type { Digest, Epoch, MemberIndex, Sequence, View } from './ids';
+import { merged } from './merged';
 import {
   MESSAGE_KINDS,
   type Content,
@@ -197,7 +198,7 @@ export function decodePayload(
     const digest = digestOf(hash, message, payload);
     if (digest !== undefined && digest !== statement.digest)
       return reject('bad_digest', `${statement.kind}: the digest is not the content's`);
-    return { ...message, signature };
+    return merged(message, { signature });
   } catch (error) {
     return malformed(error);
   }
@@ -262,17 +263,17 @@ function readPayload(
       return statement as Content;
     case 'commit':
     case 'vote':
-      return { ...(statement as Statement<'commit' | 'vote'>), ...readShare(reader) };
+      return merged(statement as Statement<'commit' | 'vote'>, readShare(reader));
     case 'prePrepare': {
       const batch = readOptionalBatch(hash, payload, limits, known);
       if (batch !== undefined && statement.digest === NULL_DIGEST)
         throw new LayoutError('the null batch has no content');
-      return { ...statement, kind: 'prePrepare', batch };
+      return merged(statement, { kind: 'prePrepare', batch });
     }
     case 'checkpoint': {
       zero(statement.view, 'view');
       const content = readContent(reader);
-      return { ...statement, kind: 'checkpoint', content, ...readShare(reader) };
+      return merged(statement, { kind: 'checkpoint', content, ...readShare(reader) });
     }
     case 'viewChange':
       return readViewChange(reader, { ...statement, kind: 'viewChange' }, limits);
@@ -287,14 +288,14 @@ function readPayload(
       const table = decodeEpochTable(reader.long(payload.length));
       const certificate = readCheckpointCertificate(reader, ANY_EPOCH_LIMITS);
       reader.end();
-      return { ...statement, kind: 'epochChange', change: { table, certificate } };
+      return merged(statement, { kind: 'epochChange', change: { table, certificate } });
     }
     case 'snapshot':
       return readSnapshot(reader, { ...statement, kind: 'snapshot' });
     case 'chunk':
       return readChunk(reader, { ...statement, kind: 'chunk' });
     case 'batch':
-      return { ...statement, kind: 'batch', batch: decodeBatch(hash, payload, limits) };
+      return merged(statement, { kind: 'batch', batch: decodeBatch(hash, payload, limits) });
     case 'decided': {
       const certificate = readCommitCertificate(reader, limits);
       if (certificate.view !== statement.view || certificate.sequence !== statement.sequence)
@@ -302,7 +303,7 @@ function readPayload(
       const batch = readOptionalBatch(hash, reader.raw(reader.left), limits, known);
       if ((batch?.digest ?? NULL_DIGEST) !== certificate.digest)
         throw new LayoutError('the batch is not the certified one');
-      return { ...statement, kind: 'decided', certificate, batch };
+      return merged(statement, { kind: 'decided', certificate, batch });
     }
     case 'proposal':
       return readProposal(hash, reader, { ...statement, kind: 'proposal' }, limits, known);
@@ -323,7 +324,7 @@ function readPayload(
         envelopes.push(decodeEnvelope(hash, reader.long(limits.envelopeBytesMax).slice(), limits));
       }
       reader.end();
-      return { ...statement, kind: 'requests', envelopes };
+      return merged(statement, { kind: 'requests', envelopes });
     }
   }
 }
@@ -360,11 +361,11 @@ function readViewChange(reader: Reader, statement: Statement<'viewChange'>, limi
     return slots;
   };
   const prepared = readSlots('prepared', 'prepared certificates', () => readPreparedCertificate(reader, limits));
-  if (reader.left === 0) return { ...statement, stable, prepared };
+  if (reader.left === 0) return merged(statement, { stable, prepared });
   const votes = readSlots('voted', 'votes', () => readLastVote(reader));
   if (votes.length === 0) throw new LayoutError('a list of no votes is left out');
   reader.end();
-  return { ...statement, stable, prepared, votes };
+  return merged(statement, { stable, prepared, votes });
 }
 
 function readNewView(reader: Reader, statement: Statement<'newView'>, limits: WireLimits): Content {
@@ -389,5 +390,5 @@ function readNewView(reader: Reader, statement: Statement<'newView'>, limits: Wi
     entries.push({ sequence, digest: reader.digest(), signature: reader.short(limits.signatureBytesMax) });
   }
   reader.end();
-  return { ...statement, viewChanges, entries };
+  return merged(statement, { viewChanges, entries });
 }

@@ -147,6 +147,7 @@ export {
   createBatch,
   decodeBatch,
   encodeBatch,
+  writeBatch,
   proveEnvelope,
   requestCount,
   verifyEnvelopeInBatch,
@@ -279,3 +280,4 @@ export {
   type CertificateLimits,
 } from './certificate-codec';
 export { dropOldest } from './bounded';
+export { merged } from './merged';

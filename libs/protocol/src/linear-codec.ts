@@ -11,6 +11,7 @@ import {
 import { NULL_DIGEST, type Hash } from './hash';
 import type { MemberIndex, Sequence, View } from './ids';
 import type { Statement } from './kinds';
+import { merged } from './merged';
 import type { BlockProposal, StableProof, SyncInfo, Timeout } from './messages';
 
 import type { KnownEnvelopes } from './request';
@@ -114,7 +115,7 @@ export function readProposal(
   const batch = rest.length === 0 ? undefined : decodeBatch(hash, rest, limits, known);
   if ((batch?.digest ?? NULL_DIGEST) !== batchDigest)
     throw new LayoutError('the batch is not the one that the header names');
-  return { ...statement, parent, batchDigest, ...proof, batch };
+  return merged(statement, { parent, batchDigest, ...proof, batch });
 }
 
 /** Reads a TIMEOUT. Throws a LayoutError. */
@@ -122,14 +123,14 @@ export function readTimeout(reader: Reader, statement: Statement<'timeout'>, lim
   const highest = readReference(reader);
   const proof = readViewProof(reader, limits);
   reader.end();
-  return { ...statement, highest, ...proof };
+  return merged(statement, { highest, ...proof });
 }
 
 /** Reads a SYNC-INFO. Throws a LayoutError. */
 export function readSyncInfo(reader: Reader, statement: Statement<'syncInfo'>, limits: CertificateLimits): SyncInfo {
   const proof = readViewProof(reader, limits);
   reader.end();
-  return { ...statement, ...proof };
+  return merged(statement, { ...proof });
 }
 
 /** Reads a STABLE. Throws a LayoutError. */
@@ -137,5 +138,5 @@ export function readStable(reader: Reader, statement: Statement<'stable'>, limit
   const certificate = readCheckpointCertificate(reader, limits);
   reader.end();
   if (certificate.sequence !== statement.sequence) throw new LayoutError('the certificate is for another sequence');
-  return { ...statement, certificate };
+  return merged(statement, { certificate });
 }

@@ -17,8 +17,8 @@ export type Inflate = (bytes: Uint8Array, length: number) => Uint8Array | undefi
 
 /** A frame as it came from the network. */
 export interface TransportFrame extends Frame {
-  /** Bytes of the payload once it is inflated; undefined where `payload` is plain. Within the bound of the message's kind. */
-  readonly inflatedBytes: number | undefined;
+  /** Bytes of the payload once it is inflated; absent where `payload` is plain. Within the bound of the message's kind. */
+  readonly inflatedBytes?: number;
 }
 
 const LENGTH_BYTES = 4;
@@ -48,10 +48,7 @@ export function packMessage(bytes: Uint8Array, limits: WireLimits, deflate: Defl
  * here. What is taken without a signature has to come plain: no stranger can make a member inflate anything.
  */
 export function decodeTransportFrame(bytes: Uint8Array, limits: WireLimits): TransportFrame | Rejection {
-  if (bytes[0] !== PACKED_VERSION) {
-    const plain = decodeFrame(bytes, limits);
-    return isRejection(plain) ? plain : { ...plain, inflatedBytes: undefined };
-  }
+  if (bytes[0] !== PACKED_VERSION) return decodeFrame(bytes, limits);
   const frame = decodeFrameOf(PACKED_VERSION, bytes, limits);
   if (isRejection(frame)) return frame;
   const { statement, signature, payload } = frame;

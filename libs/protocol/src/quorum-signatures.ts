@@ -1,6 +1,7 @@
 import type { Committee } from './committee';
 import type { MemberIndex, Sequence } from './ids';
 import type { Statement } from './kinds';
+import { merged } from './merged';
 import { reject, type Rejection } from './rejection';
 
 /** One member's signature inside a certificate. */
@@ -96,7 +97,7 @@ export function checkSignatureList(
   const tooLight = checkSigners(committee, what, senders, alreadySigned);
   if (tooLight !== undefined) return tooLight;
   for (const { sender, signature } of signatures) {
-    if (!verify({ ...fields, epoch, sender }, signature)) {
+    if (!verify(merged(fields, { epoch, sender }), signature)) {
       return reject('bad_certificate', `${what}: signature of member ${String(sender)} does not hold`);
     }
   }
@@ -117,7 +118,7 @@ export function checkQuorumSignatures(
   if (!isAggregate(signatures)) return checkSignatureList(committee, by.verifyStatement, what, fields, signatures);
   const failed = checkPlace(committee, what, fields.sequence) ?? checkSigners(committee, what, signatures.signers);
   if (failed !== undefined) return failed;
-  return by.verifyAggregate({ ...fields, epoch: committee.epoch }, signatures)
+  return by.verifyAggregate(merged(fields, { epoch: committee.epoch }), signatures)
     ? undefined
     : reject('bad_certificate', `${what}: the aggregate of its signers does not hold`);
 }

@@ -128,7 +128,9 @@ export const envelopeBodyHash = (hash: Hash, body: Uint8Array): Uint8Array => pu
 export function sealEnvelope(hash: Hash, body: EnvelopeBody, bodyBytes: Uint8Array, signature: Uint8Array): Envelope {
   const bytes = new Writer(bodyBytes.length + signature.length + 2).raw(bodyBytes).short(signature).bytes();
   return {
-    ...body,
+    signer: body.signer,
+    firstNonce: body.firstNonce,
+    requests: body.requests,
     signature,
     bytes,
     id: purposeDigest(hash, 'envelope', bytes),

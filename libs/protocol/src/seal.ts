@@ -1,7 +1,8 @@
 import { checkpointDigest, type CheckpointContent } from './certificates';
 import { encodePayload, payloadDigest } from './codec';
 import type { Hash } from './hash';
-import type { Epoch, MemberIndex, Sequence, View } from './ids';
+import type { Digest, Epoch, MemberIndex, Sequence, View } from './ids';
+import { merged } from './merged';
 import type {
   Checkpoint,
   Commit,
@@ -62,7 +63,7 @@ export interface Sealer {
 /** Completes and signs a draft. A NEW-VIEW's entries are signed first, each as the PRE-PREPARE that it is (Spec §3). */
 export function seal(sealer: Sealer, draft: Draft): Signed {
   const content = complete(sealer, draft);
-  return { ...content, signature: sealer.sign(content) };
+  return merged(content, { signature: sealer.sign(content) });
 }
 
 function complete(sealer: Sealer, draft: Draft): Content {
@@ -72,13 +73,13 @@ function complete(sealer: Sealer, draft: Draft): Content {
     case 'prepare':
     case 'proposal':
     case 'timeout':
-      return { ...draft, epoch, sender };
+      return merged(draft, { epoch, sender });
     case 'commit':
     case 'vote':
-      return withShare(sealer, { ...draft, epoch, sender });
+      return withShare(sealer, merged(draft, { epoch, sender }));
     case 'checkpoint': {
       const digest = checkpointDigest(hash, draft.sequence, draft.content);
-      return withShare(sealer, { ...draft, epoch, sender, view: 0 as View, digest });
+      return withShare(sealer, merged(draft, { epoch, sender, view: 0 as View, digest }));
     }
     case 'newView': {
       const entries = draft.entries.map(({ sequence, digest }) => ({
@@ -86,20 +87,20 @@ function complete(sealer: Sealer, draft: Draft): Content {
         digest,
         signature: sealer.sign({ kind: 'prePrepare', epoch, view: draft.view, sequence, digest, sender }),
       }));
-      return withPayloadDigest(hash, { ...draft, entries, epoch, sender });
+      return withPayloadDigest(hash, merged(draft, { entries, epoch, sender }));
     }
     case 'status':
     case 'fetch':
-      return withPayloadDigest(hash, { ...draft, number: sealer.nextNumber(), epoch, sender });
+      return withPayloadDigest(hash, merged(draft, { number: sealer.nextNumber(), epoch, sender }));
     default:
-      return withPayloadDigest(hash, { ...draft, epoch, sender });
+      return withPayloadDigest(hash, merged(draft, { epoch, sender }));
   }
 }
 
 function withShare<C extends Commit | Vote | Checkpoint>({ share }: Sealer, said: C): C {
   if (share === undefined) return said;
   const { kind, epoch, view, sequence, digest } = said;
-  return { ...said, share: share({ kind, epoch, view, sequence, digest }) };
+  return merged(said, { share: share({ kind, epoch, view, sequence, digest }) });
 }
 
 type Digested = ContentOf<Plain | Numbered | 'newView'>;
@@ -107,6 +108,6 @@ type Undigested = Digested extends infer C ? (C extends Digested ? Omit<C, 'dige
 
 function withPayloadDigest(hash: Hash, content: Undigested): Content {
   // A payload never contains its own digest, so a placeholder does not enter it.
-  const shaped = { ...content, digest: '' } as Digested;
+  const shaped = merged(content, { digest: '' as Digest });
   return { ...shaped, digest: payloadDigest(hash, shaped, encodePayload(shaped)) };
 }

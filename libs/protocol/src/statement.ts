@@ -58,5 +58,5 @@ export function sharedStatementBytes(domain: SigningDomain, said: SharedStatemen
 
 /** Bytes that an envelope's signer signs: domain, swarm, hash of the body. No table: clients need not follow epochs. */
 export function envelopeSigningBytes(swarmId: Digest, bodyHash: Uint8Array): Uint8Array {
-  return new Writer(84).raw(ENVELOPE_DOMAIN).raw(digestBytes(swarmId)).raw(bodyHash).bytes();
+  return new Writer(ENVELOPE_DOMAIN.length + 64).raw(ENVELOPE_DOMAIN).raw(digestBytes(swarmId)).raw(bodyHash).bytes();
 }

@@ -113,16 +113,17 @@ export class Writer {
   }
 }
 
+const NO_BYTES = new Uint8Array(0);
+
 /** Reads what Writer wrote. Every read checks what is left; a bad read throws a LayoutError. Byte fields are views, not copies. */
 export class Reader {
   private readonly buffer: Uint8Array;
-  private readonly data: DataView;
   private at = 0;
 
   constructor(bytes: Uint8Array) {
     // A plain view: a subclass such as Buffer gives `slice` another meaning.
-    this.buffer = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    this.data = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const isPlain = bytes.constructor === Uint8Array;
+    this.buffer = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
   /** Bytes read so far. */
@@ -143,32 +144,40 @@ export class Reader {
     return at;
   }
 
+  /** The big-endian number in the next bytes: exact up to 2^53, and never below it when they hold more. */
+  private unsigned(count: number): number {
+    const { buffer } = this;
+    let value = 0;
+    for (let at = this.take(count); at < this.at; at++) value = value * 256 + (buffer[at] ?? 0);
+    return value;
+  }
+
   u8(): number {
-    return this.data.getUint8(this.take(1));
+    return this.unsigned(1);
   }
 
   u16(): number {
-    return this.data.getUint16(this.take(2));
+    return this.unsigned(2);
   }
 
   u32(): number {
-    return this.data.getUint32(this.take(4));
+    return this.unsigned(4);
   }
 
   u64(): number {
-    const at = this.take(8);
-    const value = this.data.getUint32(at) * 0x1_0000_0000 + this.data.getUint32(at + 4);
-    if (!Number.isSafeInteger(value)) throw new LayoutError(`u64 at offset ${String(at)} is above 2^53-1`);
+    const value = this.unsigned(8);
+    if (!Number.isSafeInteger(value)) throw new LayoutError(`u64 at offset ${String(this.at - 8)} is above 2^53-1`);
     return value;
   }
 
   bigU64(): bigint {
-    return this.data.getBigUint64(this.take(8));
+    return (BigInt(this.unsigned(4)) << 32n) | BigInt(this.unsigned(4));
   }
 
   raw(count: number): Uint8Array {
     const at = this.take(count);
-    return this.buffer.subarray(at, at + count);
+    // Most requests have no metadata, and a view costs more memory than the rest of a request.
+    return count === 0 ? NO_BYTES : this.buffer.subarray(at, at + count);
   }
 
   digest(): Digest {

@@ -1,5 +1,4 @@
 import {
-  encodeBatch,
   decodeBatch,
   LayoutError,
   NULL_DIGEST,
@@ -7,6 +6,7 @@ import {
   Reader,
   readCommitCertificate,
   requestCount,
+  writeBatch,
   Writer,
   writeCommitCertificate,
   type Batch,
@@ -76,15 +76,20 @@ function contradiction({ sequence, batch, certificate, outcomes, durationsMs }: 
 export function encodeDecision(record: DecisionRecord): Uint8Array {
   const wrong = contradiction(record);
   if (wrong !== undefined) throw new RangeError(`decision ${String(record.sequence)}: ${wrong}`);
-  const batchBytes = record.batch === undefined ? new Uint8Array(0) : encodeBatch(record.batch);
-  const writer = new Writer(512 + batchBytes.length + record.outcomes.length + 4 * record.durationsMs.length)
+  const { batch, outcomes, durationsMs } = record;
+  const head = new Writer(512)
     .u8(record.certificate.chain === undefined ? PLAIN : CHAINED)
     .u64(record.sequence)
     .u64(record.view)
     .u64(record.logTime);
-  writeCommitCertificate(writer, record.certificate);
-  writer.long(batchBytes).long(record.outcomes).u16(record.durationsMs.length);
-  for (const duration of record.durationsMs) writer.u32(duration);
+  writeCommitCertificate(head, record.certificate);
+  const headBytes = head.u32(batch?.size ?? 0).bytes();
+  // Room for exactly this much, so that the batch is copied once.
+  const writer = new Writer(headBytes.length + (batch?.size ?? 0) + 4 + outcomes.length + 2 + 4 * durationsMs.length);
+  writer.raw(headBytes);
+  if (batch !== undefined) writeBatch(writer, batch);
+  writer.long(outcomes).u16(durationsMs.length);
+  for (const duration of durationsMs) writer.u32(duration);
   return writer.bytes();
 }
 

@@ -4,10 +4,10 @@ import { isRefusal, parseSystemRequest } from '@concordat/consensus';
 import { ApiError } from '@concordat/nats';
 import {
   CATEGORIES,
-  type Category,
   cursorText,
   isRejection,
   MEMBER_CATEGORIES,
+  merged,
   noOutcomes,
   ORDINARY_CATEGORIES,
   OUTCOME_NAMES,
@@ -15,6 +15,7 @@ import {
   proposalId,
   utf8Bytes,
   utf8Text,
+  type Category,
 } from '@concordat/protocol';
 import { type ExecutedEnvelope, readHistory, settledRequest, statusOf, type Submission } from '@concordat/gateway';
 import { type MemberPort } from '../member/member-port';
@@ -131,7 +132,7 @@ export class NodeApi {
     if (!wait) return answer;
     const untilMs = this.member.monotonicMs() + input.timeout_ms + WAIT_SLACK_MS;
     const executed = await this.member.proposals.executionOf(accepted.submission, untilMs);
-    return { ...answer, ...(await this.fateOf(accepted.proposalId, executed, accepted.requestIndex)) };
+    return merged(answer, await this.fateOf(accepted.proposalId, executed, accepted.requestIndex));
   }
 
   /** Takes a client's own envelope; with `wait` answers when it is decided. Handing it in twice is the same as once. */
@@ -162,7 +163,10 @@ export class NodeApi {
       : submission.executed;
     const answer = this.submitAnswer(firstId, lastId, submission.envelope.requests.length, executed);
     return certificate && executed !== undefined
-      ? { ...answer, ...envelopeCertificate(executed, this.member), byzantine_detected: this.member.swarm().byzantine }
+      ? merged(answer, {
+          byzantine_detected: this.member.swarm().byzantine,
+          ...envelopeCertificate(executed, this.member),
+        })
       : answer;
   }
 
@@ -244,14 +248,13 @@ export class NodeApi {
     }
     const [status] = statuses.size === 1 ? statuses : ['partial' as const];
     const { certificate, sequence } = executed.block;
-    return {
-      ...answer,
+    return merged(answer, {
       status: status ?? 'partial',
       sequence,
       view: certificate.view,
       duration_ms: executed.durationMs ?? null,
       outcomes,
-    };
+    });
   }
 
   private context(): AnswerContext {

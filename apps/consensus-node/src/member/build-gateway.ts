@@ -1,6 +1,6 @@
 import { readJson } from '@concordat/client';
 import { type ReplicaHost } from '@concordat/replica-host';
-import { wireLimits } from '@concordat/protocol';
+import { OBSERVER, wireLimits } from '@concordat/protocol';
 import { Gateway, type GatewayPorts, packLimits, type ProposalLookup, type Proposals } from '@concordat/gateway';
 import { systemClock } from '../clocks/system-clock';
 import { type NodeSettings } from '../config/swarm-settings';
@@ -38,7 +38,13 @@ export function buildGateway(options: GatewayParts): Gateway {
     now: options.now,
     endOfTurn: (callback) => systemClock.nextTurn(callback),
     drawNonces,
-    sign: (body) => host.runtime.signer.signEnvelope(body),
+    sign(body) {
+      const { signer, opener, self } = host.runtime;
+      const envelope = signer.signEnvelope(body);
+      // An observer's key is not the table's.
+      if (self !== OBSERVER) opener.trustOwn(envelope);
+      return envelope;
+    },
     openEnvelope: (bytes) => host.runtime.opener.openEnvelope(bytes),
     isJson,
     submit: (envelope, answer) => host.submit(envelope, answer),

@@ -66,9 +66,7 @@ export class PhaseClock {
     const votes = this.votes.get(sequence);
     const isFast = certificate?.unanimous === true;
     const phases =
-      votes === undefined || outcomes.length === 0
-        ? []
-        : this.phasesOf(sequence, { ...votes, isFast }, now, durationsMs);
+      votes === undefined || outcomes.length === 0 ? [] : this.phasesOf(sequence, votes, isFast, now, durationsMs);
     for (const { phase, fromMs, toMs } of phases) this.metrics.phaseSeconds.observe(phase, (toMs - fromMs) / 1_000);
     for (const each of this.votes.keys()) if (each <= sequence) this.votes.delete(each);
     return phases;
@@ -76,7 +74,8 @@ export class PhaseClock {
 
   private phasesOf(
     sequence: number,
-    { isChained, first, commit, isFast }: VoteTimes & { readonly isFast: boolean },
+    { isChained, first, commit }: VoteTimes,
+    isFast: boolean,
     now: number,
     durationsMs: readonly number[],
   ): readonly TimedPhase[] {

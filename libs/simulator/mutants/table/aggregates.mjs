@@ -18,7 +18,7 @@ export const AGGREGATES = [
     patches: [
       patch(
         'protocol/quorum-signatures',
-        'return by.verifyAggregate({ ...fields, epoch: committee.epoch }, signatures)',
+        'return by.verifyAggregate(merged(fields, { epoch: committee.epoch }), signatures)',
         'return signatures.signature.length > 0',
       ),
     ],

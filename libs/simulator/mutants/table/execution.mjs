@@ -64,7 +64,7 @@ export const EXECUTION = [
     patches: [
       patch(
         'consensus/deduplication',
-        'if (nonce + BigInt(this.window) <= client.highest) return',
+        'if (nonce + this.bigWindow <= client.highest) return',
         'if (nonce < 0n) return',
       ),
     ],

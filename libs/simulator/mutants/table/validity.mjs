@@ -79,7 +79,7 @@ export const VALIDITY = [
     patches: [
       patch(
         'protocol/quorum-signatures',
-        'if (!verify({ ...fields, epoch, sender }, signature)) {',
+        'if (!verify(merged(fields, { epoch, sender }), signature)) {',
         'if (signature.length === 0) {',
       ),
     ],
@@ -112,7 +112,7 @@ export const VALIDITY = [
     name: 'verified-vote-vouches-for-forged-ones',
     section: '11',
     rule: 'What is remembered of a verified vote is its signature too.',
-    patches: [patch('crypto/opener', '${digest} ${toHex(signature)}`', '${digest}`')],
+    patches: [patch('crypto/opener', '${digest} ${textKey(signature)}`', '${digest}`')],
     killers: [
       test(
         'crypto/opener-certificates',
