@@ -1,8 +1,8 @@
 import { type ConnectionOptions, type NatsConnection } from 'nats';
 import { NatsConnectionImpl } from 'nats/lib/nats-base-client/nats';
 import { setTransportFactory } from 'nats/lib/nats-base-client/transport';
-import { NodeTransport } from 'nats/lib/src/node_transport';
 import { HostAddresses } from './host-addresses';
+import { LeanTransport } from './lean-transport';
 
 const addresses = new HostAddresses();
 
@@ -12,6 +12,6 @@ const addresses = new HostAddresses();
  * takes another way, so it is put where the client puts its own.
  */
 export function connectClient(options: ConnectionOptions): Promise<NatsConnection> {
-  setTransportFactory({ factory: () => new NodeTransport(), dnsResolveFn: (host) => addresses.of(host) });
+  setTransportFactory({ factory: () => new LeanTransport(), dnsResolveFn: (host) => addresses.of(host) });
   return NatsConnectionImpl.connect(options);
 }

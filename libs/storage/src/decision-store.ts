@@ -27,7 +27,7 @@ export interface DecisionStoreOptions {
   readonly mustExist?: boolean;
   /** Length from which a new file is begun. Default 64 MiB. */
   readonly segmentBytesMax?: number;
-  /** Longest time until decisions are indexed. Default 100 ms. */
+  /** Longest time until decisions are indexed. Default 1 s. */
   readonly indexIntervalMs?: number;
   /** Index entries (one per decision and per envelope) that may wait: from a quarter of it on they are written at once. Default 65536. */
   readonly pendingEntriesMax?: number;
@@ -36,6 +36,9 @@ export interface DecisionStoreOptions {
   /** Told of each decision that turns out to be damaged when it is read, once. The next start looks through all of them. */
   readonly onDamaged?: (sequence: number, damage: StorageCorruption) => void;
 }
+
+/** Entries from which the index is written without waiting: `find` walks through those that wait. */
+const INDEXED_AT_ONCE = 1024;
 
 /** Decisions that one call of `recent` returns at most. */
 export const RECENT_MAX = 1000;
@@ -86,7 +89,7 @@ export class DecisionStore {
   /** `repairs`: what was mended before; then the index is stale. */
   private static async openSound(options: DecisionStoreOptions, repairs: readonly string[]): Promise<DecisionStore> {
     const { folder, hash, fileSystem = nodeFileSystem, mustExist = false, onDamaged = () => undefined } = options;
-    const { segmentBytesMax = 64 << 20, indexIntervalMs = 100, pendingEntriesMax = 65_536 } = options;
+    const { segmentBytesMax = 64 << 20, indexIntervalMs = 1_000, pendingEntriesMax = 65_536 } = options;
     const latch = new FailureLatch();
     const index = await DecisionIndex.open(join(folder, 'index'), folder, latch, repairs.length > 0);
     try {
@@ -160,7 +163,7 @@ export class DecisionStore {
     const location = this.files.append({ sequence: record.sequence, payload: encodeDecision(record) });
     if (this.index.gaps.last?.from === record.sequence) this.index.voidGap(record.sequence);
     this.index.add(indexedBlock(record, location));
-    if (this.index.pendingEntries >= this.pendingEntriesMax / 4) this.indexSoon();
+    if (this.index.pendingEntries >= Math.min(INDEXED_AT_ONCE, this.pendingEntriesMax / 4)) this.indexSoon();
     else this.timer ??= setTimeout(() => this.indexSoon(), this.indexIntervalMs).unref();
   }
 

@@ -74,7 +74,7 @@ export const viewKey = (view: number): Uint8Array => new Writer(9).u8(SPACE.view
 export const VIEW_KEYS = { gte: Uint8Array.of(SPACE.view), lt: Uint8Array.of(SPACE.view + 1) } as const;
 
 const noncePrefix = (space: number, signerKey: string, nonce: bigint): Writer =>
-  new Writer(96).u8(space).raw(asciiBytes(signerKey)).u8(0).bigU64(nonce);
+  new Writer(signerKey.length + 20).u8(space).raw(asciiBytes(signerKey)).u8(0).bigU64(nonce);
 
 /** Key of an envelope. */
 export function envelopeKey(envelope: IndexedEnvelope): Uint8Array {
@@ -100,8 +100,8 @@ export function envelopeKeysUpTo(
 /** Value of an envelope's entry. Outcomes that are all alike, the usual case, take one byte. */
 export function encodeEnvelopeEntry({ sequence, envelopeIndex, outcomes }: IndexedEnvelope): Uint8Array {
   const alike = outcomes.every((outcome) => outcome === outcomes[0]);
-  const writer = new Writer(16).u64(sequence).u16(envelopeIndex).u16(outcomes.length);
-  return writer.raw(alike ? outcomes.subarray(0, 1) : outcomes).bytes();
+  const writer = new Writer(13).u64(sequence).u16(envelopeIndex).u16(outcomes.length);
+  return writer.raw(alike ? outcomes.slice(0, 1) : outcomes).bytes();
 }
 
 /** What an envelope's entry says; its key begins with space, signer and nonce. */

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
+import { Counter, Gauge, type Registry } from 'prom-client';
 
 /** What a metric with one label of known values is made of. */
 export interface ClosedLabel<Value extends string> {
@@ -14,26 +14,26 @@ export interface ClosedLabel<Value extends string> {
  * over a value that has not occurred yet is 0 and not missing.
  */
 export class ClosedCounter<Value extends string> {
-  private readonly counter: Counter;
-  private readonly label: string;
-  private readonly values: readonly Value[];
+  /** Plain numbers until a scrape: prom-client hashes the labels for each increment. */
+  private readonly totals: Map<Value, number>;
 
   constructor(registry: Registry, { name, help, label, values }: ClosedLabel<Value>) {
-    this.label = label;
-    this.values = values;
-    this.counter = new Counter({ name, help, labelNames: [label], registers: [registry] });
-    for (const value of values) this.inc(value, 0);
+    this.totals = new Map(values.map((value) => [value, 0]));
+    const collect = (): void => {
+      counter.reset();
+      for (const [value, total] of this.totals) counter.inc({ [label]: value }, total);
+    };
+    const counter = new Counter({ name, help, labelNames: [label], registers: [registry], collect });
   }
 
   /** Counts `by` more. */
   inc(value: Value, by = 1): void {
-    this.counter.inc({ [this.label]: value }, by);
+    this.totals.set(value, (this.totals.get(value) ?? 0) + by);
   }
 
   /** Takes over totals that something else has counted. */
   setTotals(totals: Readonly<Record<Value, number>>): void {
-    this.counter.reset();
-    for (const value of this.values) this.inc(value, totals[value]);
+    for (const value of this.totals.keys()) this.totals.set(value, totals[value]);
   }
 }
 
@@ -51,25 +51,5 @@ export class ClosedGauge<Value extends string> {
   /** Sets one value's gauge. */
   set(value: Value, to: number): void {
     this.gauge.set({ [this.label]: value }, to);
-  }
-}
-
-/** A histogram with one label whose values are a closed set. */
-export class ClosedHistogram<Value extends string> {
-  private readonly histogram: Histogram;
-  private readonly label: string;
-
-  constructor(
-    registry: Registry,
-    { name, help, label, values, buckets }: ClosedLabel<Value> & { readonly buckets: readonly number[] },
-  ) {
-    this.label = label;
-    this.histogram = new Histogram({ name, help, labelNames: [label], buckets: [...buckets], registers: [registry] });
-    for (const value of values) this.histogram.zero({ [label]: value });
-  }
-
-  /** Notes one measurement. */
-  observe(value: Value, measured: number): void {
-    this.histogram.observe({ [this.label]: value }, measured);
   }
 }

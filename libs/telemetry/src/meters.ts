@@ -1,5 +1,6 @@
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
 import { ClosedCounter, ClosedGauge } from './closed-counter';
+import { createHistogram } from './histograms';
 
 /** Options of createMeters. */
 export interface MeterOptions {
@@ -44,8 +45,7 @@ export function createMeters(registry: Registry = new Registry(), options: Meter
     registry,
     counter: (name: string, help: string): Counter => new Counter({ name, help, registers }),
     gauge: (name: string, help: string): Gauge => new Gauge({ name, help, registers }),
-    histogram: (name: string, help: string, buckets: number[]): Histogram =>
-      new Histogram({ name, help, buckets, registers }),
+    histogram: (name: string, help: string, buckets: number[]) => createHistogram(registry, { name, help, buckets }),
     /** A counter with one label, which takes these values and no others. */
     closed: <Value extends string>(name: string, help: string, label: string, values: readonly Value[]) =>
       new ClosedCounter(registry, { name, help, label, values }),

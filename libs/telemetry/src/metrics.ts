@@ -13,7 +13,7 @@ import {
 import { type Registry } from 'prom-client';
 import { createBusMetrics } from './bus-metrics';
 import { createCertificateMetrics } from './certificate-metrics';
-import { ClosedHistogram } from './closed-counter';
+import { ClosedHistogram } from './histograms';
 import { createMeters, type MeterOptions } from './meters';
 
 /** What became of a request: `decided` in the log; `duplicate` of one decided before; past its deadline; `refused` a place; `invalid`, asking for a change that may not be. */

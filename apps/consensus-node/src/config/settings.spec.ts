@@ -42,7 +42,7 @@ describe('settings', () => {
       HTTP_PORT: 8002,
       LOG_LEVEL: 'info',
       LOG_PRETTY: false,
-      GROUP_COMMIT: 'async',
+      GROUP_COMMIT: 'auto',
     });
     expect(replica).toEqual({
       phaseTimeoutMs: 500,

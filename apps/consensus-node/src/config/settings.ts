@@ -99,8 +99,8 @@ export const LOCAL = {
   LOCAL_OPERATOR_KEY_FILE: path,
   /** The key that the member switches to once the member table names it. The file may appear while it runs. */
   NEXT_KEY_FILE: path,
-  /** `async`: sync the vote log beside the event loop. `sync`: one blocking write and sync in each turn. */
-  GROUP_COMMIT: choiceSetting('async', 'sync'),
+  /** `async`: sync the vote log beside the event loop. `sync`: block for it. `auto`: block while syncs take less than 2 ms. */
+  GROUP_COMMIT: choiceSetting('auto', 'async', 'sync'),
   /** Lowest level that the process logs. */
   LOG_LEVEL: choiceSetting(...LOG_LEVELS),
   /** Log readable lines instead of JSON. */
@@ -166,7 +166,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   JOIN: 'false',
   NEXT_KEY_FILE: '',
   LOCAL_OPERATOR_KEY_FILE: '',
-  GROUP_COMMIT: 'async',
+  GROUP_COMMIT: 'auto',
   LOG_LEVEL: 'info',
   LOG_PRETTY: 'false',
 };

@@ -1,3 +1,4 @@
+import { type CommittedBlock } from '@concordat/consensus';
 import { type Evidence } from '@concordat/evidence';
 import { NoteReader } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
@@ -13,6 +14,7 @@ import {
 import { type ClockPort } from '@concordat/replica-host';
 import { signatureSuite } from '@concordat/crypto';
 import { type SwarmIdentity } from '../identity/read-swarm';
+import { DecidedNotices } from './decided-notices';
 import { frameBytes, type LiveEvent } from './frames';
 import { LiveEvents } from './live-events';
 import { ThreatEvents } from './threat-events';
@@ -22,7 +24,7 @@ export interface MemberEventsOptions {
   readonly identity: Pick<SwarmIdentity, 'swarmId' | 'nodeId' | 'genesis'>;
   /** Of the epoch that the member is in. */
   readonly committee: () => Committee;
-  readonly clock: Pick<ClockPort, 'now' | 'monotonicMs'>;
+  readonly clock: Pick<ClockPort, 'now' | 'monotonicMs' | 'setTimer'>;
   readonly bus: Pick<Bus, 'maxPayloadBytes' | 'publish' | 'subscribe'>;
 }
 
@@ -31,6 +33,7 @@ export class MemberEvents {
   readonly live = new LiveEvents();
   private readonly messages: MessageEvents;
   private readonly threats: ThreatEvents;
+  private readonly notices: DecidedNotices<Readonly<Record<string, unknown>>>;
 
   constructor(private readonly options: MemberEventsOptions) {
     const { identity, committee, clock } = options;
@@ -45,6 +48,8 @@ export class MemberEvents {
     });
     this.messages = new MessageEvents(this.live, committee);
     this.threats = new ThreatEvents({ live: this.live, nodeId, swarm: genesis.swarm, notes, clock });
+    const subject = subjectsOf(genesis.swarm).event('decided');
+    this.notices = new DecidedNotices((notice) => announce(options.bus, subject, frameBytes(notice)), clock);
   }
 
   /** Hears the guards from now on. */
@@ -62,8 +67,30 @@ export class MemberEvents {
     this.messages.onSaid(message);
   }
 
+  /** The member executed a batch, `decided` of whose requests came out as decided. */
+  onExecuted(block: CommittedBlock, decided: number): void {
+    const { sequence, certificate, headDigest, logTime, outcomes } = block;
+    this.live.onExecuted(block);
+    this.notices.add({
+      node_id: this.options.identity.nodeId,
+      sequence,
+      view: certificate.view,
+      digest: certificate.digest,
+      head_digest: headDigest,
+      log_time: logTime,
+      requests: outcomes.length,
+      decided,
+    });
+  }
+
+  /** Publishes what was held back. */
+  flush(): void {
+    this.notices.flush();
+  }
+
   /** The member entered a view. */
   onView(view: View, leaderNode: string | undefined): void {
+    this.flush();
     this.live.tell('view_change', () => ({ type: 'view_change', view, leader_node: leaderNode }));
   }
 
@@ -77,6 +104,7 @@ export class MemberEvents {
     const members = table.members.map(({ nodeId }) => nodeId);
     const event = { epoch: table.epoch, members, f: table.f, first_sequence: table.baseSequence + 1 };
     this.live.tell('member', () => ({ type: 'member', ...event }));
+    this.flush();
     const { bus, identity } = this.options;
     const subject = subjectsOf(identity.genesis.swarm).event('member');
     announce(bus, subject, frameBytes({ node_id: identity.nodeId, ...event }));

@@ -134,14 +134,14 @@ export class ConsensusMember implements MemberPort {
     this.host = new ReplicaHost({
       start,
       runtimeOf: (next) => this.runtimeOf(next, next === start),
-      log: storedVotes(folder.voteLog),
+      log: storedVotes(folder.voteLog, settings.local.GROUP_COMMIT === 'auto'),
       decisions: new StoredDecisions(folder.decisions),
       network: this.network,
       clock: systemClock,
       deadlineClock: now,
       patience: this.control.patience.stretch,
       observer: this.observer(),
-      config: { groupCommit: settings.local.GROUP_COMMIT },
+      config: { groupCommit: settings.local.GROUP_COMMIT === 'sync' ? 'sync' : 'async' },
     });
     this.relay = createRelay(this.network, this.host);
     this.totals = new DecidedTotals(this.state().executed, this.state().totalDecided, TOTALS_SEQUENCES_MAX);
@@ -213,6 +213,7 @@ export class ConsensusMember implements MemberPort {
     this.swarmKeys.stop();
     this.ballots.stop();
     await new Promise<void>((resolve) => this.host.stop(resolve));
+    this.events.flush();
     this.proposals.close();
     this.epochWaiters.close();
   }

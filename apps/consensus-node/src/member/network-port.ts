@@ -28,7 +28,7 @@ const NAMES_MAX = 16_384;
 /** The bus as the host wants it: kinds by name, and nothing that throws. */
 export class BusNetwork implements NetworkPort {
   private readonly subjects: ReturnType<typeof subjectsOf>;
-  /** Made once per subject: thousands of messages a second go to a few dozen of them. Bounded. */
+  /** Subjects to publish on, and senders by the subjects heard: thousands of messages a second use a few dozen. Bounded. */
   private readonly names = new Map<string, string>();
 
   constructor(
@@ -77,7 +77,9 @@ export class BusNetwork implements NetworkPort {
     const take =
       (senderToken: number) =>
       (bytes: Uint8Array, subject: string): void => {
-        const via = subject.endsWith(`.${RELAYED}`) ? '' : (subject.split('.')[senderToken] ?? '');
+        const via = this.name(subject, () =>
+          subject.endsWith(`.${RELAYED}`) ? '' : (subject.split('.')[senderToken] ?? ''),
+        );
         // The broker returns what this member sent.
         if (via === this.self) return;
         // A view would keep the socket's whole chunk in memory for as long as it waits.

@@ -12,17 +12,19 @@ import {
   type VoteLogPort,
 } from '@concordat/replica-host';
 import { BufferFull, type DataFolder, type DecisionStore, StorageCorruption, type VoteLog } from '@concordat/storage';
+import { systemClock } from '../clocks/system-clock';
 import { type MemberPort } from './member-port';
+import { blockingWhileQuick } from './quick-syncs';
 import { failStop } from './upkeep';
 
-/** The vote log as the host wants it. */
-export const storedVotes = (log: VoteLog): VoteLogPort => ({
+/** The vote log as the host wants it. `mayBlock`: its `sync` does while the disk is quick. */
+export const storedVotes = (log: VoteLog, mayBlock: boolean): VoteLogPort => ({
   append(entry) {
     const record = encodeVoteLogEntry(entry);
     log.append(record);
     return record.payload.length;
   },
-  sync: (done) => log.sync(done),
+  sync: mayBlock ? blockingWhileQuick(log, () => systemClock.monotonicMs()) : (done) => log.sync(done),
   syncNow: () => log.syncNow(),
   get isSegmentFull() {
     return log.isSegmentFull;

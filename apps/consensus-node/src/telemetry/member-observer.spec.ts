@@ -46,7 +46,7 @@ function observing(engine: EngineName) {
     fastPath: new FastPathShare(),
     phases: new PhaseClock(metrics, () => clock.ms),
     events: {
-      live: { onExecuted: () => told.push('decided') },
+      onExecuted: () => told.push('decided'),
       onView: (left: number, leader: string) => told.push(`view ${left} ${leader}`),
       onProof: () => told.push('proof'),
     },

@@ -40,7 +40,7 @@ export interface ObserverOptions {
   /** None where nobody wants traces. */
   readonly traces: Pick<ProposalTraces, 'executed'> | undefined;
   /** For whoever watches this member. */
-  readonly events: Pick<MemberEvents, 'live' | 'onView' | 'onProof'>;
+  readonly events: Pick<MemberEvents, 'onExecuted' | 'onView' | 'onProof'>;
   /** A clock that never goes back, in milliseconds. */
   readonly monotonicMs: () => number;
   readonly proposals: Proposals;
@@ -65,7 +65,6 @@ const FAILED_VIEW_LINES_MS: Readonly<Record<EngineName, number>> = { pbft: 0, ho
 export function observeHost(options: ObserverOptions): HostObserver {
   const { nodeId, committee, metrics, traffic, proposals, totals, logger } = options;
   const subjects = subjectsOf(options.swarm);
-  const decidedSubject = subjects.event('decided');
   const viewSubject = subjects.event('view');
   const evidenceSubject = subjects.threat(nodeId, 'evidence');
   const tell = (subject: string, event: Readonly<Record<string, unknown>>): boolean =>
@@ -102,16 +101,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
       totals().onCommitted(block);
       options.gateway().onCommitted(block);
       proposals.onCommitted(block, durationsMs);
-      options.events.live.onExecuted(block);
-      tell(decidedSubject, {
-        sequence: block.sequence,
-        view: block.certificate.view,
-        digest: block.certificate.digest,
-        head_digest: block.headDigest,
-        log_time: block.logTime,
-        requests: block.outcomes.length,
-        decided,
-      });
+      options.events.onExecuted(block, decided);
     },
     viewEntered(view, leader) {
       const leaderNode = committee().member(leader)?.nodeId;

@@ -1,0 +1,54 @@
+import { type Done } from '@concordat/replica-host';
+import { blockingWhileQuick } from './quick-syncs';
+
+/** A disk whose syncs take as long as they are told, and how each was done. */
+function disk() {
+  let [nowMs, takesMs] = [0, 0];
+  let way = '';
+  let failure: Error | undefined;
+  const log = {
+    sync(done: Done) {
+      [way, nowMs] = ['beside', nowMs + takesMs];
+      done(failure);
+    },
+    syncNow() {
+      [way, nowMs] = ['blocking', nowMs + takesMs];
+      if (failure !== undefined) throw failure;
+    },
+  };
+  const sync = blockingWhileQuick(log, () => nowMs);
+  const ways = (count: number, ms: number): string[] =>
+    Array.from({ length: count }, () => {
+      takesMs = ms;
+      const done = jest.fn();
+      sync(done);
+      expect(done.mock.calls).toEqual([[undefined]]);
+      return way;
+    });
+  return { sync, ways, fail: (error: Error) => (failure = error) };
+}
+
+describe('GROUP_COMMIT=auto', () => {
+  it('blocks only once the disk has shown to be quick', () => {
+    const ways = disk().ways(10, 0.3);
+    expect([ways[0], ways[9]]).toEqual(['beside', 'blocking']);
+  });
+
+  it('never blocks on a slow disk', () => expect(disk().ways(50, 5)).not.toContain('blocking'));
+
+  it('blocks once when a quick disk stalls, and again when it has recovered', () => {
+    const { ways } = disk();
+    ways(50, 0.3);
+    expect(ways(3, 100)).toEqual(['blocking', 'beside', 'beside']);
+    expect(ways(50, 0.3).at(-1)).toBe('blocking');
+  });
+
+  it('never reports a failed sync as done', () => {
+    const [slow, quick, error, done] = [disk(), disk(), new Error('EIO'), jest.fn()];
+    quick.ways(50, 0.3);
+    for (const each of [slow, quick]) each.fail(error);
+    expect(() => quick.sync(done)).toThrow(error);
+    slow.sync(done);
+    expect(done.mock.calls).toEqual([[error]]);
+  });
+});

@@ -1,0 +1,66 @@
+import { Histogram, type Registry } from 'prom-client';
+import { type ClosedLabel } from './closed-counter';
+
+/** What a histogram is made of. */
+export interface HistogramShape {
+  readonly name: string;
+  readonly help: string;
+  readonly buckets: readonly number[];
+}
+
+/** Measurements that wait at most. */
+const WAITING_MAX = 256;
+
+/** Takes measurements, and hands them to prom-client many at a time and before a scrape: one alone finds its code in no cache. */
+export class Measurements {
+  private readonly waiting: number[] = [];
+
+  constructor(private readonly record: (measured: number) => void) {}
+
+  /** Notes one measurement. */
+  observe(measured: number): void {
+    if (this.waiting.push(measured) >= WAITING_MAX) this.flush();
+  }
+
+  flush(): void {
+    for (const measured of this.waiting.splice(0)) this.record(measured);
+  }
+}
+
+/** A histogram without labels. */
+export function createHistogram(
+  registry: Registry,
+  { name, help, buckets }: HistogramShape,
+): Pick<Measurements, 'observe'> {
+  const measurements = new Measurements((measured) => histogram.observe(measured));
+  const collect = (): void => measurements.flush();
+  const histogram = new Histogram({ name, help, buckets: [...buckets], registers: [registry], collect });
+  return measurements;
+}
+
+/** A histogram with one label whose values are a closed set. */
+export class ClosedHistogram<Value extends string> {
+  private readonly series = new Map<Value, Measurements>();
+
+  constructor(registry: Registry, { name, help, label, values, buckets }: ClosedLabel<Value> & HistogramShape) {
+    const collect = (): void => this.series.forEach((measurements) => measurements.flush());
+    const histogram = new Histogram({
+      name,
+      help,
+      labelNames: [label],
+      buckets: [...buckets],
+      registers: [registry],
+      collect,
+    });
+    for (const value of values) {
+      const labels = { [label]: value };
+      histogram.zero(labels);
+      this.series.set(value, new Measurements((measured) => histogram.observe(labels, measured)));
+    }
+  }
+
+  /** Notes one measurement. */
+  observe(value: Value, measured: number): void {
+    this.series.get(value)?.observe(measured);
+  }
+}
