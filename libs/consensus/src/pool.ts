@@ -42,6 +42,8 @@ const OLDEST_SHARE = 4;
 /** Envelopes that are known here and not yet executed, in order of arrival. Both engines draw their batches from it. */
 export class Pool {
   private readonly entries = new Map<Digest, Entry>();
+  /** Those that all members should know, in the order in which they learnt of them. Timers follow it, so it must be alike at all. */
+  private readonly common = new Set<Digest>();
   /** Those without a proposal, by priority, each in order of arrival. */
   private readonly unproposed: readonly Map<Digest, Entry>[] = PRIORITIES.map(() => new Map<Digest, Entry>());
   /** Those that another member missed for long: they go first, in every other batch. */
@@ -102,6 +104,12 @@ export class Pool {
     if (entry !== undefined && entry.proposedAt === undefined) this.overdue.set(id, entry);
   }
 
+  /** Whether all members are told of an envelope: one that only the leader is given has no timer, and STATUS does not name it. */
+  setCommon(id: Digest, isCommon: boolean): void {
+    if (isCommon && this.entries.has(id)) this.common.add(id);
+    else this.common.delete(id);
+  }
+
   /** The envelope with that id, if it waits here. */
   get(id: Digest): Envelope | undefined {
     return this.entries.get(id)?.envelope;
@@ -117,15 +125,15 @@ export class Pool {
     return this.entries.get(id)?.proposedAt;
   }
 
-  /** Longest waiting envelope, proposed or not: the one that the progress timer belongs to (Spec §3). */
+  /** Longest waiting of the envelopes that all know, proposed or not: the one that the progress timer belongs to (Spec §3). */
   oldest(): Digest | undefined {
-    return this.entries.keys().next().value;
+    return this.common.keys().next().value;
   }
 
-  /** Ids of the longest waiting envelopes. */
+  /** Ids of the longest waiting of them. */
   oldestIds(max: number): Digest[] {
     const ids: Digest[] = [];
-    for (const id of this.entries.keys()) {
+    for (const id of this.common) {
       if (ids.length >= max) break;
       ids.push(id);
     }
@@ -203,6 +211,7 @@ export class Pool {
     const entry = this.entries.get(id);
     if (entry === undefined) return;
     this.entries.delete(id);
+    this.common.delete(id);
     this.leave(entry);
     this.heldBytes -= entry.envelope.bytes.length;
     const share = entry.origin === undefined ? undefined : this.shares.get(entry.origin);
@@ -214,6 +223,7 @@ export class Pool {
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {
     const entry: Entry = { envelope, priority: envelopePriority(envelope), origin, proposedAt: undefined };
     this.entries.set(envelope.id, entry);
+    this.common.add(envelope.id);
     this.queue(entry);
     this.heldBytes += envelope.bytes.length;
     if (origin !== undefined) {
@@ -228,6 +238,7 @@ export class Pool {
   private propose(entry: Entry, sequence: Sequence): void {
     this.leave(entry);
     entry.proposedAt = sequence;
+    this.common.add(entry.envelope.id);
   }
 
   /** The entry waits for a proposal. */

@@ -1,5 +1,5 @@
 // How well attacks are noticed, on traces of the simulator: `npx nx run threat-detection:evaluate`, or
-// `node libs/threat-detection/bench/evaluate.mjs [--seeds 20] [--from 1000] [--tuned] [--protection maximum] [--engine hotstuff] [--only flood,delay]`.
+// `node libs/threat-detection/bench/evaluate.mjs [--seeds 20] [--from 1000] [--tuned] [--protection maximum] [--engine hotstuff] [--protocol-version 1] [--only flood,delay]`.
 // Seeds below 1000 and the strengths of `--tuned` are those that thresholds were tuned on.
 import { parseArgs } from 'node:util';
 import { bundled } from '../../../scripts/bundled.mjs';
@@ -11,11 +11,13 @@ const { values } = parseArgs({
     tuned: { type: 'boolean', default: false },
     protection: { type: 'string', default: 'standard' },
     engine: { type: 'string', default: 'pbft' },
+    'protocol-version': { type: 'string' },
     only: { type: 'string' },
   },
 });
 const first = Number(values.from ?? (values.tuned ? 1 : 1_000));
 const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => first + index);
+const protocol = values['protocol-version'] === undefined ? {} : { protocol: Number(values['protocol-version']) };
 const only = values.only?.split(',');
 
 const { ATTACKS, MISFORTUNES, attackFigures, framedBy, honestFigures, tryOut } = await bundled(
@@ -28,7 +30,11 @@ for (const scenario of [...ATTACKS, ...MISFORTUNES]) {
   if (only !== undefined && !only.some((part) => scenario.name.includes(part))) continue;
   for (const strength of values.tuned ? scenario.tuned : scenario.fresh)
     for (const seed of seeds) {
-      const outcome = tryOut(scenario, strength, seed, { protection: values.protection, engine: values.engine });
+      const outcome = tryOut(scenario, strength, seed, {
+        protection: values.protection,
+        engine: values.engine,
+        ...protocol,
+      });
       corpus.push(outcome);
       const about = `${scenario.name} ${strength}, seed ${seed}`;
       for (const violation of outcome.trace.violations) console.error(`${about}: ${violation}`);

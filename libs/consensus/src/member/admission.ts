@@ -5,33 +5,24 @@ import {
   reject,
   type Authentic,
   type Category,
-  type Digest,
   type Envelope,
   type MemberIndex,
   type Millis,
   type Rejection,
-  type Sequence,
-  type View,
 } from '@concordat/protocol';
 import { isExecuted } from '../ledger';
 import type { CatchUp } from './catch-up';
 import type { Context } from './context';
 import type { Executor } from './executor';
+import { type Relay } from './relay';
 
-/** Envelopes that come within so many milliseconds of a relay go together in the next one. */
-const RELAY_INTERVAL_MS = 5;
-
-/** How envelopes come into the pool: handed in by a client here, or brought by another member; and how others get them. */
+/** How envelopes come into the pool: handed in by a client here, or brought by another member. */
 export class Admission {
-  /** Admitted here and not yet relayed. */
-  private readonly unrelayed = new Map<Digest, Envelope>();
-  /** The relay timer runs: what comes now waits for it. */
-  private paced = false;
-
   constructor(
     private readonly context: Context,
     private readonly executor: Executor,
     private readonly catchUp: CatchUp,
+    private readonly relay: Relay,
   ) {}
 
   /** A client's envelope: checked strictly here, where somebody can still be told why it is refused. */
@@ -42,7 +33,7 @@ export class Admission {
       context.emit({ kind: 'refused', id: envelope.id, rejection });
       return;
     }
-    this.unrelayed.set(envelope.id, envelope);
+    this.relay.add(envelope);
     context.emit({ kind: 'admitted', envelope });
   }
 
@@ -62,52 +53,6 @@ export class Admission {
   /** Drops what expired so long ago that nobody orders it any more. */
   dropForgotten(): void {
     this.context.pool.removeWhere((envelope) => this.isForgotten(envelope));
-  }
-
-  /**
-   * At the end of a turn. Every member must know every admitted request: the first of a burst goes out at once, the rest
-   * together a little later. A leader waits first: most of it travels in its next PRE-PREPARE.
-   */
-  onDrained(): void {
-    if (this.unrelayed.size === 0 || this.paced) return;
-    if (!this.context.leads) this.relay();
-    this.pace();
-  }
-
-  /** The relay timer ran out. */
-  onRelayTimer(): void {
-    this.paced = false;
-    if (this.unrelayed.size === 0) return;
-    this.relay();
-    this.pace();
-  }
-
-  private pace(): void {
-    this.paced = true;
-    this.context.emit({ kind: 'startTimer', timer: 'relay', delayMs: RELAY_INTERVAL_MS });
-  }
-
-  private relay(): void {
-    const { context } = this;
-    const { batchBytesMax, batchRequestsMax } = context.committee.table;
-    let envelopes: Envelope[] = [];
-    let bytes: number = BATCH_OVERHEAD_BYTES.batch;
-    const send = (): void => {
-      if (envelopes.length === 0) return;
-      const draft = { kind: 'requests', view: 0 as View, sequence: 0 as Sequence, envelopes } as const;
-      context.emit({ kind: 'broadcast', draft });
-      envelopes = [];
-      bytes = BATCH_OVERHEAD_BYTES.batch;
-    };
-    for (const envelope of this.unrelayed.values()) {
-      if (context.leads && context.pool.proposedAt(envelope.id) !== undefined) continue;
-      const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (bytes + size > batchBytesMax || envelopes.length >= batchRequestsMax) send();
-      envelopes.push(envelope);
-      bytes += size;
-    }
-    send();
-    this.unrelayed.clear();
   }
 
   private refuseSubmission(envelope: Authentic, deadlineClock: Millis): Rejection | undefined {

@@ -155,7 +155,7 @@ export class CatchUp implements Touch {
   onTick(): void {
     const { executed } = this.context.ledger;
     const isBusy = this.isBusy();
-    if (this.heartbeat.isDue(isBusy && this.executedAtLastTick === executed)) this.announce();
+    if (this.heartbeat.isDue(isBusy, this.executedAtLastTick !== executed)) this.announce();
     const suppliers = this.suppliers();
     const isStuck = suppliers.length > 0 && this.executedAtLastTick === executed;
     this.stuckTicks = isStuck ? this.stuckTicks + 1 : 0;

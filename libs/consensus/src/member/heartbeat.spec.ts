@@ -79,6 +79,25 @@ describe('heartbeats', () => {
     expect(beating.spoke).toEqual([0, 100, 200, 300, 400, 500]);
   });
 
+  it.each([
+    [1, [], [0, 100, 200, 300, 400, 500, 600]],
+    [2, [], [0, 200, 400, 500, 600]],
+    [2, ['passed over'], [0, 200, 300, 400, 500, 600]],
+  ])(
+    'go out, in protocol %d, from a member that decides for 400 ms while %j wait, at %j',
+    (protocol, waiting, spoke) => {
+      const beating = new Beating({ statusIntervalMs: 100 }, 1, testCommittee(4, { protocol }));
+      for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
+      for (const sequence of [1, 2, 3, 4]) {
+        const name = `A${sequence}`;
+        beating.member.prePrepare(name, { sequence });
+        for (const sender of [0, 2, 3]) beating.member.commit(sender, name, { sequence });
+        beating.until(100 * sequence);
+      }
+      expect(beating.until(600).spoke).toEqual(spoke);
+    },
+  );
+
   it('are as rare as is said while nothing is under way, and so are the ticks', () => {
     const beating = new Beating().until(5_000);
     expect(beating.spoke.slice(0, 4)).toEqual([0, 500, 1000, 1500]);

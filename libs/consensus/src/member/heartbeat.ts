@@ -1,15 +1,16 @@
-import { OBSERVER, type Millis } from '@concordat/protocol';
+import { OBSERVER, protocolOf, type Digest, type Millis } from '@concordat/protocol';
 import type { Context } from './context';
 
 /**
  * When the next STATUS is due (Spec §10.1).
  *
- * Without `idleStatusIntervalMs` one goes out with every tick. With it, a member that moves on says nothing between its
- * regular ones, for its votes tell the same; and while nothing is under way it ticks as rarely as it speaks. Whoever is
- * stuck speaks with every short tick, as always: what was lost comes back as soon.
+ * Without `idleStatusIntervalMs` one goes out with every tick; in protocol 2 with every other one while the member moves on, for
+ * its votes tell the same. With it, a member that moves on says nothing between its regular ones; and while nothing is under
+ * way it ticks as rarely as it speaks. A member that is stuck speaks with every short tick, as always: what was lost comes back as soon.
  */
 export class Heartbeat {
   private spokeAt: Millis | undefined;
+  private oldestAtLastTick: Digest | undefined;
   /** The timer runs for longer than a short tick: nothing was under way when it was started. */
   private sleeps = false;
 
@@ -20,10 +21,17 @@ export class Heartbeat {
     this.spokeAt = this.context.at;
   }
 
-  /** At a tick: whether to speak. `isStuck`: something is under way and nothing was executed since the last tick. */
-  isDue(isStuck: boolean): boolean {
+  /** At a tick: whether to speak. `isBusy`: something is under way. `hasMoved`: something was executed since the last tick. */
+  isDue(isBusy: boolean, hasMoved: boolean): boolean {
+    const { at, config, committee, pool } = this.context;
+    const { statusIntervalMs, idleStatusIntervalMs } = config;
+    // Votes do not tell of a request that is passed over.
+    const lingers = this.oldestAtLastTick !== undefined && pool.get(this.oldestAtLastTick) !== undefined;
+    this.oldestAtLastTick = pool.oldest();
+    if (hasMoved && !lingers && idleStatusIntervalMs === undefined && protocolOf(committee.table) >= 2)
+      return at - (this.spokeAt ?? -Infinity) >= 1.5 * statusIntervalMs;
     // By half a tick too early rather than by a whole one too late: timers are not exact.
-    return isStuck || this.untilRegularMs() <= this.context.config.statusIntervalMs / 2;
+    return (isBusy && !hasMoved) || this.untilRegularMs() <= statusIntervalMs / 2;
   }
 
   /** Starts the timer of the next tick. `isBusy`: something is under way, which a lost message could hold up. */

@@ -53,6 +53,7 @@ import { SnapshotFetch } from './snapshot-fetch';
 import { Snapshots } from './snapshots';
 import { stateOf } from './state-report';
 import { outlivesEpoch, Reconfiguration } from './reconfiguration';
+import { Relay } from './relay';
 
 /** What a member is made of. */
 export interface ReplicaOptions {
@@ -91,6 +92,7 @@ export class MemberReplica implements Replica {
   private readonly snapshotFetch: SnapshotFetch;
   private readonly catchUp: CatchUp;
   private readonly admission: Admission;
+  private readonly relay: Relay;
   private readonly recollection: Recollection;
   /** Slots up to here are stable and executed, and were dropped. */
   private dropped: Sequence;
@@ -133,7 +135,8 @@ export class MemberReplica implements Replica {
     });
     const { engine, checkpoints, reconfiguration, snapshots, snapshotFetch } = this;
     this.catchUp = new CatchUp(context, engine.help, checkpoints, reconfiguration, snapshots, snapshotFetch);
-    this.admission = new Admission(context, this.executor, this.catchUp);
+    this.relay = new Relay(context);
+    this.admission = new Admission(context, this.executor, this.catchUp, this.relay);
     this.restore(recovered);
     this.reconfiguration.adoptEnd();
     for (const { envelope, origin } of waiting)
@@ -197,7 +200,7 @@ export class MemberReplica implements Replica {
         break;
       case 'drained':
         this.engine.propose();
-        this.admission.onDrained();
+        this.relay.onDrained();
         break;
     }
     this.settle();
@@ -288,10 +291,11 @@ export class MemberReplica implements Replica {
     switch (timer) {
       case 'status':
         this.admission.dropForgotten();
+        this.relay.onTick();
         this.catchUp.onTick();
         break;
       case 'relay':
-        this.admission.onRelayTimer();
+        this.relay.onTimer();
         break;
       case 'progress':
       case 'new-view':
@@ -395,6 +399,7 @@ export class MemberReplica implements Replica {
     }
     this.engine.advance();
     this.catchUp.continueFetching();
+    this.relay.update();
     this.engine.updateTimer(this.catchUp);
     this.catchUp.update();
     this.reconfiguration.settle();

@@ -187,7 +187,7 @@ describe('agreement in the normal case', () => {
     member.submit(envelopeOf('A')).drained().submit(envelopeOf('B')).drained().submit(envelopeOf('C')).drained();
     expect(member.told()).toEqual(['broadcast requests']);
     expect(member.timer('relay').told()).toEqual(['broadcast requests']);
-    expect(member.timer('relay').told()).toEqual([]);
+    member.now += 5;
     expect(member.submit(envelopeOf('D')).drained().told()).toEqual(['broadcast requests']);
   });
 

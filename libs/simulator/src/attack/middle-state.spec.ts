@@ -23,7 +23,7 @@ function withLateCheckpoint(engine: EngineName, windowSize: number, restarted: r
   until(() => [0, 1, 2].every((index) => state(index).stable >= 8));
   const { stable } = state(0);
   swarm.filter = (_from, _to, message) => message.kind !== 'checkpoint' && message.kind !== 'stable';
-  until(() => [0, 1, 2].every((index) => state(index).executed >= stable + windowSize));
+  until(() => [0, 1, 2].every((index) => state(index).executed >= stable + Math.min(windowSize, 12)));
   expect([0, 1].map((index) => state(index).stable)).toEqual([stable, stable]);
   for (const index of restarted) {
     swarm.crash(index);

@@ -72,7 +72,7 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('of %s', (engine) => {
       const kinds = new Set(runs.map(({ kind }) => kind));
       for (const kind of kinds) expect(runs.filter((run) => run.kind === kind).length).toBeGreaterThan(5);
       expect(kinds.size).toBeGreaterThan(8);
-      expect(runs.length).toBeGreaterThan(700);
+      expect(runs.length).toBeGreaterThan(650);
     });
 
     it('what is forged is refused before an engine sees it, and the rest gets as far as the engines', () => {

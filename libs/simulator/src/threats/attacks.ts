@@ -1,4 +1,4 @@
-import { MESSAGE_KINDS, type MessageKind } from '@concordat/protocol';
+import { MESSAGE_KINDS, type MessageKind, type Signed } from '@concordat/protocol';
 import type { AdversaryMaker } from '../adversary';
 import { delay, flood, from, malform, replay, shun, sometimes, withhold } from '../adversaries/dosed';
 import { Censor } from '../adversaries/censorship';
@@ -25,6 +25,13 @@ const doubleVoter =
   ({ base }: Draw): AdversaryMaker =>
   (tools) =>
     base.engine === 'pbft' ? new DoubleVoter(tools) : new BlockDoubleVoter(tools);
+
+/** Its own engine would give it up for the request that it leaves out, sooner than the others do. */
+class StubbornCensor extends Censor {
+  override divert(message: Signed): readonly Signed[] {
+    return message.kind === 'viewChange' && message.view === 1 ? [] : super.divert(message);
+  }
+}
 
 /** The first leader lies. */
 const leader = (maker: AdversaryMaker): Pick<ScheduleOptions, 'liars'> => ({
@@ -190,7 +197,7 @@ export const ATTACKS: readonly Scenario[] = [
     fresh: [25, 35],
     // It shows by what is ordered meanwhile: where little is, a censor is a leader that does nothing.
     happen: ({ base, strength }) => ({
-      ...leader((tools) => (base.engine === 'pbft' ? new Censor(tools) : new BlockCensor(tools))),
+      ...leader((tools) => (base.engine === 'pbft' ? new StubbornCensor(tools) : new BlockCensor(tools))),
       workload: { ...base.workload, envelopes: (strength * TRACE_MS) / 1_000 },
     }),
   },

@@ -1,6 +1,6 @@
 import { DEFAULT_REPLICA_CONFIG } from '@concordat/consensus';
 import type { ThreatKind } from '@concordat/guards';
-import type { EngineName, Epochs } from '@concordat/protocol';
+import { PROTOCOL_VERSION, type EngineName, type Epochs } from '@concordat/protocol';
 import type { Observation } from '@concordat/threat-detection';
 import { Cluster, START } from '../cluster';
 import { nodeName } from '../epoch-history';
@@ -55,17 +55,20 @@ export interface Trace {
 export interface SwarmShape {
   readonly members?: number;
   readonly engine?: EngineName;
+  /** By default the newest. */
+  readonly protocol?: number;
 }
 
 /** Runs a scenario, in a swarm of one of its sizes. The same arguments always give the same trace. */
 export function recordTrace(scenario: Scenario, strength: number, seed: number, shape: SwarmShape = {}): Trace {
   const random = new Random(seed ^ 0x7ace);
   const drawn = random.pick(scenario.members);
-  const { members = drawn, engine = 'pbft' } = shape;
+  const { members = drawn, engine = 'pbft', protocol = PROTOCOL_VERSION } = shape;
   const perSecond = random.pick([8, 15, 30]);
   const base: ScheduleOptions = {
     ...CALM,
     engine,
+    protocol,
     members,
     f: Math.floor((members - 1) / 3),
     checkpointInterval: 32,

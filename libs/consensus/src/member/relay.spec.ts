@@ -1,0 +1,83 @@
+import { Driver } from '../testing/driver';
+import { envelopeOf, testCommittee } from '../testing/fixtures';
+
+function member({ self = 1, protocol = 2, config = {} } = {}): Driver {
+  const driver = new Driver(self, { committee: testCommittee(4, { protocol }), config }).start();
+  driver.told();
+  return driver;
+}
+
+const submit = (m: Driver, name: string): Driver => m.submit(envelopeOf(name)).drained();
+const after = (m: Driver, ms: number): Driver => ((m.now += ms), m);
+const tick = (m: Driver, ms: number): Driver => after(m, ms).timer('status');
+const decide = (m: Driver, name: string): Driver => m.prePrepare(name).prepare(2, name).prepare(3, name);
+const relays = (m: Driver): string[] => m.told(['start ']).filter((told) => /requests|relay/.test(told));
+
+const TO_LEADER = 'send requests to 0';
+const TO_ALL = 'broadcast requests';
+
+describe('a request that a member admits', () => {
+  it('goes to all in protocol 1', () => {
+    expect(relays(submit(member({ protocol: 1 }), 'A'))).toEqual([TO_ALL]);
+  });
+
+  it('goes to the leader alone in protocol 2, and starts no timer for the next relay', () => {
+    expect(relays(submit(member(), 'A'))).toEqual([TO_LEADER]);
+  });
+
+  it('shares its relay with others that come within 5 ms of the last one', () => {
+    const m = submit(member(), 'A');
+    expect(relays(submit(submit(after(m, 2), 'B'), 'C'))).toEqual([TO_LEADER, 'start relay 3']);
+    expect(relays(after(m, 3).timer('relay'))).toEqual([TO_LEADER, 'start relay 95']);
+    expect(relays(submit(after(m, 5), 'D'))).toEqual([TO_LEADER]);
+  });
+
+  it.each<[string, (m: Driver) => unknown, string[]]>([
+    ['goes to all when the leader has not proposed it for a status interval', (m) => tick(m, 100), [TO_ALL]],
+    ['goes to all after exactly that time', (m) => after(tick(m, 30), 70).timer('relay'), ['start relay 70', TO_ALL]],
+    ['does not go to all sooner', (m) => tick(m, 99), ['start relay 1']],
+    ['goes to all once', (m) => tick(tick(m, 100), 500), [TO_ALL]],
+    ['does not go to all when it is decided', (m) => tick(decide(m, 'A'), 500), []],
+    ['does not go to all when it is proposed', (m) => tick(m.prePrepare('A'), 500), []],
+    ['goes to all when the leader passes over it', (m) => tick(decide(m, 'B'), 100), [TO_ALL]],
+    ['goes to all when the view is left', (m) => m.receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2)), [TO_ALL]],
+  ])('%s', (_, happen, told) => {
+    const m = submit(member(), 'A');
+    m.told();
+    happen(m);
+    expect(relays(m)).toEqual(told);
+  });
+
+  it('goes to all at once while the view changes', () => {
+    const m = member();
+    m.receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2));
+    expect(relays(submit(m, 'A'))).toEqual([TO_ALL]);
+  });
+
+  it.each<[string, (m: Driver) => Driver]>([
+    ['is timed from when all are told', (m) => tick(m, 100)],
+    ['is timed from when all see its proposal', (m) => m.prePrepare('A')],
+  ])('%s', (_, happen) => {
+    const m = submit(member(), 'A');
+    expect(m.told(['start '])).not.toContain('start progress 500');
+    expect(happen(m).told(['start '])).toContain('start progress 500');
+  });
+
+  it('waits behind those that all knew of before it', () => {
+    const m = tick(submit(member(), 'A').prePrepare('B'), 100);
+    expect(m.replica.state().timer?.envelope).toBe(envelopeOf('B').id);
+  });
+
+  it.each([1, 2])('is not relayed, and is timed, by a leader that proposes it at once in protocol %d', (protocol) => {
+    const m = submit(member({ self: 0, protocol }), 'A');
+    expect(relays(tick(m, 100))).toEqual([]);
+    expect(m.replica.state().timer?.envelope).toBe(envelopeOf('A').id);
+  });
+
+  it('goes to all from a leader that cannot propose it yet', () => {
+    const busy = (protocol: number) =>
+      submit(submit(member({ self: 0, protocol, config: { eagerDepth: 1 } }), 'A'), 'B');
+    expect(relays(after(busy(1), 5).timer('relay'))).toEqual(['start relay 5', TO_ALL]);
+    expect(relays(tick(busy(2), 100))).toEqual([TO_ALL]);
+  });
+});
