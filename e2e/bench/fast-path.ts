@@ -1,12 +1,15 @@
 import { join, resolve } from 'node:path';
 import { startNatsServer } from '@concordat/nats';
+import { subjectsOf } from '@concordat/protocol';
+import { connect } from 'nats';
 import { Link } from '../src/testing/link';
 import { metric } from '../src/testing/metrics';
 import { natsServerBinary, Swarm, type SwarmOptions } from '../src/testing/swarm';
 
 const ROUNDS = 7;
 const DECISIONS = 200;
-const WARM_UP_DECISIONS = 1200;
+const WARM_UP_DECISIONS = 2000;
+const REQUEST = JSON.stringify({ value: 'x'.repeat(198), wait: true });
 
 /** What is the matter with the last member. */
 const CASES: readonly { readonly name: string; readonly lateMs?: number; readonly isDead?: boolean }[] = [
@@ -36,6 +39,8 @@ async function startSwarm({ lateMs, isDead }: (typeof CASES)[number], options: S
   link.delayMs = lateMs ?? 0;
   if (isDead === true) await swarm.member(3).end('SIGKILL');
   const running = swarm.members.slice(0, isDead === true ? 3 : 4);
+  const asked = lateMs === undefined ? running : running.slice(0, 3);
+  const client = await connect({ servers: broker.url, noAsyncTraces: true });
   const cpuMs = async (): Promise<number> => {
     const each = await Promise.all(running.map((member) => metric(member, 'process_cpu_seconds_total')));
     return 1000 * each.reduce((sum, seconds) => sum + seconds, 0);
@@ -45,26 +50,33 @@ async function startSwarm({ lateMs, isDead }: (typeof CASES)[number], options: S
     let fast = 0;
     while (times.length < decisions) {
       const startMs = performance.now();
-      const { certificate } = await swarm.member(0).decide(times.length);
+      const subject = subjectsOf(swarm.genesis.swarm).api('propose', asked[times.length % asked.length]?.name);
+      const { certificate } = (await client.request(subject, REQUEST, { timeout: 10_000 })).json<{
+        certificate: object;
+      }>();
       times.push(performance.now() - startMs);
-      if ('prepares' in (certificate as object)) fast++;
+      if ('prepares' in certificate) fast++;
     }
     const cpu = ((await cpuMs()) - before) / decisions;
     return { p50: quantile(times, 0.5), p99: quantile(times, 0.99), cpu, fast: fast / decisions };
   };
   const stop = async (): Promise<void> => {
+    await client.close();
     await swarm.stop();
     await link.close();
   };
   return { measure, stop };
 }
 
-/** One request in flight, in turns with a swarm of protocol 1: of this build, or of the one in the checkout that is named. */
-export async function main(checkout?: string): Promise<void> {
+/**
+ * One request in flight, over NATS at each timely member in turn, beside a swarm of protocol 1: of this build, or of the one in the checkout
+ * that is named. `only`: the name of one case.
+ */
+export async function main(checkout?: string, only?: string): Promise<void> {
   const program =
     checkout === undefined ? {} : { program: join(resolve(checkout), 'dist/apps/consensus-node/main.cjs') };
   const rows = [];
-  for (const each of CASES) {
+  for (const each of CASES.filter(({ name }) => name === (only ?? name))) {
     const [before, now] = [await startSwarm(each, { protocol: 1, ...program }), await startSwarm(each, {})];
     const rounds: (readonly [Round, Round])[] = [];
     try {

@@ -9,6 +9,7 @@ import { spawnFrom } from '../swarm/member-process';
 import { freePorts } from '../swarm/ports';
 import { openSwarmState, type SwarmState } from '../swarm/state-folder';
 import { memberEnvironment, type SwarmForm } from '../swarm/swarm-form';
+import { BareExchange } from './baseline/bare-exchange';
 import { LoadProcess } from './load-process';
 import { residentMb } from './machine';
 import { type MeasuredMember } from './profile-usage';
@@ -22,6 +23,7 @@ const START_TIMEOUT_MS = 30_000;
 export class BenchSwarm {
   private swarm: LocalSwarm | undefined;
   private broker: Broker | undefined;
+  private bare: { readonly broker: Broker; readonly exchange: BareExchange } | undefined;
   private link: ThinLink | undefined;
   private readonly loads: LoadProcess[] = [];
   private state: SwarmState | undefined;
@@ -69,10 +71,24 @@ export class BenchSwarm {
     await this.swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined });
   }
 
-  /** A load process for one scenario; it idles between its runs, and ends with the swarm. */
-  async loadFor(scenario: Scenario): Promise<LoadProcess> {
-    if (this.state === undefined || this.broker === undefined) throw new Error('the swarm is not started');
-    const plan = { scenario, natsUrl: this.broker.url, memberUrls: this.urls(), genesisFile: this.state.genesisFile };
+  /** Starts the baseline beside the swarm, with a broker of its own. Rejects as `start` does. */
+  async startBaseline(signal: AbortSignal): Promise<Pick<BareExchange, 'cpuUs'>> {
+    if (this.state === undefined) throw new Error('the swarm is not started');
+    const { nodes, env } = this.options;
+    const onEnd = (): void => this.fail('a process of the baseline ended while it was needed.');
+    const broker = await startBroker({ env, signal, anyPort: true, reaper: this.reaper, onEnd });
+    const { genesisFile } = this.state;
+    const exchange = new BareExchange({ cliMain, nodes, natsUrl: broker.url, genesisFile, folder: this.folder, onEnd });
+    this.bare = { broker, exchange };
+    await exchange.start();
+    return exchange;
+  }
+
+  /** A load process for one scenario, on the swarm or on the baseline; it idles between its runs, and ends with the swarm. */
+  async loadFor(scenario: Scenario, on: 'swarm' | 'baseline' = 'swarm'): Promise<LoadProcess> {
+    const broker = on === 'swarm' ? this.broker : this.bare?.broker;
+    if (this.state === undefined || broker === undefined) throw new Error(`the ${on} is not started`);
+    const plan = { scenario, natsUrl: broker.url, memberUrls: this.urls(), genesisFile: this.state.genesisFile };
     const load = await LoadProcess.start(cliMain, plan);
     this.loads.push(load);
     return load;
@@ -123,6 +139,8 @@ export class BenchSwarm {
   /** Ends all of it and deletes the folder. */
   async stop(): Promise<void> {
     for (const load of this.loads) load.stop();
+    this.bare?.exchange.stop();
+    await this.bare?.broker.stop();
     await this.swarm?.stop();
     this.link?.close();
     await this.broker?.stop();

@@ -1,7 +1,8 @@
 import { renderTable } from '../table';
 import { type LoadResult } from './closed-loop';
-import { failuresOf, median } from './report';
+import { failuresOf } from './report';
 import { type Scenario } from './scenarios';
+import { median } from './statistics';
 
 /** Calls in flight, unless `--clients` says otherwise. */
 export const CALLERS = 64;

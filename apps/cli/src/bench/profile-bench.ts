@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { renderTable } from '../table';
 import { runClosedLoop, type LoadClient } from './closed-loop';
 import { usageOf, type MeasuredMember, type Usage } from './profile-usage';
-import { median } from './report';
+import { median } from './statistics';
 
 /** One run of one profile. All but latency, memory and decisions are means over the members. */
 export interface ProfileRun {

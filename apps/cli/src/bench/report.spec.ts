@@ -1,6 +1,7 @@
-import { benchEntry, describeBench, median } from './report';
+import { benchEntry, describeBench } from './report';
 import { SCENARIOS, type Scenario } from './scenarios';
 import { soakReport, type SoakMinute } from './soak';
+import { median } from './statistics';
 
 describe('median', () => {
   it.each([
@@ -26,6 +27,7 @@ describe('a bench entry', () => {
     {
       protocol: 'pbft',
       nodes: 4,
+      runtime: '24.0.0',
       durable: true,
       duration_s: 5,
       ed25519_verifications_per_s: 27_000,
@@ -39,6 +41,7 @@ describe('a bench entry', () => {
       scenario: 'envelopes',
       protocol: 'pbft',
       nodes: 4,
+      runtime: '24.0.0',
       in_flight: envelopes.clients * 100,
       envelope_size: 100,
       signed: true,

@@ -1,14 +1,18 @@
 import { renderTable } from '../table';
+import { describeComparisons, type Comparison } from './baseline/comparison';
 import { type LoadResult } from './closed-loop';
 import { type CostOfDecision } from './resources';
 import { REQUEST_BYTES, type Scenario } from './scenarios';
+import { median, rounded } from './statistics';
 import { type WatchedRun } from './watchers';
 
 /** One scenario's figures: medians over its runs. */
-export interface BenchEntry {
+export interface BenchEntry extends Partial<Comparison> {
   readonly scenario: string;
   readonly protocol: string;
   readonly nodes: number;
+  /** The version of Node.js that ran it. */
+  readonly runtime: string;
   /** Requests in flight. */
   readonly in_flight: number;
   readonly envelope_size: number;
@@ -38,6 +42,7 @@ export type BenchCircumstances = Pick<
   BenchEntry,
   | 'protocol'
   | 'nodes'
+  | 'runtime'
   | 'durable'
   | 'duration_s'
   | 'ed25519_verifications_per_s'
@@ -45,16 +50,6 @@ export type BenchCircumstances = Pick<
   | 'per_decision'
   | 'watched'
 >;
-
-/** The middle value, or the mean of the two in the middle; 0 of none. */
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  const upper = sorted[middle] ?? 0;
-  return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? 0) + upper) / 2;
-}
-
-const rounded = (value: number, places: number): number => Number(value.toFixed(places));
 
 /** Failures of all runs, by reason. */
 export function failuresOf(results: readonly LoadResult[]): Record<string, number> {
@@ -71,6 +66,7 @@ export function benchEntry(scenario: Scenario, results: readonly LoadResult[], a
     scenario: scenario.name,
     protocol: around.protocol,
     nodes: around.nodes,
+    runtime: around.runtime,
     in_flight: scenario.clients * scenario.envelopeSize,
     envelope_size: scenario.envelopeSize,
     signed: scenario.signed,
@@ -120,11 +116,12 @@ export function describeBench(entries: readonly BenchEntry[]): string {
     table,
     `${first.protocol}, ${first.nodes} members, ${first.durable ? 'durable' : 'NOT durable: the folder is in memory'}, ` +
       `${first.request_bytes}-byte requests; medians of ${first.runs} runs of ${first.duration_s} s`,
-    `This machine verifies ${first.ed25519_verifications_per_s} Ed25519 signatures/s on one core.`,
+    `This machine verifies ${first.ed25519_verifications_per_s} Ed25519 signatures/s on one core, with Node.js ${first.runtime}.`,
     ...entries.flatMap(({ scenario, per_decision: cost }) =>
       cost === undefined ? [] : [describeCost(scenario, cost)],
     ),
     ...entries.flatMap(({ scenario, watched }) => (watched === undefined ? [] : [describeWatched(scenario, watched)])),
+    ...describeComparisons(entries),
     ...(reasons.size === 0 ? [] : [`Failures: ${[...reasons].join('; ')}`]),
   ].join('\n');
 }

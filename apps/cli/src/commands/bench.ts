@@ -2,10 +2,10 @@ import { tmpdir } from 'node:os';
 import { Option, type Command } from 'commander';
 import { BenchSwarm } from '../bench/bench-swarm';
 import { CALLERS, clientEntries, type ClientRun, clientScenarios, describeClients } from '../bench/client-bench';
-import { isOnDisk, verificationsPerSecond } from '../bench/machine';
+import { isOnDisk } from '../bench/machine';
 import { describeProfiles, runProfile, type ProfileRun } from '../bench/profile-bench';
-import { benchEntry, describeBench, median, type BenchEntry } from '../bench/report';
-import { costOfDecision } from '../bench/resources';
+import { describeBench, type BenchEntry } from '../bench/report';
+import { measureScenario } from '../bench/measure-scenario';
 import { SCENARIOS, type Scenario } from '../bench/scenarios';
 import { Watchers } from '../bench/watchers';
 import { describeMinute, describeSoak, soakReport, type SoakMinute } from '../bench/soak';
@@ -29,12 +29,11 @@ interface BenchOptions extends SwarmForm {
   readonly watchers?: number;
   readonly edge?: boolean;
   readonly linkKbit?: number;
+  readonly baseline: boolean;
   readonly dir: string;
 }
 
 const MS = 1_000;
-/** Before each run: other users of a machine come and go, and a figure means something only beside its own moment. */
-const VERIFY_MS = 300;
 /** Until the members' code is compiled for what it does all the time; before that they do half as much. */
 const WARM_UP_S = 20;
 const MINUTE_MS = 60_000;
@@ -57,6 +56,7 @@ export function registerBench(program: Command, session: Session): void {
         `what the TypeScript client gets over HTTP and NATS, with ${CALLERS} in flight or --clients`,
       ).conflicts(['scenario', 'watchers', 'soak', 'edge']),
     )
+    .option('--no-baseline', 'leave out the bare exchange that figures are compared with: half the time')
     .option('--watchers <n>', 'WebSockets that are told of every decision meanwhile', integer(1, 2_000))
     .option('--soak <minutes>', 'load for so long, and print the members’ memory each minute', integer(1, 1440))
     .option('--edge', 'bytes, wake-ups and memory of the profile edge beside those of the defaults (Linux)')
@@ -77,7 +77,8 @@ async function bench(options: BenchOptions, session: Session): Promise<ExitCode>
     await brokerBinary({ env: session.env, signal: lifetime.signal });
     progress.update(`starting ${options.nodes} members`);
     if (options.edge === true) return await compareProfiles(options, session, lifetime, progress);
-    const work = (swarm: BenchSwarm): Promise<ExitCode> => measure({ swarm, options, session, progress });
+    const work = (swarm: BenchSwarm): Promise<ExitCode> =>
+      measure({ swarm, options, session, progress, signal: lifetime.signal });
     return await withSwarm(options, session.env, lifetime, work);
   } catch (thrown) {
     if (lifetime.signal.aborted) return EXIT.no;
@@ -145,6 +146,7 @@ interface Measuring {
   readonly options: BenchOptions;
   readonly session: Session;
   readonly progress: Progress;
+  readonly signal: AbortSignal;
 }
 
 function chosen({ scenario, clients }: BenchOptions, fallback: readonly Scenario[]): Scenario[] {
@@ -157,35 +159,14 @@ function measure(measuring: Measuring): Promise<ExitCode> {
   return measuring.options.soak === undefined ? measureSpeed(measuring) : soak(measuring, measuring.options.soak);
 }
 
-async function measureSpeed({ swarm, options, session, progress }: Measuring): Promise<ExitCode> {
-  const { nodes, protocol = 'pbft', runs, durationS, dir } = options;
+async function measureSpeed({ swarm, options, session, progress, signal }: Measuring): Promise<ExitCode> {
+  const { nodes, protocol = 'pbft', runs, durationS, warmUpS, dir } = options;
   const entries: BenchEntry[] = [];
+  const baseline = options.baseline ? await swarm.startBaseline(signal) : undefined;
   const watchers = options.watchers === undefined ? undefined : await Watchers.open(swarm.urls(), options.watchers);
-  for (const scenario of chosen(options, SCENARIOS)) {
-    progress.update(`${scenario.title}: warming up`);
-    const load = await swarm.loadFor(scenario);
-    await load.run(options.warmUpS * MS);
-    watchers?.take();
-    const before = await swarm.resources();
-    const results = [];
-    const speeds: number[] = [];
-    for (let run = 1; run <= runs; run++) {
-      progress.update(`${scenario.title}: run ${run} of ${runs}`);
-      speeds.push(verificationsPerSecond(VERIFY_MS));
-      results.push(await load.run(durationS * MS));
-    }
-    const around = { protocol, nodes, durable: isOnDisk(dir), duration_s: durationS };
-    const watched = watchers === undefined ? {} : { watched: watchers.take() };
-    const decided = results.reduce((sum, result) => sum + result.decided, 0);
-    const cost = costOfDecision(before, await swarm.resources(), nodes, decided);
-    const figures = {
-      ...watched,
-      ...(cost === undefined ? {} : { per_decision: cost }),
-      ed25519_verifications_per_s: Math.round(median(speeds)),
-      member_rss_mb: swarm.memory(),
-    };
-    entries.push(benchEntry(scenario, results, { ...around, ...figures }));
-  }
+  const plan = { nodes, protocol, runs, durationS, warmUpS, durable: isOnDisk(dir) };
+  for (const scenario of chosen(options, SCENARIOS))
+    entries.push(await measureScenario(scenario, plan, { swarm, baseline, watchers, progress }));
   watchers?.close();
   progress.stop();
   session.output.result(entries, () => describeBench(entries));

@@ -1,4 +1,5 @@
 import { type Command } from 'commander';
+import { serveBareMember } from '../bench/baseline/bare-process';
 import { serveLoad } from '../bench/load-process';
 import { EXIT } from '../errors';
 import { type Session } from '../session';
@@ -16,6 +17,12 @@ export function registerProcesses(program: Command, session: Session): void {
   program.command('load', { hidden: true }).action(
     session.action(async () => {
       await serveLoad();
+      return EXIT.done;
+    }),
+  );
+  program.command('bare-member', { hidden: true }).action(
+    session.action(async () => {
+      await serveBareMember();
       return EXIT.done;
     }),
   );

@@ -1,0 +1,63 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { join } from 'node:path';
+import { signatureSuite } from '@concordat/crypto';
+import { toHex } from '@concordat/protocol';
+import { CliError, EXIT } from '../../errors';
+import { type BarePlan } from './bare-process';
+
+/** Where a bare exchange runs. */
+export interface BareExchangeOptions extends Pick<BarePlan, 'natsUrl' | 'genesisFile'> {
+  readonly cliMain: string;
+  readonly nodes: number;
+  /** For its logs. */
+  readonly folder: string;
+  /** Told of a process that has ended by itself. */
+  readonly onEnd: () => void;
+}
+
+/** Bare members, each a process of its own, that answer the same clients as a swarm does. They end with this process. */
+export class BareExchange {
+  private readonly children: readonly ChildProcess[];
+
+  constructor(private readonly options: BareExchangeOptions) {
+    this.children = Array.from({ length: options.nodes }, () =>
+      fork(options.cliMain, ['bare-member'], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }).once(
+        'exit',
+        options.onEnd,
+      ),
+    );
+  }
+
+  /** Resolves when all listen. Rejects with a CliError. */
+  async start(): Promise<void> {
+    const { natsUrl, genesisFile, folder } = this.options;
+    const members = this.children.map((child) => ({ child, ...signatureSuite('ed25519').generate() }));
+    const publicKeys = members.map(({ publicKey }) => toHex(publicKey));
+    await Promise.all(
+      members.map(({ child, privateKey }, self) => {
+        const logFile = join(folder, `bare-${self}.log`);
+        return ask(child, { self, privateKey: toHex(privateKey), publicKeys, natsUrl, genesisFile, logFile });
+      }),
+    );
+  }
+
+  /** Processor time of all of them by now, in µs. Rejects with a CliError. */
+  async cpuUs(): Promise<number> {
+    const each = await Promise.all(this.children.map((child) => ask(child, 'cpu')));
+    return each.reduce((sum, us) => sum + us, 0);
+  }
+
+  stop(): void {
+    for (const child of this.children) child.off('exit', this.options.onEnd).kill('SIGTERM');
+  }
+}
+
+const ask = (child: ChildProcess, question: BarePlan | 'cpu'): Promise<number> =>
+  new Promise((resolve, reject) => {
+    const fail = (): void => reject(new CliError(EXIT.no, 'SWARM_FAILED', 'a process of the baseline ended.'));
+    child.once('exit', fail).once('message', (cpuUs) => {
+      child.off('exit', fail);
+      resolve(Number(cpuUs));
+    });
+    child.send(question, (error) => error && fail());
+  });

@@ -1,0 +1,112 @@
+import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
+import { asciiBytes, millis, ZERO_DIGEST } from '@concordat/protocol';
+import { BareMember } from './bare-member';
+import { compare, describeComparisons } from './comparison';
+
+const suite = signatureSuite('ed25519');
+
+/** Four bare members in one process. `run` does all that is due; the disks of `stalled` members never finish. */
+function exchange(stalled: readonly number[] = [], spoil = (message: Buffer) => message) {
+  const keys = [0, 1, 2, 3].map(() => suite.generate());
+  const due: (() => void)[] = [];
+  const sent: string[] = [];
+  const members: BareMember[] = keys.map(
+    ({ privateKey }, self) =>
+      new BareMember({
+        ...{ self, privateKey, publicKeys: keys.map(({ publicKey }) => publicKey), swarmId: ZERO_DIGEST },
+        send(message, to) {
+          sent.push(`${self} to ${to ?? 'all'}`);
+          for (const [index, member] of members.entries())
+            if (index !== self && index === (to ?? index)) due.push(() => member.receive(spoil(message)));
+        },
+        log: (_, onDurable) => stalled.includes(self) || due.push(onDurable),
+        later: (callback) => due.push(callback),
+      }),
+  );
+  const run = () => {
+    while (due.length > 0) due.shift()!();
+  };
+  return { members, sent, run };
+}
+
+function envelope(requests: number): Uint8Array {
+  const signer = createClientSigner({
+    suite,
+    privateKey: suite.generate().privateKey,
+    hash: nativeHash,
+    swarmId: ZERO_DIGEST,
+  });
+  const request = {
+    value: asciiBytes('1'),
+    category: 'general',
+    priority: 'normal',
+    proposer: '',
+    metadata: new Uint8Array(0),
+    expiresAt: millis(1),
+  } as const;
+  return signer.signEnvelope({ firstNonce: 1n, requests: Array.from({ length: requests }, () => request) }).bytes;
+}
+
+describe('the bare exchange', () => {
+  it('answers after a relay, a proposal and the votes of all', () => {
+    const [{ members, sent, run }, answer] = [exchange(), jest.fn()];
+    members[2]!.propose(asciiBytes('{"value":1}'), answer);
+    run();
+    expect(sent).toEqual(['2 to 0', '0 to all', '1 to all', '2 to all', '3 to all']);
+    expect(answer).toHaveBeenCalledTimes(1);
+  });
+
+  it.each([0, 2, 3])('does not answer before the disk of member %d has the batch', (stalled) => {
+    const [{ members, run }, answer] = [exchange([stalled]), jest.fn()];
+    members[2]!.propose(asciiBytes('1'), answer);
+    run();
+    expect(answer).not.toHaveBeenCalled();
+  });
+
+  it('orders envelopes of clients in batches of 500 requests', () => {
+    const [{ members, sent, run }, answer] = [exchange(), jest.fn()];
+    for (let i = 0; i < 11; i++) members[0]!.submit(envelope(100), answer);
+    run();
+    expect(sent.filter((one) => one === '0 to all')).toHaveLength(3);
+    expect(answer).toHaveBeenCalledTimes(11);
+  });
+
+  it('checks the signatures of clients and of members', () => {
+    const { members, run } = exchange([], (message) => Buffer.from(message.with(40, message[40]! ^ 1)));
+    expect(() => members[1]!.submit(envelope(1).with(50, 7), jest.fn())).toThrow('an envelope is not signed');
+    members[1]!.submit(envelope(1), jest.fn());
+    expect(run).toThrow('a message is not signed');
+  });
+});
+
+describe('a comparison with the baseline', () => {
+  const run = (decided: number, p50Ms: number) => ({
+    decided,
+    elapsedMs: 1000,
+    p50Ms,
+    p99Ms: 3 * p50Ms,
+    cpuUs: 6000,
+    failures: {},
+  });
+
+  it('takes the median of the ratios of the rounds, without rounds that decided nothing', () => {
+    const comparison = compare([
+      { swarm: run(50, 20), bare: run(100, 10) },
+      { swarm: run(150, 3), bare: run(200, 2) },
+      { swarm: run(270, 6), bare: run(300, 5) },
+      { swarm: run(270, 6), bare: run(0, 0) },
+    ]);
+    expect(comparison).toEqual({
+      baseline: { decisions_per_s: 200, p50_ms: 5, p99_ms: 15, cpu_us: 30 },
+      ratio: { decisions_per_s: 0.75, p50_ms: 1.5, p99_ms: 1.5, cpu_us: 1.33 },
+    });
+    expect(describeComparisons([{ scenario: 'envelopes', ...comparison }])[1]).toMatch(
+      /envelopes\W+200\W+0\.75\W+5\W+1\.5/,
+    );
+  });
+
+  it('is left out without a round', () => {
+    expect(compare([])).toBeUndefined();
+    expect(describeComparisons([{ scenario: 'envelopes' }])).toEqual([]);
+  });
+});

@@ -1,0 +1,67 @@
+import { type Progress } from '../output';
+import { type BareExchange } from './baseline/bare-exchange';
+import { compare, type CostedRun } from './baseline/comparison';
+import { type BenchSwarm } from './bench-swarm';
+import { type LoadProcess } from './load-process';
+import { verificationsPerSecond } from './machine';
+import { benchEntry, type BenchEntry } from './report';
+import { costOfDecision } from './resources';
+import { type Scenario } from './scenarios';
+import { median } from './statistics';
+import { type Watchers } from './watchers';
+
+/** How each scenario is measured. */
+export interface ScenarioPlan extends Pick<BenchEntry, 'nodes' | 'protocol' | 'runs' | 'durable'> {
+  readonly durationS: number;
+  readonly warmUpS: number;
+}
+
+/** What runs while it is. */
+export interface Stage {
+  readonly swarm: BenchSwarm;
+  readonly baseline: Pick<BareExchange, 'cpuUs'> | undefined;
+  readonly watchers: Watchers | undefined;
+  readonly progress: Progress;
+}
+
+const MS = 1_000;
+/** Before each run: other users of a machine come and go, and a figure means something only beside its own moment. */
+const VERIFY_MS = 300;
+
+/** Runs one scenario on the swarm and on the baseline in turns. Rejects with a CliError. */
+export async function measureScenario(scenario: Scenario, plan: ScenarioPlan, stage: Stage): Promise<BenchEntry> {
+  const { nodes, protocol, runs, durable, durationS, warmUpS } = plan;
+  const { swarm, baseline, watchers, progress } = stage;
+  progress.update(`${scenario.title}: warming up`);
+  const bareLoad = baseline && (await swarm.loadFor(scenario, 'baseline'));
+  await bareLoad?.run(warmUpS * MS);
+  const load = await swarm.loadFor(scenario);
+  await load.run(warmUpS * MS);
+  watchers?.take();
+  const costed = async (of: LoadProcess, cpuUs: () => Promise<number>): Promise<CostedRun> => {
+    const before = await cpuUs();
+    const result = await of.run(durationS * MS);
+    return { ...result, cpuUs: ((await cpuUs()) - before) / nodes };
+  };
+  const start = await swarm.resources();
+  const [results, rounds, speeds]: [CostedRun[], Parameters<typeof compare>[0][number][], number[]] = [[], [], []];
+  for (let run = 1; run <= runs; run++) {
+    progress.update(`${scenario.title}: run ${run} of ${runs}`);
+    speeds.push(verificationsPerSecond(VERIFY_MS));
+    const result = await costed(load, async () => (await swarm.resources()).cpuUs);
+    results.push(result);
+    if (baseline && bareLoad) rounds.push({ swarm: result, bare: await costed(bareLoad, () => baseline.cpuUs()) });
+  }
+  const sum = (of: 'decided' | 'cpuUs'): number => results.reduce((total, result) => total + result[of], 0);
+  // What members take while the baseline runs is no cost of a decision.
+  const end = { ...(await swarm.resources()), cpuUs: start.cpuUs + nodes * sum('cpuUs') };
+  const cost = costOfDecision(start, end, nodes, sum('decided'));
+  const entry = benchEntry(scenario, results, {
+    ...{ protocol, nodes, durable, runtime: process.versions.node, duration_s: durationS },
+    ...(watchers && { watched: watchers.take() }),
+    ...(cost && { per_decision: cost }),
+    ed25519_verifications_per_s: Math.round(median(speeds)),
+    member_rss_mb: swarm.memory(),
+  });
+  return { ...entry, ...compare(rounds) };
+}
