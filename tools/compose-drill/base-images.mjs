@@ -5,7 +5,7 @@ import { run, WORK } from './commands.mjs';
 
 const DEBIAN = 'concordat-drill/debian';
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt';
-const NODE_PACKAGE = `node-linux-${process.arch}@22`;
+const NODE_PACKAGE = `node-linux-${process.arch}@24`;
 const NPM_PACKAGE = 'npm@10';
 
 /** What Debian's own slim images leave out. */
