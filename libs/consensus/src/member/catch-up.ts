@@ -6,6 +6,7 @@ import {
   type MemberIndex,
   type Millis,
   type Sequence,
+  type Statement,
   type Status,
   type Verified,
   type View,
@@ -38,6 +39,8 @@ const ANSWER_INTERVAL_MS = 50;
  */
 export class CatchUp implements Touch {
   private readonly peers = new Map<MemberIndex, PeerState>();
+  /** Each member's vote for its highest sequence: one that is said again does not show that its sender is there. */
+  private readonly lastVotes = new Map<MemberIndex, { readonly sequence: Sequence; readonly at: Millis }>();
   private readonly answeredAt = new Map<MemberIndex, Millis>();
   /** What each member waited for at its last STATUS: what it names twice did not come by the usual way. */
   private readonly waitingBefore = new Map<MemberIndex, ReadonlySet<Digest>>();
@@ -127,10 +130,17 @@ export class CatchUp implements Touch {
     return !committee.isQuorum(inTouch) || committee.hasHonest(further.map(({ member }) => member));
   }
 
+  /** A message of the engine came. Where members that vote send fewer heartbeats, one about a new sequence counts as one. */
+  onVote({ sender, sequence }: Statement): void {
+    if (this.heartbeat.isSpared && sequence > (this.lastVotes.get(sender)?.sequence ?? 0))
+      this.lastVotes.set(sender, { sequence, at: this.context.at });
+  }
+
   /** False for another member that was not heard for several heartbeats. */
   hears(member: MemberIndex): boolean {
     const { self, at, config } = this.context;
-    const unheardMs = at - (this.peers.get(member)?.heardAt ?? this.listeningSince ?? at);
+    const spokeAt = this.peers.get(member)?.heardAt ?? this.listeningSince ?? at;
+    const unheardMs = at - Math.max(spokeAt, this.lastVotes.get(member)?.at ?? spokeAt);
     return member === self || unheardMs <= UNHEARD_INTERVALS * heartbeatMaxMs(config);
   }
 

@@ -4,7 +4,7 @@ import type { Context } from './context';
 /**
  * When the next STATUS is due (Spec §10.1).
  *
- * Without `idleStatusIntervalMs` one goes out with every tick; in protocol 2 with every other one while the member moves on, for
+ * Without `idleStatusIntervalMs` one goes out with every tick; in protocol 2 of PBFT with every other one while the member moves on, for
  * its votes tell the same. With it, a member that moves on says nothing between its regular ones; and while nothing is under
  * way it ticks as rarely as it speaks. A member that is stuck speaks with every short tick, as always: what was lost comes back as soon.
  */
@@ -14,7 +14,13 @@ export class Heartbeat {
   /** The timer runs for longer than a short tick: nothing was under way when it was started. */
   private sleeps = false;
 
-  constructor(private readonly context: Context) {}
+  /** Votes stand in for heartbeats. Those of HotStuff reach one member only. */
+  readonly isSpared: boolean;
+
+  constructor(private readonly context: Context) {
+    const { table } = context.committee;
+    this.isSpared = table.engine === 'pbft' && protocolOf(table) >= 2;
+  }
 
   /** A STATUS goes out now. */
   onSpoken(): void {
@@ -23,12 +29,12 @@ export class Heartbeat {
 
   /** At a tick: whether to speak. `isBusy`: something is under way. `hasMoved`: something was executed since the last tick. */
   isDue(isBusy: boolean, hasMoved: boolean): boolean {
-    const { at, config, committee, pool } = this.context;
+    const { at, config, pool } = this.context;
     const { statusIntervalMs, idleStatusIntervalMs } = config;
     // Votes do not tell of a request that is passed over.
     const lingers = this.oldestAtLastTick !== undefined && pool.get(this.oldestAtLastTick) !== undefined;
     this.oldestAtLastTick = pool.oldest();
-    if (hasMoved && !lingers && idleStatusIntervalMs === undefined && protocolOf(committee.table) >= 2)
+    if (hasMoved && !lingers && idleStatusIntervalMs === undefined && this.isSpared)
       return at - (this.spokeAt ?? -Infinity) >= 1.5 * statusIntervalMs;
     // By half a tick too early rather than by a whole one too late: timers are not exact.
     return (isBusy && !hasMoved) || this.untilRegularMs() <= statusIntervalMs / 2;

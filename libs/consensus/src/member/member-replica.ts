@@ -349,6 +349,7 @@ export class MemberReplica implements Replica {
         break;
       default:
         if (isOwn) this.engine.keepOwn(message);
+        this.catchUp.onVote(message);
         if (this.engine.onMessage(message)) this.catchUp.fetchMissing();
     }
   }

@@ -1,3 +1,4 @@
+import { sequence, view } from '@concordat/protocol';
 import { Driver } from '../testing/driver';
 import { envelopeOf, testCommittee } from '../testing/fixtures';
 
@@ -41,11 +42,28 @@ describe('a request that a member admits', () => {
     ['does not go to all when it is proposed', (m) => tick(m.prePrepare('A'), 500), []],
     ['goes to all when the leader passes over it', (m) => tick(decide(m, 'B'), 100), [TO_ALL]],
     ['goes to all when the view is left', (m) => m.receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2)), [TO_ALL]],
+    [
+      'goes to all when the view is left in which it was proposed',
+      (m) => tick(m.prePrepare('A'), 100).receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2)),
+      [TO_ALL],
+    ],
   ])('%s', (_, happen, told) => {
     const m = submit(member(), 'A');
     m.told();
     happen(m);
     expect(relays(m)).toEqual(told);
+  });
+
+  it('goes to all after a quarter of the leader’s time, however rare heartbeats are', () => {
+    const m = submit(member({ config: { statusIntervalMs: 5000 } }), 'A');
+    expect(relays(after(m, 125).timer('relay'))).toEqual([TO_LEADER, 'start relay 125', TO_ALL]);
+  });
+
+  it('shares its message to all with those that a leader took within 5 ms', () => {
+    const m = submit(member({ self: 0, config: { eagerDepth: 1 } }), 'A');
+    for (const name of ['B', 'C', 'D']) submit(after(m, 1), name);
+    expect(relays(tick(m, 99))).toEqual(['start relay 3']);
+    expect(relays(after(m, 3).timer('relay'))).toEqual([TO_ALL]);
   });
 
   it('goes to all at once while the view changes', () => {
@@ -57,6 +75,10 @@ describe('a request that a member admits', () => {
   it.each<[string, (m: Driver) => Driver]>([
     ['is timed from when all are told', (m) => tick(m, 100)],
     ['is timed from when all see its proposal', (m) => m.prePrepare('A')],
+    [
+      'is timed from when another member relays it',
+      (m) => m.from(2, { kind: 'requests', view: view(0), sequence: sequence(0), envelopes: [envelopeOf('A')] }),
+    ],
   ])('%s', (_, happen) => {
     const m = submit(member(), 'A');
     expect(m.told(['start '])).not.toContain('start progress 500');

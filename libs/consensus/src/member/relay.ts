@@ -11,6 +11,8 @@ import type { Context } from './context';
 
 /** Envelopes that come within so many milliseconds of a relay go together in the next one. */
 const RELAY_INTERVAL_MS = 5;
+/** Share of the leader's time for a request that it alone knows of it, at most. */
+const DELAY_SHARE_MAX = 0.25;
 
 /**
  * Brings what was admitted here to the others (Spec §3.5). All must know a request that waits for long: a member whose timer alone
@@ -23,6 +25,8 @@ export class Relay {
    * time requests in the order in which the leader got them: with orders that differ, a slow leader is left by some members only.
    */
   private readonly entrusted = new Map<Digest, number>();
+  /** Entrusted, and seen proposed: the proposal may have reached this member alone, and die with the view. Swept at each tick. */
+  private readonly proposed = new Set<Digest>();
   private entrustedIn = 0 as View;
   private relayedAt = -Infinity;
   /** What is unrelayed waits for the timer. */
@@ -67,12 +71,14 @@ export class Relay {
     this.onTick();
   }
 
-  /** With each heartbeat, which comes before any delay is over: most requests need no timer. */
+  /** With each heartbeat, which as a rule comes before a delay is over: most requests need no timer. */
   onTick(): void {
     const { at, pool } = this.context;
     const due: Envelope[] = [];
+    for (const id of this.proposed) if (pool.get(id) === undefined) this.proposed.delete(id);
     for (const [id, dueAt] of this.entrusted) {
-      const envelope = pool.proposedAt(id) === undefined ? pool.get(id) : undefined;
+      if (pool.proposedAt(id) !== undefined) this.proposed.add(id);
+      const envelope = this.proposed.has(id) ? undefined : pool.get(id);
       if (envelope !== undefined && dueAt > at) {
         this.wakeAt(dueAt);
         break;
@@ -86,8 +92,9 @@ export class Relay {
   /** After every event: the leader of the next view or epoch has not got what this one was given. */
   update(): void {
     const { pool, view } = this.context;
-    if (this.entrusted.size === 0 || (this.trustsLeader && view === this.entrustedIn)) return;
-    this.send([...this.entrusted.keys()].flatMap((id) => pool.get(id) ?? []));
+    if (this.entrusted.size + this.proposed.size === 0 || (this.trustsLeader && view === this.entrustedIn)) return;
+    this.send([...this.proposed, ...this.entrusted.keys()].flatMap((id) => pool.get(id) ?? []));
+    this.proposed.clear();
     this.entrusted.clear();
   }
 
@@ -119,9 +126,14 @@ export class Relay {
   }
 
   private entrust({ id }: Envelope): void {
-    const { at, config, view } = this.context;
+    const { at, config, pool, view } = this.context;
+    const delayMs = Math.min(config.statusIntervalMs, Math.ceil(config.phaseTimeoutMs * DELAY_SHARE_MAX));
+    // Those of one interval share a message.
+    const dueAt = Math.ceil((at + delayMs) / RELAY_INTERVAL_MS) * RELAY_INTERVAL_MS;
+    if (pool.proposedAt(id) === undefined) pool.setCommon(id, false);
     this.entrustedIn = view;
-    this.entrusted.set(id, at + config.statusIntervalMs);
+    this.entrusted.set(id, dueAt);
+    if (delayMs < config.statusIntervalMs) this.wakeAt(dueAt);
   }
 
   /** In as few messages as hold them; to all unless a member is named. */

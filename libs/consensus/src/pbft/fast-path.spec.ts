@@ -21,6 +21,18 @@ const COMMITTED = ['persist prepared', 'commit 0/1 A'];
 const EXECUTED = 'execute 1 A [0]';
 
 describe('the fast path', () => {
+  it.each([
+    { last: 'a vote for a new sequence', again: 2, told: [] },
+    { last: 'a vote that was said before', again: 1, told: ['persist prepared', 'commit 0/3 C'] },
+  ])('judges whether a member without heartbeats is there by $last', ({ again, told }) => {
+    const m = member().prepare(3, 'A');
+    m.now += 200;
+    m.prepare(3, 'A', { sequence: again });
+    m.now += 200;
+    m.prePrepare('C', { sequence: 3 }).told();
+    expect(m.prepare(2, 'C', { sequence: 3 }).told()).toEqual(told);
+  });
+
   it.each<[string, (m: Driver) => unknown, string[]]>([
     ['holds its COMMIT back when a quorum has voted', (m) => m.prepare(2, 'A'), []],
     ['decides by the PREPAREs of all, and writes nothing more', (m) => m.prepare(2, 'A').prepare(3, 'A'), [EXECUTED]],

@@ -219,7 +219,10 @@ export const VIEWS = [
     name: 'timer-with-head-start',
     section: '3',
     rule: 'A request that the leader alone was given has no timer.',
-    patches: [patch('member/relay', 'context.pool.setCommon(envelope.id, false);', ';')],
+    patches: [
+      patch('member/relay', 'context.pool.setCommon(envelope.id, false);', ';'),
+      patch('member/relay', 'pool.setCommon(id, false);', ';'),
+    ],
     killers: [test('member/relay', 'is timed from when all are told')],
   },
   {
@@ -235,6 +238,13 @@ export const VIEWS = [
     rule: 'A leader relays to all what it cannot propose soon.',
     patches: [patch('member/relay', 'context.leads) this.entrust(envelope);', 'context.leads) ;')],
     killers: [test('member/relay', 'goes to all from a leader that cannot propose it yet')],
+  },
+  {
+    name: 'dead-proposal-not-relayed',
+    section: '3',
+    rule: 'A request whose proposal dies with the view goes to all.',
+    patches: [patch('member/relay', '[...this.proposed, ...this.entrusted.keys()]', '[...this.entrusted.keys()]')],
+    killers: [test('member/relay', 'goes to all when the view is left in which it was proposed')],
   },
   {
     name: 'any-progress-counts',
