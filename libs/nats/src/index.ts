@@ -9,6 +9,7 @@ export {
 export { inboxOf, type NatsBusOptions } from './bus-options';
 export { brokerAccess, BrokerFileError, type BrokerFiles } from './broker-access';
 export { brokerAddresses } from './broker-address';
+export { connectClient } from './client-connection';
 export { connectBus } from './connect-bus';
 export { DurableStream, LOST, type KeptMessage } from './durable-stream';
 export { NatsBus } from './nats-bus';

@@ -24,6 +24,8 @@ export class BenchSwarm {
   private swarm: LocalSwarm | undefined;
   private broker: Broker | undefined;
   private bare: { readonly broker: Broker; readonly exchange: BareExchange } | undefined;
+  /** What is still starting then has to end itself. */
+  private hasStopped = false;
   private link: ThinLink | undefined;
   private readonly loads: LoadProcess[] = [];
   private state: SwarmState | undefined;
@@ -77,6 +79,10 @@ export class BenchSwarm {
     const { nodes, env } = this.options;
     const onEnd = (): void => this.fail('a process of the baseline ended while it was needed.');
     const broker = await startBroker({ env, signal, anyPort: true, reaper: this.reaper, onEnd });
+    if (this.hasStopped) {
+      await broker.stop();
+      throw new Error('the swarm was stopped');
+    }
     const { genesisFile } = this.state;
     const exchange = new BareExchange({ cliMain, nodes, natsUrl: broker.url, genesisFile, folder: this.folder, onEnd });
     this.bare = { broker, exchange };
@@ -91,6 +97,7 @@ export class BenchSwarm {
     const plan = { scenario, natsUrl: broker.url, memberUrls: this.urls(), genesisFile: this.state.genesisFile };
     const load = await LoadProcess.start(cliMain, plan);
     this.loads.push(load);
+    if (this.hasStopped) load.stop();
     return load;
   }
 
@@ -138,6 +145,7 @@ export class BenchSwarm {
 
   /** Ends all of it and deletes the folder. */
   async stop(): Promise<void> {
+    this.hasStopped = true;
     for (const load of this.loads) load.stop();
     this.bare?.exchange.stop();
     await this.bare?.broker.stop();

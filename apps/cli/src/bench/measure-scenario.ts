@@ -43,14 +43,19 @@ export async function measureScenario(scenario: Scenario, plan: ScenarioPlan, st
     const result = await of.run(durationS * MS);
     return { ...result, cpuUs: ((await cpuUs()) - before) / nodes };
   };
+  const runBare = async (): Promise<CostedRun | undefined> =>
+    baseline && bareLoad && costed(bareLoad, () => baseline.cpuUs());
   const start = await swarm.resources();
   const [results, rounds, speeds]: [CostedRun[], Parameters<typeof compare>[0][number][], number[]] = [[], [], []];
   for (let run = 1; run <= runs; run++) {
     progress.update(`${scenario.title}: run ${run} of ${runs}`);
     speeds.push(verificationsPerSecond(VERIFY_MS));
+    // Each side goes first in turn.
+    const before = run % 2 === 0 ? await runBare() : undefined;
     const result = await costed(load, async () => (await swarm.resources()).cpuUs);
+    const bare = before ?? (await runBare());
     results.push(result);
-    if (baseline && bareLoad) rounds.push({ swarm: result, bare: await costed(bareLoad, () => baseline.cpuUs()) });
+    if (bare !== undefined) rounds.push({ swarm: result, bare });
   }
   const sum = (of: 'decided' | 'cpuUs'): number => results.reduce((total, result) => total + result[of], 0);
   // What members take while the baseline runs is no cost of a decision.

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { signatureSuite } from '@concordat/crypto';
 import { toHex } from '@concordat/protocol';
 import { CliError, EXIT } from '../../errors';
+import { MEMBER_FLAGS } from '../../swarm/member-process';
 import { type BarePlan } from './bare-process';
 
 /** Where a bare exchange runs. */
@@ -21,10 +22,10 @@ export class BareExchange {
 
   constructor(private readonly options: BareExchangeOptions) {
     this.children = Array.from({ length: options.nodes }, () =>
-      fork(options.cliMain, ['bare-member'], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }).once(
-        'exit',
-        options.onEnd,
-      ),
+      fork(options.cliMain, ['bare-member'], {
+        execArgv: [...MEMBER_FLAGS],
+        stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      }).once('exit', options.onEnd),
     );
   }
 

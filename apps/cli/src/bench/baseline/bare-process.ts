@@ -1,7 +1,8 @@
-import { fdatasync, openSync, writevSync } from 'node:fs';
+import { fdatasync, fdatasyncSync, ftruncateSync, openSync, writevSync } from 'node:fs';
 import { nativeHash } from '@concordat/crypto';
+import { connectClient } from '@concordat/nats';
 import { fromHex, subjectsOf, swarmId } from '@concordat/protocol';
-import { connect, type Msg } from 'nats';
+import { type Msg } from 'nats';
 import { readGenesisFile } from '../../genesis-file';
 import { BareMember, type BareMemberOptions } from './bare-member';
 
@@ -17,24 +18,37 @@ export interface BarePlan {
 
 const DECIDED = Buffer.from('{"status":"decided"}');
 
+/** The log begins anew at this length, as a member's does. */
+const LOG_BYTES_MAX = 64 << 20;
+/** A sync of less blocks, which is the cheaper way for it; members do likewise. */
+const BLOCKING_BYTES_MAX = 64 << 10;
+
 /** A file with one sync at a time, for all that waits. */
 function groupCommit(path: string): BareMemberOptions['log'] {
-  const file = openSync(path, 'w');
+  const file = openSync(path, 'a');
   const waiting: { readonly bytes: Buffer; readonly onDurable: () => void }[] = [];
-  let isBusy = false;
+  let [isBusy, length] = [false, 0];
   const sync = (): void => {
     const group = waiting.splice(0);
     isBusy = group.length > 0;
     if (!isBusy) return;
-    writevSync(
+    if (length > LOG_BYTES_MAX) ftruncateSync(file, (length = 0));
+    const written = writevSync(
       file,
       group.map(({ bytes }) => bytes),
     );
-    fdatasync(file, (error) => {
+    length += written;
+    const onSynced = (error: Error | null): void => {
       if (error !== null) throw error;
       for (const { onDurable } of group) onDurable();
       sync();
-    });
+    };
+    if (written > BLOCKING_BYTES_MAX) {
+      fdatasync(file, onSynced);
+      return;
+    }
+    fdatasyncSync(file);
+    onSynced(null);
   };
   return (bytes, onDurable) => {
     waiting.push({ bytes, onDurable });
@@ -44,7 +58,7 @@ function groupCommit(path: string): BareMemberOptions['log'] {
 
 async function start({ self, privateKey, publicKeys, natsUrl, genesisFile, logFile }: BarePlan): Promise<void> {
   const genesis = readGenesisFile(genesisFile);
-  const connection = await connect({ servers: natsUrl, noEcho: true, noAsyncTraces: true, resolve: false });
+  const connection = await connectClient({ servers: natsUrl, noEcho: true, noAsyncTraces: true });
   const member = new BareMember({
     self,
     privateKey: fromHex(privateKey),
