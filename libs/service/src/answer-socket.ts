@@ -9,12 +9,18 @@ const FAULTS: Readonly<Record<string, readonly [status: string, code: string, me
 };
 const MALFORMED = ['400 Bad Request', 'MALFORMED_HTTP', 'this is no HTTP request'] as const;
 
+/** Closing with unread input resets the connection, and the client may lose the answer (RFC 9112 §9.6). */
+const LINGER_MS = 1_000;
+const lingering = new WeakSet<Socket>();
+
 /** Answers bytes that are no request, as every other error is answered, and hangs up. */
 export function answerSocket(
   error: Error & { readonly code?: string },
   socket: Socket,
   headers: Readonly<Record<string, string>>,
 ): void {
+  // The parser reports each further chunk as an error.
+  if (lingering.has(socket)) return;
   if (error.code !== 'ECONNRESET' && socket.writable) {
     const [status, code, message] = FAULTS[error.code ?? ''] ?? MALFORMED;
     const body = JSON.stringify({ error: { code, message } } satisfies ErrorBody);
@@ -25,7 +31,11 @@ export function answerSocket(
       ...headers,
       Connection: 'close',
     }).map(([name, value]) => `${name}: ${value}\r\n`);
-    socket.write(`HTTP/1.1 ${status}\r\n${lines.join('')}\r\n${body}`);
+    socket.end(`HTTP/1.1 ${status}\r\n${lines.join('')}\r\n${body}`);
   }
-  socket.destroy();
+  // A parser that has failed takes no request any more; after a time-out the rest of one could still come.
+  if (error.code?.startsWith('HPE_') === true) {
+    lingering.add(socket);
+    setTimeout(() => socket.destroy(), LINGER_MS).unref();
+  } else socket.destroy();
 }
