@@ -28,11 +28,18 @@ describe('members with the profile edge beside others', () => {
     }
     await swarm.healthy();
     bus = await connectBus({ url: swarm.nats.url, name: 'e2e' });
-    bus.subscribe(subjectsOf(swarm.genesis.swarm).allConsensus, (bytes, subject) => {
-      const sender = subject.split('.')[3] ?? '';
-      versions.set(sender, (versions.get(sender) ?? new Set()).add(bytes[0] ?? -1));
-      if (bytes[0] === PACKED_VERSION && packed.length < 100) packed.push({ subject, bytes: new Uint8Array(bytes) });
-    });
+    const subjects = subjectsOf(swarm.genesis.swarm);
+    // Values travel to the leader alone; a sample is replayed to all.
+    for (const heard of [subjects.allConsensus, subjects.allDirects])
+      bus.subscribe(heard, (bytes, subject) => {
+        const [sender = '', kind = ''] = subject.split('.').slice(-2);
+        versions.set(sender, (versions.get(sender) ?? new Set()).add(bytes[0] ?? -1));
+        if (bytes[0] === PACKED_VERSION && packed.length < 100)
+          packed.push({
+            subject: subjects.allConsensus.replace('>', `${sender}.${kind}`),
+            bytes: new Uint8Array(bytes),
+          });
+      });
     await bus.flush();
   });
 

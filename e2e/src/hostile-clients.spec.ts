@@ -28,7 +28,11 @@ describe('clients that do everything wrong', () => {
     });
     const file = join(folder, 'tokens.json');
     writeFileSync(file, JSON.stringify([entry('planner', 'proposer'), entry('eye', 'reader')]));
-    swarm = await Swarm.start({ environment: { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: '100' } });
+    // The nursery as `concordat` and the images set it: that of Node.js 24 may grow by more than the whole bound.
+    const NODE_OPTIONS = '--max-semi-space-size=4';
+    swarm = await Swarm.start({
+      environment: { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: '100', NODE_OPTIONS },
+    });
     member = swarm.member(0);
     bus = await connect({ servers: swarm.nats.url });
   });

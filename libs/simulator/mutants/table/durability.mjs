@@ -253,7 +253,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/old-copy-under-load',
-        'with hotstuff a member on a copy that lacks 12 sequences stops, though requests wait when it starts',
+        'with hotstuff a member on a copy that lacks 5 sequences stops, though requests wait when it starts',
       ),
     ],
   },

@@ -87,7 +87,7 @@ export const EVIDENCE = [
         'earlier.said.statement.digest !== statement.digest)',
       ),
     ],
-    killers: [seeds(100, ['framing', 'evidence']), told('COMMITs of two views accuse nobody')],
+    killers: [seeds(500, ['framing', 'evidence']), told('COMMITs of two views accuse nobody')],
   },
   {
     name: 'certificate-read-by-its-bearers-epoch',
