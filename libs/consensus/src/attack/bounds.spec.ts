@@ -130,6 +130,21 @@ describe('attack: bounds', () => {
     expect(effects).toContainEqual({ kind: 'supply', to: 'me', from: 1, through: 1, isObserver: true });
   });
 
+  it('observers that lack nothing do not use up what one that lags may ask for', () => {
+    const member = new Driver(1);
+    member.prePrepare('A').prepare(2, 'A').prepare(3, 'A');
+    for (const sender of [0, 2, 3]) member.commit(sender, 'A');
+    const ask = (origin: string, from: number): void => {
+      const decided = { from: from as Sequence, to: 2 as Sequence };
+      member.from(OBSERVER, { ...fetch, origin: origin as NodeId, decided });
+    };
+    const effects = emitted(member, () => {
+      for (let i = 0; i < 20; i++) ask(`idle-${String(i)}`, 2);
+      ask('lagging', 1);
+    });
+    expect(effects).toEqual([{ kind: 'supply', to: 'lagging', from: 1, through: 1, isObserver: true }]);
+  });
+
   it('B9 a recorded STATUS does not make a member look alive', () => {
     const member = new Driver(1);
     const recorded = member.sealAs(2, status(0));

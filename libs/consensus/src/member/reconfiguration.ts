@@ -180,6 +180,9 @@ export class Reconfiguration {
     // An observer's name is only its word: all of them share one allowance.
     const [node, account] = sender === OBSERVER ? [origin, 'observers' as const] : [member, member];
     if (node === undefined || account === undefined || node === context.nodeId) return;
+    // Observers that have everything ask with every tick: counted, they would leave nothing to one that lags.
+    const first = Math.min(decided?.from ?? Infinity, snapshot?.sequence ?? Infinity);
+    if (epoch >= context.committee.epoch && first > context.ledger.executed) return;
     if (!this.allowance.take(account, context.at)) return;
     if (epoch < context.committee.epoch) this.sendProofs(node, epoch);
     if (snapshot !== undefined)
