@@ -25,6 +25,7 @@ export type HashPurpose =
   | 'history'
   | 'member-key'
   | 'state'
+  | 'state-page'
   | 'checkpoint'
   | 'block'
   | 'root-block'

@@ -10,6 +10,7 @@ const ALIASES = {
   evidence: 'libs/evidence/src',
   guards: 'libs/guards/src',
   'audit-log': 'libs/audit-log/src',
+  'page-tree': 'libs/page-tree/src',
   threats: 'libs/threat-detection/src',
   storage: 'libs/storage/src',
   host: 'libs/replica-host/src',

@@ -14,6 +14,7 @@ import { FAST_PATH } from './fast-path.mjs';
 import { HOST } from './host.mjs';
 import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
+import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
@@ -45,4 +46,5 @@ export const MUTANTS = [
   ...AUDIT_LOG,
   ...THREATS,
   ...CALLS,
+  ...PAGE_TREE,
 ];

@@ -1,0 +1,54 @@
+import { Reader, Writer, type Digest } from '@concordat/protocol';
+import { compareKey, KEY_BYTES_MAX, PAGE_KINDS } from './page';
+
+/**
+ * A page above others. Child i holds the keys from separator i - 1 on and below separator i. Its layout is its kind, the first
+ * child's digest, then for each further child the separator before it, with a u16 length, and its digest.
+ */
+export interface Branch<Child> {
+  readonly separators: Uint8Array[];
+  readonly children: Child[];
+}
+
+const DIGEST_BYTES = 32;
+
+/** Bytes that a further child takes, with the separator before it. */
+export const childBytes = (separator: Uint8Array): number => 2 + separator.length + DIGEST_BYTES;
+
+/** Bytes of a branch's page. */
+export const branchBytes = ({ separators }: Branch<unknown>): number =>
+  separators.reduce((sum, separator) => sum + childBytes(separator), 1 + DIGEST_BYTES);
+
+/** Place of the child that holds the key, or would. */
+export function childIndex({ separators }: Branch<unknown>, key: Uint8Array): number {
+  let [low, high] = [0, separators.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (compareKey(separators[middle] ?? key, key) <= 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** The page of a branch. */
+export function encodeBranch(branch: Branch<Digest>): Uint8Array {
+  const writer = new Writer(branchBytes(branch)).u8(PAGE_KINDS.branch);
+  for (const [index, child] of branch.children.entries()) {
+    const separator = branch.separators[index - 1];
+    if (separator !== undefined) writer.short(separator);
+    writer.digest(child);
+  }
+  return writer.bytes();
+}
+
+/** The branch in a page whose digest was checked; undefined for a leaf. */
+export function decodeBranch(page: Uint8Array): Branch<Digest> | undefined {
+  const reader = new Reader(page);
+  if (reader.u8() === PAGE_KINDS.leaf) return undefined;
+  const branch: Branch<Digest> = { separators: [], children: [reader.digest()] };
+  while (reader.left > 0) {
+    branch.separators.push(reader.short(KEY_BYTES_MAX).slice());
+    branch.children.push(reader.digest());
+  }
+  return branch;
+}

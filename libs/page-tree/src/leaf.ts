@@ -1,0 +1,65 @@
+import { concatBytes, Writer } from '@concordat/protocol';
+import { compareKey, PAGE_BYTES, PAGE_KINDS } from './page';
+
+// A leaf is its kind, then entries in ascending order of their keys: u16 length of the key, u32 length of the value, key, value.
+// It stays in this form in memory, and never changes: an object for each of a million entries would take several times the room.
+
+const FIRST = 1;
+const ENTRY_HEAD_BYTES = 6;
+
+/** The leaf of a tree without keys. */
+export const EMPTY_LEAF = Uint8Array.of(PAGE_KINDS.leaf);
+
+const u16 = (leaf: Uint8Array, at: number): number => (leaf[at] ?? 0) * 0x100 + (leaf[at + 1] ?? 0);
+const keyEnd = (leaf: Uint8Array, at: number): number => at + ENTRY_HEAD_BYTES + u16(leaf, at);
+const entryEnd = (leaf: Uint8Array, at: number): number =>
+  keyEnd(leaf, at) + u16(leaf, at + 2) * 0x1_0000 + u16(leaf, at + 4);
+const keyAt = (leaf: Uint8Array, at: number): Uint8Array => leaf.subarray(at + ENTRY_HEAD_BYTES, keyEnd(leaf, at));
+const valueAt = (leaf: Uint8Array, at: number): Uint8Array => leaf.subarray(keyEnd(leaf, at), entryEnd(leaf, at));
+
+/** The bytes of the key's entry; none, at the place where it would stand, when it is absent. */
+function find(leaf: Uint8Array, key: Uint8Array): { readonly start: number; readonly end: number } {
+  let at = FIRST;
+  for (; at < leaf.length; at = entryEnd(leaf, at)) {
+    const order = compareKey(leaf, key, at + ENTRY_HEAD_BYTES, keyEnd(leaf, at));
+    if (order === 0) return { start: at, end: entryEnd(leaf, at) };
+    if (order > 0) break;
+  }
+  return { start: at, end: at };
+}
+
+/** A view of the key's value; undefined when it is absent. */
+export function valueIn(leaf: Uint8Array, key: Uint8Array): Uint8Array | undefined {
+  const { start, end } = find(leaf, key);
+  return start === end ? undefined : valueAt(leaf, start);
+}
+
+/** Views of the keys from `from` on, with their values. */
+export function* entriesIn(leaf: Uint8Array, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
+  for (let at = find(leaf, from).start; at < leaf.length; at = entryEnd(leaf, at))
+    yield [keyAt(leaf, at), valueAt(leaf, at)];
+}
+
+/** A new leaf in which the key has that value, or is absent. It may be too large for a page. */
+export function leafWith(leaf: Uint8Array, key: Uint8Array, value: Uint8Array | undefined): Uint8Array {
+  const { start, end } = find(leaf, key);
+  const added = value === undefined ? 0 : ENTRY_HEAD_BYTES + key.length + value.length;
+  const writer = new Writer(leaf.length - (end - start) + added).raw(leaf.subarray(0, start));
+  if (value !== undefined) writer.u16(key.length).u32(value.length).raw(key).raw(value);
+  return writer.raw(leaf.subarray(end)).bytes();
+}
+
+/** One leaf with the entries of two neighbours. */
+export const joinLeaves = (left: Uint8Array, right: Uint8Array): Uint8Array => concatBytes(left, right.subarray(FIRST));
+
+/** Two leaves of about equal size, and the shortest key that is above the left one and not above the right. Undefined when it need not be split, or cannot. */
+export function splitLeaf(leaf: Uint8Array): readonly [Uint8Array, Uint8Array, Uint8Array] | undefined {
+  if (leaf.length <= PAGE_BYTES) return undefined;
+  let [last, cut] = [FIRST, entryEnd(leaf, FIRST)];
+  if (cut === leaf.length) return undefined;
+  while (entryEnd(leaf, cut) <= leaf.length / 2) [last, cut] = [cut, entryEnd(leaf, cut)];
+  const [below, above] = [keyAt(leaf, last), keyAt(leaf, cut)];
+  let shared = 0;
+  while (shared < below.length && below[shared] === above[shared]) shared++;
+  return [leaf.slice(0, cut), above.slice(0, shared + 1), concatBytes(EMPTY_LEAF, leaf.subarray(cut))];
+}

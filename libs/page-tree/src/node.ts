@@ -1,0 +1,44 @@
+import { invariant, type Digest } from '@concordat/protocol';
+import { childIndex, type Branch } from './branch';
+import { entriesIn, valueIn } from './leaf';
+
+/** A page in memory. One that has a digest belongs to a version, and never changes again. */
+export interface Node {
+  digest: Digest | undefined;
+  /** A leaf's page. A branch has its page from when it has its digest. */
+  bytes: Uint8Array;
+  readonly branch: Branch<Node> | undefined;
+}
+
+const NO_PAGE = new Uint8Array(0);
+
+/** A leaf that no version has. */
+export const leafNode = (bytes: Uint8Array): Node => ({ digest: undefined, bytes, branch: undefined });
+
+/** A branch that no version has. */
+export const branchNode = (branch: Branch<Node>): Node => ({ digest: undefined, bytes: NO_PAGE, branch });
+
+/** The child at a place that the branch has. */
+export function childAt({ children }: Branch<Node>, index: number): Node {
+  const child = children[index];
+  invariant(child !== undefined, 'a branch has one child more than separators');
+  return child;
+}
+
+/** The nodes from `root` down to the leaf that holds the key, or would. */
+export function pathTo(root: Node, key: Uint8Array): Node[] {
+  const path = [root];
+  for (let node = root; node.branch !== undefined; path.push(node))
+    node = childAt(node.branch, childIndex(node.branch, key));
+  return path;
+}
+
+/** A view of the key's value; undefined when it is absent. */
+export const valueBelow = (root: Node, key: Uint8Array): Uint8Array | undefined =>
+  valueIn((pathTo(root, key).at(-1) ?? root).bytes, key);
+
+/** Views of the keys from `from` on, ascending, with their values. */
+export function* entriesBelow({ bytes, branch }: Node, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
+  if (branch === undefined) yield* entriesIn(bytes, from);
+  else for (const child of branch.children.slice(childIndex(branch, from))) yield* entriesBelow(child, from);
+}

@@ -1,0 +1,158 @@
+import { createHash } from 'node:crypto';
+import { asciiBytes, asciiText, LayoutError, type Digest, type Hash } from '@concordat/protocol';
+import { KEY_BYTES_MAX, PAGE_BYTES, PageTree, TREE_VALUE_BYTES_MAX, verifyProof, Version } from './index';
+import { entriesIn } from './leaf';
+import { type Node } from './node';
+
+const hash: Hash = (...parts) => parts.reduce((state, part) => state.update(part), createHash('sha256')).digest();
+const keyOf = (n: number) => asciiBytes(`key/${String(n).padStart(6, '0')}`);
+const valueOf = (n: number, bytes = 100) => asciiBytes(String(n).padEnd(bytes, '.').slice(0, bytes));
+const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1');
+const listed = (entries: Iterable<readonly [Uint8Array, Uint8Array]>) =>
+  Array.from(entries, (entry) => entry.map(text));
+
+/** Whole numbers below a bound, the same for the same seed. */
+function numbers(seed: number) {
+  let state = seed;
+  return (bound: number) => Math.floor(((state = (state * 48_271) % 0x7fff_ffff) / 0x7fff_ffff) * bound);
+}
+
+function filled(keys: number, step = 1): PageTree {
+  const tree = new PageTree(hash);
+  for (let n = 0; n < keys; n++) tree.put(keyOf(n * step), valueOf(n * step));
+  return tree;
+}
+
+/** Levels below a node. Throws for a page of a wrong size, and for leaves at different depths. */
+function heightOf({ bytes, branch }: Node, isRoot = true): number {
+  const count = branch?.children.length ?? [...entriesIn(bytes, new Uint8Array(0))].length;
+  if (count > 1 && bytes.length > PAGE_BYTES) throw new Error(`a page of ${bytes.length} bytes`);
+  if (branch === undefined ? count === 0 && !isRoot : count < 2) throw new Error(`a page with ${count} entries`);
+  const [below = 0, other] = new Set(branch?.children.map((child) => heightOf(child, false)));
+  if (other !== undefined) throw new Error('leaves at different depths');
+  return below + 1;
+}
+
+describe.each([
+  { name: 'small entries', seed: 1, prefix: 0, sizes: [0, 1, 100, 300] },
+  { name: 'the longest keys', seed: 2, prefix: KEY_BYTES_MAX - 4, sizes: [0, 10] },
+  { name: 'values larger than a page among small ones', seed: 3, prefix: 300, sizes: [0, 10, 100, 100, 3000, 9000] },
+])('a tree with $name that grows and shrinks', ({ seed, prefix, sizes }) => {
+  const draw = numbers(seed);
+  const named = (n: number) => `${'k'.repeat(prefix)}${n}`;
+  const rounds = [9, 9, 9, 9, 5, 5, 1, 1, 0, 0].map((putsOfTen) =>
+    Array.from({ length: 500 }, (_, n) => ({
+      key: named(draw(800)),
+      value: draw(10) < putsOfTen ? valueOf(n, sizes[draw(sizes.length)]) : undefined,
+    })),
+  );
+  rounds.push(Array.from({ length: 800 }, (_, n) => ({ key: named(n), value: undefined })));
+  const apply = (tree: PageTree, changes: (typeof rounds)[number]) => {
+    for (const { key, value } of changes)
+      if (value === undefined) tree.delete(asciiBytes(key));
+      else tree.put(asciiBytes(key), value);
+  };
+
+  it('has what a map has, in pages of the right size, and leaves earlier versions as they were', () => {
+    const [tree, model] = [new PageTree(hash), new Map<string, string>()];
+    const kept = rounds.map((changes) => {
+      apply(tree, changes);
+      for (const { key, value } of changes)
+        if (value === undefined) model.delete(key);
+        else model.set(key, text(value));
+      for (const { key } of changes) expect(tree.get(asciiBytes(key))?.length).toBe(model.get(key)?.length);
+      return { version: tree.commit().version, expected: [...model].sort(([a], [b]) => (a < b ? -1 : 1)) };
+    });
+    for (const { version, expected } of kept) expect(listed(version.entries())).toEqual(expected);
+    const heights = kept.map(({ version }) => heightOf(version.root));
+    expect([Math.max(...heights) > 1, heights.at(-1)]).toEqual([true, 1]);
+    expect(kept.at(-1)!.version.digest).toBe(new PageTree(hash).commit().version.digest);
+  });
+
+  it('comes to the same digest however often it is committed and loaded', () => {
+    const [once, stored] = [new PageTree(hash), new Map<Digest, Uint8Array>()];
+    let often = new PageTree(hash);
+    for (const changes of rounds.slice(0, 8)) {
+      for (const tree of [once, often]) apply(tree, changes);
+      const { version, pages } = often.commit();
+      for (const { digest, bytes } of pages) stored.set(digest, Buffer.from(bytes));
+      often = new PageTree(
+        hash,
+        Version.load(hash, version.digest, (digest) => stored.get(digest)),
+      );
+    }
+    expect(often.commit().version.digest).toBe(once.commit().version.digest);
+  });
+});
+
+describe('a tree', () => {
+  it('writes the pages on the way to a changed key, and none without a change', () => {
+    const tree = filled(5000);
+    expect(tree.commit().pages.length).toBeGreaterThan(150);
+    expect([tree.delete(keyOf(5000)), tree.commit().pages]).toEqual([false, []]);
+    tree.put(keyOf(1234), valueOf(0));
+    const { version, pages } = tree.commit();
+    expect(pages.map(({ bytes }) => bytes).reverse()).toEqual(version.prove(keyOf(1234)));
+    expect(pages).toHaveLength(3);
+  });
+
+  it('lists from a key on, present or not', () => {
+    const tree = filled(500, 2);
+    for (const from of [399, 400])
+      expect(Array.from(tree.entries(keyOf(from)), ([key]) => asciiText(key))).toEqual(
+        Array.from({ length: 300 }, (_, n) => asciiText(keyOf(400 + 2 * n))),
+      );
+  });
+
+  it('takes the empty key and the largest value, and refuses more without a change', () => {
+    const tree = filled(100);
+    tree.put(new Uint8Array(0), new Uint8Array(TREE_VALUE_BYTES_MAX));
+    tree.commit();
+    expect(() => tree.put(new Uint8Array(KEY_BYTES_MAX + 1), valueOf(1))).toThrow(
+      'a key has 1024 bytes at most, not 1025',
+    );
+    expect(() => tree.put(keyOf(1), new Uint8Array(TREE_VALUE_BYTES_MAX + 1))).toThrow(RangeError);
+    expect([tree.get(new Uint8Array(0))?.length, tree.commit().pages]).toEqual([TREE_VALUE_BYTES_MAX, []]);
+  });
+
+  it('is not loaded from a missing or a changed page', () => {
+    const { version, pages } = filled(100).commit();
+    const { digest: first, bytes } = pages[0]!;
+    const loadWith = (instead: Uint8Array | undefined) => () =>
+      Version.load(hash, version.digest, (wanted) =>
+        wanted === first ? instead : pages.find(({ digest }) => digest === wanted)?.bytes,
+      );
+    expect(loadWith(undefined)).toThrow(new LayoutError(`page ${first} is missing`));
+    expect(loadWith(bytes.with(30, 0))).toThrow(`page ${first} has other content`);
+  });
+});
+
+describe('a proof', () => {
+  const tree = filled(5000, 2);
+  const { version: before } = tree.commit();
+  tree.put(keyOf(400), valueOf(7));
+  const { version } = tree.commit();
+  const pages = version.prove(keyOf(400));
+
+  it('shows each value and each absence', () => {
+    for (let n = 0; n <= 10_001; n += 7) {
+      const verdict = verifyProof(hash, before.digest, keyOf(n), before.prove(keyOf(n)));
+      expect(verdict.holds && verdict.value && text(verdict.value)).toBe(
+        n % 2 === 0 && n < 10_000 ? text(valueOf(n)) : undefined,
+      );
+    }
+  });
+
+  it.each([
+    ['an earlier version', before.prove(keyOf(400))],
+    ['an earlier leaf', pages.with(-1, before.prove(keyOf(400)).at(-1)!)],
+    ['the way to another key, whose leaf lacks this one', version.prove(keyOf(600))],
+    ['an empty leaf', pages.with(-1, Uint8Array.of(0))],
+    ['no leaf', pages.slice(0, -1)],
+    ['no root', pages.slice(1)],
+    ['a page behind the leaf', [...pages, pages.at(-1)!]],
+    ['no page', []],
+  ])('is refused with %s', (_, shown) => {
+    expect(verifyProof(hash, version.digest, keyOf(400), shown).holds).toBe(false);
+  });
+});

@@ -1,0 +1,44 @@
+import { patch, test } from './build.mjs';
+
+/** The authenticated map. */
+export const PAGE_TREE = [
+  {
+    name: 'page-of-a-proof-believed',
+    section: '9',
+    rule: 'Each page of a proof has the digest that the one before names for the key.',
+    patches: [patch('page-tree/proof', 'pageDigest(hash, page) !== wanted', 'false')],
+    killers: [test('page-tree/page-tree', 'is refused with an earlier leaf')],
+  },
+  {
+    name: 'loaded-page-believed',
+    section: '9',
+    rule: 'A page is loaded only with the content that its digest says.',
+    patches: [patch('page-tree/version', 'pageDigest(hash, bytes) !== wanted', 'false')],
+    killers: [test('page-tree/page-tree', 'is not loaded from a missing or a changed page')],
+  },
+  {
+    name: 'version-written-over',
+    section: '9',
+    rule: 'A change copies the pages that a version has.',
+    patches: [patch('page-tree/page-tree', 'children: [...children]', 'children')],
+    killers: [
+      test(
+        'page-tree/page-tree',
+        'has what a map has, in pages of the right size, and leaves earlier versions as they were',
+      ),
+    ],
+  },
+  {
+    name: 'shape-follows-commits',
+    section: '9',
+    rule: 'The shape of the tree does not depend on when it was committed.',
+    patches: [
+      patch(
+        'page-tree/page-tree',
+        'const bytesBefore = sizeOf(child);',
+        'const bytesBefore = child.digest === undefined ? sizeOf(child) : 0;',
+      ),
+    ],
+    killers: [test('page-tree/page-tree', 'comes to the same digest however often it is committed and loaded')],
+  },
+];
