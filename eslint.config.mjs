@@ -92,7 +92,7 @@ const MEMBER_FLOORS = [
   ['telemetry'],
   ['requests', 'control'],
   ['swarm-key'],
-  ['ballots'],
+  ['ballots', 'state'],
   ['member'],
   ['api'],
   ['live'],

@@ -9,12 +9,14 @@ import { PAGE } from './operations/page';
 import { GUARD, PROCESS } from './operations/process';
 import { PROPOSALS } from './operations/proposals';
 import { PROTECTION, THREATS } from './operations/protection';
+import { STATE } from './operations/state';
 import { EPOCHS, SWARM } from './operations/swarm';
 import { SWARM_KEY } from './operations/swarm-key';
 
 /** Every call of every service, by its name. After a change run `npm run generate`. */
 export const OPERATIONS = {
   ...PROPOSALS,
+  ...STATE,
   ...SWARM,
   ...EPOCHS,
   ...MEMBERS,

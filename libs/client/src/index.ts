@@ -142,3 +142,4 @@ export { NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './
 export { type BallotAsked, type SwarmBallots } from './swarm/ballots';
 export { type LiveFrame } from './swarm/live-frames';
 export { SwarmClient, type Decision, type ProposeOptions, type WatchedBatch } from './swarm/swarm-client';
+export { KEY_PROOF_FORMAT, type KeyProof, keyProof, type ProvenKey, verifyKeyProof } from './key-proof';

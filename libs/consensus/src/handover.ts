@@ -20,7 +20,12 @@ export function handoverOf(ended: Pick<Replica, 'base' | 'waiting'>): Handover {
   const stable = records.find((record) => record.kind === 'stable')?.certificate;
   const evidence = records.filter((record) => record.kind === 'evidence').map((record) => record.evidence);
   return {
-    recovered: { ...NOTHING_RECOVERED, state: { sequence: state.sequence, bytes: state.state }, stable, evidence },
+    recovered: {
+      ...NOTHING_RECOVERED,
+      state: { sequence: state.sequence, bytes: state.state, pages: state.pages },
+      stable,
+      evidence,
+    },
     waiting: ended.waiting(),
   };
 }

@@ -1,5 +1,6 @@
 export type { Judge } from './judge';
-export { epochToResume, Ledger, type Execution } from './ledger';
+export { Ledger, type Execution } from './ledger';
+export { epochToResume, sharedRootOf } from './state-layout';
 export {
   NOTHING_RECOVERED,
   type RecoveredState,
@@ -10,6 +11,8 @@ export {
   type Effect,
   type LeavingReason,
   type EnvelopeProgress,
+  type EnvelopeResults,
+  type StableState,
   type PeerState,
   type Phase,
   type Recovered,

@@ -1,17 +1,19 @@
 import type { Accused } from '@concordat/evidence';
+import { type Version } from '@concordat/page-tree';
 import {
   digestBytes,
   digestOfBytes,
   epochTableHash,
   invariant,
+  isAboutState,
   LayoutError,
+  merged,
   NULL_DIGEST,
   OUTCOMES,
   proposalId,
   purposeDigest,
   purposeHash,
   Reader,
-  StateTree,
   Writer,
   ZERO_DIGEST,
   type Batch,
@@ -20,14 +22,15 @@ import {
   type Committee,
   type Digest,
   type Envelope,
-  type Epoch,
   type Epochs,
   type EpochTable,
   type Hash,
   type Millis,
   type Request,
   type Sequence,
+  type StateTree,
 } from '@concordat/protocol';
+import { SharedState, type Basis, type StateView } from '@concordat/shared-state';
 import { Ballots, type BallotsView } from './ballots/ballots';
 import { Deduplication, type NonceVerdict } from './deduplication';
 import type { KeyVerifier } from './membership/authorities';
@@ -36,7 +39,8 @@ import { KeyAgreement, type KeyProgress } from './swarm-key/key-agreement';
 import { SWARM_KEY_SHAPE } from './swarm-key/key-shape';
 import type { Judge } from './judge';
 import { LogHeads, type LogHeadsView } from './log-heads';
-import type { RequestedChange } from './replica';
+import type { EnvelopeResults, RequestedChange } from './replica';
+import { readOwner, STATE_LAYOUTS, stateTreeOf } from './state-layout';
 
 /** What executing one sequence did. */
 export interface Execution {
@@ -44,6 +48,15 @@ export interface Execution {
   readonly logTime: Millis;
   readonly headDigest: Digest;
   readonly changes: readonly RequestedChange[];
+  /** Absent where no request about the shared state was executed. */
+  readonly results?: readonly EnvelopeResults[];
+}
+
+/** What a batch gathers while it is executed. */
+interface Gathered {
+  readonly outcomes: number[];
+  readonly changes: RequestedChange[];
+  readonly results: EnvelopeResults[];
 }
 
 /** What a ledger judges by. */
@@ -55,8 +68,6 @@ export interface LedgerOptions {
   readonly committee: Committee;
   readonly judge: Judge;
 }
-
-const STATE_LAYOUT = 5;
 
 /**
  * The replicated state: what every honest member has after the same sequences, bit for bit.
@@ -76,6 +87,7 @@ export class Ledger {
   /** Only where members sign with Ed25519. */
   private ballotLog: Ballots | undefined;
   private witnessed: LogHeads;
+  private shared: SharedState;
   /** Length of the state's last encoding. */
   private encodedBytes = 0;
   private readonly hash: Hash;
@@ -91,6 +103,7 @@ export class Ledger {
     this.keyAgreement = this.keyAgreementOf(committee);
     this.ballotLog = this.ballotsOf(committee);
     this.witnessed = this.logHeadsOf(committee);
+    this.shared = new SharedState(this.basis);
     this.head = purposeDigest(hash, 'history', digestBytes(committee.hash));
   }
 
@@ -122,6 +135,16 @@ export class Ledger {
   /** Heads of guards' logs. */
   get logHeads(): LogHeadsView {
     return this.witnessed;
+  }
+
+  /** Keys, leases and locks. */
+  get sharedState(): StateView {
+    return this.shared;
+  }
+
+  /** The tree of pages that `encode` names; undefined while the shared state was never changed. */
+  pages(): Version | undefined {
+    return this.shared.commit();
   }
 
   /** Of the epoch whose sequences it executes. */
@@ -167,9 +190,10 @@ export class Ledger {
     this.sequence = sequence;
     // logTime(n) = max(logTime(n-1), time in the batch): data, never a clock (Spec §6).
     if (batch !== undefined && batch.time > this.time) this.time = batch.time;
-    const outcomes: number[] = [];
-    const changes: RequestedChange[] = [];
-    for (const envelope of batch?.envelopes ?? []) this.executeEnvelope(envelope, outcomes, changes);
+    const gathered: Gathered = { outcomes: [], changes: [], results: [] };
+    for (const envelope of batch?.envelopes ?? []) this.executeEnvelope(envelope, gathered);
+    this.shared.endBatch();
+    const { outcomes, changes, results } = gathered;
     const result = Uint8Array.from(outcomes);
     const outcomesHash = purposeHash(this.hash, 'outcomes', new Writer(8).u64(this.time).bytes(), result);
     this.head = purposeDigest(
@@ -180,7 +204,8 @@ export class Ledger {
       digestBytes(batch?.digest ?? NULL_DIGEST),
       outcomesHash,
     );
-    return { outcomes: result, logTime: this.time, headDigest: this.head, changes };
+    const execution = { outcomes: result, logTime: this.time, headDigest: this.head, changes };
+    return results.length === 0 ? execution : merged(execution, { results });
   }
 
   /**
@@ -189,7 +214,7 @@ export class Ledger {
    */
   checkpoint(): { readonly content: CheckpointContent; readonly tree: StateTree } {
     this.deduplication.forget(this.time);
-    const tree = new StateTree(this.hash, this.encode());
+    const tree = stateTreeOf(this.hash, this.encode());
     const { boundary, nextTable } = this;
     const nextTableHash = nextTable === undefined ? ZERO_DIGEST : epochTableHash(this.hash, nextTable);
     return { content: { stateDigest: tree.digest, boundary, nextTableHash }, tree };
@@ -198,14 +223,16 @@ export class Ledger {
   /** The whole state in its one encoding: what a checkpoint's digest is made of, and what a restart begins with. */
   encode(): Uint8Array {
     // A state changes little between two checkpoints: room for it at once spares most of the time that a large one takes.
+    const isShared = this.shared.revision > 0;
     const writer = new Writer(this.encodedBytes + 1024)
-      .u8(STATE_LAYOUT)
+      .u8(isShared ? STATE_LAYOUTS.shared : STATE_LAYOUTS.plain)
       .u64(this.table.epoch)
       .digest(this.options.committee.hash)
       .u64(this.sequence)
       .u64(this.time)
       .u64(this.decidedCount)
       .digest(this.head);
+    if (isShared) this.shared.write(writer);
     this.deduplication.write(writer);
     this.membership.write(writer);
     this.keyAgreement?.write(writer);
@@ -217,15 +244,17 @@ export class Ledger {
   }
 
   /**
-   * Replaces the state by one that `encode` wrote, in this epoch or at the very end of the one before. Throws a LayoutError.
+   * Replaces the state by one that `encode` wrote, with its `pages`, in this epoch or at the very end of the one before. Throws a LayoutError.
    */
-  restore(bytes: Uint8Array): void {
+  restore(bytes: Uint8Array, pages?: Version): void {
     const reader = new Reader(bytes);
     const committee = readOwner(reader, this.options.epochs);
     this.sequence = reader.u64() as Sequence;
     this.time = reader.u64() as Millis;
     this.decidedCount = reader.u64();
     this.head = digestOfBytes(reader.raw(32));
+    const isShared = bytes[0] === STATE_LAYOUTS.shared;
+    this.shared = isShared ? SharedState.read(this.basis, reader, pages) : new SharedState(this.basis);
     this.deduplication = this.emptyDeduplication();
     this.deduplication.read(reader);
     this.membership = this.membershipOf(committee);
@@ -263,6 +292,11 @@ export class Ledger {
     this.witnessed = this.logHeadsOf(this.options.committee, this.witnessed.all);
   }
 
+  private get basis(): Basis {
+    const { hash, swarmId, committee, judge } = this.options;
+    return { hash, swarmId, committee, verify: judge.verify };
+  }
+
   private keyAgreementOf(committee: Committee): KeyAgreement | undefined {
     const { swarmId, judge } = this.options;
     if (!committee.table.thresholdKey) return undefined;
@@ -293,11 +327,18 @@ export class Ledger {
     return new Deduplication(this.table.nonceWindow, this.table.clientsMax);
   }
 
-  private executeEnvelope(envelope: Envelope, outcomes: number[], changes: RequestedChange[]): void {
+  private executeEnvelope(envelope: Envelope, { outcomes, changes, results }: Gathered): void {
+    const first = outcomes.length;
     envelope.requests.forEach((request, index) => {
       const outcome = this.executeRequest(envelope.signerKey, envelope.firstNonce + BigInt(index), request);
       outcomes.push(outcome === OUTCOMES.decided ? this.apply(envelope, index, outcomes.length, changes) : outcome);
     });
+    if (!isAboutState(envelope)) return;
+    const execute = this.shared.executorOf(envelope);
+    const each = envelope.requests.map(({ category, value }, index) =>
+      category === 'state' && outcomes[first + index] === OUTCOMES.decided ? execute(value) : null,
+    );
+    if (each.some((result) => result !== null)) results.push({ envelope: envelope.id, results: each });
   }
 
   /** What means something to the members is judged here, by each of them alike; any other request changes nothing but the history. */
@@ -347,32 +388,6 @@ export class Ledger {
     this.deduplication.mark(signerKey, nonce, (this.time + requestLifetimeMaxMs + logTimeBoundMs) as Millis);
     return OUTCOMES.decided;
   }
-}
-
-/** The committee of the epoch in which a state was written; a LayoutError for one that is not known. */
-function readOwner(reader: Reader, epochs: Epochs): Committee {
-  const layout = reader.u8();
-  if (layout !== STATE_LAYOUT) throw new LayoutError(`state layout ${String(layout)} is unknown`);
-  const committee = epochs.of(reader.u64() as Epoch);
-  const tableHash = reader.digest();
-  if (committee?.hash !== tableHash) throw new LayoutError('the epoch of a stored state is not known');
-  return committee;
-}
-
-/**
- * The epoch in which a member goes on from a stored state: the one that it was written in, or the next when that ended
- * with it and the next is known. Without a state it is the first. A member may know of later epochs by proof; their
- * decisions it still lacks. Throws a LayoutError.
- */
-export function epochToResume(epochs: Epochs, state: Uint8Array | undefined): Committee {
-  const [genesis] = epochs.all;
-  invariant(genesis !== undefined, 'there is an epoch');
-  if (state === undefined) return genesis;
-  const reader = new Reader(state);
-  const committee = readOwner(reader, epochs);
-  const sequence = reader.u64();
-  const next = epochs.of((committee.epoch + 1) as Epoch);
-  return next?.table.baseSequence === sequence ? next : committee;
 }
 
 /** True when none of an envelope's requests could still be decided: every nonce is used or below its signer's window. */

@@ -1,29 +1,32 @@
 import type { Evidence } from '@concordat/evidence';
+import { type Version } from '@concordat/page-tree';
 import type {
   Authentic,
   Batch,
+  BlockProposal,
   BlockReference,
   CheckpointCertificate,
   CommitCertificate,
   Digest,
-  Envelope,
   DraftOf,
+  Envelope,
   Epoch,
   EpochChange,
   EpochTable,
   MemberIndex,
   Millis,
+  NewView,
   NodeId,
   PreparedCertificate,
   Rejection,
   Sequence,
   Signed,
   Statement,
-  NewView,
-  BlockProposal,
+  StateShape,
   Verified,
   View,
 } from '@concordat/protocol';
+import { type Result, type StateView } from '@concordat/shared-state';
 import type { ChangeResult } from './membership/membership';
 import type { KeyProgress } from './swarm-key/key-agreement';
 import type { BallotsView } from './ballots/ballots';
@@ -78,8 +81,13 @@ export type DurableRecord =
   | { readonly kind: 'reservation'; readonly epoch: Epoch; readonly through: View }
   /** After a torn log: this member votes for nothing, and proposes nothing, in views up to this one. */
   | { readonly kind: 'abstention'; readonly epoch: Epoch; readonly through: View }
-  /** State after a checkpoint sequence, in full. */
-  | { readonly kind: 'state'; readonly sequence: Sequence; readonly state: Uint8Array }
+  /** State after a checkpoint sequence. The pages that it names are durable before it. */
+  | {
+      readonly kind: 'state';
+      readonly sequence: Sequence;
+      readonly state: Uint8Array;
+      readonly pages?: Version | undefined;
+    }
   | { readonly kind: 'stable'; readonly certificate: CheckpointCertificate }
   /** A proof against a member: on record from then on. */
   | { readonly kind: 'evidence'; readonly evidence: Evidence }
@@ -100,6 +108,22 @@ export interface CommittedBlock {
   readonly headDigest: Digest;
   /** What its system requests came to, in batch order. */
   readonly changes: readonly RequestedChange[];
+  /** Of its envelopes in which a request about the shared state was executed. Absent for none. */
+  readonly results?: readonly EnvelopeResults[];
+}
+
+/** What the requests of one envelope came to in the shared state. */
+export interface EnvelopeResults {
+  readonly envelope: Digest;
+  /** One for each request; null for one of another category, or that was not executed in this turn. */
+  readonly results: readonly (Result | null)[];
+}
+
+/** A state that a quorum certified, and that this member has. */
+export interface StableState {
+  readonly certificate: CheckpointCertificate;
+  readonly shape: StateShape;
+  readonly pages: Version | undefined;
 }
 
 /** What a system request in a block came to. */
@@ -186,7 +210,17 @@ export type Effect =
 export interface RecoveredState {
   readonly sequence: Sequence;
   readonly bytes: Uint8Array;
+  /** The tree that it names, where it names one. */
+  readonly pages?: Version | undefined;
 }
+
+/** The record that makes a state durable. */
+export const stateRecord = ({ sequence, bytes, pages }: RecoveredState): DurableRecord => ({
+  kind: 'state',
+  sequence,
+  state: bytes,
+  pages,
+});
 
 /** What a restarted member finds in its data folder. All parts may be empty. */
 export interface Recovered {
@@ -299,7 +333,7 @@ export interface PeerState {
 /** A state that a member is fetching in place of the decisions that led to it. */
 export interface SnapshotProgress {
   readonly sequence: Sequence;
-  /** Chunks that are here, all verified. */
+  /** Chunks and pages that are here, all verified; and those that are known of so far. */
   readonly chunks: number;
   readonly chunksInAll: number;
 }
@@ -361,6 +395,10 @@ export interface Replica {
   ballots(): BallotsView | undefined;
   /** Heads of guards' logs that the members witnessed. */
   logHeads(): LogHeadsView;
+  /** Keys, leases and locks, as far as they are executed here. Not to be kept across steps. */
+  sharedState(): StateView;
+  /** The newest one; undefined before the first. */
+  stableState(): StableState | undefined;
   /** The newest stable checkpoint that this member knows of in its epoch; undefined before the first. */
   stableCheckpoint(): CheckpointCertificate | undefined;
   /**

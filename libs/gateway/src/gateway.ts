@@ -129,7 +129,9 @@ export class Gateway {
     const request: Request = { value, category, priority, proposer, metadata, expiresAt };
     if (requestBytes(request) > this.limits.requestBytesMax)
       return Promise.resolve(reject('oversized', 'the proposal is larger than an envelope of this swarm'));
-    if (ordinary.has(category) && !this.ports.admits(1)) return Promise.resolve(limited());
+    // Of the shared state only the members' own word on leases is critical.
+    const isOfCaller = ordinary.has(category) || (category === 'state' && priority !== 'critical');
+    if (isOfCaller && !this.ports.admits(1)) return Promise.resolve(limited());
     if (this.pending.length >= this.limits.pendingMax)
       return Promise.resolve(full(`${String(this.pending.length)} proposals wait at this member`));
     return new Promise((answer, fail) => {

@@ -52,3 +52,6 @@ export function decodeBranch(page: Uint8Array): Branch<Digest> | undefined {
   }
   return branch;
 }
+
+/** The digests that a page whose own was checked names; none for a leaf. */
+export const childrenOf = (page: Uint8Array): readonly Digest[] => decodeBranch(page)?.children ?? [];

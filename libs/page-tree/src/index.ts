@@ -1,4 +1,6 @@
-export { KEY_BYTES_MAX, PAGE_BYTES, TREE_VALUE_BYTES_MAX, type Page } from './page';
+export { Assembly } from './assembly';
+export { childrenOf } from './branch';
+export { ENTRY_BYTES_MAX, isLeaf, KEY_BYTES_MAX, PAGE_BYTES, pageDigest, type Page } from './page';
 export { PageTree } from './page-tree';
 export { verifyProof, type ProofVerdict } from './proof';
-export { Version } from './version';
+export { type ReadPage, Version, versionLoader } from './version';

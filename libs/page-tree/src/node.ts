@@ -1,6 +1,7 @@
 import { invariant, type Digest } from '@concordat/protocol';
-import { childIndex, type Branch } from './branch';
+import { childIndex, decodeBranch, type Branch } from './branch';
 import { entriesIn, valueIn } from './leaf';
+import { type Page } from './page';
 
 /** A page in memory. One that has a digest belongs to a version, and never changes again. */
 export interface Node {
@@ -41,4 +42,29 @@ export const valueBelow = (root: Node, key: Uint8Array): Uint8Array | undefined 
 export function* entriesBelow({ bytes, branch }: Node, from: Uint8Array): Generator<readonly [Uint8Array, Uint8Array]> {
   if (branch === undefined) yield* entriesIn(bytes, from);
   else for (const child of branch.children.slice(childIndex(branch, from))) yield* entriesBelow(child, from);
+}
+
+/** Levels from a node down to its leaves, which all have the same depth. */
+export const heightOf = ({ branch }: Node): number => (branch === undefined ? 1 : 1 + heightOf(childAt(branch, 0)));
+
+/** The children of all nodes of one level, in the order of their keys. */
+export function levelBelow(level: readonly Node[]): Node[] {
+  const below: Node[] = [];
+  for (const { branch } of level) if (branch !== undefined) below.push(...branch.children);
+  return below;
+}
+
+/** The page of a node that belongs to a version. */
+export function pageOf({ digest, bytes }: Node): Page {
+  invariant(digest !== undefined, 'each page of a version has its digest');
+  return { digest, bytes };
+}
+
+/** The node of a page whose digest was checked. `nodeOf` finds its children. */
+export function sealedNode({ digest, bytes }: Page, nodeOf: (digest: Digest) => Node): Node {
+  const branch = decodeBranch(bytes);
+  // A plain view: a subclass such as Buffer gives `slice` another meaning.
+  const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+  const children = branch?.children.map((child) => nodeOf(child)) ?? [];
+  return { digest, bytes: plain, branch: branch && { separators: branch.separators, children } };
 }

@@ -1,6 +1,15 @@
 import { createHash } from 'node:crypto';
 import { asciiBytes, asciiText, LayoutError, type Digest, type Hash } from '@concordat/protocol';
-import { KEY_BYTES_MAX, PAGE_BYTES, PageTree, TREE_VALUE_BYTES_MAX, verifyProof, Version } from './index';
+import {
+  Assembly,
+  ENTRY_BYTES_MAX,
+  KEY_BYTES_MAX,
+  PAGE_BYTES,
+  PageTree,
+  verifyProof,
+  type Version,
+  versionLoader,
+} from './index';
 import { entriesIn } from './leaf';
 import { type Node } from './node';
 
@@ -61,38 +70,50 @@ describe.each([
         if (value === undefined) model.delete(key);
         else model.set(key, text(value));
       for (const { key } of changes) expect(tree.get(asciiBytes(key))?.length).toBe(model.get(key)?.length);
-      return { version: tree.commit().version, expected: [...model].sort(([a], [b]) => (a < b ? -1 : 1)) };
+      return { version: tree.commit(), expected: [...model].sort(([a], [b]) => (a < b ? -1 : 1)) };
     });
     for (const { version, expected } of kept) expect(listed(version.entries())).toEqual(expected);
     const heights = kept.map(({ version }) => heightOf(version.root));
     expect([Math.max(...heights) > 1, heights.at(-1)]).toEqual([true, 1]);
-    expect(kept.at(-1)!.version.digest).toBe(new PageTree(hash).commit().version.digest);
+    expect(kept.at(-1)!.version.digest).toBe(new PageTree(hash).commit().digest);
   });
 
   it('comes to the same digest however often it is committed and loaded', () => {
     const [once, stored] = [new PageTree(hash), new Map<Digest, Uint8Array>()];
     let often = new PageTree(hash);
+    let last: Version | undefined;
     for (const changes of rounds.slice(0, 8)) {
       for (const tree of [once, often]) apply(tree, changes);
-      const { version, pages } = often.commit();
-      for (const { digest, bytes } of pages) stored.set(digest, Buffer.from(bytes));
-      often = new PageTree(
-        hash,
-        Version.load(hash, version.digest, (digest) => stored.get(digest)),
-      );
+      const version = often.commit();
+      for (const { digest, bytes } of version.pagesBeyond(last)) stored.set(digest, Buffer.from(bytes));
+      last = versionLoader(hash, (digest) => stored.get(digest))(version.digest);
+      often = new PageTree(hash, last);
     }
-    expect(often.commit().version.digest).toBe(once.commit().version.digest);
+    expect(often.commit().digest).toBe(once.commit().digest);
+  });
+
+  it('tells exactly the pages that another version lacks, whichever is higher', () => {
+    const tree = new PageTree(hash);
+    const versions = [tree.commit(), ...rounds.map((changes) => (apply(tree, changes), tree.commit()))];
+    for (const one of versions)
+      for (const other of versions) {
+        const theirs = new Set(other.nodes);
+        const lacking = one.nodes.filter((node) => !theirs.has(node));
+        expect(one.pagesBeyond(other).map(({ digest }) => digest)).toEqual(lacking.map(({ digest }) => digest));
+      }
   });
 });
 
 describe('a tree', () => {
   it('writes the pages on the way to a changed key, and none without a change', () => {
     const tree = filled(5000);
-    expect(tree.commit().pages.length).toBeGreaterThan(150);
-    expect([tree.delete(keyOf(5000)), tree.commit().pages]).toEqual([false, []]);
+    const first = tree.commit();
+    expect(first.pagesBeyond().length).toBeGreaterThan(150);
+    expect([tree.delete(keyOf(5000)), tree.commit().pagesBeyond(first)]).toEqual([false, []]);
     tree.put(keyOf(1234), valueOf(0));
-    const { version, pages } = tree.commit();
-    expect(pages.map(({ bytes }) => bytes).reverse()).toEqual(version.prove(keyOf(1234)));
+    const version = tree.commit();
+    const pages = version.pagesBeyond(first);
+    expect(pages.map(({ bytes }) => bytes)).toEqual(version.prove(keyOf(1234)));
     expect(pages).toHaveLength(3);
   });
 
@@ -106,22 +127,23 @@ describe('a tree', () => {
 
   it('takes the empty key and the largest value, and refuses more without a change', () => {
     const tree = filled(100);
-    tree.put(new Uint8Array(0), new Uint8Array(TREE_VALUE_BYTES_MAX));
-    tree.commit();
+    tree.put(new Uint8Array(0), new Uint8Array(ENTRY_BYTES_MAX));
+    const before = tree.commit();
     expect(() => tree.put(new Uint8Array(KEY_BYTES_MAX + 1), valueOf(1))).toThrow(
       'a key has 1024 bytes at most, not 1025',
     );
-    expect(() => tree.put(keyOf(1), new Uint8Array(TREE_VALUE_BYTES_MAX + 1))).toThrow(RangeError);
-    expect([tree.get(new Uint8Array(0))?.length, tree.commit().pages]).toEqual([TREE_VALUE_BYTES_MAX, []]);
+    expect(() => tree.put(keyOf(1), new Uint8Array(ENTRY_BYTES_MAX + 1))).toThrow(RangeError);
+    expect([tree.get(new Uint8Array(0))?.length, tree.commit().pagesBeyond(before)]).toEqual([ENTRY_BYTES_MAX, []]);
   });
 
   it('is not loaded from a missing or a changed page', () => {
-    const { version, pages } = filled(100).commit();
-    const { digest: first, bytes } = pages[0]!;
+    const version = filled(100).commit();
+    const pages = version.pagesBeyond();
+    const { digest: first, bytes } = pages[1]!;
     const loadWith = (instead: Uint8Array | undefined) => () =>
-      Version.load(hash, version.digest, (wanted) =>
+      versionLoader(hash, (wanted) =>
         wanted === first ? instead : pages.find(({ digest }) => digest === wanted)?.bytes,
-      );
+      )(version.digest);
     expect(loadWith(undefined)).toThrow(new LayoutError(`page ${first} is missing`));
     expect(loadWith(bytes.with(30, 0))).toThrow(`page ${first} has other content`);
   });
@@ -129,9 +151,9 @@ describe('a tree', () => {
 
 describe('a proof', () => {
   const tree = filled(5000, 2);
-  const { version: before } = tree.commit();
+  const before = tree.commit();
   tree.put(keyOf(400), valueOf(7));
-  const { version } = tree.commit();
+  const version = tree.commit();
   const pages = version.prove(keyOf(400));
 
   it('shows each value and each absence', () => {
@@ -154,5 +176,46 @@ describe('a proof', () => {
     ['no page', []],
   ])('is refused with %s', (_, shown) => {
     expect(verifyProof(hash, version.digest, keyOf(400), shown).holds).toBe(false);
+  });
+});
+
+describe('an assembly', () => {
+  const tree = filled(5000);
+  const before = tree.commit();
+  tree.put(keyOf(400), valueOf(7));
+  const version = tree.commit();
+
+  /** Gives it what it asks for, at most so many pages. Returns how many it took. */
+  function serve(assembly: Assembly, from: Version, most = Infinity): number {
+    let taken = 0;
+    for (; !assembly.isWhole && taken < most; taken++) {
+      const [ordinal] = assembly.missing;
+      expect(assembly.take(from.nodes[ordinal!]!.bytes)).toBe(ordinal);
+    }
+    return taken;
+  }
+
+  it('asks for each page once, and gives the version', () => {
+    const assembly = new Assembly(hash, version.digest);
+    expect(serve(assembly, version)).toBe(version.nodes.length);
+    expect(listed(assembly.version().entries())).toEqual(listed(version.entries()));
+  });
+
+  it('asks for no page that the reader has, and shares those', () => {
+    const assembly = new Assembly(hash, version.digest, { own: before });
+    expect(serve(assembly, version)).toBe(3);
+    expect(assembly.version().pagesBeyond(before)).toEqual(version.pagesBeyond(before));
+  });
+
+  it('keeps what came for a version that was given up', () => {
+    const earlier = new Assembly(hash, before.digest);
+    serve(earlier, before, 100);
+    expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
+  });
+
+  it('takes no page of another version', () => {
+    const assembly = new Assembly(hash, version.digest);
+    expect(assembly.take(before.root.bytes)).toBeUndefined();
+    expect([assembly.take(version.root.bytes), assembly.take(version.root.bytes)]).toEqual([0, 'known']);
   });
 });

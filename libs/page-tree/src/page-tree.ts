@@ -3,7 +3,7 @@ import { balanceChild, balanceRoot, sizeOf } from './balance';
 import { childIndex, encodeBranch } from './branch';
 import { EMPTY_LEAF, leafWith } from './leaf';
 import { branchNode, childAt, entriesBelow, leafNode, valueBelow, type Node } from './node';
-import { KEY_BYTES_MAX, pageDigest, TREE_VALUE_BYTES_MAX, type Page } from './page';
+import { ENTRY_BYTES_MAX, KEY_BYTES_MAX, pageDigest } from './page';
 import { Version } from './version';
 
 /**
@@ -34,8 +34,8 @@ export class PageTree {
   /** Copies key and value in. Throws a RangeError for one that is too long, and changes nothing then. */
   put(key: Uint8Array, value: Uint8Array): void {
     if (key.length > KEY_BYTES_MAX) throw new RangeError(`a key has ${KEY_BYTES_MAX} bytes at most, not ${key.length}`);
-    if (value.length > TREE_VALUE_BYTES_MAX)
-      throw new RangeError(`a value has ${TREE_VALUE_BYTES_MAX} bytes at most, not ${value.length}`);
+    if (key.length + value.length > ENTRY_BYTES_MAX)
+      throw new RangeError(`key and value have ${ENTRY_BYTES_MAX} bytes at most, not ${key.length + value.length}`);
     this.root = balanceRoot(changed(this.root, key, value));
   }
 
@@ -46,19 +46,17 @@ export class PageTree {
     return true;
   }
 
-  /** The tree as it is now, and those of its pages that were written since the last version, children before their parents. */
-  commit(): { readonly version: Version; readonly pages: readonly Page[] } {
-    const pages: Page[] = [];
+  /** The tree as it is now. Hashes the pages that have changed since the last call. */
+  commit(): Version {
     const seal = (node: Node): Digest => {
       if (node.digest !== undefined) return node.digest;
       const { branch } = node;
       if (branch !== undefined)
         node.bytes = encodeBranch({ separators: branch.separators, children: branch.children.map(seal) });
       node.digest = pageDigest(this.hash, node.bytes);
-      pages.push({ digest: node.digest, bytes: node.bytes });
       return node.digest;
     };
-    return { version: new Version(seal(this.root), this.root), pages };
+    return new Version(seal(this.root), this.root);
   }
 }
 

@@ -1,4 +1,4 @@
-import { purposeDigest, type Digest, type Hash } from '@concordat/protocol';
+import { PAGES_CHUNK_BYTES, purposeDigest, type Digest, type Hash } from '@concordat/protocol';
 
 /** A page is split above this size, unless it is a leaf with one entry. Members must agree on it: it decides the tree's shape. */
 export const PAGE_BYTES = 4000;
@@ -6,8 +6,8 @@ export const PAGE_BYTES = 4000;
 export const PAGE_BYTES_MIN = PAGE_BYTES / 4;
 /** Small enough that a branch that must be split has four children. */
 export const KEY_BYTES_MAX = 1024;
-/** Room for a user's largest value, and for what is kept beside it. */
-export const TREE_VALUE_BYTES_MAX = 65 * 1024;
+/** Of key and value together: a leaf with this one entry fits a CHUNK. */
+export const ENTRY_BYTES_MAX = PAGES_CHUNK_BYTES - 16;
 
 /** First byte of a page. */
 export const PAGE_KINDS = { leaf: 0, branch: 1 } as const;
@@ -30,3 +30,6 @@ export function compareKey(bytes: Uint8Array, key: Uint8Array, start = 0, end = 
   }
   return end - start - key.length;
 }
+
+/** By its first byte alone. */
+export const isLeaf = (page: Uint8Array): boolean => page[0] === PAGE_KINDS.leaf;

@@ -1,33 +1,23 @@
 import { LayoutError, type Digest, type Hash } from '@concordat/protocol';
-import { decodeBranch } from './branch';
-import { entriesBelow, pathTo, valueBelow, type Node } from './node';
-import { pageDigest } from './page';
+import { entriesBelow, heightOf, levelBelow, pageOf, pathTo, sealedNode, valueBelow, type Node } from './node';
+import { pageDigest, type Page } from './page';
 
 /** A tree as it was at one moment. It shares with later versions all pages that have not changed. What it returns are views: do not change them. */
 export class Version {
-  /** Made by `PageTree.commit` and `Version.load`. */
+  private ordered: readonly Node[] | undefined;
+
+  /** Made by `PageTree.commit`, `versionLoader` and `Assembly`. */
   constructor(
     readonly digest: Digest,
     readonly root: Node,
   ) {}
 
-  /** Reads the version with that digest from pages that nobody has to trust. Throws a LayoutError that names a missing or wrong page. */
-  static load(hash: Hash, digest: Digest, read: (digest: Digest) => Uint8Array | undefined): Version {
-    const nodeOf = (wanted: Digest): Node => {
-      const bytes = read(wanted);
-      if (bytes === undefined) throw new LayoutError(`page ${wanted} is missing`);
-      if (pageDigest(hash, bytes) !== wanted)
-        throw new LayoutError(`page ${wanted} has other content than its digest says`);
-      const branch = decodeBranch(bytes);
-      // A plain view: a subclass such as Buffer gives `slice` another meaning.
-      const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
-      return {
-        digest: wanted,
-        bytes: plain,
-        branch: branch && { separators: branch.separators, children: branch.children.map(nodeOf) },
-      };
-    };
-    return new Version(digest, nodeOf(digest));
+  /** All of its nodes: the root, then level by level in the order of their keys. A page's place here is its ordinal. */
+  get nodes(): readonly Node[] {
+    if (this.ordered !== undefined) return this.ordered;
+    let nodes: Node[] = [];
+    for (let level = [this.root]; level.length > 0; level = levelBelow(level)) nodes = nodes.concat(level);
+    return (this.ordered = nodes);
   }
 
   /** The key's value; undefined when it is absent. */
@@ -44,4 +34,45 @@ export class Version {
   prove(key: Uint8Array): Uint8Array[] {
     return pathTo(this.root, key).map(({ bytes }) => bytes);
   }
+
+  /** Its pages that it does not share with another version; all of them without one. Looks into no subtree that both have. */
+  pagesBeyond(other?: Version): Page[] {
+    const pages: Page[] = [];
+    let [own, theirs] = [[this.root], other === undefined ? [] : [other.root]];
+    let ahead = other === undefined ? 0 : heightOf(this.root) - heightOf(other.root);
+    for (; ahead < 0; ahead++) theirs = levelBelow(theirs);
+    for (; own.length > 0; ahead--) {
+      if (ahead <= 0) {
+        const alone = new Set(theirs);
+        own = own.filter((node) => !alone.delete(node));
+        theirs = levelBelow([...alone]);
+      }
+      for (const node of own) pages.push(pageOf(node));
+      own = levelBelow(own);
+    }
+    return pages;
+  }
+}
+
+/** Gives the stored page with a digest; undefined when there is none. */
+export type ReadPage = (digest: Digest) => Uint8Array | undefined;
+
+/**
+ * Reads versions from pages that nobody has to trust. Those of one loader share what they have in common. It throws a LayoutError that
+ * names a missing or wrong page.
+ */
+export function versionLoader(hash: Hash, read: ReadPage): (digest: Digest) => Version {
+  const loaded = new Map<Digest, Node>();
+  const nodeOf = (digest: Digest): Node => {
+    const known = loaded.get(digest);
+    if (known !== undefined) return known;
+    const bytes = read(digest);
+    if (bytes === undefined) throw new LayoutError(`page ${digest} is missing`);
+    if (pageDigest(hash, bytes) !== digest)
+      throw new LayoutError(`page ${digest} has other content than its digest says`);
+    const node = sealedNode({ digest, bytes }, nodeOf);
+    loaded.set(digest, node);
+    return node;
+  };
+  return (digest) => new Version(digest, nodeOf(digest));
 }

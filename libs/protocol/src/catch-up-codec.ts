@@ -7,6 +7,7 @@ import { merged } from './merged';
 import {
   FETCH_CHUNKS_MAX,
   FETCH_ITEMS_MAX,
+  FETCH_PAGES_MAX,
   SLOTS_IN_STATUS_MAX,
   WAITING_IN_STATUS_MAX,
   type Fetch,
@@ -17,7 +18,7 @@ import {
   type Status,
   type ViewChangeHeld,
 } from './messages';
-import { STATE_CHUNK_BYTES } from './state-chunks';
+import { PAGES_CHUNK, PAGES_CHUNK_BYTES, STATE_CHUNK_BYTES } from './state-chunks';
 import { LayoutError, type Reader, type Writer } from './wire';
 
 /** Bounds of a certificate whose epoch is not known yet. */
@@ -59,10 +60,13 @@ export function writeCatchUp(writer: Writer, message: Status | Fetch | SnapshotO
         .u64(message.snapshot?.sequence ?? 0)
         .u32(message.snapshot?.from ?? 0)
         .u16(message.snapshot?.count ?? 0);
+      for (const ordinal of message.snapshot?.pages ?? []) writer.u32(ordinal);
       break;
     case 'snapshot':
       writeCheckpointCertificate(writer, message.certificate);
       writer.u64(message.shape.bytes).digest(message.shape.root);
+      if (message.shape.shared !== undefined)
+        writer.digest(message.shape.shared.pages).u64(message.shape.shared.revision);
       break;
     case 'chunk':
       writer.u32(message.index).long(message.bytes).u8(message.path.length);
@@ -142,7 +146,10 @@ function readSnapshotRequest(reader: Reader): SnapshotRequest | undefined {
   if (count > FETCH_CHUNKS_MAX) throw new LayoutError(`${String(count)} chunks`);
   if ((sequence === 0 && count > 0) || (count === 0 && from > 0))
     throw new LayoutError('a range of chunks that is none');
-  return sequence === 0 ? undefined : { sequence, from, count };
+  if (sequence === 0) return undefined;
+  if (count > 0 || reader.left === 0) return { sequence, from, count };
+  const length = reader.checkCount(Math.ceil(reader.left / 4), FETCH_PAGES_MAX, 4);
+  return { sequence, from, count, pages: Array.from({ length }, () => reader.u32()) };
 }
 
 /** Reads the offer of a snapshot. Throws a LayoutError. */
@@ -151,18 +158,19 @@ export function readSnapshot(reader: Reader, statement: Statement<'snapshot'>): 
   const certificate = readCheckpointCertificate(reader, ANY_EPOCH_LIMITS);
   const bytes = reader.u64();
   const root = reader.digest();
+  const beside = reader.left === 0 ? {} : { shared: { pages: reader.digest(), revision: reader.u64() } };
   reader.end();
   if (certificate.sequence !== statement.sequence) throw new LayoutError('the certificate is for another sequence');
   if (bytes === 0) throw new LayoutError('an empty state');
-  return { ...statement, certificate, shape: { bytes, root } };
+  return { ...statement, certificate, shape: { bytes, root, ...beside } };
 }
 
 /** Reads a chunk. Throws a LayoutError. */
 export function readChunk(reader: Reader, statement: Statement<'chunk'>): SnapshotChunk {
   const index = reader.u32();
-  const bytes = reader.long(STATE_CHUNK_BYTES);
+  const bytes = reader.long(index === PAGES_CHUNK ? PAGES_CHUNK_BYTES : STATE_CHUNK_BYTES);
   const count = reader.u8();
-  if (count > CHUNK_PATH_MAX) throw new LayoutError(`a path of ${String(count)}`);
+  if (count > (index === PAGES_CHUNK ? 0 : CHUNK_PATH_MAX)) throw new LayoutError(`a path of ${String(count)}`);
   const path: Uint8Array[] = [];
   for (let i = 0; i < count; i++) path.push(reader.raw(32));
   reader.end();

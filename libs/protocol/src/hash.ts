@@ -26,6 +26,7 @@ export type HashPurpose =
   | 'member-key'
   | 'state'
   | 'state-page'
+  | 'state-answer'
   | 'checkpoint'
   | 'block'
   | 'root-block'

@@ -72,6 +72,9 @@ export {
   stateDigest,
   StateTree,
   verifyStateChunk,
+  PAGES_CHUNK,
+  PAGES_CHUNK_BYTES,
+  type SharedRoot,
   type StateShape,
 } from './state-chunks';
 export { faultsTolerated, faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
@@ -98,7 +101,7 @@ export {
   type Member,
   type SignatureScheme,
 } from './epoch-table';
-export { hasFastPath, PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
+export { hasFastPath, hasSharedState, PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
 export { decodeEpochTable, encodeEpochTable, epochTableHash } from './epoch-table-codec';
 export { epochTableFromJson, epochTableToJson } from './epoch-table-json';
 export { Committee, placeIn } from './committee';
@@ -120,6 +123,7 @@ export { wireLimits } from './limits';
 export {
   CATEGORIES,
   CLIENT_CATEGORIES,
+  clientId,
   decodeEnvelope,
   encodeEnvelopeBody,
   envelopeBodyHash,
@@ -132,6 +136,8 @@ export {
   proposalId,
   sealEnvelope,
   signerKey,
+  isAboutState,
+  STATE_REQUEST_BYTES_MAX,
   VALUE_BYTES_MAX,
   type Category,
   type Envelope,
@@ -158,6 +164,7 @@ export {
   contradict,
   EVIDENCE_KINDS,
   FETCH_CHUNKS_MAX,
+  FETCH_PAGES_MAX,
   FETCH_ITEMS_MAX,
   MESSAGE_KINDS,
   SLOT_FLAGS,

@@ -119,6 +119,8 @@ export const FETCH_ITEMS_MAX = 64;
 
 /** Chunks of a snapshot that a FETCH asks for. */
 export const FETCH_CHUNKS_MAX = 16;
+/** Pages of a snapshot that a FETCH asks for. */
+export const FETCH_PAGES_MAX = 128;
 
 /**
  * What a FETCH asks of a checkpointed state: with a count, chunks from..from+count-1 of the state after exactly `sequence`;
@@ -129,6 +131,8 @@ export interface SnapshotRequest {
   readonly from: number;
   /** At most FETCH_CHUNKS_MAX. */
   readonly count: number;
+  /** In place of chunks or an offer: 1 to FETCH_PAGES_MAX pages of that state, by their ordinals (Spec §14.6). */
+  readonly pages?: readonly number[];
 }
 
 /** Asks for what `sender` lacks. Never evidence. A node that is no member of the epoch asks as OBSERVER, unsigned. */

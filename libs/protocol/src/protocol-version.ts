@@ -21,3 +21,6 @@ export function unknownRules(table: Pick<EpochTable, 'epoch' | 'members'>): stri
   const known = `this version knows protocol ${String(PROTOCOL_VERSION)} at most`;
   return `epoch ${String(table.epoch)} follows protocol ${String(protocol)}, and ${known}: use a newer one`;
 }
+
+/** Whether an epoch has keys, leases and locks (Spec §14). Members of protocol 1 cannot even read a request about them. */
+export const hasSharedState = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 2;

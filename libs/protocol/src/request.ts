@@ -27,6 +27,8 @@ export const CATEGORIES = [
   'ballot_key',
   /** The head of a guard's log, for the members to witness (Spec §12.6). */
   'log_head',
+  /** About keys, leases and locks; from protocol 2 on (Spec §14). */
+  'state',
 ] as const;
 /** What members alone hand in: their part in a key that they share, and heads that they have looked at. */
 export const MEMBER_CATEGORIES = [
@@ -90,6 +92,8 @@ export interface EnvelopeLimits {
 
 /** Greatest size of a request's value, in bytes of JSON text. */
 export const VALUE_BYTES_MAX = 64 * 1024;
+/** The same in category `state`: room for the largest value of a key, written as JSON. */
+export const STATE_REQUEST_BYTES_MAX = 192 * 1024;
 /** Greatest size of a request's metadata, in bytes of JSON text. */
 export const METADATA_BYTES_MAX = 8 * 1024;
 const LAYOUT = 1;
@@ -163,7 +167,7 @@ function readRequest(reader: Reader): Request {
   if (category === undefined || priority === undefined) throw new LayoutError('no such category or priority');
   const proposer = reader.text(63);
   if (proposer !== '' && !isId(proposer)) throw new LayoutError('proposer is not an id');
-  const value = reader.long(VALUE_BYTES_MAX);
+  const value = reader.long(category === 'state' ? STATE_REQUEST_BYTES_MAX : VALUE_BYTES_MAX);
   if (value.length === 0) throw new LayoutError('a request without a value');
   return { expiresAt, category, priority, proposer, value, metadata: reader.short(METADATA_BYTES_MAX) };
 }
@@ -246,3 +250,7 @@ export function envelopePriority(envelope: Envelope): number {
   for (const request of envelope.requests) highest = Math.max(highest, PRIORITIES.indexOf(request.priority));
   return highest;
 }
+
+/** True for an envelope with a request of category `state`. */
+export const isAboutState = ({ requests }: Pick<Envelope, 'requests'>): boolean =>
+  requests.some(({ category }) => category === 'state');

@@ -6,20 +6,35 @@ import { Writer } from './wire';
 /** Bytes of each part of a state but the last, which holds the rest. */
 export const STATE_CHUNK_BYTES = 64 * 1024;
 
+/** Bytes of a chunk that carries pages: it has no path, and takes that room too. */
+export const PAGES_CHUNK_BYTES = STATE_CHUNK_BYTES + 1024;
+/** Index of such a chunk. */
+export const PAGES_CHUNK = 0xffff_ffff;
+
+/** The tree of pages that stands beside a state's encoding (Spec §14.2). */
+export interface SharedRoot {
+  /** Digest of its root page. */
+  readonly pages: Digest;
+  readonly revision: number;
+}
+
 /** What a state digest is made of: with it every chunk can be checked alone (Spec §9.7). */
 export interface StateShape {
   /** Length of the state's encoding, at least 1. */
   readonly bytes: number;
   /** Merkle root over its chunks. */
   readonly root: Digest;
+  /** Absent until the first change of the shared state. */
+  readonly shared?: SharedRoot;
 }
 
 /** Parts of a state of that length. */
 export const stateChunkCount = (bytes: number): number => Math.ceil(bytes / STATE_CHUNK_BYTES);
 
 /** The digest that CHECKPOINTs carry. The length is in it, so that nobody can lie about the number of chunks. */
-export function stateDigest(hash: Hash, { bytes, root }: StateShape): Digest {
-  return purposeDigest(hash, 'state', new Writer(8).u64(bytes).bytes(), digestBytes(root));
+export function stateDigest(hash: Hash, { bytes, root, shared }: StateShape): Digest {
+  const beside = shared === undefined ? [] : [new Writer(40).digest(shared.pages).u64(shared.revision).bytes()];
+  return purposeDigest(hash, 'state', new Writer(8).u64(bytes).bytes(), digestBytes(root), ...beside);
 }
 
 /** A state's encoding with the tree over its chunks. */
@@ -31,10 +46,11 @@ export class StateTree {
   constructor(
     hash: Hash,
     readonly state: Uint8Array,
+    shared?: SharedRoot,
   ) {
     const chunks = Array.from({ length: stateChunkCount(state.length) }, (_, index) => this.chunk(index));
     this.tree = new MerkleTree(hash, chunks);
-    this.shape = { bytes: state.length, root: digestOfBytes(this.tree.root) };
+    this.shape = { bytes: state.length, root: digestOfBytes(this.tree.root), ...(shared && { shared }) };
     this.digest = stateDigest(hash, this.shape);
   }
 

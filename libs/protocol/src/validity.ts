@@ -18,10 +18,11 @@ import type {
 import { checkEpochChange } from './epoch-change';
 import type { Epochs } from './epochs';
 import { OBSERVER, type Epoch } from './ids';
+import { hasSharedState } from './protocol-version';
 import { checkProposal, checkTimeout, checkViewProof } from './quorum-certificates';
 import type { CertificateVerifier } from './quorum-signatures';
 import { reject, type Rejection } from './rejection';
-import type { Envelope } from './request';
+import { isAboutState, type Envelope } from './request';
 import { stateDigest } from './state-chunks';
 
 /** Says whether an envelope's signature holds. A host may remember envelopes that it checked before, by id. */
@@ -191,6 +192,8 @@ function checkShare({ table }: Committee, { kind, share }: Commit | Checkpoint |
 
 function checkEnvelopes(context: ValidityContext, envelopes: readonly Envelope[]): Rejection | undefined {
   for (const envelope of envelopes) {
+    if (isAboutState(envelope) && !hasSharedState(context.committee.table))
+      return reject('malformed', `envelope ${envelope.id}: protocol 1 has no category state`);
     if (!context.verifyEnvelope(envelope))
       return reject('inauthentic_request', `envelope ${envelope.id} of ${envelope.signerKey}`);
   }

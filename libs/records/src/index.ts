@@ -14,4 +14,4 @@ export { salvageSegment, scanSegment, type SegmentScan } from './scan';
 export { decodeDecision, DURATION_UNKNOWN, encodeDecision, type DecisionRecord } from './decision-record';
 export { encodeDurableRecord, encodeVoteLogEntry, type VoteLogEntry } from './durable';
 export { RecoveryError } from './durable-recovery';
-export { recoverPast, type PastOptions } from './recover-past';
+export { recoverPast, type Past, type PastOptions } from './recover-past';

@@ -1,14 +1,15 @@
-import type { Sequence } from '@concordat/protocol';
+import { invariant, type Sequence } from '@concordat/protocol';
 import type { VoteLogEntry } from '@concordat/records';
 import type { GroupCommitMode } from './config';
 import { StoragePortError } from './halt';
-import type { ClockPort, DecisionsPort, Done, HostObserver, VoteLogPort } from './ports';
+import type { ClockPort, DecisionsPort, Done, HostObserver, PagesPort, VoteLogPort } from './ports';
 import { Fifo } from './queues';
 
 /** What a group commit needs, and whom it tells. */
 export interface GroupCommitOptions {
   readonly log: VoteLogPort;
   readonly decisions: DecisionsPort;
+  readonly pages: PagesPort | undefined;
   readonly clock: Pick<ClockPort, 'monotonicMs'>;
   readonly observer: Pick<HostObserver, 'synced' | 'rotated'>;
   readonly mode: GroupCommitMode;
@@ -37,6 +38,7 @@ interface Compaction {
  *
  * Decisions go first: a sync of a state, or of the CHECKPOINT that tells of it, follows a flush of the decisions. So a CHECKPOINT
  * leaves only after every decision below it is durable (Spec §3), and a restart never finds a state whose decisions are not in the store.
+ * The pages that a state names go before it in the same way.
  *
  * Every method throws a StoragePortError when a port fails.
  */
@@ -48,6 +50,7 @@ export class GroupCommit {
   private durableBytes = 0;
   private hasUnflushed = false;
   private decisionsFirst = false;
+  private pagesFirst = false;
   /** A stable checkpoint up to which old files may go. */
   private stable: Sequence | undefined;
   private compaction: Compaction | undefined;
@@ -83,6 +86,7 @@ export class GroupCommit {
 
   /** Keeps an entry for the next sync. */
   append(entry: VoteLogEntry): void {
+    this.keepPages(entry);
     this.appendedBytes += onStorage(() => this.options.log.append(entry));
     this.appended++;
     this.decisionsFirst ||= entry.kind === 'state' || (entry.kind === 'vote' && entry.message.kind === 'checkpoint');
@@ -117,11 +121,17 @@ export class GroupCommit {
   /** Does the next thing that is due on the disk, and goes on when that is done, until nothing is left. */
   commit(): void {
     if (this.awaitsPort || this.isAbandoned) return;
-    const { log, decisions, clock } = this.options;
+    const { log, decisions, pages, clock } = this.options;
     if (this.stable !== undefined && this.compaction === undefined) {
       this.compaction = { sequence: this.stable, rotates: log.isSegmentFull, startedMs: clock.monotonicMs() };
       this.stable = undefined;
       this.decisionsFirst = true;
+      if (this.compaction.rotates) for (const entry of this.options.base()) this.keepPages(entry);
+    }
+    if (this.pagesFirst) {
+      this.pagesFirst = false;
+      this.whenDone((done) => pages?.flush(done));
+      return;
     }
     // Asked anew after each flush: more may have been appended meanwhile, a later state among it.
     const flushes = this.decisionsFirst && this.hasUnflushed;
@@ -145,6 +155,13 @@ export class GroupCommit {
     this.outbox.clear();
   }
 
+  private keepPages(entry: VoteLogEntry): void {
+    if (entry.kind !== 'state' || entry.pages === undefined) return;
+    const [{ pages }, version] = [this.options, entry.pages];
+    invariant(pages !== undefined, 'a host that executes the shared state has a store for its pages');
+    if (onStorage(() => pages.keep(entry.sequence, version))) this.pagesFirst = true;
+  }
+
   private sync(): void {
     const { log, clock, mode } = this.options;
     const settle = this.covering(clock.monotonicMs());
@@ -166,6 +183,7 @@ export class GroupCommit {
       this.covering(startedMs)();
     }
     onStorage(() => log.dropBelow(sequence));
+    this.options.pages?.dropBelow(sequence);
     this.compaction = undefined;
     if (rotates) observer.rotated?.(clock.monotonicMs() - startedMs);
     this.proceed();

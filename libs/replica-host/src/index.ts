@@ -12,6 +12,8 @@ export type {
   HostOptions,
   Lane,
   NetworkPort,
+  PagesPort,
+  StoredRoot,
   Patience,
   Sized,
   SlotVoteKind,

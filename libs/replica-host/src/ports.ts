@@ -8,8 +8,10 @@ import type {
   TimerId,
 } from '@concordat/consensus';
 import type { Evidence } from '@concordat/evidence';
+import { type Version } from '@concordat/page-tree';
 import type {
   Committee,
+  Digest,
   Draft,
   Envelope,
   MemberIndex,
@@ -51,6 +53,24 @@ export interface VoteLogPort {
   /** Makes durable what was appended, then begins a new file with `base`, durable too when it returns. */
   rotate(base: readonly VoteLogEntry[]): void;
   /** Gives up old files of which no record belongs to a sequence above `sequence`. */
+  dropBelow(sequence: Sequence): void;
+}
+
+/** The root of the tree that the state after a sequence names. */
+export interface StoredRoot {
+  readonly sequence: Sequence;
+  readonly pages: Digest;
+}
+
+/** Where the pages of the shared state are kept (Spec §14.6). Any failure of it stops the host. */
+export interface PagesPort {
+  /** At the start: the versions with those roots, ascending by sequence. They count as kept. */
+  load(roots: readonly StoredRoot[], done: (versions: readonly Version[] | Error) => void): void;
+  /** Keeps the version of a state for the next flush. False when there is nothing to flush for it. */
+  keep(sequence: Sequence, version: Version): boolean;
+  /** Makes everything durable that was kept before the call. The host never has two under way. */
+  flush(done: Done): void;
+  /** No start needs the versions before that sequence any more, but for the newest. */
   dropBelow(sequence: Sequence): void;
 }
 
@@ -188,6 +208,8 @@ export interface HostOptions<Runtime> {
   readonly runtimeOf: (start: EpochStart) => Runtime;
   readonly log: VoteLogPort;
   readonly decisions: DecisionsPort;
+  /** A host without it halts at the first checkpoint after a change of the shared state. */
+  readonly pages?: PagesPort;
   readonly network: NetworkPort;
   readonly clock: ClockPort;
   /** What deadlines of envelopes that are handed in here are compared with. Default: the clock. */

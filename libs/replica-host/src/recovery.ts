@@ -1,6 +1,7 @@
+import { sharedRootOf } from '@concordat/consensus';
 import type { Sequence } from '@concordat/protocol';
-import { recoverPast, type LogRecord, type PastOptions } from '@concordat/records';
-import type { DecisionsPort, EpochStart, StoredDecision } from './ports';
+import { recoverPast, type LogRecord, type Past, type PastOptions } from '@concordat/records';
+import type { DecisionsPort, EpochStart, PagesPort, StoredDecision } from './ports';
 
 /** Bytes of decisions that one read of the store brings in. */
 const READ_BYTES_MAX = 8 << 20;
@@ -12,15 +13,44 @@ export interface RecoveryOptions extends PastOptions {
   /** The log's last group was not whole. */
   readonly tornTail: boolean;
   readonly decisions: Pick<DecisionsPort, 'lastSequence' | 'appendGap' | 'reopenGap' | 'read'>;
+  readonly pages?: Pick<PagesPort, 'load'>;
 }
 
 /**
- * Reads what a member goes on from (Spec §6): its log, then the decisions above the newest state there. Leaves the store ready for the
+ * Reads what a member goes on from (Spec §6): its log, the pages of its states, then the decisions above the newest state there. Leaves the store ready for the
  * decision that follows them. Throws a RecoveryError for a log that is not this member's; errors of the store go to `done`.
  */
 export function recoverMember(options: RecoveryOptions, done: (start: EpochStart | Error) => void): void {
-  const { records, tornTail, decisions } = options;
-  const { epochs, committee, votes } = recoverPast(records, options);
+  const past = recoverPast(options.records, options);
+  const { state, olderStates } = past.votes;
+  const states = state === undefined ? [] : [...olderStates, state];
+  const roots = states.flatMap(({ sequence, bytes }) => {
+    const root = sharedRootOf(bytes);
+    return root === undefined ? [] : { sequence, pages: root.pages };
+  });
+  if (roots.length === 0 || options.pages === undefined) {
+    recoverDecisions(options, past, done);
+    return;
+  }
+  options.pages.load(roots, (versions) => {
+    if (versions instanceof Error) {
+      done(versions);
+      return;
+    }
+    const whole = states.map((each) => ({
+      ...each,
+      pages: versions[roots.findIndex((root) => root.sequence === each.sequence)],
+    }));
+    const votes = { ...past.votes, state: whole.at(-1), olderStates: whole.slice(0, -1) };
+    recoverDecisions(options, { ...past, votes }, done);
+  });
+}
+
+function recoverDecisions(
+  { tornTail, decisions }: RecoveryOptions,
+  { epochs, committee, votes }: Past,
+  done: (start: EpochStart | Error) => void,
+): void {
   const state = (votes.state?.sequence ?? 0) as Sequence;
   // They were lost, or are older than the votes. The state stands for them, and others have them.
   if (state > decisions.lastSequence) decisions.appendGap((decisions.lastSequence + 1) as Sequence, state);

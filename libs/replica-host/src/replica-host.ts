@@ -70,7 +70,7 @@ export class ReplicaHost<
 
   /** Throws an InvariantError when the recovered votes contradict each other, and whatever `runtimeOf` throws. */
   constructor(private readonly options: HostOptions<Runtime>) {
-    const { log, decisions, network, clock, observer = {} } = options;
+    const { log, decisions, pages, network, clock, observer = {} } = options;
     const config = { ...DEFAULT_HOST_CONFIG, ...options.config };
     const enter = (work: () => void): void => this.enter(work);
     const base = (): ReturnType<Performer['base']> => this.hosted.performer.base();
@@ -80,7 +80,7 @@ export class ReplicaHost<
     this.shared = {
       network,
       observer,
-      commits: new GroupCommit({ log, decisions, clock, observer, mode: config.groupCommit, base, enter }),
+      commits: new GroupCommit({ log, decisions, pages, clock, observer, mode: config.groupCommit, base, enter }),
       timers: new Timers(clock, () => this.awaitTurn(), options.patience),
       supplier: new Supplier({ decisions, network, config, send, enter }),
       arrivals: new Arrivals(config.arrivalsMax),

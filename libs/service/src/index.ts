@@ -2,7 +2,7 @@ export { type Access, type Caller, EVERYBODY, mayAs, callerOf } from './access/c
 export { type Door, OPEN_DOOR, openDoor } from './access/door';
 export { ApiModule, type HandlersOf, healthHandler, leastRolesOf, type ServiceHealth } from './api/api.module';
 export { evidenceHandlers, type EvidenceSource } from './api/evidence-handlers';
-export { type Call } from './api/handlers';
+export { type Call, type Handlers } from './api/handlers';
 export { withTexts } from './api/read-request';
 export { busLog } from './bus-log';
 export { openBroker } from './broker-settings';

@@ -1,9 +1,10 @@
-import type { MemberIndex } from '@concordat/protocol';
-import type { DecisionsPort, Done, VoteLogPort } from '@concordat/replica-host';
+import type { Hash, MemberIndex } from '@concordat/protocol';
+import type { DecisionsPort, Done, PagesPort, VoteLogPort } from '@concordat/replica-host';
 import type { Append, CrashOutcome } from './append';
 import { SimulatedDecisions } from './decisions';
 import type { FaultWitness } from './fault-coverage';
 import { SimulatedLog } from './log';
+import { SimulatedPages } from './pages';
 import type { Random } from './random';
 import type { DiskOptions } from './schedule';
 import type { Traps } from './trap';
@@ -12,6 +13,7 @@ import type { Watch } from './watch';
 /** What a disk is built from. */
 export interface DiskParts {
   readonly index: MemberIndex;
+  readonly hash: Hash;
   readonly diskOptions: DiskOptions;
   readonly random: Random;
   readonly watch: Watch;
@@ -30,6 +32,7 @@ export const ENTRY_BYTES = 100;
 export class SimulatedDisk {
   readonly log: SimulatedLog;
   readonly decisions: SimulatedDecisions;
+  readonly pages: SimulatedPages;
 
   constructor(
     private readonly parts: DiskParts,
@@ -37,10 +40,11 @@ export class SimulatedDisk {
   ) {
     this.log = new SimulatedLog(parts.random.u32());
     this.decisions = new SimulatedDecisions(parts);
+    this.pages = new SimulatedPages(parts.hash);
   }
 
   /** The ports of one process. */
-  ports(later: Later): { readonly log: VoteLogPort; readonly decisions: DecisionsPort } {
+  ports(later: Later): { readonly log: VoteLogPort; readonly decisions: DecisionsPort; readonly pages: PagesPort } {
     const { log, decisions } = this;
     const { diskOptions, random, watch, index } = this.parts;
     const delayMs = (): number => random.between(diskOptions.syncMinMs * 4, diskOptions.syncMaxMs * 4) / 4;
@@ -75,6 +79,7 @@ export class SimulatedDisk {
           log.dropBelow(sequence);
         },
       },
+      pages: this.pages.port((run) => later(delayMs(), run)),
       decisions: {
         get oldestSequence() {
           return decisions.oldestSequence;
@@ -96,6 +101,7 @@ export class SimulatedDisk {
 
   /** Power loss. */
   crash(): void {
+    this.pages.crash();
     for (const file of [this.decisions, this.log])
       this.parts.witness.hitAppends('crash-before-persist', this.interrupt(file).lost, this.parts.index);
   }

@@ -106,18 +106,21 @@ export class SimulatedMember {
     }
     this.noteStart();
     this.replayGuard = new ReplayGuard(BigInt(++this.life) << 32n, this.replayGuard.marks());
-    const { log, decisions } = this.disk;
+    const { log, decisions, pages } = this.disk;
     const { lastSequence } = decisions;
     const decided = [...decisions.blocks.keys()];
     try {
-      recoverMember({ hash, genesis, placeOf: (each) => keys.placeIn(each), ...log.read(), decisions }, (start) => {
-        if (start instanceof Error) throw start;
-        // A start gets over that, as over a damaged store; an undamaged one never lags behind a state.
-        if ((start.recovered.state?.sequence ?? 0) > lastSequence && this.isCorrect)
-          blame('recovery', index, `its state is ahead of its decisions, which end at ${lastSequence}`);
-        this.host = this.hostOf(start, decided);
-        this.host.start();
-      });
+      recoverMember(
+        { hash, genesis, placeOf: (each) => keys.placeIn(each), ...log.read(), decisions, pages },
+        (start) => {
+          if (start instanceof Error) throw start;
+          // A start gets over that, as over a damaged store; an undamaged one never lags behind a state.
+          if ((start.recovered.state?.sequence ?? 0) > lastSequence && this.isCorrect)
+            blame('recovery', index, `its state is ahead of its decisions, which end at ${lastSequence}`);
+          this.host = this.hostOf(start, decided);
+          this.host.start();
+        },
+      );
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       if (error instanceof DamageError) blame('bit-flip', index, error.message);

@@ -8,6 +8,7 @@ import { GatewayCounter } from './gateway-counter';
 import { openLevelAnew, type Level } from './level';
 import { MessageNumbers } from './message-numbers';
 import { nodeFileSystem } from './node-file-system';
+import { PageStore } from './page-store';
 import { VoteLog, type VoteLogOptions } from './vote-log';
 
 /** Bounds of what is in a data folder; the defaults are those of its parts. */
@@ -39,7 +40,7 @@ const BEGUN = asciiBytes('begun');
 const CACHE_BYTES = 1 << 20;
 
 /**
- * Everything that one member keeps: vote log, decisions and the numbers that it has used, behind one lock, so that two processes never
+ * Everything that one member keeps: vote log, decisions, pages and the numbers that it has used, behind one lock, so that two processes never
  * sign from one folder. Backed up and moved as a whole, and only while nothing has it open.
  */
 export class DataFolder {
@@ -47,6 +48,7 @@ export class DataFolder {
     readonly folder: string,
     readonly voteLog: VoteLog,
     readonly decisions: DecisionStore,
+    readonly pages: PageStore,
     readonly gatewayCounter: GatewayCounter,
     readonly messageNumbers: MessageNumbers,
     private readonly state: Level,
@@ -104,7 +106,8 @@ export class DataFolder {
         repairs.push(
           `${location} was ${files.damage === undefined ? 'lost' : `damaged (${files.damage})`}, and is made anew: numbers go on above those that were used`,
         );
-      return new DataFolder(folder, voteLog, decisions, gatewayCounter, messageNumbers, state, repairs);
+      const pages = new PageStore({ folder, fileSystem, hash: options.hash });
+      return new DataFolder(folder, voteLog, decisions, pages, gatewayCounter, messageNumbers, state, repairs);
     } catch (error) {
       for (const part of opened.reverse()) await part.close();
       throw error;
@@ -124,8 +127,16 @@ export class DataFolder {
         await messageNumbers.settle();
       },
     };
+    const pages = {
+      close: () =>
+        this.pages.close().catch((error: unknown) => {
+          // A state that waits there names pages that are not durable.
+          voteLog.discard();
+          throw error;
+        }),
+    };
     // The counters have copies in the database of the decisions.
-    for (const part of [settled, voteLog, decisions, state]) {
+    for (const part of [settled, pages, voteLog, decisions, state]) {
       try {
         await part.close();
       } catch (error) {

@@ -10,3 +10,4 @@ export type { MessageNumbers } from './message-numbers';
 export { nodeFileSystem } from './node-file-system';
 export type { DecisionStatistics } from './statistics';
 export { VoteLog } from './vote-log';
+export { PageStore } from './page-store';

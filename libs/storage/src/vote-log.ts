@@ -155,6 +155,12 @@ export class VoteLog {
     return dropped.length;
   }
 
+  /** Forgets what was appended and not written, as a crash would. */
+  discard(): void {
+    this.pending = [];
+    this.pendingBytes = 0;
+  }
+
   /** Commits what was appended and closes the files. A log that failed is closed without. */
   close(): void {
     if (this.latch.failure === undefined) this.syncNow();

@@ -11,6 +11,7 @@ import { LogHeadsApi } from './log-heads-api';
 import { MembershipApi } from './membership-api';
 import { NodeApi } from './node-api';
 import { RelayApi } from './relay-api';
+import { stateHandlers } from './state-handlers';
 import { clusterStatusAnswer, healthAnswer } from './status-answers';
 import { SwarmKeyApi } from './swarm-key-api';
 
@@ -32,6 +33,8 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     explain_proposal: ({ proposal_id: id }) => proposals.why(id),
     get_history: (request) => proposals.history(request),
     follow_decisions: (request) => decisions.read(request),
+
+    ...stateHandlers(member, proposals),
 
     get_health: (_, { http }) => {
       const answer = healthAnswer(member);

@@ -38,7 +38,7 @@ const ORDINARY: ReadonlySet<Category> = new Set(ORDINARY_CATEGORIES);
 /** Categories that a history leaves out. */
 const LEFT_OUT: Readonly<Record<InputOf<'get_history'>['scope'], ReadonlySet<Category>>> = {
   proposals: new Set(CATEGORIES.filter((category) => !ORDINARY.has(category))),
-  requests: new Set(MEMBER_CATEGORIES),
+  requests: new Set([...MEMBER_CATEGORIES, 'state']),
   all: new Set(),
 };
 

@@ -22,11 +22,11 @@ export type ExecutedBatch = Pick<DecisionRecord, 'sequence' | 'logTime' | 'batch
 export type Batch = AnswerOf<'follow_decisions'>['batches'][number];
 type DecidedFrame = Batch & { readonly type: 'decided' };
 
-const BUSINESS_OF_MEMBERS: ReadonlySet<Category> = new Set(MEMBER_CATEGORIES);
+const BUSINESS_OF_MEMBERS: ReadonlySet<Category> = new Set([...MEMBER_CATEGORIES, 'state']);
 
 /**
  * An executed batch, its requests in the order of execution. One that came again is told where it came first; keys that members make, and heads of
- * logs that they witness, are told nowhere.
+ * logs that they witness, are told nowhere. The shared state has watches of its own.
  */
 export function decidedFrame({ sequence, logTime, batch, certificate, outcomes }: ExecutedBatch): DecidedFrame {
   const decisions: Batch['decisions'][number][] = [];

@@ -26,6 +26,8 @@ import { MemberEvents } from '../events/member-events';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
+import { askAttester } from '../state/attesters';
+import { MemberState } from '../state/member-state';
 import { askForPart } from '../swarm-key/ask-for-part';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
 import { FailedViews, TrafficCounts, EpochStopwatch } from '../telemetry/counts';
@@ -38,7 +40,7 @@ import { canHandOn, Regroup } from './hand-on';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
 import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
 import { sampleMetrics } from './sample-metrics';
-import { readableDecisions, recoverFolder, StoredDecisions, storedVotes } from './storage-ports';
+import { readableDecisions, recoverFolder, StoredDecisions, storedPages, storedVotes } from './storage-ports';
 import { type Earlier, SwarmWatch } from './swarm-watch';
 import { failStop, KeptReplayGuard, Retention } from './upkeep';
 
@@ -61,6 +63,7 @@ export class ConsensusMember implements MemberPort {
   readonly swarmKeys: SwarmKeys;
   readonly askValidator: AskValidator;
   readonly ballots: MemberBallots;
+  readonly shared: MemberState;
   readonly control: Control;
   readonly live: MemberPort['live'];
   readonly relay: MemberPort['relay'];
@@ -126,6 +129,12 @@ export class ConsensusMember implements MemberPort {
       now,
       approvesProposals: settings.local.APPROVE_PROPOSALS,
     });
+    this.shared = new MemberState({
+      ...parts,
+      committee: () => this.committee,
+      replica: () => this.host.runtime.replica,
+      ask: askAttester(bus, genesis.swarm),
+    });
     this.askValidator = askValidator(bus, genesis.swarm);
     this.control = new Control({ identity, settings, logger, member: this, host: () => this.host });
     this.events = new MemberEvents({ identity, committee: () => this.committee, clock: systemClock, bus });
@@ -136,6 +145,7 @@ export class ConsensusMember implements MemberPort {
       runtimeOf: (next) => this.runtimeOf(next, next === start),
       log: storedVotes(folder.voteLog, settings.local.GROUP_COMMIT === 'auto'),
       decisions: new StoredDecisions(folder.decisions),
+      pages: storedPages(folder.pages),
       network: this.network,
       clock: systemClock,
       deadlineClock: now,
@@ -198,6 +208,7 @@ export class ConsensusMember implements MemberPort {
   leave(): void {
     this.isLeaving = true;
     this.live.wake();
+    this.shared.look();
     this.handOn();
   }
 
@@ -212,6 +223,7 @@ export class ConsensusMember implements MemberPort {
   async stop(): Promise<void> {
     this.swarmKeys.stop();
     this.ballots.stop();
+    this.shared.stop();
     await new Promise<void>((resolve) => this.host.stop(resolve));
     this.events.flush();
     this.proposals.close();
@@ -280,6 +292,7 @@ export class ConsensusMember implements MemberPort {
     if (this.regroup.isDue()) this.host.giveUp(this.state().view);
     this.replays.keep(systemClock.monotonicMs());
     this.ballots.look();
+    this.shared.look();
     this.clocks.look();
     this.proposals.sweep(this.monotonicMs(), this.now());
     this.epochWaiters.look(this.monotonicMs(), () => false);
@@ -325,6 +338,7 @@ export class ConsensusMember implements MemberPort {
     return observeHost({
       ...{ nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals, bus, metrics, logger, onHalted },
       fastPath: this.fastPath,
+      shared: this.shared,
       swarm: this.genesis.swarm,
       engine: this.genesis.table.engine,
       committee: () => this.committee,

@@ -4,14 +4,22 @@ import { ApiError } from '@concordat/nats';
 import { type Sequence } from '@concordat/protocol';
 import { encodeVoteLogEntry, type PastOptions } from '@concordat/records';
 import {
+  recoverMember,
   type DecisionsPort,
   type Done,
   type EpochStart,
   type HaltReason,
-  recoverMember,
+  type PagesPort,
   type VoteLogPort,
 } from '@concordat/replica-host';
-import { BufferFull, type DataFolder, type DecisionStore, StorageCorruption, type VoteLog } from '@concordat/storage';
+import {
+  BufferFull,
+  StorageCorruption,
+  type DataFolder,
+  type DecisionStore,
+  type PageStore,
+  type VoteLog,
+} from '@concordat/storage';
 import { systemClock } from '../clocks/system-clock';
 import { type MemberPort } from './member-port';
 import { blockingWhileQuick } from './quick-syncs';
@@ -31,6 +39,14 @@ export const storedVotes = (log: VoteLog, mayBlock: boolean): VoteLogPort => ({
   },
   rotate: (base) => log.rotate(base.map(encodeVoteLogEntry)),
   dropBelow: (sequence) => log.dropBelow(sequence),
+});
+
+/** The store of pages as the host wants it. */
+export const storedPages = (store: PageStore): PagesPort => ({
+  load: (roots, done) => void store.load(roots).then(done).catch(done),
+  keep: (sequence, version) => store.keep(sequence, version),
+  flush: (done) => void store.flush().then(() => done(), done),
+  dropBelow: (sequence) => store.dropBelow(sequence),
 });
 
 /** What the adapter needs of the store. */
@@ -103,13 +119,18 @@ function isTaken(write: () => void): boolean {
 
 /** What the member goes on from. Rejects with a RecoveryError for a log that is not this member's, and with the store's own errors. */
 export function recoverFolder(
-  { voteLog, decisions }: { voteLog: Pick<VoteLog, 'takeRecords' | 'tornTail'>; decisions: StoreOfDecisions },
+  {
+    voteLog,
+    decisions,
+    pages,
+  }: { voteLog: Pick<VoteLog, 'takeRecords' | 'tornTail'>; decisions: StoreOfDecisions; pages?: PageStore },
   member: Omit<PastOptions, 'hash'>,
 ): Promise<EpochStart> {
   const found = {
     records: voteLog.takeRecords(),
     tornTail: voteLog.tornTail,
     decisions: new StoredDecisions(decisions),
+    ...(pages && { pages: storedPages(pages) }),
   };
   return new Promise((resolve, reject) =>
     recoverMember({ ...member, ...found, hash: nativeHash }, (start) =>

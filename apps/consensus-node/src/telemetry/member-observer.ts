@@ -35,6 +35,7 @@ export interface ObserverOptions {
   readonly failedViews: () => FailedViews;
   readonly phases: PhaseClock;
   readonly fastPath: FastPathShare;
+  readonly shared: { onExecuted(block: CommittedBlock): void };
   readonly timeOrigin: Pick<LogTimeOrigin, 'onExecuted'>;
   readonly clocks: Pick<ClockWatch, 'onDecided' | 'onRefusedTime'>;
   /** None where nobody wants traces. */
@@ -99,6 +100,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
       if (block.changes.some(({ accepted }) => accepted)) options.onChangeDecided();
       if (isAboutBallots(block)) options.onBallots();
       totals().onCommitted(block);
+      options.shared.onExecuted(block);
       options.gateway().onCommitted(block);
       proposals.onCommitted(block, durationsMs);
       options.events.onExecuted(block, decided);

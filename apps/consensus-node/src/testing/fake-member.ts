@@ -40,6 +40,7 @@ import { Control } from '../control/control';
 import { LiveEvents } from '../events/live-events';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
+import { FakeSharing } from './fake-sharing';
 
 const NOW = millis(1_700_000_000_000);
 const suite = signatureSuite('ed25519');
@@ -251,6 +252,9 @@ export class FakeMember implements MemberPort {
     ended: () => Promise.resolve(),
   };
 
+  readonly sharing = new FakeSharing(this, MEMBER_KEYS);
+  readonly shared = this.sharing.member;
+
   now(): ReturnType<MemberPort['now']> {
     return millis(NOW + this.elapsedMs);
   }
@@ -396,8 +400,10 @@ export class FakeMember implements MemberPort {
       headDigest: head,
       changes,
       durationsMs,
+      results: this.sharing.execute(envelopes),
     };
     this.decisions.records.push(block);
+    this.shared.onExecuted(block);
     this.gateway.onCommitted(block);
     this.proposals.onCommitted(block, durationsMs);
     this.live.onExecuted(block);

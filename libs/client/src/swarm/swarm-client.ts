@@ -24,7 +24,7 @@ import { pause, PAUSE_MS, TIMEOUT_MS } from './waiting';
 /** How to propose. */
 export interface ProposeOptions {
   /** Default `general`. */
-  readonly category?: Exclude<Category, 'swarm_key' | 'ballot' | 'ballot_key' | 'log_head'>;
+  readonly category?: Exclude<Category, 'swarm_key' | 'ballot' | 'ballot_key' | 'log_head' | 'state'>;
   /** Default `normal`. */
   readonly priority?: Priority;
   /** A JSON object that goes with the value. */

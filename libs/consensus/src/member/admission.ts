@@ -1,5 +1,7 @@
 import {
   BATCH_OVERHEAD_BYTES,
+  hasSharedState,
+  isAboutState,
   MEMBER_CATEGORIES,
   OBSERVER,
   reject,
@@ -64,6 +66,8 @@ export class Admission {
     const own = envelope.requests.find(({ category }) => (MEMBER_CATEGORIES as readonly Category[]).includes(category));
     if (envelope.signer.kind === 'client' && own !== undefined)
       return reject('inauthentic_request', `category ${own.category} is for members alone`);
+    if (isAboutState(envelope) && !hasSharedState(committee.table))
+      return reject('malformed', 'category state needs protocol 2: see `concordat upgrade`');
     const { requestLifetimeMaxMs, logTimeBoundMs, batchRequestsMax, batchBytesMax } = committee.table;
     const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.batch + BATCH_OVERHEAD_BYTES.envelope;
     if (envelope.requests.length > batchRequestsMax || size > batchBytesMax) {

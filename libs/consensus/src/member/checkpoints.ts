@@ -8,12 +8,11 @@ import {
   type MemberIndex,
   type Sequence,
   type Signed,
-  type StateTree,
   type Verified,
   type View,
 } from '@concordat/protocol';
 import type { Context } from './context';
-import type { Snapshots } from './snapshots';
+import type { Snapshots, WholeState } from './snapshots';
 
 /** CHECKPOINTs that are kept of one member: the two of a window, and two beyond, for a member that lags. */
 const KEPT_PER_MEMBER = 4;
@@ -40,8 +39,9 @@ export class Checkpoints {
     const { content, tree } = context.ledger.checkpoint();
     const certified = this.certificate?.sequence === sequence ? this.certificate : undefined;
     if (certified !== undefined) this.compare(certified, content);
-    context.emit({ kind: 'persist', record: { kind: 'state', sequence, state: tree.state } });
-    this.snapshots.keep(sequence, tree, certified);
+    const pages = context.ledger.pages();
+    context.emit({ kind: 'persist', record: { kind: 'state', sequence, state: tree.state, pages } });
+    this.snapshots.keep(sequence, { tree, pages }, certified);
     if (sequence >= context.stable && context.votes) this.tell(sequence, content);
     this.stabilise(sequence);
   }
@@ -108,8 +108,8 @@ export class Checkpoints {
   }
 
   /** This member's state is now the one that the certificate is about, which it did not compute itself. */
-  install(certificate: CheckpointCertificate, tree: StateTree): void {
-    this.snapshots.keep(certificate.sequence, tree, certificate);
+  install(certificate: CheckpointCertificate, state: WholeState): void {
+    this.snapshots.keep(certificate.sequence, state, certificate);
     this.adopt(certificate);
   }
 
@@ -133,7 +133,11 @@ export class Checkpoints {
     const { baseSequence, checkpointInterval } = committee.table;
     if (sequence <= baseSequence || sequence < stable || sequence % checkpointInterval !== 0) return;
     const { content, tree } = ledger.checkpoint();
-    this.snapshots.keep(sequence, tree, this.certificate?.sequence === sequence ? this.certificate : undefined);
+    this.snapshots.keep(
+      sequence,
+      { tree, pages: ledger.pages() },
+      this.certificate?.sequence === sequence ? this.certificate : undefined,
+    );
     if (this.context.votes) this.tell(sequence, content);
   }
 

@@ -1,6 +1,5 @@
 import {
   LayoutError,
-  StateTree,
   ZERO_DIGEST,
   epochTableHash,
   type CheckpointCertificate,
@@ -8,7 +7,9 @@ import {
   type Envelope,
   type Sequence,
 } from '@concordat/protocol';
-import { epochToResume, isExecuted, type Ledger } from '../ledger';
+import { isExecuted, type Ledger } from '../ledger';
+import { stateRecord, type RecoveredState } from '../replica';
+import { epochToResume, stateTreeOf } from '../state-layout';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Decisions } from './engine';
@@ -28,7 +29,7 @@ export class Installer {
   ) {}
 
   /** True when this replica goes on above the state; false when it has ended, or must not go on. */
-  install(certificate: CheckpointCertificate, state: Uint8Array): boolean {
+  install(certificate: CheckpointCertificate, state: RecoveredState): boolean {
     const { context } = this;
     const { sequence } = certificate;
     const owner = context.epochs.at(sequence);
@@ -41,12 +42,12 @@ export class Installer {
       done.map(({ envelope }) => envelope),
     );
     if (!inThisEpoch) {
-      this.reconfiguration.skipTo(ledger.committee, { sequence, bytes: state }, certificate);
+      this.reconfiguration.skipTo(ledger.committee, state, certificate);
       return false;
     }
-    context.emit({ kind: 'persist', record: { kind: 'state', sequence, state } });
+    context.emit({ kind: 'persist', record: stateRecord(state) });
     context.ledger = ledger;
-    this.checkpoints.install(certificate, new StateTree(context.hash, state));
+    this.checkpoints.install(certificate, { tree: stateTreeOf(context.hash, state.bytes), pages: state.pages });
     for (const { envelope } of done) {
       context.pool.remove(envelope.id);
       this.decisions.onExecuted(envelope.id);
@@ -66,12 +67,12 @@ export class Installer {
   }
 
   /** The state, read and compared with its certificate; undefined when a quorum certified what cannot be. */
-  private read(certificate: CheckpointCertificate, state: Uint8Array, inThisEpoch: boolean): Ledger | undefined {
+  private read(certificate: CheckpointCertificate, state: RecoveredState, inThisEpoch: boolean): Ledger | undefined {
     const { context } = this;
     try {
-      const committee = inThisEpoch ? context.committee : epochToResume(context.epochs, state);
+      const committee = inThisEpoch ? context.committee : epochToResume(context.epochs, state.bytes);
       const ledger = context.ledger.blank(committee);
-      ledger.restore(state);
+      ledger.restore(state.bytes, state.pages);
       if (this.matches(ledger, certificate, committee)) return ledger;
     } catch (error) {
       if (!(error instanceof LayoutError)) throw error;

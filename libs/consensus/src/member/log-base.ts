@@ -1,5 +1,5 @@
 import type { Signed } from '@concordat/protocol';
-import type { DurableRecord } from '../replica';
+import { stateRecord, type DurableRecord } from '../replica';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import type { Engine } from './engine';
@@ -21,11 +21,9 @@ export function logBase(
   // The newest that it told of: older decisions are given up once that is stable, and others may count on it. The stable one too: members
   // that are far behind ask for it.
   const held = snapshots.from(stable);
-  const states = held.length > 0 ? held : [{ sequence: ledger.executed, state: ledger.encode() }];
-  const records: DurableRecord[] = [
-    ...reconfiguration.past(),
-    ...states.map((state): DurableRecord => ({ kind: 'state', ...state })),
-  ];
+  const states =
+    held.length > 0 ? held : [{ sequence: ledger.executed, bytes: ledger.encode(), pages: ledger.pages() }];
+  const records: DurableRecord[] = [...reconfiguration.past(), ...states.map(stateRecord)];
   if (certificate !== undefined) records.push({ kind: 'stable', certificate });
   const own = engine.base();
   records.push(...own.records, ...proofs);

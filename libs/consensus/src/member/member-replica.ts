@@ -19,6 +19,7 @@ import {
   type Statement,
   type Verified,
 } from '@concordat/protocol';
+import { type StateView } from '@concordat/shared-state';
 import type { Judge } from '../judge';
 import { Ledger } from '../ledger';
 import { Pool } from '../pool';
@@ -34,6 +35,7 @@ import {
   type Replica,
   type ReplicaEvent,
   type ReplicaState,
+  type StableState,
   type TimerId,
   type WaitingEnvelope,
 } from '../replica';
@@ -146,7 +148,7 @@ export class MemberReplica implements Replica {
   /** Start-up replay. Its blocks were committed before the restart, so their effects are not repeated (Spec §6). */
   private restore(recovered: Recovered): void {
     const { context, checkpoints, engine } = this;
-    if (recovered.state !== undefined) context.ledger.restore(recovered.state.bytes);
+    if (recovered.state !== undefined) context.ledger.restore(recovered.state.bytes, recovered.state.pages);
     for (const evidence of recovered.evidence) context.record(evidence);
     checkpoints.restore(recovered.stable);
     for (const message of recovered.votes) if (message.kind === 'checkpoint') checkpoints.keepOwn(message);
@@ -165,9 +167,10 @@ export class MemberReplica implements Replica {
   private restoreSnapshots({ state, olderStates }: Recovered): void {
     const { epoch, baseSequence } = this.context.committee.table;
     const [beginning] = this.context.epochs.changesAfter((epoch - 1) as Epoch, 1);
-    for (const { sequence, bytes } of state === undefined ? [] : [...olderStates, state]) {
+    for (const each of state === undefined ? [] : [...olderStates, state]) {
+      const { sequence } = each;
       const certificate = sequence === baseSequence ? beginning?.certificate : this.checkpoints.certificate;
-      this.snapshots.restore(sequence, bytes, certificate?.sequence === sequence ? certificate : undefined);
+      this.snapshots.restore(each, certificate?.sequence === sequence ? certificate : undefined);
     }
   }
 
@@ -249,6 +252,14 @@ export class MemberReplica implements Replica {
 
   logHeads(): LogHeadsView {
     return this.context.ledger.logHeads;
+  }
+
+  sharedState(): StateView {
+    return this.context.ledger.sharedState;
+  }
+
+  stableState(): StableState | undefined {
+    return this.snapshots.newest();
   }
 
   stableCheckpoint(): CheckpointCertificate | undefined {

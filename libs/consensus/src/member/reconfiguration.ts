@@ -16,7 +16,7 @@ import {
 } from '@concordat/protocol';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
-import type { DurableRecord, RecoveredState } from '../replica';
+import { stateRecord, type DurableRecord, type RecoveredState } from '../replica';
 import { Allowance, FETCH_DECIDED_MAX } from './answer-bounds';
 import type { Snapshots } from './snapshots';
 
@@ -80,7 +80,7 @@ export class Reconfiguration {
   start(): DurableRecord[] | undefined {
     if (this.end === undefined) return undefined;
     const { state, stable } = this.end;
-    const records: DurableRecord[] = [{ kind: 'state', sequence: state.sequence, state: state.bytes }];
+    const records: DurableRecord[] = [stateRecord(state)];
     if (stable !== undefined) records.push({ kind: 'stable', certificate: stable });
     return records;
   }
@@ -112,10 +112,10 @@ export class Reconfiguration {
     const table = ledger.nextTable;
     if (this.isOver || boundary === 0 || ledger.executed !== boundary || table === undefined) return;
     if (certificate?.sequence !== boundary) return;
-    const bytes = this.snapshots.stateAt(boundary);
-    invariant(bytes !== undefined, 'the state at the end of an epoch is held');
+    const state = this.snapshots.stateAt(boundary);
+    invariant(state !== undefined, 'the state at the end of an epoch is held');
     const change: EpochChange = { certificate, table };
-    this.end = { change, state: { sequence: boundary, bytes }, stable: undefined };
+    this.end = { change, state, stable: undefined };
     context.epochs.add(change);
     context.emit({ kind: 'persist', record: { kind: 'epoch', change } });
     context.emit({ kind: 'epochEnded', change });
@@ -125,11 +125,7 @@ export class Reconfiguration {
    * Ends this epoch, and all up to that of `next`, with a certified state. The proofs come first: whoever restarts between
    * them and the state goes on in the epoch of the state that it has.
    */
-  skipTo(
-    next: Committee,
-    state: { readonly sequence: Sequence; readonly bytes: Uint8Array },
-    certificate: CheckpointCertificate,
-  ): void {
+  skipTo(next: Committee, state: RecoveredState, certificate: CheckpointCertificate): void {
     const { context } = this;
     const changes = context.epochs.changesAfter(context.committee.epoch, next.epoch - context.committee.epoch);
     const change = changes.at(-1);
@@ -138,7 +134,7 @@ export class Reconfiguration {
       'a state of a later epoch is taken over with the proofs that lead there',
     );
     for (const each of changes) context.emit({ kind: 'persist', record: { kind: 'epoch', change: each } });
-    context.emit({ kind: 'persist', record: { kind: 'state', sequence: state.sequence, state: state.bytes } });
+    context.emit({ kind: 'persist', record: stateRecord(state) });
     const stable = state.sequence > next.table.baseSequence ? certificate : undefined;
     if (stable !== undefined) context.emit({ kind: 'persist', record: { kind: 'stable', certificate: stable } });
     this.end = { change, state, stable };

@@ -1,27 +1,24 @@
 import {
-  FETCH_CHUNKS_MAX,
   OBSERVER,
   reject,
-  STATE_CHUNK_BYTES,
-  stateChunkCount,
-  verifyStateChunk,
   type CheckpointCertificate,
   type NodeId,
   type Rejection,
   type Sequence,
   type SnapshotChunk,
   type SnapshotOffer,
+  type SnapshotRequest,
   type Statement,
   type StateShape,
   type Verified,
 } from '@concordat/protocol';
-import type { SnapshotProgress } from '../replica';
+import type { RecoveredState, SnapshotProgress } from '../replica';
 import type { Context } from './context';
 import { fetchDraft } from './fetch-draft';
+import { StateParts } from './state-parts';
 
-/** Chunks that one FETCH asks for, and all FETCHes together have under way. */
-const CHUNKS_PER_REQUEST = Math.min(8, FETCH_CHUNKS_MAX);
-const CHUNKS_UNDER_WAY_MAX = 32;
+/** FETCHes for parts that are under way at one time. */
+const REQUESTS_MAX = 4;
 /** Ticks after which what did not come is asked of somebody else. */
 const REQUEST_TICKS = 2;
 /** Ticks without a single good chunk after which another snapshot is better than this one. */
@@ -41,17 +38,17 @@ interface Offer {
 
 /** What one member was asked for last. */
 interface Request {
-  /** Indexes that have not come. */
+  /** Parts that have not come. */
   readonly missing: Set<number>;
   readonly askedAt: number;
-  /** Indexes of it that have come. */
+  /** Parts of it that have come. */
   received: number;
 }
 
-/** A state on its way. Every chunk in it was verified. */
-interface Transfer extends Offer {
-  readonly count: number;
-  readonly chunks: Map<number, Uint8Array>;
+/** A state on its way, and who brings it. */
+interface Transfer {
+  readonly certificate: CheckpointCertificate;
+  readonly parts: StateParts;
   /** Sent a chunk that is not of this state: not asked again. */
   readonly liars: Set<NodeId>;
   /** Offered another state when asked for this one, or let a request run out: asked again when nobody else is left. */
@@ -81,7 +78,7 @@ export class SnapshotFetch {
   constructor(
     private readonly context: Context,
     /** Puts a whole state in place of this member's. */
-    private readonly install: (certificate: CheckpointCertificate, state: Uint8Array) => void,
+    private readonly install: (certificate: CheckpointCertificate, state: RecoveredState) => void,
   ) {}
 
   /** True while a state comes in: single decisions would only cost bandwidth. */
@@ -92,8 +89,7 @@ export class SnapshotFetch {
   progress(): SnapshotProgress | undefined {
     const { transfer } = this;
     if (transfer === undefined) return undefined;
-    const { certificate, chunks, count } = transfer;
-    return { sequence: certificate.sequence, chunks: chunks.size, chunksInAll: count };
+    return { sequence: transfer.certificate.sequence, ...transfer.parts.progress };
   }
 
   /** At each STATUS. `starved`: no supplier has the decision that comes next, or none sends it. */
@@ -158,28 +154,29 @@ export class SnapshotFetch {
       refusal !== undefined ||
       transfer === undefined ||
       node === undefined ||
-      request?.missing.has(message.index) !== true
+      request === undefined ||
+      !transfer.parts.answers(message, request.missing)
     ) {
       context.reject(sender, refusal ?? reject('unsolicited', `chunk ${String(message.index)} was not asked of it`));
       return;
     }
-    if (!verifyStateChunk(context.hash, transfer.shape, message.index, message.bytes, message.path)) {
+    const taken = transfer.parts.take(message);
+    if (taken === undefined) {
       transfer.liars.add(node);
       transfer.requests.delete(node);
       const what = `chunk ${String(message.index)} is not of the certified state after ${String(message.sequence)}`;
       context.reject(sender, reject('bad_chunk', what));
-      this.askForChunks();
-      return;
+    } else if (taken.length > 0) {
+      request.received += taken.length;
+      this.progressAt = this.ticks;
+      // A late answer brings pages that another member was asked for since.
+      for (const [asked, { missing }] of transfer.requests) {
+        for (const part of taken) missing.delete(part);
+        if (missing.size === 0) transfer.requests.delete(asked);
+      }
     }
-    request.missing.delete(message.index);
-    request.received++;
-    transfer.chunks.set(message.index, message.bytes);
-    this.progressAt = this.ticks;
-    if (transfer.chunks.size === transfer.count) this.complete(transfer);
-    else if (request.missing.size === 0) {
-      transfer.requests.delete(node);
-      this.askForChunks();
-    }
+    if (transfer.parts.isWhole) this.complete(transfer);
+    else if (!transfer.requests.has(node)) this.askForChunks();
   }
 
   private get isStalled(): boolean {
@@ -197,9 +194,7 @@ export class SnapshotFetch {
     this.progressAt = this.ticks;
     this.transfer = {
       certificate,
-      shape,
-      count: stateChunkCount(shape.bytes),
-      chunks: new Map(),
+      parts: new StateParts(this.context.hash, shape, this.context.ledger.pages(), this.transfer?.parts),
       liars: new Set(),
       passedOver: new Set(),
       requests: new Map(),
@@ -213,11 +208,9 @@ export class SnapshotFetch {
     this.asked.clear();
   }
 
-  private complete({ certificate, shape, chunks }: Transfer): void {
-    const state = new Uint8Array(shape.bytes);
-    for (const [index, bytes] of chunks) state.set(bytes, index * STATE_CHUNK_BYTES);
+  private complete({ certificate, parts }: Transfer): void {
     this.abandon();
-    this.install(certificate, state);
+    this.install(certificate, { sequence: certificate.sequence, ...parts.state() });
   }
 
   /** What a member did not send in time is asked of others. */
@@ -251,16 +244,15 @@ export class SnapshotFetch {
   private askForChunks(): void {
     const { transfer } = this;
     if (transfer === undefined) return;
-    const { certificate, requests } = transfer;
+    const { certificate, requests, parts } = transfer;
     const underWay = new Set([...requests.values()].flatMap(({ missing }) => [...missing]));
     for (const node of this.candidates(transfer)) {
-      if (underWay.size >= CHUNKS_UNDER_WAY_MAX) return;
-      const range = nextRange(transfer, underWay);
-      const [from] = range;
-      if (from === undefined) return;
+      if (requests.size >= REQUESTS_MAX) return;
+      const range = parts.next(underWay);
+      if (range.length === 0) return;
       for (const index of range) underWay.add(index);
       requests.set(node, { missing: new Set(range), askedAt: this.ticks, received: 0 });
-      this.ask(node, { sequence: certificate.sequence, from, count: range.length });
+      this.ask(node, { sequence: certificate.sequence, ...parts.requestFor(range) });
     }
   }
 
@@ -276,7 +268,7 @@ export class SnapshotFetch {
     return [...free.slice(first), ...free.slice(0, first)];
   }
 
-  private ask(node: NodeId, snapshot: { sequence: Sequence; from: number; count: number }): void {
+  private ask(node: NodeId, snapshot: SnapshotRequest): void {
     const { nodeId } = this.context;
     if (node === nodeId) return;
     this.asked.add(node);
@@ -286,14 +278,4 @@ export class SnapshotFetch {
   private nodeOf({ epoch, sender }: Statement): NodeId | undefined {
     return sender === OBSERVER ? undefined : this.context.epochs.of(epoch)?.member(sender)?.nodeId;
   }
-}
-
-/** The first chunks in a row that nobody has sent or was asked for. */
-function nextRange({ count, chunks }: Transfer, underWay: ReadonlySet<number>): number[] {
-  const range: number[] = [];
-  for (let index = 0; index < count && range.length < CHUNKS_PER_REQUEST; index++) {
-    if (!chunks.has(index) && !underWay.has(index)) range.push(index);
-    else if (range.length > 0) break;
-  }
-  return range;
 }

@@ -51,7 +51,7 @@ class Server {
 
   /** Computed here, and stable a little later. */
   pass(sequence: number, bytes?: number): this {
-    this.snapshots.keep(sequence as Sequence, treeOf(sequence, bytes));
+    this.snapshots.keep(sequence as Sequence, { tree: treeOf(sequence, bytes), pages: undefined });
     this.context.stable = sequence as Sequence;
     this.snapshots.onStable(certificateOf(sequence));
     return this;
@@ -84,7 +84,7 @@ describe('what a member serves', () => {
 
   it('is nothing that is not stable yet', () => {
     const server = new Server();
-    server.snapshots.keep(4 as Sequence, treeOf(4));
+    server.snapshots.keep(4 as Sequence, { tree: treeOf(4), pages: undefined });
     expect(server.ask(1)).toEqual([]);
     expect(server.ask(4, 0, 1)).toEqual([]);
     server.snapshots.onStable(certificateOf(4));
@@ -131,21 +131,22 @@ describe('what a member serves', () => {
 
   it('waits for stability in as many as a window holds', () => {
     const server = new Server();
-    for (const sequence of [4, 8, 12]) server.snapshots.keep(sequence as Sequence, treeOf(sequence));
+    for (const sequence of [4, 8, 12])
+      server.snapshots.keep(sequence as Sequence, { tree: treeOf(sequence), pages: undefined });
     expect([4, 8, 12].map((at) => server.snapshots.stateAt(at as Sequence) !== undefined)).toEqual([false, true, true]);
   });
 
   it('is a restored state only when it is the certified one', () => {
     const server = new Server();
-    server.snapshots.restore(4 as Sequence, treeOf(8).state, certificateOf(4));
+    server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(8).state }, certificateOf(4));
     expect(server.ask(1)).toEqual([]);
-    server.snapshots.restore(4 as Sequence, treeOf(4).state, certificateOf(4));
+    server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(4).state }, certificateOf(4));
     expect(server.ask(1)).toEqual(['snapshot 4']);
   });
 
   it('is a restored state only when it is the certified one, also where the certificate comes later', () => {
     const server = new Server();
-    server.snapshots.restore(4 as Sequence, treeOf(8).state);
+    server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(8).state });
     server.snapshots.onStable(certificateOf(4));
     expect(server.ask(1)).toEqual([]);
   });

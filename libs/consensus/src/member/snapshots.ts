@@ -1,23 +1,32 @@
+import { type Version } from '@concordat/page-tree';
 import {
   FETCH_CHUNKS_MAX,
+  PAGES_CHUNK,
   stateChunkCount,
-  StateTree,
   type CheckpointCertificate,
   type Millis,
   type Sequence,
   type SnapshotRequest,
+  type StateTree,
   type View,
 } from '@concordat/protocol';
-import type { Address } from '../replica';
+import type { Address, RecoveredState, StableState } from '../replica';
+import { stateTreeOf } from '../state-layout';
 import type { Context } from './context';
 import type { TakeBytes } from './engine';
+import { packPages } from './state-parts';
 
 /** Stable states besides the newest that are kept because somebody is fetching them, and for how long after it last asked. */
 const PINNED_MAX = 2;
 const PINNED_MS = 2000;
 
-interface Held {
+/** A state's encoding in its chunks, and the pages that it names. */
+export interface WholeState {
   readonly tree: StateTree;
+  readonly pages: Version | undefined;
+}
+
+interface Held extends WholeState {
   /** Undefined until the checkpoint is stable. */
   certificate: CheckpointCertificate | undefined;
   askedAt: Millis | undefined;
@@ -33,19 +42,19 @@ export class Snapshots {
   constructor(private readonly context: Context) {}
 
   /** Takes in the state after a checkpoint; `certificate` when it is stable already. */
-  keep(sequence: Sequence, tree: StateTree, certificate?: CheckpointCertificate): void {
-    this.held.set(sequence, { tree, certificate, askedAt: undefined });
+  keep(sequence: Sequence, { tree, pages }: WholeState, certificate?: CheckpointCertificate): void {
+    this.held.set(sequence, { tree, pages, certificate, askedAt: undefined });
     this.tidy();
   }
 
   /** Takes up a state that a restarted member found; `certificate` when it is stable, and then only if it is that one. */
-  restore(sequence: Sequence, bytes: Uint8Array, certificate?: CheckpointCertificate): void {
+  restore({ sequence, bytes, pages }: RecoveredState, certificate?: CheckpointCertificate): void {
     const { committee, hash } = this.context;
     // A log may begin with the state between two checkpoints.
     if (sequence % committee.table.checkpointInterval !== 0) return;
-    const tree = new StateTree(hash, bytes);
+    const tree = stateTreeOf(hash, bytes);
     if (certificate === undefined || tree.digest === certificate.content.stateDigest)
-      this.keep(sequence, tree, certificate);
+      this.keep(sequence, { tree, pages }, certificate);
   }
 
   /** A checkpoint became stable. */
@@ -57,27 +66,39 @@ export class Snapshots {
   }
 
   /** The state after exactly that sequence, if it is here. */
-  stateAt(sequence: Sequence): Uint8Array | undefined {
-    return this.held.get(sequence)?.tree.state;
+  stateAt(sequence: Sequence): RecoveredState | undefined {
+    const held = this.held.get(sequence);
+    return held && { sequence, bytes: held.tree.state, pages: held.pages };
+  }
+
+  /** The newest stable state that is here. */
+  newest(): StableState | undefined {
+    const newest = this.stable().at(-1);
+    return newest && { certificate: newest.certificate, shape: newest.held.tree.shape, pages: newest.held.pages };
   }
 
   /** The states after that sequence and later ones that are here, ascending. */
-  from(sequence: Sequence): { readonly sequence: Sequence; readonly state: Uint8Array }[] {
+  from(sequence: Sequence): RecoveredState[] {
     return [...this.held]
       .filter(([after]) => after >= sequence)
-      .map(([after, { tree }]) => ({ sequence: after, state: tree.state }))
+      .map(([after, { tree, pages }]) => ({ sequence: after, bytes: tree.state, pages }))
       .sort((a, b) => a.sequence - b.sequence);
   }
 
-  /** Sends what was asked for: an offer, or chunks as far as `takeBytes` allows. An offer too when that state is not here. */
-  answer(to: Address, { sequence, from, count }: SnapshotRequest, takeBytes: TakeBytes): void {
+  /** Sends what was asked for: an offer, or chunks or pages as far as `takeBytes` allows. An offer too when that state is not here. */
+  answer(to: Address, { sequence, from, count, pages }: SnapshotRequest, takeBytes: TakeBytes): void {
     const held = this.held.get(sequence);
-    if (count === 0 || held?.certificate === undefined) {
+    if ((count === 0 && pages === undefined) || held?.certificate === undefined) {
       this.offer(to, sequence);
       return;
     }
     const { tree } = held;
     held.askedAt = this.context.at;
+    for (const bytes of packPages(held.pages, pages ?? [])) {
+      if (!takeBytes(bytes.length)) return;
+      const draft = { kind: 'chunk', view: 0 as View, sequence, index: PAGES_CHUNK, bytes, path: [] } as const;
+      this.context.emit({ kind: 'send', to, draft });
+    }
     const end = Math.min(from + Math.min(count, FETCH_CHUNKS_MAX), stateChunkCount(tree.shape.bytes));
     for (let index = from; index < end; index++) {
       const bytes = tree.chunk(index);

@@ -11,6 +11,7 @@ const ALIASES = {
   guards: 'libs/guards/src',
   'audit-log': 'libs/audit-log/src',
   'page-tree': 'libs/page-tree/src',
+  'shared-state': 'libs/shared-state/src',
   threats: 'libs/threat-detection/src',
   storage: 'libs/storage/src',
   host: 'libs/replica-host/src',

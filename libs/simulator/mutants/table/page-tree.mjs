@@ -13,7 +13,7 @@ export const PAGE_TREE = [
     name: 'loaded-page-believed',
     section: '9',
     rule: 'A page is loaded only with the content that its digest says.',
-    patches: [patch('page-tree/version', 'pageDigest(hash, bytes) !== wanted', 'false')],
+    patches: [patch('page-tree/version', 'pageDigest(hash, bytes) !== digest', 'false')],
     killers: [test('page-tree/page-tree', 'is not loaded from a missing or a changed page')],
   },
   {

@@ -1,0 +1,121 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { nativeHash } from '@concordat/crypto';
+import { ApiError } from '@concordat/nats';
+import { decodeEnvelope, LayoutError, proposalId, reject, type Envelope } from '@concordat/protocol';
+import {
+  isFailure,
+  isRead,
+  readStateRequest,
+  type Changes,
+  type Question,
+  type WatchQuestion,
+} from '@concordat/shared-state';
+import { type MemberPort } from '../member/member-port';
+import { ATTEST_WAIT_MS, type Attested } from '../state/attesters';
+import { type NodeApi } from './node-api';
+import { leaving, refusalOf } from './refusals';
+import { behind, checkedRequest, checkProtocol, compactedError, notAttested, notExecuted } from './state-refusals';
+
+/** Answers about the shared state that f + 1 members sign, for clients that believe none of them (Spec §14.7). All methods throw ApiErrors. */
+export class AttestedApi {
+  constructor(
+    private readonly member: MemberPort,
+    private readonly proposals: Pick<NodeApi, 'submit'>,
+  ) {}
+
+  /** Handing an envelope in twice is the same as once. */
+  async submit(bytes: Uint8Array, may: 'read' | 'write'): Promise<AnswerOf<'submit_state'>> {
+    checkProtocol(this.member);
+    const envelope = this.read(bytes, may);
+    const { shared } = this.member;
+    const status =
+      shared.resultsOf(envelope.id) === undefined ? (await this.proposals.submit(bytes, true)).status : 'decided';
+    const results = shared.resultsOf(envelope.id);
+    if (results !== undefined) return { results, ...(await this.gather({ envelope: envelope.id }, results)) };
+    throw status === 'decided'
+      ? behind('this member does not know any more what the envelope came to')
+      : notExecuted(proposalId(envelope, 0));
+  }
+
+  /** Answers as soon as there is a change, and with none when there is none in time. */
+  async watch({
+    of,
+    prefix,
+    after,
+    wait_ms: waitMs,
+    attest,
+  }: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
+    const { member } = this;
+    checkProtocol(member);
+    checkedRequest({ op: 'list', prefix });
+    const untilMs = member.monotonicMs() + waitMs;
+    let found = this.changes({ of, prefix, after });
+    // What does not concern this watcher is looked through once. A signed answer must be one that others find in one look, too.
+    while (found.changes.length === 0) {
+      const { revision } = found;
+      const leftMs = untilMs - member.monotonicMs();
+      if (
+        leftMs <= 0 ||
+        !(await member.shared.until(() => member.isLeaving || member.shared.view.revision > revision, leftMs))
+      )
+        break;
+      if (member.isLeaving) throw leaving();
+      found = this.changes({ of, prefix, after: revision });
+    }
+    if (!attest) return found;
+    const answer = this.changes({ of, prefix, after, through: found.revision });
+    return { ...answer, ...(await this.gather({ of, prefix, after, through: answer.revision }, answer)) };
+  }
+
+  /** This member's signature under what it finds itself. It waits a moment for what the one who asks has executed already. */
+  async attest({ question }: InputOf<'attest_state'>): Promise<AnswerOf<'attest_state'>> {
+    const attestation = this.member.shared.attesters.attest(question, await this.answerTo(question));
+    if (attestation === undefined) throw new ApiError(503, 'NOT_A_MEMBER', 'this node is no member of the swarm now');
+    return attestation;
+  }
+
+  private async answerTo(question: Question): Promise<unknown> {
+    const { shared } = this.member;
+    if ('envelope' in question) {
+      await shared.until(() => shared.resultsOf(question.envelope) !== undefined, ATTEST_WAIT_MS);
+      const results = shared.resultsOf(question.envelope);
+      if (results === undefined) throw behind('this member knows no results of the envelope');
+      return results;
+    }
+    checkedRequest({ op: 'list', prefix: question.prefix });
+    if (await shared.until(() => shared.view.revision >= question.through, ATTEST_WAIT_MS))
+      return this.changes(question);
+    throw behind(`this member has not reached revision ${question.through}`);
+  }
+
+  private changes(question: WatchQuestion): Changes {
+    const { view } = this.member.shared;
+    const found = view.changes(question);
+    if (found === undefined) throw compactedError(question.after, view);
+    return found;
+  }
+
+  private async gather(question: Question, answer: unknown): Promise<Attested> {
+    const attested = await this.member.shared.attesters.gather(question, answer);
+    if (attested === undefined) throw notAttested();
+    return attested;
+  }
+
+  /** Its signature is checked where it is handed in. */
+  private read(bytes: Uint8Array, may: 'read' | 'write'): Envelope {
+    const malformed = (reason: string): ApiError => refusalOf(reject('malformed', reason));
+    let envelope: Envelope;
+    try {
+      envelope = decodeEnvelope(nativeHash, bytes, this.member.epochs.limits);
+    } catch (error) {
+      throw error instanceof LayoutError ? malformed(error.message) : error;
+    }
+    for (const [index, { category, value }] of envelope.requests.entries()) {
+      if (category !== 'state') throw malformed(`request ${index} is not of category state`);
+      const request = may === 'read' ? readStateRequest(value) : undefined;
+      if (request !== undefined && (isFailure(request) || !isRead(request)))
+        throw malformed(`request ${index} is no read`);
+    }
+    return envelope;
+  }
+}

@@ -1,0 +1,63 @@
+import { ApiError } from '@concordat/nats';
+import { hasSharedState } from '@concordat/protocol';
+import { type AtRevision, type Failure, FAILURES, faultOfRequest, type StateView } from '@concordat/shared-state';
+import { invalidFields } from '@concordat/service';
+import { type MemberPort } from '../member/member-port';
+
+/** Throws an ApiError in a swarm whose rules have no shared state. */
+export function checkProtocol({ committee }: Pick<MemberPort, 'committee'>): void {
+  if (hasSharedState(committee.table)) return;
+  throw new ApiError(
+    400,
+    'NOT_SUPPORTED',
+    'keys, leases and locks need protocol 2, and this swarm follows 1: see `concordat upgrade`',
+  );
+}
+
+/** The request as JSON, without the fields that are undefined. Throws an ApiError that names the field which members would refuse. */
+export function checkedRequest(request: object): object {
+  const text = JSON.stringify(request, (field, value: unknown) => {
+    if (typeof value === 'string' && /\p{Cs}/u.test(value))
+      throw invalidFields([{ field, message: 'has half of a surrogate pair' }]);
+    return value;
+  });
+  const json = JSON.parse(text) as object;
+  const fault = faultOfRequest(json)?.message;
+  if (fault === undefined) return json;
+  const at = fault.indexOf(': ');
+  throw invalidFields([{ field: fault.slice(0, at), message: fault.slice(at + 2) }]);
+}
+
+/** A request that changed nothing, as the caller is told it. */
+export const failed = ({ error, message, ...details }: Failure & AtRevision): ApiError =>
+  new ApiError(FAILURES[error], error, message, details);
+
+/** 503: this member cannot tell yet, or no more. */
+export const behind = (what: string): ApiError => new ApiError(503, 'BEHIND', `${what}: ask another member`);
+
+/** 503: the request may have been executed, or still be. */
+export const notExecuted = (proposalId: string): ApiError =>
+  new ApiError(
+    503,
+    'NOT_EXECUTED',
+    `the request was handed in as ${proposalId}, and has no result here: look before you repeat it`,
+    {
+      proposal_id: proposalId,
+    },
+  );
+
+/** 410 for a watcher that comes too late. */
+export const compactedError = (after: number, { usage: { compacted } }: StateView): ApiError =>
+  new ApiError(
+    410,
+    'COMPACTED',
+    `changes are kept after revision ${compacted}, not after ${after}: list again, and watch from there`,
+    {
+      after,
+      compacted,
+    },
+  );
+
+/** 503 where fewer than f + 1 members have signed. */
+export const notAttested = (): ApiError =>
+  new ApiError(503, 'NOT_ATTESTED', 'too few members have signed the answer: ask again');

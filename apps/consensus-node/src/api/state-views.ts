@@ -1,0 +1,61 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { answerBytes, BOUNDS, type Claim, type StateView } from '@concordat/shared-state';
+import { type MemberPort } from '../member/member-port';
+import { checkedRequest, checkProtocol } from './state-refusals';
+
+type Lock = AnswerOf<'explain_lock'>['lock'];
+
+/** Locks, leases and sums as this member sees them now, for people. All methods throw ApiErrors. */
+export class StateViews {
+  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee'>) {}
+
+  usage(): AnswerOf<'get_state_usage'> {
+    const { revision, usage, limits, namespaces } = this.view;
+    return { revision, usage, limits, namespaces };
+  }
+
+  lock({ name }: InputOf<'explain_lock'>): AnswerOf<'explain_lock'> {
+    checkedRequest({ op: 'get_lock', name });
+    return { revision: this.view.revision, lock: this.told(name) };
+  }
+
+  locks({ prefix, after, limit }: InputOf<'list_locks'>): AnswerOf<'list_locks'> {
+    checkedRequest({ op: 'list', prefix, after });
+    const { revision } = this.view;
+    const locks: Lock[] = [];
+    let bytes = 0;
+    for (const name of this.view.lockNames(prefix, after)) {
+      if (locks.length === limit || bytes > BOUNDS.answerBytes) return { revision, locks, more: true };
+      const lock = this.told(name);
+      locks.push(lock);
+      // A long queue takes long to count, however little of it is shown.
+      bytes += answerBytes(lock) + 8 * (lock.held + lock.waiting);
+    }
+    return { revision, locks, more: false };
+  }
+
+  leases({ after, limit }: InputOf<'list_leases'>): AnswerOf<'list_leases'> {
+    const { revision, leases: all } = this.view;
+    const later = [...all.values()].filter(({ id }) => id > after);
+    const leases = later.slice(0, limit).map((lease) => {
+      const { id, owner, ttlMs, attached } = lease;
+      return { lease: id, owner, ttl_ms: ttlMs, left_ms: this.member.shared.leftMs(lease), attached };
+    });
+    return { revision, leases, more: later.length > limit };
+  }
+
+  private get view(): StateView {
+    checkProtocol(this.member);
+    return this.member.shared.view;
+  }
+
+  private told(name: string): Lock {
+    const { view } = this;
+    const timed = (claim: Claim): Lock['holders'][number] => {
+      const lease = view.leases.get(claim.lease);
+      return { ...claim, left_ms: lease === undefined ? 0 : this.member.shared.leftMs(lease) };
+    };
+    const lock = view.lock(name);
+    return { ...lock, holders: lock.holders.map(timed), waiters: lock.waiters.map(timed) };
+  }
+}

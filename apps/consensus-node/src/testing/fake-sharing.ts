@@ -1,0 +1,66 @@
+import { type EnvelopeResults, type StableState } from '@concordat/consensus';
+import { nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
+import { type Envelope, isAboutState, type NodeId } from '@concordat/protocol';
+import { type Question, SharedState } from '@concordat/shared-state';
+import { type MemberPort } from '../member/member-port';
+import { Attesters } from '../state/attesters';
+import { MemberState } from '../state/member-state';
+
+type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs'>;
+
+/** The real shared state behind a fake member, and other members that sign what it finds. */
+export class FakeSharing {
+  readonly state: SharedState;
+  readonly member: MemberState;
+  /** What the member has ordered in its own name. */
+  readonly ordered: unknown[] = [];
+  /** Members that it asked for a signature, in order. */
+  readonly asked: string[] = [];
+  /** What a member does in place of signing the truth. */
+  faults: Readonly<Record<string, 'silent' | 'lies' | 'refuses'>> = {};
+  stable: StableState | undefined;
+
+  /** `keys`: of all members, in the order of the table. */
+  constructor(
+    private readonly owner: Owner,
+    private readonly keys: readonly Omit<StoredKey, 'scheme'>[],
+  ) {
+    const { swarmId, committee } = owner;
+    this.state = new SharedState({ hash: nativeHash, swarmId, committee, verify: signatureSuite('ed25519').verify });
+    this.member = new MemberState({
+      ...this.portsOf(owner.nodeId),
+      replica: () => ({ sharedState: () => this.state, stableState: () => this.stable }),
+      order: (_, value) => Promise.resolve(void this.ordered.push(JSON.parse(Buffer.from(value).toString()))),
+      monotonicMs: () => owner.monotonicMs(),
+    });
+  }
+
+  /** Executes the envelopes of a batch. */
+  execute(envelopes: readonly Envelope[]): EnvelopeResults[] {
+    const executed = envelopes.filter(isAboutState).map((envelope) => {
+      const execute = this.state.executorOf(envelope);
+      return {
+        envelope: envelope.id,
+        results: envelope.requests.map(({ category, value }) => (category === 'state' ? execute(value) : null)),
+      };
+    });
+    this.state.endBatch();
+    return executed;
+  }
+
+  private portsOf(nodeId: NodeId): ConstructorParameters<typeof Attesters>[0] {
+    const { swarmId, committee } = this.owner;
+    const key = this.keys[committee.indexOf(nodeId) ?? -1];
+    const identity = { nodeId, swarmId, keys: { in: () => key && ({ scheme: 'ed25519', ...key } as const) } };
+    return { identity, committee: () => committee, ask: (node, question) => this.answer(node, question) };
+  }
+
+  private answer(node: NodeId, question: Question): Promise<unknown> {
+    this.asked.push(node);
+    const fault = this.faults[node];
+    if (fault === 'silent') return new Promise(() => undefined);
+    if (fault === 'refuses') return Promise.reject(new Error('refused'));
+    const truth = 'envelope' in question ? this.member.resultsOf(question.envelope) : this.state.changes(question);
+    return Promise.resolve(new Attesters(this.portsOf(node)).attest(question, fault === 'lies' ? [] : truth));
+  }
+}

@@ -1,0 +1,93 @@
+import { BOUNDS, RELATIONS } from '@concordat/shared-state';
+import { z } from 'zod';
+import { base64url, named, text, whole, word, yesNo } from '../answer-fields';
+import { anyText, fields, integer, oneOf } from '../request-fields';
+
+// The members' own reader has the last word on a request (`faultOfRequest`), and counts the bytes of texts.
+
+export const key = anyText.describe(`1 to ${BOUNDS.keyBytes} bytes without control characters.`);
+export const prefix = anyText.default('');
+export const value = anyText.describe(`Text of at most ${BOUNDS.valueBytes} bytes.`);
+export const lease = integer(1);
+export const revision = integer(0);
+
+const comparison = z.union(
+  [
+    fields({
+      key,
+      is: oneOf(RELATIONS).optional().describe('Default `=`.'),
+      ...{ value: value.optional(), revision: revision.optional(), created: revision.optional() },
+      ...{ version: revision.optional(), lease: revision.optional() },
+    }).describe('A key against one of its fields. An absent key has 0 for each number, and no value.'),
+    fields({ lock: key, fence: integer(1) }).describe('Holds while a holder of the lock has this fence.'),
+  ],
+  'must be {key, is, and one of value, revision, created, version, lease} or {lock, fence}',
+);
+const step = z.discriminatedUnion(
+  'op',
+  [
+    fields({ op: z.literal('get'), key }),
+    fields({ op: z.literal('put'), key, value, lease: lease.optional() }),
+    fields({ op: z.literal('delete'), key }),
+  ],
+  'must be an object whose op is get, put or delete',
+);
+export const listOf = <T extends z.ZodType>(item: T, max: number) => {
+  const message = `must be a list of at most ${max} items`;
+  return z.array(item, message).max(max, message);
+};
+const steps = listOf(step, BOUNDS.txnSteps).optional();
+export const transaction = { if: listOf(comparison, BOUNDS.txnSteps).optional(), then: steps, else: steps };
+
+export const entry = named(
+  'Entry',
+  z.object({
+    key: text,
+    value: text,
+    revision: whole.describe('Of its last change.'),
+    created: whole.describe('Revision at which it came to be.'),
+    version: whole.describe('Writes since then, from 1.'),
+    lease: whole.nullable(),
+  }),
+);
+
+/** An answer with these fields and the state's revision. */
+export const atRevision = <T extends z.ZodRawShape>(shape: T) =>
+  z.object({ revision: whole.describe('Of the whole state.'), ...shape });
+
+export const change = named(
+  'Change',
+  z.object({
+    kind: word(['put', 'delete', 'acquired', 'released']),
+    key: text.describe('Of a lock: its name.'),
+    revision: whole.describe("Of `acquired`: the holder's fence."),
+    value: text.exactOptional(),
+    created: whole.exactOptional(),
+    version: whole.exactOptional(),
+    lease: whole.nullable().exactOptional(),
+  }),
+);
+
+export const owner = text.describe('Client id; empty for callers without a key.');
+export const leftMs = whole.describe(
+  'Until this member calls the lease expired, by its own count, unless it is renewed.',
+);
+const claim = named('Claim', z.object({ lease: whole, owner, value: text, fence: whole.nullable(), left_ms: leftMs }));
+export const lock = named(
+  'Lock',
+  z.object({
+    name: text,
+    permits: whole.describe('0 while nobody holds it.'),
+    held: whole,
+    waiting: whole,
+    holders: z.array(claim).describe(`The first ${BOUNDS.queueShown}.`),
+    waiters: z.array(claim).describe(`The first ${BOUNDS.queueShown}, in their order.`),
+  }),
+);
+
+export const more = yesNo.describe('There are others behind the last one.');
+export const attestation = named('Attestation', z.object({ node_id: text, signature: base64url }));
+export const attested = {
+  epoch: whole.describe('Whose members have signed.'),
+  attestations: z.array(attestation).describe('Of f + 1 members (specification, 14.7).'),
+};

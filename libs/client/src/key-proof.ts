@@ -1,0 +1,127 @@
+import {
+  checkCheckpointCertificate,
+  stateDigest,
+  toBase64Url,
+  type CheckpointCertificate,
+  type Digest,
+  type Epochs,
+  type StateShape,
+} from '@concordat/protocol';
+import { provenEntry, type Entry } from '@concordat/shared-state';
+import { checkpointFromJson, checkpointToJson, type CheckpointJson } from './checkpoint-format';
+import { CertificateFault, Fields } from './json-fields';
+import { committeeOf, namedEpoch } from './named-epoch';
+import { must, verdictOf, type DecisionRefusal } from './verdict';
+import { certificateVerifier, type VerifierPrimitives } from './verifier';
+
+export const KEY_PROOF_FORMAT = 'concordat.key.v1';
+/** A tree with pages half full and this many levels has more keys than any state. */
+const PAGES_MAX = 64;
+
+/** Shows what a key had at a stable checkpoint, or that it was absent (Spec §14.8). */
+export interface KeyProof {
+  readonly format: typeof KEY_PROOF_FORMAT;
+  readonly swarm_id: string;
+  readonly epoch: number;
+  readonly table_hash: string;
+  readonly checkpoint: CheckpointJson;
+  /** What the checkpoint's digest is made of. Without `pages_root` and `revision` nothing was ever written. */
+  readonly state: {
+    readonly bytes: number;
+    readonly root: string;
+    readonly pages_root?: string;
+    readonly revision?: number;
+  };
+  readonly key: string;
+  /** Base64url, from the root to the key's leaf. */
+  readonly pages: readonly string[];
+}
+
+/** What a proof that holds shows. */
+export interface ProvenKey {
+  readonly holds: true;
+  readonly key: string;
+  readonly entry: Entry | null;
+  /** Of the whole state at that checkpoint. */
+  readonly revision: number;
+  readonly epoch: number;
+  readonly sequence: number;
+}
+
+/** The swarm that a proof is about. */
+export interface KnownSwarm {
+  readonly swarmId: Digest;
+  readonly epochs: Epochs;
+}
+
+/** Writes a proof. */
+export function keyProof(
+  { swarmId, epochs }: KnownSwarm,
+  { certificate, shape }: { readonly certificate: CheckpointCertificate; readonly shape: StateShape },
+  key: string,
+  pages: readonly Uint8Array[],
+): KeyProof {
+  const committee = epochs.at(certificate.sequence);
+  const { bytes, root, shared } = shape;
+  return {
+    format: KEY_PROOF_FORMAT,
+    swarm_id: swarmId,
+    epoch: committee.epoch,
+    table_hash: committee.hash,
+    checkpoint: checkpointToJson(certificate, committee),
+    state: { bytes, root, ...(shared && { pages_root: shared.pages, revision: shared.revision }) },
+    key,
+    pages: pages.map(toBase64Url),
+  };
+}
+
+function shapeIn(value: unknown): StateShape {
+  const fields = new Fields(value, 'state', ['bytes', 'root'], ['pages_root', 'revision']);
+  const shape = { bytes: fields.count('bytes'), root: fields.digest('root') };
+  if (!fields.has('pages_root') && !fields.has('revision')) return shape;
+  return { ...shape, shared: { pages: fields.digest('pages_root'), revision: fields.count('revision') } };
+}
+
+/** Verifies a proof against the epochs that its reader trusts: pure, without network. It says nothing about what happened after its checkpoint. */
+export const verifyKeyProof = (
+  proof: unknown,
+  { swarmId, epochs }: KnownSwarm,
+  primitives: VerifierPrimitives,
+): ProvenKey | DecisionRefusal =>
+  verdictOf((): ProvenKey => {
+    const fields = new Fields(proof, '', [
+      'format',
+      'swarm_id',
+      'epoch',
+      'table_hash',
+      'checkpoint',
+      'state',
+      'key',
+      'pages',
+    ]);
+    must(fields.get('format') === KEY_PROOF_FORMAT, `format must be ${KEY_PROOF_FORMAT}`);
+    must(fields.digest('swarm_id') === swarmId, `swarm_id is not that of the genesis, which is ${swarmId}`);
+    const [epoch, tableHash, key] = [fields.count('epoch'), fields.digest('table_hash'), fields.text('key')];
+    const certificate = checkpointFromJson(
+      fields.get('checkpoint'),
+      namedEpoch(epoch, tableHash, epochs),
+      'checkpoint',
+    );
+    const { sequence, content } = certificate;
+    const committee = committeeOf({ epoch, sequence, tableHash }, epochs);
+    const { hash } = primitives;
+    const failed = checkCheckpointCertificate(
+      committee,
+      hash,
+      certificate,
+      certificateVerifier(committee, swarmId, primitives),
+    );
+    must(failed === undefined, `checkpoint: ${failed?.reason ?? ''}`);
+    const shape = shapeIn(fields.get('state'));
+    must(stateDigest(hash, shape) === content.stateDigest, 'state is not the one that the checkpoint certifies');
+    must(!/\p{Cs}/u.test(key), 'key is no Unicode text');
+    const pages = fields.byteStrings('pages', PAGES_MAX);
+    const entry = shape.shared === undefined ? null : provenEntry(hash, shape.shared.pages, key, pages);
+    if (typeof entry === 'string') throw new CertificateFault(`pages: ${entry}`);
+    return { holds: true, key, entry, revision: shape.shared?.revision ?? 0, epoch, sequence };
+  });

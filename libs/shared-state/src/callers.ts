@@ -1,0 +1,75 @@
+import {
+  asciiBytes,
+  clientId,
+  concatBytes,
+  digestBytes,
+  dropOldest,
+  fromBase64Url,
+  type Committee,
+  type Digest,
+  type Envelope,
+  type Hash,
+} from '@concordat/protocol';
+import type { Caller } from './namespaces';
+import type { Delegation } from './requests';
+import { fail, type Failure } from './results';
+
+/** What the shared state judges by. All of it is the same on every member. */
+export interface Basis {
+  readonly hash: Hash;
+  readonly swarmId: Digest;
+  readonly committee: Committee;
+  readonly verify: (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => boolean;
+}
+
+const DELEGATION_DOMAIN = asciiBytes('concordat/1 delegate\n');
+/** Delegations that are remembered as verified: each request of a session brings the same one. */
+const VERIFIED_MAX = 4096;
+
+/** What a key signs so that a client may act in its name. Processes that share a key each sign with one of their own: they would use each other's nonces. */
+export const delegationBytes = (swarmId: Digest, delegateId: string): Uint8Array =>
+  concatBytes(DELEGATION_DOMAIN, digestBytes(swarmId), asciiBytes(delegateId));
+
+const WITHOUT_KEY: Caller = { id: '', isOperator: false };
+
+/** Says in whose name a request acts (Spec §14.3). */
+export class Callers {
+  private readonly operators: ReadonlySet<string>;
+  private readonly verified = new Map<string, string>();
+
+  constructor(private readonly basis: Basis) {
+    this.operators = new Set(basis.committee.table.operators.map((key) => clientId(basis.hash, key)));
+  }
+
+  of({ signer, signerKey }: Pick<Envelope, 'signer' | 'signerKey'>, as: Delegation | undefined): Caller | Failure {
+    if (signer.kind === 'gateway')
+      return as === undefined ? WITHOUT_KEY : fail('NOT_PERMITTED', 'as: a gateway acts for no key');
+    const own = signerKey.slice(2);
+    const id = as === undefined ? own : this.delegator(own, as);
+    if (id === undefined) return fail('NOT_PERMITTED', 'as: the signature does not hold for this client');
+    return { id, isOperator: this.operators.has(id) };
+  }
+
+  private delegator(delegate: string, as: Delegation): string | undefined {
+    const { hash, swarmId, verify } = this.basis;
+    const all = `${delegate} ${as.key} ${as.signature}`;
+    if (!this.verified.has(all)) {
+      const [key, signature] = [bytesOf(as.key), bytesOf(as.signature)];
+      if (key === undefined || signature === undefined || !verify(key, delegationBytes(swarmId, delegate), signature))
+        return undefined;
+      this.verified.set(all, clientId(hash, key));
+      dropOldest(this.verified, VERIFIED_MAX);
+    }
+    return this.verified.get(all);
+  }
+}
+
+/** Undefined for text that is not base64url. */
+export function bytesOf(text: string): Uint8Array | undefined {
+  try {
+    return fromBase64Url(text);
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,125 @@
+import { concatBytes, Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
+import { decodeEntry, inSpace, startsWith } from './layout';
+import { BOUNDS } from './limits';
+import { ANSWER_ITEM_BYTES, type Change } from './results';
+import type { Store } from './store';
+
+/** The place in the list is the code in the layout. */
+const KINDS = ['put', 'delete', 'acquired', 'released'] as const;
+/** Changes share an entry of the tree up to this size: an entry for each would double the cost of a write. */
+const GROUP_BYTES = 3000;
+/** Of history that one answer looks through. */
+const SCAN_BYTES_MAX = 2 * 1024 * 1024;
+const ALL = inSpace('history').bytes();
+const NOTHING = new Uint8Array(0);
+
+/** What a watcher asks for. */
+export interface WatchQuestion {
+  readonly of: 'keys' | 'locks';
+  readonly prefix: string;
+  /** The last revision that the watcher knows. */
+  readonly after: number;
+  /** No further than this one. */
+  readonly through?: number;
+}
+
+/** All changes that a question is about, up to and with `revision`: the `after` of the next question. */
+export interface Changes {
+  readonly revision: number;
+  readonly changes: readonly Change[];
+}
+
+/** What `Change` tells of a lock beside its name. */
+export const encodeHolder = (lease: number, value: Uint8Array): Uint8Array =>
+  new Writer(8 + value.length).u64(lease).raw(value).bytes();
+
+function decodeChange(kind: Change['kind'], revision: number, key: string, body: Uint8Array): Change {
+  if (kind === 'put') return { kind, ...decodeEntry(key, body) };
+  if (kind === 'delete') return { kind, key, revision };
+  return { kind, key, revision, lease: new Reader(body).u64(), value: utf8Text(body.subarray(8)) };
+}
+
+/**
+ * The latest changes, for watchers. They stand in the tree, so that every member has the same ones after restarts and snapshots, and members
+ * can vouch for each other's answers.
+ */
+export class History {
+  bytes = 0;
+  /** Changes up to this revision may be gone. */
+  compacted = 0;
+  private groups = 0;
+  private group: Uint8Array[] = [];
+  private groupBytes = 0;
+  private groupRevision = 0;
+
+  constructor(private readonly store: Store) {}
+
+  /** Notes a change of the current revision. `body`: the entry of a put, the holder of a lock. */
+  note(kind: Change['kind'], name: Uint8Array, body: Uint8Array = NOTHING): void {
+    const { revision } = this.store;
+    const change = new Writer(15 + name.length + body.length)
+      .u64(revision)
+      .u8(KINDS.indexOf(kind))
+      .short(name)
+      .long(body)
+      .bytes();
+    if (this.groupBytes + change.length > GROUP_BYTES) this.flush();
+    this.group.push(change);
+    this.groupBytes += change.length;
+    this.groupRevision = revision;
+  }
+
+  /** After each batch: puts what was noted into the tree, and drops the oldest changes above the limit. */
+  flush(): void {
+    if (this.group.length === 0) return;
+    const { tree, limits } = this.store;
+    tree.put(inSpace('history').u64(this.groupRevision).u64(this.groups++).bytes(), concatBytes(...this.group));
+    this.bytes += this.groupBytes;
+    [this.group, this.groupBytes] = [[], 0];
+    while (this.bytes > limits.history_bytes) {
+      const [[place, group] = [ALL, NOTHING]] = this.store.below(ALL);
+      this.compacted = new Reader(place.subarray(1)).u64();
+      this.bytes -= group.length;
+      tree.delete(place);
+    }
+  }
+
+  /** Whole revisions only. Undefined when some of them are gone. */
+  changes({ of, prefix, after, through = Infinity }: WatchQuestion): Changes | undefined {
+    if (after < this.compacted) return undefined;
+    const last = Math.max(after, Math.min(through, this.store.revision));
+    const wanted = utf8Bytes(prefix);
+    const changes: Change[] = [];
+    let [reached, told, scanned] = [after, 0, 0];
+    for (const [, group] of this.store.below(ALL, inSpace('history').u64(after).bytes())) {
+      for (const reader = new Reader(group); reader.left > 0;) {
+        const [revision, kind, name, body] = [
+          reader.u64(),
+          KINDS[reader.u8()] ?? 'put',
+          reader.short(),
+          reader.long(group.length),
+        ];
+        if (revision <= after) continue;
+        if (revision > last) return { revision: last, changes };
+        if (revision > reached && (told > BOUNDS.answerBytes || scanned > SCAN_BYTES_MAX))
+          return { revision: reached, changes };
+        reached = revision;
+        const bytes = ANSWER_ITEM_BYTES + name.length + body.length;
+        scanned += bytes;
+        if ((kind === 'put' || kind === 'delete') !== (of === 'keys') || !startsWith(name, wanted)) continue;
+        changes.push(decodeChange(kind, revision, utf8Text(name), body));
+        told += bytes;
+      }
+    }
+    return { revision: last, changes };
+  }
+
+  write(writer: Writer): void {
+    writer.u64(this.bytes).u64(this.compacted).u64(this.groups);
+  }
+
+  /** Reads what `write` wrote. Throws a LayoutError. */
+  read(reader: Reader): void {
+    [this.bytes, this.compacted, this.groups] = [reader.u64(), reader.u64(), reader.u64()];
+  }
+}

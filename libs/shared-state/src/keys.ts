@@ -1,0 +1,146 @@
+import { utf8Bytes, utf8Text } from '@concordat/protocol';
+import { decodeEntry, decodeEntryHead, encodeEntry, ENTRY_HEAD_BYTES, later, placeOf, type EntryHead } from './layout';
+import { attachmentBytes } from './leases';
+import { BOUNDS } from './limits';
+import type { Caller } from './namespaces';
+import type { Parts } from './parts';
+import type { Delete, List, Put } from './requests';
+import { ANSWER_ITEM_BYTES, full, isFailure, type Entry, type Failure, type Outcomes } from './results';
+import { growth } from './store';
+
+/** A put or a delete, with what the key has before it. */
+export interface Write {
+  readonly key: string;
+  readonly place: Uint8Array;
+  readonly stored: Uint8Array | undefined;
+  readonly before: EntryHead | undefined;
+  /** Undefined for a delete. */
+  readonly value: Uint8Array | undefined;
+  readonly lease: number | null;
+}
+
+/** True for a write that changes something: all but the delete of an absent key. */
+export const changes = ({ value, stored }: Write): boolean => value !== undefined || stored !== undefined;
+
+/** Users' keys (Spec §14.3). */
+export class Keys {
+  constructor(private readonly parts: Parts) {}
+
+  get(key: string): Entry | null {
+    const stored = this.parts.store.tree.get(placeOf('key', key));
+    return stored === undefined ? null : decodeEntry(key, stored);
+  }
+
+  /** In the order of the keys' bytes. */
+  list({
+    prefix,
+    after = '',
+    limit = BOUNDS.keysAtOnce,
+    keys_only: keysOnly = false,
+  }: Omit<List, 'op'>): Outcomes['list'] {
+    const first = placeOf('key', prefix);
+    const entries: Entry[] = [];
+    let bytes = 0;
+    for (const [place, stored] of this.parts.store.below(first, later(first, placeOf('key', `${after}\0`)))) {
+      if (entries.length === limit || bytes > BOUNDS.answerBytes) return { entries, more: true };
+      const shown = keysOnly ? stored.subarray(0, ENTRY_HEAD_BYTES) : stored;
+      entries.push(decodeEntry(utf8Text(place.subarray(1)), shown));
+      bytes += ANSWER_ITEM_BYTES + place.length - 1 + shown.length - ENTRY_HEAD_BYTES;
+    }
+    return { entries, more: false };
+  }
+
+  /** A put or a delete by itself. Returns how many keys it changed. */
+  writeOne(caller: Caller, request: Put | Delete): number | Failure {
+    const write = this.plan(request);
+    const { key, if_revision: wanted } = request;
+    const found = write.before?.revision ?? 0;
+    if (wanted !== undefined && wanted !== found) {
+      const message = `${key} ${found === 0 ? 'is absent' : `has revision ${found}`}`;
+      return { error: 'CONFLICT', message, entry: this.get(key) };
+    }
+    const refusal = this.refusal(caller, [write]);
+    if (refusal !== undefined || !changes(write)) return refusal ?? 0;
+    this.parts.store.revision++;
+    this.apply(write);
+    return 1;
+  }
+
+  /** As many as one request may, at one revision. */
+  deletePrefix(caller: Caller, prefix: string): Outcomes['delete_prefix'] | Failure {
+    const { entries, more } = this.list({ prefix, keys_only: true });
+    const writes = entries.map(({ key }) => this.plan({ key }));
+    const refusal = this.refusal(caller, writes);
+    if (refusal !== undefined) return refusal;
+    if (writes.length > 0) this.parts.store.revision++;
+    for (const write of writes) this.apply(write);
+    return { deleted: writes.length, more };
+  }
+
+  /** Changes nothing. Without a value it is a delete. */
+  plan({ key, value, lease }: { readonly key: string; readonly value?: string; readonly lease?: number }): Write {
+    const place = placeOf('key', key);
+    const stored = this.parts.store.tree.get(place);
+    const before = stored && decodeEntryHead(stored);
+    return {
+      key,
+      place,
+      stored,
+      before,
+      value: value === undefined ? undefined : utf8Bytes(value),
+      lease: lease ?? null,
+    };
+  }
+
+  /** Why writes of distinct keys cannot all be made. */
+  refusal(caller: Caller, writes: readonly Write[]): Failure | undefined {
+    const { store, leases, namespaces } = this.parts;
+    const attached = new Map<number, number>();
+    let [bytes, keys] = [0, 0];
+    for (const write of writes) {
+      const { key, value, lease, before } = write;
+      const refusal = namespaces.refusal(caller, key);
+      if (refusal !== undefined) return refusal;
+      if ((value?.length ?? 0) > store.limits.value_bytes) return full('value_bytes', store.limits.value_bytes);
+      bytes += growthBy(write);
+      keys += Number(value !== undefined) - Number(before !== undefined);
+      if (lease !== null) attached.set(lease, (attached.get(lease) ?? 0) + Number(before?.lease !== lease));
+    }
+    for (const [id, more] of attached) {
+      const lease = leases.own(caller, id);
+      const refusal = isFailure(lease) ? lease : leases.lackOfRoom(lease, more);
+      if (refusal !== undefined) return refusal;
+    }
+    return store.lackOfRoom(bytes, keys);
+  }
+
+  /** Makes a write at the current revision. */
+  apply(write: Write): void {
+    if (!changes(write)) return;
+    const { store, leases, history } = this.parts;
+    const { place, stored, before, value, lease } = write;
+    const leaseBefore = before?.lease ?? null;
+    if (leaseBefore !== null && leaseBefore !== lease) leases.detach(leaseBefore, place);
+    if (lease !== null && leaseBefore !== lease) leases.attach(lease, place);
+    store.keys += Number(value !== undefined) - Number(before !== undefined);
+    if (value === undefined) {
+      store.remove(place);
+      history.note('delete', place.subarray(1));
+      return;
+    }
+    const { revision } = store;
+    const entry = encodeEntry(
+      { revision, created: before?.created ?? revision, version: (before?.version ?? 0) + 1, lease },
+      value,
+    );
+    store.set(place, entry, stored);
+    history.note('put', place.subarray(1), entry);
+  }
+}
+
+/** Bytes that the state gains. */
+function growthBy({ place, stored, before, value, lease }: Write): number {
+  const attachments = (Number(lease !== null) - Number((before?.lease ?? null) !== null)) * attachmentBytes(place);
+  if (value !== undefined) return attachments + growth(place, stored, ENTRY_HEAD_BYTES + value.length);
+  return attachments - (stored === undefined ? 0 : place.length + stored.length);
+}

@@ -1,0 +1,156 @@
+import { invariant, Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
+import { encodeHolder } from './history';
+import { inSpace, later, placeOf } from './layout';
+import { attachmentBytes } from './leases';
+import { BOUNDS } from './limits';
+import type { Caller } from './namespaces';
+import type { Parts } from './parts';
+import type { Acquire } from './requests';
+import { fail, full, isFailure, type Claim, type Failure, type LockState, type Outcomes } from './results';
+
+/** A claim as it is stored. Its place is the lock's, a zero, and the revision at which it came: so a queue stands in order. */
+interface Stored {
+  readonly place: Uint8Array;
+  readonly lease: number;
+  readonly permits: number;
+  /** 0 while it waits. */
+  readonly fence: number;
+  readonly value: Uint8Array;
+}
+
+/** A name has no control characters, so no other lock's claims begin with this. */
+const queueOf = (lock: Uint8Array): Writer => new Writer(lock.length + 9).raw(lock).u8(0);
+
+const encodeClaim = ({ lease, permits, fence, value }: Stored): Uint8Array =>
+  new Writer(18 + value.length).u64(lease).u16(permits).u64(fence).raw(value).bytes();
+
+function decodeClaim(place: Uint8Array, stored: Uint8Array): Stored {
+  const reader = new Reader(stored);
+  return { place, lease: reader.u64(), permits: reader.u16(), fence: reader.u64(), value: reader.raw(reader.left) };
+}
+
+/** Locks, elections and semaphores: a queue of leases, of which the first `permits` hold it (Spec §14.5). */
+export class Locks {
+  constructor(private readonly parts: Parts) {}
+
+  /** Asking twice with one lease is the same as once. */
+  acquire(
+    caller: Caller,
+    { name, lease: id, permits = 1, value = '', queue = true }: Acquire,
+  ): Outcomes['acquire'] | Failure {
+    const { store, leases, namespaces } = this.parts;
+    const lease = namespaces.refusal(caller, name) ?? leases.own(caller, id);
+    if (isFailure(lease)) return lease;
+    const lock = placeOf('queue', name);
+    const claims = this.claims(lock);
+    const theirs = claims[0]?.permits ?? permits;
+    if (theirs !== permits) return fail('CONFLICT', `${name} is held with ${theirs} permits, not ${permits}`);
+    const place = claims.findIndex((claim) => claim.lease === id);
+    if (place >= 0) return standing(claims[place]?.fence ?? 0, place - permits);
+    if (claims.length >= permits && !queue) return { fence: null, ahead: null };
+    if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
+    const revision = store.revision + 1;
+    const claim = { place: queueOf(lock).u64(revision).bytes(), lease: id, permits, fence: 0, value: utf8Bytes(value) };
+    const bytes = claim.place.length + encodeClaim(claim).length + attachmentBytes(lock) + 8;
+    const lack = leases.lackOfRoom(lease, 1) ?? store.lackOfRoom(bytes);
+    if (lack !== undefined) return lack;
+    store.revision = revision;
+    leases.attach(id, lock, new Writer(8).u64(revision).bytes());
+    if (claims.length < permits) this.hand(lock, claim);
+    else store.set(claim.place, encodeClaim(claim));
+    return standing(claims.length < permits ? revision : 0, claims.length - permits);
+  }
+
+  /** Gives a lock up, or the place in its queue. */
+  release(caller: Caller, name: string, id: number): Outcomes['release'] | Failure {
+    const { store, leases } = this.parts;
+    const lease = leases.own(caller, id);
+    if (isFailure(lease)) return lease;
+    const lock = placeOf('queue', name);
+    if (leases.noteOf(id, lock) === undefined) return { released: false };
+    store.revision++;
+    this.leave(lock, id);
+    return { released: true };
+  }
+
+  /** Takes a lease out of a queue at the current revision. If it held the lock, the first waiter gets it. */
+  leave(lock: Uint8Array, id: number): void {
+    const { store, leases, history } = this.parts;
+    const claim = this.claimOf(lock, id);
+    invariant(claim !== undefined, 'what hangs on a lease stands in its queue');
+    leases.detach(id, lock);
+    store.remove(claim.place);
+    if (claim.fence === 0) return;
+    history.note('released', lock.subarray(1), encodeHolder(id, claim.value));
+    const next = this.claims(lock, claim.permits).find(({ fence }) => fence === 0);
+    if (next !== undefined) this.hand(lock, next);
+  }
+
+  /** Whether a holder of the lock has that fence. */
+  isHeld(name: string, fence: number): boolean {
+    return this.claims(placeOf('queue', name), BOUNDS.permits).some((claim) => claim.fence === fence);
+  }
+
+  /** The fence with which a lease holds a lock; 0 while it waits, undefined when it does neither. */
+  standing(name: string, id: number): number | undefined {
+    return this.claimOf(placeOf('queue', name), id)?.fence;
+  }
+
+  state(name: string): LockState {
+    const claims = this.claims(placeOf('queue', name));
+    const permits = claims[0]?.permits ?? 0;
+    const [holders, waiters] = [claims.slice(0, permits), claims.slice(permits)];
+    const shown = (some: readonly Stored[]): Claim[] =>
+      some.slice(0, BOUNDS.queueShown).map((claim) => this.told(claim));
+    return {
+      name,
+      permits,
+      held: holders.length,
+      waiting: waiters.length,
+      holders: shown(holders),
+      waiters: shown(waiters),
+    };
+  }
+
+  /** Names of the locks below a prefix that somebody holds, ascending from behind `after`. */
+  *names(prefix: string, after = ''): Generator<string> {
+    const { store } = this.parts;
+    const all = placeOf('queue', prefix);
+    // A 1 in place of the 0 leads behind a lock's queue.
+    for (let from = later(all, placeOf('queue', `${after}\u0001`)); ;) {
+      const [first] = store.below(all, from);
+      if (first === undefined) return;
+      const name = first[0].subarray(1, -9);
+      yield utf8Text(name);
+      from = inSpace('queue').raw(name).u8(1).bytes();
+    }
+  }
+
+  private hand(lock: Uint8Array, claim: Stored): void {
+    const { store, history } = this.parts;
+    store.set(claim.place, encodeClaim({ ...claim, fence: store.revision }));
+    history.note('acquired', lock.subarray(1), encodeHolder(claim.lease, claim.value));
+  }
+
+  private claimOf(lock: Uint8Array, id: number): Stored | undefined {
+    const came = this.parts.leases.noteOf(id, lock);
+    const place = came && queueOf(lock).raw(came).bytes();
+    const stored = place && this.parts.store.tree.get(place);
+    return place && stored && decodeClaim(place, stored);
+  }
+
+  private claims(lock: Uint8Array, most = Infinity): Stored[] {
+    const claims: Stored[] = [];
+    for (const [place, stored] of this.parts.store.below(queueOf(lock).bytes()))
+      if (claims.push(decodeClaim(place, stored)) >= most) break;
+    return claims;
+  }
+
+  private told({ lease, fence, value }: Stored): Claim {
+    const owner = this.parts.leases.all.get(lease)?.owner ?? '';
+    return { lease, owner, value: utf8Text(value), fence: fence === 0 ? null : fence };
+  }
+}
+
+const standing = (fence: number, ahead: number): Outcomes['acquire'] =>
+  fence === 0 ? { fence: null, ahead } : { fence, ahead: null };

@@ -1,0 +1,73 @@
+import { asciiBytes, asciiText, utf8Text } from '@concordat/protocol';
+import { inSpace, placeOf } from './layout';
+import { BOUNDS } from './limits';
+import { fail, full, type Failure } from './results';
+import type { Store } from './store';
+
+/** In whose name a request acts. */
+export interface Caller {
+  /** Client id; empty where a gateway signed for a caller without a key. */
+  readonly id: string;
+  readonly isOperator: boolean;
+}
+
+/** A prefix below which only some clients may write and take locks. */
+export interface Namespace {
+  readonly prefix: string;
+  readonly writers: readonly string[];
+}
+
+const CLIENT_ID_LENGTH = 43;
+
+/** Who may write where (Spec §14.4). What no namespace covers is open to every caller. */
+export class Namespaces {
+  private readonly writers = new Map<string, ReadonlySet<string>>();
+
+  constructor(private readonly store: Store) {
+    for (const [place, ids] of store.below(inSpace('namespace').bytes())) {
+      const each = asciiText(ids).match(new RegExp(`.{${CLIENT_ID_LENGTH}}`, 'g'));
+      this.writers.set(utf8Text(place.subarray(1)), new Set(each));
+    }
+  }
+
+  /** By their prefixes. */
+  get all(): Namespace[] {
+    return [...this.writers]
+      .map(([prefix, ids]) => ({ prefix, writers: [...ids] }))
+      .sort((a, b) => (a.prefix < b.prefix ? -1 : 1));
+  }
+
+  /** Why the caller may not write a key, or take a lock of that name. The longest prefix decides. */
+  refusal({ id, isOperator }: Caller, name: string): Failure | undefined {
+    if (isOperator) return undefined;
+    if (name.startsWith('~'))
+      return id !== '' && name.startsWith(`~${id}/`)
+        ? undefined
+        : fail('NOT_PERMITTED', `${name}: below ~ a client has ~<its id>/ alone`);
+    let nearest: string | undefined;
+    for (const prefix of this.writers.keys())
+      if (name.startsWith(prefix) && prefix.length >= (nearest?.length ?? 0)) nearest = prefix;
+    if (nearest === undefined || this.writers.get(nearest)?.has(id) === true) return undefined;
+    return fail(
+      'NOT_PERMITTED',
+      `${name}: ${id === '' ? 'a caller without a key' : id} is no writer of the namespace '${nearest}'`,
+    );
+  }
+
+  /** Null opens the prefix again. */
+  set(prefix: string, writers: readonly string[] | null): Failure | undefined {
+    const place = placeOf('namespace', prefix);
+    if (writers === null) {
+      this.writers.delete(prefix);
+      this.store.remove(place);
+    } else {
+      if (!this.writers.has(prefix) && this.writers.size >= BOUNDS.namespaces)
+        return full('namespaces', BOUNDS.namespaces);
+      const ids = new Set(writers);
+      this.writers.set(prefix, ids);
+      this.store.set(place, asciiBytes([...ids].join('')));
+    }
+    this.store.revision++;
+    return undefined;
+  }
+}

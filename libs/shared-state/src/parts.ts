@@ -1,0 +1,12 @@
+import type { History } from './history';
+import type { Leases } from './leases';
+import type { Namespaces } from './namespaces';
+import type { Store } from './store';
+
+/** What keys and locks are kept with. */
+export interface Parts {
+  readonly store: Store;
+  readonly history: History;
+  readonly leases: Leases;
+  readonly namespaces: Namespaces;
+}

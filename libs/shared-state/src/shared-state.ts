@@ -1,0 +1,262 @@
+import type { Version } from '@concordat/page-tree';
+import { LayoutError, utf8Text, type Envelope, type Reader, type SharedRoot, type Writer } from '@concordat/protocol';
+import { Callers, type Basis } from './callers';
+import { History, type Changes, type WatchQuestion } from './history';
+import { Keys } from './keys';
+import { SPACES } from './layout';
+import { Leases, type Lease } from './leases';
+import { BOUNDS, LIMIT_NAMES, type Limits } from './limits';
+import { Locks } from './locks';
+import { Namespaces, type Caller, type Namespace } from './namespaces';
+import { readStateRequest, utf8Length } from './read-request';
+import type { List, Renewal, StateOperation } from './requests';
+import {
+  ANSWER_ITEM_BYTES,
+  fail,
+  isFailure,
+  type Entry,
+  type Failure,
+  type LockState,
+  type Outcomes,
+  type Result,
+} from './results';
+import { Store } from './store';
+import { transact } from './transaction';
+
+/** How full the state is. */
+export interface Usage {
+  readonly bytes: number;
+  readonly keys: number;
+  readonly leases: number;
+  readonly history_bytes: number;
+  /** The least `after` that a watcher may ask with. */
+  readonly compacted: number;
+}
+
+/** The shared state as one member has it now, for whoever reads. */
+export interface StateView {
+  readonly revision: number;
+  readonly limits: Limits;
+  readonly usage: Usage;
+  /** By their ids, ascending. */
+  readonly leases: ReadonlyMap<number, Lease>;
+  readonly namespaces: readonly Namespace[];
+  get(key: string): Entry | null;
+  list(question: Omit<List, 'op'>): Outcomes['list'];
+  lock(name: string): LockState;
+  /** The fence with which a lease holds a lock; 0 while it waits, undefined when it does neither. */
+  standing(name: string, lease: number): number | undefined;
+  /** Of the locks that somebody holds, ascending from behind `after`. */
+  lockNames(prefix: string, after?: string): Iterable<string>;
+  /** Undefined when some of them are gone. */
+  changes(question: WatchQuestion): Changes | undefined;
+}
+
+type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
+
+/** The bytes of texts in a result, and something for each item. */
+export function answerBytes(value: unknown): number {
+  if (typeof value === 'string') return utf8Length(value);
+  if (typeof value !== 'object' || value === null) return 0;
+  return Object.values(value).reduce((sum: number, each) => sum + answerBytes(each), ANSWER_ITEM_BYTES);
+}
+
+/** Keys, leases and locks as replicated state (Spec §14): the same requests in the same order give the same results and the same tree. */
+export class SharedState implements StateView {
+  private readonly store: Store;
+  private readonly history: History;
+  private readonly leaseTable: Leases;
+  private readonly spaces: Namespaces;
+  private readonly keys: Keys;
+  private readonly locks: Locks;
+  private readonly callers: Callers;
+
+  /** Goes on from a version of the tree, whose sums `read` takes next; or begins empty. */
+  constructor(
+    private readonly basis: Basis,
+    from?: Version,
+  ) {
+    const store = new Store(basis.hash, from);
+    const parts = { store, history: new History(store), leases: new Leases(store), namespaces: new Namespaces(store) };
+    [this.store, this.history, this.leaseTable, this.spaces] = [store, parts.history, parts.leases, parts.namespaces];
+    this.keys = new Keys(parts);
+    this.locks = new Locks(parts);
+    this.callers = new Callers(basis);
+  }
+
+  /** Reads what `write` wrote, with the tree that it names. Throws a LayoutError. */
+  static read(basis: Basis, reader: Reader, pages: Version | undefined): SharedState {
+    const root = readSharedRoot(reader);
+    if (pages?.digest !== root.pages) throw new LayoutError(`the pages of revision ${root.revision} are not here`);
+    const state = new SharedState(basis, pages);
+    state.store.revision = root.revision;
+    state.store.read(reader);
+    state.history.read(reader);
+    return state;
+  }
+
+  get revision(): number {
+    return this.store.revision;
+  }
+
+  get limits(): Limits {
+    return this.store.limits;
+  }
+
+  get usage(): Usage {
+    const { store, history, leases } = this;
+    const { bytes, keys } = store;
+    return { bytes, keys, leases: leases.size, history_bytes: history.bytes, compacted: history.compacted };
+  }
+
+  get leases(): ReadonlyMap<number, Lease> {
+    return this.leaseTable.all;
+  }
+
+  get namespaces(): readonly Namespace[] {
+    return this.spaces.all;
+  }
+
+  get(key: string): Entry | null {
+    return this.keys.get(key);
+  }
+
+  list(question: Omit<List, 'op'>): Outcomes['list'] {
+    return this.keys.list(question);
+  }
+
+  lock(name: string): LockState {
+    return this.locks.state(name);
+  }
+
+  standing(name: string, lease: number): number | undefined {
+    return this.locks.standing(name, lease);
+  }
+
+  lockNames(prefix: string, after?: string): Iterable<string> {
+    return this.locks.names(prefix, after);
+  }
+
+  changes(question: WatchQuestion): Changes | undefined {
+    return this.history.changes(question);
+  }
+
+  /** Executes the requests of one envelope, each by its value. Their answers together are bounded, and so is the work that one signature buys. */
+  executorOf(envelope: Signed): (value: Uint8Array) => Result {
+    let answered = 0;
+    return (value) => {
+      const outcome =
+        answered > BOUNDS.answerBytes
+          ? fail('ENVELOPE_FULL', 'the answers before it fill the envelope')
+          : this.execute(envelope, value);
+      answered += answerBytes(outcome);
+      return { revision: this.revision, ...outcome };
+    };
+  }
+
+  /** After each batch. */
+  endBatch(): void {
+    this.history.flush();
+  }
+
+  /** The tree as it is now; undefined until something has changed. Costs what has changed since the last call. */
+  commit(): Version | undefined {
+    return this.revision === 0 ? undefined : this.store.tree.commit();
+  }
+
+  /** Appends what stands beside the tree, its root first. */
+  write(writer: Writer): void {
+    writer.digest(this.store.tree.commit().digest).u64(this.revision);
+    this.store.write(writer);
+    this.history.write(writer);
+  }
+
+  private execute(envelope: Signed, value: Uint8Array): object {
+    const request = readStateRequest(value);
+    if (isFailure(request)) return request;
+    const caller = this.callers.of(envelope, request.as);
+    if (isFailure(caller)) return caller;
+    if (request.op !== 'expire') return this.run(caller, request);
+    const { signer } = envelope;
+    return signer.kind === 'gateway'
+      ? this.expire(signer.nodeId, request.leases)
+      : fail('NOT_PERMITTED', 'only members call leases expired');
+  }
+
+  private run(caller: Caller, request: Exclude<StateOperation, { op: 'expire' }>): object {
+    const { store, keys, locks, leaseTable } = this;
+    switch (request.op) {
+      case 'get':
+        return { entry: keys.get(request.key) };
+      case 'list':
+        return keys.list(request);
+      case 'put':
+      case 'delete': {
+        const changed = keys.writeOne(caller, request);
+        if (typeof changed !== 'number') return changed;
+        return request.op === 'put' ? {} : { deleted: changed };
+      }
+      case 'delete_prefix':
+        return keys.deletePrefix(caller, request.prefix);
+      case 'txn':
+        return transact({ store, keys, locks }, caller, request);
+      case 'grant':
+        return leaseTable.grant(caller, request.ttl_ms);
+      case 'renew':
+        return leaseTable.renew(caller, request.leases);
+      case 'revoke':
+        return this.revoke(caller, request.lease);
+      case 'acquire':
+        return locks.acquire(caller, request);
+      case 'release':
+        return locks.release(caller, request.name, request.lease);
+      case 'get_lock':
+        return { lock: locks.state(request.name) };
+      case 'set_limits':
+        return forOperators(caller) ?? this.setLimits(request);
+      case 'set_namespace':
+        return forOperators(caller) ?? this.spaces.set(request.prefix, request.writers) ?? {};
+      case 'tick':
+        return {};
+    }
+  }
+
+  private setLimits(given: Partial<Limits>): Outcomes['set_limits'] {
+    const { store } = this;
+    for (const name of LIMIT_NAMES) store.limits = { ...store.limits, [name]: given[name] ?? store.limits[name] };
+    store.revision++;
+    return { limits: store.limits };
+  }
+
+  private revoke(caller: Caller, id: number): object {
+    const lease = (caller.isOperator ? this.leases.get(id) : undefined) ?? this.leaseTable.own(caller, id);
+    if (isFailure(lease)) return lease;
+    this.end(lease);
+    return {};
+  }
+
+  private expire(node: string, renewals: readonly Renewal[]): object {
+    for (const renewal of renewals) {
+      const lease = this.leases.get(renewal[0]);
+      if (lease !== undefined && this.leaseTable.isExpired(this.basis.committee, node, renewal)) this.end(lease);
+    }
+    return {};
+  }
+
+  /** Its keys and locks go at one revision, and watchers are told as of any delete. */
+  private end(lease: Lease): void {
+    const { store, keys, locks, leaseTable } = this;
+    store.revision++;
+    for (const place of leaseTable.attachedTo(lease.id)) {
+      if (place[0] === SPACES.key) keys.apply(keys.plan({ key: utf8Text(place.subarray(1)) }));
+      else locks.leave(place, lease.id);
+    }
+    leaseTable.remove(lease);
+  }
+}
+
+const forOperators = ({ isOperator }: Caller): Failure | undefined =>
+  isOperator ? undefined : fail('NOT_PERMITTED', "it takes an operator's key");
+
+/** Reads the beginning of what `SharedState.write` wrote. Throws a LayoutError. */
+export const readSharedRoot = (reader: Reader): SharedRoot => ({ pages: reader.digest(), revision: reader.u64() });

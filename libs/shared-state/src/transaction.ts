@@ -1,0 +1,62 @@
+import { equalBytes, utf8Bytes } from '@concordat/protocol';
+import { changes, type Keys } from './keys';
+import { ENTRY_HEAD_BYTES, later } from './layout';
+import { BOUNDS } from './limits';
+import type { Locks } from './locks';
+import type { Caller } from './namespaces';
+import type { Comparison, RELATIONS, Txn } from './requests';
+import { fail, type Failure, type Outcomes, type StepResult } from './results';
+import type { Store } from './store';
+
+/** What a transaction works on. */
+export interface TxnParts {
+  readonly store: Store;
+  readonly keys: Keys;
+  readonly locks: Locks;
+}
+
+const HOLDS: Readonly<Record<(typeof RELATIONS)[number], (order: number) => boolean>> = {
+  '=': (order) => order === 0,
+  '!=': (order) => order !== 0,
+  '<': (order) => order < 0,
+  '>': (order) => order > 0,
+};
+
+function holds({ keys, locks }: TxnParts, comparison: Comparison): boolean {
+  if ('lock' in comparison) return locks.isHeld(comparison.lock, comparison.fence);
+  const { key, is = '=' } = comparison;
+  const { stored, before } = keys.plan({ key });
+  if ('value' in comparison) {
+    if (stored === undefined) return false;
+    const [found, given] = [stored.subarray(ENTRY_HEAD_BYTES), utf8Bytes(comparison.value)];
+    return HOLDS[is](equalBytes(found, given) ? 0 : later(found, given) === found ? 1 : -1);
+  }
+  if ('revision' in comparison) return HOLDS[is]((before?.revision ?? 0) - comparison.revision);
+  if ('created' in comparison) return HOLDS[is]((before?.created ?? 0) - comparison.created);
+  if ('version' in comparison) return HOLDS[is]((before?.version ?? 0) - comparison.version);
+  return HOLDS[is]((before?.lease ?? 0) - comparison.lease);
+}
+
+/** Runs one of two branches, all of it at one revision or none of it. A `get` sees the writes before it. */
+export function transact(parts: TxnParts, caller: Caller, txn: Txn): Outcomes['txn'] | Failure {
+  const { store, keys } = parts;
+  const succeeded = (txn.if ?? []).every((comparison) => holds(parts, comparison));
+  const steps = ((succeeded ? txn.then : txn.else) ?? []).map((step) => ({ op: step.op, plan: keys.plan(step) }));
+  const writes = steps.filter(({ op }) => op !== 'get').map(({ plan }) => plan);
+  let read = 0;
+  for (const { op, plan } of steps) {
+    const written = writes.find(({ key }) => key === plan.key)?.value;
+    if (op === 'get') read += Math.max(plan.stored?.length ?? 0, written?.length ?? 0);
+  }
+  if (read > BOUNDS.txnAnswerBytes)
+    return fail('ANSWER_TOO_LARGE', `a transaction reads ${BOUNDS.txnAnswerBytes} bytes at most`);
+  const refusal = keys.refusal(caller, writes);
+  if (refusal !== undefined) return refusal;
+  if (writes.some(changes)) store.revision++;
+  const results = steps.map(({ op, plan }): StepResult => {
+    if (op === 'get') return { entry: keys.get(plan.key) };
+    keys.apply(plan);
+    return op === 'put' ? {} : { deleted: Number(changes(plan)) };
+  });
+  return { succeeded, results };
+}

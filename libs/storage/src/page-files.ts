@@ -1,0 +1,107 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Page } from '@concordat/page-tree';
+import { PAGES_CHUNK_BYTES, type Digest } from '@concordat/protocol';
+import { StorageFailure } from './errors';
+import type { FailureLatch } from './failure-latch';
+import { untilSynced, type FileSystem, type StorageFile } from './file-system';
+import type { SegmentName } from './segment-names';
+
+// A file of pages is one record after the other: u32 length, digest, page. It needs no checksum, for a page is checked by its digest.
+
+const HEAD_BYTES = 4 + 32;
+/** Written in one turn of the event loop. */
+const SLICE_BYTES = 1 << 20;
+
+/** What files of pages are kept with. */
+export interface PageFilesOptions {
+  readonly fileSystem: FileSystem;
+  readonly latch: FailureLatch;
+  /** A file is ended above this length: a start holds one at a time in memory. */
+  readonly fileBytesMax: number;
+  /** The name of a file that is begun. */
+  readonly nextName: () => SegmentName;
+}
+
+/** What a file claims to hold, up to the first record that is not whole. Pages are views of the file's bytes. */
+export async function readPages({ fileSystem, latch }: PageFilesOptions, { path }: SegmentName): Promise<Page[]> {
+  const file = latch.run(path, 'open', () => fileSystem.open(path));
+  const read = await latch.runLater(path, 'read', () => file.read(file.size(), 0)).finally(() => file.close());
+  const bytes = Buffer.from(read.buffer, read.byteOffset, read.length);
+  const pages: Page[] = [];
+  for (let at = 0; at + HEAD_BYTES <= bytes.length;) {
+    const [start, length] = [at + HEAD_BYTES, bytes.readUInt32BE(at)];
+    if (length === 0 || length > PAGES_CHUNK_BYTES || start + length > bytes.length) break;
+    pages.push({ digest: bytes.toString('hex', at + 4, start) as Digest, bytes: read.subarray(start, start + length) });
+    at = start + length;
+  }
+  return pages;
+}
+
+/** Bytes that pages take in files. */
+export const storedBytes = (pages: readonly Page[]): number =>
+  pages.reduce((sum, { bytes }) => sum + HEAD_BYTES + bytes.length, 0);
+
+/** Appends pages to files that it begins itself: nothing is ever written behind what a crash has torn. One call at a time. */
+export class PageWriter {
+  private current: { readonly path: string; readonly file: StorageFile; length: number } | undefined;
+  private slice: Buffer | undefined;
+
+  constructor(private readonly options: PageFilesOptions) {}
+
+  /** The pages are durable when it resolves. Ends early, with false, once `goesOn` says so. Rejects with a StorageFailure. */
+  async write(pages: readonly Page[], goesOn = (): boolean => true): Promise<boolean> {
+    const slice = (this.slice ??= Buffer.allocUnsafeSlow(SLICE_BYTES));
+    let filled = 0;
+    for (const { digest, bytes } of pages) {
+      if (filled + HEAD_BYTES + bytes.length > SLICE_BYTES) {
+        await this.append(slice.subarray(0, filled));
+        await nextTurn();
+        if (!goesOn()) return false;
+        filled = 0;
+      }
+      filled = slice.writeUInt32BE(bytes.length, filled);
+      filled += slice.write(digest, filled, 'hex');
+      slice.set(bytes, filled);
+      filled += bytes.length;
+    }
+    if (filled > 0) await this.append(slice.subarray(0, filled));
+    await this.sync();
+    return true;
+  }
+
+  /** What is written next goes into a new file. */
+  close(): void {
+    this.current?.file.close();
+    this.current = undefined;
+  }
+
+  private async append(bytes: Uint8Array): Promise<void> {
+    if ((this.current?.length ?? 0) >= this.options.fileBytesMax) {
+      await this.sync();
+      this.close();
+    }
+    const current = (this.current ??= this.begin());
+    this.options.latch.run(current.path, 'write', () => {
+      for (let rest = bytes; rest.length > 0;) {
+        const took = current.file.write(rest, current.length);
+        if (took <= 0) throw new StorageFailure(current.path, 'write', new Error('the file took no bytes'));
+        current.length += took;
+        rest = rest.subarray(took);
+      }
+    });
+  }
+
+  private begin(): NonNullable<PageWriter['current']> {
+    const { fileSystem, latch, nextName } = this.options;
+    const { path, folder } = nextName();
+    const file = latch.run(path, 'create', () => fileSystem.create(path));
+    this.current = { path, file, length: 0 };
+    latch.run(folder, 'sync', () => fileSystem.syncFolder(folder));
+    return this.current;
+  }
+
+  private async sync(): Promise<void> {
+    const { current } = this;
+    if (current !== undefined) await untilSynced((done) => this.options.latch.sync(current.path, current.file, done));
+  }
+}
