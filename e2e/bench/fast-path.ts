@@ -5,6 +5,7 @@ import { connect } from 'nats';
 import { Link } from '../src/testing/link';
 import { metric } from '../src/testing/metrics';
 import { natsServerBinary, Swarm, type SwarmOptions } from '../src/testing/swarm';
+import { quantile } from './quantile';
 
 const ROUNDS = 7;
 const DECISIONS = 200;
@@ -26,9 +27,6 @@ interface Round {
   readonly cpu: number;
   readonly fast: number;
 }
-
-const quantile = (values: readonly number[], share: number): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(share * values.length)] ?? NaN;
 
 /** Four members in a case, and the way to have them decide so many requests, one after the other. */
 async function startSwarm({ lateMs, isDead }: (typeof CASES)[number], options: SwarmOptions) {

@@ -1,0 +1,83 @@
+import { connect } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
+import { Swarm } from '../src/testing/swarm';
+import { quantile } from './quantile';
+import { startEtcd } from './stores/etcd';
+import { startNatsKv } from './stores/nats-kv';
+import type { Store } from './stores/store';
+
+const ROUNDS = 5;
+const WARM_UP_ROUNDS = 2;
+const CALLS = 200;
+const WRITERS = 256;
+const WRITE_MS = 2_000;
+const KEYS = 10_000;
+const VALUE = 'x'.repeat(100);
+
+/** Four members, and a client over NATS that signs its requests and checks every answer. */
+async function startConcordat(): Promise<Store> {
+  const swarm = await Swarm.start();
+  const client = await connect({ servers: swarm.nats.url, genesis: genesisToJson(swarm.genesis) });
+  const { state } = client;
+  return {
+    put: (key, value) => state.put(key, value),
+    get: (key) => state.get(key),
+    lock: async (name) => (await state.lock(name)).release(),
+    stop: () => client.close().finally(() => swarm.stop()),
+  };
+}
+
+let names = 0;
+
+async function medianMs(call: (n: number) => Promise<unknown>): Promise<number> {
+  const times: number[] = [];
+  while (times.length < CALLS) {
+    const startMs = performance.now();
+    await call(times.length);
+    times.push(performance.now() - startMs);
+  }
+  return quantile(times, 0.5);
+}
+
+async function round(store: Store): Promise<Readonly<Record<string, number>>> {
+  const startMs = performance.now();
+  let writes = 0;
+  const write = async (): Promise<void> => {
+    while (performance.now() - startMs < WRITE_MS) await store.put(`key${writes++ % KEYS}`, VALUE);
+  };
+  await Promise.all(Array.from({ length: WRITERS }, write));
+  return {
+    'writes/s': (1000 * writes) / (performance.now() - startMs),
+    'put, ms': await medianMs((n) => store.put(`key${n}`, VALUE)),
+    'get, ms': await medianMs((n) => store.get(`key${n}`)),
+    'lock and release, ms': await medianMs(() => store.lock(`lock${names++}`)),
+  };
+}
+
+/** The shared state in turns with NATS KV, and with etcd where the path of its binary is given. */
+export async function main(etcd?: string): Promise<void> {
+  const stores = new Map<string, Store>();
+  const rounds = new Map<string, Readonly<Record<string, number>>[]>();
+  try {
+    stores.set('Concordat', await startConcordat()).set('NATS KV', await startNatsKv());
+    if (etcd !== undefined) stores.set('etcd', await startEtcd(etcd));
+    for (let count = 0; count < WARM_UP_ROUNDS + ROUNDS; count++)
+      for (const [name, store] of stores)
+        rounds.set(name, [...(rounds.get(name) ?? []), await round(store)].slice(-ROUNDS));
+  } finally {
+    for (const store of stores.values()) await store.stop();
+  }
+  const medians = (all: readonly Readonly<Record<string, number>>[]): object =>
+    Object.fromEntries(
+      Object.keys(all[0] ?? {}).map((figure) => [
+        figure,
+        Number(
+          quantile(
+            all.map((each) => each[figure] ?? NaN),
+            0.5,
+          ).toPrecision(3),
+        ),
+      ]),
+    );
+  console.table(Object.fromEntries([...rounds].map(([name, all]) => [name, medians(all)])));
+}

@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import { connect, type SwarmClient } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
+import { patience } from '../src/testing/busyness';
+import { Changes } from '../src/testing/changes';
+import { concordat } from '../src/testing/command-line';
+import { DirectLoad } from '../src/testing/direct-load';
+import { expectAllThere } from '../src/testing/load';
+import { ready } from '../src/testing/readiness';
+import { Swarm, type MemberProcess } from '../src/testing/swarm';
+import { until } from '../src/testing/until';
+
+const BUILDS = JSON.parse(process.env['RELEASED_BUILDS'] ?? '[]') as readonly { release: string; folder: string }[];
+
+describe.each(BUILDS)('a swarm of $release with ballots, a member that joined, and clients', ({ folder }) => {
+  const program = join(folder, 'dist/apps/consensus-node/main.cjs');
+  let swarm: Swarm;
+  let agent: SwarmClient;
+  let load: DirectLoad | undefined;
+  const before = { closed: '', open: '', decision: '', record: {} as unknown };
+
+  const ask = (question: string): Promise<string> =>
+    agent.ballots.open({
+      question,
+      choices: ['yes', 'no'],
+      secrecy: 'open',
+      voters: [agent.publicKey!],
+      duration_ms: 3_600_000,
+    });
+  const restart = async (member: MemberProcess, signal: NodeJS.Signals): Promise<void> => {
+    await member.end(signal);
+    member.install();
+    member.start();
+    await ready(member, 60_000);
+  };
+
+  beforeAll(async () => {
+    swarm = await Swarm.start({ program, protocol: 1, environment: patience() });
+    const joining = await swarm.add('node-4');
+    joining.install(program);
+    joining.start();
+    expect((await new Changes(swarm).join(swarm.member(0), joining)).body).toMatchObject({ status: 'effective' });
+    await ready(joining, 60_000);
+    agent = await connect({ servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) });
+    before.decision = (await agent.decide('of a client')).proposalId;
+    before.closed = await ask('Before?');
+    await agent.ballots.vote(before.closed, 'yes', { open: true });
+    before.record = await agent.ballots.outcome(before.closed);
+    before.open = await ask('Across?');
+  }, 120_000);
+  afterAll(async () => {
+    await load?.stop();
+    await agent.close();
+    await swarm.stop();
+  });
+
+  it('is upgraded under load, member by member, and has a shared state only when all are', async () => {
+    load = new DirectLoad(swarm.members, 1);
+    for (const member of swarm.members) {
+      await load.more();
+      await restart(member, 'SIGTERM');
+    }
+    for (const member of swarm.members) {
+      const { body } = await member.post('/api/v1/state/put', { key: 'early', value: 'no' });
+      expect(body).toMatchObject({ error: { code: 'NOT_SUPPORTED' } });
+      const told = await concordat('upgrade', '--server', member.url, '--genesis', join(swarm.folder, 'genesis.json'));
+      expect(told).toMatchObject({ exitCode: 0, body: { status: 'effective' } });
+    }
+    await until('a first key', 30_000, () => agent.state.create('first', 'yes'));
+    await load.more();
+    await load.stop();
+    expect(load.unanswered).toEqual([]);
+  }, 180_000);
+
+  it('has all of it, also after a checkpoint with keys and a power cut', async () => {
+    const { revision } = await agent.state.get('first');
+    expect(await agent.state.get('first', { read: 'proven', atLeast: revision })).toMatchObject({
+      entry: { value: 'yes' },
+    });
+    await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
+    await Promise.all(swarm.members.map((member) => restart(member, 'SIGKILL')));
+    for (const member of swarm.members) {
+      await expectAllThere(member, load!.acknowledged);
+      expect((await member.get('/api/v1/state/keys')).body).toMatchObject({
+        entries: [{ key: 'first', value: 'yes' }],
+      });
+    }
+    expect((await agent.decision(before.decision)).value).toBe('of a client');
+    expect(await agent.ballots.outcome(before.closed)).toEqual(before.record);
+    await agent.ballots.vote(before.open, 'no', { open: true });
+    expect(await agent.ballots.outcome(before.open)).toMatchObject({ holds: true, ballot: before.open });
+    expect(swarm.members.flatMap(({ unasked }) => unasked)).toEqual([]);
+  }, 180_000);
+});
