@@ -137,6 +137,7 @@ const TIME_STAMPS = [
   'libs/service/src/guard-settings.ts',
   'libs/service/src/page/page-answers.ts',
   'libs/client/src/swarm/{swarm-client,swarm-time}.ts',
+  'libs/client/src/state/signed-channel.ts',
   'apps/consensus-node/src/api/local-operator.ts',
   'apps/orchestrator/src/{orchestrator,status/security-status}.ts',
   'apps/security-monitor/src/security-monitor.ts',

@@ -27,6 +27,8 @@ export class RefusedRequest extends Error {
     message: string,
     /** The message without the name of what was asked: why, in the other side's words. */
     readonly reason = message,
+    /** As `error.details` has them, unchecked: of a CONFLICT, what is there now. */
+    readonly details?: unknown,
   ) {
     super(message);
   }
@@ -34,9 +36,9 @@ export class RefusedRequest extends Error {
 
 function refusalOf(verb: ApiVerb, status: number, message: string, body: Uint8Array): RefusedRequest {
   try {
-    const { error } = JSON.parse(text.decode(body)) as { readonly error?: { code?: unknown } };
+    const { error } = JSON.parse(text.decode(body)) as { readonly error?: { code?: unknown; details?: unknown } };
     const code = typeof error?.code === 'string' ? error.code : '';
-    return new RefusedRequest(status, code, `${verb}: ${message}`, message);
+    return new RefusedRequest(status, code, `${verb}: ${message}`, message, error?.details);
   } catch {
     return new RefusedRequest(status, '', `${verb}: ${message}`, message);
   }

@@ -6,6 +6,7 @@ export { portablePrimitives, type PortablePrimitives } from '@concordat/crypto/p
 export { epochTableFromJson, genesisFromJson, type EpochTable, type Genesis } from '@concordat/protocol';
 export { fetchEpochChain, verifyEpochChain, type AcrossEpochs, type EpochChainVerdict } from './epoch-chain';
 export { parseExactly } from './exact-json';
+export { verifyKeyProof, type KeyProof, type KnownSwarm, type ProvenKey } from './key-proof';
 export { type DecisionRefusal } from './verdict';
 export { verifyBallot, verifyBallotText, type BallotProof } from './verify-ballot';
 export { verifyDecision, verifyDecisionText, type DecisionProof, type DecisionVerdict } from './verify-decision';

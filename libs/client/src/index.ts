@@ -142,4 +142,28 @@ export { NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './
 export { type BallotAsked, type SwarmBallots } from './swarm/ballots';
 export { type LiveFrame } from './swarm/live-frames';
 export { SwarmClient, type Decision, type ProposeOptions, type WatchedBatch } from './swarm/swarm-client';
-export { KEY_PROOF_FORMAT, type KeyProof, keyProof, type ProvenKey, verifyKeyProof } from './key-proof';
+export {
+  KEY_PROOF_FORMAT,
+  type KeyProof,
+  keyProof,
+  type KnownSwarm,
+  type ProvenKey,
+  verifyKeyProof,
+} from './key-proof';
+export type { Change, Claim, Comparison, Entry, Limits, LockState, Step, StepResult } from '@concordat/shared-state';
+export { StateError, type StateErrorCode } from './state/state-error';
+export { type SwarmState } from './state/swarm-state';
+export type {
+  CallOptions,
+  GetOptions,
+  HeldLease,
+  HeldLock,
+  KeyAnswer,
+  ListAnswer,
+  ListOptions,
+  LockOptions,
+  PutOptions,
+  Transaction,
+  TransactionAnswer,
+  WatchOptions,
+} from './state/types';

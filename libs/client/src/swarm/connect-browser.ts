@@ -23,5 +23,7 @@ export function connect({ servers, genesis: json, privateKey, token }: BrowserCo
   if (json === undefined) return new SwarmClient({ link });
   const genesis = genesisFromJson(json);
   const primitives = portablePrimitives(genesis.table.signatureScheme);
-  return new SwarmClient({ link, trust: { genesis, primitives, signer: portableClientSigner(genesis, privateKey) } });
+  const signer = portableClientSigner(genesis, privateKey);
+  const sessions = { createSession: () => portableClientSigner(genesis), isKeyShared: privateKey !== undefined };
+  return new SwarmClient({ link, trust: { genesis, primitives, signer, ...sessions } });
 }

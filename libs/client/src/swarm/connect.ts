@@ -1,4 +1,10 @@
-import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
+import {
+  type ClientSigner,
+  createClientSigner,
+  nativeHash,
+  signatureSuite,
+  verifierPrimitives,
+} from '@concordat/crypto';
 import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus } from '@concordat/nats';
 import { type Genesis, genesisFromJson, swarmId } from '@concordat/protocol';
 import { WebSocket } from 'ws';
@@ -41,10 +47,11 @@ function trustOf({ genesis: json, privateKey }: ConnectOptions): Trust | undefin
   const genesis = genesisFromJson(json);
   const scheme = genesis.table.signatureScheme;
   const suite = signatureSuite(scheme);
-  const key = privateKey ?? suite.generate().privateKey;
   const id = swarmId(nativeHash, genesis);
-  const signer = createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
-  return { genesis, primitives: verifierPrimitives(scheme), signer };
+  const signerOf = (key = suite.generate().privateKey): ClientSigner =>
+    createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
+  const sessions = { createSession: () => signerOf(), isKeyShared: privateKey !== undefined };
+  return { genesis, primitives: verifierPrimitives(scheme), signer: signerOf(privateKey), ...sessions };
 }
 
 const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols) as unknown as SocketLike;

@@ -9,7 +9,7 @@ import {
   wireLimits,
 } from '@concordat/protocol';
 import { DecidingLink } from '../testing/deciding-link';
-import { Envelopes, type Terms } from './envelopes';
+import { Envelopes, noncesFrom, type Terms } from './envelopes';
 
 const { genesis } = DecidingLink;
 const suite = signatureSuite('ed25519');
@@ -31,7 +31,7 @@ const TERMS: Terms = { wait: true, timeoutMs: 1_000, startMs: 0, signal: undefin
 
 function scene(table: Partial<EpochTable> = {}, meanwhile = (_terms: Terms): void => undefined) {
   const sent: Envelope[] = [];
-  const envelopes = new Envelopes(signer, { ...genesis.table, ...table }, 1, (envelope, terms) => {
+  const envelopes = new Envelopes(signer, { ...genesis.table, ...table }, noncesFrom(1), (envelope, terms) => {
     meanwhile(terms);
     return Promise.resolve(sent.push(envelope));
   });

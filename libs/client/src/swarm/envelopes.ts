@@ -44,35 +44,44 @@ interface Waiting<Outcome> {
 
 /** Members refuse an envelope as a whole: a request that they may refuse shares none. */
 const isPlain = ({ value, metadata, category }: Request): boolean =>
-  (CLIENT_CATEGORIES as readonly string[]).includes(category) &&
-  value.length <= VALUE_BYTES_MAX &&
-  metadata.length <= METADATA_BYTES_MAX &&
-  (metadata[0] ?? OPENING_BRACE) === OPENING_BRACE &&
-  isShallowJson(value) &&
-  isShallowJson(metadata);
+  category === 'state' ||
+  ((CLIENT_CATEGORIES as readonly string[]).includes(category) &&
+    value.length <= VALUE_BYTES_MAX &&
+    metadata.length <= METADATA_BYTES_MAX &&
+    (metadata[0] ?? OPENING_BRACE) === OPENING_BRACE &&
+    isShallowJson(value) &&
+    isShallowJson(metadata));
+
+/** The numbers of one key. All that signs with the key shares them. */
+export interface Nonces {
+  next: bigint;
+}
+
+/** Above all that the key used before that time. */
+export const noncesFrom = (nowMs: number): Nonces => ({ next: BigInt(nowMs) * NUMBERS_PER_MS });
 
 /** Puts what is proposed in one turn, on the same terms, into one envelope: it has one signature, and is handed in once. */
 export class Envelopes<Outcome> {
   private readonly groups = new Map<unknown, Waiting<Outcome>[]>();
   private readonly requestsMax: number;
   private readonly bytesMax: number;
-  private nextNonce: bigint;
 
   constructor(
     private readonly signer: ClientSigner,
     table: EpochTable,
-    nowMs: number,
+    private readonly nonces: Nonces,
     /** Is called in the order of the nonces. */
     private readonly handIn: (envelope: Envelope, terms: Terms) => Promise<Outcome>,
+    /** Calls back when the turn is over. */
+    private readonly afterTurn = (seal: () => void): void => void setTimeout(seal, 0),
   ) {
     this.requestsMax = Math.min(ENVELOPE_MAX.requests, table.batchRequestsMax, table.nonceWindow);
     this.bytesMax = Math.min(ENVELOPE_MAX.bytes, wireLimits(table).envelopeBytesMax);
-    this.nextNonce = BigInt(nowMs) * NUMBERS_PER_MS;
   }
 
   /** Rejects when the request cannot be signed, with the signal's reason, and with what handing it in does. */
   add(request: Request, terms: Terms): Promise<Placed<Outcome>> {
-    if (this.groups.size === 0) setTimeout(() => this.sealAll(), 0);
+    if (this.groups.size === 0) this.afterTurn(() => this.sealAll());
     const key = isPlain(request) ? `${String(terms.wait)} ${String(terms.timeoutMs)}` : request;
     const group = this.groups.get(key) ?? [];
     this.groups.set(key, group);
@@ -108,13 +117,16 @@ export class Envelopes<Outcome> {
     if (first === undefined) return;
     let envelope: Envelope;
     try {
-      envelope = this.signer.signEnvelope({ firstNonce: this.nextNonce, requests: part.map(({ request }) => request) });
+      envelope = this.signer.signEnvelope({
+        firstNonce: this.nonces.next,
+        requests: part.map(({ request }) => request),
+      });
     } catch (thrown) {
       if (part.length === 1) first.fail(thrown);
       else for (const one of part) this.seal([one]);
       return;
     }
-    this.nextNonce += BigInt(part.length);
+    this.nonces.next += BigInt(part.length);
     void this.deliver(envelope, first.terms, part);
   }
 

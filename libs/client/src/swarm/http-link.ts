@@ -18,7 +18,7 @@ const ASK_ANOTHER: ReadonlySet<number> = new Set([502, 503, 504]);
 const NOT_TAKEN: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING']);
 
 /** True where the question cannot have reached anybody who acts on it. */
-function wasNotTaken(thrown: unknown): boolean {
+export function wasNotTaken(thrown: unknown): boolean {
   if (thrown instanceof RefusedRequest) return NOT_TAKEN.has(thrown.code);
   return ((thrown as Error).cause as { readonly code?: unknown } | undefined)?.code === 'ECONNREFUSED';
 }
@@ -87,6 +87,11 @@ export class HttpLink implements SwarmLink {
     this.leave(this.current);
   }
 
+  leaver(): () => void {
+    const tried = this.current;
+    return () => this.leave(tried);
+  }
+
   open(name: string, fields: Readonly<Record<string, string>>): SocketLike {
     const protocols = ['concordat.v1', ...(this.token === undefined ? [] : [bearerProtocol(this.token)])];
     const { path } = httpCall({ http: 'GET /ws/{name}' }, { ...fields, name });
@@ -103,7 +108,14 @@ export class HttpLink implements SwarmLink {
   }
 
   private async askInTurn(asked: Asked): Promise<unknown> {
-    const { spread } = asked;
+    const { spread, aside } = asked;
+    if (aside !== undefined) {
+      const { servers, current } = this;
+      return this.send(
+        servers[(current + 1 + (aside % Math.max(1, servers.length - 1))) % servers.length] ?? '',
+        asked,
+      );
+    }
     const other = spread && this.spread.lessBusyThan(this.usual);
     if (other !== undefined) {
       try {
@@ -175,9 +187,9 @@ export class HttpLink implements SwarmLink {
       if (answer === undefined) throw new UnreachableError(`${server} broke off in the middle of its answer`);
       return answer;
     }
-    const { error } = (answer ?? {}) as { readonly error?: { readonly code?: unknown; readonly message?: unknown } };
-    const code = typeof error?.code === 'string' ? error.code : '';
-    const message = typeof error?.message === 'string' ? error.message : `HTTP ${String(response.status)}`;
-    throw new RefusedRequest(response.status, code, `${verb}: ${message}`, message);
+    const { error } = (answer ?? {}) as { readonly error?: Question };
+    const code = typeof error?.['code'] === 'string' ? error['code'] : '';
+    const message = typeof error?.['message'] === 'string' ? error['message'] : `HTTP ${String(response.status)}`;
+    throw new RefusedRequest(response.status, code, `${verb}: ${message}`, message, error?.['details']);
   }
 }

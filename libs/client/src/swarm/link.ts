@@ -18,6 +18,8 @@ export interface AskingOptions extends LinkOptions {
    * asked. Over NATS the broker shares all calls out.
    */
   readonly spread?: (answer: unknown) => boolean | Promise<boolean>;
+  /** For a second opinion: only one member is asked, a different one for each number in turn. Its failure changes nothing for other calls. */
+  readonly aside?: number;
 }
 
 /** What a link is asked for: a verb, or the name of an operation that has none. */
@@ -34,6 +36,8 @@ export interface SwarmLink {
   ask(verb: ClientVerb, question: Readonly<Record<string, unknown>>, options: AskingOptions): Promise<unknown>;
   /** The member that answered last is not to be asked next. Absent where another one answers anyway. */
   next?(): void;
+  /** `next` for the member that is asked now, to be called later: many calls that find one member wanting move on by one. */
+  leaver?(): () => void;
   /** A connection that brings events (Spec §13.3). Absent where there is none. */
   open?(name: string, query: Readonly<Record<string, string>>): SocketLike;
   close(): Promise<void>;
@@ -46,7 +50,7 @@ export const invalidField = (reason: string): RefusedRequest => new RefusedReque
 export async function call<N extends CallName>(
   link: SwarmLink,
   name: N,
-  ...[request, options]: CallArguments<N, Partial<LinkOptions>>
+  ...[request, options]: CallArguments<N, Partial<AskingOptions>>
 ): Promise<AnswerOf<N>> {
   const question = { ...request };
   const route = routeOf(name, question);

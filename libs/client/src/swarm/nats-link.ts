@@ -5,7 +5,7 @@ import { fromBase64Url, subjectsOf } from '@concordat/protocol';
 import { askMembers, readAnswer, RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
-import type { ClientVerb, LinkOptions, SwarmLink } from './link';
+import type { AskingOptions, ClientVerb, LinkOptions, SwarmLink } from './link';
 import { unlessAborted } from './waiting';
 
 type Question = Readonly<Record<string, unknown>>;
@@ -32,10 +32,12 @@ export class NatsLink implements SwarmLink {
     this.first = Math.floor(Math.random() * members.length);
   }
 
-  async ask(verb: ClientVerb, question: Question, { signal, ...options }: LinkOptions): Promise<unknown> {
+  async ask(verb: ClientVerb, question: Question, { signal, aside, ...options }: AskingOptions): Promise<unknown> {
     signal?.throwIfAborted();
+    if (aside !== undefined)
+      return unlessAborted(this.send(verb, question, options, this.members.length === 0 ? 0 : 1 + aside), signal);
     const tried = this.current;
-    const answer = this.send(verb, question, options).catch((thrown: unknown) => {
+    const answer = this.send(verb, question, options, tried).catch((thrown: unknown) => {
       // The bus says so where nobody answered; a refusal is an answer.
       const isUnanswered = (thrown as Error).name === 'BusRequestError';
       if (isUnanswered || (thrown instanceof RefusedRequest && ASK_ANOTHER.has(thrown.status))) this.leave(tried);
@@ -49,6 +51,11 @@ export class NatsLink implements SwarmLink {
     this.leave(this.current);
   }
 
+  leaver(): () => void {
+    const tried = this.current;
+    return () => this.leave(tried);
+  }
+
   close(): Promise<void> {
     return this.bus.close();
   }
@@ -57,8 +64,13 @@ export class NatsLink implements SwarmLink {
     if (this.current === tried) this.current = (tried + 1) % (this.members.length + 1);
   }
 
-  private async send(asked: ClientVerb, question: Question, options: Omit<LinkOptions, 'signal'>): Promise<unknown> {
-    const { bus, swarm, members, current, first } = this;
+  private async send(
+    asked: ClientVerb,
+    question: Question,
+    options: Omit<LinkOptions, 'signal'>,
+    current: number,
+  ): Promise<unknown> {
+    const { bus, swarm, members, first } = this;
     const route = routeOf(asked, question);
     const verb = route.verb as ApiVerb | undefined;
     if (verb === undefined) throw new TypeError(`${asked} is answered over HTTP only`);

@@ -26,11 +26,21 @@ export class Proofs {
     return this.follower.epochs;
   }
 
+  /** As far as they are known, without asking. */
+  get epochs(): Epochs {
+    return this.follower.epochs;
+  }
+
+  /** Asks for the epochs that follow, if an answer names one that is not known. Never rejects. */
+  async reach(epoch: unknown): Promise<void> {
+    if (typeof epoch === 'number' && epoch > this.epochs.newest.epoch) await this.follower.catchUp();
+  }
+
   /** Rejects with an UnprovenError for a certificate that does not hold, or is about another proposal. */
   async check(certificate: unknown, proposalId: string): Promise<DecisionProof> {
     const { epochs } = this.follower;
     const { epoch } = (certificate ?? {}) as { readonly epoch?: unknown };
-    if (typeof epoch === 'number' && epoch > epochs.newest.epoch) await this.follower.catchUp();
+    await this.reach(epoch);
     const verdict = verifyDecision(certificate, this.genesis, this.primitives, { epochs });
     if (!verdict.holds) throw new UnprovenError(`the certificate of ${proposalId} does not hold: ${verdict.reason}`);
     if (verdict.proposal_id === proposalId) return verdict;

@@ -31,7 +31,7 @@ export interface Submitted {
 }
 
 /** Over NATS nobody tells of a member that dies with a question: the next one is asked after so long. */
-const TRY_MS = 3_000;
+export const TRY_MS = 3_000;
 /** Enough to fill two batches; a quarter of what one of four members takes into its pool. */
 const IN_FLIGHT = { requestsMax: 2_000, bytesMax: 2 * 1024 * 1024 };
 
@@ -58,15 +58,20 @@ export class Submitter {
 
   /** Until a member has taken it, or executed it, or its time is over. */
   submit(envelope: Envelope, terms: Terms): Promise<Submitted> {
+    return this.deliver(envelope, terms, (signed) => this.insist(signed, terms));
+  }
+
+  /** Runs `insist` when the envelope's turn has come, and once more where members refuse a deadline that may be set anew. */
+  deliver<T>(envelope: Envelope, terms: Terms, insist: (envelope: Envelope) => Promise<T>): Promise<T> {
     const { signal, startMs } = terms;
     const timeoutMs = startMs + terms.timeoutMs - performance.now();
     return this.window.run(
       { requests: envelope.requests.length, bytes: envelope.bytes.length, timeoutMs, signal },
       async () => {
         try {
-          return await this.insist(envelope, terms);
+          return await insist(envelope);
         } catch (refusal) {
-          return this.insist(await this.renew(envelope, terms, refusal), terms);
+          return insist(await this.renew(envelope, terms, refusal));
         }
       },
     );

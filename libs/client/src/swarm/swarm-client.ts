@@ -9,10 +9,13 @@ import {
 } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decision-format';
+import { SignedChannel } from '../state/signed-channel';
+import { SwarmState } from '../state/swarm-state';
+import { UnsignedChannel } from '../state/unsigned-channel';
 import { SwarmBallots } from './ballots';
 import { openedText, openedValue, proposedText } from '../told-texts';
-import { Envelopes, type Placed } from './envelopes';
-import { isPassing, isUndecided, NotDecidedError, UnprovenError, UnreachableError } from './errors';
+import { Envelopes, noncesFrom, type Placed } from './envelopes';
+import { isPassing, isUndecided, NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './errors';
 import { call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
 import { framesOf, type LiveFrame } from './live-frames';
 import { type Submitted, Submitter } from './submitter';
@@ -83,6 +86,9 @@ const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /** A swarm as one of its agents sees it. Rejections are RefusedRequest, a SwarmError, or the reason of the signal. */
 export class SwarmClient {
+  /** Keys, leases and locks (docs/state.md). */
+  readonly state: SwarmState;
+  private readonly closed = new AbortController();
   private readonly envelopes: Envelopes<Submitted> | undefined;
   private readonly unsigned: UnsignedProposals;
   /** Ids of its latest decisions, and of those before: the member that told of one may be ahead of the one that is asked next. */
@@ -93,13 +99,23 @@ export class SwarmClient {
   constructor(private readonly parts: SwarmClientParts) {
     const { link, trust } = parts;
     this.unsigned = new UnsignedProposals(link);
-    if (trust === undefined) return;
-    this.proofs = new Proofs(trust.genesis, trust.primitives, (after) => call(link, 'list_epochs', { after }));
+    const { signal } = this.closed;
+    if (trust === undefined) {
+      this.state = new SwarmState(new UnsignedChannel(link, signal));
+      return;
+    }
+    this.proofs = new Proofs(trust.genesis, trust.primitives, (after) =>
+      call(link, 'list_epochs', { after }, { signal }),
+    );
     const submitter = new Submitter(link, trust, this.proofs);
-    this.envelopes = new Envelopes(trust.signer, trust.genesis.table, Date.now(), (envelope, terms) =>
+    const nonces = noncesFrom(Date.now());
+    this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
       submitter.submit(envelope, terms),
     );
     this.ownBallots = new SwarmBallots(link, trust, this.proofs);
+    this.state = new SwarmState(
+      new SignedChannel({ link, trust, proofs: this.proofs, submitter, nonces, closed: signal }),
+    );
   }
 
   /** Who this client is in ballots and proposal ids, in base64url; undefined without a genesis, when members sign for it. */
@@ -241,9 +257,11 @@ export class SwarmClient {
     await this.ask('vote', vote, options);
   }
 
-  /** Ends the connection. */
-  close(): Promise<void> {
-    return this.parts.link.close();
+  /** Gives up the leases and locks that it holds, and ends the connection. */
+  async close(): Promise<void> {
+    await this.state.close();
+    this.closed.abort(new SwarmError('the client is closed'));
+    await this.parts.link.close();
   }
 
   private ask(

@@ -8,4 +8,8 @@ export interface Trust {
   readonly primitives: VerifierPrimitives;
   /** Signs what the client proposes, and its votes. */
   readonly signer: ClientSigner;
+  /** Makes a signer with a fresh key, which acts for this client in the shared state. Without it `signer` signs all. */
+  readonly createSession?: () => ClientSigner;
+  /** Other processes may sign with the key of `signer`, and use its nonces. */
+  readonly isKeyShared?: boolean;
 }

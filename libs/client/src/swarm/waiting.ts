@@ -23,6 +23,21 @@ export function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefin
   });
 }
 
+/** Runs work under a signal that aborts with the first of several. Not by `AbortSignal.any`, which leaks on signals that live long. */
+export async function underAny<T>(
+  signals: readonly (AbortSignal | undefined)[],
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  for (const signal of signals) signal?.throwIfAborted();
+  const any = new AbortController();
+  const listeners = signals.map((signal) => onAbort(signal, () => any.abort(signal?.reason)));
+  try {
+    return await work(any.signal);
+  } finally {
+    for (const forget of listeners) forget();
+  }
+}
+
 /** A timer that is set for longer fires at once. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
 

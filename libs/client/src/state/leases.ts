@@ -1,0 +1,140 @@
+import { BOUNDS } from '@concordat/shared-state';
+import { TIMEOUT_MS, unlessAborted } from '../swarm/waiting';
+import { type Channel, order, patienceOf } from './channel';
+import { leftMs } from './members';
+import { hasCode, StateError } from './state-error';
+import type { CallOptions, HeldLease } from './types';
+
+/** Renewals in one ttl: one of them may fail altogether. */
+const RENEWALS = 3;
+/** How long a client that closes waits for its leases to be revoked. Those that are not end by themselves. */
+const CLOSE_MS = 2_000;
+
+interface Kept {
+  readonly id: number;
+  readonly ttlMs: number;
+  readonly ended: AbortController;
+  /** The ttl from before the last grant or renewal that was confirmed. Members count from after it, so the holder stops first. */
+  endMs: number;
+  renewalMs: number;
+  revoked?: Promise<void>;
+}
+
+/** Keeps a client's leases alive, and says when one is lost (Spec §14.5). All times are by `performance.now()`. */
+export class Leases {
+  private readonly kept = new Map<number, Kept>();
+  private readonly revoking = new Set<Promise<unknown>>();
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  private wakeMs = Infinity;
+
+  constructor(
+    private readonly channel: Channel,
+    private readonly closing: AbortSignal,
+  ) {}
+
+  /** Never resolves with a lease that is lost already. */
+  async grant(ttlMs: number, options: CallOptions): Promise<HeldLease> {
+    const patience = patienceOf(options);
+    for (let { timeoutMs } = patience; timeoutMs > 0; timeoutMs = leftMs(patience)) {
+      const askedMs = performance.now();
+      const { lease: id } = await order(this.channel, { op: 'grant', ttl_ms: ttlMs }, { ...options, timeoutMs });
+      // Nothing hangs on a lease that is dropped here, and it ends by itself.
+      this.closing.throwIfAborted();
+      const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + ttlMs / RENEWALS };
+      if (performance.now() < times.endMs) return this.keep({ id, ttlMs, ended: new AbortController(), ...times });
+    }
+    throw new StateError('LEASE_ENDED', `the swarm grants no lease within its ttl of ${ttlMs} ms`);
+  }
+
+  /** Revokes all of them. Never rejects. */
+  async close(): Promise<void> {
+    for (const lease of this.kept.values()) void this.revoke(lease, {}).catch(() => undefined);
+    if (this.revoking.size === 0) return;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    await Promise.race([Promise.all(this.revoking), new Promise((resolve) => (timer = setTimeout(resolve, CLOSE_MS)))]);
+    clearTimeout(timer);
+  }
+
+  private keep(lease: Kept): HeldLease {
+    this.kept.set(lease.id, lease);
+    this.wakeAt(lease.renewalMs);
+    const look = (): boolean => this.isHeld(lease);
+    return {
+      id: lease.id,
+      // A process that was paused runs its own code before its timers.
+      get signal() {
+        look();
+        return lease.ended.signal;
+      },
+      revoke: (options = {}) => this.revoke(lease, options),
+    };
+  }
+
+  private isHeld(lease: Kept): boolean {
+    if (performance.now() >= lease.endMs) this.end(lease, `is lost: no renewal was confirmed within ${lease.ttlMs} ms`);
+    return this.kept.has(lease.id);
+  }
+
+  private end({ id, ended }: Kept, why: string): void {
+    if (!this.kept.delete(id)) return;
+    if (this.kept.size === 0) this.sleep();
+    ended.abort(new StateError('LEASE_ENDED', `lease ${id} ${why}`));
+  }
+
+  private async revoke(lease: Kept, { timeoutMs, signal }: CallOptions): Promise<void> {
+    // After its ttl it has ended anyway.
+    const patience = patienceOf({ timeoutMs: timeoutMs ?? Math.min(TIMEOUT_MS, Math.max(CLOSE_MS, lease.ttlMs)) });
+    if (lease.revoked === undefined) {
+      const wasHeld = this.isHeld(lease);
+      // Not under the caller's signal: who stops waiting still wants it to end.
+      lease.revoked = order(this.channel, { op: 'revoke', lease: lease.id }, patience).then(
+        () => undefined,
+        (thrown: unknown) => {
+          if (wasHeld && !hasCode(thrown, 'LEASE_ENDED')) throw thrown;
+        },
+      );
+      const settled: Promise<unknown> = lease.revoked.catch(() => undefined).then(() => this.revoking.delete(settled));
+      this.revoking.add(settled);
+      this.end(lease, 'was revoked');
+    }
+    await unlessAborted(lease.revoked, signal);
+  }
+
+  private sleep(): void {
+    clearTimeout(this.timer);
+    this.wakeMs = Infinity;
+  }
+
+  private wakeAt(atMs: number): void {
+    if (atMs >= this.wakeMs) return;
+    clearTimeout(this.timer);
+    this.wakeMs = atMs;
+    this.timer = setTimeout(() => this.wake(), Math.max(0, Math.ceil(atMs - performance.now())));
+  }
+
+  /** A renewal does not wait for the one before, which may be with a member that is silent. */
+  private wake(): void {
+    this.sleep();
+    const held = [...this.kept.values()].filter((lease) => this.isHeld(lease));
+    const nowMs = performance.now();
+    if (held.some(({ renewalMs }) => renewalMs <= nowMs))
+      for (let at = 0; at < held.length; at += BOUNDS.leasesAtOnce)
+        void this.renew(held.slice(at, at + BOUNDS.leasesAtOnce));
+    for (const { renewalMs, endMs } of this.kept.values()) this.wakeAt(Math.min(renewalMs, endMs));
+  }
+
+  private async renew(leases: readonly Kept[]): Promise<void> {
+    const askedMs = performance.now();
+    for (const lease of leases) lease.renewalMs = askedMs + lease.ttlMs / RENEWALS;
+    const timeoutMs = Math.min(TIMEOUT_MS, ...leases.map(({ ttlMs }) => ttlMs));
+    const request = { op: 'renew', leases: leases.map(({ id }) => id) } as const;
+    // What comes of a failure is told by each lease's signal, when its time is over.
+    const answer = await order(this.channel, request, { timeoutMs }).catch(() => undefined);
+    if (answer === undefined) return;
+    const ended = new Set(answer.ended);
+    for (const lease of leases) {
+      if (ended.has(lease.id)) this.end(lease, 'has ended');
+      else if (this.isHeld(lease)) lease.endMs = Math.max(lease.endMs, askedMs + lease.ttlMs);
+    }
+  }
+}

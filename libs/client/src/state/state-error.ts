@@ -1,0 +1,64 @@
+import { type Entry, type Failure, faultOfRequest, type StateOperation } from '@concordat/shared-state';
+import { SwarmError } from '../swarm/errors';
+
+/** After UNKNOWN_OUTCOME a write may have been executed. After any other code it was not. */
+export type StateErrorCode = Failure['error'] | 'COMPACTED' | 'LOCK_TIMEOUT' | 'UNKNOWN_OUTCOME';
+
+type Details = Pick<Failure, 'entry' | 'limit' | 'max'> & { readonly compacted?: number; readonly cause?: unknown };
+
+/** The shared state refuses a call, or nobody can say what came of it. */
+export class StateError extends SwarmError {
+  override readonly name = 'StateError';
+  /** Of a CONFLICT on a key: what is there now. */
+  readonly entry: Entry | null | undefined;
+  /** Of STATE_FULL: the limit's name, and its number. */
+  readonly limit: string | undefined;
+  readonly max: number | undefined;
+  /** Of COMPACTED: the least `after` that a watch may have. */
+  readonly compacted: number | undefined;
+
+  constructor(
+    readonly code: StateErrorCode,
+    message: string,
+    { entry, limit, max, compacted, cause }: Details = {},
+  ) {
+    super(message, cause === undefined ? undefined : { cause });
+    [this.entry, this.limit, this.max, this.compacted] = [entry, limit, max, compacted];
+  }
+}
+
+export const hasCode = (thrown: unknown, code: StateErrorCode): boolean =>
+  thrown instanceof StateError && thrown.code === code;
+
+/** For a write that members may have executed. */
+export function unknownOutcome(cause: unknown): StateError {
+  const why = cause instanceof Error ? cause.message : String(cause);
+  return new StateError('UNKNOWN_OUTCOME', `the request may have been executed: look before you repeat it (${why})`, {
+    cause,
+  });
+}
+
+/** A field that no member would take. */
+export const invalid = (field: string, fault: string): StateError =>
+  new StateError('INVALID_FIELD', `${field}: ${fault}`);
+
+/** The request without its undefined fields. Throws a StateError that names the field which members would refuse. */
+export function checkedRequest(request: object): StateOperation {
+  const text = JSON.stringify(request, (field, value: unknown) => {
+    if (typeof value === 'string' && /\p{Cs}/u.test(value)) throw invalid(field, 'has half of a surrogate pair');
+    // JSON would drop it, and with it a condition.
+    if (typeof value === 'function' || typeof value === 'symbol' || typeof value === 'bigint')
+      throw invalid(field, `must not be a ${typeof value}`);
+    return value;
+  });
+  const json: unknown = JSON.parse(text);
+  const fault = faultOfRequest(json);
+  if (fault !== undefined) throw new StateError(fault.error, fault.message);
+  return json as StateOperation;
+}
+
+/** Throws a StateError for what is given and is no revision. */
+export function checkRevision(field: string, given: number | undefined): void {
+  if (given !== undefined && !(Number.isSafeInteger(given) && given >= 0))
+    throw invalid(field, 'must be an integer from 0 on');
+}

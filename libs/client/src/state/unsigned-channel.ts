@@ -1,0 +1,123 @@
+import type { CallName } from '@concordat/api';
+import { routeOf } from '@concordat/api/routes';
+import {
+  type AtRevision,
+  type Changes,
+  type Claim,
+  FAILURES,
+  isRead,
+  type StateOperation,
+  type StateOperationName,
+  type WatchQuestion,
+} from '@concordat/shared-state';
+import { RefusedRequest } from '../ask-members';
+import { isPassing, UnreachableError } from '../swarm/errors';
+import { wasNotTaken } from '../swarm/http-link';
+import { call, type ClientVerb, type LinkOptions, type SwarmLink } from '../swarm/link';
+import { SendWindow } from '../swarm/send-window';
+import type { Channel, Outcome } from './channel';
+import { leftMs, Members, type Patience } from './members';
+import { StateError, type StateErrorCode, unknownOutcome } from './state-error';
+
+const CALLS: Partial<Record<StateOperationName, CallName>> = {
+  get: 'get_key',
+  list: 'list_keys',
+  put: 'put_key',
+  delete: 'delete_key',
+  delete_prefix: 'delete_prefix',
+  txn: 'run_transaction',
+  grant: 'grant_lease',
+  renew: 'renew_leases',
+  revoke: 'revoke_lease',
+  acquire: 'acquire_lock',
+};
+/** Writes that come to the same when they are executed twice. */
+const REPEATABLE: ReadonlySet<StateOperationName> = new Set(['renew', 'revoke', 'acquire']);
+/** Each is a call of its own, and over HTTP a connection. */
+const IN_FLIGHT = { requestsMax: 256, bytesMax: Infinity, spanMax: Infinity };
+/** What a gateway takes as `timeout_ms`. */
+const GATEWAY_MS = { least: 1_000, most: 60_000 };
+/** Any ordered read shows the revision of now. */
+const BARRIER = { op: 'get', key: '~' } as const;
+
+/** A member's refusal as a StateError, where it is one of the state's; else what it is. */
+export function asStateError(thrown: unknown): unknown {
+  if (!(thrown instanceof RefusedRequest)) return thrown;
+  const code = thrown.code === 'PAYLOAD_TOO_LARGE' ? 'INVALID_FIELD' : thrown.code;
+  if (!Object.hasOwn(FAILURES, code) && code !== 'COMPACTED') return thrown;
+  return new StateError(code as StateErrorCode, thrown.reason, {
+    ...(thrown.details as object | undefined),
+    cause: thrown,
+  });
+}
+
+/** The member has not ordered the request, and will not. */
+const isUntaken = (thrown: unknown): boolean =>
+  thrown instanceof RefusedRequest
+    ? wasNotTaken(thrown) || thrown.status < 500 || thrown.code === 'STATE_FULL'
+    : thrown instanceof UnreachableError && thrown.cause instanceof Error && wasNotTaken(thrown.cause);
+
+/** Has members sign requests, and believes the one that answers. */
+export class UnsignedChannel implements Channel {
+  readonly id = undefined;
+  readonly members: Members;
+  private readonly window = new SendWindow(IN_FLIGHT);
+
+  constructor(
+    private readonly link: SwarmLink,
+    closed: AbortSignal,
+  ) {
+    this.members = new Members(link, closed);
+  }
+
+  execute(request: StateOperation, patience: Patience): Promise<AtRevision> {
+    if (request.op === 'tick') return this.execute(BARRIER, patience);
+    if (request.op === 'get_lock') return this.lock(request.name, patience);
+    if (request.op === 'renew') return this.send(request, patience);
+    const load = { requests: 1, bytes: 0, timeoutMs: leftMs(patience), signal: patience.signal };
+    return this.window.run(load, () => this.send(request, patience));
+  }
+
+  believe(_: WatchQuestion, answer: Changes): Promise<Changes> {
+    return Promise.resolve(answer);
+  }
+
+  private async send(request: StateOperation, patience: Patience): Promise<AtRevision> {
+    const { op, ...fields } = request;
+    const name = CALLS[op];
+    if (name === undefined) throw new TypeError(`${op} needs the genesis of the swarm, and an operator's key`);
+    const isOnce = !isRead(request) && !REPEATABLE.has(op);
+    const once = { tryMs: Infinity, mayRepeat: isUntaken };
+    let openTries = 0;
+    const ask = async (options: LinkOptions): Promise<AtRevision> => {
+      const timeoutMs = Math.min(GATEWAY_MS.most, Math.max(GATEWAY_MS.least, options.timeoutMs));
+      const question = isOnce ? { ...fields, timeout_ms: timeoutMs } : fields;
+      openTries++;
+      try {
+        return (await this.link.ask(routeOf(name).verb as ClientVerb, question, options)) as AtRevision;
+      } catch (thrown) {
+        if (isUntaken(thrown)) openTries--;
+        throw thrown;
+      }
+    };
+    try {
+      return await this.members.insist({ ...patience, ...(isOnce && once) }, ask);
+    } catch (thrown) {
+      patience.signal?.throwIfAborted();
+      const isAnswered = isUntaken(thrown) && !isPassing(thrown);
+      throw isRead(request) || openTries === 0 || isAnswered ? asStateError(thrown) : unknownOutcome(thrown);
+    }
+  }
+
+  /** No operation orders this read: a member answers that has executed a barrier. */
+  private async lock(name: string, patience: Patience): Promise<Outcome<'get_lock'>> {
+    const barrier = await this.execute(BARRIER, patience);
+    const plain = ({ lease, owner, value, fence }: Claim): Claim => ({ lease, owner, value, fence });
+    return this.members.insist(patience, async (options) => {
+      const { revision, lock } = await call(this.link, 'explain_lock', { name }, options);
+      if (revision < barrier.revision)
+        throw new UnreachableError(`a member has not reached revision ${barrier.revision}`);
+      return { revision, lock: { ...lock, holders: lock.holders.map(plain), waiters: lock.waiters.map(plain) } };
+    });
+  }
+}

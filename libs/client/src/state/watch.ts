@@ -1,0 +1,84 @@
+import type { Change, Changes, WatchQuestion } from '@concordat/shared-state';
+import { UnreachableError } from '../swarm/errors';
+import { type AskingOptions, call } from '../swarm/link';
+import { TRY_MS } from '../swarm/submitter';
+import { onAbort, unlessAborted } from '../swarm/waiting';
+import type { Channel } from './channel';
+import { asStateError } from './unsigned-channel';
+
+/** A member holds an answer back for so long while nothing changes. Short, since one that dies meanwhile says nothing over NATS. */
+export const WATCH_WAIT_MS = 2_000;
+
+/**
+ * One watcher's place in the history. Signatures show that an answer leaves nothing out up to its revision, but not that this is the newest one:
+ * a liar can tell old news for ever. So another member is asked now and then, and one that stays behind what that one had is left.
+ */
+class Cursor {
+  /** A revision that a member had reached from this cursor, or from an earlier one. */
+  private reachable = 0;
+  private opinions = 0;
+  private opinionMs = performance.now();
+
+  constructor(
+    private readonly channel: Channel,
+    private question: WatchQuestion,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** The next changes; none after a quiet while. Goes on for as long as no member answers. */
+  async next(): Promise<readonly Change[]> {
+    const { members } = this.channel;
+    const insistence = { signal: this.signal, startMs: 0, timeoutMs: Infinity, tryMs: WATCH_WAIT_MS + TRY_MS };
+    const { revision, changes } = await members.insist(insistence, async (options) => {
+      const [{ reachable }, startMs, leave] = [this, performance.now(), members.link.leaver?.()];
+      if (startMs - this.opinionMs >= WATCH_WAIT_MS / 2) this.askAnother();
+      const answer = await this.ask(WATCH_WAIT_MS, options);
+      if (answer.revision < reachable) leave?.();
+      if (answer.revision <= this.question.after && performance.now() - startMs < WATCH_WAIT_MS / 2)
+        throw new UnreachableError('a member does not wait for changes');
+      return answer;
+    });
+    this.question = { ...this.question, after: revision };
+    return changes;
+  }
+
+  private askAnother(): void {
+    this.opinionMs = performance.now();
+    this.ask(0, { aside: this.opinions++, timeoutMs: TRY_MS, signal: this.signal }).then(
+      ({ revision }) => (this.reachable = Math.max(this.reachable, revision)),
+      // The next opinion is another member's.
+      () => undefined,
+    );
+  }
+
+  private async ask(waitMs: number, options: AskingOptions): Promise<Changes> {
+    const { channel, question } = this;
+    const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
+    const answer = await call(channel.members.link, 'watch_state', asked, options);
+    return unlessAborted(channel.believe(question, answer as Changes), options.signal);
+  }
+}
+
+/** Every change after a revision, once and in order, until one of the signals aborts. Rejects with a StateError COMPACTED when some are gone. */
+export async function* changesAfter(
+  channel: Channel,
+  { of, prefix, after }: Pick<WatchQuestion, 'of' | 'prefix'> & { readonly after: number | Promise<number> },
+  signals: readonly (AbortSignal | undefined)[],
+): AsyncGenerator<Change, void, void> {
+  const ended = new AbortController();
+  const isOver = (): boolean => signals.some((signal) => signal?.aborted === true);
+  const listeners = signals.map((signal) => onAbort(signal, () => ended.abort()));
+  try {
+    const cursor = new Cursor(channel, { of, prefix, after: await after }, ended.signal);
+    while (!isOver())
+      for (const change of await cursor.next()) {
+        if (isOver()) return;
+        yield change;
+      }
+  } catch (thrown) {
+    if (!isOver()) throw asStateError(thrown);
+  } finally {
+    ended.abort();
+    for (const forget of listeners) forget();
+  }
+}
