@@ -1,4 +1,5 @@
 import type { Committee } from '@concordat/protocol';
+import { FAILURES } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { isPassing, UnprovenError } from '../swarm/errors';
 import type { LinkOptions, SwarmLink } from '../swarm/link';
@@ -31,7 +32,8 @@ const UNPROVEN = 'unproven';
 /** What a failure says, if asking again would not change it. */
 function verdictOf(thrown: unknown): string | undefined {
   if (thrown instanceof UnprovenError) return UNPROVEN;
-  return thrown instanceof RefusedRequest && !isPassing(thrown) && thrown.status < 500 ? thrown.code : undefined;
+  if (!(thrown instanceof RefusedRequest) || isPassing(thrown)) return undefined;
+  return thrown.status < 500 || thrown.status === FAILURES.STATE_FULL ? thrown.code : undefined;
 }
 
 /** The members, of which any one may lie or be silent. */

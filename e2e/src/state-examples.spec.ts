@@ -1,0 +1,72 @@
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { ModuleKind, ScriptTarget, transpileModule } from 'typescript';
+import { CLI } from './testing/command-line';
+import { LocalUp } from './testing/local-up';
+import { ROOT } from './testing/swarm';
+
+const PAGE = readFileSync(join(ROOT, 'docs/state.md'), 'utf8');
+const BLOCKS = Array.from(PAGE.matchAll(/^```(\w*)\n([^]*?)^```$/gm), ([, language = '', code = '']) => ({
+  language,
+  code,
+}));
+const CLIENT = pathToFileURL(join(ROOT, 'dist/client/index.mjs')).href;
+
+const asJavaScript = (code: string): string =>
+  transpileModule(code.replaceAll('@concordat/client', CLIENT), {
+    compilerOptions: { module: ModuleKind.ESNext, target: ScriptTarget.ES2022 },
+  }).outputText;
+
+/** How a program is run, by the language of its blocks. */
+const COMMANDS: Readonly<Record<string, (code: string) => readonly [string, ...string[]]>> = {
+  ts: (code) => [process.execPath, '--input-type=module', '--eval', asJavaScript(code)],
+  sh: (code) => ['bash', '-e', '-c', code],
+  python: (code) => ['python3', '-c', code],
+};
+
+describe('the examples of docs/state.md', () => {
+  let folder: string;
+  let up: LocalUp;
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'concordat-examples-'));
+    mkdirSync(join(folder, 'bin'));
+    writeFileSync(join(folder, 'bin/concordat'), `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`, {
+      mode: 0o755,
+    });
+    const how = { command: process.execPath, args: [CLI], env: process.env };
+    up = await LocalUp.launch(how, join(folder, '.concordat/local'), ['--no-guards']);
+  });
+  afterAll(async () => {
+    await up.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  // All blocks of one language are one program, in the order of the page. The languages share the swarm.
+  it.each([...new Set(BLOCKS.map(({ language }) => language))])('in %s print what the page says', async (language) => {
+    const commandOf = COMMANDS[language];
+    if (commandOf === undefined) throw new Error(`no test runs blocks of '${language}'`);
+    const url = up.urlOf('node-0');
+    const code = BLOCKS.flatMap((block) => (block.language === language ? block.code : []))
+      .join('\n')
+      .replaceAll(/http:\/\/(127\.0\.0\.1|localhost):\d+/g, url);
+    const env = {
+      ...process.env,
+      HOME: folder,
+      PATH: [join(folder, 'bin'), process.env['PATH']].join(delimiter),
+      CONCORDAT_URL: url,
+      PYTHONPATH: join(ROOT, 'clients/python'),
+      PYTHONDONTWRITEBYTECODE: '1',
+    };
+    const [command, ...args] = commandOf(code);
+    let { stdout: printed } = await promisify(execFile)(command, args, { cwd: folder, env, timeout: 30_000 });
+    for (const [, promised = ''] of code.matchAll(/(?:\/\/|#) → (.*)$/gm)) {
+      expect(printed).toContain(promised);
+      printed = printed.slice(printed.indexOf(promised) + promised.length);
+    }
+  });
+});

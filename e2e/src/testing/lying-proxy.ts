@@ -1,0 +1,43 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+type Json = Record<string, unknown>;
+
+/** Plays a member that lies: it asks a real one, and changes the answer. */
+export class LyingProxy {
+  /** What it makes of an answer to that path. */
+  lie: (answer: Json, path: string) => unknown = (answer) => answer;
+  /** Answers that it has given. */
+  answered = 0;
+  private readonly server: Server;
+
+  private constructor(member: string) {
+    this.server = createServer((request, response) => {
+      const path = request.url ?? '';
+      const answer = async (): Promise<void> => {
+        const posted = { method: 'POST', headers: { 'content-type': 'application/json' }, body: await text(request) };
+        const honest = await fetch(`${member}${path}`, request.method === 'POST' ? posted : {});
+        const told = JSON.stringify(this.lie((await honest.json()) as Json, path));
+        this.answered++;
+        response.writeHead(honest.status, { 'content-type': 'application/json' }).end(told);
+      };
+      answer().catch(() => response.destroy());
+    });
+  }
+
+  static async before(member: string): Promise<LyingProxy> {
+    const proxy = new LyingProxy(member);
+    await once(proxy.server.listen(0, '127.0.0.1'), 'listening');
+    return proxy;
+  }
+
+  get url(): string {
+    return `http://127.0.0.1:${String((this.server.address() as AddressInfo).port)}`;
+  }
+
+  stop(): void {
+    this.server.close().closeAllConnections();
+  }
+}

@@ -1,0 +1,182 @@
+import { pause } from '../swarm/waiting';
+import { compacted, type Conduct, requestsIn, StateLink } from '../testing/state-link';
+import type { SwarmClient } from '../swarm/swarm-client';
+import { settled } from '../testing/fake-time';
+import type { SwarmState } from './swarm-state';
+
+describe('leases and locks of a client', () => {
+  let link: StateLink;
+  let client: SwarmClient;
+  let state: SwarmState;
+  beforeEach(() => {
+    jest.useFakeTimers();
+    link = new StateLink();
+    client = link.client();
+    ({ state } = client);
+  });
+  afterEach(() => jest.useRealTimers());
+
+  const pass = (ms: number): Promise<void> => jest.advanceTimersByTimeAsync(ms);
+  const at =
+    (op: string, conduct: Conduct): Conduct =>
+    (asked) =>
+      requestsIn(asked.question)[0]?.op === op ? conduct(asked) : asked.honest();
+  const silent: Conduct = ({ silence }) => silence();
+  const late =
+    (ms: number): Conduct =>
+    ({ honest }) =>
+      honest().finally(() => pause(ms, undefined));
+  const renewalsOf = (id: number): number | undefined => link.state.leases.get(id)?.renewals;
+
+  it('renews all leases in one urgent request', async () => {
+    const leases = await settled(Promise.all([state.lease(3_000), state.lease(9_000)]));
+    await pass(10_500);
+    expect(leases.map(({ id, signal }) => [renewalsOf(id), signal.aborted])).toEqual([
+      [10, false],
+      [10, false],
+    ]);
+    expect(link.executed.slice(1).map(({ requests }) => requests.map(({ priority }) => priority))).toEqual(
+      Array(10).fill(['high']),
+    );
+  });
+
+  it('renews past writes that fill its window', async () => {
+    const lease = await settled(state.lease(1_500));
+    link.all(at('put', silent));
+    const puts = Promise.allSettled(
+      Array.from({ length: 2_100 }, (_, n) => state.put(`k${n}`, '', { timeoutMs: 2_000 })),
+    );
+    await pass(1_800);
+    expect(lease.signal.aborted).toBe(false);
+    await settled(puts);
+  });
+
+  it('keeps a short lease when its member falls silent', async () => {
+    const lease = await settled(state.lease(1_000));
+    link.conduct[0] = silent;
+    await pass(5_000);
+    expect(lease.signal.aborted).toBe(false);
+  });
+
+  it('counts the ttl from before it asked for the grant', async () => {
+    link.all(at('grant', late(400)));
+    const { signal } = await settled(state.lease(3_000));
+    link.all(silent);
+    await pass(2_990 - performance.now());
+    expect(signal.aborted).toBe(false);
+    await pass(10);
+    expect(signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
+  });
+
+  it('counts the ttl from before the last renewal that was confirmed', async () => {
+    const { signal } = await settled(state.lease(3_000));
+    link.all(late(500));
+    await pass(1_600);
+    link.all(async ({ honest }) => ({ ...(await honest()), attestations: [] }));
+    await pass(3_990 - performance.now());
+    expect(signal.aborted).toBe(false);
+    await pass(10);
+    expect(signal.aborted).toBe(true);
+  });
+
+  it('knows after a pause that a lease is lost, before any timer', async () => {
+    const lock = await settled(state.lock('a'));
+    const now = jest.spyOn(performance, 'now').mockReturnValue(10_100);
+    expect(lock.signal.aborted).toBe(true);
+    now.mockRestore();
+  });
+
+  it('hears with the next renewal that a lease has ended', async () => {
+    const lease = await settled(state.lease(9_000));
+    link.expire(lease.id);
+    await pass(3_100);
+    expect(lease.signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
+    await settled(lease.revoke());
+  });
+
+  it('asks for another lease where the grant took longer than the ttl', async () => {
+    link.conduct[0] = (asked) => {
+      link.conduct[0] = undefined;
+      return late(600)(asked);
+    };
+    expect(await settled(state.lease(500))).toMatchObject({ id: 2, signal: { aborted: false } });
+  });
+
+  it('hands a lock on in the order of the queue, each time with a higher fence', async () => {
+    const held = await settled(state.lock('a'));
+    const second = link.client().state.elect('a', 'second');
+    await pass(100);
+    const third = link.client().state.lock('a');
+    await pass(25_000);
+    expect(await settled(state.holders('a'))).toMatchObject({ holders: [{ fence: held.fence }], waiting: 2 });
+    await settled(Promise.all([held.release(), held.release()]));
+    const next = await settled(second);
+    expect([held.signal.aborted, next.fence]).toEqual([true, link.state.standing('a', next.lease)]);
+    link.expire(next.lease);
+    const last = await settled(third);
+    expect([last.fence > next.fence, last.fence]).toEqual([true, link.state.standing('a', last.lease)]);
+  });
+
+  it('lets as many hold a semaphore as it has permits', async () => {
+    await settled(Promise.all([state.semaphore('a', 2), state.semaphore('a', 2)]));
+    await expect(settled(state.semaphore('a', 2, { waitMs: 0 }))).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
+    await expect(settled(state.lock('a'))).rejects.toMatchObject({ code: 'CONFLICT' });
+    expect(link.state.leases.size).toBe(2);
+    expect(link.asked.map(({ verb }) => verb)).not.toContain('state.watch');
+  });
+
+  it('leaves the queue when the wait times out or is aborted', async () => {
+    await settled(state.lock('a'));
+    await expect(settled(state.lock('a', { waitMs: 500 }))).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
+    const stop = new AbortController();
+    setTimeout(() => stop.abort(new Error('enough')), 500);
+    await expect(settled(state.lock('a', { signal: stop.signal }))).rejects.toThrow('enough');
+    expect([link.state.lock('a').waiting, link.state.leases.size]).toEqual([0, 1]);
+  });
+
+  it('asks again where its turn came among changes that are gone', async () => {
+    const held = await settled(state.lock('a'));
+    link.all(async ({ verb, honest }) => {
+      if (verb !== 'state.watch') return honest();
+      await held.release();
+      throw compacted(9);
+    });
+    const next = await settled(state.lock('a'));
+    expect(next.fence).toBe(link.state.standing('a', next.lease));
+  });
+
+  it('never resolves with a lock whose lease is lost', async () => {
+    const now = jest.spyOn(performance, 'now');
+    link.all(at('acquire', ({ honest }) => honest().finally(() => now.mockReturnValue(10_100))));
+    await expect(settled(state.lock('a'))).rejects.toMatchObject({ code: 'LEASE_ENDED' });
+    now.mockRestore();
+  });
+
+  it('stops waiting when its lease ends', async () => {
+    await settled(state.lock('a'));
+    const waiting = state.lock('a');
+    await pass(100);
+    link.expire(link.state.lock('a').waiters[0]?.lease ?? 0);
+    await expect(settled(waiting)).rejects.toMatchObject({ code: 'LEASE_ENDED' });
+  });
+
+  it.each<[string, Conduct | undefined, number]>([
+    ['answer', undefined, 0],
+    ['are silent', silent, 3],
+  ])('gives up all at close, and leaves no timer, when members %s', async (_, conduct, left) => {
+    const [lease, lock] = await settled(Promise.all([state.lease(60_000), state.lock('a')]));
+    const waiting = Promise.allSettled([state.lock('a')]);
+    await pass(100);
+    link.all(conduct);
+    await settled(client.close());
+    expect(await waiting).toMatchObject([{ status: 'rejected' }]);
+    await pass(0);
+    expect([lease.signal.aborted, lock.signal.aborted, link.state.leases.size, jest.getTimerCount()]).toEqual([
+      true,
+      true,
+      left,
+      0,
+    ]);
+    await expect(settled(state.put('a', ''))).rejects.toThrow('the client is closed');
+  });
+});

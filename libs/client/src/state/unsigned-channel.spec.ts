@@ -1,0 +1,64 @@
+import { RefusedRequest } from '../ask-members';
+import { SwarmClient } from '../swarm/swarm-client';
+import { settled } from '../testing/fake-time';
+import { type Conduct, StateLink } from '../testing/state-link';
+import type { SwarmState } from './swarm-state';
+
+describe('the shared state of a client without a genesis', () => {
+  let link: StateLink;
+  let state: SwarmState;
+  beforeEach(() => {
+    jest.useFakeTimers();
+    link = new StateLink();
+    ({ state } = new SwarmClient({ link }));
+  });
+  afterEach(() => jest.useRealTimers());
+
+  const refusing =
+    (status: number, code: string, details?: object): Conduct =>
+    () =>
+      Promise.reject(new RefusedRequest(status, code, `state.put: ${code}`, code, details));
+
+  it('has no id, and refuses what takes a key or a genesis', async () => {
+    expect(state.id).toBeUndefined();
+    for (const call of [
+      () => state.get('a', { read: 'proven' }),
+      () => state.setLimits({ keys: 1 }),
+      () => state.setNamespace('a', null),
+    ])
+      await expect(call()).rejects.toThrow(TypeError);
+    expect(link.asked).toEqual([]);
+  });
+
+  it.each([
+    [429, 'POOL_FULL'],
+    [503, 'NO_QUORUM'],
+  ])('takes a write to the next member after %d %s', async (status, code) => {
+    link.conduct[0] = refusing(status, code);
+    expect(await settled(state.put('a', '1'))).toBe(1);
+  });
+
+  it.each<[string, Conduct]>([
+    ['silence', ({ silence }) => silence()],
+    ['NOT_EXECUTED', refusing(503, 'NOT_EXECUTED')],
+  ])('never repeats a write after %s, and does repeat a read', async (_, conduct) => {
+    link.all(conduct);
+    await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+    expect(link.asked).toHaveLength(1);
+    link.conduct[2] = undefined;
+    expect(await settled(state.get('a'))).toEqual({ revision: 0, entry: null });
+  });
+
+  it.each([
+    [409, 'CONFLICT', { entry: null }],
+    [507, 'STATE_FULL', { limit: 'keys', max: 1 }],
+  ])('tells %d %s with its details, on the word of one member', async (status, code, details) => {
+    link.conduct[0] = refusing(status, code, details);
+    await expect(settled(state.put('a', '1'))).rejects.toMatchObject({
+      name: 'StateError',
+      code,
+      message: code,
+      ...details,
+    });
+  });
+});

@@ -1,0 +1,116 @@
+import type { Change } from '@concordat/shared-state';
+import { UnprovenError } from '../swarm/errors';
+import { pause } from '../swarm/waiting';
+import { compacted, type Conduct, StateLink } from '../testing/state-link';
+import type { SwarmClient } from '../swarm/swarm-client';
+import { settled } from '../testing/fake-time';
+import type { SwarmState } from './swarm-state';
+
+describe('a watch of the shared state', () => {
+  let link: StateLink;
+  let client: SwarmClient;
+  let state: SwarmState;
+  beforeEach(() => {
+    jest.useFakeTimers();
+    link = new StateLink();
+    client = link.client();
+    ({ state } = client);
+  });
+  afterEach(() => jest.useRealTimers());
+
+  const put = (...keys: string[]): void => keys.forEach((key) => link.run({ op: 'put', key, value: '' }));
+  async function first(count: number, changes: AsyncIterable<Change>): Promise<string> {
+    const keys: string[] = [];
+    for await (const { key } of changes) if (keys.push(key) === count) break;
+    return keys.join(' ');
+  }
+  const oldNews =
+    (waitMs: number): Conduct =>
+    async ({ question }) => {
+      await pause(waitMs, undefined);
+      const after = Number(question['after']);
+      const answer = { revision: after, changes: [] };
+      return {
+        ...answer,
+        epoch: 0,
+        attestations: link.attest({ of: 'keys', prefix: 'k', after, through: after }, answer),
+      };
+    };
+
+  it('begins at the call where no revision is given', async () => {
+    put('k1');
+    const changes = state.watch('k');
+    await settled(Promise.all([state.put('k2', ''), state.put('other', '')]));
+    expect(await settled(first(1, changes))).toBe('k2');
+  });
+
+  it.each<[string, Conduct]>([
+    [
+      'skips a change',
+      async ({ honest }) => honest().then((all) => ({ ...all, changes: (all['changes'] as Change[]).slice(1) })),
+    ],
+    [
+      'reorders changes',
+      async ({ honest }) => honest().then((all) => ({ ...all, changes: (all['changes'] as Change[]).toReversed() })),
+    ],
+    ['answers from a later revision', ({ honest }) => honest({ after: 2 })],
+    ['answers from an earlier revision', ({ honest }) => honest({ after: 0 })],
+    ['answers about another prefix', ({ honest }) => honest({ prefix: 'k3' })],
+    ['says COMPACTED', () => Promise.reject(compacted(9))],
+    ['is silent', ({ silence }) => silence()],
+    ['tells old news at once', oldNews(0)],
+    ['starves it with old news', oldNews(2_000)],
+  ])('tells each change once and in order when a member %s', async (_, conduct) => {
+    put('k1', 'k2', 'k3');
+    link.conduct[0] = conduct;
+    expect(await settled(first(2, state.watch('k', { after: 1 })))).toBe('k2 k3');
+    expect(performance.now()).toBeLessThan(8_000);
+  });
+
+  it('goes on where it was when all members were away', async () => {
+    const seen = first(4, state.watch('k', { after: 0 }));
+    put('k1');
+    await jest.advanceTimersByTimeAsync(0);
+    link.all(({ honest, silence }) => honest().then(silence));
+    put('k2', 'k3');
+    await jest.advanceTimersByTimeAsync(60_000);
+    put('k4');
+    link.all(undefined);
+    expect(await settled(seen)).toBe('k1 k2 k3 k4');
+  });
+
+  it('stays with an honest member while nothing changes', async () => {
+    const seen = first(1, state.watch('k', { after: 0 }));
+    for (const key of ['a', 'b', 'c', 'd', 'k']) {
+      await jest.advanceTimersByTimeAsync(1_500);
+      put(key);
+    }
+    expect(await settled(seen)).toBe('k');
+    expect(link.asked.filter(({ question, member }) => question['wait_ms'] !== 0 && member !== 0)).toEqual([]);
+  });
+
+  it('says so when members agree that the changes are gone, or when none proves its answer', async () => {
+    link.all(() => Promise.reject(compacted(9)));
+    await expect(settled(first(1, state.watch('k', { after: 0 })))).rejects.toMatchObject({
+      name: 'StateError',
+      code: 'COMPACTED',
+      compacted: 9,
+    });
+    link.all(() => Promise.resolve({ revision: 1, changes: [] }));
+    await expect(settled(first(1, state.watch('k', { after: 0 })))).rejects.toThrow(UnprovenError);
+  });
+
+  it('ends with its signal, and with its client', async () => {
+    const stop = new AbortController();
+    const [stopped, closed] = [first(1, state.watch('k', { signal: stop.signal })), first(1, state.watch('k'))];
+    await jest.advanceTimersByTimeAsync(5_000);
+    stop.abort();
+    expect(await stopped).toBe('');
+    await client.close();
+    expect([await closed, jest.getTimerCount()]).toEqual(['', 0]);
+  });
+
+  it.each([{ after: -1 }, { of: 'leases' as 'keys' }])('refuses %j', (options) => {
+    expect(() => state.watch('k', options)).toThrow(/^(after|of): must be/);
+  });
+});

@@ -1,0 +1,16 @@
+/** Far more than any call takes. */
+const SETTLE_MS = 120_000;
+const STEP_MS = 50;
+
+/** Lets jest's fake time pass until a promise has settled, and gives what it gives. */
+export async function settled<T>(work: Promise<T>): Promise<T> {
+  const seen = { isSettled: false };
+  const note = (): void => void (seen.isSettled = true);
+  work.then(note, note);
+  await jest.advanceTimersByTimeAsync(0);
+  for (let passedMs = 0; !seen.isSettled; passedMs += STEP_MS) {
+    if (passedMs > SETTLE_MS) throw new Error('it has not settled');
+    await jest.advanceTimersByTimeAsync(STEP_MS);
+  }
+  return work;
+}

@@ -1,0 +1,247 @@
+import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
+import {
+  checkpointDigest,
+  decodeEnvelope,
+  digest,
+  type Envelope,
+  fromBase64Url,
+  memberIndex,
+  sequence,
+  stateDigest,
+  toBase64Url,
+  view,
+  wireLimits,
+  ZERO_DIGEST,
+} from '@concordat/protocol';
+import {
+  attestedBytes,
+  type Attestation,
+  encodeStateRequest,
+  proveKey,
+  type Question,
+  readStateRequest,
+  type Result,
+  SharedState,
+  type StateOperation,
+  type StateRequest,
+  type WatchQuestion,
+} from '@concordat/shared-state';
+import { RefusedRequest } from '../ask-members';
+import { keyProof, type KeyProof } from '../key-proof';
+import { UnreachableError } from '../swarm/errors';
+import type { AskingOptions, ClientVerb, SwarmLink } from '../swarm/link';
+import { SwarmClient } from '../swarm/swarm-client';
+import { onAbort, pause } from '../swarm/waiting';
+import { EpochHistory } from './epoch-history';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A question at one member. */
+export interface Asked {
+  readonly verb: ClientVerb;
+  readonly question: Fields;
+  readonly member: number;
+  /** Does what an honest member does, also with other fields, and gives its answer. */
+  readonly honest: (changed?: Fields) => Promise<Fields>;
+  /** Says nothing until the caller gives up. */
+  readonly silence: () => Promise<never>;
+}
+
+/** What a member does with a question. */
+export type Conduct = (asked: Asked) => Promise<unknown>;
+
+const suite = signatureSuite('ed25519');
+const MEMBERS = 4;
+/** Keys of all members through four epochs. */
+export const HISTORY = new EpochHistory();
+
+const signerOf = (privateKey = suite.generate().privateKey): ReturnType<typeof createClientSigner> =>
+  createClientSigner({ suite, privateKey, hash: nativeHash, swarmId: HISTORY.swarmId });
+
+/** The requests of an envelope that stands in a question; none for other questions. */
+export const requestsIn = (question: Fields): StateRequest[] =>
+  question['envelope'] === undefined
+    ? []
+    : envelopeIn(question).requests.map(({ value }) => readStateRequest(value) as StateRequest);
+
+export const envelopeIn = (question: Fields): Envelope =>
+  decodeEnvelope(nativeHash, fromBase64Url(String(question['envelope'])), wireLimits(HISTORY.genesis.table));
+
+/** Four members with real keys and the real shared state behind a link, any of which may misbehave. */
+export class StateLink implements SwarmLink {
+  readonly state = new SharedState({
+    hash: nativeHash,
+    swarmId: HISTORY.swarmId,
+    committee: HISTORY.committee(0),
+    verify: suite.verify,
+  });
+  /** By member; the others are honest. The first is the one that a client begins with. */
+  readonly conduct: (Conduct | undefined)[] = [];
+  readonly asked: Pick<Asked, 'verb' | 'question' | 'member'>[] = [];
+  /** Each once, in their order. */
+  readonly executed: Envelope[] = [];
+  /** In which members sign. */
+  epoch = 0;
+  private current = 0;
+  private readonly results = new Map<string, Result[]>();
+  private readonly watchers = new Set<() => void>();
+
+  /** A client with the genesis. */
+  client(privateKey?: Uint8Array): SwarmClient {
+    const keys = {
+      signer: signerOf(privateKey),
+      createSession: () => signerOf(),
+      isKeyShared: privateKey !== undefined,
+    };
+    return new SwarmClient({
+      link: this,
+      trust: { genesis: HISTORY.genesis, primitives: verifierPrimitives('ed25519'), ...keys },
+    });
+  }
+
+  /** All members behave so. */
+  all(conduct: Conduct | undefined): void {
+    this.conduct.splice(0, MEMBERS, ...Array.from({ length: MEMBERS }, () => conduct));
+  }
+
+  async ask(verb: ClientVerb, question: Fields, { signal, timeoutMs, aside }: AskingOptions): Promise<unknown> {
+    signal?.throwIfAborted();
+    const member = (this.current + (aside === undefined ? 0 : 1 + (aside % (MEMBERS - 1)))) % MEMBERS;
+    this.asked.push({ verb, question, member });
+    const honest = (changed: Fields = {}): Promise<Fields> => this.answer(verb, { ...question, ...changed }, signal);
+    const silence = async (): Promise<never> => {
+      await pause(timeoutMs, signal);
+      throw new UnreachableError('no answer');
+    };
+    const answer = await (this.conduct[member]?.({ verb, question, member, honest, silence }) ?? honest());
+    return JSON.parse(JSON.stringify(answer)) as unknown;
+  }
+
+  leaver(): () => void {
+    const tried = this.current;
+    return () => void (this.current = Math.max(this.current, tried + 1));
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** Executes a request that a member has signed. */
+  run(request: StateOperation, node = 'n0'): Result {
+    const gateway = { signer: { kind: 'gateway', nodeId: node }, signerKey: `g:${node}` } as Envelope;
+    const result = this.state.executorOf(gateway)(encodeStateRequest(request));
+    this.endBatch();
+    return result;
+  }
+
+  /** Two members say that the lease's time is over. */
+  expire(id: number): void {
+    for (const node of ['n0', 'n2'])
+      this.run({ op: 'expire', leases: [[id, this.state.leases.get(id)?.renewals ?? 0]] }, node);
+  }
+
+  /** Signatures under an answer, with the keys of an epoch. */
+  attest(question: Question, answer: unknown, members = [0, 1], epoch = this.epoch): Attestation[] {
+    const bytes = attestedBytes(nativeHash, HISTORY.swarmId, question, answer);
+    return members.map((member) => ({
+      node_id: `n${member}`,
+      signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
+    }));
+  }
+
+  /** Of a checkpoint of the state as it is now. */
+  prove(key: string, signers = [0, 1, 2, ...(this.epoch > 1 ? [4] : [])]): KeyProof {
+    const version = this.state.commit();
+    const shared = version && { shared: { pages: version.digest, revision: this.state.revision } };
+    const shape = { bytes: 1, root: digest('7'.repeat(64)), ...shared };
+    const committee = HISTORY.committee(this.epoch);
+    const at = sequence(committee.table.baseSequence + committee.table.checkpointInterval);
+    const content = { stateDigest: stateDigest(nativeHash, shape), boundary: sequence(0), nextTableHash: ZERO_DIGEST };
+    const said = {
+      kind: 'checkpoint',
+      epoch: committee.epoch,
+      view: view(0),
+      sequence: at,
+      digest: checkpointDigest(nativeHash, at, content),
+    } as const;
+    const signatures = signers.map(memberIndex).map((sender) => ({
+      sender,
+      signature: HISTORY.sign({ ...said, sender }, committee, committee.member(sender)?.publicKey ?? new Uint8Array(0)),
+    }));
+    const certificate = { sequence: at, content, signatures };
+    return keyProof(HISTORY, { certificate, shape }, key, version === undefined ? [] : proveKey(version, key));
+  }
+
+  private async answer(verb: ClientVerb, question: Fields, signal: AbortSignal | undefined): Promise<Fields> {
+    const { state } = this;
+    const key = String(question['key']);
+    switch (verb) {
+      case 'state.submit':
+      case 'state.read':
+        return this.submit(envelopeIn(question));
+      case 'state.watch':
+        return this.watch(question as unknown as WatchQuestion, Number(question['wait_ms']), signal);
+      case 'state.get':
+        return {
+          revision: state.revision,
+          entry: state.get(key),
+          ...(question['read'] === 'proven' && { proof: this.prove(key) }),
+        };
+      case 'state.put':
+        return { ...this.run({ op: 'put', key, value: String(question['value']) }) };
+      case 'cluster.epochs':
+        return { ...HISTORY.chain(Number(question['after'])) };
+      default:
+        throw new RangeError(`nobody here answers ${verb}`);
+    }
+  }
+
+  private submit(envelope: Envelope): Fields {
+    let results = this.results.get(envelope.id);
+    if (results === undefined) {
+      const execute = this.state.executorOf(envelope);
+      results = envelope.requests.map(({ value }) => execute(value));
+      this.results.set(envelope.id, results);
+      this.executed.push(envelope);
+      this.endBatch();
+    }
+    return { results, epoch: this.epoch, attestations: this.attest({ envelope: envelope.id }, results) };
+  }
+
+  private async watch(
+    { of, prefix, after }: WatchQuestion,
+    waitMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<Fields> {
+    const look = (): ReturnType<SharedState['changes']> => this.state.changes({ of, prefix, after });
+    if (look()?.changes.length === 0 && waitMs > 0)
+      await new Promise<void>((resolve) => {
+        const end = (): void => {
+          clearTimeout(timer);
+          forget();
+          this.watchers.delete(check);
+          resolve();
+        };
+        const check = (): void => (look()?.changes.length === 0 ? undefined : end());
+        const [timer, forget] = [setTimeout(end, waitMs), onAbort(signal, end)];
+        this.watchers.add(check);
+      });
+    signal?.throwIfAborted();
+    const found = look();
+    if (found === undefined) throw compacted(this.state.usage.compacted);
+    return {
+      ...found,
+      epoch: this.epoch,
+      attestations: this.attest({ of, prefix, after, through: found.revision }, found),
+    };
+  }
+
+  private endBatch(): void {
+    this.state.endBatch();
+    for (const check of [...this.watchers]) check();
+  }
+}
+
+/** What a member says to a watcher that comes too late. */
+export const compacted = (least: number): RefusedRequest =>
+  new RefusedRequest(410, 'COMPACTED', 'state.watch: too late', 'too late', { compacted: least });

@@ -1,0 +1,126 @@
+import { patch, test } from './build.mjs';
+
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
+  name,
+  section: '14',
+  rule,
+  patches: [patch(`client/${file}`, find, replace)],
+  killers: [test(`client/${spec}`, title)],
+});
+
+const [SIGNED, LEASES, WATCH] = ['state/signed-channel', 'state/leases', 'state/watch'];
+
+/** What a client of the shared state believes, and what it does when members fail. */
+export const STATE_CLIENT = [
+  mutant(
+    'client-believes-results',
+    'A client believes results only with the signatures of f + 1 members.',
+    [SIGNED, '!isAttested({ committee, verify }, bytes, attestations)', 'false'],
+    [SIGNED, 'hands the same envelope to the next member'],
+  ),
+  mutant(
+    'client-believes-old-epoch',
+    'A client counts signatures by the newest epoch that it knows.',
+    [
+      SIGNED,
+      'const committee = proofs.epochs.newest;',
+      'const committee = epoch === 0 ? proofs.epochs.at(1) : proofs.epochs.newest;',
+    ],
+    [SIGNED, 'believes no keys of an old one'],
+  ),
+  mutant(
+    'client-signs-write-again',
+    'A client signs a write under a new nonce only after an attested ENVELOPE_FULL.',
+    [SIGNED, 'result === null && !isReading', 'false'],
+    [SIGNED, 'asks again for a read without a result, and never for a write'],
+  ),
+  mutant(
+    'client-believes-one-refusal',
+    "One member's refusal leads a client to the next member.",
+    ['state/members', '.length >= f + 2', '.length >= 1'],
+    [WATCH, 'when a member says COMPACTED'],
+  ),
+  mutant(
+    'client-repeats-unsigned-write',
+    'A client without a genesis repeats no write that a member may have taken.',
+    ['state/unsigned-channel', 'mayRepeat: isUntaken', 'mayRepeat: () => true'],
+    ['state/unsigned-channel', 'never repeats a write after NOT_EXECUTED'],
+  ),
+  mutant(
+    'client-believes-changes',
+    'A watcher believes changes only with the signatures of f + 1 members.',
+    [WATCH, 'channel.believe(question, answer as Changes)', 'Promise.resolve(answer)'],
+    [WATCH, 'when a member skips a change'],
+  ),
+  mutant(
+    'client-watch-starves',
+    'A watcher leaves a member that stays behind what another one has.',
+    [WATCH, 'answer.revision < reachable', 'false'],
+    [WATCH, 'starves it with old news'],
+  ),
+  mutant(
+    'client-proof-of-other-key',
+    'A proven read takes only a proof of its own key.',
+    [SIGNED, 'verdict.key !== key', 'false'],
+    [SIGNED, 'refuses a proof for another key'],
+  ),
+  mutant(
+    'client-proof-too-old',
+    'A proven read takes no proof from before the revision that it asks for.',
+    [SIGNED, 'revision < atLeast', 'false'],
+    [SIGNED, 'refuses a proof below atLeast'],
+  ),
+  mutant(
+    'client-entry-beside-proof',
+    'A proven read takes the entry from the proof.',
+    [
+      SIGNED,
+      'const { revision, entry } = verdict;',
+      'const { revision, entry } = { ...verdict, entry: answer.entry };',
+    ],
+    [SIGNED, 'takes the entry from the proof alone'],
+  ),
+  mutant(
+    'key-proof-uncertified',
+    "A key's proof needs the certificate of its checkpoint.",
+    ['key-proof', 'failed === undefined', 'true'],
+    ['key-proof', 'does not hold with too few signatures'],
+  ),
+  mutant(
+    'key-proof-of-other-state',
+    "A key's proof begins at the state that its checkpoint certifies.",
+    ['key-proof', 'stateDigest(hash, shape) === content.stateDigest', 'true'],
+    ['key-proof', 'does not hold with pages and root of another version'],
+  ),
+  mutant(
+    'holder-counts-from-grant',
+    'A holder counts the ttl from before it asked for the lease.',
+    [LEASES, 'endMs: askedMs + ttlMs', 'endMs: performance.now() + ttlMs'],
+    [LEASES, 'counts the ttl from before it asked for the grant'],
+  ),
+  mutant(
+    'holder-counts-from-answer',
+    'A holder counts the ttl from before it sent the renewal.',
+    [LEASES, 'lease.endMs, askedMs + lease.ttlMs', 'lease.endMs, performance.now() + lease.ttlMs'],
+    [LEASES, 'counts the ttl from before the last renewal'],
+  ),
+  mutant(
+    'renewal-behind-writes',
+    "A client's renewals do not wait behind its writes.",
+    [SIGNED, "op === 'renew' && createSession !== undefined", 'false'],
+    [LEASES, 'renews past writes that fill its window'],
+  ),
+  mutant(
+    'lock-with-lost-lease',
+    'A client hands out no lock whose lease is lost.',
+    ['state/locks', 'lease.signal.throwIfAborted();', ''],
+    [LEASES, 'never resolves with a lock whose lease is lost'],
+  ),
+  mutant(
+    'waiter-takes-others-turn',
+    'A waiter holds a lock only when its own lease has acquired it.',
+    ['state/locks', ' && change.lease === lease', ''],
+    [LEASES, 'hands a lock on in the order of the queue'],
+  ),
+];
