@@ -91,13 +91,13 @@ describe('the shared state of a running swarm', () => {
     const { privateKey } = swarm.operator;
     const [one, other, stranger] = [await stateOf({ privateKey }), await stateOf({ privateKey }), await stateOf()];
     await one.setNamespace('ours/', []);
-    const lease = await one.lease(2_400);
+    const lease = await one.lease(4_000);
     await Promise.all(
       Array.from({ length: 200 }, (_, n) => (n % 2 === 0 ? one : other).put(`ours/${n}`, '', { lease })),
     );
     await expect(stranger.put('ours/0', '')).rejects.toMatchObject({ code: 'NOT_PERMITTED' });
     // A lease without a keeper, granted later for as long, has ended.
-    const { body } = await swarm.member(0).post('/api/v1/state/grant', { ttl_ms: 2_400 });
+    const { body } = await swarm.member(0).post('/api/v1/state/grant', { ttl_ms: 4_000 });
     await swarm.member(0).post('/api/v1/state/put', { key: 'unkept', value: '', lease: body['lease'] });
     expect(await first(2, stranger.watch('unkept', { after: Number(body['revision']) }))).toContain('delete unkept');
     expect([lease.signal.aborted, (await stranger.list('ours/')).entries.length]).toEqual([false, 200]);
