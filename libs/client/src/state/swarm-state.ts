@@ -89,7 +89,7 @@ export class SwarmState {
   /** Only if the key has that revision; else CONFLICT, with what is there. */
   async update(key: string, value: string, revision: number, options: PutOptions = {}): Promise<number> {
     // Without it this would be a put.
-    checkRevision('revision', (revision as number | undefined) ?? NaN);
+    checkRevision('revision', typeof revision === 'number' ? revision : NaN);
     return this.write({ key, value, if_revision: revision }, options);
   }
 

@@ -73,7 +73,7 @@ export class StateLink implements SwarmLink {
     hash: nativeHash,
     swarmId: HISTORY.swarmId,
     committee: HISTORY.committee(0),
-    verify: suite.verify,
+    verify: (...signed) => suite.verify(...signed),
   });
   /** By member; the others are honest. The first is the one that a client begins with. */
   readonly conduct: (Conduct | undefined)[] = [];
