@@ -27,7 +27,7 @@ export const STATE_CLIENT = [
       'const committee = proofs.epochs.newest;',
       'const committee = epoch === 0 ? proofs.epochs.at(1) : proofs.epochs.newest;',
     ],
-    [SIGNED, 'believes no keys of an old one'],
+    [SIGNED, 'follows the epochs, and then believes no keys of an old one'],
   ),
   mutant(
     'client-signs-write-again',
@@ -39,25 +39,25 @@ export const STATE_CLIENT = [
     'client-believes-one-refusal',
     "One member's refusal leads a client to the next member.",
     ['state/members', '.length >= f + 2', '.length >= 1'],
-    [WATCH, 'when a member says COMPACTED'],
+    [WATCH, 'tells each change once and in order when a member says COMPACTED'],
   ),
   mutant(
     'client-repeats-unsigned-write',
     'A client without a genesis repeats no write that a member may have taken.',
     ['state/unsigned-channel', 'mayRepeat: isUntaken', 'mayRepeat: () => true'],
-    ['state/unsigned-channel', 'never repeats a write after NOT_EXECUTED'],
+    ['state/unsigned-channel', 'never repeats a write after NOT_EXECUTED, and does repeat a read'],
   ),
   mutant(
     'client-believes-changes',
     'A watcher believes changes only with the signatures of f + 1 members.',
     [WATCH, 'channel.believe(question, answer as Changes)', 'Promise.resolve(answer)'],
-    [WATCH, 'when a member skips a change'],
+    [WATCH, 'tells each change once and in order when a member skips a change'],
   ),
   mutant(
     'client-watch-starves',
     'A watcher leaves a member that stays behind what another one has.',
     [WATCH, 'answer.revision < reachable', 'false'],
-    [WATCH, 'starves it with old news'],
+    [WATCH, 'tells each change once and in order when a member starves it with old news'],
   ),
   mutant(
     'client-proof-of-other-key',
@@ -79,7 +79,7 @@ export const STATE_CLIENT = [
       'const { revision, entry } = verdict;',
       'const { revision, entry } = { ...verdict, entry: answer.entry };',
     ],
-    [SIGNED, 'takes the entry from the proof alone'],
+    [SIGNED, 'takes the entry from the proof alone, in any epoch'],
   ),
   mutant(
     'key-proof-uncertified',
@@ -103,7 +103,7 @@ export const STATE_CLIENT = [
     'holder-counts-from-answer',
     'A holder counts the ttl from before it sent the renewal.',
     [LEASES, 'lease.endMs, askedMs + lease.ttlMs', 'lease.endMs, performance.now() + lease.ttlMs'],
-    [LEASES, 'counts the ttl from before the last renewal'],
+    [LEASES, 'counts the ttl from before the last renewal that was confirmed'],
   ),
   mutant(
     'renewal-behind-writes',
@@ -121,6 +121,6 @@ export const STATE_CLIENT = [
     'waiter-takes-others-turn',
     'A waiter holds a lock only when its own lease has acquired it.',
     ['state/locks', ' && change.lease === lease', ''],
-    [LEASES, 'hands a lock on in the order of the queue'],
+    [LEASES, 'hands a lock on in the order of the queue, each time with a higher fence'],
   ),
 ];
