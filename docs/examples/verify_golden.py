@@ -12,7 +12,7 @@ import ballot
 
 LIBS = pathlib.Path(__file__).resolve().parents[2] / "libs"
 KINDS = "prePrepare prepare commit checkpoint viewChange newView status fetch batch decided requests epochChange snapshot chunk proposal vote timeout syncInfo stable".split()
-CATEGORIES = "general model_update strategy_change resource_allocation safety_critical configuration system swarm_key ballot ballot_key log_head".split()
+CATEGORIES = "general model_update strategy_change resource_allocation safety_critical configuration system swarm_key ballot ballot_key log_head state".split()
 PRIORITIES = "low normal high critical".split()
 read = lambda library: {path.stem: json.loads(path.read_text()) for path in sorted((LIBS / library / "golden").glob("*.json"))}
 golden = read("protocol") | read("client") | read("guards")
