@@ -8,6 +8,12 @@ from .envelope import CATEGORIES, PRIORITIES
 from .errors import Refused, SwarmError
 from .files import read
 from .operations import OPERATIONS
+from .state.answers import Change, Claim, Deleted, Entry, Found, Listed, LockState, Transacted
+from .state.client import State
+from .state.errors import StateError, UnprovenError
+from .state.key_proof import verify_key
+from .state.leases import Lease
+from .state.locks import Held
 from .swarm import Swarm
 from .values import JsonText
 
@@ -18,16 +24,30 @@ __all__ = [
     "BallotProof",
     "Batch",
     "Certificate",
+    "Change",
+    "Claim",
     "Decision",
+    "Deleted",
+    "Entry",
+    "Found",
+    "Held",
     "JsonText",
     "Key",
+    "Lease",
+    "Listed",
+    "LockState",
     "Outcome",
     "Refused",
+    "State",
+    "StateError",
     "Status",
     "Swarm",
     "SwarmError",
+    "Transacted",
+    "UnprovenError",
     "Why",
     "read",
     "verify_ballot",
     "verify_decision",
+    "verify_key",
 ]

@@ -45,7 +45,7 @@ def _close_all(idle: _Idle) -> None:
 def _refusal(status: int, reason: str, data: bytes) -> SwarmError:
     try:
         error = json.loads(data)["error"]
-        return SwarmError(status, str(error["code"]), str(error["message"]))
+        return SwarmError(status, str(error["code"]), str(error["message"]), error.get("details"))
     except (ValueError, KeyError, TypeError, RecursionError):
         return SwarmError(status, f"HTTP_{status}", reason)
 

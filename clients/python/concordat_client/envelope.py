@@ -14,6 +14,8 @@ from .values import written
 CATEGORIES = ["general", "model_update", "strategy_change", "resource_allocation", "safety_critical", "configuration"]
 PRIORITIES = ["low", "normal", "high", "critical"]
 VALUE_BYTES_MAX, METADATA_BYTES_MAX = 65536, 8192
+# Category `state` is not for proposals, and has larger values (14.3).
+STATE_CATEGORY, STATE_REQUEST_BYTES_MAX = 11, 192 * 1024
 
 
 class Request(NamedTuple):
@@ -42,6 +44,11 @@ def create_request(value: object, expires_at_ms: int, fields: Json) -> Request:
     content = _choice("category", fields.get("category", "general"), CATEGORIES)
     content += _choice("priority", fields.get("priority", "normal"), PRIORITIES)
     return Request(expires_at_ms, data, content + text("") + long(data) + short(metadata))
+
+
+def create_state_request(data: bytes, expires_at_ms: int, priority: str) -> Request:
+    content = u8(STATE_CATEGORY) + _choice("priority", priority, PRIORITIES)
+    return Request(expires_at_ms, data, content + text("") + long(data) + short(b""))
 
 
 def client_name(public_key: bytes) -> str:

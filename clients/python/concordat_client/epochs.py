@@ -66,6 +66,12 @@ class Epoch:
         """A quorum has signed this statement (0.5)."""
         self.check_signers(signatures, lambda place: self.statement(kind, place, view, sequence, digest))
 
+    def check_checkpoint(self, proof: Json) -> None:
+        """A quorum has signed this checkpoint."""
+        content = unhex(proof["state_digest"]) + u64(proof["boundary"]) + unhex(proof["next_table_hash"])
+        digest = H("checkpoint", u64(proof["sequence"]) + content)
+        self.check_quorum("checkpoint", 0, proof["sequence"], digest, proof["signatures"])
+
     def check_all(self, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
         """All members that are not isolated have voted: the leader by PRE-PREPARE, others by PREPARE (3.7)."""
         must(self.protocol >= 2 and self.table["certificate_form"] == "signature-list", "the epoch has no fast path")
@@ -123,9 +129,7 @@ def follow(epoch: Epoch, change: Json) -> Epoch:
     )
     must(proof["sequence"] == proof["boundary"] == after.base, "the epoch does not end there")
     must(unhex(proof["next_table_hash"]) == after.hash, "another table was certified")
-    content = unhex(proof["state_digest"]) + u64(proof["boundary"]) + after.hash
-    digest = H("checkpoint", u64(proof["sequence"]) + content)
-    epoch.check_quorum("checkpoint", 0, proof["sequence"], digest, proof["signatures"])
+    epoch.check_checkpoint(proof)
     return after
 
 
@@ -162,6 +166,10 @@ class Epochs:
                 break
         must(number in self._proven, f"no chain of epochs leads to epoch {number}")
         return self._proven[number]
+
+    def newest(self, at_least: int) -> Epoch:
+        """The last epoch that is proven, after following the chain to `at_least`."""
+        return self.numbered(max(at_least, len(self._proven) - 1))
 
     def ordering(self, number: int, sequence: int) -> Epoch:
         """The epoch of that number, which must be the one that orders the sequence."""

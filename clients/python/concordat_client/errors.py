@@ -4,22 +4,23 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
+from typing import Any
 
 
 class SwarmError(Exception):
     """A member's refusal: `status` of HTTP, `code` for programs. Status 0: nobody answered."""
 
-    def __init__(self, status: int, code: str, message: str) -> None:
+    def __init__(self, status: int, code: str, message: str, details: Any = None) -> None:
         super().__init__(f"{code}: {message}")
-        self.status, self.code, self.message = status, code, message
+        self.status, self.code, self.message, self.details = status, code, message, details
 
     @property
     def passes(self) -> bool:
         """Whether it may go over by itself."""
         return self.status in (0, 429, 502, 503, 504)
 
-    def __reduce__(self) -> tuple[type[SwarmError], tuple[int, str, str]]:
-        return type(self), (self.status, self.code, self.message)
+    def __reduce__(self) -> tuple[type[SwarmError], tuple[int, str, str, Any]]:
+        return type(self), (self.status, self.code, self.message, self.details)
 
 
 class Refused(Exception):

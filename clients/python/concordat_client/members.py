@@ -40,11 +40,22 @@ class Members:
         return server if server in self.servers and not self._is_avoided(server) else self.servers[0]
 
     @property
+    def in_turn(self) -> list[str]:
+        """All members, in the order in which this thread asks them."""
+        return list(dict.fromkeys([self.current, *self.servers]))
+
+    @property
     def last_asked(self) -> str:
         return getattr(self._thread, "server", self.servers[0])
 
     def stay_with(self, server: str) -> None:
         self._thread.server = server
+
+    def move_on(self) -> None:
+        """This thread asks the next member from now on. Those that are avoided are passed over."""
+        servers, asked = self.servers, self.last_asked
+        at = servers.index(asked) if asked in servers else 0
+        self.stay_with(min(servers[at + 1 :] + servers[:at], key=self._is_avoided, default=asked))
 
     def avoid(self, server: str) -> None:
         with self._lock:
@@ -84,10 +95,7 @@ class Members:
         spread: bool = False,
     ) -> Any:
         """The next member is asked where one cannot help; `once`: only if the first has taken nothing."""
-        sent = {"content-type": "application/json", **{name.lower(): text for name, text in (headers or {}).items()}}
-        if self.token:
-            sent["authorization"] = f"Bearer {self.token}"
-        left = list(dict.fromkeys([self.current, *self.servers]))
+        sent, left = self._headers(headers or {}), self.in_turn
         while True:
             server = self._choose(left, spread)
             is_out_of_turn = server != left[0]
@@ -108,6 +116,17 @@ class Members:
             finally:
                 with self._lock:
                     self._busy[server] -= spread
+
+    def call_at(self, server: str, name: str, fields: Json, timeout: float, once: bool = False) -> Any:
+        """Asks this member and no other. `once`: REFUSED_CONNECTION then means that nothing was sent."""
+        path, body = http_call(OPERATIONS[name], fields)
+        return self._connections[self._choose([server], False)].send(path, body, self._headers({}), timeout, once)
+
+    def _headers(self, given: Mapping[str, str]) -> dict[str, str]:
+        sent = {"content-type": "application/json", **{name.lower(): text for name, text in given.items()}}
+        if self.token:
+            sent["authorization"] = f"Bearer {self.token}"
+        return sent
 
     def _is_up(self, server: str, headers: dict[str, str]) -> bool:
         """A probe finds out whether a member can take a share of the calls: a proposal might be lost there."""

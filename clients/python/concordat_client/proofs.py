@@ -26,7 +26,7 @@ class Proofs:
         self._members, self._genesis = members, genesis
 
     @functools.cached_property
-    def _epochs(self) -> Epochs:
+    def epochs(self) -> Epochs:
         call = self._members.call
         return Epochs(self._genesis or {}, fetch=lambda after: call("list_epochs", {"after": after}))
 
@@ -35,7 +35,7 @@ class Proofs:
             raise SwarmError(200, answer["status"].upper(), f"{answer['proposal_id']} is not decided")
         if not self._genesis:
             return cast(Decision, answer)
-        value = proven_value(self._epochs, answer["certificate"])
+        value = proven_value(self.epochs, answer["certificate"])
         must(answer["certificate"]["proposal_id"] == answer["proposal_id"], "the certificate is another proposal's")
         return with_value(answer, value)
 
@@ -63,7 +63,7 @@ class Proofs:
             return frozenset()
         try:
             with well_formed("the certificate"):
-                check_envelope(self._epochs, answer["certificate"], envelope)
+                check_envelope(self.epochs, answer["certificate"], envelope)
                 return frozenset(answer["certified"])
         except (Refused, SwarmError):
             # Each caller now asks the next member for its own certificate, and raises if that does not hold either.

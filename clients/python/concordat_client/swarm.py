@@ -20,6 +20,8 @@ from .members import Members
 from .operations import OPERATIONS
 from .proofs import Proofs
 from .proposer import Proposer
+from .state.client import State
+from .state.session import Session
 from .unsigned import Unsigned
 from .values import read_told
 
@@ -29,7 +31,7 @@ _SWARMS: weakref.WeakSet[Swarm] = weakref.WeakSet()
 
 
 def _after_fork() -> None:
-    """A child shares no connection, lock, waiting request or generated key with its parent."""
+    """A child shares no connection, lock, waiting request, lease or generated key with its parent."""
     for swarm in list(_SWARMS):
         swarm.close()
         swarm._begin(swarm.servers, swarm.token)
@@ -47,7 +49,7 @@ class Swarm:
     all. Without it, members sign for you, and nothing is checked.
 
     A forked process signs with a key of its own, unless you gave one: of two processes with the same key, the members
-    refuse one.
+    refuse one's proposals. For `state`, any number of processes may share a key.
     """
 
     def __init__(
@@ -69,7 +71,13 @@ class Swarm:
         proofs = Proofs(self._members, genesis)
         with well_formed("the genesis"):
             self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
+            self._session = Session(self._members, proofs, genesis, key)
         self._genesis, self._key, self._proofs = genesis, key, proofs
+
+    @property
+    def state(self) -> State:
+        """Keys, leases and locks."""
+        return State(lambda: self._session)
 
     @property
     def servers(self) -> list[str]:
@@ -112,6 +120,7 @@ class Swarm:
             "_gateway": None,
             "_proofs": None,
             "_proposer": None,
+            "_session": None,
             "_key": None,
             "_recent": None,
         }

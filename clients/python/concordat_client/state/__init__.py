@@ -1,0 +1,1 @@
+"""Keys, leases and locks (specification 14)."""

@@ -1,0 +1,37 @@
+"""What members sign to vouch for an answer, and what a key signs to let a session act for it (specification 14.7)."""
+
+from __future__ import annotations
+
+from ..answers import Json
+from ..ed25519 import Key, signed_by
+from ..encoding import H, base64url, unbase64
+from ..envelope import client_name
+from ..epochs import Epochs
+from ..errors import must
+from .canonical import canonical
+
+
+def delegation(key: Key, swarm_id: bytes, session: Key) -> dict[str, str]:
+    """The field `as` of the requests that `session` signs in the name of `key` (14.3)."""
+    said = b"concordat/1 delegate\n" + swarm_id + client_name(session.public).encode()
+    return {"key": base64url(key.public), "signature": base64url(key.sign(said))}
+
+
+def attested_bytes(swarm_id: bytes, question: Json, answer: object) -> bytes:
+    content = canonical({"answer": answer, "question": question})
+    return b"concordat/1 state answer\n" + swarm_id + H("state-answer", content)
+
+
+def check_attested(epochs: Epochs, told: Json, question: Json, answer: object) -> None:
+    """f + 1 members have signed the answer, so an honest one has. Raises Refused."""
+    # Never the epoch that the answer names: members that have left may all have lost their keys since.
+    epoch = epochs.newest(told["epoch"])
+    must(len(told["attestations"]) <= len(epoch.names), "more attestations than members")
+    said, needed = attested_bytes(epochs.swarm_id, question, answer), epoch.table["f"] + 1
+    voters = [member["node_id"] for member in epoch.table["members"] if not member.get("isolated")]
+    signers = {
+        one["node_id"]
+        for one in told["attestations"]
+        if one["node_id"] in voters and signed_by(epoch.key_of(one["node_id"]), said, unbase64(one["signature"]))
+    }
+    must(len(signers) >= needed, f"{len(signers)} of the {needed} members that it takes have signed the answer")

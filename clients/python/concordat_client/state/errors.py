@@ -1,0 +1,51 @@
+"""What calls about the shared state raise."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..errors import Refused, SwarmError
+from .answers import Entry
+
+# Why the state changed nothing, with the status that members give it over HTTP.
+FAILURES = {
+    "INVALID_FIELD": 400,
+    "NOT_PERMITTED": 403,
+    "LEASE_ENDED": 404,
+    "CONFLICT": 409,
+    "COMPACTED": 410,
+    "ANSWER_TOO_LARGE": 413,
+    "STATE_FULL": 507,
+}
+
+
+class StateError(SwarmError):
+    """A refusal of the state, LOCK_TIMEOUT or UNKNOWN_OUTCOME.
+
+    `entry`: of a CONFLICT, what the key has now. `limit` and `max`: of STATE_FULL, the limit's name and its number.
+    """
+
+    def __init__(self, status: int, code: str, message: str, details: Any = None) -> None:
+        super().__init__(status, code, message, details)
+        told = details if isinstance(details, dict) else {}
+        self.entry: Entry | None = told.get("entry")
+        self.limit: str | None = told.get("limit")
+        self.max: int | None = told.get("max")
+
+    @property
+    def passes(self) -> bool:
+        """Never: whoever repeats a write of unknown outcome may have it executed twice."""
+        return False
+
+
+class UnprovenError(Refused):
+    """Members answered, but none with signatures or a proof that hold."""
+
+
+def refusal(code: str, message: str, details: Any = None) -> StateError:
+    return StateError(FAILURES.get(code, 400), code, message, details)
+
+
+def unknown_outcome(op: str, reason: object) -> StateError:
+    message = f"the {op} may or may not be executed: look before you repeat it ({reason})"
+    return StateError(0, "UNKNOWN_OUTCOME", message)

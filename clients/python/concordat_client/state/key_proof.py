@@ -1,0 +1,94 @@
+"""Verifies what a key had at a stable checkpoint, or that it was absent (specification 14.8)."""
+
+from __future__ import annotations
+
+from ..answers import Json
+from ..encoding import H, u64, unbase64, unhex
+from ..epochs import Epochs
+from ..errors import Refused, must, well_formed
+from .answers import Entry, Found
+from .errors import UnprovenError
+
+PAGES_MAX = 64
+LEAF, DIGEST_BYTES, ENTRY_HEAD_BYTES = 0, 32, 32
+# Keys share the tree with leases, queues and history: the first byte says which it is (14.2).
+KEY_SPACE = b"k"
+
+
+def _number(data: bytes, at: int, size: int) -> int:
+    return int.from_bytes(data[at : at + size], "big")
+
+
+def _child_in(branch: bytes, place: bytes) -> bytes:
+    """A branch: its kind, a digest, then separators with a digest each. A child has the keys from its separator on."""
+    at = 1 + DIGEST_BYTES
+    while at < len(branch):
+        end = at + 2 + _number(branch, at, 2)
+        if branch[at + 2 : end] > place:
+            break
+        at = end + DIGEST_BYTES
+    return branch[at - DIGEST_BYTES : at]
+
+
+def _value_in(leaf: bytes, place: bytes) -> bytes | None:
+    """A leaf: its kind, then for each entry the lengths of key and value, the key, and the value."""
+    at = 1
+    while at < len(leaf):
+        key_end = at + 6 + _number(leaf, at, 2)
+        end = key_end + _number(leaf, at + 2, 4)
+        if leaf[at + 6 : key_end] == place:
+            return leaf[key_end:end]
+        at = end
+    return None
+
+
+def _stored_at(root: bytes, place: bytes, pages: list[str]) -> bytes | None:
+    """No page is read before its digest holds."""
+    must(len(pages) <= PAGES_MAX, f"more than {PAGES_MAX} pages")
+    wanted = root
+    for depth, page in enumerate(map(unbase64, pages)):
+        must(H("state-page", page) == wanted, f"page {depth} is not on the way to the key")
+        if page[0] == LEAF:
+            must(depth == len(pages) - 1, "pages go on below the leaf")
+            return _value_in(page, place)
+        wanted = _child_in(page, place)
+    raise Refused("the pages end above the leaf")
+
+
+def _entry_of(key: str, stored: bytes) -> Entry:
+    revision, created, version, lease = (_number(stored, at, 8) for at in range(0, ENTRY_HEAD_BYTES, 8))
+    value = stored[ENTRY_HEAD_BYTES:].decode()
+    return Entry(key=key, value=value, revision=revision, created=created, version=version, lease=lease or None)
+
+
+def _certified_tree(epochs: Epochs, proof: Json) -> tuple[bytes | None, int]:
+    """Root page and revision of the state that a quorum has signed. It has no tree before its first change."""
+    must(proof["format"] == "concordat.key.v1", "no proof of a key")
+    must(proof["swarm_id"] == epochs.swarm_id.hex(), "another swarm's")
+    checkpoint, state = proof["checkpoint"], proof["state"]
+    epoch = epochs.ordering(proof["epoch"], checkpoint["sequence"])
+    must(proof["table_hash"] == epoch.hash.hex(), "another table than its epoch's")
+    must(checkpoint["sequence"] % epoch.table["checkpoint_interval"] == 0, "no checkpoint is made at that sequence")
+    epoch.check_checkpoint(checkpoint)
+    has_tree = "pages_root" in state or "revision" in state
+    root, revision = (unhex(state["pages_root"]), state["revision"]) if has_tree else (None, 0)
+    digest = H("state", u64(state["bytes"]) + unhex(state["root"]) + (root + u64(revision) if root else b""))
+    must(digest == unhex(checkpoint["state_digest"]), "the state is not the one that the checkpoint certifies")
+    return root, int(revision)
+
+
+def proven_key(epochs: Epochs, proof: Json, key: str) -> Found:
+    with well_formed("the proof"):
+        # A member may answer with another key, whose proof holds.
+        must(proof["key"] == key, "the proof is about another key")
+        root, revision = _certified_tree(epochs, proof)
+        stored = None if root is None else _stored_at(root, KEY_SPACE + key.encode(), proof["pages"])
+        return Found(revision=revision, entry=None if stored is None else _entry_of(key, stored), proof=dict(proof))
+
+
+def verify_key(genesis: Json, proof: Json, key: str, chain: Json | None = None) -> Found:
+    """What the key had at the proof's checkpoint. After epoch 0 it takes the chain of epochs. Raises UnprovenError."""
+    try:
+        return proven_key(Epochs(genesis, chain), proof, key)
+    except Refused as refused:
+        raise UnprovenError(str(refused)) from None

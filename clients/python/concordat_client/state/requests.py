@@ -1,0 +1,50 @@
+"""Requests as they stand in JSON (specification 14.3), and the checks that no member makes for a client."""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from typing import Any, cast
+
+from .canonical import INTEGER_MAX, canonical
+from .errors import refusal
+
+READS = ("get", "list", "get_lock")
+KEY_BYTES_MAX, KEYS_AT_ONCE_MAX = 512, 1000
+TIMEOUT_SECONDS = 30.0
+
+
+def request_of(op: str, **fields: object) -> dict[str, Any]:
+    """Plain JSON, without the fields that are None. Raises a StateError for what JSON cannot hold."""
+    try:
+        data = canonical({"op": op, **{name: field for name, field in fields.items() if field is not None}})
+    except ValueError as fault:
+        raise refusal("INVALID_FIELD", str(fault)) from None
+    return cast("dict[str, Any]", json.loads(data))
+
+
+def check_name(field: str, name: object, may_be_empty: bool = False) -> None:
+    """A key, a prefix or the name of a lock. A member refuses a signed read that is wrong without saying why."""
+    if not isinstance(name, str) or len(name.encode("utf-8", "surrogatepass")) > KEY_BYTES_MAX:
+        raise refusal("INVALID_FIELD", f"{field}: must be text of at most {KEY_BYTES_MAX} bytes")
+    if re.search("[\x00-\x1f\x7f-\x9f\ud800-\udfff]", name):
+        raise refusal("INVALID_FIELD", f"{field}: must be text without control characters or halves of surrogate pairs")
+    if not name and not may_be_empty:
+        raise refusal("INVALID_FIELD", f"{field}: must be text of one character at least")
+
+
+def check_integer(field: str, number: object, least: int = 0, most: int = INTEGER_MAX) -> None:
+    if type(number) is not int or not least <= number <= most:
+        raise refusal("INVALID_FIELD", f"{field}: must be an integer from {least} to {most}")
+
+
+def check_seconds(field: str, seconds: object, least: float = 0, most: float = math.inf) -> None:
+    if not isinstance(seconds, (int, float)) or not least <= seconds <= most:
+        span = f"at least {least}" if most == math.inf else f"from {least} to {most}"
+        raise refusal("INVALID_FIELD", f"{field}: must be a number of seconds, {span}")
+
+
+def check_choice(field: str, given: object, *names: str) -> None:
+    if given not in names:
+        raise refusal("INVALID_FIELD", f"{field}: must be one of {', '.join(names)}")

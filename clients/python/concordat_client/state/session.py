@@ -1,0 +1,104 @@
+"""One process's dealings with the shared state: its requests, its leases, and the reads that are not ordered."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from ..answers import Json
+from ..ed25519 import Key
+from ..errors import Refused, SwarmError, must
+from ..members import Members
+from ..proofs import Proofs
+from .answers import Change, Found
+from .attestation import check_attested
+from .key_proof import proven_key
+from .leases import Leases
+from .requests import check_seconds
+from .signed import SignedRequests
+from .turns import PATIENCE_SECONDS, ROUND_PAUSE_SECONDS, FalseProof, Turns
+from .unsigned import UnsignedRequests
+
+POLL_SECONDS = 2.0
+# After its wait, a member has at least so long to gather signatures.
+ANSWER_SECONDS_MIN = 0.5
+
+
+class Session:
+    """A forked child makes its own, and so does a client that is given another genesis or key."""
+
+    def __init__(self, members: Members, proofs: Proofs, genesis: Json | None, key: Key | None) -> None:
+        self._members, self._proofs, self._has_genesis, self._has_key = members, proofs, bool(genesis), bool(key)
+        self._turns = turns = Turns(members, genesis["f"] if genesis else 0)
+        self._requests = (
+            SignedRequests(members, proofs, turns, genesis, key) if genesis else UnsignedRequests(members, turns)
+        )
+        self.id, self._leases = self._requests.id, Leases(self._requests.run)
+
+    @property
+    def leases(self) -> Leases:
+        self._check_key()
+        return self._leases
+
+    def run(self, request: Json, timeout: float) -> Any:
+        """Has a request ordered and executed."""
+        self._check_key()
+        check_seconds("timeout", timeout)
+        return self._requests.run(request, timeout)
+
+    def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:
+        """On one member's word."""
+
+        def ask(server: str, seconds: float) -> Any:
+            told = self._members.call_at(server, name, {**fields, "read": "any", "at_least": at_least}, seconds)
+            must(told["revision"] >= at_least, f"the answer is of a revision before {at_least}")
+            return told
+
+        check_seconds("timeout", timeout)
+        return self._turns.take(ask, timeout)
+
+    def read_proven(self, key: str, at_least: int, timeout: float) -> Found:
+        if not self._has_genesis:
+            raise ValueError("a proven read takes `genesis`: the proof is checked against it")
+        epochs, fields = self._proofs.epochs, {"key": key, "read": "proven", "at_least": at_least}
+
+        def ask(server: str, seconds: float) -> Found:
+            told = self._members.call_at(server, "get_key", fields, seconds)
+            try:
+                found = proven_key(epochs, told.get("proof", {}), key)
+                must(found["revision"] >= at_least, f"the proof is of a revision before {at_least}")
+                must(found["entry"] == told.get("entry"), "the answer is not what its proof shows")
+            except Refused as refused:
+                raise FalseProof(str(refused)) from None
+            return found
+
+        check_seconds("timeout", timeout)
+        return self._turns.take(ask, timeout)
+
+    def poll(self, of: str, prefix: str, after: int, wait: float, timeout: float) -> tuple[int, list[Change]]:
+        """The next `after`, and the changes up to it. No changes where no member is reached: callers poll again."""
+        question, wait, start = {"of": of, "prefix": prefix, "after": after}, min(wait, POLL_SECONDS), time.monotonic()
+        fields = {**question, "wait_ms": int(wait * 1000), "attest": self._has_genesis}
+
+        def ask(server: str, seconds: float) -> tuple[int, list[Change]]:
+            told = self._members.call_at(server, "watch_state", fields, seconds)
+            answer = {"revision": told["revision"], "changes": told["changes"]}
+            if self._has_genesis:
+                check_attested(self._proofs.epochs, told, {**question, "through": told["revision"]}, answer)
+            return told["revision"], told["changes"]
+
+        try:
+            revision, changes = self._turns.take(ask, wait + max(timeout, ANSWER_SECONDS_MIN), wait + PATIENCE_SECONDS)
+        except SwarmError as failed:
+            if not failed.passes:
+                raise
+            return after, []
+        if not changes:
+            # Signatures show that nothing is left out up to a revision, not that there is no later one.
+            self._members.move_on()
+            time.sleep(max(0, start + min(wait, ROUND_PAUSE_SECONDS) - time.monotonic()))
+        return revision, changes
+
+    def _check_key(self) -> None:
+        if self._has_key and not self._has_genesis:
+            raise ValueError("signing with `key` takes `genesis` too: a signature names its swarm")

@@ -1,0 +1,125 @@
+"""Requests that this client signs, and results that it believes because f + 1 members have signed them."""
+
+from __future__ import annotations
+
+import threading
+import time
+from typing import Any
+
+from ..answers import Json
+from ..batching import OVERHEAD_BYTES
+from ..deadlines import deadline_anew
+from ..ed25519 import Key
+from ..encoding import H, base64url
+from ..envelope import STATE_REQUEST_BYTES_MAX, client_name, create_state_request, sign_envelope
+from ..epochs import swarm_id_of
+from ..errors import Refused, SwarmError
+from ..members import Members
+from ..proofs import Proofs
+from .attestation import check_attested, delegation
+from .canonical import canonical
+from .errors import StateError, refusal, unknown_outcome
+from .requests import READS
+from .turns import PATIENCE_SECONDS, Turns
+
+# A request of a caller in a hurry lives this long nevertheless: clocks differ.
+LIFETIME_SECONDS_MIN = 5.0
+# Deadline, category, priority, and the lengths of proposer, value and metadata (9.2).
+REQUEST_HEAD_BYTES = 17
+# A member has no result for an envelope, and may never have one.
+WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
+
+
+class _Call:
+    """One request in an envelope of its own, so that ENVELOPE_FULL cannot be its result."""
+
+    def __init__(self, op: str, data: bytes, lifetime: float) -> None:
+        self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
+        self.data, self.lifetime = data, lifetime
+        self.may_be_taken = False
+        self.nonce, self.signed_at, self.expires_at_ms, self.envelope = 0, 0.0, 0, b""
+
+
+class SignedRequests:
+    """Envelopes are signed with a key of this session alone: processes that share `key` would share its nonces."""
+
+    def __init__(self, members: Members, proofs: Proofs, turns: Turns, genesis: Json, key: Key | None) -> None:
+        self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
+        self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
+        self._as = {"as": delegation(key, self._swarm_id, self._session_key)} if key else {}
+        self.id = client_name((key or self._session_key).public)
+        self._lock, self._last_nonce = threading.Lock(), 0
+
+    def run(self, request: Json, timeout: float, patience: float = PATIENCE_SECONDS) -> Any:
+        """The request's result. Raises a StateError for its failure, and where a write's outcome is unknown."""
+        call = _Call(request["op"], self._encoded(request), self._lifetime(timeout))
+        # Raises for a swarm whose results this client could not check, before anything is written.
+        self._proofs.epochs.numbered(0)
+        self._sign_anew(call)
+        try:
+            result = self._turns.take(lambda server, seconds: self._ask(call, server, seconds), timeout, patience)
+        except (SwarmError, Refused) as failed:
+            if call.is_read or not call.may_be_taken:
+                raise
+            # No refusal is signed: a member may have handed on what it says that it refused.
+            raise unknown_outcome(request["op"], failed) from failed
+        if result is None:
+            raise unknown_outcome(request["op"], "members have no result of it")
+        if "error" in result:
+            raise refusal(result["error"], result["message"], result)
+        return result
+
+    def _encoded(self, request: Json) -> bytes:
+        data = canonical({**request, **self._as})
+        limit = min(STATE_REQUEST_BYTES_MAX, self._genesis["batch_bytes_max"] - OVERHEAD_BYTES - REQUEST_HEAD_BYTES)
+        if len(data) > limit:
+            raise StateError(
+                413, "PAYLOAD_TOO_LARGE", f"the request has {len(data)} bytes as JSON, and may have {limit}"
+            )
+        return data
+
+    def _lifetime(self, timeout: float) -> float:
+        """At most half of what members take, which leaves room for a clock that is ahead."""
+        reach: float = (self._genesis["request_lifetime_max_ms"] - self._genesis["log_time_bound_ms"]) / 1000
+        return min(max(timeout, LIFETIME_SECONDS_MIN), reach / 2)
+
+    def _sign_anew(self, call: _Call) -> None:
+        with self._lock:
+            call.nonce = self._last_nonce = self._last_nonce + 1
+        call.signed_at = time.monotonic()
+        self._sign(call, int((time.time() + call.lifetime) * 1000))
+
+    def _sign(self, call: _Call, expires_at_ms: int) -> None:
+        request = create_state_request(call.data, expires_at_ms, call.priority)
+        call.expires_at_ms = expires_at_ms
+        call.envelope = sign_envelope(self._session_key, self._swarm_id, call.nonce, [request])
+
+    def _ask(self, call: _Call, server: str, seconds: float) -> Any:
+        """A write keeps its nonce whatever a member says: under a second one it could be executed twice."""
+        if call.is_read and time.monotonic() > call.signed_at + call.lifetime:
+            self._sign_anew(call)
+        try:
+            return self._submit(call, server, seconds)
+        except SwarmError as failed:
+            if call.is_read and failed.code in WITHOUT_RESULT:
+                self._sign_anew(call)
+                raise SwarmError(503, failed.code, failed.message) from None
+            refused = failed
+        times = call.expires_at_ms, call.signed_at, call.lifetime
+        self._sign(call, deadline_anew(self._members, self._proofs, self._genesis, refused, *times))
+        return self._submit(call, server, seconds)
+
+    def _submit(self, call: _Call, server: str, seconds: float) -> Any:
+        name, fields = "submit_state_reads" if call.is_read else "submit_state", {"envelope": base64url(call.envelope)}
+        was_taken, call.may_be_taken = call.may_be_taken, True
+        try:
+            told = self._members.call_at(server, name, fields, seconds, once=not call.is_read)
+        except SwarmError as failed:
+            # The status tells a connection that was refused from a member that only says so.
+            call.may_be_taken = was_taken or (failed.status, failed.code) != (0, "REFUSED_CONNECTION")
+            raise
+        check_attested(self._proofs.epochs, told, {"envelope": H("envelope", call.envelope).hex()}, told["results"])
+        (result,) = told["results"]
+        if result is None and call.is_read:
+            raise SwarmError(503, "NOT_EXECUTED", "the read was not executed")
+        return result

@@ -1,0 +1,71 @@
+"""Requests that a member signs for a client without a genesis, which believes that member."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+from ..answers import Json
+from ..errors import SwarmError
+from ..members import NOT_TAKEN, Members
+from .errors import refusal, unknown_outcome
+from .turns import PATIENCE_SECONDS, Turns
+
+# Twice is the same as once for these.
+REPEATABLE = {"get": "get_key", "list": "list_keys", "renew": "renew_leases", "acquire": "acquire_lock"}
+SENT_ONCE = {
+    "put": "put_key",
+    "delete": "delete_key",
+    "delete_prefix": "delete_prefix",
+    "txn": "run_transaction",
+    "grant": "grant_lease",
+    "revoke": "revoke_lease",
+}
+TIMEOUT_MS_MIN, TIMEOUT_MS_MAX = 1000, 60000
+
+
+class UnsignedRequests:
+    """All callers without a key are one client to the state: each may use the others' leases."""
+
+    id = ""
+
+    def __init__(self, members: Members, turns: Turns) -> None:
+        self._members, self._turns = members, turns
+
+    def run(self, request: Json, timeout: float, patience: float = PATIENCE_SECONDS) -> Any:
+        """The request's result. Raises a StateError for its failure, and where a write's outcome is unknown."""
+        op, fields = request["op"], {name: field for name, field in request.items() if name != "op"}
+        if op == "get_lock":
+            return self._lock(fields["name"], timeout)
+        if op in REPEATABLE:
+            call_at = self._members.call_at
+            return self._turns.take(lambda at, seconds: call_at(at, REPEATABLE[op], fields, seconds), timeout, patience)
+        if op not in SENT_ONCE:
+            raise refusal("NOT_PERMITTED", "it takes an operator's key: give `genesis` and `key`")
+        timeout = min(timeout, TIMEOUT_MS_MAX / 1000)
+        deadline = time.monotonic() + timeout
+        return self._turns.take(lambda server, _: self._once(server, op, fields, deadline), timeout)
+
+    def _once(self, server: str, op: str, fields: Json, deadline: float) -> Any:
+        """Two members that take the same write execute it twice: so the first that may have has all the time."""
+        left = max(deadline - time.monotonic(), 0.001)
+        timed = {**fields, "timeout_ms": max(int(left * 1000), TIMEOUT_MS_MIN)}
+        try:
+            return self._members.call_at(server, SENT_ONCE[op], timed, left, once=True)
+        except SwarmError as failed:
+            if failed.code in (*NOT_TAKEN, "STATE_FULL") or 400 <= failed.status < 500:
+                raise
+            self._members.avoid(server)
+            raise unknown_outcome(op, failed) from failed
+
+    def _lock(self, name: str, timeout: float) -> Any:
+        """A member tells of a lock as it stands there. After an ordered read, it has all that came before the call."""
+
+        def ask(server: str, seconds: float) -> Any:
+            self._members.call_at(server, "list_keys", {"prefix": name, "limit": 1, "keys_only": True}, seconds)
+            told = self._members.call_at(server, "explain_lock", {"name": name}, seconds)
+            for claim in told["lock"]["holders"] + told["lock"]["waiters"]:
+                del claim["left_ms"]
+            return told
+
+        return self._turns.take(ask, timeout)
