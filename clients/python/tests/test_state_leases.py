@@ -1,0 +1,135 @@
+from __future__ import annotations
+
+import itertools
+import os
+import threading
+import time
+import unittest
+from typing import Any
+from unittest import mock
+
+from concordat_client import StateError, Swarm, SwarmError
+from concordat_client.answers import Json
+from concordat_client.state.leases import Leases
+
+from .fakes import GENESIS, PATIENCE_SECONDS, Call, Member, until
+from .state_fakes import attested, results
+
+
+class LeaseTime(unittest.TestCase):
+    """The clock stands still, but for the seconds that each request takes."""
+
+    def setUp(self) -> None:
+        self.now, self.takes, self.numbers = 0.0, 0.0, itertools.count(1)
+        self.renewals: list[list[int]] = []
+        self.ended: list[int] | None = []
+        clock = mock.patch("concordat_client.state.leases.time", monotonic=lambda: self.now, sleep=time.sleep)
+        clock.start()
+        self.addCleanup(clock.stop)
+        self.leases = Leases(self.execute)
+        self.addCleanup(until, lambda: not self.leases._is_renewing)
+        self.addCleanup(self.go_to, 1e9)
+
+    def execute(self, request: Json, timeout: float, patience: float) -> Any:
+        self.now, self.takes = self.now + self.takes, 0
+        if request["op"] == "renew":
+            self.renewals.append(request["leases"])
+            if self.ended is None:
+                raise StateError(0, "UNKNOWN_OUTCOME", "")
+        return {"lease": next(self.numbers), "ended": self.ended}
+
+    def go_to(self, now: float) -> None:
+        with self.leases._changed:
+            self.now = now
+            self.leases._changed.notify()
+
+    def test_it_counts_from_before_the_grant_and_no_unconfirmed_renewal(self) -> None:
+        self.takes, self.ended = 20, None
+        lease = self.leases.grant(30, 30)
+        until(lambda: len(self.renewals) > 1)
+        self.assertFalse(lease.lost.wait(0))
+        self.now = 30
+        self.assertTrue(lease.lost.is_set())
+
+    def test_it_counts_from_before_a_renewal_which_serves_all_leases(self) -> None:
+        one, other = self.leases.grant(30, 30), self.leases.grant(3000, 30)
+        self.takes = 5
+        self.go_to(10)
+        until(lambda: other._lost.at > 3000)
+        self.assertEqual((self.renewals, one._lost.at, other._lost.at), ([[one.id, other.id]], 40, 3010))
+
+    def test_a_late_confirmation_revives_nothing(self) -> None:
+        lease = self.leases.grant(30, 30)
+        self.takes = 25
+        self.go_to(10)
+        until(lambda: not self.leases._is_renewing)
+        self.assertEqual((len(self.renewals), lease.lost.is_set()), (1, True))
+
+    def test_one_that_has_ended_is_lost_alone(self) -> None:
+        one, other = self.leases.grant(30, 30), self.leases.grant(30, 30)
+        self.ended = [one.id]
+        self.go_to(10)
+        until(one.lost.is_set)
+        self.assertFalse(other.lost.is_set())
+
+    def test_a_grant_that_outlasts_its_ttl_gives_no_lease(self) -> None:
+        self.takes = 30
+        self.assertRaisesRegex(StateError, "^LEASE_ENDED", self.leases.grant, 30, 60)
+
+
+class Locks(unittest.TestCase):
+    def setUp(self) -> None:
+        self.member = Member(self)
+        self.member.answer = self.answer
+        self.state = Swarm(self.member.url, genesis=GENESIS).state
+        self.fences: list[int | None] = [None]
+        self.changes: list[Any] | None = []
+        self.ended: list[int] = []
+
+    def answer(self, call: Call) -> Any:
+        if call.envelope:
+            fence = self.fences.pop(0) if call.values[0]["op"] == "acquire" else None
+            return results(call, {"revision": 5, "lease": 4, "fence": fence, "ended": self.ended})
+        if self.changes is None:
+            raise SwarmError(410, "COMPACTED", "")
+        answer = {"revision": 9 if self.changes else 5, "changes": self.changes}
+        return {**answer, **attested({"of": "locks", "prefix": "a", "after": 5, "through": answer["revision"]}, answer)}
+
+    def asked(self) -> list[str]:
+        return [call.values[0]["op"] for call in self.member.calls if call.envelope]
+
+    def test_the_fence_is_the_revision_of_its_own_acquired(self) -> None:
+        told = ("acquired", "a", 4, 6), ("acquired", "a", 3, 7), ("acquired", "ab", 4, 8)
+        self.changes = [dict(zip(("kind", "key", "lease", "revision"), each)) for each in told]
+        with self.state.lock("a", ttl=600) as held:
+            self.assertEqual((held.fence, held.lease, held.lost.is_set()), (6, 4, False))
+            self.assertIsInstance(held.lost, threading.Event)
+        held.release()
+        self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
+
+    def test_a_waiter_whose_changes_are_gone_asks_again(self) -> None:
+        self.changes, self.fences = None, [None, 8]
+        with self.state.lock("a", ttl=600) as held:
+            self.assertEqual(held.fence, 8)
+
+    def test_who_gives_up_leaves_the_queue(self) -> None:
+        self.assertRaisesRegex(StateError, "^LOCK_TIMEOUT", self.state.lock, "a", ttl=600, wait=0.1)
+        self.assertEqual(self.asked(), ["grant", "acquire", "revoke"])
+
+    def test_a_waiter_whose_lease_ends_is_told(self) -> None:
+        self.ended = [4]
+        self.assertRaisesRegex(StateError, "^LEASE_ENDED", self.state.lock, "a", ttl=1, wait=PATIENCE_SECONDS)
+
+    def test_a_forked_child_neither_holds_nor_releases_it(self) -> None:
+        self.fences, parent = [5], self.state.id
+        with self.state.lock("a", ttl=600) as held:
+            child = os.fork()
+            if child == 0:
+                is_apart = False
+                try:
+                    held.release()
+                    is_apart = held.lost.wait(0) and self.state.id != parent and self.state.put("a", "1") == 5
+                finally:
+                    os._exit(0 if is_apart else 1)
+            self.assertEqual(os.waitpid(child, 0)[1], 0)
+            self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "put"], False))

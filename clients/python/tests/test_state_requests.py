@@ -1,0 +1,171 @@
+from __future__ import annotations
+
+import pickle
+import unittest
+from collections.abc import Callable
+from typing import Any
+from unittest import mock
+from urllib.parse import parse_qsl, urlsplit
+
+from concordat_client import Key, StateError, Swarm, SwarmError, UnprovenError
+from concordat_client.encoding import base64url
+from concordat_client.envelope import client_name, read_envelope
+from concordat_client.epochs import Epoch
+
+from .fakes import EPOCH, GENESIS, Call, Member
+from .state_fakes import SIGNERS, attested, checkpoint, executing, results
+
+TRUE, FALSE = {"revision": 7, "entry": None}, {"revision": 666, "entry": None}
+STRANGER = Key()
+LIES: dict[str, Callable[[Call], Any]] = {
+    "other results": lambda call: {**results(call, TRUE), "results": [FALSE]},
+    "another envelope's": lambda call: results(call._replace(envelope=b"other"), FALSE),
+    "one signer": lambda call: results(call, FALSE, SIGNERS[:1]),
+    "one signer twice": lambda call: results(call, FALSE, SIGNERS[:1] * 2),
+    "one key under two names": lambda call: results(call, FALSE, [SIGNERS[0], ("n1", SIGNERS[0][1])]),
+    "a stranger": lambda call: results(call, FALSE, [SIGNERS[0], ("n9", STRANGER)]),
+    "no signatures": lambda _: {"results": [FALSE]},
+    "no object": lambda _: [],
+    "a conflict": mock.Mock(side_effect=SwarmError(409, "CONFLICT", "")),
+    "a used nonce": mock.Mock(side_effect=SwarmError(409, "NONCE_USED", "")),
+    "a full envelope": mock.Mock(side_effect=SwarmError(429, "ENVELOPE_FULL", "")),
+    "a refused connection": mock.Mock(side_effect=SwarmError(503, "REFUSED_CONNECTION", "")),
+    "hanging up": mock.Mock(side_effect=ConnectionResetError()),
+}
+
+
+class TwoMembers(unittest.TestCase):
+    def setUp(self) -> None:
+        self.first, self.second = Member(self), Member(self)
+        self.first.answer = self.second.answer = executing(lambda _: TRUE)
+
+    def swarm(self, *members: Member, **options: Any) -> Swarm:
+        swarm = Swarm(*(each.url for each in members or (self.first, self.second)), **{"genesis": GENESIS, **options})
+        self.addCleanup(swarm.close)
+        return swarm
+
+
+class SignedRequests(TwoMembers):
+    def test_after_a_lie_the_next_member_gets_the_same_envelope(self) -> None:
+        for name, self.first.answer in LIES.items():
+            with self.subTest(name):
+                self.assertEqual(self.swarm().state.put("a", "1"), 7)
+                self.assertEqual(self.first.calls[-1].envelope, self.second.calls[-1].envelope)
+
+    def test_with_a_liar_alone_the_outcome_is_unknown(self) -> None:
+        for name, self.first.answer in LIES.items():
+            self.first.calls.clear()
+            with self.subTest(name), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
+                self.swarm(self.first).state.put("a", "1", timeout=0.15)
+            self.assertLessEqual(len({call.envelope for call in self.first.calls}), 1)
+
+    def test_a_forged_read_is_unproven(self) -> None:
+        self.first.answer = LIES["one signer twice"]
+        with self.assertRaisesRegex(UnprovenError, "1 of the 2"):
+            self.swarm(self.first).state.get("a", timeout=1)
+
+    def test_a_null_result_is_an_unknown_outcome(self) -> None:
+        self.first.answer = executing(lambda _: None)
+        self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME", self.swarm().state.put, "a", "1")
+
+    def test_a_write_that_reached_nobody_is_not_called_unknown(self) -> None:
+        self.first.stop()
+        self.assertRaisesRegex(SwarmError, "^REFUSED_CONN", self.swarm(self.first).state.put, "a", "1", timeout=0.2)
+
+    def test_a_read_without_a_result_is_signed_anew(self) -> None:
+        self.first.answer = LIES["a used nonce"]
+        self.assertEqual(self.swarm().state.get("a"), TRUE)
+        self.assertNotEqual(self.first.calls[0].envelope, self.second.calls[0].envelope)
+        self.assertEqual(self.second.calls[0].path, "/api/v1/state/read")
+
+    def test_a_failure_keeps_its_details_in_another_process(self) -> None:
+        full = {"revision": 1, "error": "STATE_FULL", "message": "full", "limit": "keys", "max": 3}
+        self.first.answer = executing(lambda _: full)
+        with self.assertRaises(StateError) as raised:
+            self.swarm().state.put("a", "1")
+        error = pickle.loads(pickle.dumps(raised.exception))
+        self.assertEqual((error.status, error.code, error.limit, error.max), (507, "STATE_FULL", "keys", 3))
+
+    def test_clients_with_one_key_sign_with_their_own(self) -> None:
+        swarm = self.swarm(key=STRANGER)
+        for each in swarm, pickle.loads(pickle.dumps(swarm)):
+            each.state.put("a", "1")
+            self.assertEqual(each.state.id, client_name(STRANGER.public))
+        self.assertEqual(len({STRANGER.public, *(read_envelope(call.envelope)[1][0] for call in self.first.calls)}), 3)
+        self.assertEqual({call.values[0]["as"]["key"] for call in self.first.calls}, {base64url(STRANGER.public)})
+
+    def test_only_voters_of_the_newest_epoch_count(self) -> None:
+        n0, n1, n2, n3 = GENESIS["members"]
+        members = [{**n0, "public_key": base64url(STRANGER.public)}, {**n1, "isolated": True}, n2, n3]
+        table = {**GENESIS, "epoch": 1, "base_sequence": 8, "members": members}
+        change = {"table": table, "checkpoint": checkpoint(8, bytes(32), Epoch(table, EPOCH.swarm_id))}
+        chain = {"format": "concordat.epochs.v1", "swarm_id": EPOCH.swarm_id.hex(), "changes": [change]}
+        newer = [("n0", STRANGER), SIGNERS[2]]
+        self.first.answer = lambda call: results(call, TRUE, newer, epoch=1) if call.envelope else chain
+        state = self.swarm(self.first).state
+        self.assertEqual(state.get("a"), TRUE)
+        for former in SIGNERS[:2]:
+            self.first.answer = mock.Mock(side_effect=lambda call, by=former: results(call, FALSE, [by, SIGNERS[2]]))
+            self.assertRaises(UnprovenError, state.get, "a", timeout=0.5)
+
+    def test_bad_input_is_named_before_anything_is_sent(self) -> None:
+        state: Any = self.swarm().state
+        calls: dict[str, Callable[[], object]] = {
+            "key: must be text of one": lambda: state.get(""),
+            "key: must be text without": lambda: state.get("a\x1b"),
+            "read: must be one of": lambda: state.list(read="proven"),
+            "limit: must be an integer": lambda: state.list(limit=0),
+            "value: cannot be of type bytes": lambda: state.put("a", b"1"),
+            "revision: must be an integer": lambda: state.update("a", "1", None),
+            "PAYLOAD_TOO_LARGE": lambda: state.put("a", "\0" * 65536),
+            "ttl: must be a number of seconds": lambda: state.lock("a", ttl=0.1),
+            "timeout: must be a number": lambda: state.delete("a", timeout=float("nan")),
+            "after: must be an integer": lambda: state.watch(after=-1),
+        }
+        for said, call in calls.items():
+            self.assertRaisesRegex(StateError, said, call)
+        self.assertRaisesRegex(ValueError, "takes `genesis`", self.swarm(genesis=None, key=STRANGER).state.get, "a")
+        self.assertEqual(self.first.calls, [])
+
+
+class UnsignedRequests(TwoMembers):
+    def test_a_write_that_may_be_taken_is_not_sent_again(self) -> None:
+        for self.first.answer in LIES["hanging up"], mock.Mock(side_effect=SwarmError(503, "NOT_EXECUTED", "")):
+            self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME", self.swarm(genesis=None).state.put, "a", "1")
+        self.assertEqual((len(self.first.calls), self.second.calls), (2, []))
+
+    def test_one_that_is_not_taken_goes_to_the_next_member(self) -> None:
+        self.first.answer = mock.Mock(side_effect=SwarmError(503, "NO_QUORUM", ""))
+        self.second.answer = lambda _: {"revision": 7}
+        self.assertEqual(self.swarm(genesis=None).state.put("a", "1"), 7)
+
+
+CHANGES = [{"kind": "delete", "key": "a", "revision": revision} for revision in (1, 2, 3)]
+
+
+def watched(call: Call, most: int = 2, **other: Any) -> dict[str, Any]:
+    query = dict(parse_qsl(urlsplit(call.path).query, keep_blank_values=True))
+    question = {"of": query["of"], "prefix": query["prefix"], "after": int(query["after"]), **other}
+    revision = min(question["after"] + most, len(CHANGES))
+    answer = {"revision": revision, "changes": CHANGES[question["after"] : revision]}
+    return {**answer, **attested({**question, "through": revision}, answer)}
+
+
+class Watches(TwoMembers):
+    def test_a_liar_neither_drops_nor_withholds_a_change(self) -> None:
+        lies: dict[str, Callable[[Call], Any]] = {
+            "leaves one out": lambda call: {**watched(call), "changes": CHANGES[1:2]},
+            "skips ahead": lambda call: {**watched(call, most=0), "revision": 3},
+            "answers another question": lambda call: watched(call, after=1),
+            "stays behind": lambda call: watched(call, most=0),
+            "calls it compacted": mock.Mock(side_effect=SwarmError(410, "COMPACTED", "")),
+        }
+        self.second.answer = watched
+        for name, self.first.answer in lies.items():
+            with self.subTest(name):
+                changes = self.swarm().state.watch(after=0)
+                self.assertEqual([next(changes) for _ in CHANGES], CHANGES)
+
+    def test_it_is_compacted_when_more_than_f_say_so(self) -> None:
+        self.first.answer = self.second.answer = mock.Mock(side_effect=SwarmError(410, "COMPACTED", ""))
+        self.assertRaisesRegex(StateError, "^COMPACTED", next, self.swarm().state.watch(after=0))
