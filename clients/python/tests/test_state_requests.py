@@ -1,6 +1,8 @@
 from __future__ import annotations
 
+import itertools
 import pickle
+import threading
 import unittest
 from collections.abc import Callable
 from typing import Any
@@ -12,7 +14,7 @@ from concordat_client.encoding import base64url
 from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch
 
-from .fakes import EPOCH, GENESIS, Call, Member
+from .fakes import EPOCH, GENESIS, PATIENCE_SECONDS, Call, Member
 from .state_fakes import SIGNERS, attested, checkpoint, executing, results
 
 TRUE, FALSE = {"revision": 7, "entry": None}, {"revision": 666, "entry": None}
@@ -161,10 +163,13 @@ class Watches(TwoMembers):
             "calls it compacted": mock.Mock(side_effect=SwarmError(410, "COMPACTED", "")),
         }
         self.second.answer = watched
+        stop = threading.Event()
+        timer = threading.Timer(PATIENCE_SECONDS, stop.set)
+        timer.start()
+        self.addCleanup(timer.cancel)
         for name, self.first.answer in lies.items():
             with self.subTest(name):
-                changes = self.swarm().state.watch(after=0)
-                self.assertEqual([next(changes) for _ in CHANGES], CHANGES)
+                self.assertEqual(list(itertools.islice(self.swarm().state.watch(after=0, stop=stop), 3)), CHANGES)
 
     def test_it_is_compacted_when_more_than_f_say_so(self) -> None:
         self.first.answer = self.second.answer = mock.Mock(side_effect=SwarmError(410, "COMPACTED", ""))
