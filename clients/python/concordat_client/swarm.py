@@ -33,7 +33,7 @@ _SWARMS: weakref.WeakSet[Swarm] = weakref.WeakSet()
 def _after_fork() -> None:
     """A child shares no connection, lock, waiting request, lease or generated key with its parent."""
     for swarm in list(_SWARMS):
-        swarm.close()
+        swarm._members.close()
         swarm._begin(swarm.servers, swarm.token)
 
 
@@ -136,7 +136,8 @@ class Swarm:
         self.close()
 
     def close(self) -> None:
-        """Closes the idle connections. A later call opens a new one."""
+        """Gives up all leases and locks, and closes the idle connections. A later call opens a new one."""
+        self._session.close()
         self._members.close()
 
     def call(

@@ -81,7 +81,8 @@ class Locks(unittest.TestCase):
     def setUp(self) -> None:
         self.member = Member(self)
         self.member.answer = self.answer
-        self.state = Swarm(self.member.url, genesis=GENESIS).state
+        self.swarm = Swarm(self.member.url, genesis=GENESIS)
+        self.state = self.swarm.state
         self.fences: list[int | None] = [None]
         self.changes: list[Any] | None = []
         self.ended: list[int] = []
@@ -115,6 +116,12 @@ class Locks(unittest.TestCase):
     def test_who_gives_up_leaves_the_queue(self) -> None:
         self.assertRaisesRegex(StateError, "^LOCK_TIMEOUT", self.state.lock, "a", ttl=600, wait=0.1)
         self.assertEqual(self.asked(), ["grant", "acquire", "revoke"])
+
+    def test_closing_the_client_gives_it_up(self) -> None:
+        self.fences = [5]
+        with self.swarm:
+            held = self.state.lock("a", ttl=600)
+        self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
 
     def test_a_waiter_whose_lease_ends_is_told(self) -> None:
         self.ended = [4]

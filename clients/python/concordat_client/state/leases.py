@@ -57,7 +57,7 @@ class Lost(threading.Event):
 
 
 class Lease:
-    """Renewed until it is revoked or lost, or the process ends. `lost` is set once it cannot be relied on any more."""
+    """Renewed until it is revoked or lost, or its client closed. `lost` is set once it cannot be relied on any more."""
 
     def __init__(self, leases: Leases, number: int, ttl: float, lost: Lost) -> None:
         self.id, self.ttl = number, ttl
@@ -119,6 +119,18 @@ class Leases:
         except StateError as refused:
             if refused.code != "LEASE_ENDED":
                 raise
+
+    def abandon_all(self) -> None:
+        """Those that no member revokes in time run out."""
+        with self._changed:
+            kept, self._kept = self._kept, {}
+            self._changed.notify()
+        for _, lost in kept.values():
+            lost.set()
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        for number, (_, lost) in kept.items():
+            with contextlib.suppress(SwarmError, Refused):
+                self.revoke(number, min(deadline, lost.at) - time.monotonic())
 
     def _renew_while_any(self) -> None:
         while due := self._when_due():

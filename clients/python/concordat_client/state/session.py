@@ -40,6 +40,9 @@ class Session:
         self._check_key()
         return self._leases
 
+    def close(self) -> None:
+        self._leases.abandon_all()
+
     def run(self, request: Json, timeout: float) -> Any:
         """Has a request ordered and executed."""
         self._check_key()
