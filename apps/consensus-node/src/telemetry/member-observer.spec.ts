@@ -50,6 +50,7 @@ function observing(engine: EngineName) {
       onView: (left: number, leader: string) => told.push(`view ${left} ${leader}`),
       onProof: () => told.push('proof'),
     },
+    shared: { onExecuted: () => undefined },
     timeOrigin: { onExecuted: () => undefined },
     clocks: { onDecided: () => undefined, onRefusedTime: () => undefined },
     monotonicMs: () => clock.ms,
