@@ -3,7 +3,7 @@ export { type Door, OPEN_DOOR, openDoor } from './access/door';
 export { ApiModule, type HandlersOf, healthHandler, leastRolesOf, type ServiceHealth } from './api/api.module';
 export { evidenceHandlers, type EvidenceSource } from './api/evidence-handlers';
 export { type Call, type Handlers } from './api/handlers';
-export { withTexts } from './api/read-request';
+export { natsReader, withTexts } from './api/read-request';
 export { busLog } from './bus-log';
 export { openBroker } from './broker-settings';
 export { createHttpApp } from './http-app';

@@ -1,25 +1,29 @@
 import { integer, OPERATIONS } from '@concordat/api';
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
 import { ApiError, errorReply } from '@concordat/nats';
-import { parsed, withTexts } from '@concordat/service';
+import { type Caller, mayAs, parsed, withTexts } from '@concordat/service';
 import { z } from 'zod';
 import { type NodeApi } from '../api/node-api';
 import { type RelayApi } from '../api/relay-api';
 import { LIVE_EVENTS } from '../events/frames';
+import { type FrameCall } from './state-calls';
+import { StateWatches, unwatchRequest, type WatchPorts, watchRequest } from './state-watches';
 import { type Subscriber } from './subscriber';
 
 /** What a client may do. */
-export interface Rights {
+export interface Rights extends Caller {
   /** Who it is: the name of its token, or where it comes from. */
   readonly client: string;
-  readonly mayPropose: boolean;
 }
 
 /** What answering a client's frames needs. */
 export interface ConversationPorts {
   readonly api: Pick<NodeApi, 'propose'>;
   readonly relay: Pick<RelayApi, 'vote' | 'viewChange'>;
-  readonly subscriber: Pick<Subscriber, 'subscribe' | 'say' | 'cursor'>;
+  /** Operations of the table that a frame may name as its type. */
+  readonly calls: ReadonlyMap<string, FrameCall>;
+  readonly member: WatchPorts['member'];
+  readonly subscriber: Pick<Subscriber, 'subscribe' | 'say' | 'sayInTurn' | 'cursor' | 'isCut'>;
   readonly rights: Rights;
   readonly now: () => number;
   readonly view: () => number;
@@ -45,7 +49,12 @@ export const subscription = z.strictObject({ events, after });
 
 /** Answers what one client says, frame by frame (Spec §13.3). An error ends nothing but the frame that it is about. */
 export class Conversation {
-  constructor(private readonly ports: ConversationPorts) {}
+  private readonly watches: StateWatches;
+
+  constructor(private readonly ports: ConversationPorts) {
+    const { member, subscriber } = ports;
+    this.watches = new StateWatches({ member, subscriber, refuse: (thrown, about) => this.refuse(thrown, about) });
+  }
 
   /** Takes one text frame. Never rejects. */
   async onFrame(bytes: Uint8Array): Promise<void> {
@@ -56,21 +65,31 @@ export class Conversation {
       const { type, request_id: id } = parsed(ask, reading.value);
       if (id !== undefined) about = { request_id: id };
       const { type: _, request_id: __, ...fields } = reading.value as Readonly<Record<string, unknown>>;
-      const answer = await this.answer(type, fields, bytes);
+      const answer = await this.answer(type, fields, bytes, about);
       if (answer !== undefined) this.ports.subscriber.say({ ...answer, ...about });
     } catch (thrown) {
-      const { body, intended } = errorReply(thrown);
-      if (!intended) this.ports.onError(thrown);
-      this.ports.subscriber.say({ type: 'error', ...body.error, ...about });
+      this.refuse(thrown, about);
     }
+  }
+
+  /** The connection has ended. */
+  end(): void {
+    this.watches.end();
+  }
+
+  private refuse(thrown: unknown, about: object): void {
+    const { body, intended } = errorReply(thrown);
+    if (!intended) this.ports.onError(thrown);
+    this.ports.subscriber.say({ type: 'error', ...body.error, ...about });
   }
 
   private async answer(
     type: string,
     fields: Readonly<Record<string, unknown>>,
     frame: Uint8Array,
+    about: object,
   ): Promise<Readonly<Record<string, unknown>> | undefined> {
-    const { api, relay, subscriber, rights, now, view } = this.ports;
+    const { api, relay, calls, subscriber, rights, now, view } = this.ports;
     switch (type) {
       case 'heartbeat':
         return { type: 'heartbeat_ack', time: now(), view: view(), cursor: subscriber.cursor };
@@ -80,7 +99,7 @@ export class Conversation {
         return undefined;
       }
       case 'propose': {
-        if (!rights.mayPropose) throw new ApiError(403, 'FORBIDDEN', 'this client may read, not propose');
+        if (!mayAs(rights, 'proposer')) throw new ApiError(403, 'FORBIDDEN', 'this client may read, not propose');
         const proposal = parsed(OPERATIONS.propose.request, withTexts(OPERATIONS.propose, fields, frame));
         return { type: proposal.wait ? 'result' : 'accepted', ...(await api.propose(proposal)) };
       }
@@ -88,8 +107,22 @@ export class Conversation {
         return { type: 'vote_relayed', ...relay.vote(fields['vote']) };
       case 'view_change':
         return { type: 'view_change_relayed', ...relay.viewChange(fields) };
-      default:
-        throw new ApiError(400, 'UNKNOWN_TYPE', `type: ${type.slice(0, 80)} is none that this server takes`);
+      case 'watch':
+        this.watches.watch(parsed(watchRequest, fields), about);
+        return undefined;
+      case 'unwatch': {
+        const { watch_id: id } = parsed(unwatchRequest, fields);
+        this.watches.unwatch(id);
+        return { type: 'unwatched', watch_id: id };
+      }
+      default: {
+        const call = calls.get(type);
+        if (call === undefined)
+          throw new ApiError(400, 'UNKNOWN_TYPE', `type: ${type.slice(0, 80)} is none that this server takes`);
+        // A short frame may ask for a long answer: none is made for who would not get it.
+        if (subscriber.isCut) return undefined;
+        return { type: 'answer', operation: type, ...(await call(rights, fields, frame)) };
+      }
     }
   }
 }

@@ -1,12 +1,13 @@
 import 'reflect-metadata';
 import { connect as dial } from 'node:net';
+import { ALL_OPERATIONS } from '@concordat/api';
 import { type Caller, Pages } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { encodeMessage, toBase64Url } from '@concordat/protocol';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { createHttpApp } from '../api/http-app';
 import { FakeMember } from '../testing/fake-member';
-import { Watcher } from '../testing/watcher';
+import { type Frame, Watcher } from '../testing/watcher';
 import { serveLive } from './serve-live';
 
 const CALLERS: Readonly<Record<string, Caller>> = { 'Bearer let-me-read': { name: 'eye', role: 'reader' } };
@@ -37,6 +38,7 @@ describe('the WebSocket interface', () => {
   afterEach(async () => {
     for (const watcher of watchers.splice(0)) watcher.end();
     stop();
+    member.shared.stop();
     await app.close();
   });
 
@@ -127,6 +129,11 @@ describe('the WebSocket interface', () => {
     ['no JSON', '{', 'MALFORMED_JSON'],
     ['a list', '[]', 'INVALID_FIELD'],
     ['another type', { type: 'steer' }, 'UNKNOWN_TYPE'],
+    ['an operation that is not about the shared state', { type: 'get_health' }, 'UNKNOWN_TYPE'],
+    ['a put without a value', { type: 'put_key', key: 'a' }, 'INVALID_FIELD'],
+    ['a watch with an unknown field', { type: 'watch', wait_ms: 1 }, 'INVALID_FIELD'],
+    ['a watch of a prefix that no key has', { type: 'watch', prefix: '\n' }, 'INVALID_FIELD'],
+    ['an unwatch of nothing', { type: 'unwatch' }, 'INVALID_FIELD'],
     ['another event', { type: 'subscribe', events: ['all'] }, 'INVALID_FIELD'],
     ['brackets without end', '['.repeat(100_000), 'MALFORMED_JSON'],
   ])('says what is wrong with %s', async (_, frame, code) => {
@@ -235,5 +242,68 @@ describe('the WebSocket interface', () => {
     expect(member.live.wants('decided')).toBe(false);
     member.live.tell('view_change', () => ({ type: 'view_change', view: 3, leader_node: 'n3' }));
     expect(await watcher.next('view_change')).toEqual({ type: 'view_change', view: 3, leader_node: 'n3' });
+  });
+
+  describe('with the shared state', () => {
+    const READER = { headers: { authorization: 'Bearer let-me-read' } };
+    let asked = 0;
+    async function call(watcher: Watcher, type: string, fields: object = {}): Promise<Frame | undefined> {
+      const id = ++asked;
+      const answer = (): Frame | undefined => watcher.frames.find((frame) => frame['request_id'] === id);
+      watcher.say({ type, request_id: id, ...fields });
+      await watcher.until(() => answer() !== undefined);
+      return answer();
+    }
+
+    it.each(ALL_OPERATIONS.filter(({ topic }) => topic === 'Shared state'))(
+      'takes $name from the role that the table names, and answers as over HTTP',
+      async ({ name, role, example, answer, errors }) => {
+        const fields = example ?? (name.startsWith('submit') ? { envelope: 'AAAA' } : {});
+        const ofReader = await call(await watch('/ws/a', READER), name, fields);
+        expect(ofReader?.['code'] === 'FORBIDDEN').toBe(role !== 'reader');
+        const { type, operation, request_id: _, ...rest } = { ...(await call(await watch(), name, fields)) };
+        if (type === 'error') expect(errors).toContain(rest['code']);
+        else
+          expect([type, operation, typeof answer !== 'string' && answer.parse(rest)]).toEqual(['answer', name, rest]);
+      },
+    );
+
+    it('writes, reads, and tells a refusal with its details', async () => {
+      const watcher = await watch();
+      const create = { key: 'a', value: 'first', if_revision: 0 };
+      expect(await call(watcher, 'put_key', create)).toMatchObject({ type: 'answer', revision: 1 });
+      const entry = { key: 'a', value: 'first', revision: 1 };
+      expect(await call(watcher, 'get_key', { key: 'a' })).toMatchObject({ operation: 'get_key', entry });
+      expect(await call(watcher, 'put_key', create)).toMatchObject({ code: 'CONFLICT', details: { entry } });
+    });
+
+    it('tells a reader of keys and of locks, each until `unwatch`', async () => {
+      const [reader, writer] = [await watch('/ws/a?events=', READER), await watch()];
+      await call(writer, 'put_key', { key: 'a/1', value: 'old' });
+      reader.say({ type: 'watch', request_id: 'keys', prefix: 'a/', after: 0 });
+      expect(await reader.next('watching')).toEqual({ type: 'watching', request_id: 'keys', watch_id: 1, revision: 0 });
+      expect(await reader.next('changes')).toMatchObject({ request_id: 'keys', changes: [{ value: 'old' }] });
+      expect(await call(reader, 'watch', { of: 'locks' })).toMatchObject({ watch_id: 2, revision: 1 });
+      expect(await call(reader, 'unwatch', { watch_id: 1 })).toMatchObject({ type: 'unwatched', watch_id: 1 });
+      await call(writer, 'put_key', { key: 'a/2', value: 'unheard' });
+      await call(writer, 'grant_lease', { ttl_ms: 10_000 });
+      await call(writer, 'acquire_lock', { name: 'deploy', lease: 3 });
+      const changes = [{ kind: 'acquired', key: 'deploy', lease: 3, revision: 4 }];
+      expect(await reader.next('changes')).toMatchObject({ watch_id: 2, revision: 4, changes });
+    });
+
+    it('makes no more answers for a client that it has cut', async () => {
+      const slow = await watch('/ws/slow?events=vote');
+      const get = jest.spyOn(member.sharing.state, 'get');
+      slow.pause();
+      while (member.live.wants('vote')) {
+        member.live.tell('vote', () => ({ type: 'vote', pad: 'x'.repeat(1_000_000) }));
+        await new Promise((resolved) => setImmediate(resolved));
+      }
+      slow.say({ type: 'get_key', key: 'a', read: 'any' });
+      slow.resume();
+      await slow.until(() => slow.closed !== undefined);
+      expect(get).not.toHaveBeenCalled();
+    });
   });
 });

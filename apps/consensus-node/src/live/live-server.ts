@@ -8,15 +8,16 @@ import { pastDecisions, type PastDecisions } from '../api/past-decisions';
 import { type RelayApi } from '../api/relay-api';
 import { DEFAULT_EVENTS } from '../events/frames';
 import { type MemberPort } from '../member/member-port';
-import { Conversation, type Rights, subscription } from './conversation';
+import { Conversation, type ConversationPorts, type Rights, subscription } from './conversation';
 import { Pace } from './pace';
 import { type Channel, Subscriber } from './subscriber';
 
 /** What serving WebSockets needs. */
 export interface LiveServerOptions {
-  readonly member: Pick<MemberPort, 'live' | 'decisions' | 'state' | 'now'>;
+  readonly member: Pick<MemberPort, 'live' | 'decisions' | 'state' | 'now'> & ConversationPorts['member'];
   readonly api: NodeApi;
   readonly relay: RelayApi;
+  readonly calls: ConversationPorts['calls'];
   /** What whoever asks for a connection may do. Throws an ApiError for who may not have one. */
   readonly admit: (request: IncomingMessage) => Rights;
   readonly frameBytesMax: number;
@@ -97,28 +98,27 @@ export class LiveServer {
   }
 
   private serve(client: WebSocket, rights: Rights, wanted: Parameters<Subscriber['subscribe']>): void {
-    const { member, api, relay, logger, onFatal } = this.options;
+    const { member, api, relay, calls, logger, onFatal } = this.options;
     const subscriber = new Subscriber(channelOf(client), this.past, member.live);
     const conversation = new Conversation({
-      ...{ api, relay, subscriber, rights, now: () => member.now(), view: () => member.state().view },
+      ...{ api, relay, calls, member, subscriber, rights, now: () => member.now(), view: () => member.state().view },
       onError: (error) => {
         logger.error({ err: error }, 'a frame of a client failed');
         if (error instanceof InvariantError) onFatal(error);
       },
     });
     const pace = new Pace(client, this.options.requestsPerSecond);
-    client.on('message', (bytes: Buffer) => {
-      pace.begin();
-      void conversation.onFrame(bytes).finally(() => pace.end());
-    });
+    client.on('message', (bytes: Buffer) => pace.take(() => conversation.onFrame(bytes)));
     // Such as a frame that is too long: ws closes the connection with the code for it.
     client.on('error', () => undefined);
     client.on('pong', () => this.unanswered.delete(client));
     this.hold(rights.client, 1);
     client.on('close', () => {
-      this.hold(rights.client, -1);
+      // Its last frames are still worked on: the connection counts until it is their turn.
+      pace.take(() => this.hold(rights.client, -1));
       this.unanswered.delete(client);
       subscriber.end();
+      conversation.end();
     });
     subscriber.subscribe(...wanted);
   }

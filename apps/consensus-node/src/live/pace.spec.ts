@@ -12,26 +12,25 @@ describe('the pace of a client', () => {
     };
   }
 
-  it('is that of its answers', () => {
+  it('is that of its answers', async () => {
     const { pace, said } = scene(0);
-    for (let frame = 0; frame < 63; frame++) pace.begin();
+    const answers: (() => void)[] = [];
+    const ask = (): void => pace.take(() => new Promise((answer) => answers.push(answer)));
+    for (let frame = 0; frame < 63; frame++) ask();
     expect(said).toEqual([]);
-    pace.begin();
+    ask();
     expect(said).toEqual(['pause']);
-    pace.end();
+    answers[0]?.();
+    await jest.advanceTimersByTimeAsync(0);
     expect(said).toEqual(['pause', 'resume']);
   });
 
-  it('is what a client may ask in a second', () => {
+  it('is what a client may ask in a second, also of frames that came in one read', async () => {
     const { pace, said } = scene(3);
-    for (let frame = 0; frame < 3; frame++) {
-      pace.begin();
-      pace.end();
-    }
-    expect(said).toEqual(['pause']);
-    jest.advanceTimersByTime(999);
-    expect(said).toEqual(['pause']);
-    jest.advanceTimersByTime(1);
-    expect(said).toEqual(['pause', 'resume']);
+    for (const frame of 'abcde') pace.take(() => void said.push(frame));
+    await jest.advanceTimersByTimeAsync(999);
+    expect(said).toEqual(['a', 'b', 'c', 'pause']);
+    await jest.advanceTimersByTimeAsync(1);
+    expect(said).toEqual(['a', 'b', 'c', 'pause', 'd', 'e', 'resume']);
   });
 });

@@ -5,6 +5,8 @@ const FRAMES_PER_SECOND = 1_000;
 
 /** Lets a client go on no faster than it is answered: it waits, and nobody else does. */
 export class Pace {
+  /** Frames that had been read when the client was paused: one read of a socket may bring a thousand. */
+  private readonly waiting: (() => Promise<void> | void)[] = [];
   private underWay = 0;
   private taken = 0;
   private isPaused = false;
@@ -19,15 +21,23 @@ export class Pace {
     this.perSecond = requestsPerSecond === 0 ? FRAMES_PER_SECOND : Math.min(requestsPerSecond, FRAMES_PER_SECOND);
   }
 
-  /** A frame of the client is worked on. */
-  begin(): void {
-    this.underWay++;
-    if (this.taken++ === 0) setTimeout(() => this.beginSecond(), 1_000).unref();
+  /** Works on a frame now, or when it is its turn. `work` must not fail. */
+  take(work: () => Promise<void> | void): void {
+    this.waiting.push(work);
     this.look();
   }
 
-  /** It was answered. */
-  end(): void {
+  private get isFull(): boolean {
+    return this.underWay >= UNDER_WAY_MAX || this.taken >= this.perSecond;
+  }
+
+  private begin(work: () => Promise<void> | void): void {
+    this.underWay++;
+    if (this.taken++ === 0) setTimeout(() => this.beginSecond(), 1_000).unref();
+    void Promise.resolve(work()).finally(() => this.end());
+  }
+
+  private end(): void {
     this.underWay--;
     this.look();
   }
@@ -38,7 +48,12 @@ export class Pace {
   }
 
   private look(): void {
-    const isFull = this.underWay >= UNDER_WAY_MAX || this.taken >= this.perSecond;
+    while (!this.isFull) {
+      const work = this.waiting.shift();
+      if (work === undefined) break;
+      this.begin(work);
+    }
+    const { isFull } = this;
     if (isFull === this.isPaused) return;
     this.isPaused = isFull;
     if (isFull) this.client.pause();

@@ -1,11 +1,13 @@
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
-import { type Door, mayAs, webSocketCaller } from '@concordat/service';
+import { type Door, webSocketCaller } from '@concordat/service';
 import { BODY_BYTES_MAX } from '../api/http-app';
 import { NodeApi } from '../api/node-api';
 import { leaving } from '../api/refusals';
 import { RelayApi } from '../api/relay-api';
+import { stateHandlers } from '../api/state-handlers';
 import { type MemberPort } from '../member/member-port';
 import { LiveServer, type LiveServerOptions } from './live-server';
+import { stateCalls } from './state-calls';
 
 /** What serving needs beside the HTTP application. */
 export interface ServeLiveOptions {
@@ -23,10 +25,10 @@ export function serveLive(
   const [api, relay] = [new NodeApi(member), new RelayApi(member)];
   const server = new LiveServer({
     ...{ member, api, relay, logger, onFatal, frameBytesMax: BODY_BYTES_MAX },
+    calls: stateCalls(stateHandlers(member, api)),
     admit: (request) => {
       if (member.isLeaving) throw leaving();
-      const caller = webSocketCaller(door, 'reader', request);
-      return { client: caller.client, mayPropose: mayAs(caller, 'proposer') };
+      return webSocketCaller(door, 'reader', request);
     },
     requestsPerSecond: door.requestsPerSecond,
   });

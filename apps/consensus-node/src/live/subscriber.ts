@@ -32,6 +32,7 @@ export class Subscriber implements LiveListener {
   private position = 0;
   private isCatchingUp = false;
   private hasEnded = false;
+  private wasCut = false;
   private stopListening: (() => void) | undefined;
 
   constructor(
@@ -43,6 +44,11 @@ export class Subscriber implements LiveListener {
   /** Last decision that he was told of. */
   get cursor(): number {
     return this.position;
+  }
+
+  /** He read too slowly, and is told nothing more. */
+  get isCut(): boolean {
+    return this.wasCut;
   }
 
   /** Takes the place of what he asked for before. Without `after` decisions are told from now on. */
@@ -72,6 +78,11 @@ export class Subscriber implements LiveListener {
     this.send(frameBytes(frame));
   }
 
+  /** The same for what he catches up on: resolves when it has left, so that he gets it as fast as he reads. */
+  async sayInTurn(frame: Readonly<Record<string, unknown>>): Promise<void> {
+    if (!this.hasEnded) await this.channel.send(frameBytes(frame));
+  }
+
   /** He is gone. */
   end(): void {
     this.hasEnded = true;
@@ -85,6 +96,7 @@ export class Subscriber implements LiveListener {
     const message = 'this client reads too slowly: subscribe again after the cursor';
     const cursor = this.position;
     void this.channel.send(frameBytes({ type: 'error', code: 'TOO_SLOW', message, cursor }));
+    this.wasCut = true;
     this.end();
     this.channel.close(TOO_SLOW, 'too slow');
   }

@@ -1,0 +1,31 @@
+import { OPERATIONS, operationsOf } from '@concordat/api';
+import { ApiError } from '@concordat/nats';
+import { type Call, type Caller, type Handlers, mayAs, natsReader } from '@concordat/service';
+import { type StateOperation } from '../api/state-handlers';
+
+/** Answers a frame, which was read from `written`. Rejects with an ApiError for what is refused. */
+export type FrameCall = (caller: Caller, fields: object, written: Uint8Array) => Promise<object>;
+
+type Handler = (request: unknown, call: Call) => object | Promise<object>;
+
+const noHeader: Call['header'] = () => undefined;
+
+/** The operations of the shared state by their names: a frame has the fields of a request over NATS, and takes the role of one over HTTP. */
+export function stateCalls(handlers: Handlers<StateOperation>): ReadonlyMap<string, FrameCall> {
+  const operations = operationsOf('member').filter(({ topic }) => topic === OPERATIONS.get_key.topic);
+  return new Map(
+    operations.map((operation): [string, FrameCall] => {
+      const { name, role } = operation;
+      const [read, handle] = [natsReader(operation), handlers[name as StateOperation] as Handler];
+      return [
+        name,
+        async (caller, fields, written) => {
+          if (role !== 'anybody' && !mayAs(caller, role))
+            throw new ApiError(403, 'FORBIDDEN', `this client is a ${caller.role}: ${name} takes a ${role}`);
+          const { request, document } = read(fields, noHeader, written);
+          return handle(request, { document, header: noHeader });
+        },
+      ];
+    }),
+  );
+}

@@ -1,0 +1,205 @@
+import { setImmediate as aTurn } from 'node:timers/promises';
+import { nativeHash } from '@concordat/crypto';
+import { errorReply } from '@concordat/nats';
+import { clientId, Committee, type Envelope } from '@concordat/protocol';
+import { type Change, encodeStateRequest, type StateRequest } from '@concordat/shared-state';
+import { pastDecisions } from '../api/past-decisions';
+import { FakeMember, OPERATOR } from '../testing/fake-member';
+import { PROGRESS_EVERY_MS, StateWatches, WATCHES_MAX, watchRequest } from './state-watches';
+import { BUFFERED_BYTES_MAX, type Channel, Subscriber } from './subscriber';
+
+interface Told {
+  readonly type: string;
+  readonly watch_id?: number;
+  readonly revision?: number;
+  readonly changes?: readonly Change[];
+}
+
+const BY_OPERATOR = { signer: { kind: 'client' }, signerKey: `c:${clientId(nativeHash, OPERATOR.publicKey)}` };
+/** Three of these fill a frame. */
+const LARGE = 'x'.repeat(60_000);
+
+/** A member with the real state, and one connection. */
+class Scene {
+  readonly member = new FakeMember();
+  readonly told: Told[] = [];
+  readonly closed: number[] = [];
+  /** Lets a frame leave; frames leave at once without it. */
+  unsent: (() => void)[] | undefined;
+  readonly channel = {
+    bufferedBytes: 0,
+    send: (frame: Uint8Array): Promise<void> => {
+      this.told.push(JSON.parse(new TextDecoder().decode(frame)) as Told);
+      return new Promise((left) => (this.unsent === undefined ? left() : void this.unsent.push(left)));
+    },
+    close: (code: number): void => void this.closed.push(code),
+  } satisfies Channel;
+  private readonly subscriber = new Subscriber(this.channel, pastDecisions(this.member, 1), this.member.live);
+  readonly watches = new StateWatches({
+    member: this.member,
+    subscriber: this.subscriber,
+    refuse: (thrown, about) => this.subscriber.say({ type: 'error', ...errorReply(thrown).body.error, ...about }),
+  });
+
+  watch(fields: object = {}): void {
+    this.watches.watch(watchRequest.parse(fields), {});
+  }
+
+  /** The member executes one batch. */
+  execute(...requests: readonly StateRequest[]): void {
+    const { state } = this.member.sharing;
+    for (const request of requests) state.executorOf(BY_OPERATOR as Envelope)(encodeStateRequest(request));
+    state.endBatch();
+    this.member.shared.look();
+  }
+
+  put(key: string, value = ''): void {
+    this.execute({ op: 'put', key, value });
+  }
+
+  revisions(id = 1): number[] {
+    const frames = this.told.filter(({ watch_id: of }) => of === id);
+    return frames.flatMap(({ changes = [] }) => changes.map(({ revision }) => revision));
+  }
+
+  /** The test's own time limit ends it. */
+  async until(holds: () => boolean): Promise<void> {
+    while (!holds()) await aTurn();
+  }
+
+  async upTo(revision: number, id = 1): Promise<void> {
+    await this.until(() => this.revisions(id).includes(revision));
+  }
+}
+
+const range = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, at) => from + at);
+const refusal = (code: string): unknown => expect.objectContaining({ code });
+
+describe('the watches of a connection', () => {
+  let scene: Scene;
+  beforeEach(() => (scene = new Scene()));
+  afterEach(() => scene.member.shared.stop());
+
+  it('begin now without `after`, and tell only of their prefix', async () => {
+    scene.put('a/old');
+    scene.watch({ prefix: 'a/' });
+    scene.put('b/other');
+    scene.execute({ op: 'put', key: 'a/new', value: 'v' }, { op: 'delete', key: 'a/old' });
+    await scene.upTo(4);
+    expect(scene.told).toMatchObject([
+      { type: 'watching', watch_id: 1, revision: 1 },
+      { type: 'changes', watch_id: 1, revision: 4, changes: [{ kind: 'put', value: 'v' }, { kind: 'delete' }] },
+    ]);
+  });
+
+  it('miss no change and tell none twice, whatever is written while they catch up', async () => {
+    for (let key = 0; key < 10; key++) scene.put(`k${key}`, LARGE);
+    scene.watch({ after: 2 });
+    for (let key = 0; key < 10; key++) {
+      scene.put(`k${key}`, LARGE);
+      await aTurn();
+    }
+    await scene.upTo(20);
+    scene.put('last');
+    await scene.upTo(21);
+    expect(scene.revisions()).toEqual(range(3, 21));
+  });
+
+  it('that know more than this member wait for what is new to them', async () => {
+    scene.watch({ after: 2 });
+    for (const key of 'abc') scene.put(key);
+    await scene.upTo(3);
+    expect(scene.revisions()).toEqual([3]);
+  });
+
+  it('tell old changes as fast as the client reads them, and do not cut it for that', async () => {
+    for (let key = 0; key < 9; key++) scene.put(`k${key}`, LARGE);
+    scene.unsent = [];
+    scene.watch({ after: 0 });
+    scene.channel.bufferedBytes = BUFFERED_BYTES_MAX + 1;
+    for (const revision of [3, 6, 9]) {
+      await scene.upTo(revision);
+      await aTurn();
+      await aTurn();
+      expect(scene.revisions().at(-1)).toBe(revision);
+      scene.unsent.at(-1)?.();
+    }
+    expect(scene.closed).toEqual([]);
+  });
+
+  it('cut a client that cannot keep up with new changes', async () => {
+    scene.put('old');
+    scene.watch({ after: 0 });
+    await scene.upTo(1);
+    scene.channel.bufferedBytes = BUFFERED_BYTES_MAX + 1;
+    scene.put('new');
+    await scene.upTo(2);
+    expect(scene.told.at(-1)).toMatchObject({ type: 'error', code: 'TOO_SLOW' });
+    expect(scene.closed).toEqual([4008]);
+  });
+
+  it('say now and then how far they are where nothing concerns them', async () => {
+    scene.watch({ prefix: 'quiet/' });
+    scene.watch();
+    scene.put('a');
+    await scene.upTo(1, 2);
+    scene.member.elapsedMs += PROGRESS_EVERY_MS;
+    scene.put('b');
+    await scene.upTo(2, 2);
+    expect(scene.told.filter(({ watch_id: id }) => id === 1).slice(1)).toEqual([
+      { type: 'changes', watch_id: 1, revision: 2, changes: [] },
+    ]);
+  });
+
+  it('end with COMPACTED in place of a gap, and do not begin behind one', async () => {
+    scene.execute({ op: 'set_limits', history_bytes: 100_000 });
+    scene.watch();
+    for (const key of 'abc') scene.put(key, LARGE);
+    await scene.until(() => scene.told.length > 1);
+    expect(() => scene.watch({ after: 2 })).toThrow(refusal('COMPACTED') as Error);
+    scene.watch({ after: 3 });
+    await scene.upTo(4, 2);
+    expect(scene.told.filter(({ watch_id: id }) => id === 1).slice(1)).toMatchObject([
+      { type: 'error', code: 'COMPACTED', details: { after: 1, compacted: 3 } },
+    ]);
+  });
+
+  it('tell nothing after `unwatch`, not even what they were about to', async () => {
+    scene.put('a');
+    scene.watch({ after: 0 });
+    scene.watch({ after: 0 });
+    scene.watches.unwatch(1);
+    await scene.upTo(1, 2);
+    expect(scene.revisions(1)).toEqual([]);
+  });
+
+  it('are bounded, and take one place among those who wait until the connection ends', async () => {
+    const until = jest.spyOn(scene.member.shared, 'until');
+    for (let count = 0; count < WATCHES_MAX; count++) scene.watch();
+    expect(() => scene.watch()).toThrow('one connection may have 32 watches');
+    scene.watches.unwatch(1);
+    scene.watch();
+    scene.watches.end();
+    scene.watch();
+    scene.member.shared.look();
+    await until.mock.results[0]?.value;
+    await aTurn();
+    expect(until).toHaveBeenCalledTimes(1);
+    expect(scene.told).toHaveLength(WATCHES_MAX + 1);
+  });
+
+  it('say that they end when the member stops', async () => {
+    scene.watch();
+    scene.member.shared.stop();
+    await scene.until(() => scene.told.length > 1);
+    expect(scene.told[1]).toMatchObject({ type: 'error', code: 'LEAVING', watch_id: 1 });
+  });
+
+  it('are refused in a swarm of protocol 1', () => {
+    const { table } = scene.member.committee;
+    const members = table.members.map((member) => ({ ...member, protocol: 1 }));
+    const committee = new Committee({ ...table, members }, nativeHash);
+    Object.assign(scene.member, { committee });
+    expect(() => scene.watch()).toThrow(refusal('NOT_SUPPORTED') as Error);
+  });
+});

@@ -1,0 +1,32 @@
+import { patch, test } from './build.mjs';
+
+/** The shared state over WebSockets, and on the live page. */
+export const STATE_FRAMES = [
+  {
+    name: 'readers-write-by-frames',
+    section: '14',
+    rule: 'A frame about the shared state takes the role that the table gives its operation.',
+    patches: [patch('node/live/state-calls', '!mayAs(caller, role)', "!mayAs(caller, 'reader')")],
+    killers: [test('node/live/live-server', 'takes put_key from the role that the table names')],
+  },
+  {
+    name: 'socket-watch-skips',
+    section: '14',
+    rule: 'A watch of a WebSocket goes on from where its last frame ended.',
+    patches: [patch('node/live/state-watches', 'watch.after = found.revision', 'watch.after = view.revision')],
+    killers: [test('node/live/state-watches', 'miss no change and tell none twice')],
+  },
+  {
+    name: 'socket-watch-hides-gap',
+    section: '14',
+    rule: 'A watch of a WebSocket ends with COMPACTED when changes that it has not told are gone.',
+    patches: [
+      patch(
+        'node/live/state-watches',
+        'view.changes({ of, prefix, after })',
+        'view.changes({ of, prefix, after: Math.max(after, view.usage.compacted) })',
+      ),
+    ],
+    killers: [test('node/live/state-watches', 'end with COMPACTED in place of a gap')],
+  },
+];
