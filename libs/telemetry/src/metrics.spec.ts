@@ -1,4 +1,5 @@
 import { MESSAGE_KINDS, REJECTION_CODES } from '@concordat/protocol';
+import { FAILURES } from '@concordat/shared-state';
 import { register, Registry } from 'prom-client';
 import { PROCESS_METRICS } from './meters';
 import { createMetrics, MEMBER_STATES, PHASES, VIEW_END_REASONS } from './metrics';
@@ -59,6 +60,12 @@ describe('createMetrics', () => {
     { name: 'ballot_faults_total', expected: zeros('part', ['dealing', 'vote']) },
     { name: 'ballot_key_seconds', expected: ['0'] },
     { name: 'tls_certificate_end_timestamp_seconds', expected: zeros('use', ['http', 'nats']) },
+    {
+      name: 'state_requests_total',
+      expected: zeros('result', ['ok', ...Object.keys(FAILURES)]),
+    },
+    { name: 'state_leases_expired_total', expected: ['0'] },
+    { name: 'state_used_ratio', expected: zeros('limit', ['bytes', 'keys', 'leases']) },
     { name: 'bus_connected', expected: ['0'] },
     { name: 'bus_reconnects_total', expected: ['0'] },
     { name: 'bus_dropped_messages_total', expected: zeros('reason', ['disconnected', 'overflow']) },
@@ -69,7 +76,7 @@ describe('createMetrics', () => {
 
   it('documents every metric', async () => {
     const described = await node().registry.getMetricsAsJSON();
-    expect(described).toHaveLength(45);
+    expect(described).toHaveLength(57);
     for (const { help } of described) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 

@@ -15,6 +15,7 @@ import { createBusMetrics } from './bus-metrics';
 import { createCertificateMetrics } from './certificate-metrics';
 import { ClosedHistogram } from './histograms';
 import { createMeters, type MeterOptions } from './meters';
+import { createStateMetrics } from './state-metrics';
 
 /** What became of a request: `decided` in the log; `duplicate` of one decided before; past its deadline; `refused` a place; `invalid`, asking for a change that may not be. */
 export const REQUEST_OUTCOMES = OUTCOME_NAMES;
@@ -220,6 +221,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       'ballot_key_seconds',
       "Seconds that this epoch's key for ballots took; 0 while there is none.",
     ),
+    state: createStateMetrics(meters),
     bus: createBusMetrics(meters),
     certificates: createCertificateMetrics(meters),
     sampleBeforeScrape: meters.sampleBeforeScrape,

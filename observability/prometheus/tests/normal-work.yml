@@ -375,6 +375,10 @@ tests:
           series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n0", use="nats"}',
           values: '0x240',
         }
+      - {
+          series: 'state_used_ratio{swarm="s", service="consensus-node", node="n0", limit="bytes"}',
+          values: '0.1+0.002x240',
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 2m

@@ -1,6 +1,7 @@
 import { Number as Count, PercentUnit, RequestsPerSecond, Seconds } from '@grafana/grafana-foundation-sdk/units';
 import { createDashboard } from './dashboard';
 import { figure, highIsGood, lines, lowIsGood, timeline } from './panels';
+import { sharedStatePanels } from './shared-state';
 
 const MEMBERS = 'swarm="$swarm", service="consensus-node", node=~"$node"';
 const YES_NO = { 0: { text: 'no', color: 'red' }, 1: { text: 'yes', color: 'green' } };
@@ -171,5 +172,6 @@ export const swarmDashboard = createDashboard({
     ['', now],
     ['Members', members],
     ['Decisions', decisions],
+    ['Shared state', sharedStatePanels(MEMBERS)],
   ],
 });

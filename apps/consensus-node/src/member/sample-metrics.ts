@@ -14,6 +14,7 @@ export interface SampledMember extends Pick<
   /** Messages and envelopes that wait for their step. */
   readonly waiting: number;
   readonly ballots: { readonly log: BallotsView | undefined };
+  readonly shared: Pick<MemberPort['shared'], 'view'>;
 }
 
 /** What is counted in plain numbers, and the bounds of the pool. */
@@ -42,6 +43,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     metrics.pipeline.set(counts.phases.underWay);
     const stages = member.ballots.log?.all.map((ballot) => ballot.stageAt(state.logTime)) ?? [];
     for (const stage of BALLOT_STAGES) metrics.ballots.set(stage, stages.filter((each) => each === stage).length);
+    metrics.state.sample(member.shared.view);
     sampleSwarm(metrics, member);
     counts.traffic.publish(metrics);
   });

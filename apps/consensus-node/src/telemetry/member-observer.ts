@@ -14,6 +14,7 @@ import { type FastPathShare } from './fast-path-share';
 import { type MemberLogger, SparseLog } from './member-log';
 import { type PhaseClock } from './phase-clock';
 import { type ProposalTraces } from './proposal-traces';
+import { StateCounts } from './state-counts';
 
 /** Who is told of what the host does. */
 export interface ObserverOptions {
@@ -73,6 +74,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
   const viewLinesMs = FAILED_VIEW_LINES_MS[options.engine];
   const enteredLog = new SparseLog((fields) => logger.info(fields, 'entered view'), viewLinesMs, options.monotonicMs);
   const leftLog = new SparseLog((fields) => logger.warn(fields, 'left view'), viewLinesMs, options.monotonicMs);
+  const stateCounts = new StateCounts(metrics.state);
 
   const measure = (block: CommittedBlock, durationsMs: readonly number[]): number => {
     metrics.consensusRounds.inc();
@@ -86,6 +88,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
     }
     for (const name of OUTCOME_NAMES) if (counts[name] > 0) metrics.requests.inc(name, counts[name]);
     if (block.outcomes.length > 0) metrics.batchRequests.observe(block.outcomes.length);
+    stateCounts.onExecuted(block);
     return counts.decided;
   };
 
@@ -150,6 +153,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
     },
     installed({ from, sequence, totalDecided, envelopes }) {
       metrics.snapshotsInstalled.inc();
+      stateCounts.onInstalled();
       metrics.gapSequences.inc(sequence - from + 1);
       totals().onInstalled(sequence, totalDecided);
       // They were ordered elsewhere: what became of them is with the members that have the decisions.

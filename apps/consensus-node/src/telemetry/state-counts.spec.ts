@@ -1,0 +1,63 @@
+import { type Batch, type Envelope, type Priority } from '@concordat/protocol';
+import { encodeStateRequest, type StateRequest } from '@concordat/shared-state';
+import { createMetrics } from '@concordat/telemetry';
+import { FakeMember } from '../testing/fake-member';
+import { StateCounts } from './state-counts';
+
+/** What a member's gateway signs; without requests, an envelope that is about something else. */
+function envelope(node: string, priority: Priority, ...requests: readonly StateRequest[]): Envelope {
+  const all = requests.map((request) => ({ category: 'state', priority, value: encodeStateRequest(request) }));
+  return {
+    ...{ id: `${node}/${JSON.stringify(requests)}`, signer: { kind: 'gateway', nodeId: node }, signerKey: `g:${node}` },
+    requests: all.length > 0 ? all : [{ category: 'general', priority, value: new Uint8Array() }],
+  } as unknown as Envelope;
+}
+const asks = (...requests: readonly StateRequest[]): Envelope => envelope('n1', 'normal', ...requests);
+const expires = (node: string, ...leases: readonly number[]): Envelope =>
+  envelope(node, 'critical', { op: 'expire', leases: leases.map((lease) => [lease, 0]) });
+const GRANT = { op: 'grant', ttl_ms: 1_000 } as const;
+
+function counting() {
+  const { sharing } = new FakeMember();
+  const metrics = createMetrics(undefined, { processMetrics: false });
+  const counts = new StateCounts(metrics.state);
+  return {
+    counts,
+    sharing,
+    execute: (...envelopes: readonly Envelope[]): void =>
+      counts.onExecuted({ batch: { envelopes } as Batch, results: sharing.execute(envelopes) }),
+    counted: async (): Promise<string[]> =>
+      (await metrics.scrape()).body.split('\n').filter((line) => /^state_\w+_total\S* [1-9]/.test(line)),
+  };
+}
+
+describe('counts of the shared state', () => {
+  it('tell requests by their result, and pass over those about something else', async () => {
+    const { execute, counted } = counting();
+    const create = { op: 'put', key: 'a', value: '', if_revision: 0 } as const;
+    execute(asks(), asks(create, create), asks(), asks({ op: 'revoke', lease: 9 }, { op: 'get', key: 'a' }));
+    expect(await counted()).toEqual([
+      'state_requests_total{result="ok"} 2',
+      'state_requests_total{result="LEASE_ENDED"} 1',
+      'state_requests_total{result="CONFLICT"} 1',
+    ]);
+  });
+
+  it('tell each lease that expires once, and none that is revoked', async () => {
+    const { execute, counted } = counting();
+    execute(asks(GRANT, GRANT, GRANT, { op: 'put', key: 'a', value: '', lease: 1 }));
+    execute(envelope('n1', 'critical', { op: 'revoke', lease: 3 }), expires('n0', 1, 2, 3));
+    expect(await counted()).toHaveLength(1);
+    execute(expires('n1', 1, 2, 3), expires('n2', 1, 2, 3));
+    expect(await counted()).toContain('state_leases_expired_total 2');
+  });
+
+  it('do not take the revisions of a state that was taken over for expiries', async () => {
+    const { counts, sharing, execute, counted } = counting();
+    execute(asks(GRANT));
+    sharing.execute([asks(GRANT, GRANT)]);
+    counts.onInstalled();
+    execute(expires('n0', 1));
+    expect(await counted()).toEqual(['state_requests_total{result="ok"} 2']);
+  });
+});

@@ -1,0 +1,49 @@
+rule_files:
+  - ../rules/*.yml
+evaluation_interval: 15s
+group_eval_order: [concordat-recording]
+tests:
+  - name: bytes, then keys and leases pass 80 % of their limits, and an operator makes room
+    interval: 15s
+    input_series:
+      - {
+          series: 'state_used_ratio{swarm="s", service="consensus-node", node="n0", limit="bytes"}',
+          values: '0.8x8 0.81x24 0.4x16',
+        }
+      - {
+          series: 'state_used_ratio{swarm="s", service="consensus-node", node="n0", limit="keys"}',
+          values: '0.5x20 0.9x12 0.4x16',
+        }
+      - {
+          series: 'state_used_ratio{swarm="s", service="consensus-node", node="n0", limit="leases"}',
+          values: '0x20 1x12 0x16',
+        }
+    promql_expr_test:
+      - expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="StateNearlyFull", limit="bytes"}', value: 1 }
+      - expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="StateNearlyFull", limit="bytes"}', value: 1 }
+          - { labels: '{alertname="StateNearlyFull", limit="keys"}', value: 1 }
+          - { labels: '{alertname="StateNearlyFull", limit="leases"}', value: 1 }
+      - expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+
+  - name: one of four members says that the state is full
+    interval: 15s
+    input_series:
+      - { series: 'state_used_ratio{swarm="s", service="consensus-node", node="n0", limit="keys"}', values: '1x20' }
+      - { series: 'state_used_ratio{swarm="s", service="consensus-node", node="n1", limit="keys"}', values: '0.3x20' }
+      - { series: 'state_used_ratio{swarm="s", service="consensus-node", node="n2", limit="keys"}', values: '0.3x20' }
+      - { series: 'state_used_ratio{swarm="s", service="consensus-node", node="n3", limit="keys"}', values: '0.3x20' }
+    promql_expr_test:
+      - expr: count by (alertname, limit) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []

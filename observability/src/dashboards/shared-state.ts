@@ -1,0 +1,57 @@
+import { BytesIEC, Number as Count, PercentUnit, RequestsPerSecond } from '@grafana/grafana-foundation-sdk/units';
+import { type BuiltPanel, lines, lowIsGood } from './panels';
+
+/** The row about keys, leases and locks. `members` selects the series. */
+export const sharedStatePanels = (members: string): readonly BuiltPanel[] => [
+  lines({
+    title: 'How full the state is',
+    description: 'Share of each limit that is used. At 100 % writes are refused with STATE_FULL: see StateNearlyFull.',
+    unit: PercentUnit,
+    queries: [{ expr: `max by (limit) (state_used_ratio{${members}})`, legend: '{{limit}}' }],
+    colors: lowIsGood(0.8, 1),
+  }),
+  lines({
+    title: 'State requests by result',
+    description:
+      'Writes and linearizable reads. CONFLICT: a client lost a race. LEASE_ENDED: it renewed too late. STATE_FULL: see StateNearlyFull.',
+    unit: RequestsPerSecond,
+    queries: [
+      { expr: `max by (result) (rate(state_requests_total{${members}}[$__rate_interval]))`, legend: '{{result}}' },
+      { expr: `max(deriv(state_revision{${members}}[$__rate_interval]))`, legend: 'new revisions' },
+    ],
+  }),
+  lines({
+    title: 'Size of the state',
+    description:
+      'A history at its limit is normal: it drops its oldest changes. If watchers get COMPACTED, raise that limit.',
+    unit: BytesIEC,
+    width: 8,
+    queries: [
+      { expr: `max(state_bytes{${members}})`, legend: 'state' },
+      { expr: `max(state_limit_bytes{${members}})`, legend: 'limit of the state' },
+      { expr: `max(state_history_bytes{${members}})`, legend: 'history' },
+      { expr: `max(state_limit_history_bytes{${members}})`, legend: 'limit of the history' },
+    ],
+  }),
+  lines({
+    title: 'Keys',
+    description: 'If they only grow, a client does not delete its keys: give those a lease.',
+    unit: Count,
+    width: 8,
+    queries: [
+      { expr: `max(state_keys{${members}})`, legend: 'keys' },
+      { expr: `max(state_limit_keys{${members}})`, legend: 'limit' },
+    ],
+  }),
+  lines({
+    title: 'Leases',
+    description: 'A lease expires when its client dies, stalls or reaches no quorum. Its keys and locks go with it.',
+    unit: Count,
+    width: 8,
+    queries: [
+      { expr: `max(state_leases{${members}})`, legend: 'leases' },
+      { expr: `max(state_limit_leases{${members}})`, legend: 'limit' },
+      { expr: `max(increase(state_leases_expired_total{${members}}[5m]))`, legend: 'expired in five minutes' },
+    ],
+  }),
+];
