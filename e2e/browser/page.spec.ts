@@ -99,6 +99,38 @@ describe('the live page of a local swarm', () => {
     await page.close();
   });
 
+  it('shows keys, locks and leases, and keeps hostile ones as text on a small screen', async () => {
+    const write = async (verb: string, fields: object): Promise<{ readonly lease: number }> => {
+      const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(fields) };
+      return (await fetch(`${up.urlOf('node-3')}/api/v1/state/${verb}`, request)).json() as Promise<{ lease: number }>;
+    };
+    const page = await looker.open(up.urlOf('orchestrator'), { width: 360 });
+    await press(page, 'Shared state');
+    await page.getByText('concordat state put').waitFor();
+    const hostile = `<img src=x onerror=alert(1)>\u202e${'W'.repeat(400)}`;
+    await write('put', { key: hostile, value: hostile.repeat(100) });
+    await Promise.all(Array.from({ length: 21 }, (_, n) => write('put', { key: `jobs/${10 + n}`, value: 'open' })));
+    for (const value of ['first', hostile])
+      await write('acquire', { name: 'jobs/deploy', value, lease: (await write('grant', { ttl_ms: 600_000 })).lease });
+    await page.getByText(/^fence 24, lease 23 .* 9 min left$/).waitFor();
+    await page.getByRole('region', { name: 'Locks' }).getByText('waits').waitFor();
+    await page.getByRole('rowheader', { name: '<img src=x onerror=alert(1)>\\u{202e}WWW' }).waitFor();
+    expect(await page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
+    await page.evaluate(AXE);
+    expect((await page.evaluate<Violations>('axe.run()')).violations).toEqual([]);
+    await page.getByLabel('Keys and locks that begin with').fill('jobs/');
+    await page.getByRole('rowheader', { name: 'jobs/29' }).waitFor();
+    await press(page, 'Next keys');
+    await page.getByRole('rowheader', { name: 'jobs/30' }).waitFor();
+    expect(await page.getByRole('region', { name: 'Keys' }).getByRole('rowheader').count()).toBe(1);
+
+    const error = { code: 'NOT_SUPPORTED', message: 'as a member of protocol 1 says it' };
+    await page.route('**/api/v1/page/state?*', (route) => route.fulfill({ status: 400, json: { error } }));
+    await page.reload();
+    await page.getByText('this swarm follows protocol 1').waitFor();
+    await page.close();
+  });
+
   it('does not believe a server that changes a decision', async () => {
     const page = await looker.open(up.urlOf('node-2'));
     await page.route('**/api/v1/page/decisions/*', async (route) => {

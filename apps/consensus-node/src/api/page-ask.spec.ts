@@ -22,6 +22,9 @@ describe("what a member's live page asks", () => {
     const { proposal_id: id } = (await ask('propose', { value: 1 })) as { readonly proposal_id: string };
     expect(await ask('cluster.status')).toMatchObject({ oldest_waiting: id });
     expect(await ask('why', { proposal_id: id })).toMatchObject({ proposal_id: id, status: 'active' });
+    for (const verb of ['state.usage', 'state.locks', 'state.leases'] as const)
+      expect(await ask(verb)).toMatchObject({ revision: 0 });
+    expect(await ask('state.list', { read: 'any' })).toEqual({ revision: 0, entries: [], more: false });
     expect(asked).toEqual([]);
   });
 

@@ -5,12 +5,15 @@ import { type PageAsk, parsed } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { LogHeadsApi } from './log-heads-api';
 import { NodeApi } from './node-api';
+import { StateApi } from './state-api';
+import { StateViews } from './state-views';
 import { clusterStatusAnswer } from './status-answers';
 
 /** What a member's live page asks: the member itself for what it knows, also while the broker is away, and the guards over the bus. */
 export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
   const others = askMembers(bus, member.genesis.swarm, parseTold);
   const [api, heads] = [new NodeApi(member), new LogHeadsApi(member)];
+  const [state, views] = [new StateApi(member), new StateViews(member)];
   const own: Partial<Record<ApiVerb, (question: object) => unknown>> = {
     'cluster.status': () => clusterStatusAnswer(member),
     'cluster.log-heads': () => heads.list(),
@@ -18,6 +21,10 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     consensus: (question) => api.consensus(parsed(OPERATIONS.get_proposal.request, question).proposal_id),
     propose: (question) => api.propose(parsed(OPERATIONS.propose.request, question)),
     why: (question) => api.why(parsed(OPERATIONS.explain_proposal.request, question).proposal_id),
+    'state.usage': () => views.usage(),
+    'state.list': (question) => state.list(parsed(OPERATIONS.list_keys.request, question)),
+    'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question)),
+    'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question)),
   };
   return async (verb, question = {}, options = {}) => {
     const answer = options.node === undefined ? own[verb] : undefined;

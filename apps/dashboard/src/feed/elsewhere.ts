@@ -25,7 +25,7 @@ export async function findServer(urls: readonly string[]): Promise<string | unde
 
 /** Goes on with the page of another server. */
 export function moveTo(url: string, carried: Carried): void {
-  location.replace(`${url}/${CARRY}${encodeURIComponent(JSON.stringify(carried))}`);
+  location.replace(`${url}/${location.search}${CARRY}${encodeURIComponent(JSON.stringify(carried))}`);
 }
 
 const isNumber = (value: unknown): boolean => typeof value === 'number' && Number.isFinite(value);

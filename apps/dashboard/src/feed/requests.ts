@@ -10,6 +10,7 @@ export class Refused extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly code?: string,
   ) {
     super(message);
   }
@@ -33,7 +34,8 @@ export async function ask<N extends ServedBy<'page'>>(name: N, request: RequestO
     },
     ...(order === undefined ? {} : { method: 'POST', body: JSON.stringify(order) }),
   });
-  const body = (await response.json()) as { readonly error?: { readonly message?: string } };
-  if (!response.ok) throw new Refused(response.status, body.error?.message ?? `status ${response.status}`);
+  const body = (await response.json()) as { readonly error?: { readonly code?: string; readonly message?: string } };
+  if (!response.ok)
+    throw new Refused(response.status, body.error?.message ?? `status ${response.status}`, body.error?.code);
   return body as AnswerOf<N>;
 }

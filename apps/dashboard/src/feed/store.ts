@@ -46,7 +46,7 @@ export class Store {
 
   constructor(private readonly draw: (state: PageState) => void) {
     const carried = takeCarried(location.hash);
-    if (location.hash !== '') history.replaceState(null, '', location.pathname);
+    if (location.hash !== '') history.replaceState(null, '', location.pathname + location.search);
     if (carried?.theme !== undefined) setTheme(carried.theme);
     this.state = {
       connection: 'connecting',

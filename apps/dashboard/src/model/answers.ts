@@ -9,4 +9,7 @@ export type ListedDecision = NonNullable<PageAnswer['decisions']>['recent'][numb
 export type Threat = AnswerOf<'list_threats'>['proven'][number];
 export type LocalState = NonNullable<PageAnswer['local']>;
 export type SecurityEvent = AnswerOf<'list_security_events'>['events'][number];
+export type StateAnswer = AnswerOf<'get_page_state'>;
+export type Lock = StateAnswer['locks']['locks'][number];
+export type Claim = Lock['holders'][number];
 export type WhyAnswer = AnswerOf<'explain_proposal'>;

@@ -1,11 +1,18 @@
 import { useState } from 'preact/hooks';
 import { isDark, setTheme } from '../feed/theme';
 import type { PageState } from '../feed/store';
+import { type View, VIEWS } from '../feed/views';
 
 const CONNECTIONS = { connecting: 'connecting', connected: 'live', lost: 'not connected', locked: 'locked' };
 
+interface HeaderProps {
+  readonly state: PageState;
+  readonly view: View;
+  readonly onView: (view: View) => void;
+}
+
 /** Which swarm this is, who tells of it, and whether it still does. */
-export function Header({ state: { answer, connection, movedFrom } }: { readonly state: PageState }) {
+export function Header({ state: { answer, connection, movedFrom }, view, onView }: HeaderProps) {
   const [dark, setDark] = useState(isDark());
   const choose = (): void => {
     setTheme(dark ? 'light' : 'dark');
@@ -22,6 +29,18 @@ export function Header({ state: { answer, connection, movedFrom } }: { readonly 
           swarm <strong>{answer.status.swarm}</strong>
         </span>
       )}
+      <nav aria-label="Views">
+        {VIEWS.map(({ name, title }) => (
+          <button
+            key={name}
+            type="button"
+            aria-current={name === view ? 'page' : undefined}
+            onClick={() => onView(name)}
+          >
+            {title}
+          </button>
+        ))}
+      </nav>
       <span class={`connection ${connection}`}>
         {CONNECTIONS[connection]}
         {answer !== undefined && `, from ${answer.served_by}`}

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { PageState } from '../feed/store';
 import { ask } from '../feed/requests';
+import { currentView, keepView, type View } from '../feed/views';
 import type { PageAnswer, SwarmStatus } from '../model/answers';
 import { faultMargin } from '../model/fault-margin';
 import { latestLatency, recentRate } from '../model/history';
@@ -17,6 +18,7 @@ import { Record } from './record';
 import { Ring } from './ring';
 import { RoundList } from './rounds';
 import { SecurityEvents, ThreatsNow } from './security';
+import { SharedState } from './shared-state';
 import { Stuck } from './stuck';
 import { TokenForm } from './token-form';
 
@@ -85,40 +87,69 @@ function Body({ state, answer, status }: { state: PageState; answer: PageAnswer;
   );
 }
 
-/** The whole page. */
-export function Page({ state }: { readonly state: PageState }) {
-  const { answer, connection, rounds } = state;
-  const status = answer?.status ?? null;
+/** How the swarm is, in a sentence: both views begin with it. */
+function Situation({ state: { answer, connection } }: { readonly state: PageState }) {
   const { tone, headline, detail } = situationOf(answer, connection);
   return (
     <>
-      <Header state={state} />
-      <main class={connection}>
-        <div class="hero">
+      <div class={`situation ${tone}`} role="status">
+        <h1>{headline}</h1>
+        <p>{detail}</p>
+      </div>
+      {connection === 'locked' && <TokenForm />}
+    </>
+  );
+}
+
+function Swarm({ state }: { readonly state: PageState }) {
+  const { answer, rounds } = state;
+  const status = answer?.status ?? null;
+  return (
+    <>
+      <div class="hero">
+        {status !== null && (
+          <Ring
+            status={status}
+            margin={faultMargin(status)}
+            suspects={suspectsOf(answer as PageAnswer)}
+            rounds={rounds}
+          />
+        )}
+        <div class="now">
+          <Situation state={state} />
+          {answer !== undefined && <ThreatsNow threats={answer.threats} now={state.now} />}
+          {status !== null && <Charts state={state} />}
           {status !== null && (
-            <Ring
-              status={status}
-              margin={faultMargin(status)}
-              suspects={suspectsOf(answer as PageAnswer)}
-              rounds={rounds}
-            />
+            <p class="facts view">
+              {status.current_leader} leads, in view {status.current_view} of epoch {status.epoch}.
+            </p>
           )}
-          <div class="now">
-            <div class={`situation ${tone}`} role="status">
-              <h1>{headline}</h1>
-              <p>{detail}</p>
-            </div>
-            {connection === 'locked' && <TokenForm />}
-            {answer !== undefined && <ThreatsNow threats={answer.threats} now={state.now} />}
-            {status !== null && <Charts state={state} />}
-            {status !== null && (
-              <p class="facts view">
-                {status.current_leader} leads, in view {status.current_view} of epoch {status.epoch}.
-              </p>
-            )}
-          </div>
         </div>
-        {answer !== undefined && status !== null && <Body state={state} answer={answer} status={status} />}
+      </div>
+      {answer !== undefined && status !== null && <Body state={state} answer={answer} status={status} />}
+    </>
+  );
+}
+
+/** The whole page. */
+export function Page({ state }: { readonly state: PageState }) {
+  const [view, setView] = useState(currentView);
+  const show = (wanted: View): void => {
+    keepView(wanted);
+    setView(wanted);
+  };
+  return (
+    <>
+      <Header state={state} view={view} onView={show} />
+      <main class={state.connection}>
+        {view === 'swarm' ? (
+          <Swarm state={state} />
+        ) : (
+          <div class="state">
+            <Situation state={state} />
+            {state.answer !== undefined && state.connection !== 'locked' && <SharedState />}
+          </div>
+        )}
       </main>
     </>
   );

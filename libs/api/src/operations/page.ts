@@ -1,11 +1,13 @@
 import { z } from 'zod';
-import { text, texts, yesNo } from '../answer-fields';
+import { text, texts, whole, yesNo } from '../answer-fields';
 import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
 import { fields, id } from '../request-fields';
 import { LOG, WITNESSES } from './log';
 import { PROPOSALS } from './proposals';
 import { PROTECTION, THREATS } from './protection';
+import { STATE } from './state';
+import { entry, key, prefix, revision } from './state-fields';
 import { SWARM } from './swarm';
 
 const { total_decisions, avg_duration_ms, recent_decisions } = PROPOSALS.get_history.answer.shape;
@@ -16,6 +18,10 @@ const processes = z.object({
   members: z.array(z.object({ node_id: text, runs: yesNo })),
   attacks: z.array(z.object({ kind: text, what: text })),
   attack: z.object({ kind: text, running: yesNo, said: texts }).nullable(),
+});
+const shownEntry = entry.extend({
+  value: text.describe('Its beginning.'),
+  bytes: whole.describe('Of the whole value.'),
 });
 const yes = z.literal(true);
 const order = z.union(
@@ -67,6 +73,24 @@ export const PAGE = topic('The live page', ['page'], {
     ...passedOn,
     http: 'GET /api/v1/page/why/{proposal_id}',
     answer: PROPOSALS.explain_proposal.answer,
+  },
+  get_page_state: {
+    summary: 'One page each of the keys, locks and leases, as a member has them now. Nothing is ordered for it.',
+    since: '0.2.0',
+    role: 'reader',
+    http: 'GET /api/v1/page/state',
+    request: fields({
+      prefix: prefix.describe('Of keys and locks.'),
+      keys_after: key.optional(),
+      locks_after: key.optional(),
+      leases_after: revision.optional(),
+    }),
+    answer: STATE.get_state_usage.answer.omit({ namespaces: true }).extend({
+      keys: STATE.list_keys.answer.extend({ entries: z.array(shownEntry) }),
+      locks: STATE.list_locks.answer.describe('Each with its first holders and waiters.'),
+      leases: STATE.list_leases.answer,
+    }),
+    errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
   },
   press_page_button: {
     summary: 'Does one thing to a local swarm.',

@@ -6,6 +6,9 @@ import { FreshAnswer } from './fresh-answer';
 import { type PageSource } from './page-source';
 
 type PageAnswer = AnswerOf<'get_page'>;
+/** Operations of members that the page's own are made of. */
+type PassedOn =
+  'get_proposal' | 'explain_proposal' | 'propose' | 'get_state_usage' | 'list_keys' | 'list_locks' | 'list_leases';
 
 const LISTED_DECISIONS = 24;
 const LISTED_VALUE_CHARACTERS = 200;
@@ -58,10 +61,7 @@ export class PageAnswers {
   }
 
   /** A refusal is passed on as it is; who is not there is told of as such. */
-  async ofMembers<N extends 'get_proposal' | 'explain_proposal' | 'propose'>(
-    name: N,
-    request: RequestOf<N>,
-  ): Promise<AnswerOf<N>> {
+  async ofMembers<N extends PassedOn>(name: N, request: RequestOf<N>): Promise<AnswerOf<N>> {
     const { verb } = OPERATIONS[name];
     try {
       return (await this.source.ask(verb, request)) as AnswerOf<N>;

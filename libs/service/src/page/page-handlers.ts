@@ -5,6 +5,7 @@ import { type Handlers, type HttpRequest } from '../api/handlers';
 import { parsed } from '../parsed';
 import { PageAnswers } from './page-answers';
 import { type PageSource } from './page-source';
+import { pageState } from './page-state';
 
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 /** A name that somebody else's DNS leads here is not among them. */
@@ -32,6 +33,7 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     }),
     get_page_proposal: (request) => answers.ofMembers('get_proposal', request),
     explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),
+    get_page_state: (request) => pageState(answers, request),
     press_page_button: (_, { document, http }) => {
       const { control } = source;
       if (control === undefined)

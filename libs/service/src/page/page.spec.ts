@@ -142,6 +142,40 @@ describe('the live page', () => {
     expect((await alone.inject('/api/v1/page/decisions/n0:0:9')).statusCode).toBe(503);
   });
 
+  it('reads one page of the shared state without ordering anything, and without the weight of values and queues', async () => {
+    const claims = Array.from({ length: 100 }, (_, lease) => ({ lease }));
+    const told: Readonly<Record<string, object>> = {
+      'state.usage': { revision: 9, usage: { keys: 1 }, limits: { keys: 2 }, namespaces: [] },
+      'state.list': { entries: [{ key: '17/a', value: `x${'🙂'.repeat(10_000)}` }], more: true },
+      'state.locks': { locks: [{ name: '17/l', waiting: 100, holders: [], waiters: claims }], more: false },
+      'state.leases': { leases: [], more: false },
+    };
+    const asked: Record<string, unknown> = {};
+    const app = await serve((verb, question) => {
+      asked[verb] = question;
+      return Promise.resolve(told[verb]);
+    });
+    expect((await app.inject('/api/v1/page/state?prefix=17&keys_after=17%2F&leases_after=4')).json()).toEqual({
+      ...{ revision: 9, usage: { keys: 1 }, limits: { keys: 2 }, leases: { leases: [], more: false } },
+      keys: { entries: [{ key: '17/a', value: `x${'🙂'.repeat(99)}`, bytes: 40_001 }], more: true },
+      locks: { locks: [{ name: '17/l', waiting: 100, holders: [], waiters: claims.slice(0, 4) }], more: false },
+    });
+    expect(asked).toEqual({
+      'state.usage': {},
+      'state.list': { prefix: '17', after: '17/', limit: 20, read: 'any' },
+      'state.locks': { prefix: '17', limit: 8 },
+      'state.leases': { after: 4, limit: 10 },
+    });
+    expect((await app.inject('/api/v1/page/state?read=latest')).statusCode).toBe(400);
+  });
+
+  it('says why there is no shared state to show', async () => {
+    const old = await serve(() => Promise.reject(new ApiError(400, 'NOT_SUPPORTED', 'it needs protocol 2')));
+    expect((await old.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NOT_SUPPORTED' } });
+    const alone = await serve(nobody);
+    expect((await alone.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NO_MEMBER' } });
+  });
+
   describe('its buttons', () => {
     const press = async (
       headers: Readonly<Record<string, string>>,

@@ -1,0 +1,45 @@
+import { poll } from './poll';
+
+describe('what is asked again and again', () => {
+  beforeEach(() => jest.useFakeTimers());
+  afterEach(() => jest.useRealTimers());
+
+  function polling(answer: (count: number) => Promise<number>) {
+    const scene = { asked: 0, isHidden: false, heard: [] as unknown[] };
+    const stop = poll({
+      ask: () => answer(++scene.asked),
+      onAnswer: (each) => scene.heard.push(each),
+      onFailure: (thrown) => scene.heard.push(String(thrown)),
+      isHidden: () => scene.isHidden,
+    });
+    return { scene, stop };
+  }
+
+  it('is asked each second, also after a failure, until it is stopped', async () => {
+    const { scene, stop } = polling((count) =>
+      count === 2 ? Promise.reject(new Error('no')) : Promise.resolve(count),
+    );
+    await jest.advanceTimersByTimeAsync(2_000);
+    stop();
+    await jest.advanceTimersByTimeAsync(5_000);
+    expect(scene).toMatchObject({ asked: 3, heard: [1, 'Error: no', 3] });
+  });
+
+  it('is not asked while nobody sees it', async () => {
+    const { scene, stop } = polling((count) => Promise.resolve(count));
+    scene.isHidden = true;
+    await jest.advanceTimersByTimeAsync(5_000);
+    scene.isHidden = false;
+    await jest.advanceTimersByTimeAsync(1_000);
+    stop();
+    expect(scene.heard).toEqual([1, 2]);
+  });
+
+  it('is asked once at a time, and drops an answer that comes after its end', async () => {
+    const { scene, stop } = polling((count) => new Promise((answer) => setTimeout(answer, 3_000, count)));
+    await jest.advanceTimersByTimeAsync(2_500);
+    stop();
+    await jest.advanceTimersByTimeAsync(5_000);
+    expect(scene).toMatchObject({ asked: 1, heard: [] });
+  });
+});

@@ -1,0 +1,173 @@
+import type { ComponentChildren } from 'preact';
+import type { Claim, StateAnswer } from '../model/answers';
+import { emptyText, type List, nextPage, type Place, previousPage } from '../model/state-pages';
+import { bytesText, ownerText, queueText, timeText, valueText, visible } from '../model/state-words';
+import { grouped } from '../model/words';
+
+/** What each list is drawn from. */
+export interface ListProps {
+  readonly answer: StateAnswer;
+  /** That the answer is about. */
+  readonly place: Place;
+  readonly onPlace: (place: Place) => void;
+}
+
+/** Text that anybody may have written. */
+function Given({ text }: { readonly text: string }) {
+  const shown = visible(text);
+  return (
+    <code class="given" title={shown}>
+      {shown}
+    </code>
+  );
+}
+
+function Pager({ list, answer, place, onPlace }: ListProps & { readonly list: List }) {
+  const [previous, next] = [previousPage(place, list), nextPage(place, list, answer)];
+  if (previous === undefined && next === undefined) return null;
+  // A `disabled` button would take the focus away from whoever turns pages with the keyboard.
+  const turn = (title: string, to: Place | undefined) => (
+    <button type="button" aria-disabled={to === undefined} onClick={() => to && onPlace(to)}>
+      {title}
+      <span class="hidden"> {list}</span>
+    </button>
+  );
+  return (
+    <div class="pager">
+      <span class="facts">Page {place[list].length + 1}</span>
+      {turn('Previous', previous)}
+      {turn('Next', next)}
+    </div>
+  );
+}
+
+function Card(props: ListProps & { list: List; title: string; isEmpty: boolean; children: ComponentChildren }) {
+  const { list, title, isEmpty, place, children } = props;
+  return (
+    <section class={`card ${list}`} aria-label={title}>
+      <h2>{title}</h2>
+      {isEmpty ? <p class="quiet">{emptyText(place, list)}</p> : children}
+      <Pager {...props} />
+    </section>
+  );
+}
+
+/** One page of keys; in a state without any, how to write the first. */
+export function Keys(props: ListProps) {
+  const { keys, usage } = props.answer;
+  if (usage.keys === 0 && keys.entries.length === 0)
+    return (
+      <section class="card keys" aria-label="Keys">
+        <h2>Keys</h2>
+        <p class="quiet">There are no keys yet. Write the first one:</p>
+        <pre>concordat state put config/model large</pre>
+      </section>
+    );
+  return (
+    <Card {...props} list="keys" title="Keys" isEmpty={keys.entries.length === 0}>
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">Key</th>
+            <th scope="col">Value</th>
+            <th scope="col" class="number detail">
+              Size
+            </th>
+            <th scope="col" class="number detail">
+              Revision
+            </th>
+            <th scope="col" class="number detail">
+              Lease
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {keys.entries.map((entry) => (
+            <tr key={entry.key}>
+              <th scope="row">
+                <Given text={entry.key} />
+              </th>
+              <td>
+                <Given text={valueText(entry)} />
+              </td>
+              <td class="number detail">{bytesText(entry.bytes)}</td>
+              <td class="number detail">{entry.revision}</td>
+              <td class="number detail">{entry.lease ?? '–'}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Card>
+  );
+}
+
+function ClaimLine({ claim: { lease, owner, value, fence, left_ms: leftMs } }: { readonly claim: Claim }) {
+  return (
+    <li class={fence === null ? 'claim' : 'claim holds'}>
+      <span class="certainty">{fence === null ? 'waits' : 'holds'}</span>
+      <div>
+        {value !== '' && <Given text={value} />}
+        <p class="facts" title={owner}>
+          {fence !== null && `fence ${fence}, `}lease {lease} ({ownerText(owner)}), {timeText(leftMs)} left
+        </p>
+      </div>
+    </li>
+  );
+}
+
+/** One page of locks, each with who holds it and who waits, in their order. */
+export function Locks(props: ListProps) {
+  const { locks } = props.answer.locks;
+  return (
+    <Card {...props} list="locks" title="Locks" isEmpty={locks.length === 0}>
+      <ul>
+        {locks.map((lock) => (
+          <li key={lock.name}>
+            <h3>
+              <Given text={lock.name} />
+            </h3>
+            <ol>
+              {[...lock.holders, ...lock.waiters].map((claim) => (
+                <ClaimLine key={claim.lease} claim={claim} />
+              ))}
+            </ol>
+            {queueText(lock) !== '' && <p class="facts">{queueText(lock)}</p>}
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+/** One page of leases. */
+export function Leases(props: ListProps) {
+  const { leases } = props.answer.leases;
+  return (
+    <Card {...props} list="leases" title="Leases" isEmpty={leases.length === 0}>
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">Lease</th>
+            <th scope="col">Owner</th>
+            <th scope="col">Time left</th>
+            <th scope="col" class="number detail">
+              Keys, locks
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {leases.map(({ lease, owner, ttl_ms: ttlMs, left_ms: leftMs, attached }) => (
+            <tr key={lease}>
+              <th scope="row">{lease}</th>
+              <td title={owner}>{ownerText(owner)}</td>
+              <td>
+                {timeText(leftMs)} <span class="facts">of {timeText(ttlMs)}</span>
+              </td>
+              <td class="number detail">{grouped(attached)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Card>
+  );
+}

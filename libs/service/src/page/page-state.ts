@@ -1,0 +1,40 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { type PageAnswers } from './page-answers';
+
+type Lock = AnswerOf<'explain_lock'>['lock'];
+
+/** Items on a page. */
+const LISTED = { keys: 20, locks: 8, leases: 10 } as const;
+/** Holders, and waiters, that are named of one lock. */
+const CLAIMS_MAX = 4;
+const VALUE_CHARACTERS = 200;
+
+/** Without half of a surrogate pair at its end. */
+const beginningOf = (value: string): string => value.slice(0, VALUE_CHARACTERS).replace(/\p{Cs}$/u, '');
+
+const firstOf = (claims: Lock['holders']): Lock['holders'] => claims.slice(0, CLAIMS_MAX);
+
+/** What the page shows of the shared state. Every open page asks again and again: so it reads at `any`, which orders nothing. Rejects with an ApiError. */
+export async function pageState(
+  members: Pick<PageAnswers, 'ofMembers'>,
+  { prefix, keys_after: key, locks_after: lock, leases_after: lease = 0 }: InputOf<'get_page_state'>,
+): Promise<AnswerOf<'get_page_state'>> {
+  const below = (after: string | undefined) => (after === undefined ? { prefix } : { prefix, after });
+  const [{ revision, usage, limits }, keys, locks, leases] = await Promise.all([
+    members.ofMembers('get_state_usage', {}),
+    members.ofMembers('list_keys', { ...below(key), limit: LISTED.keys, read: 'any' }),
+    members.ofMembers('list_locks', { ...below(lock), limit: LISTED.locks }),
+    members.ofMembers('list_leases', { after: lease, limit: LISTED.leases }),
+  ]);
+  const entries = keys.entries.map((entry) => ({
+    ...entry,
+    value: beginningOf(entry.value),
+    bytes: Buffer.byteLength(entry.value),
+  }));
+  const shown = locks.locks.map((each) => ({
+    ...each,
+    holders: firstOf(each.holders),
+    waiters: firstOf(each.waiters),
+  }));
+  return { revision, usage, limits, keys: { ...keys, entries }, locks: { ...locks, locks: shown }, leases };
+}
