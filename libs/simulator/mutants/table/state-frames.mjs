@@ -7,14 +7,18 @@ export const STATE_FRAMES = [
     section: '14',
     rule: 'A frame about the shared state takes the role that the table gives its operation.',
     patches: [patch('node/live/state-calls', '!mayAs(caller, role)', "!mayAs(caller, 'reader')")],
-    killers: [test('node/live/live-server', 'takes put_key from the role that the table names')],
+    killers: [
+      test('node/live/live-server', 'takes put_key from the role that the table names, and answers as over HTTP'),
+    ],
   },
   {
     name: 'socket-watch-skips',
     section: '14',
     rule: 'A watch of a WebSocket goes on from where its last frame ended.',
     patches: [patch('node/live/state-watches', 'watch.after = found.revision', 'watch.after = view.revision')],
-    killers: [test('node/live/state-watches', 'miss no change and tell none twice')],
+    killers: [
+      test('node/live/state-watches', 'miss no change and tell none twice, whatever is written while they catch up'),
+    ],
   },
   {
     name: 'socket-watch-hides-gap',
@@ -27,6 +31,6 @@ export const STATE_FRAMES = [
         'view.changes({ of, prefix, after: Math.max(after, view.usage.compacted) })',
       ),
     ],
-    killers: [test('node/live/state-watches', 'end with COMPACTED in place of a gap')],
+    killers: [test('node/live/state-watches', 'end with COMPACTED in place of a gap, and do not begin behind one')],
   },
 ];
