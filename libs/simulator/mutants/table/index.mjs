@@ -17,6 +17,7 @@ import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
+import { STATE_FRAMES } from './state-frames.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -48,5 +49,6 @@ export const MUTANTS = [
   ...THREATS,
   ...CALLS,
   ...STATE_CLIENT,
+  ...STATE_FRAMES,
   ...PAGE_TREE,
 ];
