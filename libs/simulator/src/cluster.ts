@@ -220,6 +220,11 @@ export class Cluster {
     for (const member of this.members) member.heal();
   }
 
+  /** True while a member's process stands still. */
+  isPaused(index: MemberIndex): boolean {
+    return this.paused.has(index);
+  }
+
   private isLiar(index: MemberIndex): boolean {
     return this.options.liars.some(({ member }) => member === index);
   }

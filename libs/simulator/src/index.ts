@@ -1,5 +1,8 @@
 export { colluders } from './adversaries/collusion';
 export { Cluster, START } from './cluster';
+export { findAnomaly, type Anomaly } from './linearizability/check';
+export type { KeyAnswer, KeyCall, KeyOperation } from './linearizability/history';
+export { RandomCalls } from './linearizability/random-calls';
 export { CALM, optionsOf } from './options';
 export { quickHash } from './quick-hash';
 export { Random } from './random';
@@ -26,6 +29,7 @@ export {
   cryptographyOf,
   nothingSwept,
   runSweep,
+  type StateSwept,
   type SweepFailure,
   type SweepFigures,
   type SweepResult,

@@ -1,5 +1,6 @@
 import { ReplayGuard, type Replica } from '@concordat/consensus';
 import {
+  LayoutError,
   OBSERVER,
   type Authentic,
   type EpochTable,
@@ -63,7 +64,7 @@ export class SimulatedMember {
   private disk: SimulatedDisk;
   private host: ReplicaHost<Packet, SimulatedRuntime> | undefined;
   /** Number of the process: what an earlier one waited for is stale. */
-  private life = 0;
+  life = 0;
   /** Of this life; it remembers what the last one heard. */
   private replayGuard = new ReplayGuard(1n);
   private clockJumpMs = 0;
@@ -127,6 +128,7 @@ export class SimulatedMember {
       else if (!this.isCorrect) return;
       else if (error instanceof RecoveryError)
         blame('recovery', index, `cannot start on its own log: ${error.message}`);
+      else if (error instanceof LayoutError) blame('state-whole', index, `cannot start: ${error.message}`);
       else blame('engine-throws', index, String(error.stack));
     }
   }

@@ -5,6 +5,7 @@ import { faultsOf, type FaultShape } from './fault-draws';
 import { Random } from './random';
 import { membershipOf } from './membership-draws';
 import { STRATEGIES_OF, type Fault, type Liar, type Profile, type ScheduleOptions, type Strategy } from './schedule';
+import { stateBasis, stateHardships } from './state/draws';
 
 /** A quiet swarm of four that decides in three steps: what named schedules start from. */
 export const CALM: ScheduleOptions = {
@@ -35,6 +36,7 @@ export const CALM: ScheduleOptions = {
   },
   membership: { observers: 0, weights: [], leaderElection: 'round-robin', retain: 0, changes: [] },
   ballots: { questions: 0, voters: 0, openMs: 0 },
+  sharedState: false,
   replica: {
     ...DEFAULT_REPLICA_CONFIG,
     phaseTimeoutMs: 150,
@@ -103,6 +105,13 @@ const SHAPES: Readonly<Record<Exclude<Profile, 'epochs'>, Shape>> = {
 
 /** Everything about a run that is not said follows from its seed. The engine is not drawn. */
 export function optionsOf(seed: number, overrides: Partial<ScheduleOptions> = {}): ScheduleOptions {
+  if (overrides.sharedState !== true) return drawnOptions(seed, overrides);
+  const random = new Random(seed ^ 0x57a7e).fork();
+  const drawn = drawnOptions(seed, { ...stateBasis(random), ...overrides });
+  return { ...drawn, ...stateHardships(random, drawn), ...overrides };
+}
+
+function drawnOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {
   const random = new Random(seed).fork();
   // Drawn apart: what does not concern changes of members is the same with and without them.
   const apart = new Random(seed ^ 0x0e90c).fork();

@@ -9,6 +9,8 @@ import { quickHash } from './quick-hash';
 import { Random } from './random';
 import type { ScheduleOptions } from './schedule';
 import { settle } from './settle';
+import { StateLog } from './state/state-log';
+import { StateTraffic, type StateFigures } from './state/state-traffic';
 import { entryText } from './trace-text';
 import type { Violation } from './verdict';
 import { Workload } from './workload';
@@ -45,6 +47,8 @@ export interface ScheduleResult {
   /** Equal for two runs that went the same way. */
   readonly traceHash: string;
   readonly stats: ScheduleStats;
+  /** Of a schedule with shared state. */
+  readonly state?: StateFigures;
   /** Which fault hit which step, how often. */
   readonly coverage: FaultCoverage;
   /** Seed, options, violations and the last events, for a person; empty when nothing was violated. */
@@ -62,19 +66,24 @@ export function runSchedule(
   keyScheme: KeyScheme = stubScheme(hash),
 ): ScheduleResult {
   const options = optionsOf(seed, overrides);
-  const cluster = new Cluster(seed, options, hash, [], keyScheme);
+  const log = options.sharedState ? new StateLog() : undefined;
+  const cluster = new Cluster(seed, options, hash, log === undefined ? [] : [log], keyScheme);
+  const traffic = log && new StateTraffic(cluster, log, new Random(seed ^ 0x57a7e), hash, keyScheme);
   const workload = new Workload(hash, new Random(seed ^ 0x5eed), cluster.signatures, START, options.workload);
   const nodes = cluster.members.map(({ index }) => index);
   cluster.start();
   for (const { atMs, to, envelope } of workload.plan(options.durationMs, nodes)) {
     for (const member of to) cluster.submit(member, envelope, atMs);
   }
-  if (options.ballots.questions === 0) cluster.runUntil(options.durationMs);
+  if (traffic !== undefined) traffic.run();
+  else if (options.ballots.questions === 0) cluster.runUntil(options.durationMs);
   else new BallotTraffic(cluster, new Random(seed ^ 0xba110), hash, keyScheme).run();
   const probes = cluster.correctMembers.map(({ index }) => workload.ofGateway(index, options.durationMs, 'probe'));
   settle(cluster, probes, () => workload.ofClient(cluster.elapsedMs, { text: 'beat' }));
   if (!cluster.failed) cluster.evidence.finish();
-  return resultOf(seed, cluster);
+  if (traffic === undefined) return resultOf(seed, cluster);
+  if (!cluster.failed) traffic.finish();
+  return { ...resultOf(seed, cluster), state: traffic.figures };
 }
 
 /** Collects what came of a cluster's run. */

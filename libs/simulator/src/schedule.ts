@@ -220,6 +220,8 @@ export interface ScheduleOptions {
   readonly workload: WorkloadOptions;
   readonly membership: MembershipOptions;
   readonly ballots: BallotsOptions;
+  /** Clients use keys, leases and a lock. No seed draws it: it is asked for, and makes another schedule of the seed. */
+  readonly sharedState: boolean;
   readonly replica: ReplicaConfig;
   readonly liars: readonly Liar[];
   /** Members whose disks forget everything at a crash. Outside the fault model: for proving that the checkers see. */

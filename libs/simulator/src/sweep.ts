@@ -31,6 +31,27 @@ export interface SweepFigures {
   real: number;
 }
 
+/** Of schedules with shared state. */
+export interface StateSwept {
+  /** Calls about keys with an answer, and without one. */
+  answered: number;
+  unknown: number;
+  /** Times that a client got the lock. */
+  holds: number;
+  /** From here on: schedules in which it happened. A lease ended by the members' word. */
+  expired: number;
+  /** The resource refused a holder that had stood still. */
+  fenced: number;
+  /** A member took over a state, and fetched pages for it. */
+  paged: number;
+  /** A member refused a liar's pages. */
+  misled: number;
+  /** The tree had three levels or more. */
+  deep: number;
+  /** An epoch ended. */
+  crossed: number;
+}
+
 /** A schedule that broke a rule. */
 export interface SweepFailure {
   readonly seed: number;
@@ -45,6 +66,7 @@ export interface SweepFailure {
 /** What came of schedules. Plain data: it travels between processes. */
 export interface SweepResult {
   readonly figures: SweepFigures;
+  readonly state: StateSwept;
   readonly profiles: Record<Profile, number>;
   readonly failures: SweepFailure[];
   /** Cells of a FaultCoverage. */
@@ -69,9 +91,22 @@ const NO_FIGURES: SweepFigures = {
   real: 0,
 };
 
+const NO_STATE: StateSwept = {
+  answered: 0,
+  unknown: 0,
+  holds: 0,
+  expired: 0,
+  fenced: 0,
+  paged: 0,
+  misled: 0,
+  deep: 0,
+  crossed: 0,
+};
+
 /** What came of no schedule. */
 export const nothingSwept = (): SweepResult => ({
   figures: { ...NO_FIGURES },
+  state: { ...NO_STATE },
   profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0 },
   failures: [],
   coverage: new FaultCoverage().counts,
@@ -82,9 +117,9 @@ export const nothingSwept = (): SweepResult => ({
  * Runs one seed as a sweep does: with real hashes and signatures where its number says so and `real` gives them. What a
  * seed does depends on nothing else.
  */
-export function runSeed(seed: number, engine: EngineName = 'pbft', real?: Cryptography): ScheduleResult {
+export function runSeed(seed: number, engine: EngineName = 'pbft', real?: Cryptography, sharedState = false): ScheduleResult {
   const { hash, keys } = cryptographyOf(seed, real);
-  return runSchedule(seed, { engine }, hash, keys);
+  return runSchedule(seed, { engine, sharedState }, hash, keys);
 }
 
 /** What a seed's swarm hashes and signs with. */
@@ -94,17 +129,30 @@ export const cryptographyOf = (seed: number, real?: Cryptography): Cryptography 
 const isReal = (seed: number): boolean => seed % REAL_INTERVAL === 0;
 
 /** Runs `count` seeds from `first` on. */
-export function runSweep(first: number, count: number, engine: EngineName = 'pbft', real?: Cryptography): SweepResult {
+export function runSweep(first: number, count: number, engine: EngineName = 'pbft', real?: Cryptography, sharedState = false): SweepResult {
   let swept = nothingSwept();
   for (let seed = first; seed < first + count; seed++)
-    swept = addSwept(swept, sweptOf(runSeed(seed, engine, real), real));
+    swept = addSwept(swept, sweptOf(runSeed(seed, engine, real, sharedState), real));
   return swept;
 }
 
-function sweptOf(
-  { seed, options, stats, violations, coverage, traceHash, report }: ScheduleResult,
-  real?: Cryptography,
-): SweepResult {
+function stateSweptOf({ state, stats }: ScheduleResult): StateSwept {
+  if (state === undefined) return NO_STATE;
+  return {
+    answered: state.answered,
+    unknown: state.unknown,
+    holds: state.holds,
+    expired: Number(state.expiries > 0),
+    fenced: Number(state.staleWrites > 0),
+    paged: Number(state.pagedTakeovers > 0),
+    misled: Number(state.wrongPages > 0),
+    deep: Number(state.levels >= 3),
+    crossed: Number(stats.epochs > 0),
+  };
+}
+
+function sweptOf(result: ScheduleResult, real?: Cryptography): SweepResult {
+  const { seed, options, stats, violations, coverage, traceHash, report } = result;
   const [first] = violations;
   return {
     figures: {
@@ -122,6 +170,7 @@ function sweptOf(
       rescued: stats.rescues > 0 ? 1 : 0,
       real: isReal(seed) && real !== undefined ? 1 : 0,
     },
+    state: stateSweptOf(result),
     profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0, [options.profile]: 1 },
     failures: first === undefined ? [] : [{ seed, ...first, traceHash, report }],
     coverage: coverage.counts,
@@ -147,6 +196,7 @@ export function addSwept(a: SweepResult, b: SweepResult): SweepResult {
   coverage.add(new FaultCoverage(b.coverage));
   return {
     figures: sum({ ...a.figures }, { ...b.figures }) as unknown as SweepFigures,
+    state: sum({ ...a.state }, { ...b.state }) as unknown as StateSwept,
     profiles: sum(a.profiles, b.profiles),
     failures: [...a.failures, ...b.failures].sort((one, other) => one.seed - other.seed),
     coverage: coverage.counts,

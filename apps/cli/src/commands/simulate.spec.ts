@@ -26,6 +26,16 @@ describe('concordat simulate', () => {
     expect(out).toContain('equivocating-leader');
   }, 60_000);
 
+  it('lets clients use the shared state with --shared-state, and only then', async () => {
+    const reportWith = async (...flags: string[]): Promise<SimulateReport> =>
+      JSON.parse((await run(['simulate', '--seed', '11', '--json', ...flags])).out) as SimulateReport;
+    const report = await reportWith('--shared-state');
+    expect(report.violations).toEqual([]);
+    expect(report.shared_state?.answered).toBeGreaterThan(0);
+    expect(describeSimulation(report)).toMatch(/shared state +\d+ answers/);
+    expect(await reportWith()).not.toHaveProperty('shared_state');
+  });
+
   it('draws a fresh seed when none is named', async () => {
     const seeds = new Set<number>();
     for (let index = 0; index < 2; index++) {

@@ -6,6 +6,7 @@ import {
   cryptographyOf,
   runCanary,
   shrinkSchedule,
+  type ScheduleOptions,
   type ScheduleResult,
   type SweepResult,
 } from '@concordat/simulator';
@@ -26,6 +27,7 @@ interface SimulateOptions {
   readonly count?: number;
   readonly minutes?: number;
   readonly jobs: number;
+  readonly sharedState?: true;
   readonly messages?: true;
   readonly members?: readonly number[];
 }
@@ -51,6 +53,7 @@ export function registerSimulate(program: Command, session: Session): void {
     .option('--count <n>', `schedules (default: ${COUNT_DEFAULT}, or 1 with --seed)`, integer(1, COUNT_MAX))
     .option('--minutes <m>', 'for so long instead, or until a rule breaks', positive(1440))
     .option('--jobs <n>', 'schedules at a time', integer(1, 256), availableParallelism())
+    .option('--shared-state', 'with clients of keys, leases and locks, whose histories are checked')
     .option('--messages', 'instead: what one decision costs each engine, by size of the swarm and without faults')
     .option('--members <n...>', `sizes for --messages (default: ${MESSAGE_SIZES.join(' ')})`, sizes)
     .action(session.action((options: SimulateOptions) => simulate(options, session)));
@@ -59,9 +62,12 @@ export function registerSimulate(program: Command, session: Session): void {
 async function simulate(options: SimulateOptions, session: Session): Promise<ExitCode> {
   if (options.minutes !== undefined && options.count !== undefined)
     throw usageError('name --count or --minutes, not both.');
+  if (options.messages === true && options.sharedState === true)
+    throw usageError('name --messages or --shared-state, not both.');
   if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
   if (options.members !== undefined) throw usageError('--members are for --messages.');
   const engine = options.protocol;
+  const sharedState = options.sharedState === true;
   const firstSeed = options.seed ?? randomInt(FRESH_MAX);
   const count =
     options.minutes === undefined ? (options.count ?? (options.seed === undefined ? COUNT_DEFAULT : 1)) : COUNT_MAX;
@@ -72,16 +78,17 @@ async function simulate(options: SimulateOptions, session: Session): Promise<Exi
   const startedMs = performance.now();
   try {
     const until = options.minutes === undefined ? Infinity : startedMs + options.minutes * MS_PER_MINUTE;
-    const swept = await sweep(sweepers, { engine, first: firstSeed, count }, until, progress);
+    const swept = await sweep(sweepers, { engine, first: firstSeed, count, sharedState }, until, progress);
     const elapsedMs = performance.now() - startedMs;
     const report = reportOf({
       engine,
+      sharedState,
       firstSeed,
       swept,
       elapsedMs,
       jobs,
       canary,
-      shrunk: shrunkOf(swept, engine, progress),
+      shrunk: shrunkOf(swept, { engine, sharedState }, progress),
     });
     progress.stop();
     session.output.result(report, () => describeSimulation(report));
@@ -112,7 +119,7 @@ function sweep(sweepers: readonly Sweeper[], all: Portion, untilMs: number, prog
   const next = (): Portion | undefined => {
     const isOver = Number.isFinite(untilMs) && (failed || performance.now() > untilMs);
     if (first >= end || isOver) return undefined;
-    const portion = { engine: all.engine, first, count: Math.min(PORTION, end - first) };
+    const portion = { ...all, first, count: Math.min(PORTION, end - first) };
     first += portion.count;
     return portion;
   };
@@ -123,9 +130,9 @@ function sweep(sweepers: readonly Sweeper[], all: Portion, untilMs: number, prog
 }
 
 /** The first violation's schedule without all that it can do without. */
-function shrunkOf({ failures }: SweepResult, engine: EngineName, progress: Progress): ScheduleResult | undefined {
+function shrunkOf({ failures }: SweepResult, asked: Partial<ScheduleOptions>, progress: Progress): ScheduleResult | undefined {
   const [first] = failures;
   if (first === undefined) return undefined;
   progress.update(`shrinking seed ${first.seed}`);
-  return shrinkSchedule(first.seed, { engine }, cryptographyOf(first.seed, realCryptography()));
+  return shrinkSchedule(first.seed, asked, cryptographyOf(first.seed, realCryptography()));
 }

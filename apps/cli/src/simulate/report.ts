@@ -7,6 +7,7 @@ import {
   type CanaryResult,
   type ProtocolStep,
   type ScheduleResult,
+  type StateSwept,
   type SweepFailure,
   type SweepFigures,
   type SweepResult,
@@ -40,6 +41,8 @@ export interface SimulateReport {
   readonly profiles: SweepResult['profiles'];
   /** Schedules that were hashed and signed as real members do. */
   readonly real_signatures: number;
+  /** With --shared-state. */
+  readonly shared_state?: StateSwept;
   readonly canary: CanaryResult | null;
   /** Hits by fault, then by step; what cannot be is left out. */
   readonly coverage: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -53,6 +56,7 @@ export interface SimulateReport {
 /** What a report is made from. */
 export interface SimulateOutcome {
   readonly engine: EngineName;
+  readonly sharedState?: boolean;
   readonly firstSeed: number;
   readonly swept: SweepResult;
   readonly elapsedMs: number;
@@ -91,6 +95,7 @@ function violationOf(failure: SweepFailure, shrunk: ScheduleResult | undefined):
 /** The report of a run. */
 export function reportOf({
   engine,
+  sharedState,
   firstSeed,
   swept,
   elapsedMs,
@@ -115,6 +120,7 @@ export function reportOf({
     mean: meansOf(swept.figures),
     profiles: swept.profiles,
     real_signatures: swept.figures.real,
+    ...(sharedState === true ? { shared_state: swept.state } : {}),
     canary: canary ?? null,
     coverage: Object.fromEntries(
       faults.map((fault) => [
@@ -144,6 +150,7 @@ export function describeSimulation(report: SimulateReport): string {
     ['schedules', `${report.schedules} from seed ${report.first_seed}`],
     ['speed', `${report.per_second}/s with ${report.jobs} at a time`],
     ['of each', `${mean['sequences']} sequences, ${mean['views']} view changes, ${mean['faults']} faults`],
+    ['shared state', report.shared_state && stateText(report.shared_state)],
     ['real signatures', `in ${report.real_signatures}`],
     ['trace hash', report.trace_hash],
     ['canary', canary === null ? undefined : canaryText(canary)],
@@ -152,6 +159,9 @@ export function describeSimulation(report: SimulateReport): string {
   const matrix = report.schedules > 1 ? `${coverageTable(report)}\n` : '';
   return `${matrix}${fields}${violations.map(violationText).join('')}`;
 }
+
+const stateText = ({ answered, unknown, holds, expired, paged, crossed }: StateSwept): string =>
+  `${answered} answers, ${unknown} unknown, ${holds} locks held; expiries in ${expired}, fetched pages in ${paged}, epochs in ${crossed}`;
 
 const canaryText = ({ schedules, unseen }: CanaryResult): string =>
   unseen.length === 0 ? `seen within ${schedules} schedules` : `UNSEEN: ${unseen.join(', ')}`;

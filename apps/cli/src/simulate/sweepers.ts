@@ -10,6 +10,8 @@ export interface Portion {
   readonly engine: EngineName;
   readonly first: number;
   readonly count: number;
+  /** With clients of keys, leases and locks. */
+  readonly sharedState?: boolean;
 }
 
 /** Runs portions, one after the other. */
@@ -22,10 +24,10 @@ export interface Sweeper {
 export function sweepHere(): Sweeper {
   const real = realCryptography();
   return {
-    async run({ engine, first, count }) {
+    async run({ engine, first, count, sharedState }) {
       // Lets a signal through.
       await turn();
-      return runSweep(first, count, engine, real);
+      return runSweep(first, count, engine, real, sharedState);
     },
     stop: () => undefined,
   };
@@ -68,8 +70,8 @@ function ask(child: ChildProcess, portion: Portion): Promise<SweepResult> {
 export async function serveSweep(): Promise<void> {
   const real = realCryptography();
   process.on('message', (portion) => {
-    const { engine, first, count } = portion as Portion;
-    process.send?.(runSweep(first, count, engine, real));
+    const { engine, first, count, sharedState } = portion as Portion;
+    process.send?.(runSweep(first, count, engine, real, sharedState));
   });
   await new Promise<void>((resolve) => process.once('disconnect', () => resolve()));
 }

@@ -1,6 +1,7 @@
 import {
   createBatch,
   NULL_DIGEST,
+  PAGES_CHUNK,
   seal,
   SLOT_FLAGS,
   type Batch,
@@ -10,6 +11,7 @@ import {
   type Millis,
   type Sequence,
   type Signed,
+  type SnapshotChunk,
   type SnapshotOffer,
   type Status,
   type View,
@@ -42,10 +44,16 @@ export class BadSupplier implements Adversary {
       case 'snapshot':
         return [this.offer(message)];
       case 'chunk':
-        return [seal(sealer, { ...message, bytes: message.bytes.map((byte, at) => (at === 0 ? byte ^ 1 : byte)) })];
+        return [seal(sealer, { ...message, bytes: this.spoiled(message) })];
       default:
         return [message];
     }
+  }
+
+  /** One bit is another one. Among pages it is any bit: those before it are good, and a length may be hit as well as a page. */
+  private spoiled({ index, bytes }: SnapshotChunk): Uint8Array {
+    const place = index === PAGES_CHUNK ? this.tools.random.below(bytes.length) : 0;
+    return bytes.map((byte, at) => (at === place ? byte ^ 1 : byte));
   }
 
   /** A next epoch whose table is another one, or whose certificate lacks signatures. */

@@ -1,0 +1,118 @@
+import type { Digest, MemberIndex } from '@concordat/protocol';
+import { isFailure, type Change, type Result, type StateOperation, type StateView } from '@concordat/shared-state';
+import type { Heard } from '../state/state-log';
+import type { Blame } from '../watch';
+import { SWARM } from './locks';
+
+interface Asked {
+  readonly operation: StateOperation;
+  readonly atMs: number;
+}
+
+/** A lease by what its holder asked for. */
+interface Promised {
+  readonly ttlMs: number;
+  untilMs: number;
+  /** The key that hangs on it. */
+  key?: string;
+}
+
+/** A change of a key; no value for a delete. */
+interface Written {
+  readonly revision: number;
+  readonly key: string;
+  readonly value?: string;
+}
+
+const textOf = (change: Written | undefined): string =>
+  change === undefined ? 'nothing' : `${change.revision} ${change.key} ${change.value ?? 'deleted'}`;
+
+/** Follows what clients asked and what correct members made of it: equal results, leases that last, and what watchers must be told. */
+export class StateChecker {
+  /** Leases that ended without their holder's word. */
+  expiries = 0;
+  private readonly questions = new Map<Digest, Asked>();
+  private readonly results = new Map<Digest, string>();
+  private readonly leases = new Map<number, Promised>();
+  /** Keys that go with a lease: no request tells at which revision. */
+  private readonly leased = new Set<string>();
+  private readonly written: Written[] = [];
+
+  constructor(private readonly blame: Blame) {}
+
+  asked(envelope: Digest, operation: StateOperation, atMs: number): void {
+    this.questions.set(envelope, { operation, atMs });
+  }
+
+  executed({ member, sequence, envelope, results }: Heard): void {
+    const text = `${sequence} ${JSON.stringify(results)}`;
+    const first = this.results.get(envelope);
+    if (first !== undefined) {
+      if (first !== text) this.blame('state-results', member, `envelope ${envelope}: ${text}, elsewhere ${first}`);
+      return;
+    }
+    this.results.set(envelope, text);
+    const [asked, [result]] = [this.questions.get(envelope), results];
+    if (asked !== undefined && result !== null && result !== undefined && !isFailure(result)) this.note(asked, result);
+  }
+
+  /** A correct member's state, after all that it executed was told here. */
+  look(member: MemberIndex, view: StateView, nowMs: number): void {
+    for (const [id, { untilMs, key }] of this.leases) {
+      if (id > view.revision || view.leases.has(id)) continue;
+      if (nowMs < untilMs) this.blame('lease-early', member, `lease ${id} ended ${untilMs - nowMs} ms before its time`);
+      if (key !== undefined && view.get(key) !== null) this.blame('lease-keys', member, `${key} outlives its lease`);
+      this.leases.delete(id);
+      this.expiries++;
+    }
+  }
+
+  /** All that a watcher of every key was told, up to a member's state. */
+  watched(changes: readonly Change[], view: StateView): void {
+    const present = new Set<string>();
+    const asked = changes.filter(({ kind, key }) => {
+      if (!this.leased.has(key)) return true;
+      if (kind === 'put') present.add(key);
+      return kind === 'put' || !present.delete(key);
+    });
+    const written = this.written.filter(({ revision }) => revision <= view.revision);
+    for (let at = 0; at < Math.max(asked.length, written.length); at++) {
+      const [told, due] = [textOf(asked[at]), textOf(written[at])];
+      if (told === due) continue;
+      this.blame('watch', SWARM, `a watcher was told ${told.slice(0, 80)} in place of ${due.slice(0, 80)}`);
+      return;
+    }
+    if (changes.some(({ revision }, at) => revision < (changes[at - 1]?.revision ?? 0)))
+      this.blame('watch', SWARM, "a watcher's revisions went back");
+    for (const key of this.leased)
+      if (present.has(key) !== (view.get(key) !== null))
+        this.blame('watch', SWARM, `a watcher is wrong about whether ${key} went with its lease`);
+  }
+
+  private note({ operation, atMs }: Asked, result: Result): void {
+    const { revision } = result;
+    if (operation.op === 'grant') this.leases.set(revision, { ttlMs: operation.ttl_ms, untilMs: atMs + operation.ttl_ms });
+    else if (operation.op === 'revoke') this.leases.delete(operation.lease);
+    else if (operation.op === 'renew' && 'ended' in result) {
+      for (const id of operation.leases) {
+        const lease = result.ended.includes(id) ? undefined : this.leases.get(id);
+        if (lease !== undefined) lease.untilMs = Math.max(lease.untilMs, atMs + lease.ttlMs);
+      }
+    } else if (operation.op === 'txn' && 'results' in result) {
+      const steps = (result.succeeded ? operation.then : operation.else) ?? [];
+      for (const [at, step] of steps.entries()) this.noteWrite(step, { ...result.results[at], revision });
+    } else this.noteWrite(operation, result);
+  }
+
+  private noteWrite(operation: StateOperation, result: { readonly revision: number; readonly deleted?: number }): void {
+    const { revision, deleted } = result;
+    if (operation.op === 'delete' && deleted === 1) this.written.push({ revision, key: operation.key });
+    if (operation.op !== 'put') return;
+    const { key, value, lease } = operation;
+    this.written.push({ revision, key, value });
+    if (lease === undefined) return;
+    this.leased.add(key);
+    const promised = this.leases.get(lease);
+    if (promised !== undefined) promised.key = key;
+  }
+}

@@ -1,0 +1,151 @@
+import { operationText, type KeyOperation, type SeenEntry } from './history';
+import { effectOf, entryAfter, possibleEffectsOf, type Demand, type Effect } from './model';
+
+/** Why no order explains a history. */
+export interface Anomaly {
+  /**
+   * `answer`: it contradicts itself. `real-time`: it stands before one that had ended when it began. `revision`: two writes have the same.
+   * `state`: the keys were not as it says. `undecided`: the search gave up, so the history is not shown to be good.
+   */
+  readonly kind: 'answer' | 'real-time' | 'revision' | 'state' | 'undecided';
+  readonly text: string;
+}
+
+/** An effect at its place in the order: a write makes that revision, a read sees it. */
+interface Placed {
+  readonly effect: Effect;
+  readonly revision: number;
+}
+
+/** The first operation of an order whose demands fail. */
+interface Unmet {
+  readonly placed: Placed;
+  readonly oneOf: readonly Demand[];
+  /** Revision of each key's last write before it. */
+  readonly writtenAt: ReadonlyMap<string, number>;
+}
+
+/** Orders that are tried. A good history takes about one for each unanswered write that shows. */
+const TRIES_MAX = 20_000;
+
+const isWrite = ({ effect }: Placed): boolean => effect.writes.size > 0;
+/** The revision that an operation finds. */
+const found = (placed: Placed): number => placed.revision - Number(isWrite(placed));
+const inOrder = (a: Placed, b: Placed): number => a.revision - b.revision || found(a) - found(b);
+const anomaly = (kind: Anomaly['kind'], why: string, ...operations: KeyOperation[]): Anomaly => ({
+  kind,
+  text: [why, ...operations.map(operationText)].join('\n  '),
+});
+
+/**
+ * Whether one order of all operations, each between its start and its end, explains every answer; undefined when one does. The keys are absent at
+ * first, and nobody else writes them. Others may make revisions, with leases or other keys.
+ *
+ * Revisions give the order of all that was answered. Only the places of unanswered writes are searched for, among the revisions that are left.
+ */
+export function findAnomaly(history: readonly KeyOperation[]): Anomaly | undefined {
+  const answered: Placed[] = [];
+  for (const operation of history) {
+    const { answer } = operation;
+    if (typeof answer === 'string') continue;
+    const effect = effectOf(operation, answer);
+    if (effect === undefined) return anomaly('answer', 'an answer does not fit its call', operation);
+    answered.push({ effect, revision: answer.revision });
+  }
+  const floors = floorsOf(history, answered);
+  const writers = new Map<number, KeyOperation>();
+  for (const placed of answered) {
+    const { operation } = placed.effect;
+    const floor = floors.get(operation);
+    if (found(placed) < 0) return anomaly('answer', 'a write made no revision', operation);
+    if (floor !== undefined && found(placed) < floor.revision)
+      return anomaly('real-time', 'the second began after the first, and comes before it', floor.effect.operation, operation);
+    if (!isWrite(placed)) continue;
+    const other = writers.get(placed.revision);
+    if (other !== undefined) return anomaly('revision', 'two writes made one revision', other, operation);
+    writers.set(placed.revision, operation);
+  }
+  const open = history.filter(({ answer }) => answer === 'unknown').flatMap(possibleEffectsOf);
+  return new Search(open, floors).run(answered.sort(inOrder));
+}
+
+/** For each operation the one with the highest revision among those that had ended when it began. */
+function floorsOf(history: readonly KeyOperation[], answered: readonly Placed[]): Map<KeyOperation, Placed> {
+  const byEnd = [...answered].sort((a, b) => a.effect.operation.endMs - b.effect.operation.endMs);
+  const floors = new Map<KeyOperation, Placed>();
+  let [next, highest]: [number, Placed | undefined] = [0, undefined];
+  for (const operation of [...history].sort((a, b) => a.startMs - b.startMs)) {
+    for (let ended = byEnd[next]; ended !== undefined; ended = byEnd[++next]) {
+      if (ended.effect.operation.endMs >= operation.startMs) break;
+      if (ended.revision > (highest?.revision ?? 0)) highest = ended;
+    }
+    if (highest !== undefined) floors.set(operation, highest);
+  }
+  return floors;
+}
+
+function firstUnmet(order: readonly Placed[]): Unmet | undefined {
+  const entries = new Map<string, SeenEntry | null>();
+  const writtenAt = new Map<string, number>();
+  for (const placed of order) {
+    const oneOf = placed.effect.demands.find((each) => !each.some(({ key, holds }) => holds(entries.get(key) ?? null)));
+    if (oneOf !== undefined) return { placed, oneOf, writtenAt };
+    for (const [key, value] of placed.effect.writes) {
+      entries.set(key, entryAfter(value, placed.revision));
+      writtenAt.set(key, placed.revision);
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Adds unanswered writes to an order until all demands hold. It misses no order: where a demand fails, any good order that holds this one has
+ * a further write of that key, after the last one here, which meets the demand. All of those are tried.
+ */
+class Search {
+  private tries = 0;
+  /** The latest answered operation at which an order failed: most likely the one that is wrong. */
+  private furthest: Placed | undefined;
+
+  constructor(
+    private readonly open: readonly Effect[],
+    private readonly floors: ReadonlyMap<KeyOperation, Placed>,
+  ) {}
+
+  run(answered: readonly Placed[]): Anomaly | undefined {
+    if (this.completes(answered)) return undefined;
+    const at = this.furthest === undefined ? [] : [this.furthest.effect.operation];
+    return this.tries > TRIES_MAX
+      ? anomaly('undecided', `none of ${TRIES_MAX} orders explains this answer, and there are more`, ...at)
+      : anomaly('state', 'no order explains this answer', ...at);
+  }
+
+  private completes(order: readonly Placed[]): boolean {
+    if (++this.tries > TRIES_MAX) return false;
+    const unmet = firstUnmet(order);
+    if (unmet === undefined) return true;
+    const { placed } = unmet;
+    if (placed.effect.operation.answer !== 'unknown' && placed.revision >= (this.furthest?.revision ?? 0))
+      this.furthest = placed;
+    for (const repair of this.repairs(order, unmet)) {
+      if (this.completes([...order, repair].sort(inOrder))) return true;
+      if (this.tries > TRIES_MAX) break;
+    }
+    return false;
+  }
+
+  private *repairs(order: readonly Placed[], { placed, oneOf, writtenAt }: Unmet): Generator<Placed> {
+    const writes = order.filter(isWrite);
+    const taken = new Set(writes.map(({ revision }) => revision));
+    const used = new Set(writes.map(({ effect }) => effect.operation));
+    for (const { key, holds } of oneOf) {
+      for (const effect of this.open) {
+        const value = effect.writes.get(key);
+        if (value === undefined || used.has(effect.operation)) continue;
+        const after = Math.max(writtenAt.get(key) ?? 0, this.floors.get(effect.operation)?.revision ?? 0);
+        for (let revision = found(placed); revision > after; revision--)
+          if (!taken.has(revision) && holds(entryAfter(value, revision))) yield { effect, revision };
+      }
+    }
+  }
+}

@@ -1,0 +1,87 @@
+import type { KeyAnswer, KeyCall, KeyCondition, KeyOperation, KeyStep, SeenEntry, StepAnswer } from './history';
+
+/** Something that one key must fulfil. */
+export interface Demand {
+  readonly key: string;
+  readonly holds: (entry: SeenEntry | null) => boolean;
+}
+
+/**
+ * What an operation did, once its branch is known: what it demands of the keys before it, and what it writes. The writes depend on no key, so
+ * the last write of a key alone decides whether a demand holds.
+ */
+export interface Effect {
+  readonly operation: KeyOperation;
+  /** Of each list one demand must hold. */
+  readonly demands: readonly (readonly Demand[])[];
+  /** Null deletes. */
+  readonly writes: ReadonlyMap<string, string | null>;
+}
+
+interface Branches {
+  readonly conditions: readonly KeyCondition[];
+  readonly then: readonly KeyStep[];
+  readonly else: readonly KeyStep[];
+}
+
+/** Every call is a transaction. A compare-and-set that loses reads the key. */
+function branchesOf(call: KeyCall): Branches {
+  if (call.op === 'txn') return { conditions: call.if ?? [], then: call.then ?? [], else: call.else ?? [] };
+  const { key, if_revision: revision } = call;
+  return { conditions: revision === undefined ? [] : [{ key, revision }], then: [call], else: [{ op: 'get', key }] };
+}
+
+const meets = (condition: KeyCondition, entry: SeenEntry | null): boolean =>
+  'value' in condition ? entry?.value === condition.value : (entry?.revision ?? 0) === condition.revision;
+
+const isSame = (a: SeenEntry | null, b: SeenEntry | null): boolean =>
+  a?.value === b?.value && a?.revision === b?.revision;
+
+/** The key as a write at that revision leaves it. */
+export const entryAfter = (value: string | null, revision: number): SeenEntry | null =>
+  value === null ? null : { value, revision };
+
+/** What it takes for a branch to run: all conditions hold, or one does not. */
+function demandsOfBranch(conditions: readonly KeyCondition[], succeeded: boolean): Demand[][] {
+  const each = conditions.map(
+    (condition): Demand => ({ key: condition.key, holds: (entry) => meets(condition, entry) === succeeded }),
+  );
+  return succeeded ? each.map((demand) => [demand]) : [each];
+}
+
+/** What an answer says that its operation did; undefined for one that contradicts itself or its call. */
+export function effectOf(operation: KeyOperation, answer: KeyAnswer): Effect | undefined {
+  const branches = branchesOf(operation.call);
+  const isTransaction = operation.call.op === 'txn';
+  const succeeded = isTransaction ? answer.succeeded : answer.error === undefined;
+  const results: readonly StepAnswer[] | undefined = isTransaction ? answer.results : [answer];
+  const steps = succeeded === true ? branches.then : branches.else;
+  if (succeeded === undefined || results?.length !== steps.length) return undefined;
+  const demands = demandsOfBranch(branches.conditions, succeeded);
+  const writes = new Map<string, string | null>();
+  for (const [index, step] of steps.entries()) {
+    const { key } = step;
+    const { entry: seen, deleted } = results[index] ?? {};
+    const own = writes.get(key);
+    if (step.op === 'put') writes.set(key, step.value);
+    else if (step.op === 'delete') {
+      if (deleted !== 0 && deleted !== 1) return undefined;
+      demands.push([{ key, holds: (entry) => Number(entry !== null) === deleted }]);
+      if (deleted === 1) writes.set(key, null);
+    } else if (seen === undefined) return undefined;
+    else if (own === undefined) demands.push([{ key, holds: (entry) => isSame(entry, seen) }]);
+    else if (!isSame(entryAfter(own, answer.revision), seen)) return undefined;
+  }
+  return { operation, demands, writes };
+}
+
+/** What an operation without an answer may have done: one effect for each branch that writes. */
+export function possibleEffectsOf(operation: KeyOperation): Effect[] {
+  const branches = branchesOf(operation.call);
+  return [true, false].flatMap((succeeded) => {
+    const writes = new Map<string, string | null>();
+    for (const step of succeeded ? branches.then : branches.else)
+      if (step.op !== 'get') writes.set(step.key, step.op === 'put' ? step.value : null);
+    return writes.size === 0 ? [] : { operation, demands: demandsOfBranch(branches.conditions, succeeded), writes };
+  });
+}

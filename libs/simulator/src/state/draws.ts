@@ -1,0 +1,57 @@
+import { PROTOCOL_VERSION } from '@concordat/protocol';
+import type { Random } from '../random';
+import type { Fault, Liar, ScheduleOptions } from '../schedule';
+
+/** What clients of the shared state do in one schedule. */
+export interface StateShape {
+  readonly clients: number;
+  readonly keys: readonly string[];
+  readonly valueBytesMax: number;
+  /** Further keys, written once at the start: long ones, of which few fill a branch. */
+  readonly ballast: readonly string[];
+  readonly holders: number;
+  readonly permits: number;
+}
+
+export function shapeOf(random: Random): StateShape {
+  const isLarge = random.chance(0.4);
+  const keys = (count: number, stem: string): string[] => Array.from({ length: count }, (_, at) => `${stem}${at}`);
+  return {
+    clients: random.between(2, 3),
+    keys: keys(random.between(3, 5), 'k/'),
+    valueBytesMax: isLarge ? 3000 : 0,
+    ballast: keys(isLarge ? random.pick([16, 32]) : 0, 'b/'.padEnd(480, '-')),
+    holders: random.between(2, 3),
+    permits: random.pick([1, 1, 2]),
+  };
+}
+
+/** What the other options of a schedule with shared state are drawn for: it outlasts a lease. */
+export const stateBasis = (random: Random): Partial<ScheduleOptions> => ({
+  protocol: PROTOCOL_VERSION,
+  profile: random.pick(['standard', 'standard', 'harsh', 'epochs', 'epochs']),
+  durationMs: random.between(1000, 1600),
+  ballots: { questions: 0, voters: 0, openMs: 0 },
+});
+
+/** What such a schedule has more of: a member that is away until it needs a snapshot, liars that supply it, and clocks that jump past a lease. */
+export function stateHardships(random: Random, drawn: ScheduleOptions): Partial<ScheduleOptions> {
+  const { members, durationMs, replica, membership, network } = drawn;
+  const faults: Fault[] = [];
+  if (random.chance(0.7)) {
+    const [atMs, downMs] = [random.below(durationMs >> 1), random.between(300, 800)];
+    faults.push({ kind: 'crash', atMs, member: random.below(members), point: 'now', downMs });
+  }
+  for (let jumps = random.between(0, 2); jumps > 0; jumps--) {
+    const [atMs, byMs, forMs] = [random.below(durationMs), random.between(-2000, 2000), random.between(20, 300)];
+    faults.push({ kind: 'clock', atMs, member: random.below(members), byMs, forMs });
+  }
+  return {
+    faults: [...drawn.faults, ...faults],
+    liars: drawn.liars.map((liar): Liar => (random.chance(0.4) ? { ...liar, strategy: 'bad-supplier' } : liar)),
+    replica: { ...replica, snapshotGap: random.pick([4, 4, 12]), batchSize: Math.max(4, replica.batchSize) },
+    membership: { ...membership, retain: random.pick([0, 2, 8]) },
+    // A swarm that loses a fifth of its messages decides too little within a lease.
+    network: { ...network, lossRate: Math.min(network.lossRate, 0.05) },
+  };
+}

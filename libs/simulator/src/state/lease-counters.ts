@@ -1,0 +1,52 @@
+import { OBSERVER, type View } from '@concordat/protocol';
+import { LeaseClock, type Renewal } from '@concordat/shared-state';
+import type { Cluster } from '../cluster';
+import { nodeName } from '../epoch-history';
+import type { SimulatedMember } from '../member';
+import type { StateDesk } from './state-desk';
+
+/** Until a liar calls all leases expired again. */
+const LIAR_REPEAT_MS = 150;
+
+/** The members' part in leases: each process counts their time with the production clock, and orders `expire`. Liars do not wait. */
+export class LeaseCounters {
+  private readonly clocks = new Map<number, { readonly life: number; readonly clock: LeaseClock }>();
+  private readonly liesAgainAt = new Map<number, number>();
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly desk: StateDesk,
+  ) {}
+
+  look(member: SimulatedMember): void {
+    const { cluster, desk } = this;
+    const { runtime, index } = member;
+    if (runtime === undefined || cluster.isPaused(index)) return;
+    const { committee, replica, self } = runtime;
+    const { leases } = replica.sharedState();
+    const due = desk.liars.includes(index)
+      ? this.lie(index, Array.from(leases.values(), ({ id, renewals }): Renewal => [id, renewals]))
+      : this.clockOf(member).look(leases, committee.epoch, desk.nowMs);
+    const key = cluster.keys[index]?.in(committee);
+    if (due.length === 0 || self === OBSERVER || key === undefined) return;
+    const signer = { kind: 'gateway', nodeId: nodeName(index), acceptedView: 0 as View } as const;
+    cluster.submit(index, desk.sign(signer, { op: 'expire', leases: due }, key));
+  }
+
+  /** Each lease twice, as if that were the word of two. */
+  private lie(index: number, all: readonly Renewal[]): Renewal[] {
+    const { nowMs } = this.desk;
+    if (all.length === 0 || nowMs < (this.liesAgainAt.get(index) ?? 0)) return [];
+    this.liesAgainAt.set(index, nowMs + LIAR_REPEAT_MS);
+    return [...all, ...all];
+  }
+
+  /** A count dies with its process. */
+  private clockOf({ index, life }: SimulatedMember): LeaseClock {
+    const known = this.clocks.get(index);
+    if (known?.life === life) return known.clock;
+    const clock = new LeaseClock(nodeName(index));
+    this.clocks.set(index, { life, clock });
+    return clock;
+  }
+}

@@ -1,0 +1,102 @@
+import { isFailure } from '@concordat/shared-state';
+import type { Belief, LocksChecker } from '../checkers/locks';
+import type { Random } from '../random';
+import type { Acting, StateDesk } from './state-desk';
+
+/** What a holder works with. */
+export interface HolderParts {
+  readonly desk: StateDesk;
+  readonly random: Random;
+  readonly locks: LocksChecker;
+  readonly publicKey: Uint8Array;
+}
+
+const NAME = 'lock';
+/** How long a holder works before it renews. */
+const RENEW_MS = 120;
+/** Share of holders that stand still past their lease. */
+const PAUSE_RATE = 0.35;
+
+/** Takes the lock again and again, each time with a new lease. Gives it back, or stands still until it is lost and then writes all the same. */
+export class LockHolder {
+  private lease = 0;
+  private ttlMs = 0;
+  private renewAtMs = 0;
+  private belief: Belief = { fence: 0, untilMs: 0 };
+
+  constructor(private readonly parts: HolderParts) {}
+
+  *run(): Acting {
+    const { desk, random, publicKey } = this.parts;
+    for (;;) {
+      yield* desk.wait(random.between(1, 60));
+      if (!(yield* this.grant())) continue;
+      if (random.chance(0.5)) yield* desk.call(publicKey, { op: 'put', key: `l/${this.lease}`, value: '', lease: this.lease });
+      if (yield* this.acquire()) yield* this.hold();
+    }
+  }
+
+  private get isAlive(): boolean {
+    return this.parts.desk.nowMs < this.belief.untilMs;
+  }
+
+  private *grant(): Acting<boolean> {
+    const { desk, random, publicKey } = this.parts;
+    const askedMs = desk.nowMs;
+    this.ttlMs = random.between(500, 600);
+    const granted = yield* desk.call(publicKey, { op: 'grant', ttl_ms: this.ttlMs });
+    if (granted === undefined || isFailure(granted)) return false;
+    this.lease = granted.lease;
+    this.belief = { fence: 0, untilMs: askedMs + this.ttlMs };
+    this.renewAtMs = askedMs + RENEW_MS;
+    return true;
+  }
+
+  /** One moment, or a renewal when that is due. The holder counts from before it asked. */
+  private *keepAlive(): Acting {
+    const { desk, publicKey } = this.parts;
+    yield;
+    const askedMs = desk.nowMs;
+    if (askedMs < this.renewAtMs) return;
+    this.renewAtMs = askedMs + RENEW_MS;
+    const renewed = yield* desk.call(publicKey, { op: 'renew', leases: [this.lease] });
+    if (renewed !== undefined && !isFailure(renewed) && renewed.ended.length === 0 && this.isAlive)
+      this.belief.untilMs = askedMs + this.ttlMs;
+  }
+
+  /** Joins the queue, and watches until its turn comes or its lease is lost. */
+  private *acquire(): Acting<boolean> {
+    const { desk, locks, publicKey } = this.parts;
+    const { lease } = this;
+    const { highestFence, permits } = locks;
+    const queued = yield* desk.call(publicKey, { op: 'acquire', name: NAME, lease, permits });
+    if (queued === undefined || isFailure(queued)) return false;
+    let { fence, revision: after } = queued;
+    while (fence === null && this.isAlive) {
+      yield* this.keepAlive();
+      const { revision = after, changes = [] } = desk.changes({ of: 'locks', prefix: NAME, after }) ?? {};
+      fence = changes.find((change) => change.kind === 'acquired' && change.lease === lease)?.revision ?? null;
+      after = revision;
+    }
+    if (fence === null || !this.isAlive) return false;
+    this.belief.fence = fence;
+    locks.acquired(this.belief, highestFence, desk.nowMs);
+    return true;
+  }
+
+  private *hold(): Acting {
+    const { desk, random, locks, publicKey } = this.parts;
+    const { belief, lease } = this;
+    for (const untilMs = desk.nowMs + random.between(10, 200); desk.nowMs < untilMs && this.isAlive; ) {
+      locks.write(belief, desk.nowMs);
+      yield* this.keepAlive();
+    }
+    if (random.chance(PAUSE_RATE)) {
+      yield* desk.wait(this.ttlMs + random.between(0, 400));
+      locks.write(belief, desk.nowMs);
+      return;
+    }
+    belief.untilMs = 0;
+    yield* desk.call(publicKey, random.chance(0.5) ? { op: 'revoke', lease } : { op: 'release', name: NAME, lease });
+  }
+}

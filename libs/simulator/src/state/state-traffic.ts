@@ -1,0 +1,177 @@
+import type { Hash } from '@concordat/protocol';
+import { BOUNDS, isFailure, type Change } from '@concordat/shared-state';
+import { LocksChecker, SWARM } from '../checkers/locks';
+import { StateChecker } from '../checkers/shared-state';
+import type { Cluster } from '../cluster';
+import type { KeyScheme } from '../key-scheme';
+import { findAnomaly } from '../linearizability/check';
+import type { KeyAnswer, KeyCall, KeyOperation } from '../linearizability/history';
+import { RandomCalls } from '../linearizability/random-calls';
+import type { Random } from '../random';
+import { stubKey } from '../stub-keys';
+import { shapeOf, type StateShape } from './draws';
+import { LeaseCounters } from './lease-counters';
+import { LockHolder } from './lock-holder';
+import { StateDesk, type Acting } from './state-desk';
+import type { StateLog } from './state-log';
+
+/** What happened to the shared state in one schedule. */
+export interface StateFigures {
+  /** Calls about keys with an answer, and without one. */
+  readonly answered: number;
+  readonly unknown: number;
+  /** Times that a client got the lock. */
+  readonly holds: number;
+  readonly staleWrites: number;
+  readonly expiries: number;
+  readonly pagedTakeovers: number;
+  readonly wrongPages: number;
+  /** Of the tree of pages. */
+  readonly levels: number;
+}
+
+/** Between two moments at which everybody acts. */
+const INTERVAL_MS = 5;
+/** Clients go on for so long in the healed swarm. */
+const CALM_MS = 200;
+const WATCHERS = 2;
+
+interface Watcher {
+  after: number;
+  readonly changes: Change[];
+}
+
+/** Clients of keys, holders of a lock and watchers, and the members' part in leases. */
+export class StateTraffic {
+  private readonly shape: StateShape;
+  private readonly checker: StateChecker;
+  private readonly locks: LocksChecker;
+  private readonly desk: StateDesk;
+  private readonly counters: LeaseCounters;
+  private readonly history: KeyOperation[] = [];
+  private readonly watchers = Array.from({ length: WATCHERS }, (): Watcher => ({ after: 0, changes: [] }));
+  private actors: Acting[];
+
+  /** `log` listens to the cluster. */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly log: StateLog,
+    private readonly random: Random,
+    hash: Hash,
+    scheme: KeyScheme,
+  ) {
+    const shape = (this.shape = shapeOf(random));
+    const locks = (this.locks = new LocksChecker(cluster.blame, shape.permits));
+    this.checker = new StateChecker(cluster.blame);
+    const desk = (this.desk = new StateDesk(cluster, random, this.checker));
+    this.counters = new LeaseCounters(cluster, desk);
+    const key = (): Uint8Array => cluster.signatures.addClient(stubKey(hash, random, scheme));
+    this.actors = [
+      ...Array.from({ length: shape.clients }, (_, index) => this.client(index, key())),
+      ...Array.from({ length: shape.holders }, () => new LockHolder({ desk, random, locks, publicKey: key() }).run()),
+      ...this.watchers.map((watcher) => this.watch(watcher)),
+    ];
+  }
+
+  get figures(): StateFigures {
+    const { history, locks, log } = this;
+    const unknown = history.filter(({ answer }) => answer === 'unknown').length;
+    const pages = this.cluster.correctMembers[0]?.engine?.stableState()?.pages;
+    return {
+      answered: history.length - unknown,
+      unknown,
+      holds: locks.holds,
+      staleWrites: locks.staleWrites,
+      expiries: this.checker.expiries,
+      pagedTakeovers: log.pagedTakeovers,
+      wrongPages: log.wrongPages,
+      levels: pages?.prove(new Uint8Array(0)).length ?? 0,
+    };
+  }
+
+  /** Runs the cluster as its options say, and a while longer without faults. Then all clients vanish, and their leases must end. */
+  run(): void {
+    const { cluster } = this;
+    const { durationMs, settleMs } = cluster.options;
+    this.runUntil(durationMs);
+    cluster.heal();
+    this.runUntil(durationMs + CALM_MS);
+    this.actors = [];
+    const withLease = () => cluster.correctMembers.find(({ engine }) => engine?.sharedState().leases.size !== 0);
+    this.runUntil(durationMs + settleMs, () => withLease() === undefined);
+    const late = withLease();
+    if (late !== undefined && !cluster.failed) cluster.blame('lease-outlives', late.index, 'an abandoned lease never ends');
+  }
+
+  /** Once the swarm has settled: judges all that clients and watchers were told. */
+  finish(): void {
+    const { cluster, checker } = this;
+    this.check();
+    const anomaly = findAnomaly(this.history);
+    if (anomaly !== undefined) cluster.blame('linearizability', SWARM, anomaly.text);
+    for (const watcher of this.watchers) {
+      const view = this.random.pick(cluster.correctMembers).engine?.sharedState();
+      if (view === undefined) continue;
+      const next = () => view.changes({ of: 'keys', prefix: '', after: watcher.after });
+      for (let told = next(); told !== undefined && told.revision > watcher.after; told = next()) {
+        watcher.changes.push(...told.changes);
+        watcher.after = told.revision;
+      }
+      checker.watched(watcher.changes, view);
+    }
+  }
+
+  private runUntil(endMs: number, isDone = (): boolean => false): void {
+    const { cluster } = this;
+    while (cluster.elapsedMs < endMs && !cluster.failed && !isDone()) {
+      cluster.runUntil(Math.min(endMs, cluster.elapsedMs + INTERVAL_MS));
+      this.check();
+      for (const answer of this.log.answers.splice(0)) this.desk.hear(answer);
+      for (const member of cluster.members) this.counters.look(member);
+      for (const actor of this.actors) actor.next();
+    }
+  }
+
+  private check(): void {
+    const { cluster, checker } = this;
+    for (const execution of this.log.executions.splice(0)) checker.executed(execution);
+    for (const { index, engine } of cluster.correctMembers)
+      if (engine !== undefined) checker.look(index, engine.sharedState(), cluster.elapsedMs);
+  }
+
+  /** The first one writes the ballast before anything else. */
+  private *client(index: number, publicKey: Uint8Array): Acting {
+    const { random, desk } = this;
+    const { keys, valueBytesMax, ballast } = this.shape;
+    const calls = new RandomCalls(random, `c${index}`, keys, valueBytesMax);
+    for (let at = 0; index === 0 && at < ballast.length; at += BOUNDS.txnSteps) {
+      const then = ballast.slice(at, at + BOUNDS.txnSteps).map((key) => calls.put(key));
+      yield* this.perform(publicKey, { op: 'txn', then });
+    }
+    for (;;) {
+      calls.learn(yield* this.perform(publicKey, calls.next()));
+      yield* desk.wait(random.between(1, 40));
+    }
+  }
+
+  /** The call stands in the history from its start: its client may vanish before an answer comes. */
+  private *perform(publicKey: Uint8Array, call: KeyCall): Acting<KeyOperation> {
+    const { desk, history } = this;
+    const open: KeyOperation = { call, startMs: desk.nowMs, endMs: Infinity, answer: 'unknown' };
+    const place = history.push(open) - 1;
+    const result = yield* desk.call(publicKey, call);
+    if (result === undefined) return open;
+    const answer = isFailure(result) && result.error !== 'CONFLICT' ? 'refused' : (result as KeyAnswer);
+    return (history[place] = { ...open, endMs: desk.nowMs, answer });
+  }
+
+  private *watch(watcher: Watcher): Acting {
+    for (;;) {
+      yield* this.desk.wait(this.random.between(1, 150));
+      const told = this.desk.changes({ of: 'keys', prefix: '', after: watcher.after });
+      if (told === undefined) continue;
+      watcher.changes.push(...told.changes);
+      watcher.after = told.revision;
+    }
+  }
+}
