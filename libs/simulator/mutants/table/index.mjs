@@ -16,6 +16,7 @@ import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { STATE_SCHEDULES } from './state-schedules.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -47,4 +48,5 @@ export const MUTANTS = [
   ...THREATS,
   ...CALLS,
   ...PAGE_TREE,
+  ...STATE_SCHEDULES,
 ];

@@ -17,7 +17,7 @@ export function shapeOf(random: Random): StateShape {
   const isLarge = random.chance(0.4);
   const keys = (count: number, stem: string): string[] => Array.from({ length: count }, (_, at) => `${stem}${at}`);
   return {
-    clients: random.between(2, 3),
+    clients: random.between(3, 5),
     keys: keys(random.between(3, 5), 'k/'),
     valueBytesMax: isLarge ? 3000 : 0,
     ballast: keys(isLarge ? random.pick([16, 32]) : 0, 'b/'.padEnd(480, '-')),
@@ -30,13 +30,14 @@ export function shapeOf(random: Random): StateShape {
 export const stateBasis = (random: Random): Partial<ScheduleOptions> => ({
   protocol: PROTOCOL_VERSION,
   profile: random.pick(['standard', 'standard', 'harsh', 'epochs', 'epochs']),
-  durationMs: random.between(1000, 1600),
+  members: random.pick([4, 4, 4, 4, 4, 4, 4, 5, 7]),
+  durationMs: random.between(800, 1300),
   ballots: { questions: 0, voters: 0, openMs: 0 },
 });
 
 /** What such a schedule has more of: a member that is away until it needs a snapshot, liars that supply it, and clocks that jump past a lease. */
 export function stateHardships(random: Random, drawn: ScheduleOptions): Partial<ScheduleOptions> {
-  const { members, durationMs, replica, membership, network } = drawn;
+  const { members, durationMs, replica, membership, network, disk } = drawn;
   const faults: Fault[] = [];
   if (random.chance(0.7)) {
     const [atMs, downMs] = [random.below(durationMs >> 1), random.between(300, 800)];
@@ -51,7 +52,13 @@ export function stateHardships(random: Random, drawn: ScheduleOptions): Partial<
     liars: drawn.liars.map((liar): Liar => (random.chance(0.4) ? { ...liar, strategy: 'bad-supplier' } : liar)),
     replica: { ...replica, snapshotGap: random.pick([4, 4, 12]), batchSize: Math.max(4, replica.batchSize) },
     membership: { ...membership, retain: random.pick([0, 2, 8]) },
-    // A swarm that loses a fifth of its messages decides too little within a lease.
-    network: { ...network, lossRate: Math.min(network.lossRate, 0.05) },
+    // A swarm with the worst network or disks decides too little within a lease.
+    network: {
+      ...network,
+      latencyMaxMs: Math.min(network.latencyMaxMs, 6),
+      lossRate: network.lossRate / 5,
+      slowRate: network.slowRate / 5,
+    },
+    disk: { ...disk, syncMaxMs: Math.min(disk.syncMaxMs, 4) },
   };
 }

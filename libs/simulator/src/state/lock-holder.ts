@@ -43,7 +43,7 @@ export class LockHolder {
   private *grant(): Acting<boolean> {
     const { desk, random, publicKey } = this.parts;
     const askedMs = desk.nowMs;
-    this.ttlMs = random.between(500, 600);
+    this.ttlMs = random.between(500, 550);
     const granted = yield* desk.call(publicKey, { op: 'grant', ttl_ms: this.ttlMs });
     if (granted === undefined || isFailure(granted)) return false;
     this.lease = granted.lease;
@@ -87,12 +87,12 @@ export class LockHolder {
   private *hold(): Acting {
     const { desk, random, locks, publicKey } = this.parts;
     const { belief, lease } = this;
-    for (const untilMs = desk.nowMs + random.between(10, 200); desk.nowMs < untilMs && this.isAlive; ) {
+    for (const untilMs = desk.nowMs + random.between(10, 150); desk.nowMs < untilMs && this.isAlive; ) {
       locks.write(belief, desk.nowMs);
       yield* this.keepAlive();
     }
     if (random.chance(PAUSE_RATE)) {
-      yield* desk.wait(this.ttlMs + random.between(0, 400));
+      yield* desk.wait(this.ttlMs + random.between(50, 300));
       locks.write(belief, desk.nowMs);
       return;
     }

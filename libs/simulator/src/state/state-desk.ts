@@ -17,8 +17,8 @@ import type { Heard } from './state-log';
 export type Acting<Outcome = void> = Generator<void, Outcome, void>;
 
 /** Until a client hands its envelope to another member, and until it gives up. */
-const RETRY_MS = 120;
-const PATIENCE_MS = 400;
+const RETRY_MS = 60;
+const PATIENCE_MS = 300;
 /** A deadline that no simulated run reaches. */
 const FAR_MS = 100_000;
 /** Gateways number other requests from 1 on. */
@@ -68,7 +68,9 @@ export class StateDesk {
     for (let [againMs, untilMs] = [0, this.nowMs + PATIENCE_MS]; this.nowMs < untilMs; yield) {
       for (const [text, members] of told) if (this.hasHonest(members)) return JSON.parse(text) as Result<Operation['op']>;
       if (this.nowMs < againMs) continue;
-      cluster.submit(random.below(cluster.members.length), envelope);
+      const { index, isUp } = random.pick(cluster.members);
+      if (!isUp) continue;
+      cluster.submit(index, envelope);
       againMs = this.nowMs + RETRY_MS;
     }
     return undefined;

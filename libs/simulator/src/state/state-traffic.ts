@@ -33,7 +33,7 @@ export interface StateFigures {
 /** Between two moments at which everybody acts. */
 const INTERVAL_MS = 5;
 /** Clients go on for so long in the healed swarm. */
-const CALM_MS = 200;
+const CALM_MS = 400;
 const WATCHERS = 2;
 
 interface Watcher {
@@ -150,7 +150,7 @@ export class StateTraffic {
     }
     for (;;) {
       calls.learn(yield* this.perform(publicKey, calls.next()));
-      yield* desk.wait(random.between(1, 40));
+      yield* desk.wait(random.between(1, 60));
     }
   }
 

@@ -1,0 +1,97 @@
+import { patch, seeds } from './build.mjs';
+
+/** Up to `max` schedules with shared state must break one of the rules. @param {number} max @param {readonly string[]} rules @param {object} [options] */
+const stateSeeds = (max, rules, options = {}) => seeds(max, rules, { protocol: 2, sharedState: true, ...options });
+
+/** A swarm of four whose liar calls every lease expired at once, and is otherwise of use. */
+const WITH_LIAR = { members: 4, f: 1, liars: [{ member: 3, strategy: 'bad-supplier' }] };
+/** A lease that ends early shows as that, or as two holders. */
+const EARLY = ['lease-early', 'mutual-exclusion'];
+
+/** Keys, leases and locks under faults and liars. */
+export const STATE_SCHEDULES = [
+  {
+    name: 'state-before-its-pages',
+    section: '14',
+    rule: 'Pages are durable before the state that names them.',
+    patches: [
+      patch(
+        'host/group-commit',
+        'if (this.pagesFirst) {',
+        'if (this.pagesFirst && this.durable === this.appended) {',
+      ),
+    ],
+    killers: [stateSeeds(40, ['state-whole'])],
+  },
+  {
+    name: 'base-without-its-pages',
+    section: '14',
+    rule: 'The pages of a state that a new file of the log begins with are durable before that file.',
+    patches: [
+      patch(
+        'host/group-commit',
+        'if (this.compaction.rotates) for (const entry of this.options.base()) this.keepPages(entry);',
+        '',
+      ),
+    ],
+    killers: [stateSeeds(60, ['state-whole'])],
+  },
+  {
+    name: 'handover-without-pages',
+    section: '14',
+    rule: 'The next epoch begins with the pages of the one that ended.',
+    patches: [patch('consensus/handover', ', pages: state.pages }', ' }')],
+    killers: [stateSeeds(20, ['state-whole'], { profile: 'epochs' })],
+  },
+  {
+    name: 'installed-without-pages',
+    section: '14',
+    rule: 'A state that was taken over becomes durable with its pages.',
+    patches: [
+      patch('member/installer', 'record: stateRecord(state)', 'record: stateRecord({ ...state, pages: undefined })'),
+    ],
+    killers: [stateSeeds(100, ['state-whole'])],
+  },
+  {
+    name: 'lease-ends-on-one-word',
+    section: '14',
+    rule: 'A lease ends only when f + 1 members have called it expired.',
+    patches: [patch('shared-state/leases', 'return committee.hasHonest(', 'return Boolean(')],
+    killers: [stateSeeds(10, EARLY, WITH_LIAR)],
+  },
+  {
+    name: 'late-word-ends-a-lease',
+    section: '14',
+    rule: 'A word about an earlier renewal does not count.',
+    patches: [patch('shared-state/leases', 'if (lease?.renewals !== renewals) return', 'if (lease === undefined) return')],
+    killers: [stateSeeds(100, EARLY, WITH_LIAR)],
+  },
+  {
+    name: 'count-outlives-a-renewal',
+    section: '14',
+    rule: 'A member counts the ttl anew from each renewal.',
+    patches: [patch('shared-state/lease-clock', 'if (known?.renewals === renewals) return', 'if (known !== undefined) return')],
+    killers: [stateSeeds(20, EARLY)],
+  },
+  {
+    name: 'words-of-leases-forgotten',
+    section: '14',
+    rule: 'The words of members add up, so that an abandoned lease ends.',
+    patches: [patch('shared-state/leases', 'const expiredBy = [...before, node];', 'const expiredBy = [node];')],
+    killers: [stateSeeds(5, ['lease-outlives'], { settleMs: 3000 })],
+  },
+  {
+    name: 'watch-repeats-a-revision',
+    section: '14',
+    rule: 'A watcher that goes on at any member is told no change twice.',
+    patches: [patch('shared-state/history', 'if (revision <= after) continue;', 'if (revision < after) continue;')],
+    killers: [stateSeeds(5, ['watch'])],
+  },
+  {
+    name: 'two-win-a-compare-and-set',
+    section: '14',
+    rule: 'A compare-and-set wins only against the revision that the key has.',
+    patches: [patch('shared-state/keys', 'wanted !== undefined && wanted !== found', 'wanted !== undefined && wanted > found')],
+    killers: [stateSeeds(10, ['linearizability'])],
+  },
+];
