@@ -4,6 +4,7 @@ import { subjectsOf, type EngineName } from '@concordat/protocol';
 import { ChaosLoad, ROUTES } from './testing/chaos-load';
 import { PROGRESS_MS, reportText, runChaos } from './testing/chaos-run';
 import { ChaosSwarm } from './testing/chaos-swarm';
+import { numberFrom } from './testing/number-from';
 import {
   broken,
   decidedAt,
@@ -23,12 +24,6 @@ const SEED = numberFrom('CHAOS_SEED', randomInt(2 ** 32));
 const DURATION_MS = (numberFrom('CHAOS_MINUTES', 1) * 60_000) / ENGINES.length;
 const SETTLE_MS = 20_000;
 const LOG_TAIL = 2_000;
-
-function numberFrom(name: string, otherwise: number): number {
-  const text = process.env[name] ?? String(otherwise);
-  if (!/^\d{1,15}$/.test(text)) throw new Error(`${name} must be a whole number, and is '${text}'`);
-  return Number(text);
-}
 
 describe.each(ENGINES)('a swarm under random faults, with %s', (engine) => {
   let chaos: ChaosSwarm;

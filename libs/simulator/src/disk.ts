@@ -1,3 +1,4 @@
+import { sharedRootOf } from '@concordat/consensus';
 import type { Hash, MemberIndex } from '@concordat/protocol';
 import type { DecisionsPort, Done, PagesPort, VoteLogPort } from '@concordat/replica-host';
 import type { Append, CrashOutcome } from './append';
@@ -8,7 +9,7 @@ import { SimulatedPages } from './pages';
 import type { Random } from './random';
 import type { DiskOptions } from './schedule';
 import type { Traps } from './trap';
-import type { Watch } from './watch';
+import type { Blame, Watch } from './watch';
 
 /** What a disk is built from. */
 export interface DiskParts {
@@ -17,6 +18,7 @@ export interface DiskParts {
   readonly diskOptions: DiskOptions;
   readonly random: Random;
   readonly watch: Watch;
+  readonly blame: Blame;
   readonly witness: FaultWitness;
 }
 
@@ -71,6 +73,7 @@ export class SimulatedDisk {
         rotate: (base) => {
           syncNow();
           log.rotate(base);
+          this.checkPages(base);
           watch.durable(index, base);
           watch.rotated(index, base);
         },
@@ -123,11 +126,23 @@ export class SimulatedDisk {
       return failure;
     }
     const written: readonly Append[] = file.complete();
+    this.checkPages(written);
     watch.durable(index, written);
     if (this.traps.waitsFor('after-sync', written)) witness.hitAppends('crash-after-persist', written, index);
     this.traps.pass('after-sync', written);
     witness.settled(index);
     return undefined;
+  }
+
+  /** A restart would show it too, but only after a crash at just this moment. */
+  private checkPages(written: readonly Append[]): void {
+    const { blame, index } = this.parts;
+    for (const entry of written) {
+      if (entry.kind !== 'state') continue;
+      const root = sharedRootOf(entry.state);
+      if (root !== undefined && !this.pages.wasFlushed(root.pages))
+        blame('state-whole', index, `the state after ${entry.sequence} is durable, and its pages are not`);
+    }
   }
 
   private interrupt(file: File): CrashOutcome {

@@ -7,6 +7,7 @@ export class SimulatedPages {
   private readonly durable = new Map<Digest, Uint8Array>();
   private versions: { readonly sequence: Sequence; readonly version: Version }[] = [];
   private pending: Page[] = [];
+  private readonly flushed = new Set<Digest>();
 
   constructor(private readonly hash: Hash) {}
 
@@ -30,12 +31,20 @@ export class SimulatedPages {
       flush: (done: Done) => {
         const pages = this.pending.splice(0);
         later(() => {
-          for (const { digest, bytes } of pages) this.durable.set(digest, bytes);
+          for (const { digest, bytes } of pages) {
+            this.durable.set(digest, bytes);
+            this.flushed.add(digest);
+          }
           done();
         });
       },
       dropBelow: (sequence) => this.dropBelow(sequence),
     };
+  }
+
+  /** True for a page that is durable, or was. */
+  wasFlushed(digest: Digest): boolean {
+    return this.flushed.has(digest);
   }
 
   /** Power loss. */

@@ -1,5 +1,5 @@
 import type { Effect, ReplicaEvent } from '@concordat/consensus';
-import { EVIDENCE_KINDS, isRejection, LayoutError, type Authentic, type MemberIndex } from '@concordat/protocol';
+import { EVIDENCE_KINDS, isRejection, type Authentic, type MemberIndex } from '@concordat/protocol';
 import {
   ReplicaHost,
   type Answer,
@@ -84,6 +84,5 @@ export const answerOf =
 /** A correct member's host never halts: whatever its engine throws is our own bug. */
 export function blameHalt(blame: Blame, index: MemberIndex, { code, message, cause }: HaltReason): void {
   if (code !== 'invariant' && code !== 'defect') blame('halted', index, message);
-  else if (cause instanceof LayoutError) blame('state-whole', index, cause.message);
   else blame('engine-throws', index, cause instanceof Error ? String(cause.stack) : message);
 }

@@ -5,6 +5,8 @@ const stateSeeds = (max, rules, options = {}) => seeds(max, rules, { protocol: 2
 
 /** A swarm of four whose liar calls every lease expired at once, and is otherwise of use. */
 const WITH_LIAR = { members: 4, f: 1, liars: [{ member: 3, strategy: 'bad-supplier' }] };
+/** A log that begins a new file at each stable checkpoint. */
+const SHORT_FILES = { syncMinMs: 0, syncMaxMs: 1, tornRate: 0, segmentRecordsMax: 1, unflushedMax: 1000 };
 /** A lease that ends early shows as that, or as two holders. */
 const EARLY = ['lease-early', 'mutual-exclusion'];
 
@@ -21,7 +23,7 @@ export const STATE_SCHEDULES = [
         'if (this.pagesFirst && this.durable === this.appended) {',
       ),
     ],
-    killers: [stateSeeds(40, ['state-whole'])],
+    killers: [stateSeeds(5, ['state-whole'])],
   },
   {
     name: 'base-without-its-pages',
@@ -34,14 +36,14 @@ export const STATE_SCHEDULES = [
         '',
       ),
     ],
-    killers: [stateSeeds(60, ['state-whole'])],
+    killers: [stateSeeds(30, ['state-whole'], { disk: SHORT_FILES })],
   },
   {
     name: 'handover-without-pages',
     section: '14',
     rule: 'The next epoch begins with the pages of the one that ended.',
     patches: [patch('consensus/handover', ', pages: state.pages }', ' }')],
-    killers: [stateSeeds(20, ['state-whole'], { profile: 'epochs' })],
+    killers: [stateSeeds(10, ['halted'], { profile: 'epochs' })],
   },
   {
     name: 'installed-without-pages',
@@ -50,7 +52,7 @@ export const STATE_SCHEDULES = [
     patches: [
       patch('member/installer', 'record: stateRecord(state)', 'record: stateRecord({ ...state, pages: undefined })'),
     ],
-    killers: [stateSeeds(100, ['state-whole'])],
+    killers: [stateSeeds(20, ['state-whole'])],
   },
   {
     name: 'lease-ends-on-one-word',
@@ -64,7 +66,7 @@ export const STATE_SCHEDULES = [
     section: '14',
     rule: 'A word about an earlier renewal does not count.',
     patches: [patch('shared-state/leases', 'if (lease?.renewals !== renewals) return', 'if (lease === undefined) return')],
-    killers: [stateSeeds(100, EARLY, WITH_LIAR)],
+    killers: [stateSeeds(40, EARLY, WITH_LIAR)],
   },
   {
     name: 'count-outlives-a-renewal',

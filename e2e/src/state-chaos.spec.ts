@@ -1,0 +1,114 @@
+import { randomInt } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect, type SwarmClient } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
+import { findAnomaly } from '@concordat/simulator';
+import { busyness } from './testing/busyness';
+import { chaosPlan, MEMBER_FAULTS, stepText } from './testing/chaos-plan';
+import { ChaosSwarm } from './testing/chaos-swarm';
+import { FencedResource } from './testing/fenced-resource';
+import { numberFrom } from './testing/number-from';
+import { KeyWatcher, outOfOrder, readsOfWatcher, StateLoad } from './testing/state-load';
+import { until } from './testing/until';
+
+/** CHAOS_SEED repeats the faults of a run and its engine, CHAOS_MINUTES makes it longer. */
+const SEED = numberFrom('CHAOS_SEED', randomInt(2 ** 32));
+const DURATION_MS = numberFrom('CHAOS_MINUTES', 1) * 60_000;
+const ENGINE = SEED % 2 === 0 ? 'pbft' : 'hotstuff';
+/** On a slow machine the faults go on for up to so much longer, until enough has happened. */
+const OVERTIME_MS = 240_000;
+const ENOUGH = { answered: 300, changes: 100, handOvers: 10, staleRefused: 1, kindsOfFaults: MEMBER_FAULTS.length };
+/** On an idle machine. */
+const TTL_MS = 1_500;
+const CALL_MS = 1_000;
+const RECOVERY_MS = 20_000;
+
+describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${ENGINE})`, () => {
+  let chaos: ChaosSwarm;
+  let resource: FencedResource;
+  let load: StateLoad;
+  let watcher: KeyWatcher;
+  let overHttp: SwarmClient;
+  const clients: SwarmClient[] = [];
+  const struck = new Set<string>();
+
+  beforeAll(async () => {
+    chaos = await ChaosSwarm.start(ENGINE);
+    const { swarm, broker } = chaos;
+    const [servers, genesis, slowness] = [swarm.members.map(({ url }) => url), genesisToJson(swarm.genesis), busyness()];
+    const client = async (to: readonly string[]): Promise<SwarmClient> => {
+      const connected = await connect({ servers: to, genesis });
+      clients.push(connected);
+      return connected;
+    };
+    overHttp = await client(servers);
+    const others = [await client([...servers].reverse()), await client([broker.url])];
+    watcher = new KeyWatcher(await client(servers));
+    load = new StateLoad([overHttp, ...others], SEED, Math.ceil(CALL_MS * slowness));
+    resource = new FencedResource({ servers, genesis, ttlMs: Math.ceil(TTL_MS * slowness) });
+  });
+
+  afterAll(async () => {
+    await Promise.all([resource.stop(), load.stop()]);
+    await Promise.all(clients.map((client) => client.close()));
+    await chaos.stop();
+  });
+
+  const happened = (): typeof ENOUGH => ({
+    answered: load.answered,
+    changes: watcher.changes.length,
+    handOvers: resource.handOvers,
+    staleRefused: resource.staleRefused,
+    kindsOfFaults: struck.size,
+  });
+  const tooFew = (): [string, number][] =>
+    Object.entries(happened()).filter(([name, count]) => count < ENOUGH[name as keyof typeof ENOUGH]);
+
+  async function strike(): Promise<void> {
+    const endMs = performance.now() + DURATION_MS;
+    for (const step of chaosPlan(SEED)) {
+      if (performance.now() > endMs + (tooFew().length === 0 ? 0 : OVERTIME_MS)) return;
+      try {
+        const heal = await chaos.inject(step);
+        await pause(step.holdMs);
+        await heal();
+        await chaos.recovered(RECOVERY_MS);
+      } catch (error) {
+        throw new Error(stepText(step), { cause: error });
+      }
+      for (const { fault } of step.faults) struck.add(fault);
+      await pause(step.restMs);
+    }
+  }
+
+  it(
+    'is linearizable, tells a watcher every change once, and fences off holders that were paused',
+    async () => {
+      await strike();
+      expect(watcher.failure).toBeUndefined();
+      expect(resource.faults).toEqual([]);
+      expect(tooFew()).toEqual([]);
+      await Promise.all([resource.stop(), load.stop()]);
+
+      const last = await until('a last write', RECOVERY_MS, () => load.conclude(overHttp));
+      await until('the watcher at the last write', RECOVERY_MS, () =>
+        Promise.resolve(watcher.changes.find(({ revision }) => revision >= last)),
+      );
+      const { history } = load;
+      const unknown = history.filter(({ answer }) => answer === 'unknown').length;
+      process.stderr.write(`state chaos: ${ENGINE}, seed ${String(SEED)}: ${JSON.stringify({ ...happened(), unknown })}\n`);
+      expect(findAnomaly(history)).toBeUndefined();
+      // A write without an answer may still come, and the watcher may have a part of it.
+      const changes = watcher.changes.filter(({ revision }) => revision <= last);
+      expect(outOfOrder(watcher.changes)).toEqual([]);
+      expect(findAnomaly([...history, ...readsOfWatcher(changes, history)])).toBeUndefined();
+
+      await until('the lock of killed holders free', RECOVERY_MS, async () => {
+        const { held, waiting } = await overHttp.state.holders('resource');
+        return held + waiting === 0 ? true : undefined;
+      });
+      expect(chaos.swarm.members.flatMap(({ unasked }) => unasked)).toEqual([]);
+    },
+    DURATION_MS + OVERTIME_MS + 120_000,
+  );
+});

@@ -1,0 +1,80 @@
+import { fork, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { ROOT } from './swarm';
+
+/** What a holder says: it writes, or tells whether it knew its lease lost when it was refused. */
+type Said = { readonly fence: number } & ({ readonly kind: 'write' } | { readonly kind: 'refused'; readonly isLost: boolean });
+
+/** What holders connect with. */
+export interface HolderOptions {
+  readonly servers: readonly string[];
+  readonly genesis: unknown;
+  readonly ttlMs: number;
+}
+
+const HOLDERS = 3;
+/** Of so many holders one is paused. */
+const PAUSE_INTERVAL = 8;
+
+/**
+ * A resource that refuses lower fences, and processes that write to it under one lock. It knows nothing of the swarm. Now and then it stops a holder
+ * at its first write, and lets it go on once another one has written: its lease has ended by then.
+ */
+export class FencedResource {
+  handOvers = 0;
+  /** Writes of holders that had been paused, and were refused. */
+  staleRefused = 0;
+  /** What a lock must never let happen. */
+  readonly faults: string[] = [];
+  private highest = 0;
+  private readonly owners = new Map<number, ChildProcess>();
+  private readonly pausedFences = new Set<number>();
+  private paused: ChildProcess | undefined;
+  private readonly holders: readonly ChildProcess[];
+  private isStopping = false;
+
+  constructor(options: HolderOptions) {
+    const client = join(ROOT, 'dist/client/index.cjs');
+    this.holders = Array.from({ length: HOLDERS }, () => {
+      const holder = fork(join(__dirname, 'lock-holder.cjs'), [JSON.stringify({ ...options, client })], { execArgv: [] });
+      holder.on('message', (said: Said) => this.onSaid(holder, said));
+      holder.once('exit', (code) => {
+        if (!this.isStopping) this.faults.push(`a holder ended by itself: ${String(code)}`);
+      });
+      return holder;
+    });
+  }
+
+  /** Kills the holders: their leases are abandoned. */
+  async stop(): Promise<void> {
+    this.isStopping = true;
+    const running = this.holders.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+    for (const holder of running) holder.kill('SIGKILL');
+    await Promise.all(running.map((holder) => once(holder, 'exit')));
+  }
+
+  private onSaid(holder: ChildProcess, said: Said): void {
+    if (this.isStopping) return;
+    const { fence } = said;
+    if (said.kind === 'refused') {
+      if (!said.isLost) this.faults.push(`fence ${String(fence)} was overtaken while its holder's lease ran`);
+      if (this.pausedFences.has(fence)) this.staleRefused++;
+      return;
+    }
+    if ((this.owners.get(fence) ?? holder) !== holder) this.faults.push(`two holders have fence ${String(fence)}`);
+    this.owners.set(fence, holder);
+    if (fence > this.highest) this.handOver(holder, fence);
+    holder.send({ accepted: fence === this.highest });
+  }
+
+  private handOver(holder: ChildProcess, fence: number): void {
+    this.highest = fence;
+    this.paused?.kill('SIGCONT');
+    this.paused = undefined;
+    if (++this.handOvers % PAUSE_INTERVAL !== 2) return;
+    holder.kill('SIGSTOP');
+    this.paused = holder;
+    this.pausedFences.add(fence);
+  }
+}
