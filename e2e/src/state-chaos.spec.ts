@@ -35,7 +35,11 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
   beforeAll(async () => {
     chaos = await ChaosSwarm.start(ENGINE);
     const { swarm, broker } = chaos;
-    const [servers, genesis, slowness] = [swarm.members.map(({ url }) => url), genesisToJson(swarm.genesis), busyness()];
+    const [servers, genesis, slowness] = [
+      swarm.members.map(({ url }) => url),
+      genesisToJson(swarm.genesis),
+      busyness(),
+    ];
     const client = async (to: readonly string[]): Promise<SwarmClient> => {
       const connected = await connect({ servers: to, genesis });
       clients.push(connected);
@@ -96,7 +100,9 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
       );
       const { history } = load;
       const unknown = history.filter(({ answer }) => answer === 'unknown').length;
-      process.stderr.write(`state chaos: ${ENGINE}, seed ${String(SEED)}: ${JSON.stringify({ ...happened(), unknown })}\n`);
+      process.stderr.write(
+        `state chaos: ${ENGINE}, seed ${String(SEED)}: ${JSON.stringify({ ...happened(), unknown })}\n`,
+      );
       expect(findAnomaly(history)).toBeUndefined();
       // A write without an answer may still come, and the watcher may have a part of it.
       const changes = watcher.changes.filter(({ revision }) => revision <= last);

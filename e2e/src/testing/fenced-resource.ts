@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { ROOT } from './swarm';
 
 /** What a holder says: it writes, or tells whether it knew its lease lost when it was refused. */
-type Said = { readonly fence: number } & ({ readonly kind: 'write' } | { readonly kind: 'refused'; readonly isLost: boolean });
+type Said = { readonly fence: number } & (
+  { readonly kind: 'write' } | { readonly kind: 'refused'; readonly isLost: boolean }
+);
 
 /** What holders connect with. */
 export interface HolderOptions {
@@ -37,7 +39,9 @@ export class FencedResource {
   constructor(options: HolderOptions) {
     const client = join(ROOT, 'dist/client/index.cjs');
     this.holders = Array.from({ length: HOLDERS }, () => {
-      const holder = fork(join(__dirname, 'lock-holder.cjs'), [JSON.stringify({ ...options, client })], { execArgv: [] });
+      const holder = fork(join(__dirname, 'lock-holder.cjs'), [JSON.stringify({ ...options, client })], {
+        execArgv: [],
+      });
       holder.on('message', (said: Said) => this.onSaid(holder, said));
       holder.once('exit', (code) => {
         if (!this.isStopping) this.faults.push(`a holder ended by itself: ${String(code)}`);

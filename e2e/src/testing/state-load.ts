@@ -84,7 +84,9 @@ export class StateLoad {
 export function outOfOrder(changes: readonly Change[]): string[] {
   const names = changes.map(({ revision, key }) => `${String(revision)} ${key}`);
   const firstAt = new Map(names.map((name, at) => [name, at] as const).reverse());
-  return names.filter((name, at) => firstAt.get(name) !== at || (changes[at]?.revision ?? 0) < (changes[at - 1]?.revision ?? 0));
+  return names.filter(
+    (name, at) => firstAt.get(name) !== at || (changes[at]?.revision ?? 0) < (changes[at - 1]?.revision ?? 0),
+  );
 }
 
 /**
@@ -99,7 +101,9 @@ export function readsOfWatcher(changes: readonly Change[], history: readonly Key
   return revisions.map((revision) => {
     for (let change = changes[next]; change !== undefined && change.revision <= revision; change = changes[++next])
       last.set(change.key, change);
-    const results = KEYS.map((key) => last.get(key)).map((change) => ({ entry: change?.kind === 'put' ? change : null }));
+    const results = KEYS.map((key) => last.get(key)).map((change) => ({
+      entry: change?.kind === 'put' ? change : null,
+    }));
     return { call: READ_ALL, startMs: 0, endMs: Number.MAX_VALUE, answer: { revision, succeeded: true, results } };
   });
 }

@@ -32,7 +32,6 @@ import { stepOfKind } from './protocol-steps';
 import type { Strategy } from './schedule';
 import type { Trace } from './trace';
 import { ProcessEnded, Traps, WriteError, type Trap } from './trap';
-import type { Blame } from './watch';
 import { answerOf, blameHalt, watchedHost } from './watched-host';
 
 /** What a member is built from. */
@@ -46,7 +45,6 @@ export interface MemberParts extends DiskParts, RuntimeParts {
   readonly queue: EventQueue<SimulatorEvent>;
   readonly network: SimulatedNetwork;
   readonly trace: Trace;
-  readonly blame: Blame;
   readonly hostConfig: Partial<HostConfig>;
   /** This member's clock is so far from virtual time. */
   readonly clockSkewMs: number;

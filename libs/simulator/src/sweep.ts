@@ -117,7 +117,12 @@ export const nothingSwept = (): SweepResult => ({
  * Runs one seed as a sweep does: with real hashes and signatures where its number says so and `real` gives them. What a
  * seed does depends on nothing else.
  */
-export function runSeed(seed: number, engine: EngineName = 'pbft', real?: Cryptography, sharedState = false): ScheduleResult {
+export function runSeed(
+  seed: number,
+  engine: EngineName = 'pbft',
+  real?: Cryptography,
+  sharedState = false,
+): ScheduleResult {
   const { hash, keys } = cryptographyOf(seed, real);
   return runSchedule(seed, { engine, sharedState }, hash, keys);
 }
@@ -129,7 +134,13 @@ export const cryptographyOf = (seed: number, real?: Cryptography): Cryptography 
 const isReal = (seed: number): boolean => seed % REAL_INTERVAL === 0;
 
 /** Runs `count` seeds from `first` on. */
-export function runSweep(first: number, count: number, engine: EngineName = 'pbft', real?: Cryptography, sharedState = false): SweepResult {
+export function runSweep(
+  first: number,
+  count: number,
+  engine: EngineName = 'pbft',
+  real?: Cryptography,
+  sharedState = false,
+): SweepResult {
   let swept = nothingSwept();
   for (let seed = first; seed < first + count; seed++)
     swept = addSwept(swept, sweptOf(runSeed(seed, engine, real, sharedState), real));

@@ -130,7 +130,11 @@ function sweep(sweepers: readonly Sweeper[], all: Portion, untilMs: number, prog
 }
 
 /** The first violation's schedule without all that it can do without. */
-function shrunkOf({ failures }: SweepResult, asked: Partial<ScheduleOptions>, progress: Progress): ScheduleResult | undefined {
+function shrunkOf(
+  { failures }: SweepResult,
+  asked: Partial<ScheduleOptions>,
+  progress: Progress,
+): ScheduleResult | undefined {
   const [first] = failures;
   if (first === undefined) return undefined;
   progress.update(`shrinking seed ${first.seed}`);

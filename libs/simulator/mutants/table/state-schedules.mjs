@@ -17,11 +17,7 @@ export const STATE_SCHEDULES = [
     section: '14',
     rule: 'Pages are durable before the state that names them.',
     patches: [
-      patch(
-        'host/group-commit',
-        'if (this.pagesFirst) {',
-        'if (this.pagesFirst && this.durable === this.appended) {',
-      ),
+      patch('host/group-commit', 'if (this.pagesFirst) {', 'if (this.pagesFirst && this.durable === this.appended) {'),
     ],
     killers: [stateSeeds(5, ['state-whole'])],
   },
@@ -65,14 +61,18 @@ export const STATE_SCHEDULES = [
     name: 'late-word-ends-a-lease',
     section: '14',
     rule: 'A word about an earlier renewal does not count.',
-    patches: [patch('shared-state/leases', 'if (lease?.renewals !== renewals) return', 'if (lease === undefined) return')],
+    patches: [
+      patch('shared-state/leases', 'if (lease?.renewals !== renewals) return', 'if (lease === undefined) return'),
+    ],
     killers: [stateSeeds(40, EARLY, WITH_LIAR)],
   },
   {
     name: 'count-outlives-a-renewal',
     section: '14',
     rule: 'A member counts the ttl anew from each renewal.',
-    patches: [patch('shared-state/lease-clock', 'if (known?.renewals === renewals) return', 'if (known !== undefined) return')],
+    patches: [
+      patch('shared-state/lease-clock', 'if (known?.renewals === renewals) return', 'if (known !== undefined) return'),
+    ],
     killers: [stateSeeds(20, EARLY)],
   },
   {
@@ -93,7 +93,9 @@ export const STATE_SCHEDULES = [
     name: 'two-win-a-compare-and-set',
     section: '14',
     rule: 'A compare-and-set wins only against the revision that the key has.',
-    patches: [patch('shared-state/keys', 'wanted !== undefined && wanted !== found', 'wanted !== undefined && wanted > found')],
+    patches: [
+      patch('shared-state/keys', 'wanted !== undefined && wanted !== found', 'wanted !== undefined && wanted > found'),
+    ],
     killers: [stateSeeds(10, ['linearizability'])],
   },
 ];

@@ -91,7 +91,8 @@ export class StateChecker {
 
   private note({ operation, atMs }: Asked, result: Result): void {
     const { revision } = result;
-    if (operation.op === 'grant') this.leases.set(revision, { ttlMs: operation.ttl_ms, untilMs: atMs + operation.ttl_ms });
+    if (operation.op === 'grant')
+      this.leases.set(revision, { ttlMs: operation.ttl_ms, untilMs: atMs + operation.ttl_ms });
     else if (operation.op === 'revoke') this.leases.delete(operation.lease);
     else if (operation.op === 'renew' && 'ended' in result) {
       for (const id of operation.leases) {

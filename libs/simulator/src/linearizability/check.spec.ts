@@ -88,7 +88,8 @@ class Keys {
     const { entries } = this;
     if (call.op !== 'txn') {
       const entry = entries.get(call.key) ?? null;
-      if (call.if_revision !== undefined && call.if_revision !== (entry?.revision ?? 0)) return lost(this.revision, { entry });
+      if (call.if_revision !== undefined && call.if_revision !== (entry?.revision ?? 0))
+        return lost(this.revision, { entry });
       const [result] = this.run([call]);
       return at(this.revision, result);
     }

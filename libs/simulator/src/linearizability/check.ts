@@ -59,7 +59,12 @@ export function findAnomaly(history: readonly KeyOperation[]): Anomaly | undefin
     const floor = floors.get(operation);
     if (found(placed) < 0) return anomaly('answer', 'a write made no revision', operation);
     if (floor !== undefined && found(placed) < floor.revision)
-      return anomaly('real-time', 'the second began after the first, and comes before it', floor.effect.operation, operation);
+      return anomaly(
+        'real-time',
+        'the second began after the first, and comes before it',
+        floor.effect.operation,
+        operation,
+      );
     if (!isWrite(placed)) continue;
     const other = writers.get(placed.revision);
     if (other !== undefined) return anomaly('revision', 'two writes made one revision', other, operation);

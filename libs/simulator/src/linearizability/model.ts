@@ -43,9 +43,10 @@ export const entryAfter = (value: string | null, revision: number): SeenEntry | 
 
 /** What it takes for a branch to run: all conditions hold, or one does not. */
 function demandsOfBranch(conditions: readonly KeyCondition[], succeeded: boolean): Demand[][] {
-  const each = conditions.map(
-    (condition): Demand => ({ key: condition.key, holds: (entry) => meets(condition, entry) === succeeded }),
-  );
+  const each = conditions.map((condition): Demand => ({
+    key: condition.key,
+    holds: (entry) => meets(condition, entry) === succeeded,
+  }));
   return succeeded ? each.map((demand) => [demand]) : [each];
 }
 

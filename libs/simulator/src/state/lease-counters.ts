@@ -25,7 +25,10 @@ export class LeaseCounters {
     const { committee, replica, self } = runtime;
     const { leases } = replica.sharedState();
     const due = desk.liars.includes(index)
-      ? this.lie(index, Array.from(leases.values(), ({ id, renewals }): Renewal => [id, renewals]))
+      ? this.lie(
+          index,
+          Array.from(leases.values(), ({ id, renewals }): Renewal => [id, renewals]),
+        )
       : this.clockOf(member).look(leases, committee.epoch, desk.nowMs);
     const key = cluster.keys[index]?.in(committee);
     if (due.length === 0 || self === OBSERVER || key === undefined) return;

@@ -31,7 +31,8 @@ export class LockHolder {
     for (;;) {
       yield* desk.wait(random.between(1, 60));
       if (!(yield* this.grant())) continue;
-      if (random.chance(0.5)) yield* desk.call(publicKey, { op: 'put', key: `l/${this.lease}`, value: '', lease: this.lease });
+      if (random.chance(0.5))
+        yield* desk.call(publicKey, { op: 'put', key: `l/${this.lease}`, value: '', lease: this.lease });
       if (yield* this.acquire()) yield* this.hold();
     }
   }
@@ -87,7 +88,7 @@ export class LockHolder {
   private *hold(): Acting {
     const { desk, random, locks, publicKey } = this.parts;
     const { belief, lease } = this;
-    for (const untilMs = desk.nowMs + random.between(10, 150); desk.nowMs < untilMs && this.isAlive; ) {
+    for (const untilMs = desk.nowMs + random.between(10, 150); desk.nowMs < untilMs && this.isAlive;) {
       locks.write(belief, desk.nowMs);
       yield* this.keepAlive();
     }

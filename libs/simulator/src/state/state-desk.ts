@@ -44,7 +44,7 @@ export class StateDesk {
   }
 
   *wait(forMs: number): Acting {
-    for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs; ) yield;
+    for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs;) yield;
   }
 
   /** A member tells a result to whoever waits for it. */
@@ -66,7 +66,8 @@ export class StateDesk {
     this.told.set(envelope.id, told);
     this.checker.asked(envelope.id, operation, this.nowMs);
     for (let [againMs, untilMs] = [0, this.nowMs + PATIENCE_MS]; this.nowMs < untilMs; yield) {
-      for (const [text, members] of told) if (this.hasHonest(members)) return JSON.parse(text) as Result<Operation['op']>;
+      for (const [text, members] of told)
+        if (this.hasHonest(members)) return JSON.parse(text) as Result<Operation['op']>;
       if (this.nowMs < againMs) continue;
       const { index, isUp } = random.pick(cluster.members);
       if (!isUp) continue;
@@ -90,7 +91,11 @@ export class StateDesk {
       if (own?.revision !== answer.revision) return false;
       const isSame = JSON.stringify(own) === text;
       if (!isSame && source.isCorrect)
-        this.cluster.blame('watch', index, `its changes after ${question.after} are not those of member ${source.index}`);
+        this.cluster.blame(
+          'watch',
+          index,
+          `its changes after ${question.after} are not those of member ${source.index}`,
+        );
       return isSame;
     });
     return this.hasHonest([...attesting.map(({ index }) => index), ...this.liars]) ? answer : undefined;

@@ -100,7 +100,8 @@ export class StateTraffic {
     const withLease = () => cluster.correctMembers.find(({ engine }) => engine?.sharedState().leases.size !== 0);
     this.runUntil(durationMs + settleMs, () => withLease() === undefined);
     const late = withLease();
-    if (late !== undefined && !cluster.failed) cluster.blame('lease-outlives', late.index, 'an abandoned lease never ends');
+    if (late !== undefined && !cluster.failed)
+      cluster.blame('lease-outlives', late.index, 'an abandoned lease never ends');
   }
 
   /** Once the swarm has settled: judges all that clients and watchers were told. */
