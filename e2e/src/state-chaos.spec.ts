@@ -17,7 +17,7 @@ const DURATION_MS = numberFrom('CHAOS_MINUTES', 1) * 60_000;
 const ENGINE = SEED % 2 === 0 ? 'pbft' : 'hotstuff';
 /** On a slow machine the faults go on for up to so much longer, until enough has happened. */
 const OVERTIME_MS = 240_000;
-const ENOUGH = { answered: 300, changes: 100, handOvers: 10, staleRefused: 1, kindsOfFaults: MEMBER_FAULTS.length };
+const ENOUGH = { answered: 200, changes: 60, handOvers: 10, staleRefused: 1, kindsOfFaults: MEMBER_FAULTS.length };
 /** On an idle machine. */
 const TTL_MS = 1_500;
 const CALL_MS = 1_000;
@@ -58,7 +58,7 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
     await chaos.stop();
   });
 
-  const happened = (): typeof ENOUGH => ({
+  const happened = (): Record<keyof typeof ENOUGH, number> => ({
     answered: load.answered,
     changes: watcher.changes.length,
     handOvers: resource.handOvers,

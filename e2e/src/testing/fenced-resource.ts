@@ -43,8 +43,8 @@ export class FencedResource {
         execArgv: [],
       });
       holder.on('message', (said: Said) => this.onSaid(holder, said));
-      holder.once('exit', (code) => {
-        if (!this.isStopping) this.faults.push(`a holder ended by itself: ${String(code)}`);
+      holder.once('exit', (code, signal) => {
+        if (!this.isStopping) this.faults.push(`a holder ended by itself: ${signal ?? String(code)}`);
       });
       return holder;
     });

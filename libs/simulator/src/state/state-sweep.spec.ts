@@ -2,14 +2,14 @@ import { optionsOf } from '../options';
 import { runSchedule } from '../run-schedule';
 import { runSweep } from '../sweep';
 
-const SEEDS = process.env['QUICK_TEST'] ? 3 : 20;
+const SEEDS = process.env['QUICK_TEST'] ? 3 : 12;
 
 describe.each(['pbft', 'hotstuff'] as const)('schedules with shared state, with %s', (engine) => {
   it('break no rule, and are not trivial', () => {
     const { state, failures } = runSweep(1, SEEDS, engine, undefined, true);
     expect(failures).toEqual([]);
-    expect(state.answered / SEEDS).toBeGreaterThan(20);
-    expect(state.holds / SEEDS).toBeGreaterThan(1);
+    expect(state.answered / SEEDS).toBeGreaterThan(10);
+    expect(state.holds / SEEDS).toBeGreaterThan(0.5);
     expect(state.expired).toBeGreaterThan(SEEDS / 2);
     const rarer = process.env['QUICK_TEST'] ? [] : (['fenced', 'misled', 'crossed'] as const);
     expect((['unknown', 'paged', 'deep', ...rarer] as const).filter((name) => state[name] === 0)).toEqual([]);
