@@ -29,7 +29,6 @@ export const LONG_UNITS = [
   'libs/simulator/src/messages/measure.spec.ts',
   'libs/simulator/src/mutations/mutations.spec.ts',
   'libs/simulator/src/run-schedule.spec.ts',
-  'libs/simulator/src/state/state-sweep.spec.ts',
   'libs/simulator/src/strategies.spec.ts',
   'libs/simulator/src/threats/evaluate.spec.ts',
   'libs/simulator/src/twins/twins.spec.ts',

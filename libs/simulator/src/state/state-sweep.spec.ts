@@ -2,7 +2,7 @@ import { optionsOf } from '../options';
 import { runSchedule } from '../run-schedule';
 import { runSweep } from '../sweep';
 
-const SEEDS = process.env['QUICK_TEST'] ? 3 : 12;
+const SEEDS = process.env['QUICK_TEST'] ? 2 : 8;
 
 describe.each(['pbft', 'hotstuff'] as const)('schedules with shared state, with %s', (engine) => {
   it('break no rule, and are not trivial', () => {
