@@ -1,5 +1,6 @@
 import { ReplayGuard, type Replica } from '@concordat/consensus';
 import {
+  LayoutError,
   OBSERVER,
   type Authentic,
   type EpochTable,
@@ -31,7 +32,6 @@ import { stepOfKind } from './protocol-steps';
 import type { Strategy } from './schedule';
 import type { Trace } from './trace';
 import { ProcessEnded, Traps, WriteError, type Trap } from './trap';
-import type { Blame } from './watch';
 import { answerOf, blameHalt, watchedHost } from './watched-host';
 
 /** What a member is built from. */
@@ -45,7 +45,6 @@ export interface MemberParts extends DiskParts, RuntimeParts {
   readonly queue: EventQueue<SimulatorEvent>;
   readonly network: SimulatedNetwork;
   readonly trace: Trace;
-  readonly blame: Blame;
   readonly hostConfig: Partial<HostConfig>;
   /** This member's clock is so far from virtual time. */
   readonly clockSkewMs: number;
@@ -63,7 +62,7 @@ export class SimulatedMember {
   private disk: SimulatedDisk;
   private host: ReplicaHost<Packet, SimulatedRuntime> | undefined;
   /** Number of the process: what an earlier one waited for is stale. */
-  private life = 0;
+  life = 0;
   /** Of this life; it remembers what the last one heard. */
   private replayGuard = new ReplayGuard(1n);
   private clockJumpMs = 0;
@@ -127,6 +126,7 @@ export class SimulatedMember {
       else if (!this.isCorrect) return;
       else if (error instanceof RecoveryError)
         blame('recovery', index, `cannot start on its own log: ${error.message}`);
+      else if (error instanceof LayoutError) blame('state-whole', index, `cannot start: ${error.message}`);
       else blame('engine-throws', index, String(error.stack));
     }
   }

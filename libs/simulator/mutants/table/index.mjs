@@ -18,6 +18,7 @@ import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
+import { STATE_SCHEDULES } from './state-schedules.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -51,4 +52,5 @@ export const MUTANTS = [
   ...STATE_CLIENT,
   ...STATE_FRAMES,
   ...PAGE_TREE,
+  ...STATE_SCHEDULES,
 ];
