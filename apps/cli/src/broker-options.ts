@@ -1,4 +1,4 @@
-import { brokerAccess, brokerAddresses, BrokerFileError, type NatsBusOptions } from '@concordat/nats';
+import { brokerAccess, brokerAddresses, BrokerFileError, type BrokerFiles, type NatsBusOptions } from '@concordat/nats';
 import { type Command } from 'commander';
 import { PartOption } from './discovery/parts';
 import { usageError } from './errors';
@@ -18,19 +18,22 @@ export const brokerOptions = (command: Command): Command =>
     .option('--nkey <file>', 'nkey that the broker knows (default: NATS_NKEY_FILE)')
     .option('--nats-ca <file>', "who may sign the broker's certificate, in PEM (default: NATS_TLS_CA_FILE)");
 
-/** The broker that was named, in the options or else in the environment, or the swarm's. Rejects with a CliError for files that cannot be used. */
-export async function brokerOf(
-  { nats, nkey, natsCa }: BrokerOptions,
-  session: Pick<Session, 'setting' | 'target'>,
-): Promise<Pick<NatsBusOptions, 'url' | 'credentials' | 'tls'>> {
-  const files = {
+/** The files with which a broker is reached. */
+export const brokerFilesOf = ({ nkey, natsCa }: BrokerOptions, session: Pick<Session, 'setting'>): BrokerFiles => ({
     nkeyFile: nkey ?? session.setting('NATS_NKEY_FILE'),
     caFile: natsCa ?? session.setting('NATS_TLS_CA_FILE'),
     certFile: session.setting('NATS_TLS_CERT_FILE'),
     keyFile: session.setting('NATS_TLS_KEY_FILE'),
-  };
+  });
+
+/** The broker that was named, in the options or else in the environment, or the swarm's. Rejects with a CliError for files that cannot be used. */
+export async function brokerOf(
+  options: BrokerOptions,
+  session: Pick<Session, 'setting' | 'target'>,
+): Promise<Pick<NatsBusOptions, 'url' | 'credentials' | 'tls'>> {
+  const files = brokerFilesOf(options, session);
   const set = session.target.isNamed ? undefined : session.setting('NATS_URL');
-  const broker = brokerAddresses(nats ?? set ?? (await session.target.broker()));
+  const broker = brokerAddresses(options.nats ?? set ?? (await session.target.broker()));
   if ('fault' in broker) throw usageError(`NATS_URL ${broker.fault}.`);
   try {
     return { url: broker.url, ...brokerAccess(files) };

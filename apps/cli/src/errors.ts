@@ -10,10 +10,20 @@ export const EXIT = {
   unreachable: 3,
   /** It cannot be judged without something that is not here. */
   unjudged: 4,
+  /** The key is not there. */
+  absent: 5,
+  /** `lock` gave up waiting. This and the next are rare among commands, whose own codes it passes on. */
+  lockBusy: 75,
+  /** `lock` ended its command, for it could not keep the lock. */
+  lockLost: 76,
+  /** The command of `lock` cannot be run. This and the next are a shell's. */
+  notRunnable: 126,
+  /** There is no such command. */
+  notFound: 127,
 } as const;
 
-/** A value of EXIT. */
-export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
+/** A value of EXIT, or the code of the command that `lock` ran. */
+export type ExitCode = number;
 
 /** A fault that the person at the keyboard can understand: its message is one sentence. `code` is for machines. */
 export class CliError extends Error {

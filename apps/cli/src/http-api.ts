@@ -34,7 +34,8 @@ interface CallOptions {
 
 const errorBody = z.object({ error: z.object({ code: z.string(), message: z.string() }) });
 
-function exitCodeOf(status: number): ExitCode {
+/** How a command ends that a member refuses. */
+export function exitCodeOfStatus(status: number): ExitCode {
   // 404, 409 and everything about capacity or quorum mean "not decided"; the other 4xx mean that the request itself is wrong.
   return status >= 400 && status < 500 && ![404, 408, 409, 429].includes(status) ? EXIT.usage : EXIT.no;
 }
@@ -61,7 +62,7 @@ export class HttpApi {
     if ((status >= 200 && status < 300) || statuses.includes(status)) return this.read(name, value);
     const { data } = errorBody.safeParse(value);
     const { code, message } = data?.error ?? { code: `HTTP_${status}`, message: `answered with HTTP ${status}` };
-    throw new CliError(exitCodeOf(status), code, `${this.server}: ${message}`);
+    throw new CliError(exitCodeOfStatus(status), code, `${this.server}: ${message}`);
   }
 
   /** Hands a proposal in, and returns what became of it. */

@@ -1,7 +1,8 @@
 import { runCli } from './program';
 
 // Whoever read the output may be gone (a closed terminal, `| head`): that is no reason to fail.
-process.stdout.on('error', () => undefined);
+const outClosed = new AbortController();
+process.stdout.on('error', () => outClosed.abort());
 process.stderr.on('error', () => undefined);
 
 void runCli(process.argv.slice(2), {
@@ -10,6 +11,8 @@ void runCli(process.argv.slice(2), {
   err: (text) => void process.stderr.write(text),
   // A terminal of no width (`script`, some containers) makes a spinner clear lines for ever.
   interactive: process.stderr.isTTY && process.stderr.columns > 0,
+  outClosed: outClosed.signal,
+  outIsTerminal: process.stdout.isTTY,
 }).then((exitCode) => {
   process.exitCode = exitCode;
 });

@@ -2,7 +2,9 @@ import { meantPath, meantText } from '@concordat/service/given';
 import { type Argument, type Command, InvalidArgumentError, type Option } from 'commander';
 
 /** What users write themselves: it is taken as it is. */
-const FREE = new Set(['text', 'value', 'question', 'choice', 'json']);
+const FREE = new Set(['text', 'value', 'question', 'choice', 'json', 'prefix', 'lock']);
+/** As an argument it names a key of the shared state, which may be any text. Options take public keys. */
+const STATE_KEY = 'key';
 const PATHS = new Set(['file', 'dir', 'folder']);
 
 /** The word in `--genesis <file>`. */
@@ -32,6 +34,7 @@ function take(of: Option | Argument, word: string): void {
  */
 export function takeMeantArguments(command: Command): void {
   for (const option of command.options) take(option, wordOf(option));
-  for (const argument of command.registeredArguments) take(argument, argument.name());
+  for (const argument of command.registeredArguments)
+    if (argument.name() !== STATE_KEY) take(argument, argument.name());
   for (const below of command.commands) takeMeantArguments(below);
 }

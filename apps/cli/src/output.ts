@@ -11,6 +11,10 @@ export interface Surroundings {
   readonly err: (text: string) => void;
   /** True when standard error is a terminal that can show a spinner. */
   readonly interactive: boolean;
+  /** True when standard output is a terminal, which a stored value must not steer. */
+  readonly outIsTerminal?: boolean;
+  /** Aborts when nobody reads standard output any more. */
+  readonly outClosed?: AbortSignal;
 }
 
 /** Shows that something takes time. */

@@ -76,6 +76,8 @@ describe('the command line', () => {
       'get',
       'why',
       'history',
+      'lock',
+      'state',
       'verify',
       'epochs',
       'evidence',

@@ -10,6 +10,7 @@ import { registerEvidence } from './commands/evidence';
 import { registerEpochs } from './commands/epochs';
 import { registerFetchBroker } from './commands/fetch-broker';
 import { registerKey } from './commands/key';
+import { registerLock } from './commands/lock';
 import { registerLog } from './commands/log';
 import { registerMembership } from './commands/membership';
 import { registerUpgrade } from './commands/upgrade';
@@ -27,6 +28,7 @@ import { registerReplaceNode } from './commands/replace-node';
 import { registerReq } from './commands/req';
 import { registerSecrets } from './commands/secrets';
 import { registerSimulate } from './commands/simulate';
+import { registerState } from './commands/state';
 import { registerStatus } from './commands/status';
 import { registerSucceed } from './commands/succeed';
 import { registerSwarmKey } from './commands/swarm-key';
@@ -51,6 +53,8 @@ const COMMANDS: readonly Register[] = [
   registerGet,
   registerWhy,
   registerHistory,
+  registerLock,
+  registerState,
   registerVerify,
   registerEpochs,
   registerEvidence,
@@ -86,6 +90,7 @@ export async function runCli(
   const session = new Session(
     surroundings,
     new Output(surroundings, args.slice(0, end < 0 ? args.length : end).includes('--json')),
+    args,
   );
   const program = createProgram(session, commands);
   try {
@@ -105,7 +110,7 @@ export function createProgram(session: Session, commands: readonly Register[] = 
     .configureHelp({ showGlobalOptions: true })
     .addHelpText(
       'after',
-      '\nExit codes: 0 done or it holds, 1 not decided or it does not hold, 2 usage, 3 unreachable,\n4 cannot be checked without more than was given.',
+      '\nExit codes: 0 done or it holds, 1 not decided or it does not hold, 2 usage, 3 unreachable,\n4 cannot be checked without more than was given, 5 the key is absent.',
     )
     .exitOverride()
     .configureOutput({

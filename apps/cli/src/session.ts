@@ -23,6 +23,8 @@ export class Session {
   constructor(
     readonly surroundings: Surroundings,
     readonly output: Output,
+    /** The command line as it was typed. */
+    readonly args: readonly string[] = [],
   ) {}
 
   /** The environment of this process. */

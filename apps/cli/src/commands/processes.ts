@@ -2,6 +2,7 @@ import { type Command } from 'commander';
 import { serveBareMember } from '../bench/baseline/bare-process';
 import { serveLoad } from '../bench/load-process';
 import { EXIT } from '../errors';
+import { runWarden, WARDEN_ACTED } from '../lock/warden';
 import { type Session } from '../session';
 import { serveSweep } from '../simulate/sweepers';
 import { runReaper } from '../swarm/reaper';
@@ -12,6 +13,13 @@ export function registerProcesses(program: Command, session: Session): void {
     session.action(async () => {
       await runReaper(process.stdin);
       return EXIT.done;
+    }),
+  );
+  program.command('warden', { hidden: true }).action(
+    session.action(async () => {
+      const hasActed = await runWarden(process.stdin, () => session.surroundings.out('ready\n'));
+      process.stdin.destroy();
+      return hasActed ? WARDEN_ACTED : EXIT.done;
     }),
   );
   program.command('load', { hidden: true }).action(

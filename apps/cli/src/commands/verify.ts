@@ -11,6 +11,7 @@ import { readChain, readSwarmKey, readText } from '../input-file';
 import { describeRefusal, exitCodeFor, type Judged, type JudgedBy, judgedWith } from '../judged';
 import { maxEpochAgeOption } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
+import { checkKeyProof, isKeyProof, tellKeyProof } from '../state/key-proof-check';
 import { checkSuccession, isSuccession } from '../succession-check';
 import { checkSignedText } from '../swarm-key-check';
 import { renderFields } from '../table';
@@ -35,7 +36,7 @@ export function registerVerify(program: Command, session: Session): void {
     .description('check a decision certificate or a proof of misbehaviour offline, against the genesis that you trust')
     .argument(
       '<file>',
-      'certificate, as propose --cert writes it, proof of `evidence --out FILE.json`, succession, or record of a ballot',
+      'certificate, as propose --cert writes it, proof of `evidence --out FILE.json` or `state get --proof`, succession, or record of a ballot',
     )
     .addOption(genesisOption('genesis of the swarm'))
     .option('--epochs <file>', 'chain of epochs, as `concordat epochs --out` writes it, for what is of a later epoch')
@@ -60,6 +61,8 @@ async function verify(file: string, options: VerifyOptions, session: Session): P
     judgedWith(judge, given, () => apiOf(options, session), genesis);
   if (isEvidence(text))
     return tellEvidence(await judged(({ across }) => checkEvidence(Buffer.from(text), genesis, across)), session);
+  if (isKeyProof(text))
+    return tellKeyProof(await judged(({ across }) => checkKeyProof(text, genesis, across)), session);
   if (isBallotRecord(text))
     return tellRecord(await judged(({ across }) => checkRecord(text, genesis, across)), session);
   const verdict = await judged(({ across, swarmKey: key }) =>

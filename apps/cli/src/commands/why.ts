@@ -1,19 +1,24 @@
 import { type AnswerOf } from '@concordat/api';
 import { type Command } from 'commander';
-import { EXIT } from '../errors';
+import { EXIT, usageError } from '../errors';
 import { proposalIdText } from '../options';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { renderFields, renderTable } from '../table';
+import { explainLock } from './state-views';
 
-/** `concordat why ID`: exit 0 when it is decided. */
+/** `concordat why ID`: exit 0 when it is decided. `concordat why --lock NAME` is `concordat state why NAME`. */
 export function registerWhy(program: Command, session: Session): void {
   program
     .command('why')
-    .description('explain why a proposal is not decided')
-    .argument('<id>', 'proposal id: <node>:<view>:<n>, or <client>:<nonce>', proposalIdText)
+    .description('explain why a proposal is not decided, or who holds a lock')
+    .argument('[id]', 'proposal id: <node>:<view>:<n>, or <client>:<nonce>', proposalIdText)
+    .option('--lock <lock>', 'show who holds this lock, for how long, and who waits')
     .addOption(serverOption())
     .action(
-      session.action(async (id: string, options: ServerOptions) => {
+      session.action(async (id: string | undefined, { lock, ...options }: ServerOptions & { readonly lock?: string }) => {
+        if (id !== undefined && lock !== undefined) throw usageError('name a proposal or a --lock, not both.');
+        if (lock !== undefined) return explainLock(lock, options, session);
+        if (id === undefined) throw usageError("missing required argument 'id'");
         const why = await apiOf(options, session).call('explain_proposal', { proposal_id: id });
         session.output.result(why, () => describeWhy(why));
         return why.status === 'decided' ? EXIT.done : EXIT.no;

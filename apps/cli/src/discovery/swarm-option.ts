@@ -24,7 +24,7 @@ const textOf = (command: Command, name: string): string | undefined =>
 
 /** The file that a command checks against the genesis, for which it needs no service. */
 const checkedFile = (command: Command): string | undefined =>
-  ['verify', 'import'].includes(command.name())
+  ['verify', 'import'].includes(command.name()) && command.parent?.name() !== 'state'
     ? (command.processedArgs[0] as string | undefined)
     : textOf(command, 'file');
 

@@ -16,6 +16,7 @@ import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { STATE_COMMANDS } from './state-commands.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -46,5 +47,6 @@ export const MUTANTS = [
   ...AUDIT_LOG,
   ...THREATS,
   ...CALLS,
+  ...STATE_COMMANDS,
   ...PAGE_TREE,
 ];

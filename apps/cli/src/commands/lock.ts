@@ -1,0 +1,141 @@
+import { hostname } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
+import { StateError, type SwarmClient } from '@concordat/client';
+import { BOUNDS } from '@concordat/shared-state';
+import { type Command, Option } from 'commander';
+import { CliError, EXIT, type ExitCode, messageOf, usageError } from '../errors';
+import { ENDING, exitCodeOfSignal, runHeld } from '../lock/run-held';
+import { startWarden, type Warden } from '../lock/warden';
+import { integer } from '../options';
+import { type Session } from '../session';
+import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
+import { check, duration, ttl } from '../state/given';
+import { cliMain } from '../swarm/bundles';
+import { cellText } from '../table';
+import { claimText } from './state-views';
+
+interface LockOptions extends StateOptions {
+  readonly ttl: number;
+  readonly wait?: number;
+  readonly permits: number;
+  readonly value?: string;
+}
+
+interface Job {
+  readonly name: string;
+  readonly words: readonly string[];
+  readonly value: string;
+  readonly options: LockOptions;
+}
+
+const TTL_MS = 10_000;
+/** Timers take no more than 24 days. */
+const WAIT_MS_MAX = 480 * 3_600_000;
+/** A lock that is free is had sooner, and then nobody is asked who holds it. */
+const QUIET_MS = 250;
+const HOLDERS_NAMED = 3;
+
+const HELP = `
+The command finds FENCE, CONCORDAT_LOCK and CONCORDAT_LEASE in its environment.
+Exit codes: the command's own, 128 + n after signal n, ${EXIT.lockBusy} not had within --wait,
+${EXIT.lockLost} the lock was lost and the command ended, ${EXIT.notRunnable} it cannot be run, ${EXIT.notFound} it is not found.`;
+
+/** `concordat lock NAME -- COMMAND...`: ends as the command does. */
+export function registerLock(program: Command, session: Session): void {
+  const command = program
+    .command('lock')
+    .description('run a command while it holds a lock')
+    .usage('[options] <lock> -- <command...>')
+    .argument('<lock>', 'its name')
+    .argument('<command...>', 'the program and its arguments; no shell reads them')
+    .option('--wait <time>', 'give up after so long, such as 10s; 0: unless it is free (default: never)', duration(0, WAIT_MS_MAX))
+    .addOption(new Option('--ttl <time>', 'how long the lock outlasts a holder that is gone').argParser(ttl).default(TTL_MS, '10s'))
+    .option('--permits <n>', 'holders at one time', integer(1, BOUNDS.permits), 1)
+    .option('--value <text>', 'what others are told of this holder (default: its host and process)')
+    .addHelpText('after', HELP);
+  stateOptions(command).action(
+    session.action(async (name: string, words: readonly string[], options: LockOptions) => {
+      checkDashes(session.args, words);
+      const { value = `process ${process.pid} on ${hostname()}` } = options;
+      check({ op: 'acquire', name, lease: 1, value });
+      const warden = startWarden(cliMain);
+      const job = { name, words, value, options };
+      return withSwarm(options, session, (swarm) => lockAndRun(job, swarm, warden, session)).finally(warden.close);
+    }),
+  );
+}
+
+/** Else `lock $EMPTY -- make test` would take the lock `make`, and run `test`. */
+function checkDashes(args: readonly string[], words: readonly string[]): void {
+  const dashes = args.indexOf('--');
+  if (dashes >= 0 && args.length - dashes - 1 !== words.length)
+    throw usageError("the lock's name alone stands before --, and the command after it.");
+  if (words[0] === '') throw usageError('the command is empty.');
+}
+
+async function lockAndRun(job: Job, swarm: SwarmClient, warden: Warden, session: Session): Promise<ExitCode> {
+  const { name, words, options } = job;
+  if (!(await warden.ready)) throw new CliError(EXIT.no, 'INTERNAL', 'the process that watches the command did not start.');
+  const held = await acquire(job, swarm, session);
+  if (typeof held === 'string') return exitCodeOfSignal(held);
+  try {
+    const { fence, lease, signal } = held;
+    if (session.output.json) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
+    const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => held.leftMs() };
+    return await runHeld(hold, words, warden, session.env);
+  } finally {
+    // The command's exit code matters more: the lock is free when its lease ends.
+    if (!held.signal.aborted)
+      await held.release({ timeoutMs: Math.min(options.timeoutMs, options.ttl) }).catch((thrown: unknown) => {
+        const message = `the lock stays until its lease ends: ${cellText(messageOf(thrown))}`;
+        session.output.event({ event: 'not_released', lock: name, message }, `concordat: ${message}`);
+      });
+  }
+}
+
+type Held = Awaited<ReturnType<SwarmClient['state']['lock']>>;
+
+/** The lock, or the signal at which it left the queue. */
+async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<Held | NodeJS.Signals> {
+  const { name, value, options } = job;
+  const { ttl: ttlMs, wait: waitMs, permits, timeoutMs } = options;
+  const [interrupted, over] = [new AbortController(), new AbortController()];
+  const interrupt = (signal: NodeJS.Signals): void => interrupted.abort(signal);
+  for (const signal of ENDING) process.once(signal, interrupt);
+  const timer = setTimeout(() => void tellHolders(job, swarm, session, over.signal), QUIET_MS);
+  const { signal } = interrupted;
+  try {
+    const wish = { ttlMs, value, timeoutMs, signal, ...(waitMs === undefined ? {} : { waitMs }) };
+    const held = await swarm.state.semaphore(name, permits, wish);
+    if (!signal.aborted) return held;
+    await held.release();
+    return signal.reason as NodeJS.Signals;
+  } catch (thrown) {
+    if (signal.aborted) return signal.reason as NodeJS.Signals;
+    if (!(thrown instanceof StateError && thrown.code === 'LOCK_TIMEOUT')) throw thrown;
+    const message = `the lock ${cellText(name)} was not free within ${(waitMs ?? 0) / 1000} s: see \`${session.target.commandLine('why', '--lock', name)}\`.`;
+    throw new CliError(EXIT.lockBusy, thrown.code, message, { cause: thrown });
+  } finally {
+    clearTimeout(timer);
+    over.abort();
+    for (const each of ENDING) process.removeListener(each, interrupt);
+  }
+}
+
+/** Says whom it waits for, once it stands in the queue. One member's word will do for that. */
+async function tellHolders({ name, value }: Job, swarm: SwarmClient, { output }: Session, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const answer = await swarm.call('explain_lock', { name }, { signal }).catch(() => undefined);
+    const { holders = [], waiters = [], held = 0, waiting = 0 } = answer?.lock ?? {};
+    const isQueued = waiting > waiters.length || waiters.some((claim) => claim.value === value);
+    if (isQueued && !hasAborted(signal)) {
+      const others = held > HOLDERS_NAMED ? ` and ${held - HOLDERS_NAMED} more` : '';
+      const who = `${holders.slice(0, HOLDERS_NAMED).map(claimText).join(', ')}${others}`;
+      const human = `concordat: waiting for ${cellText(name)}, held by ${who}; ${waiting} in the queue`;
+      return output.event({ event: 'waiting', lock: name, holders, waiting }, human);
+    }
+    await pause(QUIET_MS, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+const hasAborted = (signal: AbortSignal): boolean => signal.aborted;

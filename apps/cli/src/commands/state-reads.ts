@@ -1,0 +1,121 @@
+import { type Change, type Entry } from '@concordat/shared-state';
+import { type Command, Option } from 'commander';
+import { EXIT, type ExitCode, usageError } from '../errors';
+import { integer } from '../options';
+import { type Session } from '../session';
+import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
+import { check, count, writeOut } from '../state/given';
+import { pagesOf } from '../state/listing';
+import { cellText } from '../table';
+
+interface ReadOptions<Level> extends StateOptions {
+  readonly read?: Level;
+  readonly atLeast?: number;
+}
+
+interface GetOptions extends ReadOptions<'latest' | 'any' | 'proven'> {
+  readonly proof?: string;
+}
+
+interface ListOptions extends ReadOptions<'latest' | 'any'> {
+  readonly keysOnly?: boolean;
+}
+
+interface WatchOptions extends StateOptions {
+  readonly after?: number;
+  readonly locks?: boolean;
+  readonly count?: number;
+}
+
+const readOptions = (command: Command, levels: readonly string[]): Command =>
+  stateOptions(
+    command
+      .addOption(new Option('--read <level>', 'default: latest, which is linearizable').choices(levels))
+      .option('--at-least <revision>', 'no older than this revision; --read is then any by default', count),
+  );
+
+/** `concordat state get|list|watch`. */
+export function registerStateReads(state: Command, session: Session): void {
+  readOptions(state.command('get'), ['latest', 'any', 'proven'])
+    .description(`print a key's value, to a pipe exactly as it is; exit code ${EXIT.absent} when it is absent`)
+    .argument('<key>', 'the key')
+    .option('--proof <file>', 'write a proof of the value, or of absence, for `concordat verify` (reads proven)')
+    .action(session.action((key: string, options: GetOptions) => get(key, options, session)));
+  readOptions(state.command('list'), ['latest', 'any'])
+    .description('print the keys below a prefix, a line each, with a tab before the value')
+    .argument('[prefix]', 'default: all keys', '')
+    .option('--keys-only', 'without values')
+    .action(session.action((prefix: string, options: ListOptions) => list(prefix, options, session)));
+  stateOptions(state.command('watch'))
+    .description('print every change below a prefix, in order')
+    .argument('[prefix]', 'default: all keys', '')
+    .option('--after <revision>', 'begin behind this revision (default: now)', count)
+    .option('--locks', 'of locks, not of keys')
+    .option('--count <n>', 'end after so many changes', integer(1, Number.MAX_SAFE_INTEGER))
+    .action(session.action((prefix: string, options: WatchOptions) => watch(prefix, options, session)));
+}
+
+const levelOf = <Level>({ read, atLeast, timeoutMs }: ReadOptions<Level>) => ({
+  timeoutMs,
+  ...(read === undefined ? {} : { read }),
+  ...(atLeast === undefined ? {} : { atLeast }),
+});
+
+/** Lines and tabs stay, and nothing else can steer the terminal. */
+const forTerminal = (value: string): string => value.replace(/[^\n\t]+/g, cellText).replace(/(?<!\n)$/, '\n');
+
+async function get(key: string, options: GetOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'get', key });
+  const { output, surroundings } = session;
+  const file = options.proof;
+  if (file !== undefined && (options.read ?? 'proven') !== 'proven')
+    throw usageError(`--read ${options.read} gives no proof: leave --read out.`);
+  const { revision, entry, proof } = await withSwarm(options, session, async ({ state }) => {
+    if (file === undefined && options.read !== 'proven') return state.get(key, levelOf(options));
+    // The last checkpoint may be older than the user's last write, however long ago that was.
+    const atLeast = options.atLeast ?? (await state.get(key, { timeoutMs: options.timeoutMs })).revision;
+    return state.get(key, { ...levelOf(options), read: 'proven', atLeast });
+  });
+  if (file !== undefined) writeOut(file, `${JSON.stringify(proof, undefined, 2)}\n`);
+  if (output.json) output.result({ revision, entry }, String);
+  else if (entry === null) surroundings.err(`concordat: ${key} is absent at revision ${revision}.\n`);
+  else surroundings.out(surroundings.outIsTerminal === true ? forTerminal(entry.value) : entry.value);
+  return entry === null ? EXIT.absent : EXIT.done;
+}
+
+async function list(prefix: string, options: ListOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'list', prefix });
+  const { keysOnly = false } = options;
+  const line = ({ key, value }: Entry): string => (keysOnly ? [key] : [key, value]).map(cellText).join('\t');
+  await withSwarm(options, session, async ({ state }) => {
+    for await (const { entries } of pagesOf((from) => state.list(prefix, { ...levelOf(options), keysOnly, ...from })))
+      // Without `value`, so that `import` cannot take a list of keys for one of empty values.
+      for (const entry of entries) session.output.result(keysOnly ? { ...entry, value: undefined } : entry, () => line(entry));
+  });
+  return EXIT.done;
+}
+
+const changeText = (change: Change): string =>
+  [change.revision, change.kind, change.key, ...('value' in change ? [change.value] : [])].map(cellText).join('\t');
+
+async function watch(prefix: string, options: WatchOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'list', prefix });
+  const { after, locks = false, timeoutMs } = options;
+  const { outClosed: signal = new AbortController().signal } = session.surroundings;
+  let left = options.count ?? Infinity;
+  await withSwarm(options, session, async ({ state }) => {
+    // Asked in either case: a watch waits for a swarm that does not answer, and a wrong address is to be an error.
+    const { revision } = await state.list(prefix, { limit: 1, keysOnly: true, timeoutMs });
+    const from = after ?? revision;
+    session.output.event({ event: 'watching', after: from }, `watching after revision ${from}`);
+    try {
+      for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', after: from, signal })) {
+        session.output.result(change, () => changeText(change));
+        if (--left === 0) return;
+      }
+    } catch (thrown) {
+      if (!signal.aborted) throw thrown;
+    }
+  });
+  return EXIT.done;
+}

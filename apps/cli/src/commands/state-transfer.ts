@@ -1,0 +1,95 @@
+import { type SwarmClient } from '@concordat/client';
+import { type Command } from 'commander';
+import { CliError, EXIT, type ExitCode, usageError } from '../errors';
+import { type Session } from '../session';
+import { inOwnWords, stateOptions, type StateOptions, withSwarm } from '../state/connection';
+import { check, readSaved, sourceName, STANDARD_INPUT, writeOut } from '../state/given';
+import { groupsOf, type Pair, readImport } from '../state/import-file';
+import { atOneRevision } from '../state/listing';
+
+interface ExportOptions extends StateOptions {
+  readonly out?: string;
+}
+
+interface ImportOptions extends StateOptions {
+  readonly prefix: string;
+  readonly dryRun?: boolean;
+}
+
+/** A text of more has no room in one string. */
+const FILE_BYTES_MAX = 500 * 1024 * 1024;
+/** Transactions that share an envelope and its decision. */
+const IN_FLIGHT = 8;
+
+/** `concordat state export|import`: keys as JSON lines. */
+export function registerStateTransfer(state: Command, session: Session): void {
+  stateOptions(state.command('export'))
+    .description('print the keys below a prefix as they stood at one revision, as JSON lines')
+    .argument('[prefix]', 'default: all keys', '')
+    .option('--out <file>', 'write them to a file')
+    .action(session.action((prefix: string, options: ExportOptions) => exportKeys(prefix, options, session)));
+  stateOptions(state.command('import'))
+    .description('check a file of `export`, then write its keys, but for those that stood on a lease')
+    .argument('<file>', `JSON lines with "key" and "value"; ${STANDARD_INPUT} for standard input`)
+    .option('--prefix <prefix>', 'only the keys that begin so', '')
+    .option('--dry-run', 'check the file, and write nothing')
+    .action(session.action((file: string, options: ImportOptions) => importKeys(file, options, session)));
+}
+
+async function exportKeys(prefix: string, options: ExportOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'list', prefix });
+  const { out, timeoutMs } = options;
+  const { revision, entries } = await withSwarm(options, session, ({ state }) =>
+    atOneRevision({
+      page: (from) => state.list(prefix, { timeoutMs, ...from }),
+      changes: CHANGES,
+    }),
+  );
+  const lines = entries.map(({ key, value, ...rest }) => `${JSON.stringify({ key, value, ...rest })}\n`).join('');
+  const [told, human] = [{ exported: entries.length, revision }, `${entries.length} exported, revision ${revision}`];
+  if (out === undefined) {
+    session.surroundings.out(lines);
+    session.output.event(told, human);
+  } else {
+    writeOut(out, lines);
+    session.output.result(told, () => human);
+  }
+  return EXIT.done;
+}
+
+/** Resolves with the revision of the last write. No transaction holds a whole file, so a failure says how far it came. */
+async function writeAll(pairs: readonly Pair[], { state }: SwarmClient, timeoutMs: number): Promise<number | undefined> {
+  // One generator for all: a writer that fails closes it, and so the others stop.
+  const groups = groupsOf(pairs);
+  let written = 0;
+  let revision: number | undefined;
+  const writeOn = async (): Promise<void> => {
+    for (const group of groups) {
+      const done = await state.txn({ then: group.map((pair) => ({ op: 'put', ...pair })) }, { timeoutMs });
+      written += group.length;
+      revision = Math.max(revision ?? 0, done.revision);
+    }
+  };
+  const outcomes = await Promise.allSettled(Array.from({ length: IN_FLIGHT }, writeOn));
+  const failed = outcomes.find((outcome) => outcome.status === 'rejected');
+  if (failed === undefined) return revision;
+  const error = inOwnWords(failed.reason);
+  if (!(error instanceof CliError)) throw error;
+  const message = `${error.message} ${written} of ${pairs.length} keys are known to be written; importing again does no harm.`;
+  throw new CliError(error.exitCode, error.code, message, { cause: error });
+}
+
+async function importKeys(file: string, options: ImportOptions, session: Session): Promise<ExitCode> {
+  const { prefix, dryRun = false, timeoutMs } = options;
+  check({ op: 'list', prefix });
+  if (file === STANDARD_INPUT && process.stdin.isTTY) throw usageError('standard input is a terminal: name a file.');
+  const { pairs, leased } = readImport(await readSaved(file, FILE_BYTES_MAX), sourceName(file), prefix);
+  const left = leased === 0 ? '' : `; ${leased} left out, for they stood on leases`;
+  if (dryRun) {
+    session.output.result({ checked: pairs.length, leased }, () => `${pairs.length} would be imported${left}`);
+    return EXIT.done;
+  }
+  const revision = await withSwarm(options, session, (swarm) => writeAll(pairs, swarm, timeoutMs));
+  session.output.result({ imported: pairs.length, leased, revision }, () => `${pairs.length} imported${left}`);
+  return EXIT.done;
+}

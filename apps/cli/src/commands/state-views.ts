@@ -1,0 +1,112 @@
+import { type AnswerOf } from '@concordat/api';
+import { LIMIT_NAMES } from '@concordat/shared-state';
+import { type Command } from 'commander';
+import { EXIT, type ExitCode } from '../errors';
+import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
+import { check } from '../state/given';
+import { cellText, renderFields, renderTable, shortened } from '../table';
+
+type Lock = AnswerOf<'explain_lock'>['lock'];
+type Claim = Lock['holders'][number];
+
+const VALUE_LENGTH_MAX = 60;
+
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+const ownerText = (owner: string): string => (owner === '' ? 'a caller without a key' : owner);
+
+/** A holder in a few words. */
+export const claimText = ({ value, owner, lease }: Pick<Claim, 'value' | 'owner' | 'lease'>): string =>
+  cellText(`${shortened(value, VALUE_LENGTH_MAX) || ownerText(owner)} (lease ${lease})`);
+
+/** `concordat state why|locks|leases|usage`: what one member sees. Nothing in it is verified. */
+export function registerStateViews(state: Command, session: Session): void {
+  const view = (name: string, what: string): Command => state.command(name).description(what).addOption(serverOption());
+  view('why', 'show who holds a lock, for how long, and who waits')
+    .argument('<lock>', 'its name')
+    .action(session.action((name: string, options: ServerOptions) => explainLock(name, options, session)));
+  view('locks', 'show the locks that somebody holds')
+    .argument('[prefix]', 'only those whose names begin so', '')
+    .action(session.action((prefix: string, options: ServerOptions) => listLocks(prefix, options, session)));
+  view('leases', 'show the leases').action(session.action((options: ServerOptions) => listLeases(options, session)));
+  view('usage', 'show how full the state is, its limits and its namespaces').action(
+    session.action(async (options: ServerOptions) => {
+      const usage = await apiOf(options, session).call('get_state_usage');
+      session.output.result(usage, () => describeUsage(usage));
+      return EXIT.done;
+    }),
+  );
+}
+
+/** Says who holds a lock, and who waits. */
+export async function explainLock(name: string, options: ServerOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'get_lock', name });
+  const answer = await apiOf(options, session).call('explain_lock', { name });
+  session.output.result(answer, () => describeLock(answer.lock));
+  return EXIT.done;
+}
+
+function describeLock({ name, permits, held, waiting, holders, waiters }: Lock): string {
+  if (held === 0) return `Nobody holds ${cellText(name)}.`;
+  const row = (place: string, { fence, lease, left_ms: leftMs, value, owner }: Claim): unknown[] => [
+    ...[place, fence, lease, seconds(leftMs)],
+    ...[shortened(value, VALUE_LENGTH_MAX), ownerText(owner)],
+  ];
+  const rows = [
+    ...holders.map((claim) => row('holds', claim)),
+    ...waiters.map((claim, index) => row(`waits ${index + 1}`, claim)),
+  ];
+  const table = renderTable(['', 'fence', 'lease', 'unless renewed, ends in', 'value', 'client'], rows);
+  return `${cellText(name)}: ${held} of ${permits} held, ${waiting} waiting\n${table}`;
+}
+
+async function listLocks(prefix: string, options: ServerOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'list', prefix });
+  const api = apiOf(options, session);
+  const locks: Lock[] = [];
+  for (let more = true; more; ) {
+    const after = locks.at(-1)?.name;
+    const page = await api.call('list_locks', { prefix, limit: 100, ...(after === undefined ? {} : { after }) });
+    locks.push(...page.locks);
+    more = page.more && page.locks.length > 0;
+  }
+  const row = ({ name, held, permits, waiting, holders: [first] }: Lock): unknown[] => [
+    ...[name, `${held} of ${permits}`, waiting],
+    first && claimText(first),
+  ];
+  session.output.result({ locks }, () =>
+    locks.length === 0 ? 'No lock is held.' : renderTable(['lock', 'held', 'waiting', 'first holder'], locks.map(row)),
+  );
+  return EXIT.done;
+}
+
+async function listLeases(options: ServerOptions, session: Session): Promise<ExitCode> {
+  const api = apiOf(options, session);
+  const leases: AnswerOf<'list_leases'>['leases'][number][] = [];
+  for (let more = true; more; ) {
+    const page = await api.call('list_leases', { after: leases.at(-1)?.lease ?? 0, limit: 1_000 });
+    leases.push(...page.leases);
+    more = page.more && page.leases.length > 0;
+  }
+  const rows = leases.map((each) => [
+    ...[each.lease, seconds(each.ttl_ms), seconds(each.left_ms)],
+    ...[each.attached, ownerText(each.owner)],
+  ]);
+  session.output.result({ leases }, () =>
+    rows.length === 0 ? 'There is no lease.' : renderTable(['lease', 'ttl', 'left', 'keys and locks', 'client'], rows),
+  );
+  return EXIT.done;
+}
+
+function describeUsage({ revision, usage, limits, namespaces }: AnswerOf<'get_state_usage'>): string {
+  const used: Readonly<Record<string, number>> = usage;
+  const rows = LIMIT_NAMES.map((name) => [name, used[name], limits[name]]);
+  const writers = namespaces.map(({ prefix, writers: ids }) => [prefix, ids]);
+  return [
+    renderFields([
+      ['revision', revision],
+      ['watches from', usage.compacted],
+    ]),
+    renderTable(['', 'used', 'limit'], rows),
+    ...(writers.length === 0 ? [] : [renderTable(['namespace', 'writers'], writers)]),
+  ].join('\n');
+}

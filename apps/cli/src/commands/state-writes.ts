@@ -1,0 +1,134 @@
+import { CertificateFault, parseExactly, type SwarmClient } from '@concordat/client';
+import { type StepResult, type Txn } from '@concordat/shared-state';
+import { type Command } from 'commander';
+import { EXIT, type ExitCode, usageError } from '../errors';
+import { integer } from '../options';
+import { type Session } from '../session';
+import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
+import { check, count, readSaved, readValue, STANDARD_INPUT, ttl } from '../state/given';
+import { cellText } from '../table';
+
+interface PutOptions extends StateOptions {
+  readonly from?: string;
+  readonly ttl?: number;
+  /** 0: only if it is absent. */
+  readonly revision?: number;
+}
+
+interface DeleteOptions extends StateOptions {
+  readonly prefix?: boolean;
+  readonly all?: boolean;
+  readonly revision?: number;
+}
+
+interface TxnOptions extends StateOptions {
+  readonly from?: string;
+}
+
+const TXN_BYTES_MAX = 16 * 1024 * 1024;
+
+/** `concordat state put|create|update|delete|txn`: exit 1 when a condition does not hold. */
+export function registerStateWrites(state: Command, session: Session): void {
+  const write = (name: string, what: string, condition: Pick<PutOptions, 'revision'> = {}): Command =>
+    stateOptions(state.command(name))
+      .description(what)
+      .argument('<key>', 'the key')
+      .argument('[value]', 'text (default: standard input, byte for byte)')
+      .option('--from <file>', 'take the value from a file')
+      .option('--ttl <time>', 'the key goes after so long, such as 30s', ttl)
+      .action(
+        session.action((key: string, value: string | undefined, options: PutOptions) =>
+          put(key, value, { ...options, ...condition }, session),
+        ),
+      );
+  write('put', 'write a key');
+  write('create', 'write a key only if it is absent', { revision: 0 });
+  write('update', 'write a key only if nobody has changed it').requiredOption(
+    '--revision <revision>',
+    'the revision that it must have, as `get --json` tells it',
+    integer(1, Number.MAX_SAFE_INTEGER),
+  );
+  stateOptions(state.command('delete'))
+    .description('delete a key, or all below a prefix')
+    .argument('<key>', 'the key, or the prefix')
+    .option('--prefix', 'every key that begins so')
+    .option('--all', 'let an empty prefix delete every key')
+    .option('--revision <revision>', 'only if the key has this revision', count)
+    .action(session.action((key: string, options: DeleteOptions) => remove(key, options, session)));
+  stateOptions(state.command('txn'))
+    .description('compare, then write: all of it or nothing; exit code 1 when `else` ran')
+    .argument('[json]', '{"if":[...],"then":[...],"else":[...]} (default: standard input)')
+    .option('--from <file>', 'take it from a file')
+    .action(session.action((json: string | undefined, options: TxnOptions) => transact(json, options, session)));
+}
+
+/** What stands on the command line, else in the file, else in the pipe. */
+async function givenText(what: string, text: string | undefined, from: string | undefined, read: (file: string) => Promise<string>): Promise<string> {
+  if (text !== undefined && from !== undefined) throw usageError(`give the ${what} or --from, not both.`);
+  if (text === undefined && from === undefined && process.stdin.isTTY)
+    throw usageError(`the ${what} is missing: give it as an argument, with --from, or through a pipe.`);
+  return text ?? read(from ?? STANDARD_INPUT);
+}
+
+async function put(key: string, text: string | undefined, options: PutOptions, session: Session): Promise<ExitCode> {
+  check({ op: 'get', key });
+  const value = await givenText('value', text, options.from, readValue);
+  check({ op: 'put', key, value });
+  const { revision: before, ttl: ttlMs, timeoutMs } = options;
+  const written = await withSwarm(options, session, async (swarm) => {
+    const { state } = swarm;
+    const write = async (on: { readonly lease?: number }): Promise<{ revision: number; lease?: number }> => {
+      const how = { timeoutMs, ...on };
+      if (before === undefined) return { revision: await state.put(key, value, how), ...on };
+      const done = before === 0 ? state.create(key, value, how) : state.update(key, value, before, how);
+      return { revision: await done, ...on };
+    };
+    return ttlMs === undefined ? write({}) : onLease(swarm, ttlMs, timeoutMs, write);
+  });
+  session.output.result(written, () => `revision ${written.revision}`);
+  return EXIT.done;
+}
+
+ONLEASE
+
+async function remove(key: string, options: DeleteOptions, session: Session): Promise<ExitCode> {
+  const { prefix = false, all = false, revision: ifRevision, timeoutMs } = options;
+  check(prefix ? { op: 'delete_prefix', prefix: key } : { op: 'delete', key });
+  if (prefix && ifRevision !== undefined) throw usageError('--revision is of one key: it does not go with --prefix.');
+  // A variable that is not set is the likelier reason.
+  if (key === '' && !all) throw usageError('the prefix is empty: add --all to delete every key.');
+  const done = await withSwarm(options, session, ({ state }) =>
+    prefix
+      ? state.deletePrefix(key, { timeoutMs })
+      : state.delete(key, { timeoutMs, ...(ifRevision === undefined ? {} : { ifRevision }) }),
+  );
+  session.output.result(done, () => `${done.deleted} deleted, revision ${done.revision}`);
+  return EXIT.done;
+}
+
+function txnIn(text: string): Omit<Txn, 'op'> {
+  try {
+    const json = parseExactly(text);
+    if (typeof json !== 'object' || json === null || Array.isArray(json) || 'op' in json)
+      throw usageError('a transaction is an object with "if", "then" and "else".');
+    check({ op: 'txn', ...json });
+    return json;
+  } catch (thrown) {
+    if (!(thrown instanceof CertificateFault)) throw thrown;
+    throw usageError(`the transaction is refused: ${cellText(thrown.message)}.`, { cause: thrown });
+  }
+}
+
+function stepText(result: StepResult): string {
+  if ('entry' in result) return result.entry === null ? 'absent' : cellText(result.entry.value);
+  return 'deleted' in result ? `${result.deleted} deleted` : 'written';
+}
+
+async function transact(json: string | undefined, options: TxnOptions, session: Session): Promise<ExitCode> {
+  const txn = txnIn(await givenText('transaction', json, options.from, (file) => readSaved(file, TXN_BYTES_MAX)));
+  const done = await withSwarm(options, session, ({ state }) => state.txn(txn, { timeoutMs: options.timeoutMs }));
+  const branch = done.succeeded ? 'then' : 'else';
+  const lines = done.results.map((result, at) => `${txn[branch]?.[at]?.key ?? ''}\t${stepText(result)}`);
+  session.output.result(done, () => [`ran "${branch}", revision ${done.revision}`, ...lines].join('\n'));
+  return done.succeeded ? EXIT.done : EXIT.no;
+}

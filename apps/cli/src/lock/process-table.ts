@@ -1,0 +1,65 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+
+/** A process that has not ended. */
+export interface Process {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** The group that its terminal's keys reach; below 1 without a terminal. */
+  readonly foreground: number;
+}
+
+/** Empty for a process that has ended meanwhile, or is another user's. */
+function procFile(pid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, 'latin1');
+  } catch {
+    return '';
+  }
+}
+
+const isAlive = (state: string): boolean => /^[^ZX]/.test(state);
+
+/** Small images have no `ps`. */
+function fromProc(): Process[] {
+  const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+  return pids.flatMap((pid) => {
+    const stat = procFile(pid, 'stat');
+    // The name before these fields may hold anything.
+    const [state = '', parent, group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return isAlive(state) ? { pid, parent: Number(parent), group: Number(group), foreground: Number(foreground) } : [];
+  });
+}
+
+/** As `ps` tells them, on systems without `/proc`. */
+export function fromPs(): Process[] {
+  const columns = ['pid', 'ppid', 'pgid', 'tpgid', 'stat'].flatMap((column) => ['-o', `${column}=`]);
+  const lines = execFileSync('ps', ['-A', ...columns], { encoding: 'utf8' }).split('\n');
+  return lines.flatMap((line) => {
+    const [pid, parent, group, foreground, state = ''] = line.trim().split(/\s+/);
+    const numbers = { pid: Number(pid), parent: Number(parent), group: Number(group), foreground: Number(foreground) };
+    return isAlive(state) ? numbers : [];
+  });
+}
+
+/** All processes of this machine; undefined where the system does not tell. */
+export function processTable(): Process[] | undefined {
+  try {
+    return process.platform === 'linux' ? fromProc() : fromPs();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a process began with a variable of that name. Only Linux tells. */
+export const hasVariable = (pid: number, name: string): boolean =>
+  `\0${procFile(pid, 'environ')}`.includes(`\0${name}=`);
+
+/** How this process stands to its terminal. */
+export function terminalPlace(): 'none' | 'foreground' | 'background' {
+  const own = processTable()?.find(({ pid }) => pid === process.pid);
+  if (own === undefined) return 'foreground';
+  if (own.foreground < 1) return 'none';
+  return own.foreground === own.group ? 'foreground' : 'background';
+}

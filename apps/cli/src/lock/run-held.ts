@@ -1,0 +1,132 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { constants } from 'node:os';
+import { CliError, EXIT, type ExitCode, messageOf, systemCode } from '../errors';
+import { type Surroundings } from '../output';
+import { cellText } from '../table';
+import { Family, machineMs, send } from './family';
+import { terminalPlace } from './process-table';
+import { type Order, type Warden } from './warden';
+
+/** A lock that is held. */
+export interface Hold {
+  readonly name: string;
+  readonly fence: number;
+  readonly lease: number;
+  readonly ttlMs: number;
+  /** Aborts when the lease is lost. */
+  readonly signal: AbortSignal;
+  /** For how long no honest member can call the lease expired. */
+  readonly leftMs: () => number;
+}
+
+/** Signals that ask a process to end. */
+export const ENDING: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
+const FORWARDED: readonly NodeJS.Signals[] = [...ENDING, 'SIGUSR1', 'SIGUSR2'];
+/** The terminal sends these to the command too, and many programs take a second one for "do not clean up". */
+const OF_KEYS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
+const GRACE_MS_MAX = 5_000;
+/** The warden's timer may be late, and it has to find the processes. */
+const MARGIN_MS_MAX = 500;
+const TELL_MS_MAX = 1_000;
+
+/** As a shell tells of a signal. */
+export const exitCodeOfSignal = (signal: NodeJS.Signals): ExitCode => 128 + constants.signals[signal];
+
+/** When the command is asked to end, and when it is killed, unless the lease is renewed. */
+export function deadlines(
+  { ttlMs, leftMs, signal }: Pick<Hold, 'ttlMs' | 'leftMs' | 'signal'>,
+  nowMs = machineMs(),
+): Required<Pick<Order, 'termAtMs' | 'killAtMs' | 'graceMs'>> {
+  const killAtMs = nowMs + (signal.aborted ? 0 : leftMs()) - Math.min(ttlMs / 20, MARGIN_MS_MAX);
+  const graceMs = Math.min(ttlMs / 5, GRACE_MS_MAX);
+  return { termAtMs: killAtMs - graceMs, killAtMs, graceMs };
+}
+
+const lost = ({ name }: Hold, what: string): CliError =>
+  new CliError(EXIT.lockLost, 'LOCK_LOST', `the lease of the lock ${cellText(name)} ${what}.`);
+
+function notStarted(file: string, thrown: unknown): CliError {
+  const code = systemCode(thrown);
+  if (code === 'ENOENT') return new CliError(EXIT.notFound, 'COMMAND_NOT_FOUND', `${cellText(file)} is not found.`);
+  const message = `${cellText(file)} cannot be run (${code ?? messageOf(thrown)}).`;
+  return new CliError(EXIT.notRunnable, 'COMMAND_NOT_RUNNABLE', message, { cause: thrown });
+}
+
+/** Passes this process's signals on. Returns what ends that, and says whether one asked for the end. */
+function forwardSignals({ pid }: ChildProcess, hasOwnGroup: boolean): () => boolean {
+  let isAskedToEnd = false;
+  const forward = (signal: NodeJS.Signals): void => {
+    isAskedToEnd ||= ENDING.includes(signal);
+    if (pid === undefined || (OF_KEYS.includes(signal) && terminalPlace() === 'foreground')) return;
+    send(hasOwnGroup && ENDING.includes(signal) ? -pid : pid, signal);
+  };
+  for (const signal of FORWARDED) process.on(signal, forward);
+  return () => {
+    for (const signal of FORWARDED) process.removeListener(signal, forward);
+    return isAskedToEnd;
+  };
+}
+
+/** Tells the warden of each renewal, and of the loss. Returns what ends that. */
+function keepTelling(hold: Hold, warden: Warden): () => void {
+  const tell = (): void => warden.tell(deadlines(hold));
+  const timer = setInterval(tell, Math.min(hold.ttlMs / 20, TELL_MS_MAX));
+  hold.signal.addEventListener('abort', tell);
+  tell();
+  return () => {
+    clearInterval(timer);
+    hold.signal.removeEventListener('abort', tell);
+  };
+}
+
+function start(words: readonly string[], env: NodeJS.ProcessEnv, detached: boolean): ChildProcess {
+  const [file = '', ...args] = words;
+  try {
+    return spawn(file, args, { stdio: 'inherit', env, detached });
+  } catch (thrown) {
+    throw notStarted(file, thrown);
+  }
+}
+
+/** Runs a command for no longer than the lock is held, and resolves with its exit code once the lock may go. Rejects with a CliError. */
+export async function runHeld(
+  hold: Hold,
+  words: readonly string[],
+  warden: Warden,
+  inherited: Surroundings['env'],
+): Promise<ExitCode> {
+  if (deadlines(hold).termAtMs <= machineMs()) throw lost(hold, 'ran out before the command began: try a longer --ttl');
+  // A name of its own, so that a command under two locks has both.
+  const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
+  const told = { FENCE: String(hold.fence), CONCORDAT_LOCK: hold.name, CONCORDAT_LEASE: String(hold.lease) };
+  // Node.js gives a group only with a session, in which the command could not open the terminal.
+  const hasOwnGroup = terminalPlace() === 'none';
+  warden.tell({ mark });
+  const child = start(words, { ...inherited, ...told, [mark]: '1' }, hasOwnGroup);
+  if (child.pid !== undefined) warden.tell({ pid: child.pid });
+  const [stopTelling, stopForwarding] = [keepTelling(hold, warden), forwardSignals(child, hasOwnGroup)];
+  const exit = new Promise<ExitCode>((resolve, reject) => {
+    child.once('error', (thrown) => reject(notStarted(words[0] ?? '', thrown)));
+    child.once('exit', (code, signal) => resolve(signal === null ? (code ?? EXIT.no) : exitCodeOfSignal(signal)));
+  });
+  const endFamily = (): Promise<boolean> => {
+    const latestMs = machineMs() + deadlines(hold).graceMs;
+    return new Family(mark, child.pid).end(() => Math.min(latestMs, deadlines(hold).killAtMs));
+  };
+  try {
+    if ((await Promise.race([exit, warden.outcome])) === 'gone') {
+      await endFamily();
+      throw new CliError(EXIT.lockLost, 'LOCK_LOST', 'the process that watches the command was ended: so is the command.');
+    }
+    const exitCode = await exit;
+    // What a command leaves behind when it is cut short was not meant to outlast it.
+    if (stopForwarding() || child.signalCode !== null) await endFamily();
+    warden.tell({ isDone: true });
+    if ((await warden.outcome) === 'acted') throw lost(hold, 'was revoked, or not renewed in time: the command is ended');
+    return exitCode;
+  } finally {
+    stopTelling();
+    stopForwarding();
+  }
+}

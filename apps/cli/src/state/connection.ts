@@ -1,0 +1,105 @@
+import {
+  connect,
+  type ConnectOptions,
+  RefusedRequest,
+  StateError,
+  type SwarmClient,
+  UnprovenError,
+  UnreachableError,
+} from '@concordat/client';
+import { BusConnectError } from '@concordat/nats';
+import { genesisToJson } from '@concordat/protocol';
+import { type Command } from 'commander';
+import { brokerFilesOf, brokerOf, brokerOptions, type BrokerOptions } from '../broker-options';
+import { genesisOption } from '../discovery/parts';
+import { CliError, EXIT, type ExitCode } from '../errors';
+import { readGenesisFile } from '../genesis-file';
+import { exitCodeOfStatus } from '../http-api';
+import { integer } from '../options';
+import { apiOf, serverOption, type ServerOptions, type Session, tokenOf } from '../session';
+import { OPERATOR_KEY } from '../swarm/member-keys';
+import { cellText } from '../table';
+import { clientKeyFile, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
+
+/** Options of all commands that sign requests to the shared state. */
+export interface StateOptions extends ServerOptions, BrokerOptions, KeyOptions {
+  readonly timeoutMs: number;
+}
+
+const TIMEOUT_MS = 10_000;
+
+const reachOptions = (command: Command): Command =>
+  brokerOptions(
+    command
+      .addOption(genesisOption('genesis that you trust'))
+      .option('--timeout-ms <ms>', 'longest wait for one answer', integer(100, 600_000), TIMEOUT_MS)
+      .addOption(serverOption()),
+  );
+
+/** Adds `--key`. */
+export const keyOption = (command: Command): Command =>
+  command.option('--key <file>', `your private key (default: ${KEY_SETTING}, else one in ~/.config/concordat)`);
+
+/** Adds the options of StateOptions, for a client. */
+export const stateOptions = (command: Command): Command => reachOptions(keyOption(command));
+
+/** The same for an operator. */
+export const operatorOptions = (command: Command): Command =>
+  reachOptions(
+    command.option('--operator-key <file>', `key of an operator (default: ${OPERATOR_KEY} beside the genesis)`),
+  );
+
+/** A flag wins over the environment, and there a member over a broker. Of a local swarm all members, so that a lock outlasts one of them. */
+async function reachOf(options: StateOptions, session: Session): Promise<ConnectOptions> {
+  const { target } = session;
+  const isSet = (name: string): boolean => !target.isNamed && session.setting(name) !== undefined;
+  const isMemberNamed = options.server !== undefined || isSet('CONCORDAT_URL');
+  if (options.nats !== undefined || (!isMemberNamed && isSet('NATS_URL')))
+    return { servers: (await brokerOf(options, session)).url, brokerFiles: brokerFilesOf(options, session) };
+  const { server } = apiOf(options, session);
+  const token = tokenOf(session);
+  const servers = [...new Set([server, ...(isMemberNamed ? [] : target.urlsOf('member'))])];
+  return { servers, ...(token === undefined ? {} : { token }) };
+}
+
+const EXIT_OF: Readonly<Record<string, ExitCode>> = {
+  INVALID_FIELD: EXIT.usage,
+  NOT_SUPPORTED: EXIT.usage,
+  UNKNOWN_OUTCOME: EXIT.unreachable,
+  LOCK_TIMEOUT: EXIT.lockBusy,
+};
+
+/** What the client throws, as the command line says it. */
+export function inOwnWords(thrown: unknown): unknown {
+  const said = (exitCode: ExitCode, code: string, message: string): CliError =>
+    new CliError(exitCode, code, cellText(message).replace(/\.?$/, '.'), { cause: thrown });
+  if (thrown instanceof StateError) return said(EXIT_OF[thrown.code] ?? EXIT.no, thrown.code, thrown.message);
+  if (thrown instanceof RefusedRequest) return said(exitCodeOfStatus(thrown.status), thrown.code, thrown.reason);
+  if (thrown instanceof UnprovenError) return said(EXIT.no, 'UNPROVEN', thrown.message);
+  if (thrown instanceof UnreachableError || thrown instanceof BusConnectError)
+    return said(EXIT.unreachable, 'UNREACHABLE', thrown.message);
+  return thrown;
+}
+
+/** Runs `use` with a client that signs, and that believes only what the genesis lets it check. Rejects with a CliError. */
+export async function withSwarm<T>(
+  options: StateOptions,
+  session: Session,
+  use: (swarm: SwarmClient) => Promise<T>,
+  signer: 'client' | 'operator' = 'client',
+): Promise<T> {
+  const genesis = readGenesisFile(options.genesis);
+  const scheme = genesis.table.signatureScheme;
+  const reach = await reachOf(options, session);
+  const file = signer === 'operator' ? operatorKeyFile(options) : clientKeyFile(options, scheme, session);
+  const { privateKey } = readKeyFor(file, scheme);
+  let swarm: SwarmClient | undefined;
+  try {
+    swarm = await connect({ ...reach, genesis: genesisToJson(genesis), privateKey });
+    return await use(swarm);
+  } catch (thrown) {
+    throw inOwnWords(thrown);
+  } finally {
+    await swarm?.close();
+  }
+}

@@ -1,0 +1,51 @@
+import { groupsOf, readImport } from './import-file';
+
+const [A, B] = ['{"key":"a","value":"1\\r\\n"}', '{"key":"b/ä","value":"","revision":7,"lease":null}'];
+const PAIRS = [
+  { key: 'a', value: '1\r\n' },
+  { key: 'b/ä', value: '' },
+];
+
+describe('a file to import', () => {
+  it.each([
+    ['as export writes it', `${A}\n${B}\n`],
+    ['without a last line break', `${A}\n${B}`],
+    ['from Windows', `${A}\r\n${B}\r\n`],
+    ['with carriage returns alone', `${A}\r${B}`],
+    ['with empty lines and spaces', `\n  ${A} \n\t\n${B}\n\n`],
+    ['joined from two with byte order marks', `${A}\n\uFEFF${B}\n`],
+    ['with a line twice', `${A}\n${B}\n${A}`],
+    ['as one list', `[\n  ${A},\n  ${B}\n]\n`],
+  ])('is read %s', (_, text) => {
+    expect(readImport(text, 'f')).toEqual({ pairs: PAIRS, leased: 0 });
+  });
+
+  it.each([
+    ['{"key":"c","value":', /f, line 3 is refused/],
+    ['{"key":"c","key":"d","value":""}', /f, line 3 is refused/],
+    ['"c"', /line 3: must be an object/],
+    ['{"key":"c"}', /line 3: value: must be text/],
+    ['{"key":"c","value":1}', /line 3: value: must be text/],
+    ['{"key":"","value":""}', /line 3: key: must be text of one character/],
+    ['{"key":"c","value":"\\ud800"}', /line 3: half of a surrogate pair/],
+    ['{"key":"c","value":"","ttl":5}', /line 3: the field "ttl" is not known/],
+    ['{"key":"a","value":"2"}', /line 3: the key a came before, with another value/],
+  ])('is refused for %s, by its line', (line, says) => {
+    expect(() => readImport(`${A}\n\n${line}\n${B}`, 'f')).toThrow(says);
+  });
+
+  it('gives the keys below a prefix, without those of leases', () => {
+    const text = `${A}\n${B}\n{"key":"b/alive","value":"","lease":3}`;
+    expect(readImport(text, 'f', 'b/')).toEqual({ pairs: [PAIRS[1]], leased: 1 });
+  });
+
+  it.each([
+    { bytes: 1, sizes: [16, 16, 1] },
+    { bytes: 30_000, sizes: [2, 1] },
+    { bytes: 65_536, sizes: [1, 1] },
+  ])('is written in transactions of $sizes with values of $bytes bytes', ({ bytes, sizes }) => {
+    const length = sizes.reduce((sum, size) => sum + size);
+    const pairs = Array.from({ length }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(bytes) }));
+    expect([...groupsOf(pairs)].map((group) => group.length)).toEqual(sizes);
+  });
+});

@@ -1,0 +1,87 @@
+import { CertificateFault, parseExactly } from '@concordat/client';
+import { BOUNDS } from '@concordat/shared-state';
+import { usageError } from '../errors';
+import { cellText } from '../table';
+import { faultOf } from './given';
+
+/** A key to be written. */
+export interface Pair {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** What a file asks for. */
+export interface Imported {
+  readonly pairs: readonly Pair[];
+  /** Keys that stood on a lease. They were meant to go with it, so they are left out. */
+  readonly leased: number;
+}
+
+/** What `export`, `list --json` and `get --json` tell beside key and value. */
+const FIELDS = new Set(['key', 'value', 'revision', 'created', 'version', 'lease']);
+/** Of the JSON of one transaction, unless one pair alone has more. */
+const GROUP_BYTES_MAX = 64 * 1024;
+
+type Placed = readonly [place: string, item: unknown];
+
+function parsed(text: string, place: string): unknown {
+  try {
+    return parseExactly(text);
+  } catch (thrown) {
+    if (!(thrown instanceof CertificateFault)) throw thrown;
+    const why = cellText(thrown.message);
+    throw usageError(`${place} is refused (${why}): each line is like {"key":"a","value":"text"}.`, { cause: thrown });
+  }
+}
+
+/** JSON lines, or the list that `jq -s` makes of them. */
+function itemsIn(text: string, source: string): Placed[] {
+  if (text.trimStart().startsWith('['))
+    return (parsed(text, source) as unknown[]).map((item, index) => [`${source}, item ${index + 1}`, item]);
+  return text.split(/\r\n|[\r\n]/).flatMap((line, index): Placed[] => {
+    const place = `${source}, line ${index + 1}`;
+    // Files that were joined have a byte order mark at each seam: `trim` takes it too.
+    return line.trim() === '' ? [] : [[place, parsed(line.trim(), place)]];
+  });
+}
+
+function entryIn([place, item]: Placed): Pair & { readonly lease?: unknown } {
+  if (typeof item !== 'object' || item === null || Array.isArray(item))
+    throw usageError(`${place}: must be an object with "key" and "value".`);
+  const unknown = Object.keys(item).find((field) => !FIELDS.has(field));
+  if (unknown !== undefined) throw usageError(`${place}: the field "${cellText(unknown)}" is not known.`);
+  const { key, value } = item as Partial<Pair>;
+  const fault = faultOf({ op: 'put', key, value });
+  if (fault !== undefined) throw usageError(`${place}: ${fault}.`);
+  return item as Pair;
+}
+
+/** Reads all of a file, so that nothing is written of one that is wrong. Throws a CliError that names the line. */
+export function readImport(text: string, source: string, prefix = ''): Imported {
+  const values = new Map<string, string>();
+  let leased = 0;
+  for (const placed of itemsIn(text, source)) {
+    const { key, value, lease } = entryIn(placed);
+    if ((values.get(key) ?? value) !== value)
+      throw usageError(`${placed[0]}: the key ${key} came before, with another value.`);
+    if (!key.startsWith(prefix)) continue;
+    if ((lease ?? 0) === 0) values.set(key, value);
+    else leased++;
+  }
+  return { pairs: [...values].map(([key, value]) => ({ key, value })), leased };
+}
+
+/** As many pairs as one transaction takes. */
+export function* groupsOf(pairs: readonly Pair[]): Generator<readonly Pair[]> {
+  let [group, groupBytes]: [Pair[], number] = [[], 0];
+  for (const pair of pairs) {
+    const bytes = Buffer.byteLength(JSON.stringify(pair));
+    if (group.length === BOUNDS.txnSteps || (group.length > 0 && groupBytes + bytes > GROUP_BYTES_MAX)) {
+      yield group;
+      [group, groupBytes] = [[], 0];
+    }
+    group.push(pair);
+    groupBytes += bytes;
+  }
+  if (group.length > 0) yield group;
+}

@@ -1,0 +1,54 @@
+import {
+  type AcrossEpochs,
+  CertificateFault,
+  type DecisionRefusal,
+  KEY_PROOF_FORMAT,
+  parseExactly,
+  type ProvenKey,
+  verifyEpochChain,
+  verifyKeyProof,
+} from '@concordat/client';
+import { type Genesis, swarmId } from '@concordat/protocol';
+import { primitivesOf } from '../decision-check';
+import { type ExitCode } from '../errors';
+import { saysFormat } from '../input-file';
+import { describeRefusal, exitCodeFor } from '../judged';
+import { type Session } from '../session';
+import { renderFields } from '../table';
+
+type Verdict = ProvenKey | DecisionRefusal;
+
+/** True for the text of a file that says to prove a key. */
+export const isKeyProof = (text: string): boolean => saysFormat(text, KEY_PROOF_FORMAT);
+
+/** Judges what `concordat state get --proof` wrote, offline. */
+export function checkKeyProof(text: string, genesis: Genesis, across: AcrossEpochs): Verdict {
+  const primitives = primitivesOf(genesis);
+  const chain = verifyEpochChain(genesis, primitives, across);
+  if (!chain.holds) return chain;
+  const swarm = { swarmId: swarmId(primitives.hash, genesis), epochs: chain.epochs };
+  try {
+    return verifyKeyProof(parseExactly(text), swarm, primitives);
+  } catch (thrown) {
+    if (thrown instanceof CertificateFault) return { holds: false, reason: thrown.message };
+    throw thrown;
+  }
+}
+
+function describe(verdict: Verdict): string {
+  if (!verdict.holds) return describeRefusal('The proof', verdict);
+  const { key, entry, revision, sequence, epoch } = verdict;
+  const fields = renderFields([
+    ['key', key],
+    ['value', entry?.value],
+    ['written at', entry === null ? undefined : `revision ${entry.revision}`],
+    ['checkpoint', `sequence ${sequence}, epoch ${epoch}`],
+  ]);
+  return `The proof holds: at revision ${revision} the key ${entry === null ? 'was absent' : 'had this value'}.\n${fields}`;
+}
+
+/** Says what a proof shows, or why it shows nothing. */
+export function tellKeyProof(verdict: Verdict, { output }: Session): ExitCode {
+  output.result(verdict, () => describe(verdict));
+  return exitCodeFor(verdict);
+}

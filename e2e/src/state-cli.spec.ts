@@ -1,0 +1,202 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { busyness, patience } from './testing/busyness';
+import { type Ended, runs, Shell } from './testing/shell';
+import { Swarm } from './testing/swarm';
+
+let swarm: Swarm;
+const shells: Shell[] = [];
+const at = (name: string): string => join(swarm.folder, name);
+
+/** A command line of a user who asks that member. */
+function start(member: number, args: readonly string[], hasTerminal = false): Shell {
+  // Commands that ask one member take no genesis.
+  const isView = ['why', 'locks', 'leases', 'usage'].some((word) => args.slice(0, 2).includes(word));
+  const words = args[0] === 'state' ? 2 : 1;
+  const all = [...args.slice(0, words), ...(isView ? [] : ['--genesis', at('genesis.json')]), ...args.slice(words)];
+  const env = { CONCORDAT_URL: swarm.member(member).url, XDG_CONFIG_HOME: at('config') };
+  const shell = new Shell(all, env, hasTerminal);
+  shells.push(shell);
+  return shell;
+}
+
+const state = (...args: readonly string[]): Promise<Ended> => start(0, ['state', ...args]).finish();
+const lock = (member: number, args: readonly string[], script: string, hasTerminal = false): Shell =>
+  start(member, ['lock', ...args, '--', 'sh', '-c', script], hasTerminal);
+const json = async (...args: readonly string[]): Promise<Record<string, unknown>> =>
+  JSON.parse((await state(...args, '--json')).out) as Record<string, unknown>;
+const containing = (text: string): string => expect.stringContaining(text) as string;
+
+beforeAll(async () => {
+  swarm = await Swarm.start({ environment: patience() });
+});
+afterAll(async () => {
+  for (const { child } of shells) child.kill('SIGKILL');
+  await swarm.stop();
+});
+
+describe('concordat lock', () => {
+  /** Neither it nor its child ends when it is asked to. */
+  const STUBBORN = 'trap "" TERM; sleep 600 & trap "echo asked" TERM; echo "holds $FENCE $$ $!"; wait; wait';
+  const HOLDS = /holds (\d+) (\d+) (\d+)/;
+
+  it('runs two shells on two members one after the other', async () => {
+    const turn = (name: string): string => `echo ${name} $FENCE >> ${at('turns')}; echo in; cat; echo ${name} out >> ${at('turns')}`;
+    // Both find no key, and make one.
+    const [first, id] = [lock(0, ['build', '--value', 'the first'], turn('a')), state('id')];
+    await first.says(/in/);
+    const [second, impatient] = [lock(1, ['build'], turn('b')), lock(2, ['build', '--wait', '300ms'], turn('c'))];
+    await second.says(/waiting for build, held by the first/);
+    expect(await impatient.finish()).toMatchObject({ exitCode: 75, out: '', err: containing('not free within 0.3 s') });
+    expect(await json('why', 'build')).toMatchObject({
+      lock: { holders: [{ owner: (await id).out.trim(), value: 'the first' }], waiting: 1 },
+    });
+    expect(await Promise.all([second.finish(), first.finish()])).toMatchObject([{ exitCode: 0 }, { exitCode: 0 }]);
+    const [, a, b] = /^a (\d+)\na out\nb (\d+)\nb out\n$/.exec(readFileSync(at('turns'), 'utf8')) ?? [];
+    expect(Number(b)).toBeGreaterThan(Number(a));
+  });
+
+  it('hands arguments on untouched, and ends as its command does', async () => {
+    const words = ['--json', '--', '"quoted"', ' a\r', '', '~/$x', '--help', '--wait'];
+    const args = ['lock', 'each', '--permits', '4', '--'];
+    const asked = lock(3, args.slice(1, -1), 'trap "exit 9" TERM; echo in; sleep 600 & wait');
+    const others = Promise.all([
+      start(0, [...args, 'sh', '-c', 'printf "[%s]" "$CONCORDAT_LOCK" "$@"; exit 7', 'sh', ...words]).finish(),
+      start(1, [...args, 'sh', '-c', 'kill -9 $$']).finish(),
+      start(2, [...args, at('no-such-program')]).finish(),
+    ]);
+    await asked.says(/in/);
+    asked.child.kill('SIGTERM');
+    expect([await asked.ended, ...(await others)]).toMatchObject([
+      { exitCode: 9 },
+      { exitCode: 7, out: ['each', ...words].map((word) => `[${word}]`).join('') },
+      { exitCode: 137 },
+      { exitCode: 127, err: containing('is not found') },
+    ]);
+    expect(await json('leases')).toEqual({ leases: [] });
+  });
+
+  it.each(['SIGKILL', 'SIGSTOP'] as const)('ends the command of a holder that gets %s before the next has the lock', async (signal) => {
+    const ttlMs = Math.ceil(1_500 * busyness());
+    const holder = lock(0, [signal, '--ttl', `${ttlMs}ms`], STUBBORN);
+    const [fence = NaN, ...pids] = await holder.says(HOLDS);
+    const next = lock(1, [signal], `echo "next $FENCE $(ps -o stat= -p ${pids.join()} | grep -vc Z)"`);
+    await next.says(/waiting for/);
+    expect(pids.map(runs)).toEqual([true, true]);
+    holder.child.kill(signal);
+    const fromMs = performance.now();
+    const [higher, running] = await next.says(/next (\d+) (\d+)/);
+    expect(performance.now() - fromMs).toBeLessThan(ttlMs + 1_000 * busyness());
+    expect(higher).toBeGreaterThan(fence);
+    expect(running).toBe(0);
+    holder.child.kill('SIGCONT');
+    expect(await holder.ended).toMatchObject({ exitCode: signal === 'SIGSTOP' ? 76 : null, out: containing('asked') });
+  });
+
+  it('lets a waiter leave the queue, and ends the command of a lease that is revoked', async () => {
+    const holder = lock(0, ['revoked', '--ttl', '3s'], `echo lease $CONCORDAT_LEASE; ${STUBBORN}`);
+    const [lease] = await holder.says(/lease (\d+)\nholds/);
+    const waiter = lock(1, ['revoked'], 'echo ran');
+    await waiter.says(/waiting for/);
+    waiter.child.kill('SIGINT');
+    expect(await waiter.ended).toMatchObject({ exitCode: 130, out: '' });
+    expect(await json('locks', 'revoked')).toMatchObject({ locks: [{ waiting: 0 }] });
+    expect(await state('revoke', String(lease))).toMatchObject({ exitCode: 0 });
+    expect(await holder.ended).toMatchObject({ exitCode: 76, err: containing('the command is ended') });
+  });
+
+  it('leaves the terminal to the command, which gets one signal for one Ctrl-C', async () => {
+    const script = 'trap "echo interrupted" INT; echo in; read a </dev/tty; echo "read $a"; until read b; do :; done';
+    const shell = lock(0, ['terminal'], script, true);
+    await shell.says(/in\r/);
+    shell.child.stdin.write('yes\n');
+    await shell.says(/read yes/);
+    shell.child.stdin.write('\u0003');
+    await shell.says(/interrupted/);
+    shell.child.stdin.write('end\n');
+    const { exitCode, out } = await shell.ended;
+    expect([exitCode, out.match(/interrupted/g)?.length]).toEqual([0, 1]);
+  });
+});
+
+describe('concordat state', () => {
+  it('writes, compares, deletes and watches', async () => {
+    const value = '\uFEFF "é"\r\n\u001b[2J\n';
+    const watcher = start(2, ['state', 'watch', 'a/', '--count', '5']);
+    await watcher.says(/watching after/);
+    const created = await start(1, ['state', 'create', 'a/1', '--json']).finish(value);
+    const revision = String((JSON.parse(created.out) as { revision: number }).revision);
+    expect(
+      await Promise.all([state('get', 'a/1', '--nats', swarm.nats.url), state('get', 'a/2'), state('create', 'a/1', 'x')]),
+    ).toMatchObject([{ exitCode: 0, out: value }, { exitCode: 5, out: '' }, { exitCode: 1 }]);
+    expect(await state('update', 'a/1', 'two', '--revision', revision)).toMatchObject({ exitCode: 0 });
+    const txn = { if: [{ key: 'a/1', value: 'one' }], else: [{ op: 'get', key: 'a/1' }] };
+    expect(
+      await Promise.all([state('delete', 'a/1', '--revision', revision), state('txn', JSON.stringify(txn))]),
+    ).toMatchObject([{ exitCode: 1 }, { exitCode: 1, out: containing('a/1\ttwo') }]);
+    await state('delete', '--prefix', 'a/');
+    await state('put', 'a/brief', 'x', '--ttl', '1s');
+    expect((await watcher.ended).out.replace(/^\d+\t/gm, '').split('\n')).toEqual([
+      'put\ta/1\t\uFEFF "é"\\r\\n\\u001b[2J\\n',
+      ...['put\ta/1\ttwo', 'delete\ta/1', 'put\ta/brief\tx', 'delete\ta/brief', ''],
+    ]);
+  });
+
+  it('saves a proof that is checked offline', async () => {
+    await state('put', 'proven', 'so');
+    expect(await state('get', 'proven', '--proof', at('proof.json'))).toMatchObject({ exitCode: 0, out: 'so' });
+    const proof = JSON.parse(readFileSync(at('proof.json'), 'utf8')) as { state: object };
+    writeFileSync(at('forged.json'), JSON.stringify({ ...proof, state: { ...proof.state, revision: 1 } }));
+    const verify = (file: string): Promise<Ended> =>
+      new Shell(['verify', at(file), '--genesis', at('genesis.json')], { CONCORDAT_URL: 'nobody' }).finish();
+    expect(await Promise.all([verify('proof.json'), verify('forged.json')])).toMatchObject([
+      { exitCode: 0, out: expect.stringMatching(/The proof holds.*value +so/s) as string },
+      { exitCode: 1, out: containing('does not hold') },
+    ]);
+  });
+
+  it('imports more than a page, and exports one revision while another client writes', async () => {
+    const keys = Array.from({ length: 2_100 }, (_, index) => `many/${String(index).padStart(4, '0')}`);
+    const file = keys.map((key) => `${JSON.stringify({ key, value: 'old' })}\r\n`).join('');
+    expect(await start(0, ['state', 'import', '-']).finish(file)).toMatchObject({ out: '2100 imported\n' });
+    const exported = start(1, ['state', 'export', 'many/']);
+    for (let turn = 0; exported.child.exitCode === null; turn++) {
+      const then = [keys[0], keys.at(-1)].map((key) => ({ op: 'put', key, value: String(turn) }));
+      await swarm.member(2).post('/api/v1/state/txn', { then });
+    }
+    const { out } = await exported.ended;
+    const entries = out.trimEnd().split('\n').map((line) => JSON.parse(line) as { key: string; value: string });
+    expect(entries.map(({ key }) => key)).toEqual(keys);
+    expect(entries[0]?.value).toBe(entries.at(-1)?.value);
+    expect(await json('delete', '--prefix', 'many/')).toMatchObject({ deleted: 2_100 });
+    await start(0, ['state', 'import', '-']).finish(out);
+    expect((await state('list', 'many/')).out).toBe(entries.map(({ key, value }) => `${key}\t${value}\n`).join(''));
+  });
+
+  it("sets limits and namespaces with the operator's key", async () => {
+    const [id, limits] = await Promise.all([state('id'), json('limits', '--value-bytes', '8')]);
+    expect(limits).toMatchObject({ limits: { value_bytes: 8 } });
+    await Promise.all([state('namespace', 'mine/', `--writer=${id.out.trim()}`), state('namespace', 'theirs/', '--closed')]);
+    expect(
+      await Promise.all([state('put', 'mine/a', '1'), state('put', 'theirs/a', '1'), state('put', 'a', '123456789'), state('usage')]),
+    ).toMatchObject([
+      { exitCode: 0 },
+      { exitCode: 1, err: containing("no writer of the namespace 'theirs/'") },
+      { exitCode: 1, err: containing('the limit value_bytes is 8') },
+      { exitCode: 0, out: containing(id.out.trim()) },
+    ]);
+  });
+});
+
+describe('a swarm of protocol 1', () => {
+  it('says what it takes, and no command runs', async () => {
+    await swarm.stop();
+    swarm = await Swarm.start({ protocol: 1, nodes: 1 });
+    const refused = { exitCode: 2, out: '', err: containing('protocol') };
+    expect(await Promise.all([lock(0, ['a'], 'echo ran').finish(), state('get', 'a'), state('locks')])).toMatchObject([
+      refused,
+      refused,
+      refused,
+    ]);
+  });
+});

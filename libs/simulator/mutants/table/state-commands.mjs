@@ -1,0 +1,33 @@
+import { patch, test } from './build.mjs';
+
+/** What `concordat lock` and `concordat state` promise. */
+export const STATE_COMMANDS = [
+  {
+    name: 'command-outlives-its-holder',
+    section: '14',
+    rule: 'The command of a lock ends when its holder is killed.',
+    patches: [patch('cli/lock/warden', 'mark !== undefined && !isDone', 'orders.termAtMs === 0 && mark !== undefined')],
+    killers: [test('cli/lock/warden', 'ends the command and its children when the holder is gone')],
+  },
+  {
+    name: 'command-never-killed',
+    section: '14',
+    rule: 'A command that does not end when it is asked to is killed, with its children.',
+    patches: [patch('cli/lock/family', "this.tell('SIGKILL')", "this.tell('SIGTERM')")],
+    killers: [test('cli/lock/warden', 'kills a command that does not end')],
+  },
+  {
+    name: 'command-killed-after-its-lease',
+    section: '14',
+    rule: 'The command of a lock is killed before a member can call its lease expired.',
+    patches: [patch('cli/lock/run-held', '- Math.min(ttlMs / 20, MARGIN_MS_MAX)', '+ ttlMs / 5')],
+    killers: [test('cli/lock/warden', 'lie before the end of its lease of 10000 ms')],
+  },
+  {
+    name: 'export-of-several-revisions',
+    section: '14',
+    rule: 'An export has the keys of one revision.',
+    patches: [patch('cli/state/listing', 'if (change.revision > revision) break;', '')],
+    killers: [test('cli/state/listing', 'has the keys of one revision, whatever is written between its pages')],
+  },
+];
