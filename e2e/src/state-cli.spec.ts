@@ -41,7 +41,8 @@ describe('concordat lock', () => {
   const HOLDS = /holds (\d+) (\d+) (\d+)/;
 
   it('runs two shells on two members one after the other', async () => {
-    const turn = (name: string): string => `echo ${name} $FENCE >> ${at('turns')}; echo in; cat; echo ${name} out >> ${at('turns')}`;
+    const turn = (name: string): string =>
+      `echo ${name} $FENCE >> ${at('turns')}; echo in; cat; echo ${name} out >> ${at('turns')}`;
     // Both find no key, and make one.
     const [first, id] = [lock(0, ['build', '--value', 'the first'], turn('a')), state('id')];
     await first.says(/in/);
@@ -76,22 +77,28 @@ describe('concordat lock', () => {
     expect(await json('leases')).toEqual({ leases: [] });
   });
 
-  it.each(['SIGKILL', 'SIGSTOP'] as const)('ends the command of a holder that gets %s before the next has the lock', async (signal) => {
-    const ttlMs = Math.ceil(1_500 * busyness());
-    const holder = lock(0, [signal, '--ttl', `${ttlMs}ms`], STUBBORN);
-    const [fence = NaN, ...pids] = await holder.says(HOLDS);
-    const next = lock(1, [signal], `echo "next $FENCE $(ps -o stat= -p ${pids.join()} | grep -vc Z)"`);
-    await next.says(/waiting for/);
-    expect(pids.map(runs)).toEqual([true, true]);
-    holder.child.kill(signal);
-    const fromMs = performance.now();
-    const [higher, running] = await next.says(/next (\d+) (\d+)/);
-    expect(performance.now() - fromMs).toBeLessThan(ttlMs + 1_000 * busyness());
-    expect(higher).toBeGreaterThan(fence);
-    expect(running).toBe(0);
-    holder.child.kill('SIGCONT');
-    expect(await holder.ended).toMatchObject({ exitCode: signal === 'SIGSTOP' ? 76 : null, out: containing('asked') });
-  });
+  it.each(['SIGKILL', 'SIGSTOP'] as const)(
+    'ends the command of a holder that gets %s before the next has the lock',
+    async (signal) => {
+      const ttlMs = Math.ceil(1_500 * busyness());
+      const holder = lock(0, [signal, '--ttl', `${ttlMs}ms`], STUBBORN);
+      const [fence = NaN, ...pids] = await holder.says(HOLDS);
+      const next = lock(1, [signal], `echo "next $FENCE $(ps -o stat= -p ${pids.join()} | grep -vc Z)"`);
+      await next.says(/waiting for/);
+      expect(pids.map(runs)).toEqual([true, true]);
+      holder.child.kill(signal);
+      const fromMs = performance.now();
+      const [higher, running] = await next.says(/next (\d+) (\d+)/);
+      expect(performance.now() - fromMs).toBeLessThan(ttlMs + 1_000 * busyness());
+      expect(higher).toBeGreaterThan(fence);
+      expect(running).toBe(0);
+      holder.child.kill('SIGCONT');
+      expect(await holder.ended).toMatchObject({
+        exitCode: signal === 'SIGSTOP' ? 76 : null,
+        out: containing('asked'),
+      });
+    },
+  );
 
   it('lets a waiter leave the queue, and ends the command of a lease that is revoked', async () => {
     const holder = lock(0, ['revoked', '--ttl', '3s'], `echo lease $CONCORDAT_LEASE; ${STUBBORN}`);
@@ -127,7 +134,11 @@ describe('concordat state', () => {
     const created = await start(1, ['state', 'create', 'a/1', '--json']).finish(value);
     const revision = String((JSON.parse(created.out) as { revision: number }).revision);
     expect(
-      await Promise.all([state('get', 'a/1', '--nats', swarm.nats.url), state('get', 'a/2'), state('create', 'a/1', 'x')]),
+      await Promise.all([
+        state('get', 'a/1', '--nats', swarm.nats.url),
+        state('get', 'a/2'),
+        state('create', 'a/1', 'x'),
+      ]),
     ).toMatchObject([{ exitCode: 0, out: value }, { exitCode: 5, out: '' }, { exitCode: 1 }]);
     expect(await state('update', 'a/1', 'two', '--revision', revision)).toMatchObject({ exitCode: 0 });
     const txn = { if: [{ key: 'a/1', value: 'one' }], else: [{ op: 'get', key: 'a/1' }] };
@@ -165,7 +176,10 @@ describe('concordat state', () => {
       await swarm.member(2).post('/api/v1/state/txn', { then });
     }
     const { out } = await exported.ended;
-    const entries = out.trimEnd().split('\n').map((line) => JSON.parse(line) as { key: string; value: string });
+    const entries = out
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line) as { key: string; value: string });
     expect(entries.map(({ key }) => key)).toEqual(keys);
     expect(entries[0]?.value).toBe(entries.at(-1)?.value);
     expect(await json('delete', '--prefix', 'many/')).toMatchObject({ deleted: 2_100 });
@@ -176,9 +190,17 @@ describe('concordat state', () => {
   it("sets limits and namespaces with the operator's key", async () => {
     const [id, limits] = await Promise.all([state('id'), json('limits', '--value-bytes', '8')]);
     expect(limits).toMatchObject({ limits: { value_bytes: 8 } });
-    await Promise.all([state('namespace', 'mine/', `--writer=${id.out.trim()}`), state('namespace', 'theirs/', '--closed')]);
+    await Promise.all([
+      state('namespace', 'mine/', `--writer=${id.out.trim()}`),
+      state('namespace', 'theirs/', '--closed'),
+    ]);
     expect(
-      await Promise.all([state('put', 'mine/a', '1'), state('put', 'theirs/a', '1'), state('put', 'a', '123456789'), state('usage')]),
+      await Promise.all([
+        state('put', 'mine/a', '1'),
+        state('put', 'theirs/a', '1'),
+        state('put', 'a', '123456789'),
+        state('usage'),
+      ]),
     ).toMatchObject([
       { exitCode: 0 },
       { exitCode: 1, err: containing("no writer of the namespace 'theirs/'") },

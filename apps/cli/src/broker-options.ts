@@ -20,11 +20,11 @@ export const brokerOptions = (command: Command): Command =>
 
 /** The files with which a broker is reached. */
 export const brokerFilesOf = ({ nkey, natsCa }: BrokerOptions, session: Pick<Session, 'setting'>): BrokerFiles => ({
-    nkeyFile: nkey ?? session.setting('NATS_NKEY_FILE'),
-    caFile: natsCa ?? session.setting('NATS_TLS_CA_FILE'),
-    certFile: session.setting('NATS_TLS_CERT_FILE'),
-    keyFile: session.setting('NATS_TLS_KEY_FILE'),
-  });
+  nkeyFile: nkey ?? session.setting('NATS_NKEY_FILE'),
+  caFile: natsCa ?? session.setting('NATS_TLS_CA_FILE'),
+  certFile: session.setting('NATS_TLS_CERT_FILE'),
+  keyFile: session.setting('NATS_TLS_KEY_FILE'),
+});
 
 /** The broker that was named, in the options or else in the environment, or the swarm's. Rejects with a CliError for files that cannot be used. */
 export async function brokerOf(

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { StateError, type SwarmClient } from '@concordat/client';
+import { type HeldLock, StateError, type SwarmClient } from '@concordat/client';
 import { BOUNDS } from '@concordat/shared-state';
 import { type Command, Option } from 'commander';
 import { CliError, EXIT, type ExitCode, messageOf, usageError } from '../errors';
@@ -8,6 +8,7 @@ import { ENDING, exitCodeOfSignal, runHeld } from '../lock/run-held';
 import { startWarden, type Warden } from '../lock/warden';
 import { integer } from '../options';
 import { type Session } from '../session';
+import { leaseLeftMs } from '../state/client-inside';
 import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, duration, ttl } from '../state/given';
 import { cliMain } from '../swarm/bundles';
@@ -48,8 +49,16 @@ export function registerLock(program: Command, session: Session): void {
     .usage('[options] <lock> -- <command...>')
     .argument('<lock>', 'its name')
     .argument('<command...>', 'the program and its arguments; no shell reads them')
-    .option('--wait <time>', 'give up after so long, such as 10s; 0: unless it is free (default: never)', duration(0, WAIT_MS_MAX))
-    .addOption(new Option('--ttl <time>', 'how long the lock outlasts a holder that is gone').argParser(ttl).default(TTL_MS, '10s'))
+    .option(
+      '--wait <time>',
+      'give up after so long, such as 10s; 0: unless it is free (default: never)',
+      duration(0, WAIT_MS_MAX),
+    )
+    .addOption(
+      new Option('--ttl <time>', 'how long the lock outlasts a holder that is gone')
+        .argParser(ttl)
+        .default(TTL_MS, '10s'),
+    )
     .option('--permits <n>', 'holders at one time', integer(1, BOUNDS.permits), 1)
     .option('--value <text>', 'what others are told of this holder (default: its host and process)')
     .addHelpText('after', HELP);
@@ -75,13 +84,14 @@ function checkDashes(args: readonly string[], words: readonly string[]): void {
 
 async function lockAndRun(job: Job, swarm: SwarmClient, warden: Warden, session: Session): Promise<ExitCode> {
   const { name, words, options } = job;
-  if (!(await warden.ready)) throw new CliError(EXIT.no, 'INTERNAL', 'the process that watches the command did not start.');
+  if (!(await warden.ready))
+    throw new CliError(EXIT.no, 'INTERNAL', 'the process that watches the command did not start.');
   const held = await acquire(job, swarm, session);
   if (typeof held === 'string') return exitCodeOfSignal(held);
   try {
     const { fence, lease, signal } = held;
     if (session.output.json) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
-    const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => held.leftMs() };
+    const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => leaseLeftMs(swarm, lease) };
     return await runHeld(hold, words, warden, session.env);
   } finally {
     // The command's exit code matters more: the lock is free when its lease ends.
@@ -93,10 +103,8 @@ async function lockAndRun(job: Job, swarm: SwarmClient, warden: Warden, session:
   }
 }
 
-type Held = Awaited<ReturnType<SwarmClient['state']['lock']>>;
-
 /** The lock, or the signal at which it left the queue. */
-async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<Held | NodeJS.Signals> {
+async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<HeldLock | NodeJS.Signals> {
   const { name, value, options } = job;
   const { ttl: ttlMs, wait: waitMs, permits, timeoutMs } = options;
   const [interrupted, over] = [new AbortController(), new AbortController()];
@@ -105,14 +113,16 @@ async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<
   const timer = setTimeout(() => void tellHolders(job, swarm, session, over.signal), QUIET_MS);
   const { signal } = interrupted;
   try {
-    const wish = { ttlMs, value, timeoutMs, signal, ...(waitMs === undefined ? {} : { waitMs }) };
-    const held = await swarm.state.semaphore(name, permits, wish);
+    const held = await swarm.state.semaphore(name, permits, { ttlMs, waitMs, value, timeoutMs, signal });
     if (!signal.aborted) return held;
     await held.release();
     return signal.reason as NodeJS.Signals;
   } catch (thrown) {
     if (signal.aborted) return signal.reason as NodeJS.Signals;
-    if (!(thrown instanceof StateError && thrown.code === 'LOCK_TIMEOUT')) throw thrown;
+    if (!(thrown instanceof StateError)) throw thrown;
+    if (thrown.code === 'LEASE_ENDED')
+      throw new CliError(EXIT.lockLost, 'LOCK_LOST', `the command did not begin: ${cellText(thrown.message)}.`);
+    if (thrown.code !== 'LOCK_TIMEOUT') throw thrown;
     const message = `the lock ${cellText(name)} was not free within ${(waitMs ?? 0) / 1000} s: see \`${session.target.commandLine('why', '--lock', name)}\`.`;
     throw new CliError(EXIT.lockBusy, thrown.code, message, { cause: thrown });
   } finally {
@@ -123,7 +133,12 @@ async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<
 }
 
 /** Says whom it waits for, once it stands in the queue. One member's word will do for that. */
-async function tellHolders({ name, value }: Job, swarm: SwarmClient, { output }: Session, signal: AbortSignal): Promise<void> {
+async function tellHolders(
+  { name, value }: Job,
+  swarm: SwarmClient,
+  { output }: Session,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     const answer = await swarm.call('explain_lock', { name }, { signal }).catch(() => undefined);
     const { holders = [], waiters = [], held = 0, waiting = 0 } = answer?.lock ?? {};

@@ -8,6 +8,7 @@ import { readGenesisFile } from '../genesis-file';
 import { integer } from '../options';
 import { type Session } from '../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../state/client-key';
+import { revokeLease } from '../state/client-inside';
 import { keyOption, operatorOptions, stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, count } from '../state/given';
 import { cellText, renderFields } from '../table';
@@ -46,7 +47,11 @@ export function registerStateAdmin(state: Command, session: Session): void {
   operatorOptions(state.command('namespace'))
     .description('say who may write and lock below a prefix, as an operator')
     .argument('<prefix>', 'the prefix')
-    .option('--writer <id>', 'a client, as `state id` prints it; repeat for each', (id, earlier: readonly string[] = []) => [...earlier, id])
+    .option(
+      '--writer <id>',
+      'a client, as `state id` prints it; repeat for each',
+      (id, earlier: readonly string[] = []) => [...earlier, id],
+    )
     .option('--closed', 'operators alone')
     .option('--open', 'end the namespace')
     .action(session.action((prefix: string, options: NamespaceOptions) => setNamespace(prefix, options, session)));
@@ -61,7 +66,8 @@ function tellId(options: KeyOptions, session: Session): ExitCode {
 }
 
 async function revoke(lease: number, options: StateOptions, session: Session): Promise<ExitCode> {
-  const { revision } = await withSwarm(options, session, REVOKE);
+  const { timeoutMs } = options;
+  const revision = await withSwarm(options, session, (swarm) => revokeLease(swarm, lease, { timeoutMs }));
   session.output.result({ lease, revision }, () => `lease ${lease} is revoked, revision ${revision}`);
   return EXIT.done;
 }
@@ -70,11 +76,13 @@ async function setLimits(command: Command, options: StateOptions, session: Sessi
   const given = LIMIT_NAMES.map((name) => [name, command.getOptionValue(limitOption(name).attributeName())] as const);
   const wish: Partial<Limits> = Object.fromEntries(given.filter(([, value]) => value !== undefined));
   if (Object.keys(wish).length === 0)
-    throw usageError(`name a limit, such as --keys 1000: \`${session.target.commandLine('state', 'usage')}\` shows them.`);
+    throw usageError(
+      `name a limit, such as --keys 1000: \`${session.target.commandLine('state', 'usage')}\` shows them.`,
+    );
   check({ op: 'set_limits', ...wish });
   const { timeoutMs } = options;
-  const limits = await withSwarm(options, session, ({ state }) => state.setLimits(wish, { timeoutMs }), 'operator');
-  session.output.result({ limits }, () => renderFields(LIMIT_NAMES.map((name) => [name, limits[name]])));
+  const done = await withSwarm(options, session, ({ state }) => state.setLimits(wish, { timeoutMs }), 'operator');
+  session.output.result(done, () => renderFields(LIMIT_NAMES.map((name) => [name, done.limits[name]])));
   return EXIT.done;
 }
 
@@ -84,8 +92,13 @@ async function setNamespace(prefix: string, options: NamespaceOptions, session: 
     throw usageError('say who may write: with --writer, --closed or --open, one of the three.');
   const writers = open === true ? null : (writer ?? []);
   check({ op: 'set_namespace', prefix, writers });
-  await withSwarm(options, session, ({ state }) => state.setNamespace(prefix, writers, { timeoutMs }), 'operator');
-  session.output.result({ prefix, writers }, () =>
+  const { revision } = await withSwarm(
+    options,
+    session,
+    ({ state }) => state.setNamespace(prefix, writers, { timeoutMs }),
+    'operator',
+  );
+  session.output.result({ prefix, writers, revision }, () =>
     writers === null ? `'${prefix}' is no namespace` : `writers of '${prefix}', beside operators: ${cellText(writers)}`,
   );
   return EXIT.done;

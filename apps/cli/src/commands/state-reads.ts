@@ -55,26 +55,20 @@ export function registerStateReads(state: Command, session: Session): void {
     .action(session.action((prefix: string, options: WatchOptions) => watch(prefix, options, session)));
 }
 
-const levelOf = <Level>({ read, atLeast, timeoutMs }: ReadOptions<Level>) => ({
-  timeoutMs,
-  ...(read === undefined ? {} : { read }),
-  ...(atLeast === undefined ? {} : { atLeast }),
-});
-
 /** Lines and tabs stay, and nothing else can steer the terminal. */
 const forTerminal = (value: string): string => value.replace(/[^\n\t]+/g, cellText).replace(/(?<!\n)$/, '\n');
 
 async function get(key: string, options: GetOptions, session: Session): Promise<ExitCode> {
   check({ op: 'get', key });
   const { output, surroundings } = session;
-  const file = options.proof;
-  if (file !== undefined && (options.read ?? 'proven') !== 'proven')
-    throw usageError(`--read ${options.read} gives no proof: leave --read out.`);
+  const { proof: file, read, atLeast, timeoutMs } = options;
+  if (file !== undefined && read !== undefined && read !== 'proven')
+    throw usageError(`--read ${read} gives no proof: leave --read out.`);
   const { revision, entry, proof } = await withSwarm(options, session, async ({ state }) => {
-    if (file === undefined && options.read !== 'proven') return state.get(key, levelOf(options));
+    if (file === undefined && read !== 'proven') return state.get(key, { read, atLeast, timeoutMs });
     // The last checkpoint may be older than the user's last write, however long ago that was.
-    const atLeast = options.atLeast ?? (await state.get(key, { timeoutMs: options.timeoutMs })).revision;
-    return state.get(key, { ...levelOf(options), read: 'proven', atLeast });
+    const least = atLeast ?? (await state.get(key, { timeoutMs })).revision;
+    return state.get(key, { read: 'proven', atLeast: least, timeoutMs });
   });
   if (file !== undefined) writeOut(file, `${JSON.stringify(proof, undefined, 2)}\n`);
   if (output.json) output.result({ revision, entry }, String);
@@ -85,12 +79,15 @@ async function get(key: string, options: GetOptions, session: Session): Promise<
 
 async function list(prefix: string, options: ListOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
-  const { keysOnly = false } = options;
+  const { keysOnly = false, read, atLeast, timeoutMs } = options;
   const line = ({ key, value }: Entry): string => (keysOnly ? [key] : [key, value]).map(cellText).join('\t');
   await withSwarm(options, session, async ({ state }) => {
-    for await (const { entries } of pagesOf((from) => state.list(prefix, { ...levelOf(options), keysOnly, ...from })))
+    for await (const { entries } of pagesOf((from) =>
+      state.list(prefix, { read, atLeast, timeoutMs, keysOnly, ...from }),
+    ))
       // Without `value`, so that `import` cannot take a list of keys for one of empty values.
-      for (const entry of entries) session.output.result(keysOnly ? { ...entry, value: undefined } : entry, () => line(entry));
+      for (const entry of entries)
+        session.output.result(keysOnly ? { ...entry, value: undefined } : entry, () => line(entry));
   });
   return EXIT.done;
 }
@@ -101,20 +98,16 @@ const changeText = (change: Change): string =>
 async function watch(prefix: string, options: WatchOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
   const { after, locks = false, timeoutMs } = options;
-  const { outClosed: signal = new AbortController().signal } = session.surroundings;
+  const signal = session.surroundings.outClosed;
   let left = options.count ?? Infinity;
   await withSwarm(options, session, async ({ state }) => {
     // Asked in either case: a watch waits for a swarm that does not answer, and a wrong address is to be an error.
     const { revision } = await state.list(prefix, { limit: 1, keysOnly: true, timeoutMs });
     const from = after ?? revision;
     session.output.event({ event: 'watching', after: from }, `watching after revision ${from}`);
-    try {
-      for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', after: from, signal })) {
-        session.output.result(change, () => changeText(change));
-        if (--left === 0) return;
-      }
-    } catch (thrown) {
-      if (!signal.aborted) throw thrown;
+    for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', after: from, signal })) {
+      session.output.result(change, () => changeText(change));
+      if (--left === 0) return;
     }
   });
   return EXIT.done;

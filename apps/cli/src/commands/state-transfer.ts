@@ -2,6 +2,7 @@ import { type SwarmClient } from '@concordat/client';
 import { type Command } from 'commander';
 import { CliError, EXIT, type ExitCode, usageError } from '../errors';
 import { type Session } from '../session';
+import { changesAfter } from '../state/client-inside';
 import { inOwnWords, stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, readSaved, sourceName, STANDARD_INPUT, writeOut } from '../state/given';
 import { groupsOf, type Pair, readImport } from '../state/import-file';
@@ -39,10 +40,10 @@ export function registerStateTransfer(state: Command, session: Session): void {
 async function exportKeys(prefix: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
   const { out, timeoutMs } = options;
-  const { revision, entries } = await withSwarm(options, session, ({ state }) =>
+  const { revision, entries } = await withSwarm(options, session, (swarm) =>
     atOneRevision({
-      page: (from) => state.list(prefix, { timeoutMs, ...from }),
-      changes: CHANGES,
+      page: (from) => swarm.state.list(prefix, { timeoutMs, ...from }),
+      changes: (after) => changesAfter(swarm, prefix, after, timeoutMs),
     }),
   );
   const lines = entries.map(({ key, value, ...rest }) => `${JSON.stringify({ key, value, ...rest })}\n`).join('');
@@ -58,7 +59,11 @@ async function exportKeys(prefix: string, options: ExportOptions, session: Sessi
 }
 
 /** Resolves with the revision of the last write. No transaction holds a whole file, so a failure says how far it came. */
-async function writeAll(pairs: readonly Pair[], { state }: SwarmClient, timeoutMs: number): Promise<number | undefined> {
+async function writeAll(
+  pairs: readonly Pair[],
+  { state }: SwarmClient,
+  timeoutMs: number,
+): Promise<number | undefined> {
   // One generator for all: a writer that fails closes it, and so the others stop.
   const groups = groupsOf(pairs);
   let written = 0;

@@ -63,7 +63,7 @@ async function listLocks(prefix: string, options: ServerOptions, session: Sessio
   check({ op: 'list', prefix });
   const api = apiOf(options, session);
   const locks: Lock[] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const after = locks.at(-1)?.name;
     const page = await api.call('list_locks', { prefix, limit: 100, ...(after === undefined ? {} : { after }) });
     locks.push(...page.locks);
@@ -82,7 +82,7 @@ async function listLocks(prefix: string, options: ServerOptions, session: Sessio
 async function listLeases(options: ServerOptions, session: Session): Promise<ExitCode> {
   const api = apiOf(options, session);
   const leases: AnswerOf<'list_leases'>['leases'][number][] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const page = await api.call('list_leases', { after: leases.at(-1)?.lease ?? 0, limit: 1_000 });
     leases.push(...page.leases);
     more = page.more && page.leases.length > 0;

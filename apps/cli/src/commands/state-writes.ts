@@ -1,9 +1,10 @@
-import { CertificateFault, parseExactly, type SwarmClient } from '@concordat/client';
+import { CertificateFault, parseExactly } from '@concordat/client';
 import { type StepResult, type Txn } from '@concordat/shared-state';
 import { type Command } from 'commander';
 import { EXIT, type ExitCode, usageError } from '../errors';
 import { integer } from '../options';
 import { type Session } from '../session';
+import { grantLease } from '../state/client-inside';
 import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, count, readSaved, readValue, STANDARD_INPUT, ttl } from '../state/given';
 import { cellText } from '../table';
@@ -63,7 +64,12 @@ export function registerStateWrites(state: Command, session: Session): void {
 }
 
 /** What stands on the command line, else in the file, else in the pipe. */
-async function givenText(what: string, text: string | undefined, from: string | undefined, read: (file: string) => Promise<string>): Promise<string> {
+async function givenText(
+  what: string,
+  text: string | undefined,
+  from: string | undefined,
+  read: (file: string) => Promise<string>,
+): Promise<string> {
   if (text !== undefined && from !== undefined) throw usageError(`give the ${what} or --from, not both.`);
   if (text === undefined && from === undefined && process.stdin.isTTY)
     throw usageError(`the ${what} is missing: give it as an argument, with --from, or through a pipe.`);
@@ -77,19 +83,18 @@ async function put(key: string, text: string | undefined, options: PutOptions, s
   const { revision: before, ttl: ttlMs, timeoutMs } = options;
   const written = await withSwarm(options, session, async (swarm) => {
     const { state } = swarm;
-    const write = async (on: { readonly lease?: number }): Promise<{ revision: number; lease?: number }> => {
-      const how = { timeoutMs, ...on };
-      if (before === undefined) return { revision: await state.put(key, value, how), ...on };
-      const done = before === 0 ? state.create(key, value, how) : state.update(key, value, before, how);
-      return { revision: await done, ...on };
+    // Where the write fails, the lease has nothing on it and ends by itself.
+    const lease = ttlMs === undefined ? undefined : await grantLease(swarm, ttlMs, { timeoutMs });
+    const how = { timeoutMs, lease };
+    if (before === undefined) return { revision: await state.put(key, value, how), lease };
+    return {
+      revision: await (before === 0 ? state.create(key, value, how) : state.update(key, value, before, how)),
+      lease,
     };
-    return ttlMs === undefined ? write({}) : onLease(swarm, ttlMs, timeoutMs, write);
   });
   session.output.result(written, () => `revision ${written.revision}`);
   return EXIT.done;
 }
-
-ONLEASE
 
 async function remove(key: string, options: DeleteOptions, session: Session): Promise<ExitCode> {
   const { prefix = false, all = false, revision: ifRevision, timeoutMs } = options;
@@ -98,9 +103,7 @@ async function remove(key: string, options: DeleteOptions, session: Session): Pr
   // A variable that is not set is the likelier reason.
   if (key === '' && !all) throw usageError('the prefix is empty: add --all to delete every key.');
   const done = await withSwarm(options, session, ({ state }) =>
-    prefix
-      ? state.deletePrefix(key, { timeoutMs })
-      : state.delete(key, { timeoutMs, ...(ifRevision === undefined ? {} : { ifRevision }) }),
+    prefix ? state.deletePrefix(key, { timeoutMs }) : state.delete(key, { timeoutMs, ifRevision }),
   );
   session.output.result(done, () => `${done.deleted} deleted, revision ${done.revision}`);
   return EXIT.done;

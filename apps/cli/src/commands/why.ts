@@ -15,14 +15,16 @@ export function registerWhy(program: Command, session: Session): void {
     .option('--lock <lock>', 'show who holds this lock, for how long, and who waits')
     .addOption(serverOption())
     .action(
-      session.action(async (id: string | undefined, { lock, ...options }: ServerOptions & { readonly lock?: string }) => {
-        if (id !== undefined && lock !== undefined) throw usageError('name a proposal or a --lock, not both.');
-        if (lock !== undefined) return explainLock(lock, options, session);
-        if (id === undefined) throw usageError("missing required argument 'id'");
-        const why = await apiOf(options, session).call('explain_proposal', { proposal_id: id });
-        session.output.result(why, () => describeWhy(why));
-        return why.status === 'decided' ? EXIT.done : EXIT.no;
-      }),
+      session.action(
+        async (id: string | undefined, { lock, ...options }: ServerOptions & { readonly lock?: string }) => {
+          if (id !== undefined && lock !== undefined) throw usageError('name a proposal or a --lock, not both.');
+          if (lock !== undefined) return explainLock(lock, options, session);
+          if (id === undefined) throw usageError("missing required argument 'id'");
+          const why = await apiOf(options, session).call('explain_proposal', { proposal_id: id });
+          session.output.result(why, () => describeWhy(why));
+          return why.status === 'decided' ? EXIT.done : EXIT.no;
+        },
+      ),
     );
 }
 

@@ -102,7 +102,7 @@ export async function runHeld(
   const told = { FENCE: String(hold.fence), CONCORDAT_LOCK: hold.name, CONCORDAT_LEASE: String(hold.lease) };
   // Node.js gives a group only with a session, in which the command could not open the terminal.
   const hasOwnGroup = terminalPlace() === 'none';
-  warden.tell({ mark });
+  warden.tell({ mark, ...deadlines(hold) });
   const child = start(words, { ...inherited, ...told, [mark]: '1' }, hasOwnGroup);
   if (child.pid !== undefined) warden.tell({ pid: child.pid });
   const [stopTelling, stopForwarding] = [keepTelling(hold, warden), forwardSignals(child, hasOwnGroup)];
@@ -115,15 +115,16 @@ export async function runHeld(
     return new Family(mark, child.pid).end(() => Math.min(latestMs, deadlines(hold).killAtMs));
   };
   try {
-    if ((await Promise.race([exit, warden.outcome])) === 'gone') {
-      await endFamily();
-      throw new CliError(EXIT.lockLost, 'LOCK_LOST', 'the process that watches the command was ended: so is the command.');
-    }
+    // A warden may be killed, or have found nothing to end while this process was stopped before the command began.
+    const first = await Promise.race([exit, warden.outcome]);
+    if (typeof first === 'string' && (await endFamily()))
+      throw lost(hold, 'is no longer watched by a second process: the command is ended');
     const exitCode = await exit;
     // What a command leaves behind when it is cut short was not meant to outlast it.
     if (stopForwarding() || child.signalCode !== null) await endFamily();
     warden.tell({ isDone: true });
-    if ((await warden.outcome) === 'acted') throw lost(hold, 'was revoked, or not renewed in time: the command is ended');
+    if ((await warden.outcome) === 'acted')
+      throw lost(hold, 'was revoked, or not renewed in time: the command is ended');
     return exitCode;
   } finally {
     stopTelling();

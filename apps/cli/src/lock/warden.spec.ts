@@ -41,7 +41,10 @@ const inAnHour = (): Order => ({ termAtMs: machineMs() + HOUR_MS, killAtMs: mach
 
 describe('the warden', () => {
   it('ends the command and its children when the holder is gone', async () => {
-    const [{ mark, pid, named }, other] = [await start('env -i sleep 600 & echo $!; wait'), await start('echo $$; exec sleep 600')];
+    const [{ mark, pid, named }, other] = [
+      await start('env -i sleep 600 & echo $!; wait'),
+      await start('echo $$; exec sleep 600'),
+    ];
     const { input, hasActed } = warden({ mark }, { pid }, inAnHour());
     input.end();
     expect(await hasActed).toBe(true);

@@ -61,6 +61,7 @@ export function operatorKeyFile({ operatorKey, genesis }: KeyOptions): string {
 /** A key with which that swarm's members can check signatures. Throws a CliError. */
 export function readKeyFor(file: string, scheme: SignatureScheme): StoredKey {
   const key = readMemberKey(file);
-  if (key.scheme !== scheme) throw usageError(`${file} is a key for ${key.scheme}, and the swarm signs with ${scheme}.`);
+  if (key.scheme !== scheme)
+    throw usageError(`${file} is a key for ${key.scheme}, and the swarm signs with ${scheme}.`);
   return key;
 }

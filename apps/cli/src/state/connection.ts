@@ -64,9 +64,7 @@ async function reachOf(options: StateOptions, session: Session): Promise<Connect
 
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {
   INVALID_FIELD: EXIT.usage,
-  NOT_SUPPORTED: EXIT.usage,
   UNKNOWN_OUTCOME: EXIT.unreachable,
-  LOCK_TIMEOUT: EXIT.lockBusy,
 };
 
 /** What the client throws, as the command line says it. */

@@ -17,7 +17,7 @@ export interface Listing {
 
 /** All pages. Each has a revision of its own. */
 export async function* pagesOf(ask: Listing['page']): AsyncGenerator<Page> {
-  for (let from = {}; ; ) {
+  for (let from = {}; ;) {
     const page = await ask(from);
     yield page;
     const last = page.entries.at(-1);

@@ -1,0 +1,35 @@
+import { EXIT } from '../errors';
+import { type Hold, runHeld } from './run-held';
+import { type Warden } from './warden';
+
+const signal = new AbortController().signal;
+const hold = (leftMs: number): Hold => ({ name: 'a', fence: 2, lease: 1, ttlMs: 10_000, signal, leftMs: () => leftMs });
+
+/** One that has ended already. */
+const ended = (outcome: 'idle' | 'gone'): Warden => ({
+  ready: Promise.resolve(true),
+  outcome: Promise.resolve(outcome),
+  tell: () => undefined,
+  close: () => undefined,
+});
+
+describe('a command under a lock', () => {
+  it.each(['gone', 'idle'] as const)('does not run on when its warden is %s', async (outcome) => {
+    await expect(runHeld(hold(10_000), ['sleep', '600'], ended(outcome), process.env)).rejects.toMatchObject({
+      exitCode: EXIT.lockLost,
+    });
+  });
+
+  it('does not begin with a lease that is nearly over', async () => {
+    await expect(runHeld(hold(2_000), ['true'], ended('idle'), process.env)).rejects.toThrow(
+      'before the command began',
+    );
+  });
+
+  it('is told apart from a file that cannot be run', async () => {
+    const warden = { ...ended('idle'), outcome: new Promise<never>(() => undefined) };
+    await expect(runHeld(hold(10_000), [__dirname], warden, process.env)).rejects.toMatchObject({
+      exitCode: EXIT.notRunnable,
+    });
+  });
+});
