@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type HeldLock, StateError, type SwarmClient } from '@concordat/client';
 import { BOUNDS } from '@concordat/shared-state';
 import { type Command, Option } from 'commander';
-import { CliError, EXIT, type ExitCode, messageOf, usageError } from '../errors';
+import { CliError, EXIT, type ExitCode, usageError } from '../errors';
 import { ENDING, exitCodeOfSignal, runHeld } from '../lock/run-held';
 import { startWarden, type Warden } from '../lock/warden';
 import { integer } from '../options';
@@ -88,19 +88,17 @@ async function lockAndRun(job: Job, swarm: SwarmClient, warden: Warden, session:
     throw new CliError(EXIT.no, 'INTERNAL', 'the process that watches the command did not start.');
   const held = await acquire(job, swarm, session);
   if (typeof held === 'string') return exitCodeOfSignal(held);
-  try {
-    const { fence, lease, signal } = held;
-    if (session.output.json) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
-    const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => leaseLeftMs(swarm, lease) };
-    return await runHeld(hold, words, warden, session.env);
-  } finally {
-    // The command's exit code matters more: the lock is free when its lease ends.
-    if (!held.signal.aborted)
-      await held.release({ timeoutMs: Math.min(options.timeoutMs, options.ttl) }).catch((thrown: unknown) => {
-        const message = `the lock stays until its lease ends: ${cellText(messageOf(thrown))}`;
-        session.output.event({ event: 'not_released', lock: name, message }, `concordat: ${message}`);
-      });
-  }
+  const { fence, lease, signal } = held;
+  if (session.output.json) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
+  const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => leaseLeftMs(swarm, lease) };
+  // After a failure the client revokes the lease as it closes, and does not wait long for a swarm that may be silent.
+  const exitCode = await runHeld(hold, words, warden, session.env);
+  await held.release({ timeoutMs: Math.min(options.timeoutMs, options.ttl) }).catch(() => {
+    // The command's exit code matters more.
+    const human = `concordat: nobody confirms the release of ${cellText(name)}: it is free when its lease ends.`;
+    session.output.event({ event: 'not_released', lock: name }, human);
+  });
+  return exitCode;
 }
 
 /** The lock, or the signal at which it left the queue. */
@@ -147,7 +145,8 @@ async function tellHolders(
       const others = held > HOLDERS_NAMED ? ` and ${held - HOLDERS_NAMED} more` : '';
       const who = `${holders.slice(0, HOLDERS_NAMED).map(claimText).join(', ')}${others}`;
       const human = `concordat: waiting for ${cellText(name)}, held by ${who}; ${waiting} in the queue`;
-      return output.event({ event: 'waiting', lock: name, holders, waiting }, human);
+      output.event({ event: 'waiting', lock: name, holders, waiting }, human);
+      return;
     }
     await pause(QUIET_MS, undefined, { signal }).catch(() => undefined);
   }

@@ -50,7 +50,7 @@ export function registerStateAdmin(state: Command, session: Session): void {
     .option(
       '--writer <id>',
       'a client, as `state id` prints it; repeat for each',
-      (id, earlier: readonly string[] = []) => [...earlier, id],
+      (id, earlier?: readonly string[]) => [...(earlier ?? []), id],
     )
     .option('--closed', 'operators alone')
     .option('--open', 'end the namespace')
