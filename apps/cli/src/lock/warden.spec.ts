@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
-import { Family, machineMs } from './family';
+import { machineMs, send } from './family';
 import { fromPs, processTable } from './process-table';
 import { deadlines } from './run-held';
 import { type Order, runWarden } from './warden';
@@ -19,7 +19,9 @@ interface Started {
 }
 
 const all: Started[] = [];
-afterEach(() => Promise.all(all.splice(0).map(({ mark, pid }) => new Family(mark, pid).end(() => 0))));
+afterEach(() => {
+  for (const pid of all.splice(0).flatMap((each) => [each.pid, each.named])) send(pid, 'SIGKILL');
+});
 
 async function start(script: string): Promise<Started> {
   const mark = `MARK_${randomBytes(8).toString('hex')}`;
