@@ -16,6 +16,7 @@ import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
@@ -49,6 +50,7 @@ export const MUTANTS = [
   ...AUDIT_LOG,
   ...THREATS,
   ...CALLS,
+  ...STATE_COMMANDS,
   ...STATE_CLIENT,
   ...STATE_FRAMES,
   ...PAGE_TREE,
