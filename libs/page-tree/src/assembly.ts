@@ -1,7 +1,7 @@
 import { invariant, type Digest, type Hash } from '@concordat/protocol';
 import { childrenOf } from './branch';
 import { pageOf, sealedNode, type Node } from './node';
-import { pageDigest } from './page';
+import { isLeaf, pageDigest } from './page';
 import { Version } from './version';
 
 /** What an assembly need not ask for. */
@@ -19,6 +19,7 @@ export interface AtHand {
 export class Assembly {
   private readonly own: ReadonlyMap<Digest, Node>;
   private readonly pages = new Map<Digest, Uint8Array>();
+  /** Pages of versions that were given up, until the level of the leaves has taken those that it has too. */
   private earlier: ReadonlyMap<Digest, Uint8Array>;
   private level: readonly Digest[] = [];
   /** Pages of this level and of those above. */
@@ -31,7 +32,7 @@ export class Assembly {
     { own, earlier }: AtHand = {},
   ) {
     this.own = new Map(own?.nodes.map((node) => [pageOf(node).digest, node]));
-    this.earlier = earlier?.pages ?? new Map();
+    this.earlier = new Map([...(earlier?.earlier ?? []), ...(earlier?.pages ?? [])]);
     this.descend([root]);
   }
 
@@ -57,6 +58,7 @@ export class Assembly {
     // In an array of its own: a view would keep the whole message in memory.
     this.pages.set(digest, new Uint8Array(bytes));
     this.lacking.delete(digest);
+    if (isLeaf(bytes) && this.earlier.size > 0) this.earlier = new Map();
     if (this.isWhole) this.descend(this.below());
     return ordinal;
   }

@@ -213,6 +213,13 @@ describe('an assembly', () => {
     expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
   });
 
+  it('keeps that also when the next one is given up before it has come to the leaves', () => {
+    const first = new Assembly(hash, before.digest);
+    serve(first, before, 100);
+    const earlier = new Assembly(hash, version.digest, { earlier: first });
+    expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
+  });
+
   it('takes no page of another version', () => {
     const assembly = new Assembly(hash, version.digest);
     expect(assembly.take(before.root.bytes)).toBeUndefined();
