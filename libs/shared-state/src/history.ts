@@ -9,7 +9,7 @@ const KINDS = ['put', 'delete', 'acquired', 'released'] as const;
 /** Changes share an entry of the tree up to this size: an entry for each would double the cost of a write. */
 const GROUP_BYTES = 3000;
 /** Of history that one answer looks through. */
-const SCAN_BYTES_MAX = 2 * 1024 * 1024;
+export const SCAN_BYTES_MAX = 2 * 1024 * 1024;
 const ALL = inSpace('history').bytes();
 const NOTHING = new Uint8Array(0);
 
@@ -27,6 +27,12 @@ export interface WatchQuestion {
 export interface Changes {
   readonly revision: number;
   readonly changes: readonly Change[];
+}
+
+/** An answer, and the bytes of history that were looked through for it. */
+export interface Scan {
+  readonly found: Changes;
+  readonly bytes: number;
 }
 
 /** What `Change` tells of a lock beside its name. */
@@ -71,9 +77,9 @@ export class History {
 
   /** After each batch: puts what was noted into the tree, and drops the oldest changes above the limit. */
   flush(): void {
-    if (this.group.length === 0) return;
     const { tree, limits } = this.store;
-    tree.put(inSpace('history').u64(this.groupRevision).u64(this.groups++).bytes(), concatBytes(...this.group));
+    if (this.group.length > 0)
+      tree.put(inSpace('history').u64(this.groupRevision).u64(this.groups++).bytes(), concatBytes(...this.group));
     this.bytes += this.groupBytes;
     [this.group, this.groupBytes] = [[], 0];
     while (this.bytes > limits.history_bytes) {
@@ -85,12 +91,13 @@ export class History {
   }
 
   /** Whole revisions only. Undefined when some of them are gone. */
-  changes({ of, prefix, after, through = Infinity }: WatchQuestion): Changes | undefined {
+  scan({ of, prefix, after, through = Infinity }: WatchQuestion): Scan | undefined {
     if (after < this.compacted) return undefined;
     const last = Math.max(after, Math.min(through, this.store.revision));
     const wanted = utf8Bytes(prefix);
     const changes: Change[] = [];
     let [reached, told, scanned] = [after, 0, 0];
+    const upTo = (revision: number): Scan => ({ found: { revision, changes }, bytes: scanned });
     for (const [, group] of this.store.below(ALL, inSpace('history').u64(after).bytes())) {
       for (const reader = new Reader(group); reader.left > 0;) {
         const [revision, kind, name, body] = [
@@ -100,9 +107,8 @@ export class History {
           reader.long(group.length),
         ];
         if (revision <= after) continue;
-        if (revision > last) return { revision: last, changes };
-        if (revision > reached && (told > BOUNDS.answerBytes || scanned > SCAN_BYTES_MAX))
-          return { revision: reached, changes };
+        if (revision > last) return upTo(last);
+        if (revision > reached && (told > BOUNDS.answerBytes || scanned > SCAN_BYTES_MAX)) return upTo(reached);
         reached = revision;
         const bytes = ANSWER_ITEM_BYTES + name.length + body.length;
         scanned += bytes;
@@ -111,7 +117,7 @@ export class History {
         told += bytes;
       }
     }
-    return { revision: last, changes };
+    return upTo(last);
   }
 
   write(writer: Writer): void {

@@ -1,6 +1,7 @@
 export { type Attestation, attestedBytes, attesterOf, isAttested, type Question } from './attestation';
+export { answerBytes } from './budget';
 export { type Basis, delegationBytes } from './callers';
-export { type Changes, type WatchQuestion } from './history';
+export { type Changes, type Scan, SCAN_BYTES_MAX, type WatchQuestion } from './history';
 export { LeaseClock } from './lease-clock';
 export { type Lease } from './leases';
 export { BOUNDS, DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
@@ -33,4 +34,4 @@ export {
   type Result,
   type StepResult,
 } from './results';
-export { answerBytes, readSharedRoot, SharedState, type StateView, type Usage } from './shared-state';
+export { readSharedRoot, SharedState, type StateView, type Usage } from './shared-state';

@@ -8,6 +8,9 @@ import type { Delete, List, Put } from './requests';
 import { ANSWER_ITEM_BYTES, full, isFailure, type Entry, type Failure, type Outcomes } from './results';
 import { growth } from './store';
 
+/** From the root down to a key. */
+const LOOK_UP_STEPS = 8;
+
 /** A put or a delete, with what the key has before it. */
 export interface Write {
   readonly key: string;
@@ -81,6 +84,7 @@ export class Keys {
   plan({ key, value, lease }: { readonly key: string; readonly value?: string; readonly lease?: number }): Write {
     const place = placeOf('key', key);
     const stored = this.parts.store.tree.get(place);
+    this.parts.store.steps += LOOK_UP_STEPS;
     const before = stored && decodeEntryHead(stored);
     return {
       key,

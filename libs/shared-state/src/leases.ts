@@ -59,6 +59,8 @@ function decodeLease(id: number, stored: Uint8Array): Lease {
 export class Leases {
   private readonly byId = new Map<number, Lease>();
   private readonly ofOwner = new Map<string, number>();
+  /** In this batch. */
+  private readonly renewed = new Set<number>();
 
   constructor(private readonly store: Store) {
     for (const [place, stored] of store.below(inSpace('lease').bytes())) {
@@ -94,15 +96,25 @@ export class Leases {
     return { lease: lease.id };
   }
 
-  /** What members have said of the renewal before counts no more. */
+  /**
+   * What members have said of the renewal before counts no more. A member begins to count after the batch, so a second renewal in it
+   * adds nothing, and is not written: that bounds the work of renewals, which no budget may put off.
+   */
   renew(caller: Caller, ids: readonly number[]): { readonly ended: readonly number[] } {
     const ended: number[] = [];
     for (const id of ids) {
       const lease = this.byId.get(id);
-      if (lease?.owner === caller.id) this.keep({ ...lease, renewals: lease.renewals + 1, expiredBy: [] });
-      else ended.push(id);
+      if (lease?.owner !== caller.id) ended.push(id);
+      else if (!this.renewed.has(id)) {
+        this.renewed.add(id);
+        this.keep({ ...lease, renewals: lease.renewals + 1, expiredBy: [] });
+      }
     }
     return { ended };
+  }
+
+  endBatch(): void {
+    this.renewed.clear();
   }
 
   /**

@@ -22,8 +22,14 @@ export const BOUNDS = {
   queueShown: 100,
   namespaces: 256,
   writers: 1000,
-  /** Of keys and values in one answer: a list ends above it, and an envelope's later requests are not executed. */
+  /** Of keys and values in one answer: a list ends above it. Also of an envelope's reads, and of its writes, together. */
   answerBytes: 128 * 1024,
+  /** The same of a batch. */
+  batchAnswerBytes: 4 * 1024 * 1024,
+  /** Steps in the tree (`Store.steps`) of an envelope's reads, and of its writes. */
+  envelopeSteps: 100_000,
+  /** The same of a batch. */
+  batchSteps: 500_000,
   /** Of the values that one transaction reads. */
   txnAnswerBytes: 256 * 1024,
 } as const;

@@ -74,7 +74,7 @@ export const FAILURES = {
   LEASE_ENDED: 404,
   CONFLICT: 409,
   ANSWER_TOO_LARGE: 413,
-  /** The answers before it in its envelope are large: hand it in again. */
+  /** The requests before it in its envelope, or its batch, took all that they may: hand it in again. */
   ENVELOPE_FULL: 429,
   STATE_FULL: 507,
 } as const;

@@ -1,25 +1,17 @@
 import type { Version } from '@concordat/page-tree';
 import { LayoutError, utf8Text, type Envelope, type Reader, type SharedRoot, type Writer } from '@concordat/protocol';
+import { answerBytes, Budget } from './budget';
 import { Callers, type Basis } from './callers';
-import { History, type Changes, type WatchQuestion } from './history';
+import { History, type Changes, type Scan, type WatchQuestion } from './history';
 import { Keys } from './keys';
 import { SPACES } from './layout';
 import { Leases, type Lease } from './leases';
-import { BOUNDS, LIMIT_NAMES, type Limits } from './limits';
+import { LIMIT_NAMES, type Limits } from './limits';
 import { Locks } from './locks';
 import { Namespaces, type Caller, type Namespace } from './namespaces';
-import { readStateRequest, utf8Length } from './read-request';
-import type { List, Renewal, StateOperation } from './requests';
-import {
-  ANSWER_ITEM_BYTES,
-  fail,
-  isFailure,
-  type Entry,
-  type Failure,
-  type LockState,
-  type Outcomes,
-  type Result,
-} from './results';
+import { readStateRequest } from './read-request';
+import type { List, Renewal, StateOperation, StateRequest } from './requests';
+import { fail, isFailure, type Entry, type Failure, type LockState, type Outcomes, type Result } from './results';
 import { Store } from './store';
 import { transact } from './transaction';
 
@@ -50,16 +42,11 @@ export interface StateView {
   lockNames(prefix: string, after?: string): Iterable<string>;
   /** Undefined when some of them are gone. */
   changes(question: WatchQuestion): Changes | undefined;
+  /** The same, and how much history it looked through. */
+  scan(question: WatchQuestion): Scan | undefined;
 }
 
 type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
-
-/** The bytes of texts in a result, and something for each item. */
-export function answerBytes(value: unknown): number {
-  if (typeof value === 'string') return utf8Length(value);
-  if (typeof value !== 'object' || value === null) return 0;
-  return Object.values(value).reduce((sum: number, each) => sum + answerBytes(each), ANSWER_ITEM_BYTES);
-}
 
 /** Keys, leases and locks as replicated state (Spec §14): the same requests in the same order give the same results and the same tree. */
 export class SharedState implements StateView {
@@ -70,6 +57,7 @@ export class SharedState implements StateView {
   private readonly keys: Keys;
   private readonly locks: Locks;
   private readonly callers: Callers;
+  private batchBudget = new Budget('batch');
 
   /** Goes on from a version of the tree, whose sums `read` takes next; or begins empty. */
   constructor(
@@ -138,18 +126,19 @@ export class SharedState implements StateView {
   }
 
   changes(question: WatchQuestion): Changes | undefined {
-    return this.history.changes(question);
+    return this.scan(question)?.found;
   }
 
-  /** Executes the requests of one envelope, each by its value. Their answers together are bounded, and so is the work that one signature buys. */
+  scan(question: WatchQuestion): Scan | undefined {
+    return this.history.scan(question);
+  }
+
+  /** Executes the requests of one envelope, each by its value. */
   executorOf(envelope: Signed): (value: Uint8Array) => Result {
-    let answered = 0;
+    const budget = new Budget('envelope');
     return (value) => {
-      const outcome =
-        answered > BOUNDS.answerBytes
-          ? fail('ENVELOPE_FULL', 'the answers before it fill the envelope')
-          : this.execute(envelope, value);
-      answered += answerBytes(outcome);
+      const request = readStateRequest(value);
+      const outcome = isFailure(request) ? request : this.executeWithin([budget, this.batchBudget], envelope, request);
       return { revision: this.revision, ...outcome };
     };
   }
@@ -157,6 +146,8 @@ export class SharedState implements StateView {
   /** After each batch. */
   endBatch(): void {
     this.history.flush();
+    this.leaseTable.endBatch();
+    this.batchBudget = new Budget('batch');
   }
 
   /** The tree as it is now; undefined until something has changed. Costs what has changed since the last call. */
@@ -171,9 +162,19 @@ export class SharedState implements StateView {
     this.history.write(writer);
   }
 
-  private execute(envelope: Signed, value: Uint8Array): object {
-    const request = readStateRequest(value);
-    if (isFailure(request)) return request;
+  private executeWithin(budgets: readonly Budget[], envelope: Signed, request: StateRequest): object {
+    for (const budget of budgets) {
+      const refusal = budget.refusal(request);
+      if (refusal !== undefined) return refusal;
+    }
+    const before = this.store.steps;
+    const outcome = this.execute(envelope, request);
+    const cost = { bytes: answerBytes(outcome), steps: this.store.steps - before };
+    for (const budget of budgets) budget.spend(request, cost);
+    return outcome;
+  }
+
+  private execute(envelope: Signed, request: StateRequest): object {
     const caller = this.callers.of(envelope, request.as);
     if (isFailure(caller)) return caller;
     if (request.op !== 'expire') return this.run(caller, request);

@@ -4,6 +4,9 @@ import { startsWith } from './layout';
 import { DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
 import { full, type Failure } from './results';
 
+/** A write copies a page, where a read looks at one entry. */
+const WRITE_STEPS = 8;
+
 /** The tree of the shared state, with its revision, what it holds in all, and how much it may. */
 export class Store {
   readonly tree: PageTree;
@@ -14,6 +17,8 @@ export class Store {
   /** Users' keys. */
   keys = 0;
   limits: Limits = DEFAULT_LIMITS;
+  /** Entries that were passed or written here. Local reads count too: members agree only on what one request adds. */
+  steps = 0;
 
   constructor(hash: Hash, from?: Version) {
     this.tree = new PageTree(hash, from);
@@ -22,6 +27,7 @@ export class Store {
   /** `before`: what the tree has there, for a caller that has looked. */
   set(place: Uint8Array, value: Uint8Array, before = this.tree.get(place)): void {
     this.bytes += growth(place, before, value.length);
+    this.steps += WRITE_STEPS;
     this.tree.put(place, value);
   }
 
@@ -29,6 +35,7 @@ export class Store {
     const before = this.tree.get(place);
     if (before === undefined) return;
     this.bytes -= place.length + before.length;
+    this.steps += WRITE_STEPS;
     this.tree.delete(place);
   }
 
@@ -36,6 +43,7 @@ export class Store {
   *below(prefix: Uint8Array, from = prefix): Generator<readonly [Uint8Array, Uint8Array]> {
     for (const entry of this.tree.entries(from)) {
       if (!startsWith(entry[0], prefix)) return;
+      this.steps++;
       yield entry;
     }
   }

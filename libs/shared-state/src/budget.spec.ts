@@ -1,0 +1,74 @@
+import { answerBytes, BOUNDS, isFailure, type Result, type StateRequest } from './index';
+import { Bench } from './testing/bench';
+
+const GET = { op: 'get', key: 'large' } as const;
+const PUT = { op: 'put', key: 'small', value: '' } as const;
+const CONFLICTING = { op: 'delete', key: 'large', if_revision: 0 } as const;
+const isPutOff = (result: Result): boolean => isFailure(result) && result.error === 'ENVELOPE_FULL';
+
+/** Lease 1 belongs to callers without a key. */
+function withLargeValue(): Bench {
+  const bench = new Bench();
+  bench.grant('n0');
+  bench.ask('ann', { op: 'put', key: 'large', value: 'x'.repeat(BOUNDS.valueBytes) });
+  return bench;
+}
+
+describe('the budget of an envelope', () => {
+  it('ends its reads when their answers are large, but not its writes', () => {
+    const results = withLargeValue().batch('ann', [GET, GET, GET, PUT]);
+    expect(results.map(isPutOff)).toEqual([false, false, true, false]);
+  });
+
+  it('ends its writes when their answers are large, and those change nothing', () => {
+    const bench = withLargeValue();
+    const before = bench.written;
+    expect(bench.batch('ann', [CONFLICTING, CONFLICTING, PUT]).map(isPutOff)).toEqual([false, false, true]);
+    expect(bench.written).toBe(before);
+  });
+
+  it('never puts off the time of a lease', () => {
+    const bench = withLargeValue();
+    const flood = [GET, GET, CONFLICTING, CONFLICTING];
+    const expire = { op: 'expire', leases: [[1, 1]] } as const;
+    expect(bench.batch('n0', [...flood, { op: 'renew', leases: [1] }]).at(-1)).toEqual({ revision: 2, ended: [] });
+    for (const member of ['n0', 'n1']) bench.batch(member, [...flood, expire]);
+    expect(bench.state.leases.size).toBe(0);
+  });
+
+  it('ends requests that walk far for a small answer, at the same one on a member that has read or restarted', () => {
+    const walks = Array<StateRequest>(30).fill({ op: 'delete_prefix', prefix: '~' });
+    const executed = [false, true].map((restarts) => {
+      const bench = new Bench();
+      bench.batch(
+        'operator',
+        Array.from({ length: 1000 }, (_, n) => ({ ...PUT, key: `~${n}` })),
+      );
+      if (restarts) bench.restart();
+      else bench.state.list({ prefix: '' });
+      return bench.batch('ann', walks).findIndex(isPutOff);
+    });
+    expect(executed).toEqual([12, 12]);
+  });
+
+  it('has room for a full envelope of writes on leases', () => {
+    const bench = new Bench();
+    const leases = Array.from({ length: 4 }, () => bench.grant('ann'));
+    const puts = Array.from({ length: 1000 }, (_, n) => ({ ...PUT, key: `k${n}`, lease: leases[n % 4]! }));
+    expect(bench.batch('ann', puts).filter(isFailure)).toEqual([]);
+  });
+});
+
+describe('the budget of a batch', () => {
+  it('ends the reads of many envelopes, until the next batch', () => {
+    const bench = withLargeValue();
+    const results = Array.from({ length: 70 }, () => bench.envelope('ann', [GET])).flat();
+    expect(results.findIndex(isPutOff)).toBe(64);
+    expect(bench.batch('bob', [PUT, GET]).map(isPutOff)).toEqual([false, true]);
+    expect(bench.batch('bob', [GET]).map(isPutOff)).toEqual([false]);
+  });
+});
+
+it('a list of numbers counts for its length', () => {
+  expect(answerBytes({ revision: 1, ended: Array<number>(1000).fill(7) })).toBe(128 + 8000);
+});

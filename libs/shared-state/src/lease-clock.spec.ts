@@ -1,0 +1,82 @@
+import { BOUNDS, LeaseClock, type Lease } from './index';
+
+const LEASE: Lease = { id: 1, owner: '', ttlMs: 5000, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
+const tableOf = (leases: readonly Lease[]) => new Map(leases.map((lease) => [lease.id, lease]));
+
+describe("a member's count of a lease", () => {
+  type Look = readonly [nowMs: number, lease: Partial<Lease>, isDue: boolean];
+  const said = { expiredBy: ['n1'], epoch: 3 };
+
+  it.each<[string, Look[]]>([
+    [
+      'runs for the ttl from when it first sees it',
+      [
+        [700, {}, false],
+        [5699, {}, false],
+        [5700, {}, true],
+      ],
+    ],
+    [
+      'begins anew with a renewal',
+      [
+        [0, {}, false],
+        [5000, { renewals: 1 }, false],
+        [9999, { renewals: 1 }, false],
+        [10_000, { renewals: 1 }, true],
+      ],
+    ],
+    [
+      'is not shortened by the word of others',
+      [
+        [0, {}, false],
+        [10, { expiredBy: ['n0'], epoch: 3 }, false],
+      ],
+    ],
+    [
+      'is told again while the log lacks it',
+      [
+        [0, {}, false],
+        [5000, {}, true],
+        [5999, {}, false],
+        [6000, {}, true],
+      ],
+    ],
+    [
+      'is not told again once the log has it',
+      [
+        [0, {}, false],
+        [5000, {}, true],
+        [9000, said, false],
+      ],
+    ],
+    [
+      'is told again in the next epoch',
+      [
+        [0, {}, false],
+        [9000, { ...said, epoch: 2 }, true],
+      ],
+    ],
+  ])('%s', (_, looks) => {
+    const clock = new LeaseClock('n1');
+    const due = looks.map(([nowMs, lease]) => clock.look(tableOf([{ ...LEASE, ...lease }]), 3, nowMs));
+    expect(due).toEqual(looks.map(([, { renewals = 0 }, isDue]) => (isDue ? [[1, renewals]] : [])));
+  });
+
+  it.each([
+    [0, BOUNDS.leasesAtOnce + 5, [BOUNDS.leasesAtOnce, 5]],
+    [BOUNDS.attached, 20, [16, 4]],
+  ])('tells of many leases with %i keys each in several requests', (attached, length, counts) => {
+    const clock = new LeaseClock('n1');
+    const leases = tableOf(Array.from({ length }, (_, n) => ({ ...LEASE, id: n + 1, attached })));
+    expect([0, 5000, 5100].map((nowMs) => clock.look(leases, 0, nowMs).length)).toEqual([0, ...counts]);
+  });
+
+  it('says how long is left', () => {
+    const clock = new LeaseClock('n1');
+    clock.look(tableOf([LEASE]), 0, 0);
+    const renewed = { ...LEASE, renewals: 1 };
+    expect([clock.leftMs(LEASE, 1000.5), clock.leftMs(LEASE, 6000), clock.leftMs(renewed, 6000)]).toEqual([
+      4000, 0, 5000,
+    ]);
+  });
+});

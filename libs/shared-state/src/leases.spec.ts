@@ -1,0 +1,254 @@
+import { BOUNDS, type StateRequest } from './index';
+import { Bench, idOf } from './testing/bench';
+
+const acquire = (lease: number, more = {}) => ({ op: 'acquire', name: 'l', lease, ...more }) as const;
+const release = (lease: number) => ({ op: 'release', name: 'l', lease }) as const;
+const expire = (renewals: number) => ({ op: 'expire', leases: [[1, renewals]] }) as const;
+const RENEW = { op: 'renew', leases: [1] } as const;
+
+/** Leases 1 to `count` of ann. */
+function leased(count: number): Bench {
+  const bench = new Bench();
+  for (let left = count; left > 0; left -= 1000)
+    bench.batch('ann', Array<StateRequest>(Math.min(left, 1000)).fill({ op: 'grant', ttl_ms: 1000 }));
+  return bench;
+}
+
+describe('a lease', () => {
+  type Event = readonly [name: string, request: StateRequest] | 'restart' | 'next epoch';
+
+  it.each<[string, Event[], boolean]>([
+    ['stays on the word of f members', [['n0', expire(0)]], true],
+    ['ends on the word of f + 1', [['n0', expire(0)], 'restart', ['n3', expire(0)]], false],
+    [
+      'stays when one member says it twice',
+      [
+        ['n0', expire(0)],
+        ['n0', expire(0)],
+      ],
+      true,
+    ],
+    [
+      'stays on the word of a node that is no member',
+      [
+        ['n0', expire(0)],
+        ['n9', expire(0)],
+      ],
+      true,
+    ],
+    [
+      'stays on words about an earlier renewal',
+      [
+        ['ann', RENEW],
+        ['n0', expire(0)],
+        ['n1', expire(0)],
+      ],
+      true,
+    ],
+    [
+      'stays on words about a later renewal',
+      [
+        ['n0', expire(1)],
+        ['n1', expire(1)],
+      ],
+      true,
+    ],
+    [
+      'forgets the words before a renewal',
+      [
+        ['n0', expire(0)],
+        ['ann', RENEW],
+        ['n1', expire(1)],
+      ],
+      true,
+    ],
+    [
+      'is renewed in each batch',
+      [
+        ['ann', RENEW],
+        ['ann', RENEW],
+        ['n0', expire(1)],
+        ['n1', expire(1)],
+      ],
+      true,
+    ],
+    [
+      'is not renewed by another client',
+      [
+        ['n0', expire(0)],
+        ['bob', RENEW],
+        ['n1', expire(0)],
+      ],
+      false,
+    ],
+    ['forgets the words of an earlier epoch', [['n0', expire(0)], 'next epoch', ['n1', expire(0)]], true],
+    ['ends in the next epoch', [['n0', expire(0)], 'next epoch', ['n1', expire(0)], ['n0', expire(0)]], false],
+  ])('%s', (_, events, stays) => {
+    const bench = leased(1);
+    for (const event of events) {
+      if (typeof event === 'string') bench.restart(event === 'restart' ? 0 : 1);
+      else bench.ask(...event);
+    }
+    expect([bench.state.leases.has(1), bench.state.revision]).toEqual([stays, stays ? 1 : 2]);
+  });
+
+  it('is told as ended to all but its owner', () => {
+    const bench = leased(1);
+    expect(bench.ask('ann', { op: 'renew', leases: [1, 7] })).toEqual({ revision: 1, ended: [7] });
+    expect(bench.ask('n0', RENEW)).toEqual({ revision: 1, ended: [1] });
+    expect(bench.ask('ann', { op: 'revoke', lease: 7 })).toMatchObject({ error: 'LEASE_ENDED' });
+  });
+
+  it('is written once however often a batch renews it', () => {
+    const bench = leased(1);
+    bench.batch('ann', [RENEW, { op: 'renew', leases: [1, 1, 1] }]);
+    expect(bench.state.leases.get(1)?.renewals).toBe(1);
+  });
+
+  it('takes its keys and locks with it at one revision, and watchers are told', () => {
+    const bench = leased(2);
+    const put = (key: string, lease: number) => ({ op: 'put', key, value: '', lease }) as const;
+    bench.batch('ann', [put('a', 1), put('moved', 1), put('moved', 2), acquire(1), acquire(2, { value: 'next' })]);
+    bench.ask('n0', expire(0));
+    bench.ask('n1', expire(0));
+    const changes = (of: 'keys' | 'locks') => bench.state.changes({ of, prefix: '', after: 7 })?.changes;
+    expect(changes('keys')).toEqual([{ kind: 'delete', key: 'a', revision: 8 }]);
+    expect(changes('locks')).toEqual([
+      { kind: 'released', key: 'l', revision: 8, lease: 1, value: '' },
+      { kind: 'acquired', key: 'l', revision: 8, lease: 2, value: 'next' },
+    ]);
+    bench.ask('ann', { op: 'revoke', lease: 2 });
+    expect(bench.state.usage).toMatchObject({ bytes: 0, keys: 0, leases: 0 });
+  });
+
+  it('carries so many keys and locks', () => {
+    const bench = leased(1);
+    const put = (n: number) => ({ op: 'put', key: `k${n}`, value: '', lease: 1 }) as const;
+    bench.batch(
+      'ann',
+      Array.from({ length: BOUNDS.attached }, (_, n) => put(n)),
+    );
+    const full = { error: 'STATE_FULL', limit: 'attached' };
+    expect(bench.batch('ann', [put(-1), acquire(1), put(0)])).toMatchObject([full, full, { revision: 258 }]);
+  });
+});
+
+describe('a lock', () => {
+  const holds = (fence: number) => ({ fence, ahead: null });
+  const waits = (ahead: number) => ({ fence: null, ahead });
+  const fenced = (fence: number) => ({ op: 'txn', if: [{ lock: 'l', fence }] }) as const;
+  const two = { permits: 2 };
+
+  it.each<[string, [StateRequest, object][]]>([
+    [
+      'goes to its waiters in their order, each with a higher fence',
+      [
+        [acquire(3), holds(5)],
+        [acquire(2), waits(0)],
+        [acquire(1), waits(1)],
+        [release(3), { revision: 8, released: true }],
+        [acquire(2), holds(8)],
+        [acquire(1), waits(0)],
+        [release(2), { revision: 9 }],
+        [acquire(1), holds(9)],
+      ],
+    ],
+    [
+      'is asked for twice as once',
+      [
+        [acquire(1), { revision: 5, ...holds(5) }],
+        [acquire(1), { revision: 5, ...holds(5) }],
+        [release(1), { revision: 6, released: true }],
+        [release(1), { revision: 6, released: false }],
+      ],
+    ],
+    [
+      'stays with its holder when a waiter leaves',
+      [
+        [acquire(1), holds(5)],
+        [acquire(2), waits(0)],
+        [acquire(3), waits(1)],
+        [release(2), { released: true }],
+        [acquire(3), waits(0)],
+        [acquire(1), holds(5)],
+      ],
+    ],
+    [
+      'is only tried without the queue',
+      [
+        [acquire(1, { queue: false }), holds(5)],
+        [acquire(2, { queue: false }), { revision: 5, fence: null, ahead: null }],
+      ],
+    ],
+    [
+      'has as many holders as permits',
+      [
+        [acquire(1, two), holds(5)],
+        [acquire(2, two), holds(6)],
+        [acquire(3, two), waits(0)],
+        [acquire(4, two), waits(1)],
+        [acquire(4), { error: 'CONFLICT', message: 'l is held with 2 permits, not 1' }],
+        [release(2), { revision: 9 }],
+        [acquire(3, two), holds(9)],
+        [acquire(4, two), waits(0)],
+      ],
+    ],
+    [
+      'fences a transaction',
+      [
+        [acquire(1), holds(5)],
+        [acquire(2), waits(0)],
+        [fenced(5), { succeeded: true }],
+        [fenced(6), { succeeded: false }],
+        [release(1), { revision: 7 }],
+        [fenced(5), { succeeded: false }],
+        [fenced(7), { succeeded: true }],
+      ],
+    ],
+    [
+      'needs a lease',
+      [
+        [acquire(9), { error: 'LEASE_ENDED' }],
+        [release(9), { error: 'LEASE_ENDED' }],
+      ],
+    ],
+  ])('%s', (_, steps) => {
+    const results = leased(4).batch(
+      'ann',
+      steps.map(([request]) => request),
+    );
+    expect(results).toMatchObject(steps.map(([, outcome]) => outcome));
+  });
+
+  it('tells who holds it and who waits, apart from locks whose names begin alike', () => {
+    const bench = leased(2);
+    bench.batch('ann', [
+      acquire(1, { value: 'me' }),
+      acquire(2),
+      acquire(2, { name: 'l 2' }),
+      acquire(2, { name: 'm' }),
+    ]);
+    const owner = idOf('ann');
+    expect(bench.ask('bob', { op: 'get_lock', name: 'l' })).toEqual({
+      revision: 6,
+      lock: {
+        ...{ name: 'l', permits: 1, held: 1, waiting: 1 },
+        holders: [{ lease: 1, owner, value: 'me', fence: 3 }],
+        waiters: [{ lease: 2, owner, value: '', fence: null }],
+      },
+    });
+    const { state } = bench;
+    expect([1, 2, 3].map((lease) => state.standing('l', lease))).toEqual([3, 0, undefined]);
+    expect([[...state.lockNames('l')], [...state.lockNames('', 'l')]]).toEqual([
+      ['l', 'l 2'],
+      ['l 2', 'm'],
+    ]);
+  });
+
+  it('has a queue of a bounded length', () => {
+    const bounds = jest.replaceProperty<{ queue: number }, 'queue'>(BOUNDS, 'queue', 2);
+    const results = leased(3).batch('ann', [acquire(1), acquire(2), acquire(3)]);
+    bounds.restore();
+    expect(results.at(-1)).toMatchObject({ revision: 5, error: 'STATE_FULL', limit: 'queue' });
+  });
+});

@@ -1,0 +1,108 @@
+import { versionLoader } from '@concordat/page-tree';
+import {
+  asciiBytes,
+  clientId,
+  Committee,
+  concatBytes,
+  createEpochTable,
+  equalBytes,
+  nodeId,
+  portableHash,
+  Reader,
+  signerKey,
+  toBase64Url,
+  toHex,
+  view,
+  Writer,
+  ZERO_DIGEST,
+  type Envelope,
+  type Epoch,
+  type Signer,
+} from '@concordat/protocol';
+import { delegationBytes, type Basis } from '../callers';
+import { encodeStateRequest, type Delegation, type StateRequest } from '../requests';
+import type { Result } from '../results';
+import { SharedState } from '../shared-state';
+
+const hash = portableHash;
+export const keyOf = (name: string): Uint8Array => hash(asciiBytes(name));
+export const idOf = (name: string): string => clientId(hash, keyOf(name));
+
+/** What `basisOf` takes for the signature of that name. Anybody can make it. */
+export const signatureOf = (name: string, bytes: Uint8Array): Uint8Array => signed(keyOf(name), bytes);
+const signed = (key: Uint8Array, bytes: Uint8Array): Uint8Array => concatBytes(hash(key, bytes), hash(bytes, key));
+
+/** Of members n0 to n3, and the operator `operator`. */
+export function basisOf(epoch = 0): Basis {
+  const members = ['n0', 'n1', 'n2', 'n3'].map((name) => ({ nodeId: nodeId(name), publicKey: keyOf(name) }));
+  const table = { ...createEpochTable({ members, operators: [keyOf('operator')] }), epoch: epoch as Epoch };
+  return {
+    hash,
+    swarmId: ZERO_DIGEST,
+    committee: new Committee(table, hash),
+    verify: (key, bytes, signature) => equalBytes(signed(key, bytes), signature),
+  };
+}
+
+/** The leave of `name` for `delegate`. */
+export const delegation = (name: string, delegate: string, swarmId = ZERO_DIGEST): Delegation => ({
+  key: toBase64Url(keyOf(name)),
+  signature: toBase64Url(signatureOf(name, delegationBytes(swarmId, idOf(delegate)))),
+});
+
+/** n0, n1, ... sign as gateways, all other names as clients. */
+export function signedBy(name: string): Pick<Envelope, 'signer' | 'signerKey'> {
+  const signer: Signer = /^n\d$/.test(name)
+    ? { kind: 'gateway', nodeId: nodeId(name), acceptedView: view(0) }
+    : { kind: 'client', publicKey: keyOf(name) };
+  return { signer, signerKey: signerKey(hash, signer) };
+}
+
+/** A shared state that tests ask in somebody's name. */
+export class Bench {
+  state = new SharedState(basisOf());
+
+  /** One envelope of the batch that is under way. */
+  envelope(name: string, requests: readonly StateRequest[]): Result[] {
+    const execute = this.state.executorOf(signedBy(name));
+    return requests.map((request) => execute(encodeStateRequest(request)));
+  }
+
+  /** A batch of one envelope. */
+  batch(name: string, requests: readonly StateRequest[]): Result[] {
+    const results = this.envelope(name, requests);
+    this.state.endBatch();
+    return results;
+  }
+
+  /** A batch of one request. */
+  ask(name: string, request: StateRequest): Result | undefined {
+    return this.batch(name, [request])[0];
+  }
+
+  /** The id of a new lease. */
+  grant(name: string, ttlMs = 1000): number {
+    this.ask(name, { op: 'grant', ttl_ms: ttlMs });
+    return this.state.revision;
+  }
+
+  /** All of the state: the root of its tree, and what stands beside it. */
+  get written(): string {
+    return toHex(this.bytes());
+  }
+
+  /** Goes on from nothing but the bytes that a member stores. */
+  restart(epoch = 0): void {
+    const version = this.state.commit();
+    if (version === undefined) return;
+    const pages = new Map(version.pagesBeyond().map(({ digest, bytes }) => [digest, bytes]));
+    const loaded = versionLoader(hash, (digest) => pages.get(digest))(version.digest);
+    this.state = SharedState.read(basisOf(epoch), new Reader(this.bytes()), loaded);
+  }
+
+  private bytes(): Uint8Array {
+    const writer = new Writer(256);
+    this.state.write(writer);
+    return writer.bytes();
+  }
+}

@@ -1,0 +1,152 @@
+import type { Delete, Put, StateOperation, Step } from '../requests';
+import type { Change, Entry } from '../results';
+
+interface ModelLease {
+  readonly owner: string;
+  readonly renewals: number;
+  readonly said: Set<string>;
+}
+
+interface ModelClaim {
+  readonly lease: number;
+  readonly permits: number;
+  fence: number | null;
+}
+
+/** Keys, leases and locks in plain maps, without limits and namespaces. Of a failure it tells the code alone. */
+export class Model {
+  revision = 0;
+  readonly entries = new Map<string, Entry>();
+  readonly leases = new Map<number, ModelLease>();
+  readonly queues = new Map<string, ModelClaim[]>();
+  /** Of keys. */
+  readonly changes: Change[] = [];
+  private readonly renewed = new Set<number>();
+
+  /** `name`: as `signedBy` takes it. */
+  run(name: string, request: StateOperation): object {
+    const owner = /^n\d$/.test(name) ? '' : name;
+    const outcome = this.outcomeOf(name, owner, request);
+    return { revision: this.revision, ...outcome };
+  }
+
+  endBatch(): void {
+    this.renewed.clear();
+  }
+
+  /** In the order of their keys, which are ASCII. */
+  below(prefix: string): Entry[] {
+    return [...this.entries.values()]
+      .filter(({ key }) => key.startsWith(prefix))
+      .sort((a, b) => (a.key < b.key ? -1 : 1));
+  }
+
+  private outcomeOf(name: string, owner: string, request: StateOperation): object {
+    if (request.op === 'put' || request.op === 'delete') return this.write(owner, request);
+    const refusal = this.refusal(owner, request);
+    if (refusal !== undefined) return refusal;
+    switch (request.op) {
+      case 'get':
+        return { entry: this.entries.get(request.key) ?? null };
+      case 'delete_prefix': {
+        const steps = this.below(request.prefix).map(({ key }) => ({ op: 'delete', key }) as const);
+        return { deleted: this.steps(steps).length };
+      }
+      case 'txn': {
+        const steps = request.then ?? [];
+        return steps.map((step) => this.refusal(owner, step)).find(Boolean) ?? { results: this.steps(steps) };
+      }
+      case 'grant':
+        this.leases.set(++this.revision, { owner, renewals: 0, said: new Set() });
+        return { lease: this.revision };
+      case 'renew':
+        return { ended: request.leases.filter((id) => !this.renew(owner, id)) };
+      case 'revoke':
+        return this.end(request.lease);
+      case 'expire':
+        for (const [id, renewals] of request.leases) {
+          const lease = this.leases.get(id);
+          if (lease?.renewals === renewals && lease.said.add(name).size > 1) this.end(id);
+        }
+        return {};
+      case 'acquire':
+        return this.acquire(request.name, request.lease, request.permits ?? 1);
+      case 'release': {
+        const released = this.queues.get(request.name)?.some(({ lease }) => lease === request.lease) === true;
+        if (released) this.revision++;
+        this.leave(request.name, request.lease);
+        return { released };
+      }
+      default:
+        throw new RangeError(`the model has no ${request.op}`);
+    }
+  }
+
+  private refusal(owner: string, request: StateOperation): object | undefined {
+    if (!('lease' in request)) return undefined;
+    const lease = this.leases.get(request.lease);
+    if (lease === undefined) return { error: 'LEASE_ENDED' };
+    return lease.owner === owner ? undefined : { error: 'NOT_PERMITTED' };
+  }
+
+  private write(owner: string, request: Put | Delete): object {
+    const entry = this.entries.get(request.key) ?? null;
+    const found = entry?.revision ?? 0;
+    if ((request.if_revision ?? found) !== found) return { error: 'CONFLICT', entry };
+    return this.refusal(owner, request) ?? this.steps([request])[0] ?? {};
+  }
+
+  private steps(steps: readonly Step[]): object[] {
+    if (steps.some(({ op, key }) => op === 'put' || (op === 'delete' && this.entries.has(key)))) this.revision++;
+    return steps.map((step) => this.step(step));
+  }
+
+  private step(step: Step): object {
+    const [{ key }, { revision }] = [step, this];
+    const before = this.entries.get(key);
+    if (step.op === 'get') return { entry: before ?? null };
+    if (step.op === 'delete') {
+      if (this.entries.delete(key)) this.changes.push({ kind: 'delete', key, revision });
+      return { deleted: Number(before !== undefined) };
+    }
+    const [created, version] = [before?.created ?? revision, (before?.version ?? 0) + 1];
+    const entry = { key, value: step.value, revision, created, version, lease: step.lease ?? null };
+    this.entries.set(key, entry);
+    this.changes.push({ kind: 'put', ...entry });
+    return {};
+  }
+
+  private renew(owner: string, id: number): boolean {
+    const lease = this.leases.get(id);
+    if (lease?.owner !== owner) return false;
+    if (!this.renewed.has(id)) this.leases.set(id, { owner, renewals: lease.renewals + 1, said: new Set() });
+    this.renewed.add(id);
+    return true;
+  }
+
+  private end(id: number): object {
+    this.revision++;
+    this.leases.delete(id);
+    for (const { key, lease } of this.below('')) if (lease === id) this.step({ op: 'delete', key });
+    for (const name of this.queues.keys()) this.leave(name, id);
+    return {};
+  }
+
+  private acquire(name: string, lease: number, permits: number): object {
+    const queue = this.queues.get(name) ?? [];
+    if ((queue[0]?.permits ?? permits) !== permits) return { error: 'CONFLICT' };
+    if (!queue.some((claim) => claim.lease === lease)) {
+      this.revision++;
+      this.queues.set(name, queue);
+      queue.push({ lease, permits, fence: queue.length < permits ? this.revision : null });
+    }
+    const place = queue.findIndex((claim) => claim.lease === lease);
+    return { fence: queue[place]?.fence, ahead: place < permits ? null : place - permits };
+  }
+
+  private leave(name: string, id: number): void {
+    const queue = (this.queues.get(name) ?? []).filter(({ lease }) => lease !== id);
+    for (const claim of queue.slice(0, queue[0]?.permits)) claim.fence ??= this.revision;
+    this.queues.set(name, queue);
+  }
+}
