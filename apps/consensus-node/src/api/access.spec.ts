@@ -57,6 +57,20 @@ describe('who may call a member with tokens', () => {
     ['POST', '/api/v1/ballots/n1:2:1/votes', 'proposer'],
     ['POST', '/api/v1/cluster/leave', 'proposer'],
     ['POST', '/api/v1/reputation/update', 'proposer'],
+    ['GET', '/api/v1/state/key', 'reader'],
+    ['GET', '/api/v1/state/watch', 'reader'],
+    ['POST', '/api/v1/state/read', 'reader'],
+    ['POST', '/api/v1/state/attest', 'reader'],
+    ['POST', '/api/v1/state/put', 'proposer'],
+    ['POST', '/api/v1/state/delete', 'proposer'],
+    ['POST', '/api/v1/state/delete-prefix', 'proposer'],
+    ['POST', '/api/v1/state/txn', 'proposer'],
+    ['POST', '/api/v1/state/grant', 'proposer'],
+    ['POST', '/api/v1/state/renew', 'proposer'],
+    ['POST', '/api/v1/state/revoke', 'proposer'],
+    ['POST', '/api/v1/state/acquire', 'proposer'],
+    ['POST', '/api/v1/state/release', 'proposer'],
+    ['POST', '/api/v1/state/submit', 'proposer'],
   ] as const)('%s %s takes a %s', async (method, url, least) => {
     const payload = method === 'POST' ? {} : undefined;
     expect((await call(method, url, payload)).status).toBe(401);

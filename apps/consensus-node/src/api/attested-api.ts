@@ -6,8 +6,9 @@ import {
   isFailure,
   isRead,
   readStateRequest,
-  type Changes,
+  SCAN_BYTES_MAX,
   type Question,
+  type Scan,
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
@@ -49,9 +50,11 @@ export class AttestedApi {
     checkProtocol(member);
     checkedRequest({ op: 'list', prefix });
     const untilMs = member.monotonicMs() + waitMs;
-    let found = this.changes({ of, prefix, after });
-    // What does not concern this watcher is looked through once. A signed answer must be one that others find in one look, too.
-    while (found.changes.length === 0) {
+    // What does not concern this watcher is looked through once. But those who sign look through all of it again: a signed answer comes
+    // while they still can, or the watcher of a quiet prefix in a busy swarm would fall behind until it is too late.
+    const bytesMax = attest ? Math.min(SCAN_BYTES_MAX, member.shared.view.limits.history_bytes) / 2 : Infinity;
+    let { found, bytes } = this.scan({ of, prefix, after });
+    while (found.changes.length === 0 && bytes <= bytesMax) {
       const { revision } = found;
       const leftMs = untilMs - member.monotonicMs();
       if (
@@ -60,10 +63,12 @@ export class AttestedApi {
       )
         break;
       if (member.isLeaving) throw leaving();
-      found = this.changes({ of, prefix, after: revision });
+      const next = this.scan({ of, prefix, after: revision });
+      found = next.found;
+      bytes += next.bytes;
     }
     if (!attest) return found;
-    const answer = this.changes({ of, prefix, after, through: found.revision });
+    const answer = this.scan({ of, prefix, after, through: found.revision }).found;
     return { ...answer, ...(await this.gather({ of, prefix, after, through: answer.revision }, answer)) };
   }
 
@@ -84,13 +89,13 @@ export class AttestedApi {
     }
     checkedRequest({ op: 'list', prefix: question.prefix });
     if (await shared.until(() => shared.view.revision >= question.through, ATTEST_WAIT_MS))
-      return this.changes(question);
+      return this.scan(question).found;
     throw behind(`this member has not reached revision ${question.through}`);
   }
 
-  private changes(question: WatchQuestion): Changes {
+  private scan(question: WatchQuestion): Scan {
     const { view } = this.member.shared;
-    const found = view.changes(question);
+    const found = view.scan(question);
     if (found === undefined) throw compactedError(question.after, view);
     return found;
   }

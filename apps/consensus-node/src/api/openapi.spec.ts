@@ -14,6 +14,7 @@ import { DemoStage } from '../demo/demo-stage';
 import { voterKey, withBallots } from '../testing/ballot-swarm';
 import { proven, signedChange } from '../testing/changes';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
+import { stateEnvelope } from '../testing/state-calls';
 import { createHttpApp } from './http-app';
 
 const told = operationsOf('member').flatMap(({ http }) => http ?? []);
@@ -66,7 +67,10 @@ describe("what a member's document says", () => {
     await app.init();
     await app.getHttpAdapter().getInstance().ready();
   });
-  afterEach(() => app.close());
+  afterEach(() => {
+    member.shared.stop();
+    return app.close();
+  });
 
   /** Calls, and compares question and answer with the document. */
   async function call(what: Call, request: Request = {}): Promise<Record<string, unknown>> {
@@ -224,6 +228,22 @@ describe("what a member's document says", () => {
     member.heads = [{ ...head, sequence: sequence(1) }];
     await call('POST /api/v1/cluster/log-heads', { body: JSON.parse(utf8Text(encodeGrowth(growth))) });
     await call('GET /api/v1/cluster/log-heads');
+  });
+
+  it('of the shared state is true', async () => {
+    const post = (what: string, body: object) => call(`POST /api/v1/state/${what}` as Call, { body });
+    const get = (what: string, query = '') => call(`GET /api/v1/state${what}` as Call, { query });
+    await post('grant', { ttl_ms: 1000 });
+    await post('put', { key: 'a', value: 'b', lease: 1 });
+    await post('acquire', { name: 'l', lease: 1 });
+    await post('txn', { if: [{ lock: 'l', fence: 3 }], then: [{ op: 'get', key: 'a' }] });
+    await post('submit', stateEnvelope(member, [{ op: 'put', key: 'c', value: '' }]).body);
+    await post('read', stateEnvelope(member, [{ op: 'get', key: 'c' }]).body);
+    await get('/key', '?key=a');
+    await get('/lock', '?name=l');
+    await get('/watch', '?after=0&attest=true');
+    for (const what of ['', '/keys', '/locks', '/leases']) await get(what);
+    await call('POST /api/v1/state/put', { body: { key: 'a', value: '', if_revision: 0 }, status: 409 });
   });
 
   it('of demonstrations is true', async () => {

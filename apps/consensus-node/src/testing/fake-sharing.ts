@@ -1,7 +1,7 @@
 import { type EnvelopeResults, type StableState } from '@concordat/consensus';
 import { nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { type Envelope, isAboutState, type NodeId } from '@concordat/protocol';
-import { type Question, SharedState } from '@concordat/shared-state';
+import { type Question, readStateRequest, SharedState } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
@@ -30,7 +30,8 @@ export class FakeSharing {
     this.member = new MemberState({
       ...this.portsOf(owner.nodeId),
       replica: () => ({ sharedState: () => this.state, stableState: () => this.stable }),
-      order: (_, value) => Promise.resolve(void this.ordered.push(JSON.parse(Buffer.from(value).toString()))),
+      order: (_, value, priority = 'normal') =>
+        Promise.resolve(void this.ordered.push({ ...readStateRequest(value), priority })),
       monotonicMs: () => owner.monotonicMs(),
     });
   }

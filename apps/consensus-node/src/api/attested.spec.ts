@@ -1,0 +1,146 @@
+import 'reflect-metadata';
+import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { attestedBytes, isAttested, type Question, type StateRequest } from '@concordat/shared-state';
+import { OPERATOR } from '../testing/fake-member';
+import { refused, type StateAnswer, StateCalls, stateEnvelope } from '../testing/state-calls';
+
+let calls: StateCalls;
+beforeEach(async () => (calls = await StateCalls.open()));
+afterEach(() => calls.close());
+
+const PUT = { op: 'put', key: 'a', value: 'v' } as const;
+const submit = (...requests: StateRequest[]) => calls.ask('state/submit', stateEnvelope(calls.member, requests).body);
+const setLimit = (bytes: number) =>
+  calls.ask(
+    'state/submit',
+    stateEnvelope(calls.member, [{ op: 'set_limits', history_bytes: bytes }], { keys: OPERATOR }).body,
+  );
+
+function holds({ body }: StateAnswer, question: Question, answer: unknown): boolean {
+  const { committee, swarmId } = calls.member;
+  const bytes = attestedBytes(nativeHash, swarmId, question, answer);
+  return isAttested({ committee, verify: signatureSuite('ed25519').verify }, bytes, body['attestations']);
+}
+
+describe("a client's envelope", () => {
+  it.each([
+    [{}, ['n2']],
+    [{ n2: 'lies' }, ['n2', 'n3', 'n0']],
+    [{ n2: 'silent' }, ['n2', 'n3', 'n0']],
+    [{ n2: 'refuses', n3: 'lies' }, ['n2', 'n3', 'n0']],
+  ] as const)('is answered with the signatures of f + 1 members, beside %j', async (faults, asked) => {
+    calls.member.sharing.faults = faults;
+    const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
+    const answer = await calls.ask('state/submit', body);
+    expect(answer.body).toMatchObject({ epoch: 0, results: [{ revision: 1 }, { error: 'CONFLICT' }] });
+    expect(holds(answer, { envelope: id }, answer.body['results'])).toBe(true);
+    expect(calls.member.sharing.asked).toEqual(asked);
+  });
+
+  it('does not wait a second time for a silent member', async () => {
+    const { sharing } = calls.member;
+    sharing.faults = { n2: 'silent' };
+    await submit(PUT);
+    await submit(PUT);
+    expect(sharing.asked).toEqual(['n2', 'n3', 'n0', 'n3']);
+  });
+
+  it('is executed once, also when too few have signed the first answer', async () => {
+    const { member } = calls;
+    const { body } = stateEnvelope(member, [PUT]);
+    member.sharing.faults = { n0: 'lies', n2: 'lies', n3: 'refuses' };
+    expect(await calls.ask('state/submit', body)).toMatchObject(refused(503, 'NOT_ATTESTED'));
+    member.sharing.faults = {};
+    expect((await calls.ask('state/submit', body)).body['results']).toEqual([{ revision: 1 }]);
+    expect(member.decisions.records).toHaveLength(1);
+  });
+
+  it('is left to another member by one that has forgotten its results', async () => {
+    jest.spyOn(calls.member.sharing, 'execute').mockReturnValue([]);
+    expect(await submit(PUT)).toMatchObject(refused(503, 'BEHIND'));
+  });
+
+  it('of a reader may only read', async () => {
+    const { member } = calls;
+    const get = { op: 'get', key: 'a' } as const;
+    const bodies = [
+      stateEnvelope(member, [get, PUT]).body,
+      stateEnvelope(member, [{ op: 'renew', leases: [] }]).body,
+      stateEnvelope(member, [get], { category: 'general' }).body,
+      { envelope: 'AAAA' },
+    ];
+    for (const body of bodies)
+      expect(await calls.ask('state/read', body)).toMatchObject(refused(400, 'MALFORMED_ENVELOPE'));
+    expect(member.decisions.records).toEqual([]);
+    const { body } = await calls.ask('state/read', stateEnvelope(member, [get]).body);
+    expect(body['results']).toEqual([{ revision: 0, entry: null }]);
+  });
+
+  it('is refused with a delegation whose key is none', async () => {
+    const delegations = ['AAAA', 'A'.repeat(43), '_'.repeat(1024)].flatMap((key) =>
+      ['AAAA', 'A'.repeat(86)].map((signature) => ({ ...PUT, as: { key, signature } })),
+    );
+    expect((await submit(...delegations)).body['results']).toMatchObject(Array(6).fill({ error: 'NOT_PERMITTED' }));
+  });
+});
+
+describe('a watch', () => {
+  it('waits past changes of other keys, and its answer is signed', async () => {
+    const waiting = await calls.waiting('state/watch?prefix=b&after=0&wait_ms=5000&attest=true');
+    await submit(PUT);
+    await submit({ op: 'delete', key: 'a' }, { ...PUT, key: 'b' });
+    const answer = await waiting.answer;
+    const { revision, changes } = answer.body;
+    expect({ revision, changes }).toMatchObject({ revision: 3, changes: [{ kind: 'put', key: 'b', revision: 3 }] });
+    expect(holds(answer, { of: 'keys', prefix: 'b', after: 0, through: 3 }, { revision, changes })).toBe(true);
+  });
+
+  it('tells how far it has come when its time is over', async () => {
+    await submit(PUT);
+    const { answer } = await calls.waiting('state/watch?prefix=b&after=0&wait_ms=5000');
+    calls.pass(5000);
+    expect((await answer).body).toEqual({ revision: 1, changes: [] });
+  });
+
+  it('of a quiet prefix is signed before the changes of other keys push its beginning out', async () => {
+    await setLimit(10_000);
+    const { answer } = await calls.waiting('state/watch?prefix=b&after=1&wait_ms=5000&attest=true');
+    for (let count = 0; count < 5; count++) await submit({ ...PUT, value: 'x'.repeat(3000) });
+    calls.pass(5000);
+    expect(await answer).toMatchObject({ status: 200, body: { revision: 3, changes: [] } });
+  });
+
+  it('that comes too late is told from where it can be had', async () => {
+    await setLimit(0);
+    await submit(PUT);
+    const compacted = refused(410, 'COMPACTED', { details: { after: 1, compacted: 2 } });
+    expect(await calls.ask('state/watch?after=1')).toMatchObject(compacted);
+    const question = { of: 'keys', prefix: '', after: 1, through: 2 };
+    expect(await calls.ask('state/attest', { question })).toMatchObject(compacted);
+  });
+
+  it('ends when its member leaves', async () => {
+    const { answer } = await calls.waiting('state/watch?after=0&wait_ms=5000');
+    calls.member.isLeaving = true;
+    calls.pass(0);
+    expect(await answer).toMatchObject(refused(503, 'LEAVING'));
+  });
+});
+
+describe("a member's signature", () => {
+  it.each([{ envelope: 'a'.repeat(64) }, { of: 'keys', prefix: '', after: 0, through: 1 }])(
+    'is not given for what it has not executed: %j',
+    async (question) => {
+      const { answer } = await calls.waiting('state/attest', { question });
+      calls.pass(1500);
+      expect(await answer).toMatchObject(refused(503, 'BEHIND'));
+    },
+  );
+
+  it('is given once it has come as far as the one who asks', async () => {
+    const { id, body } = stateEnvelope(calls.member, [PUT]);
+    const { answer } = await calls.waiting('state/attest', { question: { envelope: id } });
+    const submitted = await calls.ask('state/submit', body);
+    expect(submitted.body['attestations']).toContainEqual((await answer).body);
+  });
+});

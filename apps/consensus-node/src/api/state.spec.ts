@@ -1,0 +1,152 @@
+import 'reflect-metadata';
+import { nativeHash } from '@concordat/crypto';
+import { Committee, OUTCOMES } from '@concordat/protocol';
+import { OPERATOR } from '../testing/fake-member';
+import { refused, StateCalls, stateEnvelope } from '../testing/state-calls';
+
+let calls: StateCalls;
+beforeEach(async () => (calls = await StateCalls.open()));
+afterEach(() => calls.close());
+
+const ask = (path: string, payload?: object, headers?: Record<string, string>) =>
+  calls.ask(`state${path}`, payload, headers);
+const put = (more = {}, headers = {}) => ask('/put', { key: 'a', value: 'v', ...more }, headers);
+const ENTRY = { key: 'a', value: 'v', revision: 1, created: 1, version: 1, lease: null };
+
+describe('keys over REST', () => {
+  it("have their revision as ETag, which a write's headers name", async () => {
+    expect(await put({}, { 'if-none-match': '*' })).toMatchObject({ status: 200, body: { revision: 1 } });
+    expect(await ask('/key?key=a')).toEqual({ status: 200, etag: '"1"', body: { revision: 1, entry: ENTRY } });
+    const conflict = refused(409, 'CONFLICT', { details: { revision: 1, entry: ENTRY } });
+    expect(await put({}, { 'if-none-match': '*' })).toMatchObject(conflict);
+    expect(await ask('/delete', { key: 'a' }, { 'if-match': '"2"' })).toMatchObject(conflict);
+    expect((await ask('/delete', { key: 'a' }, { 'if-match': '"1"' })).body).toEqual({ revision: 2, deleted: 1 });
+    expect(await ask('/key?key=a')).toEqual({ status: 200, etag: undefined, body: { revision: 2, entry: null } });
+  });
+
+  it('that are wrong are refused by their field, and nothing is ordered', async () => {
+    const wrong = [
+      ['If-Match', {}, { 'if-match': 'W/"1"' }],
+      ['If-None-Match', {}, { 'if-none-match': '"1"' }],
+      ['if_revision', { if_revision: 2 }, { 'if-match': '"1"' }],
+      ['key', { key: 'a\n' }, {}],
+      ['value', { value: '\ud800' }, {}],
+      ['value', { value: 'é'.repeat(32_769) }, {}],
+      ['op', { op: 'expire' }, {}],
+    ] as const;
+    for (const [field, more, headers] of wrong)
+      expect(await put(more, headers)).toMatchObject(
+        refused(400, 'INVALID_FIELD', { message: expect.stringContaining(field) }),
+      );
+    expect(await put({ value: '\0'.repeat(40_000) })).toMatchObject(refused(413, 'PAYLOAD_TOO_LARGE'));
+    expect(calls.member.decisions.records).toEqual([]);
+  });
+
+  it("are not reached by a proposal: its member would sign a caller's word on a lease", async () => {
+    const value = { leases: [[1, 0]], op: 'expire' };
+    expect(await calls.ask('propose', { value, category: 'state' })).toMatchObject(refused(400, 'INVALID_FIELD'));
+    expect(await calls.ask('propose-many', { values: [value], category: 'state' })).toMatchObject({ status: 400 });
+  });
+
+  it('are refused with the limit when the state is full, and in a namespace', async () => {
+    const requests = [
+      { op: 'set_limits', keys: 0 },
+      { op: 'set_namespace', prefix: 'b', writers: [] },
+    ] as const;
+    await ask('/submit', stateEnvelope(calls.member, requests, { keys: OPERATOR }).body);
+    expect(await put()).toMatchObject(refused(507, 'STATE_FULL', { details: { limit: 'keys', max: 0 } }));
+    expect(await put({ key: 'b' })).toMatchObject(refused(403, 'NOT_PERMITTED'));
+  });
+
+  it('have an unknown outcome when they were not executed', async () => {
+    jest
+      .spyOn(calls.member.sharing, 'execute')
+      .mockImplementation(([first]) => [{ envelope: first!.id, results: [null] }]);
+    calls.member.outcomeOf = () => OUTCOMES.expired;
+    expect(await put()).toMatchObject(refused(503, 'NOT_EXECUTED'));
+  });
+
+  it.each([
+    ['/key?key=a', 1],
+    ['/keys', 1],
+    ['/key?key=a&read=latest&at_least=0', 1],
+    ['/key?key=a&read=any', 0],
+    ['/keys?at_least=0', 0],
+  ])('are read by %s with %i decisions', async (path, decisions) => {
+    expect((await ask(path)).status).toBe(200);
+    expect(calls.member.decisions.records).toHaveLength(decisions);
+  });
+
+  it('are read again when the reads of others have filled the envelope', async () => {
+    await put({ value: 'x'.repeat(65_536) });
+    const execute = jest.spyOn(calls.member.sharing, 'execute');
+    execute.mockImplementationOnce(([first]) => [
+      { envelope: first!.id, results: [{ revision: 1, error: 'ENVELOPE_FULL', message: '' }] },
+    ]);
+    expect(await ask('/key?key=a')).toMatchObject({ status: 200, etag: '"1"' });
+    expect(execute).toHaveBeenCalledTimes(2);
+  });
+
+  it('are read at a revision once the member has it, or it says that it is behind', async () => {
+    const soon = await calls.waiting('state/key?key=a&at_least=1');
+    const never = await calls.waiting('state/keys?at_least=2');
+    const unproven = await calls.waiting('state/key?key=a&read=proven&at_least=2');
+    await put();
+    expect((await soon.answer).body).toEqual({ revision: 1, entry: ENTRY });
+    calls.pass(10_000);
+    expect([await never.answer, await unproven.answer]).toMatchObject(Array(2).fill(refused(503, 'BEHIND')));
+  });
+
+  it('need protocol 2', async () => {
+    const { member } = calls;
+    const { table } = member.committee;
+    const members = table.members.map((each) => ({ ...each, protocol: 1 }));
+    jest.replaceProperty(member, 'committee', new Committee({ ...table, members }, nativeHash));
+    const paths = ['', '/key?key=a', '/key?key=a&read=any', '/key?key=a&read=proven', '/watch?after=0', '/locks'];
+    const submitted = ask('/submit', stateEnvelope(member, [{ op: 'tick' }]).body);
+    for (const answer of await Promise.all([put(), submitted, ...paths.map((path) => ask(path))]))
+      expect(answer).toMatchObject(refused(400, 'NOT_SUPPORTED'));
+  });
+});
+
+describe('a lock over REST', () => {
+  const SECOND = { name: 'l', lease: 2, wait_ms: 5000 };
+
+  beforeEach(async () => {
+    await ask('/grant', { ttl_ms: 60_000 });
+    await ask('/grant', { ttl_ms: 60_000 });
+    await ask('/acquire', { name: 'l', lease: 1 });
+  });
+
+  it('is waited for until its holder gives it up', async () => {
+    const { answer } = await calls.waiting('state/acquire', SECOND);
+    await ask('/release', { name: 'l', lease: 1 });
+    expect((await answer).body).toEqual({ revision: 5, fence: 5, ahead: null });
+  });
+
+  it('keeps its waiter in the queue when the wait is over', async () => {
+    const { answer } = await calls.waiting('state/acquire', SECOND);
+    calls.pass(5000);
+    expect((await answer).body).toEqual({ revision: 4, fence: null, ahead: 0 });
+    expect((await ask('/lock?name=l')).body).toMatchObject({
+      lock: { holders: [{ lease: 1 }], waiters: [{ lease: 2 }] },
+    });
+  });
+
+  it('tells a waiter that its lease has ended', async () => {
+    const { answer } = await calls.waiting('state/acquire', SECOND);
+    await ask('/revoke', { lease: 2 });
+    expect(await answer).toMatchObject(refused(404, 'LEASE_ENDED'));
+  });
+
+  it('and leases are listed page by page', async () => {
+    await ask('/acquire', { name: 'm', lease: 1 });
+    const pages = ['/locks?limit=1', '/locks?after=l', '/leases?limit=1', '/leases?after=1'];
+    expect(await Promise.all(pages.map(async (path) => (await ask(path)).body))).toMatchObject([
+      { locks: [{ name: 'l' }], more: true },
+      { locks: [{ name: 'm' }], more: false },
+      { leases: [{ lease: 1, attached: 2, left_ms: 60_000 }], more: true },
+      { leases: [{ lease: 2, attached: 0 }], more: false },
+    ]);
+  });
+});

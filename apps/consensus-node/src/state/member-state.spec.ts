@@ -1,0 +1,94 @@
+import { type EnvelopeResults, type StableState } from '@concordat/consensus';
+import { nodeId, view, ZERO_DIGEST } from '@concordat/protocol';
+import { encodeStateRequest, type Result, type StateRequest } from '@concordat/shared-state';
+import { FakeMember } from '../testing/fake-member';
+import { RecentResults } from './recent-results';
+
+describe("a member's part in the shared state", () => {
+  let member: FakeMember;
+  beforeEach(() => {
+    jest.useFakeTimers();
+    member = new FakeMember();
+  });
+  afterEach(() => {
+    member.shared.stop();
+    jest.useRealTimers();
+  });
+
+  function execute(request: StateRequest): void {
+    const signer = { kind: 'gateway', nodeId: nodeId('n1'), acceptedView: view(0) } as const;
+    member.sharing.state.executorOf({ signer, signerKey: 'n:n1' })(encodeStateRequest(request));
+    member.sharing.state.endBatch();
+    member.shared.look();
+  }
+
+  async function pass(ms: number): Promise<void> {
+    for (let passed = 0; passed < ms; passed += 100) {
+      member.elapsedMs += 100;
+      await jest.advanceTimersByTimeAsync(100);
+    }
+  }
+
+  it('calls a lease expired when its time has passed since the last renewal, until the log has its word', async () => {
+    const { ordered } = member.sharing;
+    execute({ op: 'grant', ttl_ms: 1000 });
+    await pass(900);
+    execute({ op: 'renew', leases: [1] });
+    await pass(1000);
+    expect(ordered).toEqual([]);
+    await pass(100);
+    expect(ordered).toEqual([{ op: 'expire', leases: [[1, 1]], priority: 'critical' }]);
+    execute({ op: 'expire', leases: [[1, 1]] });
+    await pass(3000);
+    expect(ordered).toHaveLength(1);
+  });
+
+  it('has no timer while there is no lease and nobody waits', async () => {
+    execute({ op: 'grant', ttl_ms: 1000 });
+    execute({ op: 'revoke', lease: 1 });
+    await pass(100);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('orders ticks, one for all who wait, up to a checkpoint that has the revision', async () => {
+    const { sharing, shared } = member;
+    const stableAt = (revision: number) => ({ shape: { shared: { pages: ZERO_DIGEST, revision } } }) as StableState;
+    execute({ op: 'put', key: 'a', value: '' });
+    sharing.stable = stableAt(0);
+    const waiting = Promise.all([shared.stable(1, 1000), shared.stable(1, 1000), shared.stable(1, 100)]);
+    await jest.advanceTimersByTimeAsync(0);
+    await pass(200);
+    sharing.stable = stableAt(1);
+    await pass(100);
+    expect(await waiting).toEqual([stableAt(1), stableAt(1), undefined]);
+    expect(sharing.ordered).toEqual(Array(3).fill({ op: 'tick', priority: 'normal' }));
+  });
+
+  it('lets a bounded number wait, and answers them when it stops', async () => {
+    const wait = () => member.shared.until(() => false, 1000);
+    const waiting = Array.from({ length: 16_384 }, wait);
+    await expect(wait()).rejects.toMatchObject({ code: 'POOL_FULL' });
+    member.shared.stop();
+    expect(new Set(await Promise.all(waiting))).toEqual(new Set([false]));
+  });
+});
+
+describe('recent results', () => {
+  const of = (envelope: string, result: Result) => ({ envelope, results: [result] }) as unknown as EnvelopeResults;
+
+  it('are the first ones of an envelope', () => {
+    const recent = new RecentResults();
+    for (const revision of [1, 2]) recent.add(of('a', { revision }));
+    expect(recent.get('a')).toEqual([{ revision: 1 }]);
+  });
+
+  it.each([
+    ['texts', { message: 'x'.repeat(65_536) }],
+    ['numbers', { ended: Array<number>(8192).fill(1) }],
+  ])('with many %s push out the oldest large ones, and no small one', (_, large) => {
+    const recent = new RecentResults();
+    recent.add(of('small', { revision: 1 }));
+    for (let n = 0; n < 260; n++) recent.add(of(`large${n}`, { revision: 1, ...large }));
+    expect(['small', 'large0', 'large259'].map((id) => recent.get(id) !== undefined)).toEqual([true, false, true]);
+  });
+});
