@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FAILURES } from '@concordat/shared-state';
 import { z } from 'zod';
 import { added, word } from './answer-fields';
 import { ERRORS } from './errors';
@@ -65,7 +66,11 @@ describe('the table of operations', () => {
     const posts = (role: string) =>
       ALL_OPERATIONS.filter((each) => each.role === role && each.http?.startsWith('POST')).map(({ name }) => name);
     expect(posts('anybody')).toEqual(['relay_vote', 'command_member', 'witness_log_head']);
-    expect(posts('reader').filter((name) => !name.includes('validat'))).toEqual(['override_protection']);
+    expect(posts('reader').filter((name) => !name.includes('validat'))).toEqual([
+      'submit_state_reads',
+      'attest_state',
+      'override_protection',
+    ]);
   });
 
   it('leaves a changed log to its verifier', () => {
@@ -100,7 +105,9 @@ it('the errors are those that the services throw, with their statuses', () => {
     .map((file) => readFileSync(join(ROOT, file), 'utf8'))
     .join();
   const thrown = [...source.matchAll(/\b([45]\d\d)(?: [A-Za-z ]+')?[,:]\s+(?:body: \{ error: \{ code: )?'([A-Z_]+)'/g)];
-  expect([...new Set(thrown.map(([, status, code]) => `${code!} ${status!}`))].sort()).toEqual(
+  const named = thrown.map(([, status, code]) => `${code!} ${status!}`);
+  const ofState = Object.entries(FAILURES).map(([code, status]) => `${code} ${status}`);
+  expect([...new Set([...named, ...ofState])].sort()).toEqual(
     Object.entries(ERRORS)
       .map(([code, [status]]) => `${code} ${status}`)
       .sort(),

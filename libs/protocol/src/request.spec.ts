@@ -353,6 +353,7 @@ it('keeps the wire codes of categories and priorities', () => {
     'ballot',
     'ballot_key',
     'log_head',
+    'state',
   ]);
   expect(CLIENT_CATEGORIES).toEqual(CATEGORIES.slice(0, 7));
   expect(PRIORITIES).toEqual(['low', 'normal', 'high', 'critical']);

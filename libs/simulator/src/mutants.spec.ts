@@ -10,8 +10,8 @@ const documentation = read('docs/testing.md');
 /** Sections of the specification of which this version has rules in core, storage and catch-up. */
 const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12'];
 
-/** Signatures, evidence, certificates for others, and what guards say: judged by code that schedules seldom run into. */
-const BESIDE_SCHEDULES = ['0', '8', '9', '12'];
+/** Signatures, evidence, certificates for others, what guards say, and the rules of keys: judged by code that schedules seldom run into. */
+const BESIDE_SCHEDULES = ['0', '8', '9', '12', '14'];
 
 /** What the documentation names: `file` "title", where a file is given from libs, apps or the root, without its ending. */
 const namedTests = [...documentation.matchAll(/`([\w./-]+)` “([^”]+)”/g)].map(([, file = '', title = '']) => ({

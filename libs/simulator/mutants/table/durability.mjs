@@ -2,7 +2,7 @@ import { liar, patch, schedule, seeds, test, WITHOUT_VOTE_BOOK } from './build.m
 
 /** @import { Mutant } from '../types' */
 
-const STATE = "context.emit({ kind: 'persist', record: { kind: 'state', sequence, state: tree.state } });";
+const STATE = "context.emit({ kind: 'persist', record: { kind: 'state', sequence, state: tree.state, pages } });";
 
 /**
  * What is durable before a signature leaves, and what a restart makes of it.

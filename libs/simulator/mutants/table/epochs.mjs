@@ -201,9 +201,9 @@ export const EPOCHS = [
     rule: 'Each chunk of a state is checked against the certified root.',
     patches: [
       patch(
-        'member/snapshot-fetch',
-        'if (!verifyStateChunk(context.hash, transfer.shape, message.index, message.bytes, message.path)) {',
-        'if (!verifyStateChunk(context.hash, transfer.shape, message.index, message.bytes, message.path) && request.received < 0) {',
+        'member/state-parts',
+        'if (!verifyStateChunk(this.hash, this.shape, index, bytes, path))',
+        'if (!verifyStateChunk(this.hash, this.shape, index, bytes, path) && index < 0)',
       ),
     ],
     killers: [epochSeeds(300, ['halted', 'prefix', 'state-digest'], BAD_SUPPLIER)],

@@ -150,7 +150,7 @@ export const FAST_PATH = [
     name: 'fast-path-in-protocol-1',
     section: '3',
     rule: 'Only epochs of protocol 2 and later have the fast path.',
-    patches: [patch('protocol/protocol-version', 'protocolOf(table) >= 2', 'protocolOf(table) >= 1')],
+    patches: [patch('protocol/protocol-version', '&& protocolOf(table) >= 2', '&& protocolOf(table) >= 1')],
     killers: [seeds(10, ['certificate'])],
   },
   {

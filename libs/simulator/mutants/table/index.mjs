@@ -16,6 +16,7 @@ import { LINEAR } from './linear.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { STATE_RULES } from './state-rules.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -45,6 +46,7 @@ export const MUTANTS = [
   ...CONTROL,
   ...AUDIT_LOG,
   ...THREATS,
+  ...STATE_RULES,
   ...CALLS,
   ...PAGE_TREE,
 ];

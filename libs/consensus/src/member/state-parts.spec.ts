@@ -1,0 +1,99 @@
+import { ENTRY_BYTES_MAX, PageTree, type Version } from '@concordat/page-tree';
+import {
+  asciiBytes,
+  FETCH_PAGES_MAX,
+  PAGES_CHUNK,
+  PAGES_CHUNK_BYTES,
+  portableHash as hash,
+  STATE_CHUNK_BYTES,
+  StateTree,
+  type SnapshotChunk,
+} from '@concordat/protocol';
+import { packPages, StateParts } from './state-parts';
+
+const pages = new PageTree(hash);
+for (let n = 0; n < 300; n++) pages.put(asciiBytes(`key${n}`), new Uint8Array(2100).fill(n));
+pages.put(asciiBytes('z'), new Uint8Array(ENTRY_BYTES_MAX - 1));
+const before = pages.commit();
+pages.put(asciiBytes('key7'), new Uint8Array(2100));
+const version = pages.commit();
+const tree = new StateTree(hash, new Uint8Array(2 * STATE_CHUNK_BYTES + 1).fill(7), {
+  pages: version.digest,
+  revision: 1,
+});
+
+const chunkAt = (index: number) => ({ index, bytes: tree.chunk(index), path: tree.path(index) }) as SnapshotChunk;
+const carrying = (bytes: Uint8Array) => ({ index: PAGES_CHUNK, bytes, path: [] }) as unknown as SnapshotChunk;
+const packed = (from: Version, ordinals: readonly number[]) => [...packPages(from, ordinals)].map(carrying);
+const begun = (own?: Version, earlier?: StateParts) => new StateParts(hash, tree.shape, own, earlier);
+
+/** Answers so many FETCHes as an honest member does. Returns the number of pages that each asked for. */
+function supply(parts: StateParts, most = Infinity): number[] {
+  const counts: number[] = [];
+  while (!parts.isWhole && counts.length < most) {
+    const asked = parts.next(new Set());
+    const { from, count, pages: ordinals = [] } = parts.requestFor(asked);
+    const chunks = [...Array.from({ length: count }, (_, n) => chunkAt(from + n)), ...packed(version, ordinals)];
+    expect(
+      chunks.filter((chunk) => !parts.answers(chunk, new Set(asked)) || chunk.bytes.length > PAGES_CHUNK_BYTES),
+    ).toEqual([]);
+    expect(chunks.flatMap((chunk) => parts.take(chunk))).toEqual(asked);
+    counts.push(ordinals.length);
+  }
+  return counts;
+}
+
+const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
+
+describe('a state on its way', () => {
+  it('comes as its chunks, then as its pages, each once', () => {
+    const parts = begun();
+    const counts = supply(parts);
+    expect([counts[0], Math.max(...counts), sum(counts)]).toEqual([0, FETCH_PAGES_MAX, version.nodes.length]);
+    expect(parts.progress).toEqual({ chunks: 3 + sum(counts), chunksInAll: 3 + sum(counts) });
+    const state = parts.state();
+    expect(new StateTree(hash, state.bytes, tree.shape.shared).digest).toBe(tree.digest);
+    expect(state.pages?.pagesBeyond().map(({ digest }) => digest)).toEqual(
+      version.pagesBeyond().map(({ digest }) => digest),
+    );
+  });
+
+  it('is not whole without its pages', () => {
+    const parts = begun();
+    supply(parts, 1);
+    expect(parts.isWhole).toBe(false);
+  });
+
+  it('takes the pages that the member has, and those of a state that was given up', () => {
+    expect([sum(supply(begun(before))), sum(supply(begun(version)))]).toEqual([version.pagesBeyond(before).length, 0]);
+    const earlier = begun();
+    const came = sum(supply(earlier, 4));
+    expect(sum(supply(begun(undefined, earlier)))).toBe(version.nodes.length - came);
+  });
+
+  it('asks nobody for what is under way', () => {
+    const underWay = [[], [0], [1], [0, 1, 2], [0, 1, 2, 3]];
+    expect(underWay.map((parts) => begun().next(new Set(parts)))).toEqual([[0, 1, 2], [1, 2], [0], [3], []]);
+  });
+
+  it.each([
+    ['a changed chunk', { ...chunkAt(2), bytes: Uint8Array.of(8) }],
+    ['a page of another version', packed(before, [0])[0]!],
+    ['a page before the one that names it', packed(version, [1])[0]!],
+    ['a part of a page', carrying(packed(version, [0])[0]!.bytes.subarray(0, -1))],
+  ])('refuses %s', (_, chunk) => {
+    const parts = begun();
+    expect([parts.take(chunk), parts.progress.chunks]).toEqual([undefined, 0]);
+  });
+
+  it('has nothing new in a page that it has, and takes none where the state names none', () => {
+    const [parts, [root]] = [begun(), packed(version, [0])];
+    expect([parts.take(root!), parts.take(root!)]).toEqual([[3], []]);
+    const plain = new StateParts(hash, new StateTree(hash, tree.state).shape, undefined, undefined);
+    expect(plain.take(root!)).toBeUndefined();
+  });
+
+  it('is supplied with no page that is not there', () => {
+    expect([packed(version, [version.nodes.length]), [...packPages(undefined, [0])]]).toEqual([[], []]);
+  });
+});

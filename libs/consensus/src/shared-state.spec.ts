@@ -1,0 +1,71 @@
+import { createBatch, LayoutError, portableHash, type Envelope, type Millis, type Sequence } from '@concordat/protocol';
+import { encodeStateRequest, type StateRequest } from '@concordat/shared-state';
+import type { Ledger } from './ledger';
+import { sharedRootOf } from './state-layout';
+import { Driver } from './testing/driver';
+import { envelopeOf, testCommittee, testLedger, type EnvelopeOptions } from './testing/fixtures';
+
+const committee = testCommittee(4, { protocol: 2 });
+const PUT = { op: 'put', key: 'a', value: 'v' } as const;
+const asking = (name: string, request: StateRequest, options: EnvelopeOptions = {}) =>
+  envelopeOf(name, { category: 'state', value: encodeStateRequest(request), ...options });
+const execute = (ledger: Ledger, ...envelopes: Envelope[]) =>
+  ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
+
+describe('a ledger with the shared state', () => {
+  it('has layout 5 until the first change, and then 6 with the root of its pages', () => {
+    const ledger = testLedger(committee);
+    execute(ledger, asking('A', { op: 'get', key: 'a' }), asking('B', { ...PUT, if_revision: 1 }));
+    expect([ledger.encode()[0], ledger.pages(), ledger.checkpoint().tree.shape.shared]).toEqual([
+      5,
+      undefined,
+      undefined,
+    ]);
+    execute(ledger, asking('C', PUT));
+    const root = { pages: ledger.pages()?.digest, revision: 1 };
+    expect([ledger.encode()[0], sharedRootOf(ledger.encode()), ledger.checkpoint().tree.shape.shared]).toEqual([
+      6,
+      root,
+      root,
+    ]);
+  });
+
+  it('executes a request only with a fresh nonce and in time', () => {
+    const ledger = testLedger(committee);
+    const [first, second] = [asking('A', PUT), asking('A', PUT, { count: 2 })];
+    const { results } = execute(ledger, first, first, second, asking('B', PUT, { expiresAt: 999 }), envelopeOf('C'));
+    expect(results).toEqual([
+      { envelope: first.id, results: [{ revision: 1 }] },
+      { envelope: second.id, results: [null, { revision: 2 }] },
+    ]);
+    expect(execute(ledger, first)).not.toHaveProperty('results');
+  });
+
+  it('goes on from a state and its pages as the one that computed them', () => {
+    const [ledger, restored] = [testLedger(committee), testLedger(committee)];
+    execute(ledger, asking('A', { op: 'grant', ttl_ms: 500 }), asking('A', { ...PUT, lease: 1 }, { nonce: 2n }));
+    restored.restore(ledger.encode(), ledger.pages());
+    for (const each of [ledger, restored]) execute(each, asking('A', { op: 'revoke', lease: 1 }, { nonce: 3n }));
+    expect(restored.checkpoint().content).toEqual(ledger.checkpoint().content);
+    const changes = restored.sharedState.changes({ of: 'keys', prefix: '', after: 0 })?.changes;
+    expect(changes).toMatchObject([{ kind: 'put' }, { kind: 'delete' }]);
+  });
+
+  it('is not restored without its pages, or with those of another state', () => {
+    const ledger = testLedger(committee);
+    execute(ledger, asking('A', PUT));
+    const earlier = ledger.pages();
+    execute(ledger, asking('B', PUT));
+    for (const pages of [undefined, earlier])
+      expect(() => testLedger(committee).restore(ledger.encode(), pages)).toThrow(LayoutError);
+  });
+});
+
+it.each([
+  [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 2') } }],
+  [2, { kind: 'admitted' }],
+])('a member of protocol %i answers a request about the state', (protocol, effect) => {
+  const member = new Driver(1, { committee: testCommittee(4, { protocol }) });
+  const effects = member.replica.step({ kind: 'submit', ...member.moment, envelope: asking('A', PUT) });
+  expect(effects.filter(({ kind }) => kind === 'refused' || kind === 'admitted')).toMatchObject([effect]);
+});
