@@ -78,7 +78,7 @@ const LOG: readonly Step[] = [
     { op: 'get', key: 'a' },
   ],
   [
-    'Two values that do not fit one page, at one revision.',
+    'Two values at one revision: the tree gets a second level.',
     0,
     { op: 'txn', if: [{ key: 'a', version: 1 }], then: [put('b', 'b'.repeat(1400)), put('c', 'c'.repeat(1400))] },
   ],
@@ -216,11 +216,11 @@ describe('shared-state.json', () => {
     ]);
   });
 
-  it('proves no absence with the pages of another key, with too few, or with a state that has none', () => {
+  it('proves no absence with an empty leaf, with too few pages, or with a state that has none', () => {
     const { proof } = stored().proofs[0]!;
     const { bytes, root } = proof.state;
     const lies = [
-      { key: `~${clientId(hash, keyAt(3))}/x` },
+      { pages: [...proof.pages.slice(0, -1), toBase64Url(Uint8Array.of(0))] },
       { pages: proof.pages.slice(0, -1) },
       { state: { bytes, root }, pages: [] },
     ];
