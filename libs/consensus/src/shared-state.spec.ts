@@ -62,7 +62,7 @@ describe('a ledger with the shared state', () => {
 });
 
 it.each([
-  [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 2') } }],
+  [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 2') as string } }],
   [2, { kind: 'admitted' }],
 ])('a member of protocol %i answers a request about the state', (protocol, effect) => {
   const member = new Driver(1, { committee: testCommittee(4, { protocol }) });

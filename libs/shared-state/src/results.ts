@@ -48,7 +48,7 @@ export type Change =
       readonly value: string;
     };
 
-export type StepResult = { readonly entry: Entry | null } | { readonly deleted: number } | Record<never, never>;
+export type StepResult = { readonly entry: Entry | null } | { readonly deleted: number } | Record<string, never>;
 
 /** What each operation gives, beside the revision. */
 export interface Outcomes extends Record<OperationName, object> {

@@ -36,7 +36,7 @@ describe('keys over REST', () => {
     ] as const;
     for (const [field, more, headers] of wrong)
       expect(await put(more, headers)).toMatchObject(
-        refused(400, 'INVALID_FIELD', { message: expect.stringContaining(field) }),
+        refused(400, 'INVALID_FIELD', { message: expect.stringContaining(field) as string }),
       );
     expect(await put({ value: '\0'.repeat(40_000) })).toMatchObject(refused(413, 'PAYLOAD_TOO_LARGE'));
     expect(calls.member.decisions.records).toEqual([]);

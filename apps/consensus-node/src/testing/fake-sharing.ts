@@ -26,7 +26,13 @@ export class FakeSharing {
     private readonly keys: readonly Omit<StoredKey, 'scheme'>[],
   ) {
     const { swarmId, committee } = owner;
-    this.state = new SharedState({ hash: nativeHash, swarmId, committee, verify: signatureSuite('ed25519').verify });
+    const suite = signatureSuite('ed25519');
+    this.state = new SharedState({
+      hash: nativeHash,
+      swarmId,
+      committee,
+      verify: (...signed) => suite.verify(...signed),
+    });
     this.member = new MemberState({
       ...this.portsOf(owner.nodeId),
       replica: () => ({ sharedState: () => this.state, stableState: () => this.stable }),
