@@ -48,7 +48,7 @@ export type Change =
       readonly value: string;
     };
 
-export type StepResult = { readonly entry: Entry | null } | { readonly deleted: number } | Record<never, never>;
+export type StepResult = { readonly entry: Entry | null } | { readonly deleted: number } | Record<string, never>;
 
 /** What each operation gives, beside the revision. */
 export interface Outcomes extends Record<OperationName, object> {
@@ -74,7 +74,7 @@ export const FAILURES = {
   LEASE_ENDED: 404,
   CONFLICT: 409,
   ANSWER_TOO_LARGE: 413,
-  /** The answers before it in its envelope are large: hand it in again. */
+  /** The requests before it in its envelope, or its batch, took all that they may: hand it in again. */
   ENVELOPE_FULL: 429,
   STATE_FULL: 507,
 } as const;

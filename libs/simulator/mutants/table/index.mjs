@@ -20,6 +20,7 @@ import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
+import { STATE_RULES } from './state-rules.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { VALIDITY } from './validity.mjs';
@@ -49,6 +50,7 @@ export const MUTANTS = [
   ...CONTROL,
   ...AUDIT_LOG,
   ...THREATS,
+  ...STATE_RULES,
   ...CALLS,
   ...STATE_COMMANDS,
   ...STATE_CLIENT,
