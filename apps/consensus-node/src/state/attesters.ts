@@ -1,4 +1,4 @@
-import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { type Bus } from '@concordat/nats';
 import { type Committee, type MemberIndex, type NodeId, subjectsOf, toBase64Url } from '@concordat/protocol';
 import { type Attestation, attestedBytes, attesterOf, type Question } from '@concordat/shared-state';
@@ -57,7 +57,7 @@ export class Attesters {
   gather(question: Question, answer: unknown): Promise<Attested | undefined> {
     const { identity, ask } = this.ports;
     const committee = this.ports.committee();
-    const basis = { committee, verify: signatureSuite(committee.table.signatureScheme).verify };
+    const basis = { committee, verify: verifierPrimitives(committee.table.signatureScheme).verifySignature };
     const bytes = attestedBytes(nativeHash, identity.swarmId, question, answer);
     const signed = new Map<MemberIndex, Attestation>();
     const [own, self] = [this.sign(bytes), committee.indexOf(identity.nodeId)];
