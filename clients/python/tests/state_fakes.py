@@ -56,7 +56,7 @@ def proof_of(key: str, *pages: bytes, root: bytes | None = ROOT) -> Any:
     beside = {"pages_root": H("state-page", root).hex(), "revision": 9} if root else {}
     digest = H("state", u64(100) + bytes(32) + (H("state-page", root) + u64(9) if root else b""))
     return {
-        "format": "concordat.key.v1",
+        "format": "concordat.key-proof.v1",
         "swarm_id": EPOCH.swarm_id.hex(),
         "epoch": 0,
         "table_hash": EPOCH.hash.hex(),

@@ -14,7 +14,7 @@ import { committeeOf, namedEpoch } from './named-epoch';
 import { must, verdictOf, type DecisionRefusal } from './verdict';
 import { certificateVerifier, type VerifierPrimitives } from './verifier';
 
-export const KEY_PROOF_FORMAT = 'concordat.key.v1';
+export const KEY_PROOF_FORMAT = 'concordat.key-proof.v1';
 /** A tree with pages half full and this many levels has more keys than any state. */
 const PAGES_MAX = 64;
 

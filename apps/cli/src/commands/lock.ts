@@ -8,7 +8,6 @@ import { ENDING, exitCodeOfSignal, runHeld } from '../lock/run-held';
 import { startWarden, type Warden } from '../lock/warden';
 import { integer } from '../options';
 import { type Session } from '../session';
-import { leaseLeftMs } from '../state/client-inside';
 import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, duration, ttl } from '../state/given';
 import { cliMain } from '../swarm/bundles';
@@ -90,7 +89,7 @@ async function lockAndRun(job: Job, swarm: SwarmClient, warden: Warden, session:
   if (typeof held === 'string') return exitCodeOfSignal(held);
   const { fence, lease, signal } = held;
   if (session.output.json) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
-  const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => leaseLeftMs(swarm, lease) };
+  const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => held.leftMs() };
   // After a failure the client revokes the lease as it closes, and does not wait long for a swarm that may be silent.
   const exitCode = await runHeld(hold, words, warden, session.env);
   await held.release({ timeoutMs: Math.min(options.timeoutMs, options.ttl) }).catch(() => {

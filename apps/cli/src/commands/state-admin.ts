@@ -8,7 +8,6 @@ import { readGenesisFile } from '../genesis-file';
 import { integer } from '../options';
 import { type Session } from '../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../state/client-key';
-import { revokeLease } from '../state/client-inside';
 import { keyOption, operatorOptions, stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, count } from '../state/given';
 import { cellText, renderFields } from '../table';
@@ -67,7 +66,7 @@ function tellId(options: KeyOptions, session: Session): ExitCode {
 
 async function revoke(lease: number, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
-  const revision = await withSwarm(options, session, (swarm) => revokeLease(swarm, lease, { timeoutMs }));
+  const revision = await withSwarm(options, session, (swarm) => swarm.state.revoke(lease, { timeoutMs }));
   session.output.result({ lease, revision }, () => `lease ${lease} is revoked, revision ${revision}`);
   return EXIT.done;
 }

@@ -2,7 +2,6 @@ import { type SwarmClient } from '@concordat/client';
 import { type Command } from 'commander';
 import { CliError, EXIT, type ExitCode, usageError } from '../errors';
 import { type Session } from '../session';
-import { changesAfter } from '../state/client-inside';
 import { inOwnWords, stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, readSaved, sourceName, STANDARD_INPUT, writeOut } from '../state/given';
 import { groupsOf, type Pair, readImport } from '../state/import-file';
@@ -43,7 +42,7 @@ async function exportKeys(prefix: string, options: ExportOptions, session: Sessi
   const { revision, entries } = await withSwarm(options, session, (swarm) =>
     atOneRevision({
       page: (from) => swarm.state.list(prefix, { timeoutMs, ...from }),
-      changes: (after) => changesAfter(swarm, prefix, after, timeoutMs),
+      changes: (after) => swarm.state.changes(prefix, after, { timeoutMs }),
     }),
   );
   const lines = entries.map(({ key, value, ...rest }) => `${JSON.stringify({ key, value, ...rest })}\n`).join('');

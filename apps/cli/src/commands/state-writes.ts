@@ -4,7 +4,6 @@ import { type Command } from 'commander';
 import { EXIT, type ExitCode, usageError } from '../errors';
 import { integer } from '../options';
 import { type Session } from '../session';
-import { grantLease } from '../state/client-inside';
 import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, count, readSaved, readValue, STANDARD_INPUT, ttl } from '../state/given';
 import { cellText } from '../table';
@@ -84,7 +83,7 @@ async function put(key: string, text: string | undefined, options: PutOptions, s
   const written = await withSwarm(options, session, async (swarm) => {
     const { state } = swarm;
     // Where the write fails, the lease has nothing on it and ends by itself.
-    const lease = ttlMs === undefined ? undefined : await grantLease(swarm, ttlMs, { timeoutMs });
+    const lease = ttlMs === undefined ? undefined : await state.grant(ttlMs, { timeoutMs });
     const how = { timeoutMs, lease };
     if (before === undefined) return { revision: await state.put(key, value, how), lease };
     return {

@@ -63,7 +63,7 @@ def _entry_of(key: str, stored: bytes) -> Entry:
 
 def _certified_tree(epochs: Epochs, proof: Json) -> tuple[bytes | None, int]:
     """Root page and revision of the state that a quorum has signed. It has no tree before its first change."""
-    must(proof["format"] == "concordat.key.v1", "no proof of a key")
+    must(proof["format"] == "concordat.key-proof.v1", "no proof of a key")
     must(proof["swarm_id"] == epochs.swarm_id.hex(), "another swarm's")
     checkpoint, state = proof["checkpoint"], proof["state"]
     epoch = epochs.ordering(proof["epoch"], checkpoint["sequence"])

@@ -91,7 +91,7 @@ export const STATE = topic('Shared state', ['member'], {
     example: { key: 'config/model' },
     answer: atRevision({
       entry: entry.nullable(),
-      proof: unchecked(certified('concordat.key.v1', '14.8')).exactOptional().describe('With `proven`.'),
+      proof: unchecked(certified('concordat.key-proof.v1', '14.8')).exactOptional().describe('With `proven`.'),
     }),
     errors: ['BEHIND', ...ORDERED],
   },

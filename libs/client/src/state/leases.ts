@@ -66,6 +66,7 @@ export class Leases {
         look();
         return lease.ended.signal;
       },
+      leftMs: () => (look() ? Math.max(0, lease.endMs - performance.now()) : 0),
       revoke: (options = {}) => this.revoke(lease, options),
     };
   }

@@ -80,6 +80,7 @@ export async function takeLock(
       get signal() {
         return lease.signal;
       },
+      leftMs: () => lease.leftMs(),
       release: (options) => lease.revoke(options),
     };
   } catch (thrown) {

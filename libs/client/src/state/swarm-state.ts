@@ -1,4 +1,11 @@
-import { BOUNDS, type Change, type Limits, type LockState, type StateOperationName } from '@concordat/shared-state';
+import {
+  BOUNDS,
+  type Change,
+  type Changes,
+  type Limits,
+  type LockState,
+  type StateOperationName,
+} from '@concordat/shared-state';
 import { SwarmError, UnreachableError } from '../swarm/errors';
 import { call, type LinkOptions } from '../swarm/link';
 import { type Channel, order, type Outcome, patienceOf } from './channel';
@@ -20,7 +27,7 @@ import type {
   WatchOptions,
 } from './types';
 import { asStateError } from './unsigned-channel';
-import { changesAfter } from './watch';
+import { changesAfter, pageAfter } from './watch';
 
 type Deleted = Promise<{ readonly revision: number; readonly deleted: number }>;
 
@@ -127,10 +134,27 @@ export class SwarmState {
     ]);
   }
 
+  /** One page of the changes of keys after a revision that the state has passed. Unlike a watch, it says up to which revision there are no others. */
+  async changes(prefix: string, after: number, options: CallOptions = {}): Promise<Changes> {
+    checkedRequest({ op: 'list', prefix });
+    checkRevision('after', after);
+    return pageAfter(this.channel, { of: 'keys', prefix, after }, patienceOf(options));
+  }
+
   /** A lease that this client renews until it is revoked or lost. */
   async lease(ttlMs: number, options: CallOptions = {}): Promise<HeldLease> {
     this.closing.signal.throwIfAborted();
     return this.leases.grant(ttlMs, options);
+  }
+
+  /** Begins a lease that nobody renews, and that outlasts this client. Resolves with its id. */
+  async grant(ttlMs: number, options: CallOptions = {}): Promise<number> {
+    return (await this.order({ op: 'grant', ttl_ms: ttlMs }, options)).lease;
+  }
+
+  /** Ends a lease by its id: one of this key's, or with an operator's key any. Resolves with the revision. */
+  async revoke(lease: number, options: CallOptions = {}): Promise<number> {
+    return (await this.order({ op: 'revoke', lease }, options)).revision;
   }
 
   /** Waits for a lock. Rejects with LOCK_TIMEOUT after `waitMs`, and with LEASE_ENDED where its lease is lost meanwhile. */

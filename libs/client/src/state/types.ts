@@ -78,6 +78,8 @@ export interface HeldLease {
   readonly id: number;
   /** Aborts when the lease is lost or revoked, with a StateError LEASE_ENDED. */
   readonly signal: AbortSignal;
+  /** For how long no honest member can call it expired; 0 once it is lost. */
+  leftMs(): number;
   /** Ends it now, with its keys. Twice is the same as once. */
   revoke(options?: CallOptions): Promise<void>;
 }
@@ -101,6 +103,8 @@ export interface HeldLock {
   readonly lease: number;
   /** Aborts when the lock is lost or released, with a StateError LEASE_ENDED. */
   readonly signal: AbortSignal;
+  /** For how long it is held without a further renewal; 0 once it is lost. */
+  leftMs(): number;
   /** Twice is the same as once. */
   release(options?: CallOptions): Promise<void>;
 }

@@ -4,6 +4,7 @@ import { type AskingOptions, call } from '../swarm/link';
 import { TRY_MS } from '../swarm/submitter';
 import { onAbort, unlessAborted } from '../swarm/waiting';
 import type { Channel } from './channel';
+import { type Patience } from './members';
 import { asStateError } from './unsigned-channel';
 
 /** A member holds an answer back for so long while nothing changes. Short, since one that dies meanwhile says nothing over NATS. */
@@ -51,11 +52,32 @@ class Cursor {
     );
   }
 
-  private async ask(waitMs: number, options: AskingOptions): Promise<Changes> {
-    const { channel, question } = this;
-    const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
-    const answer = await call(channel.members.link, 'watch_state', asked, options);
-    return unlessAborted(channel.believe(question, answer as Changes), options.signal);
+  private ask(waitMs: number, options: AskingOptions): Promise<Changes> {
+    return askMember(this.channel, this.question, waitMs, options);
+  }
+}
+
+async function askMember(
+  channel: Channel,
+  question: WatchQuestion,
+  waitMs: number,
+  options: AskingOptions,
+): Promise<Changes> {
+  const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
+  const answer = await call(channel.members.link, 'watch_state', asked, options);
+  return unlessAborted(channel.believe(question, answer as Changes), options.signal);
+}
+
+/** The first answer that goes beyond `after`. Rejects with a StateError COMPACTED when its changes are gone. */
+export async function pageAfter(channel: Channel, question: WatchQuestion, patience: Patience): Promise<Changes> {
+  try {
+    return await channel.members.insist(patience, async (options) => {
+      const answer = await askMember(channel, question, 0, options);
+      if (answer.revision > question.after) return answer;
+      throw new UnreachableError(`no member tells of the changes after revision ${question.after}`);
+    });
+  } catch (thrown) {
+    throw asStateError(thrown);
   }
 }
 
