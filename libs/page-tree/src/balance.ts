@@ -13,7 +13,7 @@ function split(node: Node): readonly [Node, Uint8Array, Node] | undefined {
     const halves = splitLeaf(node.bytes);
     return halves && [leafNode(halves[0]), halves[1], leafNode(halves[2])];
   }
-  let left = branchBytes(branch) / 2;
+  let left = sizeOf(node) / 2;
   if (left <= PAGE_BYTES / 2) return undefined;
   const { separators, children } = branch;
   const at = separators.findIndex((separator) => (left -= childBytes(separator)) <= 0);
@@ -25,14 +25,15 @@ function split(node: Node): readonly [Node, Uint8Array, Node] | undefined {
   ];
 }
 
-/** Splits a child until its parts fit: a large value in the middle of a leaf makes three. */
-function splitChild(parent: Branch<Node>, index: number): void {
+/** Splits a child until its parts fit: a large value in the middle of a leaf makes three. False when it fits as it is. */
+function splitChild(parent: Branch<Node>, index: number): boolean {
   const parts = split(childAt(parent, index));
-  if (parts === undefined) return;
+  if (parts === undefined) return false;
   parent.children.splice(index, 1, parts[0], parts[2]);
   parent.separators.splice(index, 0, parts[1]);
   splitChild(parent, index + 1);
   splitChild(parent, index);
+  return true;
 }
 
 /** Makes one node of a child and the one after it. */
@@ -50,16 +51,17 @@ function joinChildren(parent: Branch<Node>, index: number): void {
 }
 
 /** Bytes of a node's page. */
-export const sizeOf = ({ bytes, branch }: Node): number => (branch === undefined ? bytes.length : branchBytes(branch));
+export const sizeOf = ({ digest, bytes, replaced, branch }: Node): number =>
+  branch === undefined || digest !== undefined || replaced !== undefined ? bytes.length : branchBytes(branch);
 
-/** Sees to the size of a child that had `bytesBefore` before a change. The parent belongs to no version. */
-export function balanceChild(parent: Branch<Node>, index: number, bytesBefore: number): void {
+/** Sees to the size of a child that had `bytesBefore` before a change. The parent belongs to no version. True when its separators have changed. */
+export function balanceChild(parent: Branch<Node>, index: number, bytesBefore: number): boolean {
   const bytes = sizeOf(childAt(parent, index));
   // Only one that shrinks: a small leaf beside a large value would be joined and split again with every write.
   const joins = bytes < PAGE_BYTES_MIN && bytes < bytesBefore && parent.children.length > 1;
   const first = joins ? Math.max(0, index - 1) : index;
   if (joins) joinChildren(parent, first);
-  splitChild(parent, first);
+  return splitChild(parent, first) || joins;
 }
 
 /** The root after a change: a level more where it has grown too large, and none with a single child. */

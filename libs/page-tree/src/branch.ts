@@ -1,4 +1,4 @@
-import { Reader, Writer, type Digest } from '@concordat/protocol';
+import { digestBytes, Reader, Writer, type Digest } from '@concordat/protocol';
 import { compareKey, KEY_BYTES_MAX, PAGE_KINDS } from './page';
 
 /**
@@ -39,6 +39,20 @@ export function encodeBranch(branch: Branch<Digest>): Uint8Array {
     writer.digest(child);
   }
   return writer.bytes();
+}
+
+/** The page of a branch with other children at some places, which ascend. */
+export function withChildren(page: Uint8Array, children: Iterable<readonly [number, Digest]>): Uint8Array {
+  const changed = page.slice();
+  let [place, at] = [0, 1];
+  for (const [index, digest] of children) {
+    for (; place < index; place++) {
+      at += DIGEST_BYTES;
+      at += 2 + (page[at] ?? 0) * 0x100 + (page[at + 1] ?? 0);
+    }
+    changed.set(digestBytes(digest), at);
+  }
+  return changed;
 }
 
 /** The branch in a page whose digest was checked; undefined for a leaf. */

@@ -6,18 +6,30 @@ import { type Page } from './page';
 /** A page in memory. One that has a digest belongs to a version, and never changes again. */
 export interface Node {
   digest: Digest | undefined;
-  /** A leaf's page. A branch has its page from when it has its digest. */
+  /** A leaf's page. A branch has its page from when it has its digest; before, that of the branch that it was copied from, or none. */
   bytes: Uint8Array;
+  /** Of such a copy, while it has the same separators: the places of its other children. */
+  replaced: Set<number> | undefined;
   readonly branch: Branch<Node> | undefined;
 }
 
 const NO_PAGE = new Uint8Array(0);
 
 /** A leaf that no version has. */
-export const leafNode = (bytes: Uint8Array): Node => ({ digest: undefined, bytes, branch: undefined });
+export const leafNode = (bytes: Uint8Array): Node => ({
+  digest: undefined,
+  bytes,
+  replaced: undefined,
+  branch: undefined,
+});
 
 /** A branch that no version has. */
-export const branchNode = (branch: Branch<Node>): Node => ({ digest: undefined, bytes: NO_PAGE, branch });
+export const branchNode = (branch: Branch<Node>): Node => ({
+  digest: undefined,
+  bytes: NO_PAGE,
+  replaced: undefined,
+  branch,
+});
 
 /** The child at a place that the branch has. */
 export function childAt({ children }: Branch<Node>, index: number): Node {
@@ -66,5 +78,5 @@ export function sealedNode({ digest, bytes }: Page, nodeOf: (digest: Digest) => 
   // A plain view: a subclass such as Buffer gives `slice` another meaning.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   const children = branch?.children.map((child) => nodeOf(child)) ?? [];
-  return { digest, bytes: plain, branch: branch && { separators: branch.separators, children } };
+  return { digest, bytes: plain, replaced: undefined, branch: branch && { separators: branch.separators, children } };
 }

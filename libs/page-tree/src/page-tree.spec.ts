@@ -92,6 +92,15 @@ describe.each([
     expect(often.commit().digest).toBe(once.commit().digest);
   });
 
+  it('comes to the same digest when it is committed after each change', () => {
+    const [once, often] = [new PageTree(hash), new PageTree(hash)];
+    for (const change of rounds.slice(0, 8).flat()) {
+      for (const tree of [once, often]) apply(tree, [change]);
+      often.commit();
+    }
+    expect(often.commit().digest).toBe(once.commit().digest);
+  });
+
   it('tells exactly the pages that another version lacks, whichever is higher', () => {
     const tree = new PageTree(hash);
     const versions = [tree.commit(), ...rounds.map((changes) => (apply(tree, changes), tree.commit()))];

@@ -1,8 +1,8 @@
 import { type Digest, type Hash } from '@concordat/protocol';
 import { balanceChild, balanceRoot, sizeOf } from './balance';
-import { childIndex, encodeBranch } from './branch';
+import { childIndex, encodeBranch, withChildren } from './branch';
 import { EMPTY_LEAF, leafWith } from './leaf';
-import { branchNode, childAt, entriesBelow, leafNode, valueBelow, type Node } from './node';
+import { childAt, entriesBelow, leafNode, valueBelow, type Node } from './node';
 import { ENTRY_BYTES_MAX, KEY_BYTES_MAX, pageDigest } from './page';
 import { Version } from './version';
 
@@ -50,8 +50,16 @@ export class PageTree {
   commit(): Version {
     const seal = (node: Node): Digest => {
       if (node.digest !== undefined) return node.digest;
-      const { branch } = node;
-      if (branch !== undefined)
+      const { branch, replaced } = node;
+      if (branch !== undefined && replaced !== undefined) {
+        // Children that stay are not looked at: in a large tree each would be a miss of the processor's cache.
+        const places = [...replaced].sort((a, b) => a - b);
+        node.bytes = withChildren(
+          node.bytes,
+          places.map((index) => [index, seal(childAt(branch, index))]),
+        );
+        node.replaced = undefined;
+      } else if (branch !== undefined)
         node.bytes = encodeBranch({ separators: branch.separators, children: branch.children.map(seal) });
       node.digest = pageDigest(this.hash, node.bytes);
       return node.digest;
@@ -69,6 +77,9 @@ function changed(node: Node, key: Uint8Array, value: Uint8Array | undefined): No
   const child = childAt(branch, index);
   const bytesBefore = sizeOf(child);
   branch.children[index] = changed(child, key, value);
-  balanceChild(branch, index, bytesBefore);
-  return branch === node.branch ? node : branchNode(branch);
+  const own: Node =
+    branch === node.branch ? node : { digest: undefined, bytes: node.bytes, replaced: new Set(), branch };
+  if (balanceChild(branch, index, bytesBefore)) own.replaced = undefined;
+  else own.replaced?.add(index);
+  return own;
 }

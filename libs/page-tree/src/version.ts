@@ -43,15 +43,34 @@ export class Version {
     for (; ahead < 0; ahead++) theirs = levelBelow(theirs);
     for (; own.length > 0; ahead--) {
       if (ahead <= 0) {
-        const alone = new Set(theirs);
-        own = own.filter((node) => !alone.delete(node));
-        theirs = levelBelow([...alone]);
+        [own, theirs] = unshared(own, theirs);
+        theirs = levelBelow(theirs);
       }
       for (const node of own) pages.push(pageOf(node));
       own = levelBelow(own);
     }
     return pages;
   }
+}
+
+/** How far ahead a node is looked for before it is left to a set. */
+const NEAR = 16;
+
+/** Of one level of two versions, the nodes that only one of them has. Most stand in both, and in the same order: a walk finds those. */
+function unshared(own: readonly Node[], theirs: readonly Node[]): [Node[], Node[]] {
+  const [unmatched, alone]: [Node[], Set<Node>] = [[], new Set()];
+  let next = 0;
+  for (const node of own) {
+    let at = next;
+    while (at < next + NEAR && theirs[at] !== node) at++;
+    if (theirs[at] !== node) unmatched.push(node);
+    else {
+      if (at > next) for (const passed of theirs.slice(next, at)) alone.add(passed);
+      next = at + 1;
+    }
+  }
+  for (const passed of theirs.slice(next)) alone.add(passed);
+  return [unmatched.filter((node) => !alone.delete(node)), [...alone]];
 }
 
 /** Gives the stored page with a digest; undefined when there is none. */

@@ -9,6 +9,8 @@ export const untilSynced = (sync: (done: Synced) => void): Promise<void> =>
 export interface StorageFile {
   /** Writes at `offset` and returns how many bytes it took: it may be fewer than given, as write(2) may. */
   write(bytes: Uint8Array, offset: number): number;
+  /** `write` without blocking the event loop. The bytes must not change meanwhile. */
+  writeLater(bytes: Uint8Array, offset: number): Promise<number>;
   /** Reads up to `length` bytes from `offset`; fewer only at the end of the file. */
   read(length: number, offset: number): Promise<Uint8Array>;
   /** fdatasync without blocking the event loop: covers every write that returned before the call. */
@@ -18,7 +20,7 @@ export interface StorageFile {
   truncate(length: number): void;
   /** Bytes in the file. */
   size(): number;
-  /** Must not be called while a dataSync or read is under way. */
+  /** Must not be called while a dataSync, writeLater or read is under way. */
   close(): void;
 }
 

@@ -11,18 +11,24 @@ import {
   readdirSync,
   renameSync,
   unlinkSync,
+  write,
   writeSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
 import type { FileSystem, StorageFile, Synced } from './file-system';
 
 const readFrom = promisify(read);
+const writeTo = promisify(write);
 
 class NodeFile implements StorageFile {
   constructor(private readonly descriptor: number) {}
 
   write(bytes: Uint8Array, offset: number): number {
     return writeSync(this.descriptor, bytes, 0, bytes.length, offset);
+  }
+
+  async writeLater(bytes: Uint8Array, offset: number): Promise<number> {
+    return (await writeTo(this.descriptor, bytes, 0, bytes.length, offset)).bytesWritten;
   }
 
   async read(length: number, offset: number): Promise<Uint8Array> {

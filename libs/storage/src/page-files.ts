@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Page } from '@concordat/page-tree';
 import { PAGES_CHUNK_BYTES, type Digest } from '@concordat/protocol';
 import { StorageFailure } from './errors';
@@ -9,7 +8,7 @@ import type { SegmentName } from './segment-names';
 // A file of pages is one record after the other: u32 length, digest, page. It needs no checksum, for a page is checked by its digest.
 
 const HEAD_BYTES = 4 + 32;
-/** Written in one turn of the event loop. */
+/** Put together in one turn of the event loop. */
 const SLICE_BYTES = 1 << 20;
 
 /** What files of pages are kept with. */
@@ -55,7 +54,6 @@ export class PageWriter {
     for (const { digest, bytes } of pages) {
       if (filled + HEAD_BYTES + bytes.length > SLICE_BYTES) {
         await this.append(slice.subarray(0, filled));
-        await nextTurn();
         if (!goesOn()) return false;
         filled = 0;
       }
@@ -81,9 +79,9 @@ export class PageWriter {
       this.close();
     }
     const current = (this.current ??= this.begin());
-    this.options.latch.run(current.path, 'write', () => {
+    await this.options.latch.runLater(current.path, 'write', async () => {
       for (let rest = bytes; rest.length > 0;) {
-        const took = current.file.write(rest, current.length);
+        const took = await current.file.writeLater(rest, current.length);
         if (took <= 0) throw new StorageFailure(current.path, 'write', new Error('the file took no bytes'));
         current.length += took;
         rest = rest.subarray(took);

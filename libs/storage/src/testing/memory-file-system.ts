@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FileSystem, StorageFile } from '../file-system';
 
 /** An operation that a fault may stand in for. */
@@ -189,6 +190,10 @@ export class MemoryFileSystem implements FileSystem {
         return Promise.resolve(inode.cached.slice(offset, offset + length));
       },
       dataSync: (done) => void dataSync().then(() => done(), done),
+      async writeLater(bytes, offset) {
+        await nextTurn();
+        return this.write(bytes, offset);
+      },
       dataSyncNow: () => {
         sync();
         flush(inode.cached, inode.dirty);
