@@ -171,3 +171,37 @@ describe('UTF-8', () => {
 
   it('refuses half of a surrogate pair', () => expect(() => utf8Bytes('a\ud800')).toThrow(RangeError));
 });
+
+describe('UTF-8, against the platform', () => {
+  const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+  const outcomeOf = (read: () => string): string | undefined => {
+    try {
+      return read();
+    } catch {
+      return undefined;
+    }
+  };
+
+  it('writes and reads the first and the last of every 128 code points', () => {
+    const codes = Array.from({ length: 0x11_0000 / 64 }, (_, n) => 64 * n + (n % 2) * 63).filter(
+      (code) => code >> 11 !== 0x1b,
+    );
+    const text = codes.map((code) => String.fromCodePoint(code)).join('');
+    const bytes = utf8Bytes(text);
+    expect([Buffer.from(text).equals(bytes), utf8Text(bytes) === text]).toEqual([true, true]);
+  });
+
+  it('refuses the same bytes, at each edge of each form', () => {
+    const firsts = [0x7f, 0x80, 0xbf, 0xc0, 0xc1, 0xc2, 0xdf, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5, 0xf8, 0xfc, 0xff];
+    const seconds = [0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0];
+    const tails = [[], [0x7f], [0x80], [0xbf], [0xc0], [0x80, 0x7f], [0x80, 0x80], [0xbf, 0xbf], [0x80, 0x80, 0x80]];
+    const all = firsts.flatMap((first) => [
+      [first],
+      ...seconds.flatMap((second) => tails.map((tail) => [first, second, ...tail])),
+    ]);
+    const differing = all
+      .map((bytes) => Uint8Array.from(bytes))
+      .filter((bytes) => outcomeOf(() => utf8Text(bytes)) !== outcomeOf(() => strict.decode(bytes)));
+    expect(differing).toEqual([]);
+  });
+});

@@ -1,6 +1,7 @@
 const HEX = asciiCodes('0123456789abcdef');
 const BASE64URL = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const BASE64URL_CODES = asciiCodes(BASE64URL);
+const BASE64URL_VALUES = Array.from({ length: 0x80 }, (_, code) => BASE64URL_CODES.indexOf(code));
 /** Characters that are put into a text at once: all of them are arguments of one call. */
 const CODES_AT_ONCE = 4096;
 
@@ -10,10 +11,10 @@ function asciiCodes(text: string): readonly number[] {
 
 /** Text of character codes, in one piece: one that grows character by character is a tree that each reader has to flatten. */
 function textOf(codes: readonly number[] | Uint8Array): string {
-  if (codes.length <= CODES_AT_ONCE) return String.fromCharCode(...codes);
+  // Not by a spread, which goes through the iterator of a typed array.
+  if (codes.length <= CODES_AT_ONCE) return Reflect.apply(String.fromCharCode, undefined, codes) as string;
   let text = '';
-  for (let at = 0; at < codes.length; at += CODES_AT_ONCE)
-    text += String.fromCharCode(...codes.slice(at, at + CODES_AT_ONCE));
+  for (let at = 0; at < codes.length; at += CODES_AT_ONCE) text += textOf(codes.slice(at, at + CODES_AT_ONCE));
   return text;
 }
 
@@ -92,36 +93,63 @@ export function asciiText(bytes: Uint8Array): string {
   return text;
 }
 
+/** Bytes of a text in UTF-8. */
+export function utf8Length(text: string): number {
+  let bytes = text.length;
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    // Each half of a surrogate pair counts for two.
+    if (unit >= 0x80) bytes += unit < 0x800 || isSurrogate(unit) ? 1 : 2;
+  }
+  return bytes;
+}
+
+const isSurrogate = (code: number): boolean => code >= 0xd800 && code < 0xe000;
+/** The least code point that takes so many bytes after its first. */
+const LEAST_WITH = [0, 0x80, 0x800, 0x1_0000];
+
 /** UTF-8 of text. Throws a RangeError for half of a surrogate pair. */
 export function utf8Bytes(text: string): Uint8Array {
-  let escaped: string;
-  try {
-    escaped = encodeURIComponent(text);
-  } catch {
-    throw new RangeError('text with half of a surrogate pair');
+  const bytes = new Uint8Array(utf8Length(text));
+  for (let at = 0, length = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    if (unit < 0x80) {
+      bytes[length++] = unit;
+      continue;
+    }
+    const code = text.codePointAt(at) ?? unit;
+    if (isSurrogate(code)) throw new RangeError('text with half of a surrogate pair');
+    let more = code < 0x800 ? 1 : code < 0x1_0000 ? 2 : 3;
+    if (more === 3) at++;
+    bytes[length++] = (0xff80 >> more) | (code >> (6 * more));
+    while (more-- > 0) bytes[length++] = 0x80 | ((code >> (6 * more)) & 0x3f);
   }
-  const bytes = new Uint8Array(escaped.length);
-  let length = 0;
-  for (let at = 0; at < escaped.length; at++) {
-    const code = escaped.charCodeAt(at);
-    bytes[length++] = code === PERCENT ? parseInt(escaped.slice(at + 1, (at += 2) + 1), 16) : code;
-  }
-  return bytes.slice(0, length);
+  return bytes;
 }
 
 /** Text of UTF-8 bytes. Throws a RangeError for bytes that are not UTF-8: overlong forms and surrogates are none. */
 export function utf8Text(bytes: Uint8Array): string {
-  // JSON is mostly that, and takes a hundredth of the time then.
-  if (bytes.every((byte) => byte < 0x80)) return textOf(bytes);
-  const hex = toHex(bytes);
-  try {
-    return decodeURIComponent(hex.replaceAll(/../g, '%$&'));
-  } catch {
-    throw new RangeError('not UTF-8');
+  let ascii = 0;
+  while (ascii < bytes.length && (bytes[ascii] ?? 0) < 0x80) ascii++;
+  if (ascii === bytes.length) return textOf(bytes);
+  const units: number[] = [];
+  for (let at = 0; at < bytes.length;) {
+    const first = bytes[at++] ?? 0;
+    const more = first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
+    let code = more === 0 ? first : first & (0x7f >> more);
+    let isWhole = more > 0 || first < 0x80;
+    for (let left = more; left > 0; left--) {
+      const next = bytes[at++] ?? 0;
+      isWhole &&= next >> 6 === 2;
+      code = (code << 6) | (next & 0x3f);
+    }
+    if (!isWhole || code < (LEAST_WITH[more] ?? 0) || code > 0x10_ffff || isSurrogate(code))
+      throw new RangeError('not UTF-8');
+    if (code < 0x1_0000) units.push(code);
+    else units.push(0xd7c0 + (code >> 10), 0xdc00 + (code & 0x3ff));
   }
+  return textOf(units);
 }
-
-const PERCENT = 0x25;
 
 /** RFC 4648 §5 text without padding. */
 export function toBase64Url(bytes: Uint8Array): string {
@@ -143,8 +171,8 @@ export function fromBase64Url(text: string): Uint8Array {
   let at = 0;
   let word = 0;
   let bits = 0;
-  for (const character of text) {
-    const value = BASE64URL.indexOf(character);
+  for (let i = 0; i < text.length; i++) {
+    const value = BASE64URL_VALUES[text.charCodeAt(i)] ?? -1;
     if (value < 0) throw new RangeError('not base64url text');
     word = ((word << 6) | value) & 0xffff;
     bits += 6;

@@ -9,6 +9,7 @@ export {
   toBase64Url,
   toHex,
   utf8Bytes,
+  utf8Length,
   utf8Text,
 } from './bytes';
 export {

@@ -1,5 +1,5 @@
+import { utf8Length } from '@concordat/protocol';
 import { BOUNDS } from './limits';
-import { utf8Length } from './read-request';
 import { isRead, type StateOperation } from './requests';
 import { ANSWER_ITEM_BYTES, fail, type Failure } from './results';
 

@@ -1,4 +1,4 @@
-import { canonicalJson, utf8Text } from '@concordat/protocol';
+import { canonicalJson, utf8Length, utf8Text } from '@concordat/protocol';
 import { BOUNDS, LIMIT_NAMES } from './limits';
 import { RELATIONS, type OperationName, type StateRequest } from './requests';
 import { fail, type Failure } from './results';
@@ -10,17 +10,6 @@ type Checks = Readonly<Record<string, Check>>;
 const must = (holds: boolean, what: string): string | undefined => (holds ? undefined : `: must be ${what}`);
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-
-/** Bytes of a text in UTF-8. */
-export function utf8Length(text: string): number {
-  let bytes = text.length;
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at);
-    // Each half of a surrogate pair counts for two.
-    if (unit >= 0x80) bytes += unit < 0x800 || (unit >= 0xd800 && unit < 0xe000) ? 1 : 2;
-  }
-  return bytes;
-}
 
 const integer =
   (min: number, max = Number.MAX_SAFE_INTEGER): Check =>
