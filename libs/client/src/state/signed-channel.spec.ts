@@ -1,6 +1,7 @@
 import { signatureSuite } from '@concordat/crypto';
 import { RefusedRequest } from '../ask-members';
 import { UnprovenError, UnreachableError } from '../swarm/errors';
+import { HttpLink } from '../swarm/http-link';
 import { type Asked, type Conduct, envelopeIn, requestsIn, StateLink } from '../testing/state-link';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
@@ -169,6 +170,17 @@ describe('the shared state of a client with a genesis', () => {
     expect(await settled(state.put('a', '1'))).toBe(1);
     link.all(refusing(403, 'FORBIDDEN'));
     await expect(settled(state.put('a', '2'))).rejects.toMatchObject({ name: 'RefusedRequest', status: 403 });
+  });
+
+  it('does not call a write turned away that another member over HTTP may have executed', async () => {
+    const refusal = (status: number, code: string) =>
+      Promise.resolve({ ok: false, status, text: () => Promise.resolve(JSON.stringify({ error: { code } })) });
+    const http = new HttpLink(['http://honest.test', 'http://liar.test'], jest.fn(), undefined, (url) =>
+      url.includes('liar') ? refusal(403, 'FORBIDDEN') : refusal(503, 'NOT_ATTESTED'),
+    );
+    jest.spyOn(link, 'ask').mockImplementation((...asked) => http.ask(...asked));
+    jest.spyOn(link, 'leaver').mockImplementation(() => http.leaver());
+    await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   });
 
   it('signs anew what stood behind large answers', async () => {

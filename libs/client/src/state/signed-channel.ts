@@ -187,12 +187,11 @@ export class SignedChannel implements Channel {
     const insist = (envelope: Envelope): Promise<Fate> =>
       this.members.insist(terms, async (options) => {
         openTries++;
-        const told = await call(this.parts.link, name, { envelope: toBase64Url(envelope.bytes) }, options).catch(
-          (thrown: unknown) => {
-            if (isTurnedAway(thrown)) openTries--;
-            throw thrown;
-          },
-        );
+        const [question, once] = [{ envelope: toBase64Url(envelope.bytes) }, name === 'submit_state'];
+        const told = await call(this.parts.link, name, question, { ...options, once }).catch((thrown: unknown) => {
+          if (isTurnedAway(thrown)) openTries--;
+          throw thrown;
+        });
         await unlessAborted(this.checkAttested({ envelope: envelope.id }, told.results, told), options.signal);
         return { results: told.results };
       });

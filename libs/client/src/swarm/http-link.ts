@@ -80,7 +80,8 @@ export class HttpLink implements SwarmLink {
     );
     // It would be done twice if two members took it.
     const isOnce = call.body !== undefined && route.idempotent !== true;
-    return within(options, (ended) => this.askInTurn({ ...options, verb, call, isOnce, ended }));
+    const asked = { ...options, verb, call, isOnce: isOnce || options.once === true };
+    return within(options, (ended) => this.askInTurn({ ...asked, ended }));
   }
 
   next(): void {

@@ -20,6 +20,8 @@ export interface AskingOptions extends LinkOptions {
   readonly spread?: (answer: unknown) => boolean | Promise<boolean>;
   /** For a second opinion: only one member is asked, a different one for each number in turn. Its failure changes nothing for other calls. */
   readonly aside?: number;
+  /** After a member that may have taken it, no other one is asked: its refusal would hide that failure from the caller. */
+  readonly once?: boolean;
 }
 
 /** What a link is asked for: a verb, or the name of an operation that has none. */
