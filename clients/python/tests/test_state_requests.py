@@ -70,6 +70,15 @@ class SignedRequests(TwoMembers):
         self.first.answer = executing(lambda _: None)
         self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME", self.swarm().state.put, "a", "1")
 
+    def test_what_stood_behind_a_full_batch_is_signed_anew_until_its_time_is_over(self) -> None:
+        full = {"revision": 1, "error": "ENVELOPE_FULL", "message": "the requests before it fill the batch"}
+        self.first.answer = executing(mock.Mock(side_effect=[full, TRUE]))
+        self.assertEqual(self.swarm().state.put("a", "1"), 7)
+        self.assertEqual(len({read_envelope(call.envelope)[2] for call in self.first.calls}), 2)
+        self.first.answer = executing(lambda _: full)
+        with mock.patch("concordat_client.state.signed.ROUND_PAUSE_SECONDS", 60):
+            self.assertRaisesRegex(StateError, "^ENVELOPE_FULL", self.swarm().state.put, "a", "1")
+
     def test_a_write_that_reached_nobody_is_not_called_unknown(self) -> None:
         self.first.stop()
         self.assertRaisesRegex(SwarmError, "^REFUSED_CONN", self.swarm(self.first).state.put, "a", "1", timeout=0.2)

@@ -20,7 +20,7 @@ from .attestation import check_attested, delegation
 from .canonical import canonical
 from .errors import StateError, refusal, unknown_outcome
 from .requests import READS
-from .turns import PATIENCE_SECONDS, Turns
+from .turns import PATIENCE_SECONDS, ROUND_PAUSE_SECONDS, Turns
 
 # A request of a caller in a hurry lives this long nevertheless: clocks differ.
 LIFETIME_SECONDS_MIN = 5.0
@@ -31,7 +31,7 @@ WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
 
 
 class _Call:
-    """One request in an envelope of its own, so that ENVELOPE_FULL cannot be its result."""
+    """One request in an envelope of its own."""
 
     def __init__(self, op: str, data: bytes, lifetime: float) -> None:
         self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
@@ -52,6 +52,17 @@ class SignedRequests:
 
     def run(self, request: Json, timeout: float, patience: float = PATIENCE_SECONDS) -> Any:
         """The request's result. Raises a StateError for its failure, and where a write's outcome is unknown."""
+        deadline = time.monotonic() + timeout
+        result = self._result_of(request, timeout, patience)
+        # Others have filled its batch. f + 1 members have signed that it changed nothing, so it may have a new nonce.
+        while result.get("error") == "ENVELOPE_FULL" and time.monotonic() + 2 * ROUND_PAUSE_SECONDS < deadline:
+            time.sleep(ROUND_PAUSE_SECONDS)
+            result = self._result_of(request, deadline - time.monotonic(), patience)
+        if "error" in result:
+            raise refusal(result["error"], result["message"], result)
+        return result
+
+    def _result_of(self, request: Json, timeout: float, patience: float) -> Any:
         call = _Call(request["op"], self._encoded(request), self._lifetime(timeout))
         # Raises for a swarm whose results this client could not check, before anything is written.
         self._proofs.epochs.numbered(0)
@@ -65,8 +76,6 @@ class SignedRequests:
             raise unknown_outcome(request["op"], failed) from failed
         if result is None:
             raise unknown_outcome(request["op"], "members have no result of it")
-        if "error" in result:
-            raise refusal(result["error"], result["message"], result)
         return result
 
     def _encoded(self, request: Json) -> bytes:
