@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import collections
 import contextlib
+import functools
 import http.client
+import io
 import json
 import selectors
+import socket
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
 import weakref
-from typing import Any
+from typing import Any, cast
 
 from .addresses import is_local
 from .errors import SwarmError
@@ -50,6 +53,35 @@ def _refusal(status: int, reason: str, data: bytes) -> SwarmError:
         return SwarmError(status, f"HTTP_{status}", reason)
 
 
+class _Until(io.RawIOBase):
+    """A socket's timeout begins anew with each byte: a member that sends one now and then would be heard for ever."""
+
+    def __init__(self, sock: socket.socket, deadline: float) -> None:
+        self._socket, self._file, self._deadline = sock, sock.makefile("rb", buffering=0), deadline
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int | None:
+        left = self._deadline - time.monotonic()
+        if left <= 0:
+            raise TimeoutError("timed out")
+        self._socket.settimeout(left)
+        return self._file.readinto(buffer)
+
+    def close(self) -> None:
+        self._file.close()
+        super().close()
+
+
+def _answer_until(deadline: float | None, sock: socket.socket, **options: Any) -> http.client.HTTPResponse:
+    answer = http.client.HTTPResponse(sock, **options)
+    if deadline is not None:
+        answer.fp.close()
+        answer.fp = io.BufferedReader(_Until(sock, deadline))
+    return answer
+
+
 class Connections:
     """Threads may share it: each call has a connection to itself. It holds no lock, so a forked child may close it."""
 
@@ -63,13 +95,19 @@ class Connections:
     def close(self) -> None:
         _close_all(self._idle)
 
-    def send(self, path: str, body: bytes | None, headers: dict[str, str], timeout: float, once: bool) -> Any:
-        """The answer to a GET, or with a body to a POST. `once`: it is never repeated. Raises a SwarmError."""
+    def send(
+        self, path: str, body: bytes | None, headers: dict[str, str], timeout: float, once: bool, whole: bool = False
+    ) -> Any:
+        """The answer to a GET, or with a body to a POST. Raises a SwarmError.
+
+        `once`: it is never repeated. `whole`: `timeout` bounds all of the answer, not each silence in it.
+        """
+        deadline = time.monotonic() + timeout if whole else None
         try:
             if self._is_proxied:
                 status, reason, data = self._by_urllib(path, body, headers, timeout)
             else:
-                status, reason, data = self._directly(path, body, headers, timeout, once)
+                status, reason, data = self._directly(path, body, headers, timeout, once, deadline)
                 if 300 <= status < 400 and body is None:
                     status, reason, data = self._by_urllib(path, body, headers, timeout)
             if 200 <= status < 300:
@@ -93,18 +131,18 @@ class Connections:
             return answer.status, answer.reason, answer.read()
 
     def _directly(
-        self, path: str, body: bytes | None, headers: dict[str, str], timeout: float, once: bool
+        self, path: str, body: bytes | None, headers: dict[str, str], timeout: float, once: bool, deadline: float | None
     ) -> tuple[int, str, bytes]:
         kept = self._take(IDLE_SECONDS_MAX_ONCE if once else IDLE_SECONDS_MAX)
         if kept:
             try:
                 kept.sock.settimeout(timeout)
-                return self._exchange(kept, path, body, headers)
+                return self._exchange(kept, path, body, headers, deadline)
             except ConnectionError:
                 if once:
                     raise
         connect = http.client.HTTPSConnection if self._url.scheme == "https" else http.client.HTTPConnection
-        return self._exchange(connect(self._url.netloc, timeout=timeout), path, body, headers)
+        return self._exchange(connect(self._url.netloc, timeout=timeout), path, body, headers, deadline)
 
     def _take(self, idle_seconds_max: float) -> http.client.HTTPConnection | None:
         while True:
@@ -117,8 +155,14 @@ class Connections:
             connection.close()
 
     def _exchange(
-        self, connection: http.client.HTTPConnection, path: str, body: bytes | None, headers: dict[str, str]
+        self,
+        connection: http.client.HTTPConnection,
+        path: str,
+        body: bytes | None,
+        headers: dict[str, str],
+        deadline: float | None,
     ) -> tuple[int, str, bytes]:
+        connection.response_class = cast(Any, functools.partial(_answer_until, deadline))
         try:
             connection.request("GET" if body is None else "POST", self._url.path + path, body, headers)
             with connection.getresponse() as answer:

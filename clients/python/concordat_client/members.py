@@ -120,7 +120,8 @@ class Members:
     def call_at(self, server: str, name: str, fields: Json, timeout: float, once: bool = False) -> Any:
         """Asks this member and no other. `once`: REFUSED_CONNECTION then means that nothing was sent."""
         path, body = http_call(OPERATIONS[name], fields)
-        return self._connections[self._choose([server], False)].send(path, body, self._headers({}), timeout, once)
+        connections = self._connections[self._choose([server], False)]
+        return connections.send(path, body, self._headers({}), timeout, once, whole=True)
 
     def _headers(self, given: Mapping[str, str]) -> dict[str, str]:
         sent = {"content-type": "application/json", **{name.lower(): text for name, text in given.items()}}

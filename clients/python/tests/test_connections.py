@@ -1,7 +1,9 @@
+import functools
 import os
 import pickle
 import socket
 import threading
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -51,6 +53,23 @@ class Connections(unittest.TestCase):
         self.first.answer = self.hang_up_once
         self.swarm.status()
         self.assertEqual(self.counts(), (2, 0))
+
+    def test_an_answer_about_the_state_that_comes_drop_by_drop_has_no_more_time(self) -> None:
+        sent_whole = []
+
+        def drip(head: bytes, call: Call) -> None:
+            """Sending fails once the client has hung up."""
+            call.connection.sendall(head)
+            for _ in range(500):
+                time.sleep(0.01)
+                call.connection.sendall(b" ")
+            sent_whole.append(head)
+            raise ConnectionError
+
+        for head in b"HTTP/1.1 200 OK\r\nx-slow: ", b"HTTP/1.1 200 OK\r\ncontent-length: 9999\r\n\r\n":
+            self.first.answer = functools.partial(drip, head)
+            self.assertRaisesRegex(SwarmError, "UNREACHABLE", Swarm(self.first.url).state.get, "a", timeout=0.2)
+        self.assertEqual(sent_whole, [])
 
     def test_an_unsigned_proposal_passes_over_a_member_that_has_stopped(self) -> None:
         self.first.stop()
