@@ -43,6 +43,20 @@ describe("a member's part in the shared state", () => {
     expect(ordered).toHaveLength(1);
   });
 
+  it('counts a ttl by its monotonic clock alone, whatever the time of day does', async () => {
+    const { ordered } = member.sharing;
+    execute({ op: 'grant', ttl_ms: 1000 });
+    await pass(100);
+    jest.setSystemTime(Date.now() + 3_600_000);
+    member.elapsedMs += 999;
+    await jest.advanceTimersByTimeAsync(5000);
+    expect(ordered).toEqual([]);
+    jest.setSystemTime(Date.now() - 7_200_000);
+    member.elapsedMs += 1;
+    await jest.advanceTimersByTimeAsync(100);
+    expect(ordered).toEqual([{ op: 'expire', leases: [[1, 0]], priority: 'critical' }]);
+  });
+
   it('has no timer while there is no lease and nobody waits', async () => {
     execute({ op: 'grant', ttl_ms: 1000 });
     execute({ op: 'revoke', lease: 1 });

@@ -246,6 +246,15 @@ export const STATE_RULES = [
     killers: [test('node/api/state', 'are read by /key?key=a with 1 decisions')],
   },
   {
+    name: 'lease-by-time-of-day',
+    section: '14',
+    rule: 'A member counts a ttl by a clock that nobody sets.',
+    patches: [patch('node/state/member-state', 'committee().epoch, monotonicMs())', 'committee().epoch, Date.now())')],
+    killers: [
+      test('node/state/member-state', 'counts a ttl by its monotonic clock alone, whatever the time of day does'),
+    ],
+  },
+  {
     name: 'attester-believed',
     section: '14',
     rule: 'A member passes on only signatures that hold.',
