@@ -1,6 +1,7 @@
 import { signatureSuite } from '@concordat/crypto';
 import { RefusedRequest } from '../ask-members';
 import { UnprovenError, UnreachableError } from '../swarm/errors';
+import { HttpLink } from '../swarm/http-link';
 import { type Asked, type Conduct, envelopeIn, requestsIn, StateLink } from '../testing/state-link';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
@@ -171,11 +172,22 @@ describe('the shared state of a client with a genesis', () => {
     await expect(settled(state.put('a', '2'))).rejects.toMatchObject({ name: 'RefusedRequest', status: 403 });
   });
 
+  it('does not call a write turned away that another member over HTTP may have executed', async () => {
+    const refusal = (status: number, code: string) =>
+      Promise.resolve({ ok: false, status, text: () => Promise.resolve(JSON.stringify({ error: { code } })) });
+    const http = new HttpLink(['http://honest.test', 'http://liar.test'], jest.fn(), undefined, (url) =>
+      url.includes('liar') ? refusal(403, 'FORBIDDEN') : refusal(503, 'NOT_ATTESTED'),
+    );
+    jest.spyOn(link, 'ask').mockImplementation((...asked) => http.ask(...asked));
+    jest.spyOn(link, 'leaver').mockImplementation(() => http.leaver());
+    await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  });
+
   it('signs anew what stood behind large answers', async () => {
     await settled(state.put('large', 'x'.repeat(65_536)));
     const reads = Array.from({ length: 5 }, () => state.get('large'));
     expect((await settled(Promise.all([...reads, state.put('a', '1')]))).at(-1)).toBe(2);
-    expect(link.executed.map(({ requests }) => requests.length)).toEqual([1, 6, 4, 2]);
+    expect(link.executed.map(({ requests }) => requests.length)).toEqual([1, 6, 3, 1]);
   });
 
   it('asks again for a read without a result, and never for a write', async () => {
