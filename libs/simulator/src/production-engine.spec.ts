@@ -28,6 +28,7 @@ const ENGINE_VALUES = [
   'DEFAULT_REPLICA_CONFIG',
   'ReplayGuard',
   'OUTCOMES',
+  'sharedRootOf',
 ];
 
 const importsOf = ({ text }: Source): { readonly names: string; readonly from: string; readonly typeOnly: boolean }[] =>
@@ -47,7 +48,7 @@ describe('the simulator runs the production engine on the production host', () =
     expect(
       outside.filter(
         (from) =>
-          !/^@concordat\/(ballots|protocol|consensus(\/testing)?|evidence|records|replica-host|guards|threat-detection)$/.test(
+          !/^@concordat\/(ballots|protocol|consensus(\/testing)?|evidence|records|page-tree|shared-state|replica-host|guards|threat-detection)$/.test(
             from,
           ),
       ),
