@@ -1,5 +1,7 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { ROOT } from './ensure.mjs';
 
@@ -18,25 +20,46 @@ const reportIn = (file) => (existsSync(file) ? JSON.parse(readFileSync(file, 'ut
 const honest = ({ passed, failed, skipped }, status) =>
   failed === 0 && (status !== 0 || passed === 0) ? { passed, failed: 1, skipped } : { passed, failed, skipped };
 
+/** @typedef {{ readonly specs: readonly string[], readonly script?: string, readonly args?: readonly string[], readonly env: object, readonly report: string }} SpecsRun */
+
+/** @param {SpecsRun} run */
+const commandOf = ({ specs, script = 'node_modules/jest/bin/jest.js', args = [], report }) => [
+  join(ROOT, script),
+  '--ci',
+  ...args,
+  '--json',
+  `--outputFile=${report}`,
+  '--runTestsByPath',
+  ...specs,
+];
+
 /**
- * Runs specs with jest, or with a script that starts it. What keeps them from running (a suite that does not load or that jest does not find, a
- * crash) counts as a failure.
+ * Runs specs with jest, or with a script that starts it. jest prints its report on stderr, and the same JSON that it writes to the file on stdout.
  *
- * @param {{ readonly specs: readonly string[], readonly script?: string, readonly args?: readonly string[], readonly env: object, readonly report: string }} run
+ * @param {SpecsRun} run
  * @returns {Counts}
  */
-export function runSpecs({ specs, script = 'node_modules/jest/bin/jest.js', args = [], env, report }) {
-  const command = [
-    join(ROOT, script),
-    '--ci',
-    ...args,
-    '--json',
-    `--outputFile=${report}`,
-    '--runTestsByPath',
-    ...specs,
-  ];
-  // jest prints its report on stderr, and the same JSON that it writes to the file on stdout.
-  const status = runScript(command, env, 'ignore');
+export const runSpecs = (run) => countsOf(run, runScript(commandOf(run), run.env, 'ignore'));
+
+/**
+ * Starts specs that measure no time, at the lowest priority: they take what the runs after them leave of the processor.
+ *
+ * @param {SpecsRun} run
+ * @returns {Promise<Counts>}
+ */
+export async function runSpecsBeside(run) {
+  const child = spawn(process.execPath, commandOf(run), {
+    cwd: ROOT,
+    stdio: ['ignore', 'ignore', 'inherit'],
+    env: run.env,
+  });
+  if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  const [status] = await once(child, 'exit');
+  return countsOf(run, status);
+}
+
+/** What keeps specs from running (a suite that does not load or that jest does not find, a crash) counts as a failure. */
+function countsOf({ specs, report }, status) {
   const results = reportIn(report);
   if (results === undefined) return BROKEN;
   const ran = new Set(results.testResults.map(({ name }) => relative(ROOT, name).split(sep).join('/')));

@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { buildableReleases } from '../releases/build.mjs';
 import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode } from './ensure.mjs';
 import { planTests, QUICK } from '../libs/conformance/test-plan.mjs';
-import { runCheck, runMutants, runSpecs } from './test-runs.mjs';
+import { runCheck, runMutants, runSpecs, runSpecsBeside } from './test-runs.mjs';
 
 /** What is asked for on the command line, and the parts that it stands for. */
 const PARTS = { '': ['quick'], '--all': ['quick', 'longer'], '--longer': ['longer'] };
@@ -14,6 +14,7 @@ const PARTS = { '': ['quick'], '--all': ['quick', 'longer'], '--longer': ['longe
 const SPECS = {
   unit: { args: ['--ignoreProjects', 'e2e', '--maxWorkers', '2'] },
   e2e: { args: ['--selectProjects', 'e2e', '--runInBand', '--forceExit'] },
+  schedules: { args: ['--selectProjects', 'e2e', '--runInBand'], run: runSpecsBeside },
   released: { script: 'e2e/released/run.mjs', isPossible: () => buildableReleases().length > 0 },
   browser: { script: 'e2e/browser/run.mjs' },
   installed: { script: 'e2e/installed/run.mjs' },
@@ -40,32 +41,40 @@ function* specsBelow(folder) {
   }
 }
 
-/** All that a part runs, one after the other. */
+/** All that a part runs, one after the other. The schedules begin before the end-to-end suites, which wait for much of their time. */
 function runsOf(part) {
   const plan = planTests([...specsBelow(ROOT)].sort(), (spec) => readFileSync(join(ROOT, spec), 'utf8'));
   const kinds = Object.entries(plan[part]).filter(([kind]) => SPECS[kind].isPossible?.() ?? true);
+  const place = ([kind]) => ['schedules', 'e2e'].indexOf(kind);
+  kinds.sort((a, b) => place(a) - place(b));
   return [...kinds.map(([kind, specs]) => ({ name: kind, run: runSpecs, specs, ...SPECS[kind] })), ...OTHERS[part]];
 }
 
 /** Runs everything that the tests need and then the parts, and says how long each piece of them took. */
-function runParts(parts) {
+async function runParts(parts) {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
   const shared = { ...process.env, NATS_SERVER_BIN: ensureNatsServer() };
   const total = { passed: 0, failed: 0, skipped: 0 };
   const times = [];
+  const counted = [];
   const folder = mkdtempSync(join(tmpdir(), 'concordat-test-'));
   try {
     for (const part of parts)
       for (const { name, run, ...options } of runsOf(part)) {
         const startedMs = performance.now();
         const env = { ...shared, [QUICK]: part === 'quick' ? 'true' : '' };
-        const counts = run({ ...options, env, report: join(folder, `${part}-${name}.json`) });
-        for (const key of Object.keys(total)) total[key] += counts[key];
-        const seconds = Math.round((performance.now() - startedMs) / 1000);
-        times.push(`${part} ${name}: ${counts.passed} passed, ${counts.failed} failed, ${seconds} s`);
+        const count = (counts) => {
+          for (const key of Object.keys(total)) total[key] += counts[key];
+          const seconds = Math.round((performance.now() - startedMs) / 1000);
+          times.push(`${part} ${name}: ${counts.passed} passed, ${counts.failed} failed, ${seconds} s`);
+        };
+        const outcome = run({ ...options, env, report: join(folder, `${part}-${name}.json`) });
+        if (outcome instanceof Promise) counted.push(outcome.then(count));
+        else count(outcome);
       }
+    await Promise.all(counted);
   } finally {
     rmSync(folder, { recursive: true, force: true });
     for (const line of times) console.log(line);
@@ -79,7 +88,7 @@ try {
   const asked = process.argv.slice(2).join(' ');
   const parts = PARTS[asked];
   if (parts === undefined) throw new SetupError(`${asked} is no part of the tests: there are --all and --longer.`);
-  total = runParts(parts);
+  total = await runParts(parts);
 } catch (error) {
   console.error(error instanceof SetupError ? `concordat: ${error.message}` : error);
 }

@@ -8,7 +8,8 @@ const CLI = resolve(__dirname, '../../dist/apps/cli/main.cjs');
 const FIRST_SEED = Number(process.env['CONCORDAT_SEED'] ?? 1);
 /** A schedule of HotStuff costs two of PBFT. */
 const SCHEDULES = { pbft: 17_000, hotstuff: 2_000 };
-const SEARCH_TIMEOUT_MS = 1_800_000;
+/** Beside other suites it gets only the time that they leave. */
+const SEARCH_TIMEOUT_MS = 3_000_000;
 
 interface Report {
   readonly schedules: number;
@@ -88,27 +89,35 @@ describe.each(['pbft', 'hotstuff'] as const)('schedules of %s', (engine) => {
 });
 
 describe('a seed replays exactly', () => {
-  it('under other hash seeds, compilers and heaps: nothing of the machine enters a trace', async () => {
-    const args = ['--seed', '600', '--count', '15', '--jobs', '1'];
-    const runs = await Promise.all([
-      simulate(args),
-      simulate(args, ['--hash-seed=1', '--random-seed=1', '--no-opt']),
-      simulate(args, ['--hash-seed=77', '--random-seed=9', '--max-semi-space-size=1', '--no-lazy']),
-    ]);
-    const [first] = runs;
-    expect(runs.map(({ report }) => report.trace_hash)).toEqual(runs.map(() => first.report.trace_hash));
-    expect(runs.map(({ code }) => code)).toEqual([0, 0, 0]);
-  }, 240_000);
+  it(
+    'under other hash seeds, compilers and heaps: nothing of the machine enters a trace',
+    async () => {
+      const args = ['--seed', '600', '--count', '15', '--jobs', '1'];
+      const runs = await Promise.all([
+        simulate(args),
+        simulate(args, ['--hash-seed=1', '--random-seed=1', '--no-opt']),
+        simulate(args, ['--hash-seed=77', '--random-seed=9', '--max-semi-space-size=1', '--no-lazy']),
+      ]);
+      const [first] = runs;
+      expect(runs.map(({ report }) => report.trace_hash)).toEqual(runs.map(() => first.report.trace_hash));
+      expect(runs.map(({ code }) => code)).toEqual([0, 0, 0]);
+    },
+    SEARCH_TIMEOUT_MS,
+  );
 
-  it('alone as among others, and with real signatures', async () => {
-    const alone = await simulate(['--seed', '800']);
-    expect(alone.report).toMatchObject({ schedules: 1, real_signatures: 1, canary: null });
-    expect((await simulate(['--seed', '800', '--count', '1'])).report.trace_hash).toBe(alone.report.trace_hash);
-    const [both, next] = await Promise.all([
-      simulate(['--seed', '800', '--count', '2', '--jobs', '1']),
-      simulate(['--seed', '801']),
-    ]);
-    const folded = BigInt(`0x${alone.report.trace_hash}`) ^ BigInt(`0x${next.report.trace_hash}`);
-    expect(both.report.trace_hash).toBe(folded.toString(16).padStart(16, '0'));
-  }, 240_000);
+  it(
+    'alone as among others, and with real signatures',
+    async () => {
+      const alone = await simulate(['--seed', '800']);
+      expect(alone.report).toMatchObject({ schedules: 1, real_signatures: 1, canary: null });
+      expect((await simulate(['--seed', '800', '--count', '1'])).report.trace_hash).toBe(alone.report.trace_hash);
+      const [both, next] = await Promise.all([
+        simulate(['--seed', '800', '--count', '2', '--jobs', '1']),
+        simulate(['--seed', '801']),
+      ]);
+      const folded = BigInt(`0x${alone.report.trace_hash}`) ^ BigInt(`0x${next.report.trace_hash}`);
+      expect(both.report.trace_hash).toBe(folded.toString(16).padStart(16, '0'));
+    },
+    SEARCH_TIMEOUT_MS,
+  );
 });

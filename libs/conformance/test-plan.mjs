@@ -47,6 +47,7 @@ const KINDS = [
   { kind: 'released', folder: /^e2e\/released\// },
   { kind: 'installed', folder: /^e2e\/installed\// },
   { kind: 'chart', folder: /^k8s\/check\/src\// },
+  { kind: 'schedules', folder: /^e2e\/src\/simulation\.spec\.ts$/ },
   { kind: 'e2e', folder: /^e2e\/src\// },
   { kind: 'unit', folder: /^(libs\/[^/]+|apps\/[^/]+|observability|releases)\/src\// },
 ];
