@@ -222,8 +222,8 @@ export class Ledger {
 
   /** The whole state in its one encoding: what a checkpoint's digest is made of, and what a restart begins with. */
   encode(): Uint8Array {
-    // A state changes little between two checkpoints: room for it at once spares most of the time that a large one takes.
     const isShared = this.shared.revision > 0;
+    // A state changes little between two checkpoints: room for it at once spares most of the time that a large one takes.
     const writer = new Writer(this.encodedBytes + 1024)
       .u8(isShared ? STATE_LAYOUTS.shared : STATE_LAYOUTS.plain)
       .u64(this.table.epoch)

@@ -7,12 +7,12 @@ import { StateApi } from './state-api';
 import { StateViews } from './state-views';
 
 /** The operations about keys, leases and locks. */
-export type StateOperation = {
+export type StateCallName = {
   [N in OperationName]: (typeof OPERATIONS)[N] extends { readonly verb: `state.${string}` } ? N : never;
 }[OperationName];
 
 /** What a member answers about the shared state. */
-export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'submit'>): Handlers<StateOperation> {
+export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'submit'>): Handlers<StateCallName> {
   const [state, views, attested] = [new StateApi(member), new StateViews(member), new AttestedApi(member, proposals)];
   return {
     get_key: (request, call) => state.get(request, call),

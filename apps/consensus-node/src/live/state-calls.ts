@@ -1,7 +1,7 @@
 import { OPERATIONS, operationsOf } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { type Call, type Caller, type Handlers, mayAs, natsReader } from '@concordat/service';
-import { type StateOperation } from '../api/state-handlers';
+import { type StateCallName } from '../api/state-handlers';
 
 /** Answers a frame, which was read from `written`. Rejects with an ApiError for what is refused. */
 export type FrameCall = (caller: Caller, fields: object, written: Uint8Array) => Promise<object>;
@@ -11,12 +11,12 @@ type Handler = (request: unknown, call: Call) => object | Promise<object>;
 const noHeader: Call['header'] = () => undefined;
 
 /** The operations of the shared state by their names: a frame has the fields of a request over NATS, and takes the role of one over HTTP. */
-export function stateCalls(handlers: Handlers<StateOperation>): ReadonlyMap<string, FrameCall> {
+export function stateCalls(handlers: Handlers<StateCallName>): ReadonlyMap<string, FrameCall> {
   const operations = operationsOf('member').filter(({ topic }) => topic === OPERATIONS.get_key.topic);
   return new Map(
     operations.map((operation): [string, FrameCall] => {
       const { name, role } = operation;
-      const [read, handle] = [natsReader(operation), handlers[name as StateOperation] as Handler];
+      const [read, handle] = [natsReader(operation), handlers[name as StateCallName] as Handler];
       return [
         name,
         async (caller, fields, written) => {
