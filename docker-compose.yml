@@ -43,7 +43,7 @@ x-environment: &environment
 
 x-member: &member
   <<: *service
-  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.2.0}
+  image: ${MEMBER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/consensus-node:0.3.0}
   pull_policy: never
   build: { <<: *build, args: { <<: *build-args, APP: consensus-node } }
 
@@ -69,7 +69,7 @@ x-nats: &nats
 services:
   # Makes keys, certificates and permissions once. Later it finds all there, and changes nothing.
   provision:
-    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.2.0}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.3.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     # New volumes belong to root: what is made in them is handed over to those who use it.
@@ -151,7 +151,7 @@ services:
 
   orchestrator:
     <<: *service
-    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.2.0}
+    image: ${ORCHESTRATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/orchestrator:0.3.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: orchestrator } }
     environment:
@@ -163,7 +163,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8100:8100']
   security-monitor:
     <<: *service
-    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.2.0}
+    image: ${SECURITY_MONITOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/security-monitor:0.3.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: security-monitor } }
     environment: { <<: *environment, HTTP_PORT: 8101, PROTECTION_LEVEL: '${PROTECTION_LEVEL:-standard}' }
@@ -171,7 +171,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8101:8101']
   validator:
     <<: *service
-    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.2.0}
+    image: ${VALIDATOR_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/validator:0.3.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: validator } }
     environment: { <<: *environment, HTTP_PORT: 8102, NODE_ID: validator }
@@ -179,7 +179,7 @@ services:
     ports: ['${ADDRESS:-127.0.0.1}:8102:8102']
   memory-logger:
     <<: *service
-    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.2.0}
+    image: ${MEMORY_LOGGER_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/memory-logger:0.3.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: memory-logger } }
     environment: { <<: *environment, HTTP_PORT: 8103 }
@@ -189,7 +189,7 @@ services:
   # `docker compose run --rm concordat req bft.local.api.propose '{"value":1}'`
   concordat:
     <<: *service
-    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.2.0}
+    image: ${CLI_IMAGE:-${CONCORDAT_REGISTRY:-concordat}/cli:0.3.0}
     pull_policy: never
     build: { <<: *build, args: { <<: *build-args, APP: cli } }
     profiles: [tools]

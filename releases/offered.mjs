@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { clientMembers } from './offered/client-members.mjs';
 import { commandsOf } from './offered/commands.mjs';
 import { routesOf } from './offered/routes.mjs';
 import { acceptedBy, refusedOf } from './offered/settings.mjs';
@@ -70,7 +71,7 @@ const offer = {
   commands: commandsOf(sources.cli.createProgram({ surroundings: {}, output: {}, action: () => () => undefined })),
   client: {
     exports: namesOf(sources.client),
-    methods: Object.getOwnPropertyNames(sources.client.SwarmClient.prototype).sort(),
+    methods: clientMembers(),
   },
   metrics: each((_, name) =>
     Object.fromEntries(metrics[name].map(({ name: metric, type, labels }) => [metric, [type, ...labels]])),

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { ensureNatsServer } from '../scripts/ensure.mjs';
 import { buildRelease, RELEASES } from './build.mjs';
+import { recordState } from './record-state.mjs';
 
 // `node releases/record.mjs NAME`, at the commit of a release: writes releases/NAME, which is what the sources offer, and what the release stored with
 // each engine, with the decisions that are in it.
@@ -104,12 +105,15 @@ function deleteLogs(folder) {
       rmSync(join(entry.parentPath, entry.name));
 }
 
-async function record(cli, folder, engine) {
+async function record(release, folder, engine) {
+  const checkout = buildRelease(release);
+  const cli = join(checkout, 'dist/apps/cli/main.cjs');
   mkdirSync(folder);
   found(cli, folder, engine);
   const swarm = await startSwarm(cli, folder, engine);
   try {
     await propose(swarm.urls);
+    if (release.protocol >= 2) await recordState(checkout, folder, swarm.urls);
     const fifth = await addMember(swarm, folder);
     await propose(swarm.urls);
     writeFileSync(join(folder, 'decisions.json'), `${JSON.stringify(await decisionsAt(swarm.urls[0]), null, 1)}\n`);
@@ -131,13 +135,12 @@ async function recordOffer(file) {
 
 const release = RELEASES.find(({ name }) => name === process.argv[2]);
 if (release === undefined) throw new Error(`name one of ${RELEASES.map(({ name }) => name).join(', ')}`);
-const cli = join(buildRelease(release), 'dist/apps/cli/main.cjs');
 const kept = join(HERE, release.name);
 mkdirSync(kept, { recursive: true });
 await recordOffer(join(kept, 'offer.json'));
 const base = mkdtempSync(join(tmpdir(), 'concordat-release-'));
 for (const engine of ENGINES) {
-  await record(cli, join(base, engine), engine);
+  await record(release, join(base, engine), engine);
   rmSync(join(kept, engine), { recursive: true, force: true });
   cpSync(join(base, engine), join(kept, engine), { recursive: true });
 }

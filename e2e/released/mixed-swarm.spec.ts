@@ -1,6 +1,7 @@
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { connect } from '@concordat/client';
-import { genesisToJson } from '@concordat/protocol';
+import { genesisToJson, PROTOCOL_VERSION } from '@concordat/protocol';
 import { patience } from '../src/testing/busyness';
 import { signersOf } from '../src/testing/certificates';
 import { concordat } from '../src/testing/command-line';
@@ -10,20 +11,16 @@ import { ready } from '../src/testing/readiness';
 import { Swarm, type MemberProcess } from '../src/testing/swarm';
 import { decidedAt, settledSequence } from '../src/testing/swarm-checks';
 import { until } from '../src/testing/until';
+import { BUILDS } from './builds';
 
-interface Build {
-  readonly release: string;
-  readonly folder: string;
-}
-const BUILDS = JSON.parse(process.env['RELEASED_BUILDS'] ?? '[]') as readonly Build[];
 const SWARMS = BUILDS.flatMap((build) => (['pbft', 'hotstuff'] as const).map((engine) => ({ ...build, engine })));
 
-describe.each(SWARMS)('members of $release and of this version, with $engine', ({ folder, engine }) => {
+describe.each(SWARMS)('members of $version and of this version, with $engine', ({ folder, protocol, engine }) => {
   let swarm: Swarm;
   let load: DirectLoad | undefined;
   beforeAll(async () => {
     const program = join(folder, 'dist/apps/consensus-node/main.cjs');
-    swarm = await Swarm.start({ engine, program, protocol: 1, environment: patience() });
+    swarm = await Swarm.start({ engine, program, protocol, environment: patience() });
   });
   afterAll(async () => {
     await load?.stop();
@@ -35,6 +32,27 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
     await ready(member, 60_000);
   };
 
+  /** A key and a contended lock, by two clients that `connectTo` creates. */
+  const useSharedState = async (connectTo: typeof connect, name: string): Promise<void> => {
+    const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
+    const [first, second] = await Promise.all([connectTo(options), connectTo(options)]);
+    try {
+      const revision = await first.state.put(name, 'written');
+      expect(await second.state.get(name)).toMatchObject({ entry: { value: 'written', revision } });
+      const held = await first.state.lock(name);
+      const waiting = second.state.lock(name);
+      const queued = until('the second client is queued', 30_000, async () => {
+        const { body } = await swarm.member(0).get(`/api/v1/state/lock?name=${name}`);
+        return (body['lock'] as { readonly waiting: number }).waiting === 1 ? true : undefined;
+      });
+      const [next] = await Promise.all([waiting, queued.then(() => held.release())]);
+      expect(next.fence).toBeGreaterThan(held.fence);
+      await next.release();
+    } finally {
+      await Promise.all([first.close(), second.close()]);
+    }
+  };
+
   it("answer this version's client before any is upgraded", async () => {
     for (const servers of [swarm.members.map(({ url }) => url), swarm.nats.url]) {
       for (const genesis of [genesisToJson(swarm.genesis), undefined]) {
@@ -43,6 +61,7 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
         expect(decisions.map(({ value }) => value)).toEqual([1, 2, 3]);
       }
     }
+    if (protocol >= 2) await useSharedState(connect, 'before');
   });
 
   it('decide all the while, as two of four are upgraded on their data', async () => {
@@ -59,6 +78,13 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
     expect(load.unanswered).toEqual([]);
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   });
+
+  if (protocol >= 2)
+    it('serve keys and locks to the clients of both versions', async () => {
+      const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
+      await useSharedState(released.connect, 'released');
+      await useSharedState(connect, 'current');
+    });
 
   it('need each other: whoever is killed, the leader too, the rest decides, and it votes again after its restart', async () => {
     const leader = await swarm.leader();
@@ -86,7 +112,7 @@ describe.each(SWARMS)('members of $release and of this version, with $engine', (
       member.install();
       await restart(member);
     }
-    for (const { url } of swarm.members) {
+    for (const { url } of protocol < PROTOCOL_VERSION ? swarm.members : []) {
       expect((await swarm.member(0).decide('before'))['certificate']).not.toHaveProperty('prepares');
       const told = await concordat('upgrade', '--server', url, '--genesis', join(swarm.folder, 'genesis.json'));
       expect(told).toMatchObject({ exitCode: 0, body: { status: 'effective' } });

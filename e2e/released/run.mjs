@@ -15,7 +15,7 @@ await withSetupErrors(() => {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
-  const builds = buildableReleases().map((release) => ({ release: release.name, folder: buildRelease(release) }));
+  const builds = buildableReleases().map((release) => ({ ...release, folder: buildRelease(release) }));
   const env = { ...process.env, NATS_SERVER_BIN: ensureNatsServer(), RELEASED_BUILDS: JSON.stringify(builds) };
   const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
   const args = ['--config', join(import.meta.dirname, 'jest.config.cjs'), '--runInBand', ...process.argv.slice(2)];

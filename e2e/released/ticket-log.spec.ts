@@ -7,8 +7,7 @@ import { LOG_FORMAT, logText } from '@concordat/client';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, type Pen } from '@concordat/guards';
 import { createEpochTable, digest, genesisToJson, nodeId, swarmId, toHex } from '@concordat/protocol';
-
-const BUILDS = JSON.parse(process.env['RELEASED_BUILDS'] ?? '[]') as readonly { release: string; folder: string }[];
+import { BUILDS } from './builds';
 
 const suite = signatureSuite('ed25519');
 function penOf(): Pen {
@@ -40,7 +39,7 @@ function exported(events: readonly LogEvent[]): string {
   return logText({ header: { format: LOG_FORMAT, swarm_id: id, head, appointment, receipts: [] }, entries });
 }
 
-describe.each(BUILDS)('`concordat log verify` of $release', ({ folder }) => {
+describe.each(BUILDS)('`concordat log verify` of $version', ({ folder }) => {
   function verdictOn(events: readonly LogEvent[]): unknown {
     const cwd = mkdtempSync(join(tmpdir(), 'concordat-released-log-'));
     writeFileSync(join(cwd, 'log.jsonl'), exported(events));

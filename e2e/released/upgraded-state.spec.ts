@@ -9,10 +9,11 @@ import { expectAllThere } from '../src/testing/load';
 import { ready } from '../src/testing/readiness';
 import { Swarm, type MemberProcess } from '../src/testing/swarm';
 import { until } from '../src/testing/until';
+import { BUILDS } from './builds';
 
-const BUILDS = JSON.parse(process.env['RELEASED_BUILDS'] ?? '[]') as readonly { release: string; folder: string }[];
+const WITHOUT_STATE = BUILDS.filter(({ protocol }) => protocol === 1);
 
-describe.each(BUILDS)('a swarm of $release with ballots, a member that joined, and clients', ({ folder }) => {
+describe.each(WITHOUT_STATE)('a swarm of $version with ballots, a member that joined, and clients', ({ folder }) => {
   const program = join(folder, 'dist/apps/consensus-node/main.cjs');
   let swarm: Swarm;
   let agent: SwarmClient;

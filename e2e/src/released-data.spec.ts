@@ -1,15 +1,31 @@
 import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fetchEpochChain, verifyDecision, type EpochChainJson } from '@concordat/client';
+import {
+  connect,
+  fetchEpochChain,
+  fileStore,
+  guarded,
+  verifyDecision,
+  verifyReceipt,
+  type EpochChainJson,
+  type Ticket,
+} from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
-import { genesisFromJson, type Genesis } from '@concordat/protocol';
+import { genesisFromJson, genesisToJson, type Genesis } from '@concordat/protocol';
 import { sequenceOf } from './testing/certificates';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 import { until } from './testing/until';
 
 type Answer = Record<string, unknown>;
+
+/** What `releases/record-state.mjs` writes. The first ticket is done. */
+interface RecordedState {
+  readonly entries: readonly unknown[];
+  readonly tickets: readonly [Ticket, ...Ticket[]];
+  readonly receipt: unknown;
+}
 
 const RELEASES = join(ROOT, 'releases');
 const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
@@ -87,6 +103,26 @@ describe.each(FOLDERS)('what $release wrote with $engine', ({ release, engine })
       before = sequenceOf(decided);
     }
   });
+
+  if (existsSync(join(recorded, 'state.json')))
+    it('has its keys and tickets, and an executor does not repeat an effect that its store records', async () => {
+      const { entries, tickets, receipt } = json(join(recorded, 'state.json')) as RecordedState;
+      const [paid] = tickets;
+      const keyFile = join(folder, 'executor-key.json');
+      const executor = await connect({ servers: urls, genesis: genesisToJson(genesis), keyFile });
+      try {
+        expect(entries).toHaveLength(3);
+        expect((await executor.state.list('config/')).entries).toEqual(entries);
+        for (const ticket of tickets) expect(await executor.tickets.get(ticket.id)).toEqual(ticket);
+        expect(verifyReceipt(receipt, genesis, verifierPrimitives('ed25519'))).toMatchObject({ holds: true });
+        const effect = jest.fn();
+        const pay = guarded(executor, { kind: 'pay', store: await fileStore(join(folder, 'executor-store')) }, effect);
+        expect(await pay(paid.id, { invoice: 1 })).toMatchObject({ result: 'paid 1', repeated: true });
+        expect(effect).not.toHaveBeenCalled();
+      } finally {
+        await executor.close();
+      }
+    });
 
   if (hasGuards)
     it('is in the log of the guards, entry by entry, whose chain holds and goes on', async () => {

@@ -18,9 +18,9 @@ const json = (schema, io) => z.toJSONSchema(schema, { io, unrepresentable: 'any'
 
 /** Texts that a setting takes: all where it takes few, else the least and the greatest number. */
 function samplesOf(name, schema) {
-  const { enum: words } = json(schema, 'input');
+  const { enum: words, minimum, maximum } = { ...json(schema, 'input'), ...json(schema, 'output') };
   if (words !== undefined) return words;
-  const { minimum, maximum } = json(schema, 'output');
+  if (schema.safeParse('true').data === true) return ['true', 'false'];
   if (minimum !== undefined && maximum !== undefined) return [String(minimum), String(maximum)];
   return TEXTS[name] ?? (schema.safeParse('0.5').success && name.startsWith('DETECT_') ? ['0.5', '1000'] : ANY_PATH);
 }
