@@ -36,7 +36,6 @@ const REFUSED: Readonly<Record<string, string>> = {
   get_ballot: 'UNKNOWN_BALLOT',
   get_ballot_record: 'UNKNOWN_BALLOT',
   get_evidence: 'UNKNOWN_EVIDENCE',
-  run_demo: 'DEMO_BUSY',
   revoke_lease: 'LEASE_ENDED',
   acquire_lock: 'LEASE_ENDED',
   release_lock: 'LEASE_ENDED',

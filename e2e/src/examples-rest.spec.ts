@@ -9,7 +9,6 @@ import { CLI } from './testing/command-line';
 import { ensuredPython, type Python } from './testing/ensured';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
-import { until } from './testing/until';
 
 const run = promisify(execFile);
 
@@ -106,14 +105,10 @@ describe('the examples, against a swarm as `npm start` runs it', () => {
     },
   );
 
-  it('a demonstration leaves the member as it is, and one runs at a time', async () => {
-    const path = '/api/v1/demo/multi-agent?num_agents=13&byzantine_count=5&seed=1';
-    // It rests after the one that an example asked for.
-    const answers = await until('a demonstration', 30_000, async () => {
-      const both = await Promise.all([fetch(`${url.origin}${path}`), fetch(`${url.origin}${path}`)]);
-      return both.every(({ status }) => status === 429) ? undefined : both.sort((a, b) => a.status - b.status);
-    });
-    expect(answers.map(({ status }) => status)).toEqual([200, 429]);
+  it('a demonstration leaves the member as it is, and a second call waits its turn', async () => {
+    const path = '/api/v1/demo/multi-agent?num_agents=7&byzantine_count=3&seed=1';
+    const answers = await Promise.all([fetch(`${url.origin}${path}`), fetch(`${url.origin}${path}`)]);
+    expect(answers.map(({ status }) => status)).toEqual([200, 200]);
     expect(await answers[0].json()).toMatchObject({ consensus_reached: false, analysis: { agreement: false } });
     expect((await fetch(`${url.origin}/api/v1/health`)).status).toBe(200);
   });

@@ -63,7 +63,7 @@ export const ERRORS = {
   PAYLOAD_TOO_LARGE: [413, 'The request is larger than it may be.'],
   URI_TOO_LONG: [414, 'A part of the path is longer than 256 characters.'],
   UNSUPPORTED_MEDIA_TYPE: [415, 'The body is not `application/json`.'],
-  DEMO_BUSY: [429, 'A demonstration runs, or has just ended.'],
+  DEMO_BUSY: [429, 'Too many demonstrations are running or waiting.'],
   ENVELOPE_FULL: [429, 'The requests before it fill its envelope or batch. It was not executed: hand it in again.'],
   POOL_FULL: [429, 'As many requests wait as may: try again later.'],
   RATE_LIMITED: [429, 'The client asks more often than it may.'],

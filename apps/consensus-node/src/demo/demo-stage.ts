@@ -25,15 +25,19 @@ const RUN_MAX_MS = 60_000;
 const MEMORY = { maxOldGenerationSizeMb: 192, maxYoungGenerationSizeMb: 16 };
 /** A pause after each, so many times as long as it took: who asks again and again leaves the member half of a core at least. */
 const REST_TIMES = 1;
+/** Calls that may run or wait at one time. */
+export const DEMO_CALLS_MAX = 8;
 const SEEDS = 2 ** 32;
 
 const startThread = (options: WorkerOptions): DemoThread => new Worker(join(__dirname, BUNDLE), options);
 
 const failed = (reason: string): ApiError => new ApiError(503, 'DEMO_FAILED', `the demonstration ${reason}`);
 
-/** Where demonstrations run: one at a time, each in a thread of its own that ends with it. */
+/** Runs demonstrations one at a time, in the order of the calls, each in a thread of its own. */
 export class DemoStage {
-  private isTaken = false;
+  private calls = 0;
+  /** Resolves when the last accepted demonstration and the pause after it have ended. */
+  private free = Promise.resolve();
 
   constructor(
     private readonly start = startThread,
@@ -41,12 +45,25 @@ export class DemoStage {
     private readonly restTimes = REST_TIMES,
   ) {}
 
-  /** Runs one. Rejects with an ApiError while another one runs, when it takes too long, and when it breaks down. */
+  /** Waits for its turn and runs one. Rejects with an ApiError when the queue is full, and when the run fails or takes too long. */
   async run(asked: InputOf<'run_demo'>): Promise<DemoAnswer> {
-    if (this.isTaken) throw new ApiError(429, 'DEMO_BUSY', 'another demonstration runs: ask again in a moment');
-    this.isTaken = true;
+    if (this.calls >= DEMO_CALLS_MAX)
+      throw new ApiError(429, 'DEMO_BUSY', `${DEMO_CALLS_MAX} demonstrations are running or waiting: retry later`);
+    this.calls++;
+    const turn = this.free;
+    let release = (): void => undefined;
+    this.free = new Promise((resolve) => (release = resolve));
+    await turn;
     const startMs = performance.now();
-    const question: DemoQuestion = { ...asked, seed: asked.seed ?? randomInt(SEEDS) };
+    try {
+      return await this.runInThread({ ...asked, seed: asked.seed ?? randomInt(SEEDS) });
+    } finally {
+      this.calls--;
+      setTimeout(release, this.restTimes * (performance.now() - startMs)).unref();
+    }
+  }
+
+  private async runInThread(question: DemoQuestion): Promise<DemoAnswer> {
     let thread: DemoThread | undefined;
     let timer: NodeJS.Timeout | undefined;
     try {
@@ -61,9 +78,6 @@ export class DemoStage {
     } finally {
       clearTimeout(timer);
       await thread?.terminate();
-      const restMs = this.restTimes * (performance.now() - startMs);
-      if (restMs === 0) this.isTaken = false;
-      else setTimeout(() => (this.isTaken = false), restMs).unref();
     }
   }
 }

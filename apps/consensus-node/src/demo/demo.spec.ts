@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { OPERATIONS } from '@concordat/api';
 import { STRATEGIES_OF } from '@concordat/simulator';
 import { runDemo } from './demo-run';
-import { type DemoAnswer, type DemoQuestion, DemoStage, type DemoThread } from './demo-stage';
+import { DEMO_CALLS_MAX, type DemoAnswer, type DemoQuestion, DemoStage, type DemoThread } from './demo-stage';
 
 const demoQuery = OPERATIONS.run_demo.request;
 
@@ -95,22 +95,49 @@ describe('where demonstrations run', () => {
   const answer = { seed: 1 } as DemoAnswer;
   beforeEach(() => (threads = []));
 
-  it('there is room for one at a time, and for the next after it', async () => {
+  afterEach(() => jest.useRealTimers());
+
+  it('runs overlapping calls one after the other', async () => {
+    jest.useFakeTimers();
     const room = stage();
     const first = room.run(question);
-    await expect(room.run(question)).rejects.toMatchObject({ status: 429, code: 'DEMO_BUSY' });
+    const second = room.run(question);
+    await jest.advanceTimersByTimeAsync(1_000);
+    expect(threads).toHaveLength(1);
     threads[0]?.emit('message', answer);
     expect(await first).toBe(answer);
     expect(threads[0]?.terminate).toHaveBeenCalled();
-    const second = room.run(question);
+    await jest.advanceTimersByTimeAsync(0);
     threads[1]?.emit('message', answer);
     expect(await second).toBe(answer);
   });
 
-  it('each is followed by a pause, so that nobody keeps a member busy with them', async () => {
-    const room = stage(10, 1e6);
-    await expect(room.run(question)).rejects.toMatchObject({ code: 'DEMO_FAILED' });
-    await expect(room.run(question)).rejects.toMatchObject({ code: 'DEMO_BUSY' });
+  it('makes a call during the pause after a run wait until the pause ends', async () => {
+    jest.useFakeTimers();
+    const room = stage(undefined, 1);
+    const first = room.run(question);
+    await jest.advanceTimersByTimeAsync(500);
+    threads[0]?.emit('message', answer);
+    await first;
+    const second = room.run(question);
+    await jest.advanceTimersByTimeAsync(499);
+    expect(threads).toHaveLength(1);
+    await jest.advanceTimersByTimeAsync(1);
+    threads[1]?.emit('message', answer);
+    expect(await second).toBe(answer);
+  });
+
+  it('refuses a call when the queue is full, and accepts one after a run ends', async () => {
+    jest.useFakeTimers();
+    const room = stage();
+    const calls = Array.from({ length: DEMO_CALLS_MAX }, () => room.run(question));
+    await expect(room.run(question)).rejects.toMatchObject({ status: 429, code: 'DEMO_BUSY' });
+    for (let turn = 0; turn <= DEMO_CALLS_MAX; turn++) {
+      await jest.advanceTimersByTimeAsync(0);
+      threads[turn]?.emit('message', answer);
+      expect(await calls[turn]).toBe(answer);
+      if (turn === 0) calls.push(room.run(question));
+    }
   });
 
   it.each([
@@ -118,12 +145,15 @@ describe('where demonstrations run', () => {
     ['ends', (thread: FakeThread) => thread.emit('exit'), /without an answer/],
     ['takes too long', () => undefined, /took longer than 0.01 s/],
   ])('one that %s is answered with 503, and makes room', async (_, act, message) => {
+    jest.useFakeTimers();
     const room = stage(10);
     for (let turn = 0; turn < 2; turn++) {
-      const run = room.run(question);
+      const failure = room.run(question).catch((thrown: unknown) => thrown);
+      await jest.advanceTimersByTimeAsync(1);
       const thread = threads[turn];
       if (thread !== undefined) act(thread);
-      await expect(run).rejects.toMatchObject({
+      await jest.advanceTimersByTimeAsync(10);
+      expect(await failure).toMatchObject({
         status: 503,
         code: 'DEMO_FAILED',
         message: expect.stringMatching(message) as string,
