@@ -47,3 +47,7 @@ export const valueEncoding = z
   .literal('base64url')
   .exactOptional()
   .describe('Of a value that is no JSON: it stands there as `{"$base64url": ...}`.');
+
+/** A count for each name. Unlike `z.record`, it declares each as a property in OpenAPI. */
+export const counts = <T extends string>(names: readonly T[]): z.ZodType<Record<T, number>> =>
+  z.object(Object.fromEntries(names.map((name) => [name, whole]))) as z.ZodType as z.ZodType<Record<T, number>>;

@@ -13,6 +13,7 @@ import { z } from 'zod';
 import {
   added,
   certified,
+  counts,
   digest,
   duration,
   links,
@@ -63,7 +64,7 @@ const proposal = fields({
   timeout_ms: timeout.describe('It is decided within this time, or never.'),
   metadata: z
     .unknown()
-    .meta({ type: 'object', description: `At most ${METADATA_BYTES_MAX} bytes.` })
+    .meta({ type: 'object', additionalProperties: true, description: `At most ${METADATA_BYTES_MAX} bytes.` })
     .refine(isObject, 'must be a JSON object')
     .transform(asOrdered(METADATA_BYTES_MAX))
     .optional(),
@@ -141,7 +142,7 @@ const submitted = z.object({
   sequence: whole.exactOptional().describe('This and the following fields: unless it is `active`.'),
   view: whole.exactOptional(),
   duration_ms: duration.exactOptional(),
-  outcomes: z.record(z.enum(OUTCOME_NAMES), whole).exactOptional().describe('Requests by what became of them.'),
+  outcomes: counts(OUTCOME_NAMES).exactOptional().describe('Requests by what became of them.'),
   certificate: added(
     '0.2.0',
     unchecked(specified('9.8')),

@@ -1,6 +1,6 @@
 import { PROTECTION_LEVELS, type Threat, THREAT_KINDS, THREAT_LEVELS } from '@concordat/guards';
 import { z } from 'zod';
-import { named, ratio, specified, text, texts, timestamp, whole, word, yesNo } from '../answer-fields';
+import { counts, named, ratio, specified, text, texts, timestamp, whole, word, yesNo } from '../answer-fields';
 import { topic } from '../operation';
 import { jsonObject } from '../request-fields';
 import { validatorStatus } from './evidence';
@@ -70,7 +70,7 @@ const securityStatus = z.object({
   security: z.object({
     threat_level: level.describe('Of the greatest threat that lasts.'),
     monitored_nodes: heard,
-    threat_summary: z.record(z.enum(THREAT_LEVELS), whole),
+    threat_summary: counts(THREAT_LEVELS),
     recent_security_events: z.array(event).describe('The newest first.'),
     coordinated_attacks: whole,
   }),

@@ -181,6 +181,8 @@ export function openApiDocument(service: Service, served = operationsOf(service)
       description:
         'What can be asked of it over HTTP. Errors have one form: a code for machines, a message for people.',
     },
+    // A relative address is also right behind a proxy, where the service does not know its own.
+    servers: [{ url: '/', description: 'The server that returned this document.' }],
     // Where no tokens are set, nobody needs one.
     security: [{ token: [] }, {}],
     paths,
