@@ -6,6 +6,7 @@ import {
   isShallowJson,
   JSON_DEPTH_MAX,
   JsonText,
+  notJsonMessage,
   skipSpace,
 } from '@concordat/protocol';
 import { CertificateFault } from './json-fields';
@@ -71,7 +72,7 @@ export function parseExactly(text: string): unknown {
   try {
     value = JSON.parse(bare);
   } catch {
-    return refuse('not JSON');
+    return refuse(notJsonMessage(bare));
   }
   check(bare, skipSpace(bare, 0), '', JSON_DEPTH_MAX);
   keepOwnValue(bare, value);

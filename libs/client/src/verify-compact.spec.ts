@@ -136,7 +136,7 @@ describe('a compact certificate', () => {
     expect(check(`${JSON.stringify(compact, null, 2)}\n`)).toBe('holds');
     expect(check(JSON.stringify(compact).replace(',', ', '))).toBe('holds');
     expect(check(JSON.stringify(compact).replace('{', '{"epoch":1,'))).toBe('epoch stands there twice');
-    expect(check('{')).toBe('not JSON');
+    expect(check('{')).toMatch(/^not JSON: .* at line 1, column 2$/);
   });
 });
 

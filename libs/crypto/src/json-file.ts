@@ -1,3 +1,5 @@
+import { notJsonMessage } from '@concordat/protocol';
+
 /** Why the bytes of a file are no JSON: the end of a sentence. It repeats nothing of them, for they may be a key or a token. */
 export class JsonFileError extends Error {
   override readonly name = 'JsonFileError';
@@ -33,6 +35,6 @@ export function fileJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    throw new JsonFileError(text.trim() === '' ? 'is empty' : 'is not JSON');
+    throw new JsonFileError(text.trim() === '' ? 'is empty' : `is ${notJsonMessage(text)}`);
   }
 }

@@ -25,6 +25,7 @@ export { canonicalJson } from './canonical-json';
 export { cursorText, type HistoryCursor, parseCursor } from './history-cursor';
 export { isShallowJson, JSON_DEPTH_MAX, eachItem, eachMember, endOfValue, memberTexts, skipSpace } from './json-scan';
 export { compactJson, isExactJson, isExactNumber, jsonMeaning } from './json-meaning';
+export { findJsonSyntaxError, notJsonMessage } from './json-syntax';
 export { JsonText, writeJson } from './json-text';
 export {
   digest,

@@ -1,4 +1,5 @@
 import { BALLOT_DURATION_MAX_MS, BALLOT_RULES, THRESHOLD_PERCENT_MIN, VOTER_TAGS } from '@concordat/ballots';
+import { notJsonMessage } from '@concordat/protocol';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { EXIT, usageError, type ExitCode } from '../errors';
 import { readText } from '../input-file';
@@ -72,12 +73,12 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
 
 /** Who stands in a file: a JSON list as it is, else a key a line. Throws a CliError. */
 function votersIn(file: string): readonly unknown[] {
-  const text = readText(file, 'list of voters').trim();
-  if (!text.startsWith('[')) return text.split(/\s+/).filter(Boolean);
+  const text = readText(file, 'list of voters');
+  if (!text.trimStart().startsWith('[')) return text.split(/\s+/).filter(Boolean);
   try {
     return JSON.parse(text) as readonly unknown[];
   } catch (thrown) {
-    throw usageError(`${file} begins as a JSON list and is none.`, { cause: thrown });
+    throw usageError(`the list of voters ${file} is ${notJsonMessage(text)}.`, { cause: thrown });
   }
 }
 

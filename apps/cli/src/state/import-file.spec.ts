@@ -21,7 +21,7 @@ describe('a file to import', () => {
   });
 
   it.each([
-    ['{"key":"c","value":', /f, line 3 is refused/],
+    ['  {"key":"c","value":', /f, line 3 is refused \(not JSON: expected a value at column 22\)/],
     ['{"key":"c","key":"d","value":""}', /f, line 3 is refused/],
     ['"c"', /line 3: must be an object/],
     ['{"key":"c"}', /line 3: value: must be text/],

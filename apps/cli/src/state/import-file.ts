@@ -1,4 +1,5 @@
 import { CertificateFault, parseExactly } from '@concordat/client';
+import { findJsonSyntaxError } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
 import { usageError } from '../errors';
 import { cellText } from '../table';
@@ -24,14 +25,26 @@ const GROUP_BYTES_MAX = 64 * 1024;
 
 type Placed = readonly [place: string, item: unknown];
 
+const refused = (place: string, why: string, cause?: unknown): Error =>
+  usageError(`${place} is refused (${why}): each line is like {"key":"a","value":"text"}.`, { cause });
+
 function parsed(text: string, place: string): unknown {
   try {
     return parseExactly(text);
   } catch (thrown) {
     if (!(thrown instanceof CertificateFault)) throw thrown;
-    const why = cellText(thrown.message);
-    throw usageError(`${place} is refused (${why}): each line is like {"key":"a","value":"text"}.`, { cause: thrown });
+    throw refused(place, cellText(thrown.message), thrown);
   }
+}
+
+/** `place` names the line, so a syntax error adds only its column. */
+function parsedLine(line: string, place: string): unknown {
+  // Files that were joined have a byte order mark at each seam: `trim` removes it too.
+  const text = line.trim();
+  const error = findJsonSyntaxError(text);
+  if (error === undefined) return parsed(text, place);
+  const indent = line.length - line.trimStart().length;
+  throw refused(place, `not JSON: ${error.problem} at column ${indent + error.column}`);
 }
 
 /** JSON lines, or the list that `jq -s` makes of them. */
@@ -40,8 +53,7 @@ function itemsIn(text: string, source: string): Placed[] {
     return (parsed(text, source) as unknown[]).map((item, index) => [`${source}, item ${index + 1}`, item]);
   return text.split(/\r\n|[\r\n]/).flatMap((line, index): Placed[] => {
     const place = `${source}, line ${index + 1}`;
-    // Files that were joined have a byte order mark at each seam: `trim` takes it too.
-    return line.trim() === '' ? [] : [[place, parsed(line.trim(), place)]];
+    return line.trim() === '' ? [] : [[place, parsedLine(line, place)]];
   });
 }
 

@@ -43,7 +43,7 @@ describe('tokens of callers', () => {
   });
 
   it.each([
-    ['{"web":', /^is not JSON \(/],
+    ['{"web":', /^is not JSON: expected a value at line 1, column 8 \(/],
     [{}, /^must be a list/],
     [[], /^must not be empty/],
     [Array.from({ length: 257 }, (_, i) => entry(`n${i}`)), /^must have at most 256/],
