@@ -60,11 +60,13 @@ async function runParts(parts) {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
-  const shared = { ...process.env, NATS_SERVER_BIN: ensureNatsServer() };
+  const natsServer = ensureNatsServer();
   const total = { passed: 0, failed: 0, skipped: 0 };
   const times = [];
   const counted = [];
   const folder = mkdtempSync(join(tmpdir(), 'concordat-test-'));
+  // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves about a third of each start.
+  const shared = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: join(folder, 'compile-cache') };
   try {
     for (const [part, only] of parts)
       for (const { name, run, ...options } of runsOf(part)) {
