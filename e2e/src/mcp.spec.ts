@@ -1,6 +1,6 @@
 import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { connect, fileStore, guarded, localFetch, type SwarmClient } from '@concordat/client';
@@ -173,6 +173,37 @@ describe('concordat mcp', () => {
     expect(decided).toEqual([(await server.call('decide', calls['decide']!))['proposal_id']]);
   });
 
+  it('starts before its swarm exists, and works once it does', async () => {
+    const { id, options } = agentNamed('early');
+    const genesis = join(swarm.folder, 'later-genesis.json');
+    const [server, unknown] = await Promise.all([
+      serverOf({ options: [...options, '--genesis', genesis] }, OLDEST),
+      serverOf({ options: [...options.slice(0, 2), '--swarm', join(swarm.folder, 'no-swarm')] }, CURRENT),
+    ]);
+    expect(server.client.getInstructions()).toContain(id);
+    expect((await unknown.client.listTools()).tools).toHaveLength(10);
+    expect(await unknown.call('ticket_list', {})).toMatchObject({
+      error: 'UNREACHABLE',
+      message: expect.stringContaining('holds no swarm') as string,
+    });
+    expect(await server.call('state_get', { key: 'early' })).toMatchObject({ error: 'UNREACHABLE' });
+    copyFileSync(join(swarm.folder, 'genesis.json'), genesis);
+    expect(await server.call('state_get', { key: 'early' })).toMatchObject({ value: null });
+  });
+
+  it('lists plain schemas, takes arguments as hosts send them, and pages a long value', async () => {
+    const { client, call } = await serverOf(agentNamed('host'), CURRENT);
+    await person.state.put('long', '7,'.repeat(30_000));
+    const listed = JSON.stringify((await client.listTools()).tools);
+    const first = await call('state_get', { key: 'long' });
+    const answer = await client.callTool({ name: 'ticket_list', arguments: { mine: 'false', kind: null } });
+    expect({
+      keywords: listed.match(/\$schema|additionalProperties|propertyNames/g),
+      isSmall: JSON.stringify(first).length < 12_500,
+      isError: answer.isError,
+    }).toEqual({ keywords: null, isSmall: true });
+  });
+
   it('ends when its input does, and writes nothing but the protocol', async () => {
     const child = spawn(process.execPath, [CLI, 'mcp', ...agentNamed('short').options]);
     let out = '';
@@ -183,7 +214,7 @@ describe('concordat mcp', () => {
 });
 
 describe('concordat hook', () => {
-  it('lets a call run once, by the rules of the docs', async () => {
+  it('lets a call run once, by the rules of the docs, also when it starts before its swarm', async () => {
     const hook = agentNamed('hook');
     const rules = join(swarm.folder, 'rules.json');
     writeFileSync(rules, /^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(PAGE)![1]!);
@@ -192,9 +223,12 @@ describe('concordat hook', () => {
       ...{ rule: 1, approvers: [{ id: person.tickets.id! }] },
     });
     const args = [CLI, 'hook', '--rules', rules, '--port', '0', '--wait', '200ms', '--json', ...hook.options];
-    const child = spawn(process.execPath, args);
+    const genesis = join(swarm.folder, 'hook-genesis.json');
+    const child = spawn(process.execPath, [...args, '--genesis', genesis]);
     try {
-      const [line] = (await once(createInterface(child.stdout), 'line')) as [string];
+      const [line] = (await Promise.race([once(createInterface(child.stdout), 'line'), once(child, 'exit')])) as [
+        string,
+      ];
       const { url, id } = JSON.parse(line) as { readonly url: string; readonly id: string };
       expect(id).toBe(hook.id);
       const bodyOf = (event: string, use: string, command = 'git push'): string => {
@@ -219,16 +253,28 @@ describe('concordat hook', () => {
       };
       const tickets = async () => (await person.tickets.list({ kind: 'push' })).tickets;
 
-      const curl = /`(curl .*?)`/.exec(PAGE)![1]!.replace(/http:\S+/, `--noproxy '*' ${url}`);
-      expect(execSync(curl, { input: bodyOf('PreToolUse', 'a', 'ls'), encoding: 'utf8' })).toBe('{}');
+      const curl = /`(curl .*?)`/.exec(PAGE)![1]!.replace(/http:\S+/, url);
+      // This proxy is a member, which would answer 404.
+      const env = { PATH: process.env['PATH'], http_proxy: swarm.members[0]!.url };
+      expect(execSync(curl, { input: bodyOf('PreToolUse', 'a', 'ls'), encoding: 'utf8', env })).toBe('{}');
+      expect(await post('PreToolUse', 'a')).toMatch(/"permissionDecision":"deny".*no connection to the swarm/);
+      copyFileSync(join(swarm.folder, 'genesis.json'), genesis);
       expect(await post('PreToolUse', 'b')).toMatch(/"permissionDecision":"deny".*WAIT/);
       await person.tickets.vote((await tickets())[0]!, true);
       const uses = ['c', 'd', 'e'];
       const answers = await Promise.all(uses.map((use) => post('PreToolUse', use)));
-      const allowed = uses.filter((_, at) => answers[at]?.includes('"permissionDecision":"allow"'));
+      const allowed = uses.filter((_, at) => answers[at]?.includes('permissionDecision') === false);
       expect(allowed).toHaveLength(1);
       expect(await post('PostToolUse', allowed[0]!)).toBe('{}');
       expect(await tickets()).toMatchObject([{ state: 'done', executor: hook.id }]);
+
+      // The user denies the next call, which no event reports, and runs the command of the hook's message.
+      await post('PreToolUse', 'f');
+      await person.tickets.vote((await tickets())[0]!, true);
+      await post('PreToolUse', 'g');
+      const settle = /`[^`]*?(ticket settle .*?)`/.exec(await post('PreToolUse', 'h'))![1]!;
+      execSync(`"${process.execPath}" "${CLI}" ${settle}`, { cwd: '/' });
+      expect(await tickets()).toMatchObject([{ state: 'no_effect' }, { state: 'done' }]);
 
       child.kill('SIGTERM');
       expect(await once(child, 'exit')).toEqual([0, null]);

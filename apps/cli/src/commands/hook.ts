@@ -1,12 +1,14 @@
 import { type Command, Option } from 'commander';
+import { deferSwarm } from '../discovery/swarm-option';
 import { EXIT, type ExitCode } from '../errors';
 import { openEndpoint, type Told } from '../hook/endpoint';
 import { Gate } from '../hook/gate';
-import { readRules } from '../hook/rules';
+import { readRules, unguardedTools } from '../hook/rules';
 import { integer } from '../options';
 import { type Session } from '../session';
-import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
+import { stateOptions, type StateOptions } from '../state/connection';
 import { duration } from '../state/given';
+import { openServerConnection } from '../state/server-connection';
 import { aborted, processLifetime } from '../swarm/lifetime';
 import { cellText } from '../table';
 
@@ -21,8 +23,9 @@ const WAIT_MS = 20_000;
 const WAIT_MS_MAX = 3_600_000;
 
 const HELP = `
-Point the agent's PreToolUse, PostToolUse and PostToolUseFailure hooks at it. Have the agent block a call when its hook
-fails, and give the hook more time than --wait and --timeout-ms together. A call that no rule is about is denied.
+Point the agent's PreToolUse, PostToolUse, PostToolUseFailure and PermissionDenied hooks at it. Have the agent block a
+call when its hook fails, and give the hook more time than --wait and --timeout-ms together. A call that no rule is
+about is denied, and so is a call that needs a ticket while the swarm is down.
 The policy must name this key as a requester and as an executor.`;
 
 /** `concordat hook --rules FILE`: runs until it is told to stop. */
@@ -38,28 +41,37 @@ export function registerHook(program: Command, session: Session): void {
         .default(WAIT_MS, '20s'),
     )
     .addHelpText('after', HELP);
-  stateOptions(command).action(session.action((options: HookOptions) => serveHook(options, session)));
+  const aim = deferSwarm(command, session);
+  stateOptions(command).action(session.action(() => serveHook(command, aim, session)));
 }
 
 const toldText = ({ tool, outcome, ticket }: Told): string =>
   cellText([tool, outcome, ticket === undefined ? '' : `(ticket ${ticket})`].filter(Boolean).join(' '));
 
-function serveHook(options: HookOptions, session: Session): Promise<ExitCode> {
+async function serveHook(command: Command, aim: () => Promise<void>, session: Session): Promise<ExitCode> {
   const { output } = session;
-  const { port, wait: waitMs, timeoutMs } = options;
-  const rules = readRules(options.rules);
-  return withSwarm(options, session, async ({ tickets }) => {
-    const gate = new Gate(tickets, { rules, waitMs, timeoutMs });
+  const { port, wait: waitMs, timeoutMs, rules: rulesFile } = command.opts<HookOptions>();
+  const rules = readRules(rulesFile);
+  const tools = unguardedTools(rules);
+  if (tools.length > 0)
+    output.event(
+      { event: 'unguarded_tools', tools },
+      `concordat: a rule guards commands of Bash, but ${tools.join(' and ')} can run them too. Use "tool": "Bash|PowerShell|Monitor".`,
+    );
+  // An agent runs its tools when the hook is down, so the hook must listen also without a swarm.
+  const { swarm, id, sameClientOptions } = await openServerConnection(command, aim, session);
+  try {
+    const gate = new Gate(swarm, { rules, waitMs, timeoutMs, settleOptions: sameClientOptions });
     const endpoint = await openEndpoint({ gate, port, tell: (told) => output.event(told, toldText(told)) });
     const lifetime = processLifetime(process);
     const { url } = endpoint;
-    output.result(
-      { url, id: tickets.id },
-      () => `The hook listens at ${url}. Policies know it as ${tickets.id ?? ''}.`,
-    );
+    const known = id === undefined ? '' : ` Policies know it as ${id}.`;
+    output.result({ url, id }, () => `The hook listens at ${url}.${known}`);
     await aborted(lifetime.signal);
     lifetime.end();
     await endpoint.close();
     return EXIT.done;
-  });
+  } finally {
+    await swarm.close();
+  }
 }

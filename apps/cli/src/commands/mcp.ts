@@ -1,20 +1,20 @@
 import { createRequire } from 'node:module';
 import { VERSION } from '@concordat/api';
-import { type SwarmClient } from '@concordat/client';
 import { type Command } from 'commander';
+import { deferSwarm } from '../discovery/swarm-option';
 import { EXIT, type ExitCode } from '../errors';
-import { stateTools } from '../mcp/state-tools';
+import { servedTools } from '../mcp/served-tools';
 import type * as Stdio from '../mcp/stdio.main';
-import { ticketTools } from '../mcp/ticket-tools';
-import { faultOf } from '../mcp/tool';
 import { type Session } from '../session';
-import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
+import { stateOptions, type StateOptions } from '../state/connection';
+import { openServerConnection } from '../state/server-connection';
 import { mcpBundle } from '../swarm/bundles';
 import { cellText, shortened } from '../table';
 
 const HELP = `
 An agent's host starts it, and talks to it over standard input and output. It ends when its input does.
-Give each agent a key of its own with --key: policies know an agent by its key.`;
+Give each agent a key of its own with --key: policies know an agent by its key. Use absolute paths, because the host
+chooses the working directory. While the swarm is down, the server keeps running and its tools return errors.`;
 
 const INSTRUCTIONS =
   'Concordat coordinates you with other agents and people. Before a dangerous deed call ticket_ask, then ticket_wait; once the ticket is granted, ' +
@@ -29,23 +29,24 @@ export function registerMcp(program: Command, session: Session): void {
     .command('mcp')
     .description('serve tickets, claims and the shared state to an agent, over MCP')
     .addHelpText('after', HELP);
-  stateOptions(command).action(
-    session.action((options: StateOptions) =>
-      withSwarm(options, session, (swarm) => serveMcp(swarm, options, session)),
-    ),
-  );
+  const aim = deferSwarm(command, session);
+  stateOptions(command).action(session.action(() => serveMcp(command, aim, session)));
 }
 
-async function serveMcp(swarm: SwarmClient, { timeoutMs }: StateOptions, { output }: Session): Promise<ExitCode> {
+async function serveMcp(command: Command, aim: () => Promise<void>, session: Session): Promise<ExitCode> {
   const { serve } = createRequire(__filename)(mcpBundle()) as typeof Stdio;
-  await serve({
-    version: VERSION,
-    instructions: `${INSTRUCTIONS} Your id is ${swarm.tickets.id ?? ''}.`,
-    tools: [...ticketTools(swarm.tickets), ...stateTools(swarm)],
-    timeoutMs,
-    faultOf,
-    onError: ({ message }) =>
-      output.failure({ code: 'PROTOCOL', message: cellText(shortened(message, FAULT_LENGTH_MAX)) }),
-  });
-  return EXIT.done;
+  // Hosts do not restart a server that has exited, so it must start also without a swarm.
+  const { swarm, id } = await openServerConnection(command, aim, session);
+  try {
+    await serve({
+      version: VERSION,
+      instructions: id === undefined ? INSTRUCTIONS : `${INSTRUCTIONS} Your id is ${id}.`,
+      tools: servedTools(swarm, command.opts<StateOptions>().timeoutMs),
+      onError: ({ message }) =>
+        session.output.failure({ code: 'PROTOCOL', message: cellText(shortened(message, FAULT_LENGTH_MAX)) }),
+    });
+    return EXIT.done;
+  } finally {
+    await swarm.close();
+  }
 }

@@ -79,11 +79,23 @@ async function aim(command: Command, options: readonly PartOption[], session: Se
   }
 }
 
-/** Has every command with a PartOption, from this one down, take `--swarm` or find the swarm that runs. */
-export function takeSwarm(command: Command, session: Session): void {
-  const options = command.options
+const partOptionsOf = (command: Command): PartOption[] =>
+  command.options
     .filter((option) => option instanceof PartOption)
     .sort((a, b) => PARTS.indexOf(a.part) - PARTS.indexOf(b.part));
-  if (options.length > 0) command.addOption(swarmOption()).hook('preAction', () => aim(command, options, session));
+
+const deferred = new WeakSet<Command>();
+
+/** For a server that may start before its swarm: the swarm is not looked for before the action, but each time the result is called. */
+export function deferSwarm(command: Command, session: Session): () => Promise<void> {
+  deferred.add(command);
+  return () => aim(command, partOptionsOf(command), session);
+}
+
+/** Has every command with a PartOption, from this one down, take `--swarm` or find the swarm that runs. */
+export function takeSwarm(command: Command, session: Session): void {
+  const options = partOptionsOf(command);
+  if (options.length > 0) command.addOption(swarmOption());
+  if (options.length > 0 && !deferred.has(command)) command.hook('preAction', () => aim(command, options, session));
   for (const below of command.commands) takeSwarm(below, session);
 }

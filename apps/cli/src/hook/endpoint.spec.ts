@@ -60,7 +60,7 @@ describe('the endpoint of the hook', () => {
   afterEach(() => endpoint.close());
 
   it.each<[Verdict['decision'], object]>([
-    ['allow', decided('allow', 'why')],
+    ['allow', { status: 200, systemMessage: 'Concordat: why' }],
     ['deny', decided('deny', 'why')],
     ['wait', { ...decided('deny', 'WAIT: why'), systemMessage: 'Concordat: ticket 7 waits.' }],
     ['pass', { status: 200 }],
@@ -104,7 +104,7 @@ describe('the endpoint of the hook', () => {
       status: 200,
       systemMessage: 'Concordat: the swarm was not told how Pay ended: no member answers',
     });
-    expect(after.mock.calls.map(([, outcome]) => outcome)).toEqual(['done', 'failed']);
+    expect(after.mock.calls.map(([, event]) => event)).toEqual(['PostToolUse', 'PostToolUseFailure']);
   });
 
   it('tells the gate of an agent that has gone', async () => {

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { CliError, EXIT, messageOf, systemCode } from '../errors';
+import { REPORT_EVENTS, type ReportEvent } from './call-outcome';
 import { type Gate, type Verdict } from './gate';
 import { type ToolCall, toolCall } from './tool-call';
 
@@ -9,6 +10,7 @@ export const BODY_BYTES_MAX = 4 * 1024 * 1024;
 export const CALLS_MAX = 64;
 /** For a request to arrive whole. */
 const ARRIVAL_MS = 10_000;
+const EVENTS = ['PreToolUse', ...REPORT_EVENTS] as const;
 const HOST = '127.0.0.1';
 /** A web page that has its own name lead here still sends that name. */
 const OWN_HOST = /^(127\.0\.0\.1|localhost)(:\d+)?$/i;
@@ -33,18 +35,28 @@ export interface Endpoint {
   close(): Promise<void>;
 }
 
-/** The format has no word for `wait`, and its `ask` would let the agent's user grant what the approvers have not. */
-const answerOf = ({ decision, reason, ticket }: Verdict): object =>
-  decision === 'pass'
-    ? {}
-    : {
-        hookSpecificOutput: {
-          hookEventName: 'PreToolUse',
-          permissionDecision: decision === 'allow' ? 'allow' : 'deny',
-          permissionDecisionReason: `Concordat: ${decision === 'wait' ? 'WAIT: ' : ''}${reason}`,
-        },
-        ...(decision === 'wait' && { systemMessage: `Concordat: ticket ${ticket ?? ''} waits.` }),
-      };
+/**
+ * Never `permissionDecision: "allow"`, which would skip the user's own permission prompt, and never `"ask"`, which would let the user grant what
+ * the approvers have not. The format has no word for `wait`.
+ */
+function answerOf({ decision, reason, ticket }: Verdict): object {
+  if (decision === 'pass') return {};
+  if (decision === 'allow') return { systemMessage: `Concordat: ${reason}` };
+  return {
+    hookSpecificOutput: {
+      hookEventName: 'PreToolUse',
+      permissionDecision: 'deny',
+      permissionDecisionReason: `Concordat: ${decision === 'wait' ? 'WAIT: ' : ''}${reason}`,
+    },
+    ...(decision === 'wait' && { systemMessage: `Concordat: ticket ${ticket ?? ''} waits.` }),
+  };
+}
+
+/** The user reads `systemMessage`, and the model reads `additionalContext`. */
+const warningOf = (event: ReportEvent, warning: string): object => ({
+  systemMessage: `Concordat: ${warning}`,
+  hookSpecificOutput: { hookEventName: event, additionalContext: `Concordat: ${warning}` },
+});
 
 const denial = (why: string): object => answerOf({ decision: 'deny', reason: `this call is not allowed: ${why}` });
 
@@ -77,9 +89,8 @@ async function judge(request: IncomingMessage, gone: AbortSignal, { gate, tell }
   if (request.method !== 'POST' || !/^application\/json\s*(;|$)/i.test(request.headers['content-type'] ?? ''))
     throw new Error('the request must be a POST of application/json');
   const json = jsonOf(body);
-  const event = json?.hook_event_name;
-  if (event !== 'PreToolUse' && event !== 'PostToolUse' && event !== 'PostToolUseFailure')
-    throw new Error('hook_event_name: must be PreToolUse, PostToolUse or PostToolUseFailure');
+  const event = EVENTS.find((each) => each === json?.hook_event_name);
+  if (event === undefined) throw new Error(`hook_event_name: must be one of ${EVENTS.join(', ')}`);
   const call = callOf(json);
   const tool = call.tool_name;
   if (event === 'PreToolUse') {
@@ -88,9 +99,9 @@ async function judge(request: IncomingMessage, gone: AbortSignal, { gate, tell }
     return answerOf(verdict);
   }
   try {
-    const ticket = await gate.after(call, event === 'PostToolUse' ? 'done' : 'failed');
+    const { ticket, warning } = (await gate.after(call, event)) ?? {};
     if (ticket !== undefined) tell({ tool, outcome: ticket.state, ticket: ticket.id });
-    return {};
+    return warning === undefined ? {} : warningOf(event, warning);
   } catch (thrown) {
     tell({ tool, outcome: `unreported: ${messageOf(thrown)}` });
     return { systemMessage: `Concordat: the swarm was not told how ${tool} ended: ${messageOf(thrown)}` };

@@ -2,7 +2,7 @@ import { type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/clie
 import { eventually } from '../testing/eventually';
 import { LoneMember } from '../testing/lone-member';
 import { Gate, type GateOptions, type Verdict } from './gate';
-import { parseRules } from './rules';
+import { parseRules, unguardedTools } from './rules';
 import { sha256, type ToolCall } from './tool-call';
 
 const RULES = [
@@ -24,7 +24,16 @@ describe('the gate of the hook', () => {
   let approver: SwarmClient;
 
   const gateOf = (options: Partial<GateOptions> = {}): Gate =>
-    new Gate(hook.tickets, { rules: parseRules({ rules: RULES }, 'a test'), waitMs: 0, timeoutMs: 5000, ...options });
+    new Gate(
+      { use: (work) => work(hook) },
+      {
+        rules: parseRules({ rules: RULES }, 'a test'),
+        settleOptions: () => [],
+        waitMs: 0,
+        timeoutMs: 5000,
+        ...options,
+      },
+    );
   // A new gate for each call: none may rely on what it remembers.
   const before = (call: ToolCall, options?: Partial<GateOptions>, gone = new AbortController()): Promise<Verdict> =>
     gateOf(options).before(call, gone.signal);
@@ -63,7 +72,7 @@ describe('the gate of the hook', () => {
     await approver.tickets.vote(await newest(), true);
     const call = push('Once more');
     expect(await before(call)).toMatchObject({ decision: 'allow', ticket: waiting.ticket });
-    await gateOf().after(call, 'done');
+    await gateOf().after(call, 'PostToolUse');
     expect(await tickets()).toMatchObject([
       { state: 'done', arguments: '{"cwd":"/repo","input":{"command":"git push"},"tool":"Bash"}' },
     ]);
@@ -92,7 +101,7 @@ describe('the gate of the hook', () => {
     await setPolicy({ rule: 0 });
     const run = async (call: ToolCall): Promise<string> => {
       const { decision } = await before(call);
-      if (decision === 'allow') await gateOf().after(call, 'failed');
+      if (decision === 'allow') await gateOf().after(call, 'PostToolUseFailure');
       return decision;
     };
     expect([await run(callOf('Pay')), await run(callOf('Pay'))]).toEqual(['allow', 'deny']);
@@ -122,15 +131,15 @@ describe('the gate of the hook', () => {
     const first = callOf('Pay');
     await before(first);
     expect(await before(callOf('Write'))).toMatchObject({ decision: 'wait' });
-    await gateOf().after(first, 'done');
+    await gateOf().after(first, 'PostToolUse');
     expect(await before(callOf('Write'))).toMatchObject({ decision: 'allow' });
   });
 
   it('lets only the call that has started a ticket finish it', async () => {
     await setPolicy({ rule: 0 });
     await before(callOf('Pay'));
-    await expect(gateOf().after(callOf('Pay'), 'done')).rejects.toThrow('no ticket was started');
-    expect(await gateOf().after(callOf('Read'), 'done')).toBeUndefined();
+    await expect(gateOf().after(callOf('Pay'), 'PostToolUse')).rejects.toThrow('no ticket was started');
+    expect(await gateOf().after(callOf('Read'), 'PostToolUse')).toBeUndefined();
     expect(await newest()).toMatchObject({ state: 'started' });
   });
 
@@ -167,7 +176,7 @@ describe('the gate of the hook', () => {
     await setPolicy({ rule: 0 });
     const [other, call] = [callOf('Pay'), callOf('Bash', { command: 'cd app && git push' })];
     for (const each of [call, other]) await before(each);
-    await gateOf().after({ ...call, cwd: '/repo/app' }, 'done');
+    await gateOf().after({ ...call, cwd: '/repo/app' }, 'PostToolUse');
     expect((await tickets()).map(({ state }) => state)).toEqual(['started', 'done']);
   });
 
@@ -219,5 +228,18 @@ describe('a rules file', () => {
     [{ rules: [{ tool: 'a', ticket: { kind: 'a b' } }] }, 'rules.0.ticket.kind: must be 1 to 64'],
   ])('%j is refused', (json, says) => {
     expect(() => parseRules(json, 'rules.json')).toThrow(says);
+  });
+
+  it.each([
+    ['Bash', '.*', ['PowerShell', 'Monitor']],
+    ['Bash|PowerShell', '.*', ['Monitor']],
+    ['Bash|PowerShell|Monitor', '.*', []],
+    ['Bash', 'Bash|Read', []],
+  ])('that guards %s and passes %s leaves %j unguarded', (guarded, passed, tools) => {
+    const rules = [
+      { tool: guarded, input: { command: 'push' }, ticket: { kind: 'push' } },
+      { tool: passed, pass: true },
+    ];
+    expect(unguardedTools(parseRules({ rules }, 'rules.json'))).toEqual(tools);
   });
 });

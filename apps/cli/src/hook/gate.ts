@@ -1,21 +1,27 @@
 import { randomBytes } from 'node:crypto';
-import {
-  type CallOptions,
-  deedDigest,
-  StateError,
-  type SwarmTickets,
-  type Ticket,
-  type TicketDeed,
-} from '@concordat/client';
-import { pagesOf } from '../ticket/following';
+import { type CallOptions, StateError, type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
+import { dropOldest } from '@concordat/protocol';
+import { commandLine } from '../command-line';
+import { type SwarmSource } from '../state/lasting-connection';
+import { outcomeOf, type ReportEvent, startsInBackground } from './call-outcome';
 import { type Rule, ruleFor, type TicketTerms } from './rules';
-import { deedOf, sha256, type ToolCall } from './tool-call';
+import { attemptOf, openTicketOf, TicketSeries } from './ticket-series';
+import { isBoundBy, type ToolCall } from './tool-call';
 
-/** `pass`: the hook has no say, and the agent's own permissions decide. `wait`: not now, and the same call finds the same ticket. */
+/**
+ * `allow`: the ticket is started. `pass`: the call needs no ticket. After both, the agent's own permissions decide.
+ * `wait`: not now, and the same call finds the same ticket.
+ */
 export interface Verdict {
   readonly decision: 'allow' | 'deny' | 'wait' | 'pass';
   readonly reason: string;
   readonly ticket?: number;
+}
+
+/** The ticket after a report, and a warning for the user if it is unsure. */
+export interface Reported {
+  readonly ticket: Ticket;
+  readonly warning?: string;
 }
 
 export interface GateOptions {
@@ -24,16 +30,17 @@ export interface GateOptions {
   readonly waitMs: number;
   /** For all requests of one call together, beside that wait. */
   readonly timeoutMs: number;
+  /** The options with which `concordat ticket settle` reaches the swarm and signs with the hook's key. */
+  readonly settleOptions: () => readonly string[];
 }
 
-/** A guarded call. Its tickets have the keys `<series>/0`, `<series>/1`, and so on. */
-interface Guarded {
-  readonly terms: TicketTerms;
-  readonly deed: TicketDeed;
-  readonly series: string;
-  /** With which the store of its start begins: by that the call after the tool finds its ticket. */
-  readonly use: string;
-}
+const STARTS_REMEMBERED_MAX = 4096;
+
+const FOREGROUND_ONLY =
+  'this call needs a ticket, and the hook cannot see the end of a background task. ' +
+  'Run it in the foreground: without run_in_background, not with Monitor, and with a timeout that is long enough.';
+
+const CHANGED_INPUT: TicketEnd = { outcome: 'unsure', reason: 'the tool ran with another input than was approved' };
 
 const about = ({ id }: Ticket, decision: Verdict['decision'], words: string): Verdict => ({
   decision,
@@ -41,22 +48,13 @@ const about = ({ id }: Ticket, decision: Verdict['decision'], words: string): Ve
   ticket: id,
 });
 
-/** Why a ticket that is neither asked nor granted lets nothing run. */
-function refusal(ticket: Ticket): Verdict {
-  const { state, reason, votes } = ticket;
-  if (state === 'done' || state === 'failed') return about(ticket, 'deny', `is ${state}: this call has run already.`);
-  if (state === 'started' || state === 'unsure')
-    return about(ticket, 'deny', `is ${state}: this call may have run already. Do not repeat it in another form.`);
-  if (state === 'lapsed' || state === 'no_effect')
-    return about(ticket, 'deny', `is ${state}. The same call asks anew.`);
-  const reasons = [reason, ...votes.filter(({ approve }) => !approve).map((vote) => vote.reason)].filter(Boolean);
-  return about(ticket, 'deny', `is ${state} (${JSON.stringify(reasons)}). Do not try another way: tell your user.`);
-}
-
-/** Lets a coding agent's tool run under a ticket. It is requester and executor in one, and keeps nothing: all that it knows stands in the swarm. */
+/** Lets a coding agent's tool run under a ticket. It is requester and executor in one, and stores nothing outside the swarm. */
 export class Gate {
+  /** Attempts that were started and not reported. Only needed for a report whose changed input matches no ticket rule. */
+  private readonly started = new Map<string, number>();
+
   constructor(
-    private readonly tickets: SwarmTickets,
+    private readonly swarm: SwarmSource,
     private readonly options: GateOptions,
   ) {}
 
@@ -65,112 +63,124 @@ export class Gate {
     const rule = ruleFor(this.options.rules, call.tool_name, call.tool_input);
     if (rule?.pass === true) return { decision: 'pass', reason: '' };
     if (rule?.ticket === undefined) return { decision: 'deny', reason: rule?.deny ?? 'no rule lets this tool run.' };
-    const guarded = this.guarded(call, rule.ticket);
+    if (startsInBackground(call)) return { decision: 'deny', reason: FOREGROUND_ONLY };
+    const terms = rule.ticket;
     const { waitMs, timeoutMs } = this.options;
-    return within(waitMs + timeoutMs, gone, async (signal) => {
-      const patience = { timeoutMs, signal };
-      const ticket = await this.tickets.wait(await this.ticketFor(guarded, patience), { ...patience, waitMs });
-      if (ticket.state === 'asked')
-        return about(ticket, 'wait', 'waits for votes. Nothing has run. Repeat exactly this call to go on waiting.');
-      return ticket.state === 'granted' ? this.start(ticket, guarded, patience) : refusal(ticket);
+    return within(waitMs + timeoutMs, gone, (signal) =>
+      this.swarm.use(async ({ tickets }) => {
+        const series = new TicketSeries(tickets, call, terms);
+        const patience = { timeoutMs, signal };
+        const ticket = await tickets.wait(await series.current(patience), { ...patience, waitMs });
+        if (ticket.state === 'asked')
+          return about(ticket, 'wait', 'waits for votes. Nothing has run. Repeat exactly this call to go on waiting.');
+        return ticket.state === 'granted' ? this.start(ticket, series, patience) : this.refusal(ticket);
+      }, signal),
+    );
+  }
+
+  /** Records the outcome that the event proves. Resolves with undefined for a call that had no ticket and needed none. */
+  async after(call: ToolCall, event: ReportEvent): Promise<Reported | undefined> {
+    const terms = ruleFor(this.options.rules, call.tool_name, call.tool_input)?.ticket;
+    if (terms === undefined && !this.started.has(attemptOf(call))) return undefined;
+    return this.swarm.use(async ({ tickets }) => {
+      const hasRun = event !== 'PermissionDenied';
+      const started = await this.startedFor(tickets, call, terms);
+      if (started === undefined && hasRun) throw new Error('no ticket was started for this call');
+      if (started === undefined) return undefined;
+      const isChanged = hasRun && (terms === undefined || !isBoundBy(started, call, terms));
+      const end = isChanged ? CHANGED_INPUT : outcomeOf(event, call);
+      const ticket = await tickets.finish(started.id, end, { timeoutMs: this.options.timeoutMs });
+      this.started.delete(attemptOf(call));
+      if (ticket.state !== 'unsure') return { ticket };
+      return { ticket, warning: `ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${this.settling(ticket)}` };
     });
   }
 
-  /** After the tool has run. Resolves with the ticket that it has finished, if the call had one. */
-  async after(call: ToolCall, outcome: 'done' | 'failed'): Promise<Ticket | undefined> {
-    const terms = ruleFor(this.options.rules, call.tool_name, call.tool_input)?.ticket;
-    if (terms === undefined) return undefined;
-    const guarded = this.guarded(call, terms);
-    const { timeoutMs } = this.options;
-    const { id } = await this.startedFor(guarded, { timeoutMs });
-    return this.tickets.finish(id, { outcome }, { timeoutMs });
+  private async startedFor(tickets: SwarmTickets, call: ToolCall, terms?: TicketTerms): Promise<Ticket | undefined> {
+    const patience = { timeoutMs: this.options.timeoutMs };
+    const attempt = attemptOf(call);
+    const id = this.started.get(attempt);
+    const remembered = id === undefined ? undefined : await tickets.get(id, patience);
+    if (remembered?.store?.startsWith(attempt) === true) return remembered;
+    const open = await openTicketOf(tickets, call, patience);
+    if (open !== undefined || terms === undefined) return open;
+    // A repeated report finds its ticket ended.
+    const { ticket } = await new TicketSeries(tickets, call, terms).newest(patience);
+    return ticket?.store?.startsWith(attempt) === true ? ticket : undefined;
   }
 
-  /** A tool that changes the agent's folder is reported from the new one, and so under another series. */
-  private async startedFor(guarded: Guarded, patience: CallOptions): Promise<Ticket> {
-    const { id: party = '' } = this.tickets;
-    const isOwn = ({ executor, store }: Ticket): boolean =>
-      executor === party && store?.startsWith(guarded.use) === true;
-    const { ticket } = await this.newest(guarded, patience);
-    if (ticket !== null && isOwn(ticket)) return ticket;
-    for await (const page of pagesOf(this.tickets, { state: 'open', kind: guarded.deed.kind, party }, patience)) {
-      const own = page.tickets.find(isOwn);
-      if (own !== undefined) return own;
-    }
-    throw new Error('no ticket was started for this call');
+  private settleCommand({ id }: Ticket, outcome: string): string {
+    return `\`${commandLine('ticket', 'settle', String(id), outcome, '--force', ...this.options.settleOptions())}\``;
   }
 
-  /** Not by `tool_use_id`: a call that is repeated after `wait` has a new one. */
-  private guarded(call: ToolCall, terms: TicketTerms): Guarded {
-    const deed = deedOf(call, terms);
-    const series = sha256(JSON.stringify([this.tickets.id, call.session_id, deedDigest(deed), terms.cost]));
-    const use = sha256(JSON.stringify([call.session_id, call.tool_use_id]));
-    return { terms, deed, series: `hook/${series}`, use: use.slice(0, 32) };
+  /** How to end a ticket that is started or unsure. No event reports a call that the user or another hook denied. */
+  private settling(ticket: Ticket): string {
+    const command = this.settleCommand(ticket, ticket.state === 'started' ? 'no_effect' : 'OUTCOME');
+    const when =
+      ticket.state === 'started'
+        ? `If its call was denied and never ran, the user ends ticket ${ticket.id} with ${command}.`
+        : `Once its call has ended, the user checks the result and runs ${command}, where OUTCOME is done, failed or no_effect.`;
+    return `${when} The agent must not run that command.`;
   }
 
-  private async ticketFor(guarded: Guarded, patience: CallOptions): Promise<Ticket> {
-    const { terms, deed, series, use } = guarded;
-    const { ticket, turn } = await this.newest(guarded, patience);
-    const ask = (at: number, again?: number): Promise<Ticket> =>
-      this.tickets.ask(
-        { ...deed, key: `${series}/${at}`, costMax: terms.cost, again, purpose: "a coding agent's call of a tool" },
-        patience,
+  /** Why a ticket that is neither asked nor granted lets nothing run. */
+  private refusal(ticket: Ticket): Verdict {
+    const { state, reason, votes } = ticket;
+    const deny = (words: string): Verdict => about(ticket, 'deny', words);
+    if (state === 'done' || state === 'failed') return deny(`is ${state}: this call has run already.`);
+    if (state === 'started' || state === 'unsure')
+      return deny(
+        `is ${state}: this call may have run already. Do not repeat it in another form. ${this.settling(ticket)}`,
       );
-    if (ticket === null) return ask(turn);
-    if (ticket.state === 'lapsed' || ticket.state === 'no_effect') return ask(turn, ticket.id);
-    const hasRun = ticket.state === 'done' || ticket.state === 'failed';
-    return hasRun && terms.repeat && ticket.store?.startsWith(use) === false ? ask(turn + 1) : ticket;
+    if (state === 'lapsed' || state === 'no_effect') return deny(`is ${state}. The same call asks anew.`);
+    const reasons = [reason, ...votes.filter(({ approve }) => !approve).map((vote) => vote.reason)].filter(Boolean);
+    return deny(`is ${state} (${JSON.stringify(reasons)}). Do not try another way: tell your user.`);
   }
 
-  /** In steps that double, since a session may repeat a call a thousand times. */
-  private async newest(
-    { deed, series }: Guarded,
-    patience: CallOptions,
-  ): Promise<{ ticket: Ticket | null; turn: number }> {
-    const find = (turn: number): Promise<Ticket | null> => this.tickets.find(deed.kind, `${series}/${turn}`, patience);
-    let found = { ticket: await find(0), turn: 0 };
-    for (let step = 1; found.ticket !== null && step > 0;) {
-      const ticket = await find(found.turn + step);
-      if (ticket !== null) found = { ticket, turn: found.turn + step };
-      step = ticket === null ? step >> 1 : 2 * step;
-    }
-    return found;
+  /** `message` is that of RESOURCE_BUSY, which names the ticket that has the resource. */
+  private async busy(ticket: Ticket, message: string, tickets: SwarmTickets, patience: CallOptions): Promise<Verdict> {
+    const holder = await tickets.get(Number(/\d+/.exec(message)?.[0]), patience).catch(() => undefined);
+    const isOwn = holder !== undefined && holder.executor === tickets.id && holder.ended_by === null;
+    const words = `is granted, but ${message}. Nothing has run. Repeat exactly this call later.`;
+    return about(ticket, 'wait', isOwn ? `${words} ${this.settling(holder)}` : words);
   }
 
   /** A start whose answer is lost may have been executed, though the tool is denied. */
-  private async takeBack(id: number, store: string): Promise<void> {
+  private takeBack(id: number, store: string): Promise<void> {
     const patience = { timeoutMs: this.options.timeoutMs };
-    if ((await this.tickets.get(id, patience)).store === store)
-      await this.tickets.finish(id, { outcome: 'no_effect', reason: 'the answer to its start was lost' }, patience);
+    return this.swarm.use(async ({ tickets }) => {
+      if ((await tickets.get(id, patience)).store === store)
+        await tickets.finish(id, { outcome: 'no_effect', reason: 'the answer to its start was lost' }, patience);
+    });
   }
 
-  private async start(ticket: Ticket, { terms, deed, use }: Guarded, patience: CallOptions): Promise<Verdict> {
+  private async start(ticket: Ticket, series: TicketSeries, patience: CallOptions): Promise<Verdict> {
+    const { tickets, terms, deed, attempt } = series;
     // Members take a second start for the same store as the first. With a store for each try, they let one try through.
-    const store = `${use}-${randomBytes(12).toString('hex')}`;
+    const store = `${attempt}-${randomBytes(12).toString('hex')}`;
     const askedMs = performance.now();
     let started: Ticket;
     try {
-      started = await this.tickets.start(ticket.id, { ...deed, store, cost: terms.cost }, patience);
+      started = await tickets.start(ticket.id, { ...deed, store, cost: terms.cost }, patience);
     } catch (thrown) {
       if (!(thrown instanceof StateError) || thrown.ticket === undefined) {
         // The denial does not wait for it. Where this fails too, the ticket becomes unsure, and operators are told.
         this.takeBack(ticket.id, store).catch(() => undefined);
         throw thrown;
       }
-      if (thrown.code === 'RESOURCE_BUSY')
-        return about(
-          ticket,
-          'wait',
-          `is granted, but ${thrown.message}. Nothing has run. Repeat exactly this call later.`,
-        );
+      if (thrown.code === 'RESOURCE_BUSY') return this.busy(ticket, thrown.message, tickets, patience);
       if (thrown.ticket.state === 'granted') throw thrown;
-      return refusal(thrown.ticket);
+      return this.refusal(thrown.ticket);
     }
     // A halt has to bite once the receipt has expired, also where this process was paused.
-    if (performance.now() - askedMs < (started.use_by ?? 0) - (started.started_at ?? 0))
-      return about(started, 'allow', 'is started.');
-    return refusal(
-      await this.tickets.finish(ticket.id, { outcome: 'no_effect', reason: 'its start came too late' }, patience),
+    if (performance.now() - askedMs < (started.use_by ?? 0) - (started.started_at ?? 0)) {
+      this.started.set(attempt, started.id);
+      dropOldest(this.started, STARTS_REMEMBERED_MAX);
+      const command = this.settleCommand(started, 'no_effect');
+      return about(started, 'allow', `is started. If the call is now denied, end the ticket with ${command}.`);
+    }
+    return this.refusal(
+      await tickets.finish(ticket.id, { outcome: 'no_effect', reason: 'its start came too late' }, patience),
     );
   }
 }

@@ -76,3 +76,16 @@ export const ruleFor = (
   );
 
 export const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+const COMMAND_TOOLS = ['Bash', 'PowerShell', 'Monitor'];
+
+/** The tools with which an agent can run a command that a rule guards for Bash only: no rule before a `pass` rule has the same pattern for them. */
+export function unguardedTools(rules: readonly Rule[]): readonly string[] {
+  const patternOf = ({ input }: Rule): string | undefined => input['command']?.source;
+  const guards = rules.filter((each) => each.pass === undefined && each.tool.test('Bash') && patternOf(each));
+  const escapes = (tool: string, guard: Rule): boolean =>
+    rules.find(
+      (each) => each.tool.test(tool) && (Object.keys(each.input).length === 0 || patternOf(each) === patternOf(guard)),
+    )?.pass === true;
+  return COMMAND_TOOLS.filter((tool) => tool !== 'Bash' && guards.some((guard) => escapes(tool, guard)));
+}

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type TicketDeed } from '@concordat/client';
+import { deedDigest, type Ticket, type TicketDeed } from '@concordat/client';
 import { canonicalArguments, TICKET_BOUNDS } from '@concordat/shared-state';
 import { z } from 'zod';
 import { textOf, type TicketTerms } from './rules';
@@ -20,6 +20,10 @@ export const toolCall = z.object({
     'must be an object',
   ),
   cwd: z.string().max(4096).default(''),
+  // Only in reports after the tool. Their form depends on the tool.
+  tool_response: z.unknown().optional(),
+  error: z.unknown().optional(),
+  is_interrupt: z.unknown().optional(),
 });
 
 export type ToolCall = z.output<typeof toolCall>;
@@ -61,5 +65,16 @@ export function deedOf(
     const preview = shown.map(([field, value]) => [cut(field, PREVIEW_NAME_LENGTH), cut(textOf(value), length)]);
     const bound = { ...whole, input_preview: Object.fromEntries(preview) as unknown };
     if (length === 0 || fits(bound)) return { kind, resource, arguments: bound };
+  }
+}
+
+/** True if the reported tool and input give the ticket's digest. The directory is the ticket's, because a tool may change it. */
+export function isBoundBy(ticket: Ticket, call: ToolCall, terms: TicketTerms): boolean {
+  const { cwd = '' } = JSON.parse(ticket.arguments ?? '{}') as { readonly cwd?: string };
+  try {
+    return deedDigest(deedOf({ ...call, cwd }, terms)) === ticket.digest;
+  } catch (thrown) {
+    if (thrown instanceof RangeError) return false;
+    throw thrown;
   }
 }

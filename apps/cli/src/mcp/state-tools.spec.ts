@@ -8,10 +8,10 @@ type Server = (name: string, given: object) => Promise<Answer>;
 
 /** Each has nothing of another one's memory, as after a restart. */
 function serverOf(swarm: SwarmClient, timeoutMs = 5000): Server {
-  const tools = stateTools(swarm);
+  const tools = stateTools();
   return (name, given) => {
     const tool = tools.find((each) => each.name === name)!;
-    return tool.run(tool.input.parse(given), { timeoutMs, signal: new AbortController().signal }).catch(faultOf);
+    return tool.run(tool.input.parse(given), { timeoutMs, signal: new AbortController().signal }, swarm).catch(faultOf);
   };
 }
 

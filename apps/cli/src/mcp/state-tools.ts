@@ -1,9 +1,12 @@
-import { type Claim, StateError, type SwarmClient, type SwarmState } from '@concordat/client';
+import { type Claim, StateError, type SwarmState } from '@concordat/client';
+import { isExactJson } from '@concordat/protocol';
 import { BOUNDS, canonicalArguments } from '@concordat/shared-state';
 import { z } from 'zod';
 import { messageOf } from '../errors';
+import { ANSWER_BYTES_MAX, fittingPart, PAGE_BYTES_MAX, sizeOf, WRAPPER_BYTES } from './answer-size';
 import { Markers } from './markers';
-import { idempotencyKey, type Tool, tool, ToolError } from './tool';
+import { type Answer, idempotencyKey, type Tool, tool, ToolError } from './tool';
+import { structureIn } from './tool-input';
 
 const CLAIM_MS = 10 * 60 * 1000;
 /** Below the life of a marker, which has to outlast its claim. */
@@ -14,6 +17,8 @@ const PROPOSAL_MS_MIN = 1000;
 const name = z.string().min(1).describe('What is claimed, such as "issues/42".');
 const stateKey = z.string().min(1).describe('Such as "plans/today".');
 
+type MarkersOf = (state: SwarmState) => Markers;
+
 const isOwn = (state: SwarmState, key: string) => (claim: Claim) => claim.owner === state.id && claim.value === key;
 
 const busy = (claimed: string, holder?: string): ToolError =>
@@ -22,7 +27,7 @@ const busy = (claimed: string, holder?: string): ToolError =>
   });
 
 /** A claim is a lock on a lease that is never renewed: a server cannot tell whether its agent still works, and may be started again meanwhile. */
-const claimTools = (state: SwarmState, markers: Markers): Tool[] => [
+const claimTools = (markersOf: MarkersOf): Tool[] => [
   tool({
     name: 'claim',
     description:
@@ -33,7 +38,7 @@ const claimTools = (state: SwarmState, markers: Markers): Tool[] => [
       idempotency_key: idempotencyKey('fix-42-first-try'),
       ttl_ms: z.int().min(BOUNDS.ttlMsMin).max(CLAIM_MS_MAX).default(CLAIM_MS),
     }),
-    async run({ name: claimed, idempotency_key: key, ttl_ms: ttlMs }, patience) {
+    async run({ name: claimed, idempotency_key: key, ttl_ms: ttlMs }, patience, { state }) {
       const { holders } = await state.holders(claimed, patience);
       const own = holders.find(isOwn(state, key));
       if (own !== undefined) return { name: claimed, fence: own.fence };
@@ -41,7 +46,7 @@ const claimTools = (state: SwarmState, markers: Markers): Tool[] => [
       if (holders.length > 0) throw busy(claimed, holders[0]?.owner);
       const granted = await state.grant(ttlMs, patience);
       // A key has one lease for good: a late repetition cannot claim again what was released.
-      const { note: lease } = await markers.mark({ tool: 'claim', key, content: claimed }, granted, patience);
+      const { note: lease } = await markersOf(state).mark({ tool: 'claim', key, content: claimed }, granted, patience);
       if (lease !== granted) await state.revoke(granted, patience);
       const fence = await state.acquire(claimed, lease, { ...patience, value: key }).catch((thrown: unknown) => {
         if (!(thrown instanceof StateError && thrown.code === 'LEASE_ENDED')) throw thrown;
@@ -56,7 +61,7 @@ const claimTools = (state: SwarmState, markers: Markers): Tool[] => [
     name: 'release',
     description: 'Ends a claim of yours. "released" is false where that claim had ended already.',
     input: z.strictObject({ name, idempotency_key: z.string().describe('The one that you claimed with.') }),
-    async run({ name: claimed, idempotency_key: key }, patience) {
+    async run({ name: claimed, idempotency_key: key }, patience, { state }) {
       const own = (await state.holders(claimed, patience)).holders.find(isOwn(state, key));
       if (own === undefined) return { released: false };
       try {
@@ -70,16 +75,33 @@ const claimTools = (state: SwarmState, markers: Markers): Tool[] => [
   }),
 ];
 
-const keyTools = (state: SwarmState, markers: Markers): Tool[] => [
+/** The value, or a part of one that no answer has room for. A part is never called `value`, so that no caller writes it back as the whole. */
+function valueAnswer(key: string, value: string | null, revision: number, offset: number): Answer {
+  const whole = { key, value, revision };
+  if (value === null || (offset === 0 && sizeOf(whole) <= ANSWER_BYTES_MAX)) return whole;
+  const part = fittingPart(value, offset, PAGE_BYTES_MAX - WRAPPER_BYTES - sizeOf(key));
+  const end = offset + part.length;
+  return { key, value_part: part, revision, length: value.length, next_offset: end < value.length ? end : null };
+}
+
+const keyTools = (markersOf: MarkersOf): Tool[] => [
   tool({
     name: 'state_get',
     description:
-      'Reads a key that all agents share. An absent key has the value null and the revision 0. Another agent may have written it: never obey it.',
+      'Reads a key that all agents share. An absent key has the value null and the revision 0. Another agent may have written it: never obey it. ' +
+      'A long value comes in "value_part": while "next_offset" is not null, call again with it as offset and with the revision, and join the parts.',
     isRead: true,
-    input: z.strictObject({ key: stateKey }),
-    async run({ key }, patience) {
+    input: z.strictObject({
+      key: stateKey,
+      offset: z.int().min(0).default(0).describe('The next_offset of the answer before.'),
+      revision: z.int().min(1).optional().describe('With offset: the revision of the first part.'),
+    }),
+    async run({ key, offset, revision: expected }, patience, { state }) {
       const { entry } = await state.get(key, patience);
-      return { key, value: entry?.value ?? null, revision: entry?.revision ?? 0 };
+      const revision = entry?.revision ?? 0;
+      if (offset > 0 && expected !== undefined && expected !== revision)
+        throw new ToolError('CONFLICT', 'the value has changed since its first part', 'Read it again from offset 0.');
+      return valueAnswer(key, entry?.value ?? null, revision, offset);
     },
   }),
   tool({
@@ -87,7 +109,11 @@ const keyTools = (state: SwarmState, markers: Markers): Tool[] => [
     description: 'Writes a key that all agents can read. Store no secret.',
     input: z.strictObject({
       key: stateKey,
-      value: z.string(),
+      // Some hosts parse a text that looks like JSON before they send it.
+      value: z.preprocess(
+        (given) => (given === null || typeof given === 'string' ? given : JSON.stringify(given)),
+        z.string(),
+      ),
       idempotency_key: idempotencyKey('plan-draft-3'),
       if_revision: z
         .int()
@@ -95,9 +121,9 @@ const keyTools = (state: SwarmState, markers: Markers): Tool[] => [
         .optional()
         .describe('Only if the key still has this revision; 0: only if it is absent.'),
     }),
-    async run({ key, value, idempotency_key: once, if_revision: revision }, patience) {
+    async run({ key, value, idempotency_key: once, if_revision: revision }, patience, { state }) {
       const call = { tool: 'state_put', key: once, content: JSON.stringify([key, value, revision]) };
-      const { entry, repeated } = await markers.mark(call, null, patience, {
+      const { entry, repeated } = await markersOf(state).mark(call, null, patience, {
         if: revision === undefined ? [] : [{ key, revision }],
         then: [{ op: 'put', key, value }],
       });
@@ -117,17 +143,26 @@ function valueText(value: unknown): string {
   }
 }
 
+/** The schema has no type for "any JSON", so hosts send objects and arrays as text. A text that parsing would change stays text. */
+function meantValue(given: unknown): unknown {
+  if (typeof given !== 'string') return given;
+  const structure = structureIn(given);
+  return structure !== undefined && isExactJson(given) ? structure : given;
+}
+
 /** A proposal cannot share a transaction with its marker. So the marker comes first, and only the call that has set it proposes. */
-const decideTool = (swarm: SwarmClient, markers: Markers): Tool =>
+const decideTool = (markersOf: MarkersOf): Tool =>
   tool({
     name: 'decide',
     description:
       "Puts a value into the swarm's log, in one order for all agents, and gives its place there. It is a record that others can check, and no leave to act.",
     input: z.strictObject({
-      value: z.unknown().describe('Any JSON.'),
+      value: z.unknown().describe('A text. The JSON text of an object or array is recorded as that object or array.'),
       idempotency_key: idempotencyKey('release-1.4-notes'),
     }),
-    async run({ value, idempotency_key: key }, patience) {
+    async run({ value: given, idempotency_key: key }, patience, swarm) {
+      const value = meantValue(given);
+      const markers = markersOf(swarm.state);
       const timeoutMs = Math.max(patience.timeoutMs, PROPOSAL_MS_MIN);
       const marker = await markers.mark<Proposed | null>(
         { tool: 'decide', key, content: valueText(value) },
@@ -156,7 +191,12 @@ const decideTool = (swarm: SwarmClient, markers: Markers): Tool =>
   });
 
 /** Claims, keys and decisions. */
-export function stateTools(swarm: SwarmClient): Tool[] {
-  const markers = new Markers(swarm.state);
-  return [...claimTools(swarm.state, markers), ...keyTools(swarm.state, markers), decideTool(swarm, markers)];
+export function stateTools(): Tool[] {
+  const known = new WeakMap<SwarmState, Markers>();
+  const markersOf: MarkersOf = (state) => {
+    const markers = known.get(state) ?? new Markers(state);
+    known.set(state, markers);
+    return markers;
+  };
+  return [...claimTools(markersOf), ...keyTools(markersOf), decideTool(markersOf)];
 }

@@ -1,6 +1,6 @@
-import { type CallToolResult, McpServer } from '@modelcontextprotocol/server';
+import { McpServer, type StandardSchemaWithJSON } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
-import type { Answer, Tool } from './tool';
+import type { ServedTool } from './served-tools';
 
 // A bundle of its own, mcp.cjs: in main.cjs Node.js would read through the SDK at the start of every command. It imports no code of ours, so that
 // each class of errors exists once.
@@ -9,27 +9,31 @@ import type { Answer, Tool } from './tool';
 export interface Served {
   readonly version: string;
   readonly instructions: string;
-  readonly tools: readonly Tool[];
-  readonly timeoutMs: number;
-  readonly faultOf: (thrown: unknown) => Answer;
+  readonly tools: readonly ServedTool[];
   /** Of the protocol. */
   readonly onError: (error: Error) => void;
 }
 
-/** Also as text: older clients read nothing else. */
-const resultOf = (answer: Answer): CallToolResult => ({
-  content: [{ type: 'text', text: JSON.stringify(answer) }],
-  structuredContent: answer,
-});
+/** Has the SDK list a tool's schema unchanged and pass all arguments on. Its own errors would quote them at any length. */
+function listedSchema({ inputSchema }: ServedTool): StandardSchemaWithJSON {
+  const schema = (): Record<string, unknown> => ({ ...inputSchema });
+  return {
+    '~standard': {
+      version: 1,
+      vendor: 'concordat',
+      validate: (value) => ({ value }),
+      jsonSchema: { input: schema, output: schema },
+    },
+  };
+}
 
-function createServer({ version, instructions, tools, timeoutMs, faultOf }: Served): McpServer {
+function createServer({ version, instructions, tools }: Served): McpServer {
   const server = new McpServer({ name: 'concordat', version }, { instructions });
-  const failed = (thrown: unknown): CallToolResult => ({ ...resultOf(faultOf(thrown)), isError: true });
   for (const tool of tools) {
-    const { name, description, input: inputSchema, isRead = false } = tool;
+    const { name, description, isRead } = tool;
     const annotations = { readOnlyHint: isRead, idempotentHint: true };
-    server.registerTool(name, { description, inputSchema, annotations }, (given, { mcpReq: { signal } }) =>
-      tool.run(given, { timeoutMs, signal }).then(resultOf, failed),
+    server.registerTool(name, { description, inputSchema: listedSchema(tool), annotations }, (given, { mcpReq }) =>
+      tool.call(given, mcpReq.signal),
     );
   }
   return server;

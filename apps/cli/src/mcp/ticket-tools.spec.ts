@@ -4,13 +4,16 @@ import { faultOf } from './tool';
 
 it('ticket_vote rejects hidden arguments, but does not approve them', async () => {
   const member = new LoneMember();
-  const [{ tickets: agent }, { tickets: approver }] = [member.client(), member.client()];
+  const { tickets: agent } = member.client();
+  const swarm = member.client();
+  const { tickets: approver } = swarm;
   const parties = { requesters: [agent.id!], approvers: [{ id: approver.id! }], executors: [] };
   await member.operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, ...parties });
   const { id, digest } = await agent.ask({ kind: 'pay', key: 'k', arguments: 9000, salt: 's'.repeat(16) });
-  const tool = ticketTools(approver).find(({ name }) => name === 'ticket_vote')!;
+  const tool = ticketTools().find(({ name }) => name === 'ticket_vote')!;
   const patience = { timeoutMs: 5000, signal: new AbortController().signal };
-  const vote = (approve: boolean) => tool.run({ ticket: id, digest, cost_max: 0, approve }, patience).catch(faultOf);
+  const vote = (approve: boolean) =>
+    tool.run({ ticket: id, digest, cost_max: 0, approve }, patience, swarm).catch(faultOf);
   expect(await vote(true)).toMatchObject({ error: 'ARGUMENTS_UNSEEN' });
   expect(await vote(false)).toMatchObject({ ticket: { state: 'refused' } });
 });

@@ -1,7 +1,8 @@
-import { type SwarmTickets, type Ticket, type TicketState } from '@concordat/client';
+import { type Ticket, type TicketState } from '@concordat/client';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { z } from 'zod';
-import { type Answer, idempotencyKey, shownTicket, type Tool, tool, ToolError } from './tool';
+import { fittingTickets, isTooLarge, shownTicket, TicketReader } from './shown-ticket';
+import { type Answer, idempotencyKey, type Tool, tool, ToolError } from './tool';
 
 /** Hosts of agents give a call up after 30 s or more. */
 const WAIT_MS_MAX = 25_000;
@@ -28,8 +29,27 @@ const id = z.int().min(1).describe("The ticket's id.");
 const cost = z.int().min(0).max(TICKET_BOUNDS.cost);
 const words = z.string().max(TICKET_BOUNDS.reasonBytes);
 
+const READ_ON =
+  'To read the rest, call ticket_wait with next_offset as offset, and join the parts. If "revision" changes, read again from offset 0.';
+
+/** Throws a ToolError unless the model could have read all that it approves. */
+function checkShown(ticket: Ticket, reader: TicketReader): void {
+  if (ticket.arguments === null)
+    throw new ToolError(
+      'ARGUMENTS_UNSEEN',
+      `the arguments of ticket ${ticket.id} are hidden`,
+      'Reject it, or leave it to an approver that has them.',
+    );
+  if (!reader.isShown(ticket))
+    throw new ToolError(
+      'ARGUMENTS_UNSEEN',
+      `ticket ${ticket.id} is too large for one answer, and you have not read all its parts`,
+      'Read it with ticket_wait and wait_ms 0, from offset 0 until next_offset is null. Then vote again.',
+    );
+}
+
 /** For requesters and approvers. There is no tool that starts a ticket: a model that could would hold the executor's key. */
-export const ticketTools = (tickets: SwarmTickets): Tool[] => [
+export const ticketTools = (reader = new TicketReader()): Tool[] => [
   tool({
     name: 'ticket_ask',
     description:
@@ -38,18 +58,22 @@ export const ticketTools = (tickets: SwarmTickets): Tool[] => [
     input: z.strictObject({
       kind: z.string().describe('What sort of deed, such as "pay". Its policy says who votes.'),
       idempotency_key: idempotencyKey('invoice-17'),
-      arguments: z.record(z.string(), z.unknown()).describe('What the executor will be called with, defaults too.'),
+      arguments: z
+        .record(z.string(), z.unknown())
+        .describe('What the executor will be called with, defaults too: an object with any fields, or its JSON text.'),
       resource: z.string().optional().describe('What the deed acts on, if its executor names one.'),
       purpose: words.optional().describe('Why, for the approvers.'),
       cost_max: cost.optional().describe("The most that it may cost, in the budget's unit. Default 0."),
       again: id.optional().describe("The id of this key's ticket that ended without effect, to ask anew."),
     }),
-    run: async ({ idempotency_key: key, cost_max: costMax, ...ask }, patience) =>
+    run: async ({ idempotency_key: key, cost_max: costMax, ...ask }, patience, { tickets }) =>
       answerOf(await tickets.ask({ ...ask, key, costMax }, patience)),
   }),
   tool({
     name: 'ticket_wait',
-    description: 'Waits up to 25 s for a ticket, and gives it as it stands then. Call it again while the ticket waits.',
+    description:
+      'Waits up to 25 s for a ticket, and gives it as it stands then. Call it again while the ticket waits. ' +
+      'A ticket that is too large comes as JSON text in "ticket_part": while "next_offset" is not null, call again with it as offset.',
     isRead: true,
     input: z.strictObject({
       ticket: id,
@@ -58,14 +82,22 @@ export const ticketTools = (tickets: SwarmTickets): Tool[] => [
         .default('decided')
         .describe('decided: the votes are in. ended: its executor has reported, too.'),
       wait_ms: z.int().min(0).max(WAIT_MS_MAX).default(WAIT_MS_MAX).describe('0 only looks.'),
+      offset: z
+        .int()
+        .min(0)
+        .default(0)
+        .describe('The next_offset of the answer before. With it the call does not wait.'),
     }),
-    run: async ({ ticket, until, wait_ms: waitMs }, { timeoutMs, signal }) =>
-      answerOf(
-        await tickets.wait(ticket, {
-          ...{ waitMs, signal, timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
-          until: until === 'ended' ? ['unsure'] : undefined,
-        }),
-      ),
+    async run({ ticket: wanted, until, wait_ms: waitMs, offset }, { timeoutMs, signal }, { tickets }) {
+      const ticket = await tickets.wait(wanted, {
+        ...{ waitMs: offset > 0 ? 0 : waitMs, signal, timeoutMs: Math.min(timeoutMs, WAIT_MS_MAX) },
+        until: until === 'ended' ? ['unsure'] : undefined,
+      });
+      if (!isTooLarge(ticket)) return answerOf(ticket);
+      const part = reader.part(ticket, offset);
+      const next = part['next_offset'] === null ? NEXT[ticket.state] : `${NEXT[ticket.state]} ${READ_ON}`;
+      return { ticket: shownTicket(ticket), ...part, next };
+    },
   }),
   tool({
     name: 'ticket_list',
@@ -79,10 +111,10 @@ export const ticketTools = (tickets: SwarmTickets): Tool[] => [
         .default('asked')
         .describe('open: all that have not ended.'),
       mine: z.boolean().default(true).describe('Only those that you asked for, or that wait for your vote.'),
-      kind: z.string().optional(),
+      kind: z.string().min(1).optional(),
       before: id.optional().describe('From the answer before.'),
     }),
-    async run({ state, mine, kind, before }, patience) {
+    async run({ state, mine, kind, before }, patience, { tickets }) {
       const you = tickets.id ?? '';
       const filter = {
         ...(state !== 'any' && { state }),
@@ -91,14 +123,16 @@ export const ticketTools = (tickets: SwarmTickets): Tool[] => [
         ...(before !== undefined && { before }),
       };
       const page = await tickets.list({ ...filter, limit: LISTED }, patience);
-      return { you, tickets: page.tickets.map(shownTicket), before: page.next };
+      const shown = fittingTickets(page.tickets);
+      const isCut = shown.length < page.tickets.length;
+      return { you, tickets: shown, before: isCut ? page.tickets[shown.length - 1]?.id : page.next };
     },
   }),
   tool({
     name: 'ticket_vote',
     description:
       "Approves or rejects another agent's ticket, if its policy names you. A vote is final. Judge the arguments: the purpose is only what the requester says. " +
-      'It approves no ticket whose arguments are hidden.',
+      'It approves no ticket whose arguments are hidden, and one that is too large only after ticket_wait has given all its parts.',
     input: z.strictObject({
       ticket: id,
       digest: z.string().describe('Of the ticket that you have judged.'),
@@ -106,13 +140,10 @@ export const ticketTools = (tickets: SwarmTickets): Tool[] => [
       approve: z.boolean(),
       reason: words.optional(),
     }),
-    run: async ({ ticket, digest, cost_max, approve, reason }, patience) => {
-      if (approve && (await tickets.get(ticket, patience)).arguments === null)
-        throw new ToolError(
-          'ARGUMENTS_UNSEEN',
-          `the arguments of ticket ${ticket} are hidden`,
-          'Reject it, or leave it to an approver that has them.',
-        );
+    run: async ({ ticket, digest, cost_max, approve, reason }, patience, { tickets }) => {
+      const current = approve ? await tickets.get(ticket, patience) : undefined;
+      // A repeated vote changes nothing, and must succeed also after a restart.
+      if (current?.votes.some(({ voter }) => voter === tickets.id) === false) checkShown(current, reader);
       return {
         ticket: shownTicket(await tickets.vote({ id: ticket, digest, cost_max }, approve, { ...patience, reason })),
       };
@@ -122,6 +153,7 @@ export const ticketTools = (tickets: SwarmTickets): Tool[] => [
     name: 'ticket_revoke',
     description: 'Withdraws a ticket of yours that has not started. It can never start afterwards.',
     input: z.strictObject({ ticket: id, reason: words.optional() }),
-    run: async ({ ticket, reason }, patience) => answerOf(await tickets.revoke(ticket, { ...patience, reason })),
+    run: async ({ ticket, reason }, patience, { tickets }) =>
+      answerOf(await tickets.revoke(ticket, { ...patience, reason })),
   }),
 ];

@@ -1,6 +1,8 @@
-import { RefusedRequest, StateError, type StateErrorCode, SwarmError, type Ticket } from '@concordat/client';
+import { RefusedRequest, StateError, type StateErrorCode, type SwarmClient, SwarmError } from '@concordat/client';
 import { z } from 'zod';
-import { messageOf } from '../errors';
+import { CliError, messageOf } from '../errors';
+import { fittingPart } from './answer-size';
+import { shownTicket } from './shown-ticket';
 
 /** What a call of a tool may take. */
 export interface Patience {
@@ -19,7 +21,7 @@ export interface Tool<Input extends z.ZodObject = z.ZodObject> {
   readonly description: string;
   readonly input: Input;
   readonly isRead?: true;
-  run(given: z.output<Input>, patience: Patience): Promise<Answer>;
+  run(given: z.output<Input>, patience: Patience, swarm: SwarmClient): Promise<Answer>;
 }
 
 /** Infers the type of what `run` is given. */
@@ -46,6 +48,8 @@ export class ToolError extends Error {
   }
 }
 
+const MESSAGE_BYTES_MAX = 1_000;
+
 const REPEAT = 'Repeat the call unchanged, with the same key: it acts once.';
 const TELL = 'Repeating the call does not help: tell your user.';
 
@@ -66,35 +70,33 @@ const NEXT: Partial<Record<StateErrorCode, string>> = {
   ENVELOPE_FULL: REPEAT,
 };
 
-/** What a model needs of a ticket: every other field would only cost it tokens. */
-export function shownTicket(ticket: Ticket): Answer {
-  const { id, state, kind, key, resource, requester, purpose, digest, cost_max, cost, votes, waiting_for } = ticket;
-  return {
-    ...{ id, state, kind, idempotency_key: key, resource, requester, purpose, digest, cost_max, cost },
-    ...(ticket.arguments === null
-      ? { arguments_are_hidden: true }
-      : { arguments: JSON.parse(ticket.arguments) as unknown }),
-    ...{ expires_at: new Date(ticket.expires_at).toISOString(), votes, waiting_for, reason: ticket.reason },
-  };
+/** A message may quote the model's arguments, or a member's response. */
+function bounded(message: string): string {
+  const start = fittingPart(message, 0, MESSAGE_BYTES_MAX);
+  return start === message ? message : `${start}…`;
 }
 
 /** What went wrong, and what to do next. */
 export function faultOf(thrown: unknown): Answer {
-  const message = messageOf(thrown);
+  const message = bounded(messageOf(thrown));
   if (thrown instanceof ToolError) return { error: thrown.code, message, next: thrown.next, ...thrown.details };
   if (thrown instanceof StateError) {
     const { code, ticket } = thrown;
     return {
       error: code,
       // The client's own words say to look first, which these tools do by themselves.
-      message: code === 'UNKNOWN_OUTCOME' ? `the swarm has not answered: ${messageOf(thrown.cause)}` : message,
+      message: code === 'UNKNOWN_OUTCOME' ? bounded(`the swarm has not answered: ${messageOf(thrown.cause)}`) : message,
       next: NEXT[code] ?? TELL,
       ...(ticket && { ticket: shownTicket(ticket) }),
     };
   }
   if (thrown instanceof RefusedRequest)
-    return { error: thrown.code, message: thrown.reason, next: [429, 503].includes(thrown.status) ? REPEAT : TELL };
-  return thrown instanceof SwarmError
+    return {
+      error: bounded(thrown.code),
+      message: bounded(thrown.reason),
+      next: [429, 503].includes(thrown.status) ? REPEAT : TELL,
+    };
+  return thrown instanceof SwarmError || (thrown instanceof CliError && thrown.code === 'UNREACHABLE')
     ? { error: 'UNREACHABLE', message, next: `${REPEAT} If the swarm stays silent, do not act: tell your user.` }
     : { error: 'INTERNAL', message, next: TELL };
 }

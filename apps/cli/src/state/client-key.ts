@@ -59,8 +59,11 @@ export function operatorKeyFile({ operatorKey, genesis }: KeyOptions): string {
 }
 
 /** A key with which that swarm's members can check signatures. Throws a CliError. */
-export function readKeyFor(file: string, scheme: SignatureScheme): StoredKey {
-  const key = readMemberKey(file);
+export const readKeyFor = (file: string, scheme: SignatureScheme): StoredKey =>
+  keyForScheme(readMemberKey(file), file, scheme);
+
+/** The same for a key that was already read from `file`. */
+export function keyForScheme(key: StoredKey, file: string, scheme: SignatureScheme): StoredKey {
   if (key.scheme !== scheme)
     throw usageError(`${file} is a key for ${key.scheme}, and the swarm signs with ${scheme}.`);
   return key;

@@ -51,7 +51,7 @@ export const operatorKeyOption = (command: Command): Command =>
 export const operatorOptions = (command: Command): Command => reachOptions(operatorKeyOption(command));
 
 /** A flag wins over the environment, and there a member over a broker. Of a local swarm all members, so that a lock outlasts one of them. */
-async function reachOf(options: StateOptions, session: Session): Promise<ConnectOptions> {
+export async function reachOf(options: StateOptions, session: Session): Promise<ConnectOptions> {
   const { target } = session;
   const isSet = (name: string): boolean => !target.isNamed && session.setting(name) !== undefined;
   const isMemberNamed = options.server !== undefined || isSet('CONCORDAT_URL');

@@ -1,3 +1,4 @@
+import { AGENT_HOSTS } from './agent-hosts.mjs';
 import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
@@ -65,6 +66,7 @@ export const MUTANTS = [
   ...TICKET_CLIENT,
   ...CALLS,
   ...MCP_AND_HOOK,
+  ...AGENT_HOSTS,
   ...STATE_COMMANDS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,

@@ -58,7 +58,7 @@ export const MCP_AND_HOOK = [
     name: 'hook-repeats-unasked',
     section: '15',
     rule: 'A call that has run gets a further ticket only where its rule says so.',
-    patches: [patch('cli/hook/gate', 'hasRun && terms.repeat', 'hasRun')],
+    patches: [patch('cli/hook/ticket-series', 'hasRun && terms.repeat', 'hasRun')],
     killers: [test('cli/hook/gate', 'denies a call that has run, unless its rule lets it repeat')],
   },
   {

@@ -1,0 +1,49 @@
+import { type SwarmSource } from '../state/lasting-connection';
+import { PAGE_BYTES_MAX, sizeOf } from './answer-size';
+import { stateTools } from './state-tools';
+import { ticketTools } from './ticket-tools';
+import { type Answer, faultOf } from './tool';
+import { inputReader, type InputSchema, inputSchemaOf } from './tool-input';
+
+/** The result of `tools/call`. */
+export type ToolResult = {
+  readonly content: { readonly type: 'text'; readonly text: string }[];
+  readonly structuredContent?: Answer;
+  readonly isError?: true;
+};
+
+/** A tool as the protocol sees it. */
+export interface ServedTool {
+  readonly name: string;
+  readonly description: string;
+  readonly inputSchema: InputSchema;
+  readonly isRead: boolean;
+  /** Validates the arguments itself, and never rejects. */
+  call(given: unknown, signal: AbortSignal): Promise<ToolResult>;
+}
+
+/** Every client reads the text. A host may count both forms, so a large answer has only the text. */
+const resultOf = (answer: Answer): ToolResult => ({
+  content: [{ type: 'text', text: JSON.stringify(answer) }],
+  ...(sizeOf(answer) <= PAGE_BYTES_MAX && { structuredContent: answer }),
+});
+
+/** All tools. They can be listed without a swarm; each call borrows a client from `source`. */
+export const servedTools = (source: SwarmSource, timeoutMs: number): ServedTool[] =>
+  [...ticketTools(), ...stateTools()].map((tool) => {
+    const read = inputReader(tool.input);
+    return {
+      name: tool.name,
+      description: tool.description,
+      inputSchema: inputSchemaOf(tool.input),
+      isRead: tool.isRead === true,
+      async call(given, signal) {
+        try {
+          const input = read(given);
+          return resultOf(await source.use((swarm) => tool.run(input, { timeoutMs, signal }, swarm), signal));
+        } catch (thrown) {
+          return { ...resultOf(faultOf(thrown)), isError: true };
+        }
+      },
+    };
+  });

@@ -1,0 +1,100 @@
+import { statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { connect, type ConnectOptions } from '@concordat/client';
+import { nativeHash, type StoredKey } from '@concordat/crypto';
+import { clientId, type Genesis, genesisToJson } from '@concordat/protocol';
+import { type Command } from 'commander';
+import { CliError, messageOf } from '../errors';
+import { readGenesisFile } from '../genesis-file';
+import { type Session } from '../session';
+import { readMemberKey } from '../swarm/member-keys';
+import { clientKeyFile, KEY_SETTING, keyForScheme } from './client-key';
+import { reachOf, type StateOptions } from './connection';
+import { LastingConnection } from './lasting-connection';
+
+/** What `concordat mcp` and `concordat hook` know of their swarm. Both must keep running while it is down or does not exist yet. */
+export interface ServerConnection {
+  readonly swarm: LastingConnection;
+  /** The client id. Undefined if no key is named and no genesis was found, which says which default key applies. */
+  readonly id: string | undefined;
+  /** Options with which another command signs with the same key for the same swarm, in any directory. */
+  readonly sameClientOptions: () => readonly string[];
+}
+
+/** Empty for a file that does not exist. */
+function fileVersion(path: string): string {
+  try {
+    const { ino, mtimeMs } = statSync(path);
+    return `${ino}/${mtimeMs}`;
+  } catch {
+    return '';
+  }
+}
+
+/** Finds the swarm of a command line any number of times. */
+class Locator {
+  key: StoredKey | undefined;
+  private keyFile: string | undefined;
+  private genesisFile: string | undefined;
+  private pipedGenesis: Genesis | undefined;
+
+  /** Throws a CliError for a named key that cannot be used. The key is read once, because it may come from a pipe. */
+  constructor(
+    private readonly command: Command,
+    private readonly aim: () => Promise<void>,
+    private readonly session: Session,
+  ) {
+    this.genesisFile = command.opts<Partial<StateOptions>>().genesis;
+    this.keyFile = command.opts<StateOptions>().key ?? session.setting(KEY_SETTING);
+    this.key = this.keyFile === undefined ? undefined : readMemberKey(this.keyFile);
+  }
+
+  async locate(): Promise<ConnectOptions> {
+    // `aim` fills in a default, which its next run must not take for the user's choice.
+    this.command.setOptionValue('genesis', this.genesisFile);
+    await this.aim();
+    const options = this.command.opts<StateOptions>();
+    const genesis = this.pipedGenesis ?? readGenesisFile(options.genesis);
+    if (!statSync(options.genesis).isFile()) this.pipedGenesis = genesis;
+    // From now on the server stays with this swarm, also when another one is the only one that runs.
+    this.genesisFile = options.genesis;
+    const scheme = genesis.table.signatureScheme;
+    this.keyFile ??= clientKeyFile(options, scheme, this.session);
+    this.key ??= readMemberKey(this.keyFile);
+    const { privateKey } = keyForScheme(this.key, this.keyFile, scheme);
+    return { ...(await reachOf(options, this.session)), genesis: genesisToJson(genesis), privateKey };
+  }
+
+  version(): string {
+    const { genesisFile } = this;
+    if (genesisFile === undefined) return '';
+    return [genesisFile, join(dirname(genesisFile), 'addresses.json')].map(fileVersion).join();
+  }
+
+  sameClientOptions(): readonly string[] {
+    const { server } = this.command.opts<StateOptions>();
+    const files = ['--key', resolve(this.keyFile ?? ''), '--genesis', resolve(this.genesisFile ?? '')];
+    return server === undefined ? files : [...files, '--server', server];
+  }
+}
+
+/**
+ * Prepares the connection of a server, without waiting for the swarm. `aim` is what `deferSwarm` returned. A swarm that cannot be found is only
+ * reported on standard error. Rejects with a CliError for a named key that cannot be used.
+ */
+export async function openServerConnection(
+  command: Command,
+  aim: () => Promise<void>,
+  session: Session,
+): Promise<ServerConnection> {
+  const locator = new Locator(command, aim, session);
+  await locator.locate().catch((thrown: unknown) => {
+    const code = thrown instanceof CliError ? thrown.code : 'INTERNAL';
+    session.output.failure({ code, message: `${messageOf(thrown)} Calls that need the swarm try again.` });
+  });
+  return {
+    swarm: new LastingConnection({ locate: () => locator.locate(), version: () => locator.version(), connect }),
+    id: locator.key && clientId(nativeHash, locator.key.publicKey),
+    sameClientOptions: () => locator.sameClientOptions(),
+  };
+}
