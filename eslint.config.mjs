@@ -137,7 +137,7 @@ const TIME_STAMPS = [
   'apps/consensus-node/src/clocks/system-clock.ts',
   'libs/service/src/guard-settings.ts',
   'libs/service/src/page/page-answers.ts',
-  'libs/client/src/swarm/{swarm-client,swarm-time}.ts',
+  'libs/client/src/swarm/{epoch-confirmer,swarm-client,swarm-time}.ts',
   'libs/client/src/{state/signed-channel,testing/state-link,tickets/guarded}.ts',
   'apps/consensus-node/src/testing/fake-sharing.ts',
   'apps/consensus-node/src/api/local-operator.ts',

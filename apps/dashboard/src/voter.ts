@@ -21,9 +21,11 @@ const VOTE_TIMEOUT_MS = 20_000;
 
 /** The page asks its own server alone, which hands votes on to a member. */
 function linkThrough(askServer: AskServer): Link {
-  const answerTo: Link['ask'] = async (verb, { envelope }, { timeoutMs }) => {
+  const answerTo: Link['ask'] = async (verb, { envelope, nonce, proposal_id: id }, { timeoutMs }) => {
     if (verb === 'state.submit') return askServer('submit_page_vote', { envelope: envelope as string }, timeoutMs);
-    if (verb === 'cluster.epochs') return (await askServer('get_page_trust', {})).epochs;
+    // The certificate of the vote confirms the epoch.
+    if (verb === 'consensus') return askServer('get_page_proposal', { proposal_id: id as string }, timeoutMs);
+    if (verb === 'cluster.epochs' && nonce === undefined) return (await askServer('get_page_trust', {})).epochs;
     throw new RangeError(`the page cannot ask for ${verb}`);
   };
   return {

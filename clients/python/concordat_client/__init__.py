@@ -5,6 +5,7 @@ from .ballots import BallotProof, verify_ballot
 from .decisions import verify_decision
 from .ed25519 import Key
 from .envelope import CATEGORIES, PRIORITIES
+from .epochs import EpochPin
 from .errors import Refused, SwarmError
 from .files import read, read_key
 from .operations import OPERATIONS
@@ -39,6 +40,7 @@ __all__ = [
     "EffectContext",
     "EffectError",
     "Entry",
+    "EpochPin",
     "Found",
     "Guarded",
     "GuardedResult",

@@ -9,7 +9,7 @@ from .answers import Json
 from .ballot_rules import counted, outcome, voters_of
 from .ed25519 import add, signed_by
 from .encoding import H, long, short, text, u8, u16, unbase64
-from .epochs import Epochs
+from .epochs import EpochPin, Epochs
 from .errors import Refused, must, well_formed
 from .ristretto import B, decode, times, total
 from .secret_votes import check_part, check_vote, decrypt_count, hashed
@@ -103,9 +103,9 @@ class Record:
         must(follows == self._fields["outcome"], "outcome: another one follows from the votes")
 
 
-def verify_ballot(genesis: Json, record: Json, chain: Json | None = None) -> BallotProof:
+def verify_ballot(genesis: Json, record: Json, chain: Json | None = None, *, pin: EpochPin | None = None) -> BallotProof:
     """Checks every signature and proof of a record, and counts its votes again. Raises Refused."""
-    epochs = Epochs(genesis, chain)
+    epochs = Epochs(genesis, chain, pin=pin)
     with well_formed("the record"):
         must(record["format"] == BALLOT_FORMAT, "no record of a ballot")
         must(record["swarm_id"] == epochs.swarm_id.hex(), "another swarm's")

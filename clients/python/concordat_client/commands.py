@@ -4,15 +4,24 @@ from __future__ import annotations
 
 import argparse
 import json
+import re
 import sys
 from collections.abc import Sequence
 
 from .ballots import BALLOT_FORMAT, verify_ballot
 from .decisions import verify_decision
+from .epochs import EpochPin
 from .errors import Refused, SwarmError, well_formed
 from .files import read
 from .swarm import Swarm
 from .values import JsonText
+
+
+def _pin(text: str) -> EpochPin:
+    found = re.fullmatch("([0-9]+)(?::([0-9a-f]{64}))?", text)
+    if not found:
+        raise argparse.ArgumentTypeError("must be EPOCH or EPOCH:TABLE_HASH, as `concordat epochs` shows them")
+    return EpochPin(int(found[1]), found[2])
 
 
 def _decide(given: argparse.Namespace) -> str:
@@ -28,8 +37,8 @@ def _verify(given: argparse.Namespace) -> str:
         genesis, proof, chain = read(given.genesis), read(given.file), given.epochs and read(given.epochs)
         is_ballot = proof["format"] == BALLOT_FORMAT
     if is_ballot:
-        return json.dumps(verify_ballot(genesis, proof, chain))
-    value = verify_decision(genesis, proof, chain).decode("utf-8", "replace")
+        return json.dumps(verify_ballot(genesis, proof, chain, pin=given.pin_epoch))
+    value = verify_decision(genesis, proof, chain, pin=given.pin_epoch).decode("utf-8", "replace")
     return f"{proof['proposal_id']}, sequence {proof['sequence']} of epoch {proof['epoch']}: {value}"
 
 
@@ -44,6 +53,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     verify.add_argument("genesis", help="the swarm's genesis.json")
     verify.add_argument("file", help="a decision's certificate or a ballot's record")
     verify.add_argument("epochs", nargs="?", help="the chain of epochs, needed after epoch 0")
+    verify.add_argument("--pin-epoch", type=_pin, metavar="EPOCH[:HASH]", help="refuse what earlier epochs have signed")
     given = parser.parse_args(arguments)
     try:
         print(_decide(given) if given.command == "decide" else _verify(given))

@@ -6,7 +6,7 @@ from .answers import Json
 from .ed25519 import signed_by
 from .encoding import H, root_of, u16, u64, unbase64, unhex
 from .envelope import client_name, read_envelope, signing_bytes
-from .epochs import Epoch, Epochs
+from .epochs import Epoch, EpochPin, Epochs
 from .errors import must, well_formed
 
 
@@ -75,6 +75,6 @@ def proven_value(epochs: Epochs, certificate: Json) -> bytes:
         return check_request(check_envelope(epochs, certificate, data), certificate, data)
 
 
-def verify_decision(genesis: Json, certificate: Json, chain: Json | None = None) -> bytes:
+def verify_decision(genesis: Json, certificate: Json, chain: Json | None = None, *, pin: EpochPin | None = None) -> bytes:
     """The bytes of the value that was decided. After epoch 0 it takes the chain of epochs. Raises Refused."""
-    return proven_value(Epochs(genesis, chain), certificate)
+    return proven_value(Epochs(genesis, chain, pin=pin), certificate)

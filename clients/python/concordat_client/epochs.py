@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
+from typing import NamedTuple
 
 from .answers import Json
 from .ed25519 import signed_by
@@ -53,6 +55,8 @@ class Epoch:
     def __init__(self, table: Json, swarm_id: bytes) -> None:
         self.table, self.swarm_id, self.hash = table, swarm_id, H("epoch-table", table_bytes(table))
         self.number, self.base = table.get("epoch", 0), table.get("base_sequence", 0)
+        # Of the state in which the epoch began, as the previous epoch has certified it.
+        self.first_state_digest: bytes | None = None
         self.names = [member["node_id"] for member in table["members"]]
         self.protocol = min(member.get("protocol", 1) for member in table["members"])
         unknown = f"epoch {self.number} follows protocol {self.protocol}, which this verifier does not know (7.10)"
@@ -109,13 +113,17 @@ class Epoch:
         must(isinstance(signatures, list), "the signatures are an aggregate, which this verifier does not check")
         places = [self.names.index(one["node_id"]) if one["node_id"] in self.names else -1 for one in signatures]
         must(places == sorted(set(places)) and -1 not in places, "signers that are no members, or stand twice")
+        self.check_weight(places)
+        for place, one in zip(places, signatures):
+            held = signed_by(self.key_of(one["node_id"]), said(place), unbase64(one["signature"]))
+            must(held, f"the signature of {one['node_id']} does not hold")
+
+    def check_weight(self, places: list[int]) -> None:
+        """The members at these distinct places are a quorum."""
         weights = [member["weight"] for member in self.table["members"]]
         heaviest = sum(sorted(weights, reverse=True)[: self.table["f"]])
         weight = sum(weights[place] for place in places if not self.table["members"][place].get("isolated"))
         must(2 * weight > sum(weights) + heaviest, f"weight {weight} is no quorum")
-        for place, one in zip(places, signatures):
-            held = signed_by(self.key_of(one["node_id"]), said(place), unbase64(one["signature"]))
-            must(held, f"the signature of {one['node_id']} does not hold")
 
 
 def follow(epoch: Epoch, change: Json) -> Epoch:
@@ -130,6 +138,7 @@ def follow(epoch: Epoch, change: Json) -> Epoch:
     must(proof["sequence"] == proof["boundary"] == after.base, "the epoch does not end there")
     must(unhex(proof["next_table_hash"]) == after.hash, "another table was certified")
     epoch.check_checkpoint(proof)
+    after.first_state_digest = unhex(proof["state_digest"])
     return after
 
 
@@ -139,10 +148,38 @@ def swarm_id_of(genesis: Json) -> bytes:
     return H("genesis", text(genesis["swarm"]) + unhex(genesis["random"]) + table_bytes(genesis) + end)
 
 
+class EpochPin(NamedTuple):
+    """The oldest epoch whose signatures are accepted. After a key theft, pin the first epoch without the stolen keys.
+
+    With `table_hash`, in hex as `concordat epochs` shows it, even a quorum of older keys cannot substitute another table.
+    """
+
+    epoch: int
+    table_hash: str | None = None
+
+
+def checked_pin(pin: EpochPin | None) -> EpochPin:
+    """Epoch 0 for None. Raises a ValueError that names the invalid field."""
+    if pin is None:
+        return EpochPin(0)
+    if not isinstance(pin, EpochPin) or type(pin.epoch) is not int or pin.epoch < 0:
+        raise ValueError("pin: must be an EpochPin with an integer from 0 on, such as EpochPin(3)")
+    if pin.table_hash is not None and not re.fullmatch("[0-9a-f]{64}", str(pin.table_hash)):
+        raise ValueError("pin.table_hash: must be 64 lowercase hexadecimal digits")
+    return pin
+
+
 class Epochs:
     """The epochs that are proven so far. `fetch` gives the chain after an epoch, when a later one is needed."""
 
-    def __init__(self, genesis: Json, chain: Json | None = None, fetch: Callable[[int], Json] | None = None) -> None:
+    def __init__(
+        self,
+        genesis: Json,
+        chain: Json | None = None,
+        fetch: Callable[[int], Json] | None = None,
+        pin: EpochPin | None = None,
+    ) -> None:
+        self.pin = checked_pin(pin)
         with well_formed("the genesis"):
             must(genesis["signature_scheme"] == "ed25519", "this verifier checks Ed25519 only")
             self.swarm_id = swarm_id_of(genesis)
@@ -150,9 +187,26 @@ class Epochs:
             self._proven = {0: Epoch(genesis, self.swarm_id)}
         self._fetch = fetch
         if chain:
-            self._extend(0, chain)
+            self.extend(0, chain)
 
-    def _extend(self, after: int, chain: Json) -> None:
+    @property
+    def known(self) -> Epoch:
+        """The last epoch that is proven so far."""
+        return self._proven[len(self._proven) - 1]
+
+    @property
+    def pin_fault(self) -> str | None:
+        """Why the proven epochs do not satisfy the pin; None if they do."""
+        number, table_hash = self.pin
+        if number not in self._proven:
+            return f"the pinned epoch {number} is not reached: epochs are proven up to {self.known.number}"
+        proven_hash = self._proven[number].hash.hex()
+        if table_hash in (None, proven_hash):
+            return None
+        return f"the table of epoch {number} has the hash {proven_hash}, not the pinned {table_hash}"
+
+    def extend(self, after: int, chain: Json) -> None:
+        """Takes in the changes that follow a proven epoch. Raises Refused."""
         with well_formed("the chain of epochs"):
             is_own = (chain["format"], chain["swarm_id"]) == ("concordat.epochs.v1", self.swarm_id.hex())
             must(is_own, "no epochs of this swarm")
@@ -161,10 +215,13 @@ class Epochs:
 
     def numbered(self, number: int) -> Epoch:
         while self._fetch and (known := len(self._proven)) <= number:
-            self._extend(known - 1, self._fetch(known - 1))
+            self.extend(known - 1, self._fetch(known - 1))
             if len(self._proven) == known:
                 break
         must(number in self._proven, f"no chain of epochs leads to epoch {number}")
+        must(number >= self.pin.epoch, f"epoch {number} is before the pinned epoch {self.pin.epoch}")
+        fault = self.pin_fault
+        must(fault is None, fault or "")
         return self._proven[number]
 
     def newest(self, at_least: int) -> Epoch:

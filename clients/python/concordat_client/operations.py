@@ -65,6 +65,7 @@ OPERATIONS = {
     "get_certified_state": Route("GET /api/v1/cluster/certified"),
     "relay_vote": Route("POST /api/v1/vote", idempotent=True),
     "list_epochs": Route("GET /api/v1/cluster/epochs"),
+    "confirm_epoch": Route("GET /api/v1/cluster/epochs/confirm/{nonce}"),
     "add_member": Route("POST /api/v1/cluster/join", query=["wait", "timeout_ms"], waits=True),
     "remove_member": Route("POST /api/v1/cluster/leave", query=["wait", "timeout_ms"], waits=True),
     "rotate_member_key": Route("POST /api/v1/cluster/rotate", query=["wait", "timeout_ms"], waits=True),

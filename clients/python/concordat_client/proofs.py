@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import functools
+import threading
 import time
 from typing import cast
 
 from .answers import Decision, Json
 from .decisions import check_envelope, proven_value
-from .epochs import Epochs
+from .epochs import EpochPin, Epochs
 from .errors import Refused, SwarmError, must, well_formed
 from .members import Members
 from .values import opened
@@ -22,13 +22,25 @@ def with_value(answer: Json, data: bytes) -> Decision:
 
 
 class Proofs:
-    def __init__(self, members: Members, genesis: Json | None) -> None:
-        self._members, self._genesis = members, genesis
+    def __init__(self, members: Members, genesis: Json | None, pin: EpochPin | None = None) -> None:
+        self._members, self._genesis, self._pin = members, genesis, pin
+        self._lock = threading.Lock()
+        self._epochs: Epochs | None = None
 
-    @functools.cached_property
+    @property
     def epochs(self) -> Epochs:
-        call = self._members.call
-        return Epochs(self._genesis or {}, fetch=lambda after: call("list_epochs", {"after": after}))
+        """All threads get the same one: what one of them learns about ended epochs must bind the others."""
+        with self._lock:
+            if self._epochs is None:
+                call = self._members.call
+                self._epochs = Epochs(
+                    self._genesis or {}, fetch=lambda after: call("list_epochs", {"after": after}), pin=self._pin
+                )
+            return self._epochs
+
+    @property
+    def known_epoch(self) -> int:
+        return self._epochs.known.number if self._epochs else 0
 
     def checked(self, answer: Json) -> Decision:
         if answer["status"] != "decided":

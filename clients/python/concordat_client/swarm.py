@@ -15,7 +15,8 @@ from typing import Any, cast
 from .addresses import address, bare_token, bearer_protocol, is_local
 from .answers import Batch, Decision, Json, Status, Why
 from .ed25519 import Key
-from .errors import SwarmError, well_formed
+from .epochs import EpochPin, checked_pin
+from .errors import SwarmError, must, well_formed
 from .members import Members
 from .operations import OPERATIONS
 from .proofs import Proofs
@@ -49,15 +50,26 @@ class Swarm:
     signed with `key`: a lost answer is asked for again with the same signed request, which is decided once or not at
     all. Without it, members sign for you, and nothing is checked.
 
+    No result of `state` or `tickets` is believed unless a quorum has confirmed the client's epoch within the last 30 s.
+    With `pin`, nothing is accepted that an epoch before the pinned one has signed.
+
     A forked process signs with a key of its own, unless you gave one: of two processes with the same key, the members
     refuse one's proposals. For `state` and `tickets`, any number of processes may share a key.
     """
 
     def __init__(
-        self, *servers: str, genesis: Json | None = None, key: Key | None = None, token: str | None = None
+        self,
+        *servers: str,
+        genesis: Json | None = None,
+        key: Key | None = None,
+        token: str | None = None,
+        pin: EpochPin | None = None,
     ) -> None:
         if genesis is not None and not isinstance(genesis, Mapping):
             raise TypeError('genesis is the content of the file: genesis=concordat_client.read("genesis.json")')
+        if pin is not None and genesis is None:
+            raise ValueError("`pin` takes `genesis` too: epochs are checked against it")
+        self._pin = checked_pin(pin)
         self._genesis, self._given_key = genesis, key
         self._begin([address(server) for server in servers or ["http://127.0.0.1:8002"]], bare_token(token))
 
@@ -69,7 +81,7 @@ class Swarm:
         _SWARMS.add(self)
 
     def _trust(self, genesis: Json | None, key: Key | None) -> None:
-        proofs = Proofs(self._members, genesis)
+        proofs = Proofs(self._members, genesis, self._pin)
         with well_formed("the genesis"):
             self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
             self._session = Session(self._members, proofs, genesis, key)
@@ -171,7 +183,10 @@ class Swarm:
     def decide(self, value: object, timeout: float = 30, **fields: Any) -> Decision:
         """Hands a value in and waits. Raises a SwarmError when it comes to nothing, Refused for a false certificate."""
         if self._proposer:
+            known_epoch = self._proofs.known_epoch
             decided = self._proposer.decide(value, timeout, fields)
+            is_current = decided["certificate"]["epoch"] >= known_epoch
+            must(is_current, "the certificate is of an epoch that had ended before the request")
         else:
             proposal = {**self._unsigned(value, timeout, fields), "wait": True}
             decided = self._proofs.checked(self._gateway.decide(proposal, timeout + 3))

@@ -8,16 +8,17 @@ import socket
 import threading
 import time
 import unittest
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any, NamedTuple
-from urllib.parse import unquote
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 from concordat_client import Key, SwarmError, read
 from concordat_client.encoding import H, base64url, sha256, u8, u16, u64, unbase64
 from concordat_client.envelope import client_name, read_envelope
-from concordat_client.epochs import Epochs
+from concordat_client.epochs import Epoch, Epochs
+from concordat_client.state.epoch_survey import confirmation_bytes
 
 PATIENCE_SECONDS = 30
 
@@ -60,6 +61,12 @@ def certificate_of(envelope: bytes, time_ms: int = 1) -> dict[str, Any]:
     }
 
 
+def confirmation(nonce: str, epoch: Epoch = EPOCH, keys: Sequence[Key] = KEYS[:3]) -> dict[str, Any]:
+    said = confirmation_bytes(epoch, bytes.fromhex(nonce))
+    signatures = [{"node_id": name, "signature": base64url(key.sign(said))} for name, key in zip(epoch.names, keys)]
+    return {"epoch": epoch.number, "signatures": signatures}
+
+
 class Call(NamedTuple):
     path: str
     envelope: bytes
@@ -81,9 +88,11 @@ class _Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "{}")
         call = Call(self.path, unbase64(body.get("envelope", "")), self.connection)
-        self.server.calls.append(call)
+        is_about_epochs = self.path.startswith("/api/v1/cluster/epochs")
+        if not is_about_epochs:
+            self.server.calls.append(call)
         try:
-            status, answer = 200, self.server.answer(call)
+            status, answer = 200, (self.server.about_epochs if is_about_epochs else self.server.answer)(call)
         except SwarmError as refused:
             error = {"code": refused.code, "message": refused.message, "details": refused.details}
             status, answer = refused.status, {"error": error}
@@ -107,6 +116,9 @@ class Member(ThreadingHTTPServer):
         self.calls: list[Call] = []
         self.answer: Callable[[Call], Any] = self.honestly
         self.certify: Callable[[bytes], Any] = certificate_of
+        # Requests about epochs are not among `calls`: these two answer them.
+        self.changes: list[Any] = []
+        self.confirm: Callable[[str], Any] = confirmation
         self.executed: dict[str, tuple[bytes, int, str]] = {}
         threading.Thread(target=self.serve_forever, args=(0.01,)).start()
         test.addCleanup(self.stop)
@@ -114,6 +126,12 @@ class Member(ThreadingHTTPServer):
     def stop(self) -> None:
         self.shutdown()
         self.server_close()
+
+    def about_epochs(self, call: Call) -> Any:
+        if "/confirm/" in call.path:
+            return self.confirm(call.path.split("/")[-1])
+        after = int(dict(parse_qsl(urlsplit(call.path).query))["after"])
+        return {"format": "concordat.epochs.v1", "swarm_id": EPOCH.swarm_id.hex(), "changes": self.changes[after:]}
 
     def honestly(self, call: Call) -> dict[str, Any]:
         if call.envelope:

@@ -14,7 +14,7 @@ from concordat_client.encoding import base64url
 from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch
 
-from .fakes import EPOCH, GENESIS, PATIENCE_SECONDS, Call, Member
+from .fakes import EPOCH, GENESIS, KEYS, PATIENCE_SECONDS, Call, Member, confirmation
 from .state_fakes import SIGNERS, attested, checkpoint, executing, results
 
 TRUE, FALSE = {"revision": 7, "entry": None}, {"revision": 666, "entry": None}
@@ -110,9 +110,10 @@ class SignedRequests(TwoMembers):
         members = [{**n0, "public_key": base64url(STRANGER.public)}, {**n1, "isolated": True}, n2, n3]
         table = {**GENESIS, "epoch": 1, "base_sequence": 8, "members": members}
         change = {"table": table, "checkpoint": checkpoint(8, bytes(32), Epoch(table, EPOCH.swarm_id))}
-        chain = {"format": "concordat.epochs.v1", "swarm_id": EPOCH.swarm_id.hex(), "changes": [change]}
+        self.first.changes = [change]
+        self.first.confirm = lambda nonce: confirmation(nonce, Epoch(table, EPOCH.swarm_id), [STRANGER, *KEYS[1:]])
         newer = [("n0", STRANGER), SIGNERS[2]]
-        self.first.answer = lambda call: results(call, TRUE, newer, epoch=1) if call.envelope else chain
+        self.first.answer = lambda call: results(call, TRUE, newer, epoch=1)
         state = self.swarm(self.first).state
         self.assertEqual(state.get("a"), TRUE)
         for former in SIGNERS[:2]:

@@ -10,7 +10,7 @@ import { GUARD, PROCESS } from './operations/process';
 import { PROPOSALS } from './operations/proposals';
 import { PROTECTION, THREATS } from './operations/protection';
 import { STATE } from './operations/state';
-import { EPOCHS, SWARM } from './operations/swarm';
+import { EPOCH_CONFIRMATION, EPOCHS, SWARM } from './operations/swarm';
 import { SWARM_KEY } from './operations/swarm-key';
 import { TICKETS } from './operations/tickets';
 
@@ -21,6 +21,7 @@ export const OPERATIONS = {
   ...TICKETS,
   ...SWARM,
   ...EPOCHS,
+  ...EPOCH_CONFIRMATION,
   ...MEMBERS,
   ...SWARM_KEY,
   ...BALLOTS,

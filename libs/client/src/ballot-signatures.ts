@@ -47,6 +47,8 @@ export function checkSigners(
   epochs: Epochs,
   { hash, verifySignature }: VerifierPrimitives,
 ): { readonly signers: Committee; readonly record: Digest } {
+  const trusted = epochs.all[0]?.epoch ?? 0;
+  must(signedEpoch >= trusted, `signed_epoch ${String(signedEpoch)} is before the trusted epoch ${String(trusted)}`);
   const committee = epochs.of(signedEpoch as Epoch);
   if (committee === undefined)
     throw new CertificateFault(`signed_epoch ${String(signedEpoch)} is not reached from what is trusted`, 'epochs');

@@ -5,6 +5,7 @@
 export { portablePrimitives, type PortablePrimitives } from '@concordat/crypto/portable';
 export { epochTableFromJson, genesisFromJson, type EpochTable, type Genesis } from '@concordat/protocol';
 export { fetchEpochChain, verifyEpochChain, type AcrossEpochs, type EpochChainVerdict } from './epoch-chain';
+export { type EpochPin } from './epoch-pin';
 export { parseExactly } from './exact-json';
 export { verifyKeyProof, type KeyProof, type KnownSwarm, type ProvenKey } from './key-proof';
 export { verifyLeave, verifyReceipt, type IntendedDeed, type ProvenTicket, type TicketReceipt } from './ticket-receipt';

@@ -9,7 +9,9 @@ import {
   type Genesis,
 } from '@concordat/protocol';
 import { EPOCH_CHAIN_FORMAT, epochChainToJson, epochChangeFromJson, type EpochChainJson } from './epoch-chain-format';
+import { type EpochPin, pinnedEpochs } from './epoch-pin';
 import { CertificateFault, Fields } from './json-fields';
+import { type DecisionRefusal, verdictOf } from './verdict';
 import { certificateVerifier, type VerifierPrimitives } from './verifier';
 
 /**
@@ -28,6 +30,8 @@ export interface AcrossEpochs {
   readonly epochs?: Epochs;
   /** Epochs that the trusted one may be older than the newest in the chain; EPOCH_AGE_MAX when absent. */
   readonly maxEpochAge?: number;
+  /** The chain must lead to this epoch, and nothing that an earlier one has signed holds. */
+  readonly pin?: EpochPin | undefined;
 }
 
 /** The epochs that are trusted without any chain: one. Throws a CertificateFault. */
@@ -94,17 +98,16 @@ function extend(epochs: Epochs, chain: unknown, judge: Judge): void {
 export function provenEpochs(
   genesis: Genesis,
   primitives: VerifierPrimitives,
-  { chain, trustedTable, epochs: proven, maxEpochAge = EPOCH_AGE_MAX }: AcrossEpochs,
+  { chain, trustedTable, epochs: proven, maxEpochAge = EPOCH_AGE_MAX, pin }: AcrossEpochs,
 ): Epochs {
-  if (proven !== undefined) return proven;
-  const epochs = trustedEpochs(genesis, primitives, trustedTable);
-  if (chain !== undefined) extend(epochs, chain, { swarm: swarmId(primitives.hash, genesis), primitives, maxEpochAge });
-  return epochs;
+  const epochs = proven ?? trustedEpochs(genesis, primitives, trustedTable);
+  if (proven === undefined && chain !== undefined)
+    extend(epochs, chain, { swarm: swarmId(primitives.hash, genesis), primitives, maxEpochAge });
+  return pin === undefined ? epochs : pinnedEpochs(primitives.hash, epochs, pin);
 }
 
 /** What a chain proves, or why it proves nothing. */
-export type EpochChainVerdict =
-  { readonly holds: true; readonly epochs: Epochs } | { readonly holds: false; readonly reason: string };
+export type EpochChainVerdict = { readonly holds: true; readonly epochs: Epochs } | DecisionRefusal;
 
 /**
  * Verifies a chain of epoch changes against what its reader trusts: pure, without network. Never throws for what a chain
@@ -115,12 +118,7 @@ export function verifyEpochChain(
   primitives: VerifierPrimitives,
   across: AcrossEpochs,
 ): EpochChainVerdict {
-  try {
-    return { holds: true, epochs: provenEpochs(genesis, primitives, across) };
-  } catch (error) {
-    if (error instanceof CertificateFault) return { holds: false, reason: error.message };
-    throw error;
-  }
+  return verdictOf(() => ({ holds: true, epochs: provenEpochs(genesis, primitives, across) }) as const);
 }
 
 /** Asks somebody, who need not be trusted, for the changes after an epoch: an EpochChainJson, or a part of one. */
@@ -139,7 +137,7 @@ export async function fetchEpochChain(
     upTo,
     trustedTable,
     maxEpochAge = EPOCH_AGE_MAX,
-  }: Omit<AcrossEpochs, 'chain' | 'epochs'> & { readonly upTo?: number } = {},
+  }: Omit<AcrossEpochs, 'chain' | 'epochs' | 'pin'> & { readonly upTo?: number } = {},
 ): Promise<EpochChainJson> {
   const epochs = trustedEpochs(genesis, primitives, trustedTable);
   const from = epochs.newest.epoch;

@@ -58,6 +58,7 @@ export {
   type EvidenceProof,
   type EvidenceVerdict,
 } from './verify-evidence';
+export { type EpochPin } from './epoch-pin';
 export { parseExactly } from './exact-json';
 export { CertificateFault, type MissingPart } from './json-fields';
 export { presentJson, readJson, sameJson, toldValue, type JsonReading, type ToldValue } from './json-value';

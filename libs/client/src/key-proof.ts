@@ -82,6 +82,16 @@ function shapeIn(value: unknown): StateShape {
   return { ...shape, shared: { pages: fields.digest('pages_root'), revision: fields.count('revision') } };
 }
 
+/**
+ * Whether a valid proof shows a state of the newest known epoch. The state in which that epoch began counts: the previous epoch has certified
+ * it, and it is the stable one until the next checkpoint.
+ */
+export function isOfNewestEpoch({ epoch, checkpoint }: KeyProof, epochs: Epochs): boolean {
+  if (epoch === epochs.newest.epoch) return true;
+  const start = epochs.changesUpTo(epochs.newest.epoch).at(-1)?.certificate;
+  return checkpoint.sequence === start?.sequence && checkpoint.state_digest === start.content.stateDigest;
+}
+
 /** Verifies a proof against the epochs that its reader trusts: pure, without network. It says nothing about what happened after its checkpoint. */
 export const verifyKeyProof = (
   proof: unknown,

@@ -57,3 +57,4 @@ export {
   type TicketState,
   type TicketVote,
 } from './tickets/types';
+export { confirmationBytes, isConfirmed } from './epoch-confirmation';

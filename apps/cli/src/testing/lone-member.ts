@@ -5,6 +5,7 @@ import {
   Committee,
   createEpochTable,
   decodeEnvelope,
+  digest,
   type Envelope,
   fromBase64Url,
   type Genesis,
@@ -16,6 +17,7 @@ import {
 } from '@concordat/protocol';
 import {
   attestedBytes,
+  confirmationBytes,
   encodeStateRequest,
   type Question,
   type Result,
@@ -74,6 +76,7 @@ export class LoneMember {
 
   private async answer(verb: string, question: Fields, signal: AbortSignal | undefined): Promise<Fields> {
     if (this.isDown) throw new UnreachableError('the member is down');
+    if (verb === 'cluster.epochs') return this.confirm(String(question['nonce']));
     if (verb === 'state.watch') return this.watch(question as unknown as WatchQuestion, signal);
     const bytes = fromBase64Url(String(question['envelope']));
     const envelope = decodeEnvelope(nativeHash, bytes, wireLimits(this.genesis.table));
@@ -92,6 +95,16 @@ export class LoneMember {
         return { ...found, ...this.attested({ of, prefix, after, through: found.revision }, found) };
       await pause(LOOK_MS, undefined, { signal });
     }
+  }
+
+  /** There is only one epoch, so a request without a nonce may fail. */
+  private confirm(nonce: string): Fields {
+    const committee = new Committee(this.genesis.table, nativeHash);
+    const bytes = confirmationBytes(swarmId(nativeHash, this.genesis), committee, digest(nonce));
+    return {
+      epoch: 0,
+      signatures: [{ node_id: 'n0', signature: toBase64Url(suite.sign(this.key.privateKey, bytes)) }],
+    };
   }
 
   private attested(question: Question, answer: unknown): Fields {

@@ -1,5 +1,5 @@
 import { epochChainToJson } from '@concordat/client';
-import { type Epoch } from '@concordat/protocol';
+import { type Digest, type Epoch } from '@concordat/protocol';
 import { evidenceHandlers, type HandlersOf } from '@concordat/service';
 import { DemoStage } from '../demo/demo-stage';
 import { type MemberPort } from '../member/member-port';
@@ -44,6 +44,10 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     get_cluster_status: () => clusterStatusAnswer(member),
     get_certified_state: () => membership.certified(),
     list_epochs: ({ after, limit }) => epochChainToJson(member.epochs, member.swarmId, after as Epoch, limit),
+    confirm_epoch: ({ nonce, epoch }) =>
+      epoch === undefined
+        ? member.confirmations.collect(nonce as Digest)
+        : member.confirmations.own(nonce as Digest, epoch),
     relay_vote: (_, { document }) => relay.vote(document),
 
     add_member: (request, call) => membership.join(request, call),

@@ -134,6 +134,7 @@ describe("what a member's document says", () => {
     await call('GET /api/v1/cluster/status');
     await call('GET /metrics');
     await call('GET /api/v1/cluster/epochs');
+    await call('GET /api/v1/cluster/epochs/confirm/{nonce}', { at: [ZERO_DIGEST] });
     await call('GET /api/v1/cluster/certified', { status: 404 });
     const content = { stateDigest: digest('5'.repeat(64)), boundary: sequence(0), nextTableHash: ZERO_DIGEST };
     member.stable = { sequence: sequence(16), content, signatures: [] };

@@ -27,6 +27,7 @@ import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator, askValidator } from '../requests/ask-validator';
 import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
+import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
 import { MemberState } from '../state/member-state';
 import { askForPart } from '../swarm-key/ask-for-part';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
@@ -64,6 +65,7 @@ export class ConsensusMember implements MemberPort {
   readonly askValidator: AskValidator;
   readonly ballots: MemberBallots;
   readonly shared: MemberState;
+  readonly confirmations: EpochConfirmations;
   readonly control: Control;
   readonly live: MemberPort['live'];
   readonly relay: MemberPort['relay'];
@@ -136,6 +138,7 @@ export class ConsensusMember implements MemberPort {
       ask: askAttester(bus, genesis.swarm),
       clock: () => systemClock.now(),
     });
+    this.confirmations = new EpochConfirmations(this, askToConfirm(bus, genesis.swarm));
     this.askValidator = askValidator(bus, genesis.swarm);
     this.control = new Control({ identity, settings, logger, member: this, host: () => this.host });
     this.events = new MemberEvents({ identity, committee: () => this.committee, clock: systemClock, bus });

@@ -33,6 +33,7 @@ import { type MemberBallots } from '../ballots/member-ballots';
 import { type LiveEvents } from '../events/live-events';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator } from '../requests/ask-validator';
+import { type EpochConfirmations } from '../state/epoch-confirmations';
 import { type MemberState } from '../state/member-state';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
 import { type MemberLogger } from '../telemetry/member-log';
@@ -105,6 +106,8 @@ export interface MemberPort {
   readonly ballots: Pick<MemberBallots, 'log' | 'keyed' | 'hasRoomForVote' | 'judge' | 'count' | 'countOf' | 'ended'>;
   /** Its part in keys, leases and locks. */
   readonly shared: Pick<MemberState, 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'>;
+  /** Confirms its epoch to clients. */
+  readonly confirmations: EpochConfirmations;
   /** What others may ask of it. */
   readonly control: Pick<Control, 'obey'>;
   /** None where nobody wants traces. */

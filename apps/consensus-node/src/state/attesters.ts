@@ -105,7 +105,8 @@ export class Attesters {
     return [...new Set([...prompt, ...voters.slice(behind), ...voters])].filter((node) => node !== nodeId);
   }
 
-  private sign(bytes: Uint8Array): Attestation | undefined {
+  /** Signs with this member's key of the current epoch; undefined while it has none. */
+  sign(bytes: Uint8Array): Attestation | undefined {
     const { identity } = this.ports;
     const committee = this.ports.committee();
     if (this.pen?.committee !== committee) {

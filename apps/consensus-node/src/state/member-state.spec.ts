@@ -64,9 +64,20 @@ describe("a member's part in the shared state", () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
+  const stableAt = (revision: number, sequence = 8): StableState =>
+    ({ certificate: { sequence }, shape: { shared: { pages: ZERO_DIGEST, revision } } }) as StableState;
+
+  it('orders ticks up to a checkpoint of its own epoch', async () => {
+    member.sharing.stable = stableAt(0, member.committee.table.baseSequence);
+    const waiting = member.shared.stable(0, 1000);
+    await jest.advanceTimersByTimeAsync(0);
+    member.sharing.stable = stableAt(0);
+    await pass(100);
+    expect(await waiting).toEqual(stableAt(0));
+  });
+
   it('orders ticks, one for all who wait, up to a checkpoint that has the revision', async () => {
     const { sharing, shared } = member;
-    const stableAt = (revision: number) => ({ shape: { shared: { pages: ZERO_DIGEST, revision } } }) as StableState;
     execute({ op: 'put', key: 'a', value: '' });
     sharing.stable = stableAt(0);
     const waiting = Promise.all([shared.stable(1, 1000), shared.stable(1, 1000), shared.stable(1, 100)]);

@@ -69,14 +69,16 @@ export class MemberState {
     return happened;
   }
 
-  /** A stable state with that revision or a later one. An idle swarm makes no checkpoint: the member orders ticks up to the next. Undefined after that time. */
+  /** A stable state of this epoch with that revision or a later one. An idle swarm makes no checkpoint: the member orders ticks up to the next. Undefined after that time. */
   async stable(revision: number, waitMs: number): Promise<StableState | undefined> {
-    const { replica, monotonicMs } = this.ports;
+    const { committee, replica, monotonicMs } = this.ports;
     const untilMs = monotonicMs() + waitMs;
     if (!(await this.until(() => this.view.revision >= revision, waitMs))) return undefined;
     for (;;) {
       const stable = replica().stableState();
-      if (stable !== undefined && (stable.shape.shared?.revision ?? 0) >= revision) return stable;
+      // The state in which the epoch began has the signatures of the previous epoch, which a pinned client refuses.
+      const isOfEpoch = stable !== undefined && stable.certificate.sequence > committee().table.baseSequence;
+      if (isOfEpoch && (stable.shape.shared?.revision ?? 0) >= revision) return stable;
       if (monotonicMs() >= untilMs || this.hasStopped) return undefined;
       this.ticking ??= this.tick().finally(() => (this.ticking = undefined));
       await this.ticking;

@@ -40,6 +40,7 @@ import { Control } from '../control/control';
 import { LiveEvents } from '../events/live-events';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
+import { EpochConfirmations } from '../state/epoch-confirmations';
 import { FakeSharing } from './fake-sharing';
 
 const NOW = millis(1_700_000_000_000);
@@ -254,6 +255,9 @@ export class FakeMember implements MemberPort {
 
   readonly sharing = new FakeSharing(this, MEMBER_KEYS);
   readonly shared = this.sharing.member;
+  readonly confirmations: EpochConfirmations = new EpochConfirmations(this, (node, nonce) =>
+    this.sharing.confirm(node, nonce),
+  );
 
   now(): ReturnType<MemberPort['now']> {
     return millis(NOW + this.elapsedMs);

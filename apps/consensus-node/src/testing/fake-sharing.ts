@@ -1,7 +1,7 @@
 import { type EnvelopeResults, type StableState } from '@concordat/consensus';
 import { nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
-import { type Envelope, isAboutState, type NodeId } from '@concordat/protocol';
-import { type Question, readStateRequest, SharedState } from '@concordat/shared-state';
+import { type Digest, type Envelope, isAboutState, type NodeId } from '@concordat/protocol';
+import { confirmationBytes, type Question, readStateRequest, SharedState } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
@@ -54,6 +54,16 @@ export class FakeSharing {
     });
     this.state.endBatch();
     return executed;
+  }
+
+  /** Another member's confirmation of the epoch. */
+  confirm(node: NodeId, nonce: Digest): Promise<unknown> {
+    const { swarmId, committee } = this.owner;
+    const fault = this.faults[node];
+    if (fault === 'silent') return new Promise(() => undefined);
+    if (fault === 'refuses') return Promise.reject(new Error('refused'));
+    const bytes = confirmationBytes(swarmId, committee, fault === 'lies' ? swarmId : nonce);
+    return Promise.resolve({ signatures: [new Attesters(this.portsOf(node)).sign(bytes)] });
   }
 
   private portsOf(nodeId: NodeId): ConstructorParameters<typeof Attesters>[0] {

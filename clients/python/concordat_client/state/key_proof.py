@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ..answers import Json
 from ..encoding import H, u64, unbase64, unhex
-from ..epochs import Epochs
+from ..epochs import EpochPin, Epochs
 from ..errors import Refused, must, well_formed
 from .answers import Entry, Found
 from .errors import UnprovenError
@@ -86,9 +86,16 @@ def proven_key(epochs: Epochs, proof: Json, key: str) -> Found:
         return Found(revision=revision, entry=None if stored is None else _entry_of(key, stored), proof=dict(proof))
 
 
-def verify_key(genesis: Json, proof: Json, key: str, chain: Json | None = None) -> Found:
+def check_newest(epochs: Epochs, proof: Json) -> None:
+    """A valid proof shows a state of the newest known epoch, or the one in which that epoch began. Raises Refused."""
+    newest, checkpoint = epochs.known, proof["checkpoint"]
+    is_first_state = (checkpoint["sequence"], unhex(checkpoint["state_digest"])) == (newest.base, newest.first_state_digest)
+    must(proof["epoch"] == newest.number or is_first_state, f"the proof is of epoch {proof['epoch']}, which has ended")
+
+
+def verify_key(genesis: Json, proof: Json, key: str, chain: Json | None = None, *, pin: EpochPin | None = None) -> Found:
     """What the key had at the proof's checkpoint. After epoch 0 it takes the chain of epochs. Raises UnprovenError."""
     try:
-        return proven_key(Epochs(genesis, chain), proof, key)
+        return proven_key(Epochs(genesis, chain, pin=pin), proof, key)
     except Refused as refused:
         raise UnprovenError(str(refused)) from None

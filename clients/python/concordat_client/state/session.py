@@ -15,7 +15,9 @@ from ..tickets.answers import TicketReceipt
 from ..tickets.receipts import newest_ticket
 from .answers import Change, Found
 from .attestation import check_attested
-from .key_proof import proven_key
+from .epoch_confirmer import EpochConfirmer
+from .epoch_survey import EpochSurvey
+from .key_proof import check_newest, proven_key
 from .leases import Leases
 from .requests import check_seconds
 from .signed import SignedRequests
@@ -25,6 +27,9 @@ from .unsigned import UnsignedRequests
 POLL_SECONDS = 2.0
 # After its wait, a member has at least so long to gather signatures.
 ANSWER_SECONDS_MIN = 0.5
+# Ordered only for its certificate, which confirms the epoch.
+SMALLEST_READ = {"op": "get", "key": "~epoch"}
+SMALLEST_READ_SECONDS = 10.0
 
 
 class Session:
@@ -33,8 +38,11 @@ class Session:
     def __init__(self, members: Members, proofs: Proofs, genesis: Json | None, key: Key | None) -> None:
         self._members, self._proofs, self._has_genesis, self._has_key = members, proofs, bool(genesis), bool(key)
         self._turns = turns = Turns(members, genesis["f"] if genesis else 0)
+        self._confirmer: EpochConfirmer = EpochConfirmer(
+            EpochSurvey(members, proofs), proofs, lambda: self._requests.run(SMALLEST_READ, SMALLEST_READ_SECONDS)
+        )
         self._requests = (
-            SignedRequests(members, proofs, turns, genesis, key) if genesis else UnsignedRequests(members, turns)
+            SignedRequests(members, proofs, self._confirmer, turns, genesis, key) if genesis else UnsignedRequests(members, turns)
         )
         self.id, self._leases = self._requests.id, Leases(self._requests.run)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
@@ -77,13 +85,18 @@ class Session:
                 must(found["entry"] == told.get("entry"), "the answer is not what its proof shows")
             except Refused as refused:
                 raise FalseProof(str(refused)) from None
+            # No FalseProof: an honest member may be about to enter the next epoch.
+            check_newest(epochs, told["proof"])
             return found
 
         check_seconds("timeout", timeout)
-        return self._turns.take(ask, timeout)
+        deadline = time.monotonic() + timeout
+        self._confirmer.survey(timeout)
+        return self._turns.take(ask, deadline - time.monotonic())
 
     def read_receipt(self, ticket: int, at_least: int, timeout: float) -> TicketReceipt:
         def ask(server: str, seconds: float) -> TicketReceipt:
+            deadline = time.monotonic() + seconds
             fields = {"ticket": ticket, "at_least": at_least}
             try:
                 told: TicketReceipt = self._members.call_at(server, "get_receipt", fields, seconds)
@@ -92,7 +105,7 @@ class Session:
                 raise SwarmError(refused.status, refused.code, refused.message) from None
             if self._has_genesis:
                 # A member that lies can hand out an old receipt, or that of another ticket.
-                proven = newest_ticket(self._proofs.epochs, told)
+                proven = self._confirmer.believe(lambda: newest_ticket(self._proofs.epochs, told), deadline)
                 must(proven["id"] == ticket, f"the receipt is not of ticket {ticket}")
                 must(proven["revision"] >= at_least, f"the receipt is of a revision before {at_least}")
             return told
@@ -106,10 +119,12 @@ class Session:
         fields = {**question, "wait_ms": int(wait * 1000), "attest": self._has_genesis}
 
         def ask(server: str, seconds: float) -> tuple[int, list[Change]]:
+            deadline = time.monotonic() + seconds
             told = self._members.call_at(server, "watch_state", fields, seconds)
             answer = {"revision": told["revision"], "changes": told["changes"]}
             if self._has_genesis:
-                check_attested(self._proofs.epochs, told, {**question, "through": told["revision"]}, answer)
+                signed = {**question, "through": told["revision"]}
+                self._confirmer.believe(lambda: check_attested(self._proofs.epochs, told, signed, answer), deadline)
             return told["revision"], told["changes"]
 
         try:

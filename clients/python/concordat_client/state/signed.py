@@ -18,6 +18,7 @@ from ..members import Members
 from ..proofs import Proofs
 from .attestation import check_attested, delegation
 from .canonical import canonical
+from .epoch_confirmer import EpochConfirmer, OwnEnvelope, now
 from .errors import StateError, refusal, unknown_outcome
 from .requests import READS
 from .turns import PATIENCE_SECONDS, ROUND_PAUSE_SECONDS, Turns
@@ -37,13 +38,17 @@ class _Call:
         self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
         self.data, self.lifetime = data, lifetime
         self.may_be_taken = False
+        self.created_at = now()
         self.nonce, self.signed_at, self.expires_at_ms, self.envelope = 0, 0.0, 0, b""
 
 
 class SignedRequests:
     """Envelopes are signed with a key of this session alone: processes that share `key` would share its nonces."""
 
-    def __init__(self, members: Members, proofs: Proofs, turns: Turns, genesis: Json, key: Key | None) -> None:
+    def __init__(
+        self, members: Members, proofs: Proofs, confirmer: EpochConfirmer, turns: Turns, genesis: Json, key: Key | None
+    ) -> None:
+        self._confirmer = confirmer
         self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
         self._as = {"as": delegation(key, self._swarm_id, self._session_key)} if key else {}
@@ -63,9 +68,11 @@ class SignedRequests:
         return result
 
     def _result_of(self, request: Json, timeout: float, patience: float) -> Any:
-        call = _Call(request["op"], self._encoded(request), self._lifetime(timeout))
-        # Raises for a swarm whose results this client could not check, before anything is written.
-        self._proofs.epochs.numbered(0)
+        data = self._encoded(request)
+        deadline = time.monotonic() + timeout
+        self._confirmer.prepare(timeout)
+        timeout = deadline - time.monotonic()
+        call = _Call(request["op"], data, self._lifetime(timeout))
         self._sign_anew(call)
         try:
             result = self._turns.take(lambda server, seconds: self._ask(call, server, seconds), timeout, patience)
@@ -120,6 +127,7 @@ class SignedRequests:
 
     def _submit(self, call: _Call, server: str, seconds: float) -> Any:
         name, fields = "submit_state_reads" if call.is_read else "submit_state", {"envelope": base64url(call.envelope)}
+        deadline = time.monotonic() + seconds
         was_taken, call.may_be_taken = call.may_be_taken, True
         try:
             told = self._members.call_at(server, name, fields, seconds, once=not call.is_read)
@@ -127,7 +135,9 @@ class SignedRequests:
             # The status tells a connection that was refused from a member that only says so.
             call.may_be_taken = was_taken or (failed.status, failed.code) != (0, "REFUSED_CONNECTION")
             raise
-        check_attested(self._proofs.epochs, told, {"envelope": H("envelope", call.envelope).hex()}, told["results"])
+        question = {"envelope": H("envelope", call.envelope).hex()}
+        own = OwnEnvelope(f"{client_name(self._session_key.public)}:{call.nonce}", call.envelope, call.created_at)
+        self._confirmer.believe(lambda: check_attested(self._proofs.epochs, told, question, told["results"]), deadline, own)
         (result,) = told["results"]
         if result is None and call.is_read:
             raise SwarmError(503, "NOT_EXECUTED", "the read was not executed")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 
 from ..answers import Json
-from ..epochs import Epochs
+from ..epochs import EpochPin, Epochs
 from ..errors import Refused, must, well_formed
 from ..state.attestation import check_attested_in
 from ..state.errors import StateError, UnprovenError
@@ -55,13 +55,13 @@ def fault_of_leave(
     return None if latest * 1000 < (ticket["use_by"] or 0) else "the receipt has expired, by the clock of this machine"
 
 
-def verify_receipt(genesis: Json, receipt: Json, chain: Json | None = None) -> Ticket:
+def verify_receipt(genesis: Json, receipt: Json, chain: Json | None = None, *, pin: EpochPin | None = None) -> Ticket:
     """The ticket as members signed it; it may have changed since. After epoch 0 it takes the chain of epochs.
 
     Raises UnprovenError.
     """
     try:
-        return proven_ticket(Epochs(genesis, chain), receipt)
+        return proven_ticket(Epochs(genesis, chain, pin=pin), receipt)
     except Refused as refused:
         raise UnprovenError(str(refused)) from None
 
@@ -79,6 +79,7 @@ def verify_leave(
     cost: int = 0,
     now: float | None = None,
     clock_error: float = CLOCK_ERROR_SECONDS,
+    pin: EpochPin | None = None,
 ) -> Ticket:
     """What a resource checks before it acts for `executor`. `now` is in seconds since 1970.
 
@@ -90,7 +91,7 @@ def verify_leave(
         # The deed comes from the resource's caller, as the receipt does.
         digest = deed_digest(kind, resource, arguments, salt)
         check_integer("cost", cost)
-        ticket = newest_ticket(Epochs(genesis, chain), receipt)
+        ticket = newest_ticket(Epochs(genesis, chain, pin=pin), receipt)
     except (Refused, StateError) as refused:
         raise UnprovenError(str(refused)) from None
     latest = (time.time() if now is None else now) + clock_error

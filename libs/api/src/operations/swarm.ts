@@ -15,7 +15,8 @@ import {
   yesNo,
 } from '../answer-fields';
 import { topic } from '../operation';
-import { anyText, bytes, fields, id, integer, limit } from '../request-fields';
+import { anyText, bytes, fields, hexDigest, id, integer, limit } from '../request-fields';
+import { attestation, WAITING_MAX } from './state-fields';
 
 const common = {
   status: word(['healthy', 'degraded', 'partitioned']).describe('Of the member that answers.'),
@@ -155,9 +156,38 @@ export const EPOCHS = topic('The swarm', ['member', 'validator'], {
     role: 'reader',
     http: 'GET /api/v1/cluster/epochs',
     verb: 'cluster.epochs',
+    // It also bounds `confirm_epoch`, where members wait for each other.
+    inFlightMax: WAITING_MAX,
     // A table of a hundred members and its proof have some 40 kB.
     request: fields({ after: integer(0).default(0), limit: limit(16) }),
     example: { after: 0 },
     answer: named('EpochChain', certified('concordat.epochs.v1', '7.7')),
+  },
+});
+
+export const EPOCH_CONFIRMATION = topic('The swarm', ['member'], {
+  confirm_epoch: {
+    summary: "Signatures of a quorum over the current epoch and the caller's nonce. Nothing is ordered for it.",
+    since: '0.3.0',
+    role: 'reader',
+    http: 'GET /api/v1/cluster/epochs/confirm/{nonce}',
+    // A verb of its own would need new permissions at the broker.
+    verb: 'cluster.epochs',
+    request: fields({
+      nonce: hexDigest.describe('32 fresh random bytes.'),
+      epoch: integer(0)
+        .optional()
+        .describe("Asks only for this member's signature, in that epoch. Members ask each other with it."),
+    }),
+    example: { nonce: '5f'.repeat(32) },
+    answer: named(
+      'EpochConfirmation',
+      z.object({
+        epoch: whole,
+        table_hash: digest,
+        signatures: z.array(attestation).describe('Specification, 14.9.'),
+      }),
+    ),
+    errors: ['BEHIND', 'NOT_ATTESTED', 'NOT_A_MEMBER', 'POOL_FULL'],
   },
 });

@@ -22,7 +22,9 @@ export interface Channel {
   /** Has a valid request executed. Rejects with a StateError where it fails. */
   execute(request: StateOperation, patience: Patience): Promise<AtRevision>;
   /** What a member told a watcher, if it is to be believed. Rejects with an UnprovenError. */
-  believe(question: WatchQuestion, answer: Changes): Promise<Changes>;
+  believe(question: WatchQuestion, answer: Changes, patience: Patience): Promise<Changes>;
+  /** Resolves when a quorum has recently confirmed the client's epoch. Absent where no signature can be checked. */
+  confirmEpoch?(patience: Patience): Promise<void>;
   /** Absent where no proof can be checked. */
   prove?(key: string, atLeast: number, patience: Patience): Promise<KeyAnswer>;
 }

@@ -25,15 +25,17 @@ import {
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
-import { type KeyProof, verifyKeyProof } from '../key-proof';
+import { isOfNewestEpoch, type KeyProof, verifyKeyProof } from '../key-proof';
 import { Envelopes, type Nonces, noncesFrom, type Terms } from '../swarm/envelopes';
+import { EpochConfirmer, now, type OwnEnvelope } from '../swarm/epoch-confirmer';
+import { EpochSurvey } from '../swarm/epoch-survey';
 import { UnprovenError, UnreachableError } from '../swarm/errors';
 import { call, type SwarmLink } from '../swarm/link';
 import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
 import { unlessAborted } from '../swarm/waiting';
-import type { Channel } from './channel';
+import { type Channel, patienceOf } from './channel';
 import { leftMs, Members, type Patience } from './members';
 import { invalid, StateError, unknownOutcome } from './state-error';
 import type { KeyAnswer } from './types';
@@ -67,6 +69,8 @@ interface Lane {
 const HARMLESS_MS = 10_000;
 /** Requests that are signed anew share an envelope if they have the same time left, counted in such steps. */
 const LEFT_STEP_MS = 100;
+/** Ordered only for its certificate. */
+const SMALLEST_READ = { op: 'get', key: '~epoch' } as const;
 const NOTHING = new Uint8Array(0);
 /** Of the requests that only read, for as long as they are in use. */
 const reads = new WeakSet<Uint8Array>();
@@ -86,6 +90,7 @@ const isTurnedAway = (thrown: unknown): boolean =>
 export class SignedChannel implements Channel {
   readonly id: string;
   readonly members: Members;
+  readonly confirmer: EpochConfirmer;
   private readonly swarmId: Digest;
   private usual: Lane | undefined;
   /** Renewals have a key of their own. Under one key they could not pass a burst of writes: members refuse nonces that too many have overtaken. */
@@ -96,6 +101,9 @@ export class SignedChannel implements Channel {
     this.id = clientId(trust.primitives.hash, trust.signer.publicKey);
     this.swarmId = swarmId(trust.primitives.hash, trust.genesis);
     this.members = new Members(link, closed, () => proofs.epochs.newest);
+    const orderRead = (): Promise<unknown> => this.execute(SMALLEST_READ, patienceOf({ timeoutMs: HARMLESS_MS }));
+    const survey = new EpochSurvey(link, trust, proofs, closed);
+    this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
   }
 
   async execute(operation: StateOperation, patience: Patience): Promise<AtRevision> {
@@ -103,10 +111,11 @@ export class SignedChannel implements Channel {
     const value = encodeStateRequest(as === undefined ? operation : { ...operation, as });
     if (value.length > STATE_REQUEST_BYTES_MAX)
       throw invalid('request', `has ${value.length} bytes as JSON, at most ${STATE_REQUEST_BYTES_MAX} are allowed`);
+    if (!this.confirmer.isPrepared) await this.confirmer.prepare(patience);
     const isReading = isRead(operation);
     if (isReading) reads.add(value);
     for (let terms = { ...patience, wait: true }; ;) {
-      const { outcome, index } = await envelopes.add(this.requestOf(operation, value, terms.timeoutMs), terms);
+      const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms);
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;
       if (result !== null && !isFailure(result)) return result;
       if (result !== null && result.error !== 'ENVELOPE_FULL')
@@ -123,14 +132,19 @@ export class SignedChannel implements Channel {
     }
   }
 
-  async believe(question: WatchQuestion, told: Changes & Signed): Promise<Changes> {
+  async believe(question: WatchQuestion, told: Changes & Signed, patience: Patience): Promise<Changes> {
     const { revision, changes } = told;
-    await this.checkAttested({ ...question, through: revision }, { revision, changes }, told);
+    await this.checkAttested({ ...question, through: revision }, { revision, changes }, told, patience);
     return { revision, changes };
   }
 
-  prove(key: string, atLeast: number, patience: Patience): Promise<KeyAnswer> {
+  confirmEpoch(patience: Patience): Promise<void> {
+    return this.confirmer.confirmed(patience);
+  }
+
+  async prove(key: string, atLeast: number, patience: Patience): Promise<KeyAnswer> {
     const { link, proofs, trust } = this.parts;
+    await this.confirmer.surveyed(patience);
     return this.members.insist(patience, async (options) => {
       const answer = await call(link, 'get_key', { key, read: 'proven', at_least: atLeast }, options);
       const proof = answer.proof as KeyProof | undefined;
@@ -139,6 +153,8 @@ export class SignedChannel implements Channel {
       const verdict = verifyKeyProof(proof, { swarmId: this.swarmId, epochs: proofs.epochs }, trust.primitives);
       if (!verdict.holds) throw new UnprovenError(`the proof of ${key} does not hold: ${verdict.reason}`);
       if (verdict.key !== key) throw new UnprovenError(`the proof is about another key than ${key}`);
+      if (!isOfNewestEpoch(proof, proofs.epochs) || verdict.epoch < (trust.pin?.epoch ?? 0))
+        throw new UnprovenError(`the proof of ${key} is of epoch ${verdict.epoch}, which has ended`);
       const { revision, entry } = verdict;
       if (revision < atLeast)
         throw new UnprovenError(`the proof of ${key} is of revision ${revision}, below ${atLeast}`);
@@ -183,16 +199,22 @@ export class SignedChannel implements Channel {
   /** Rejects only where the envelope never left, or every member that was asked turned the caller away. */
   private async handIn(submitter: Submitter, first: Envelope, terms: Terms): Promise<Fate> {
     const name = first.requests.every(({ value }) => reads.has(value)) ? 'submit_state_reads' : 'submit_state';
+    const signedAt = now();
     let openTries = 0;
     const insist = (envelope: Envelope): Promise<Fate> =>
       this.members.insist(terms, async (options) => {
+        const patience = patienceOf(options);
         openTries++;
         const [question, once] = [{ envelope: toBase64Url(envelope.bytes) }, name === 'submit_state'];
         const told = await call(this.parts.link, name, question, { ...options, once }).catch((thrown: unknown) => {
           if (isTurnedAway(thrown)) openTries--;
           throw thrown;
         });
-        await unlessAborted(this.checkAttested({ envelope: envelope.id }, told.results, told), options.signal);
+        const checked = this.checkAttested({ envelope: envelope.id }, told.results, told, patience, {
+          envelope,
+          signedAt,
+        });
+        await unlessAborted(checked, options.signal);
         return { results: told.results };
       });
     try {
@@ -203,11 +225,26 @@ export class SignedChannel implements Channel {
     }
   }
 
-  /** By the newest epoch that is known: those who were members once may all be liars by now. */
-  private async checkAttested(question: Question, answer: unknown, { epoch, attestations }: Signed): Promise<void> {
+  /** The epoch is confirmed after the answer has arrived, however late that is. A false answer fails first, without a wait. */
+  private async checkAttested(
+    question: Question,
+    answer: unknown,
+    signed: Signed,
+    patience: Patience,
+    own?: OwnEnvelope,
+  ): Promise<void> {
+    const { proofs } = this.parts;
+    await proofs.reach(signed.epoch);
+    const checkedBy = proofs.epochs.newest;
+    this.checkSignatures(question, answer, signed);
+    await this.confirmer.confirmed(patience, own);
+    if (proofs.epochs.newest !== checkedBy) this.checkSignatures(question, answer, signed);
+  }
+
+  /** By the newest epoch that is known: the keys of former members may all be in a liar's hands. */
+  private checkSignatures(question: Question, answer: unknown, { attestations }: Signed): void {
     const { proofs, trust } = this.parts;
     const { hash, verifySignature: verify } = trust.primitives;
-    await proofs.reach(epoch);
     const committee = proofs.epochs.newest;
     let bytes: Uint8Array;
     try {

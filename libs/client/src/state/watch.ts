@@ -3,7 +3,7 @@ import { UnreachableError } from '../swarm/errors';
 import { type AskingOptions, call } from '../swarm/link';
 import { TRY_MS } from '../swarm/submitter';
 import { onAbort, unlessAborted } from '../swarm/waiting';
-import type { Channel } from './channel';
+import { type Channel, patienceOf } from './channel';
 import { type Patience } from './members';
 import { asStateError } from './unsigned-channel';
 
@@ -64,8 +64,9 @@ async function askMember(
   options: AskingOptions,
 ): Promise<Changes> {
   const asked = { ...question, wait_ms: waitMs, attest: channel.id !== undefined };
+  const patience = patienceOf(options);
   const answer = await call(channel.members.link, 'watch_state', asked, options);
-  return unlessAborted(channel.believe(question, answer as Changes), options.signal);
+  return unlessAborted(channel.believe(question, answer as Changes, patience), options.signal);
 }
 
 /** The first answer that goes beyond `after`. Rejects with a StateError COMPACTED when its changes are gone. */

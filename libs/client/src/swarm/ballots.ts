@@ -78,7 +78,7 @@ export class SwarmBallots {
 
   private async check(record: unknown, ballot: string): Promise<BallotProof> {
     const { genesis, primitives } = this.trust;
-    const verdict = verifyBallot(record, genesis, primitives, { epochs: await this.proofs.newestEpochs() });
+    const verdict = verifyBallot(record, genesis, primitives, await this.proofs.acrossNewest());
     if (verdict.holds && verdict.ballot === ballot) return verdict;
     throw new UnprovenError(
       `the record of ${ballot} does not hold: ${verdict.holds ? 'it is another one' : verdict.reason}`,
@@ -91,7 +91,7 @@ export class SwarmBallots {
     for (;;) {
       const { paper, status } = await call(this.link, 'get_ballot', { ballot }, options);
       if (paper !== undefined) {
-        const opened = verifyBallotPaper(paper, genesis, primitives, { epochs: await this.proofs.newestEpochs() });
+        const opened = verifyBallotPaper(paper, genesis, primitives, await this.proofs.acrossNewest());
         if (opened.holds && opened.ballot === ballot) return opened;
         throw new UnprovenError(
           `the paper of ${ballot} does not hold: ${opened.holds ? 'it is another one' : opened.reason}`,

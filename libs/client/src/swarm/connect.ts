@@ -9,6 +9,7 @@ import {
 import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus } from '@concordat/nats';
 import { type Genesis, genesisFromJson, swarmId } from '@concordat/protocol';
 import { WebSocket } from 'ws';
+import { checkedPin, type EpochPin } from '../epoch-pin';
 import { HttpLink } from './http-link';
 import type { SwarmLink } from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
@@ -23,6 +24,8 @@ export interface ConnectOptions {
   readonly servers: string | readonly string[];
   /** The swarm's genesis.json, parsed: from a source that you trust. Without it no certificate is checked, and gateways sign for you. */
   readonly genesis?: unknown;
+  /** Accept nothing that an epoch before this one has signed, such as `{ epoch: 3 }` after a key theft. It needs the genesis. */
+  readonly pin?: EpochPin | undefined;
   /** Name of the swarm, for NATS without a genesis. */
   readonly swarm?: string;
   /** Signs what you propose, in the swarm's scheme; for Ed25519 a seed of 32 bytes. Default: a fresh key. */
@@ -36,13 +39,14 @@ export interface ConnectOptions {
 }
 
 /**
- * Connects to a swarm. Rejects with a BusConnectError where no broker answers; members are asked when they are needed.
+ * Connects to a swarm. Rejects with a BusConnectError where no broker answers; it waits for no member. With a genesis, a quorum
+ * is asked in the background to confirm the epoch, and no signed result is believed without a confirmation from the last 30 s.
  * Throws a TypeError for options that do not go together, a BrokerFileError or KeyFileError for files that cannot be used, and what `genesisFromJson` throws.
  */
 export async function connect(options: ConnectOptions): Promise<SwarmClient> {
   const trust = trustOf(options);
   const link = await linkOf(options, trust?.genesis);
-  return new SwarmClient({ link, ...(trust === undefined ? {} : { trust }) });
+  return new SwarmClient({ link, confirmsAtOnce: true, ...(trust === undefined ? {} : { trust }) });
 }
 
 function privateKeyOf({ privateKey, keyFile }: ConnectOptions, genesis: Genesis | undefined): Uint8Array | undefined {
@@ -58,6 +62,8 @@ function privateKeyOf({ privateKey, keyFile }: ConnectOptions, genesis: Genesis 
 function trustOf(options: ConnectOptions): Trust | undefined {
   const genesis = options.genesis === undefined ? undefined : genesisFromJson(options.genesis);
   const privateKey = privateKeyOf(options, genesis);
+  const pin = options.pin === undefined ? undefined : checkedPin(options.pin);
+  if (genesis === undefined && pin !== undefined) throw new TypeError('pin: epochs are checked only with the genesis');
   if (genesis === undefined) return undefined;
   const scheme = genesis.table.signatureScheme;
   const suite = signatureSuite(scheme);
@@ -65,7 +71,7 @@ function trustOf(options: ConnectOptions): Trust | undefined {
   const signerOf = (key = suite.generate().privateKey): ClientSigner =>
     createClientSigner({ suite, privateKey: key, hash: nativeHash, swarmId: id });
   const sessions = { createSession: () => signerOf(), isKeyShared: privateKey !== undefined };
-  return { genesis, primitives: verifierPrimitives(scheme), signer: signerOf(privateKey), ...sessions };
+  return { genesis, pin, primitives: verifierPrimitives(scheme), signer: signerOf(privateKey), ...sessions };
 }
 
 const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols) as unknown as SocketLike;

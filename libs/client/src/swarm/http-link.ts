@@ -3,7 +3,15 @@ import { bareToken, bearerProtocol, toBase64Url, writeJson } from '@concordat/pr
 import { RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
-import { type AskingOptions, type ClientVerb, invalidField, type LinkOptions, type SwarmLink } from './link';
+import {
+  addressesOf,
+  type AskingOptions,
+  type MemberAddress,
+  type ClientVerb,
+  invalidField,
+  type LinkOptions,
+  type SwarmLink,
+} from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import type { FetchText } from './local-fetch';
 import { memberAddress } from './member-address';
@@ -93,6 +101,10 @@ export class HttpLink implements SwarmLink {
     return () => this.leave(tried);
   }
 
+  addresses(): readonly MemberAddress[] {
+    return addressesOf(this, this.servers.length, this.current);
+  }
+
   open(name: string, fields: Readonly<Record<string, string>>): SocketLike {
     const protocols = ['concordat.v1', ...(this.token === undefined ? [] : [bearerProtocol(this.token)])];
     const { path } = httpCall({ http: 'GET /ws/{name}' }, { ...fields, name });
@@ -110,6 +122,7 @@ export class HttpLink implements SwarmLink {
 
   private async askInTurn(asked: Asked): Promise<unknown> {
     const { spread, aside } = asked;
+    if (asked.address !== undefined) return this.send(this.servers[asked.address] ?? '', asked);
     if (aside !== undefined) {
       const { servers, current } = this;
       return this.send(

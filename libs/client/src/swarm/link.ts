@@ -20,12 +20,17 @@ export interface AskingOptions extends LinkOptions {
   readonly spread?: (answer: unknown) => boolean | Promise<boolean>;
   /** For a second opinion: only one member is asked, a different one for each number in turn. Its failure changes nothing for other calls. */
   readonly aside?: number;
+  /** Only this one of the link's addresses is asked; see `addresses`. */
+  readonly address?: number;
   /** After a member that may have taken it, no other one is asked: its refusal would hide that failure from the caller. */
   readonly once?: boolean;
 }
 
 /** What a link is asked for: a verb, or the name of an operation that has none. */
 export type ClientVerb = ApiVerb | CallName;
+
+/** One address of a link. Its failure changes nothing for other calls, and may be any error. */
+export type MemberAddress = Pick<SwarmLink, 'ask'>;
 
 /** A way to the members of a swarm. */
 export interface SwarmLink {
@@ -40,6 +45,8 @@ export interface SwarmLink {
   next?(): void;
   /** `next` for the member that is asked now, to be called later: many calls that find one member wanting move on by one. */
   leaver?(): () => void;
+  /** Each address by itself, the usual one first. Absent where there is only one. */
+  addresses?(): readonly MemberAddress[];
   /** A connection that brings events (Spec §13.3). Absent where there is none. */
   open?(name: string, query: Readonly<Record<string, string>>): SocketLike;
   close(): Promise<void>;
@@ -48,9 +55,15 @@ export interface SwarmLink {
 /** What a member would say of a field that cannot even be sent. */
 export const invalidField = (reason: string): RefusedRequest => new RefusedRequest(400, 'INVALID_FIELD', reason);
 
+/** `addresses` of a link that has `count` of them and honours the option `address`. */
+export const addressesOf = (link: SwarmLink, count: number, usual: number): MemberAddress[] =>
+  Array.from({ length: count }, (_, offset) => ({
+    ask: (verb, question, options) => link.ask(verb, question, { ...options, address: (usual + offset) % count }),
+  }));
+
 /** Calls an operation over a link. The answer is one member's word: nothing of it is checked, not its form either. */
 export async function call<N extends CallName>(
-  link: SwarmLink,
+  link: MemberAddress,
   name: N,
   ...[request, options]: CallArguments<N, Partial<AskingOptions>>
 ): Promise<AnswerOf<N>> {

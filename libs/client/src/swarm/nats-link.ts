@@ -5,7 +5,14 @@ import { fromBase64Url, subjectsOf } from '@concordat/protocol';
 import { askMembers, readAnswer, RefusedRequest } from '../ask-members';
 import { parseTold } from '../told-texts';
 import { UnreachableError } from './errors';
-import type { AskingOptions, ClientVerb, LinkOptions, SwarmLink } from './link';
+import {
+  addressesOf,
+  type AskingOptions,
+  type ClientVerb,
+  type LinkOptions,
+  type MemberAddress,
+  type SwarmLink,
+} from './link';
 import { unlessAborted } from './waiting';
 
 type Question = Readonly<Record<string, unknown>>;
@@ -32,8 +39,13 @@ export class NatsLink implements SwarmLink {
     this.first = Math.floor(Math.random() * members.length);
   }
 
-  async ask(verb: ClientVerb, question: Question, { signal, aside, ...options }: AskingOptions): Promise<unknown> {
+  async ask(
+    verb: ClientVerb,
+    question: Question,
+    { signal, aside, address, ...options }: AskingOptions,
+  ): Promise<unknown> {
     signal?.throwIfAborted();
+    if (address !== undefined) return unlessAborted(this.send(verb, question, options, address), signal);
     if (aside !== undefined)
       return unlessAborted(this.send(verb, question, options, this.members.length === 0 ? 0 : 1 + aside), signal);
     const tried = this.current;
@@ -54,6 +66,10 @@ export class NatsLink implements SwarmLink {
   leaver(): () => void {
     const tried = this.current;
     return () => this.leave(tried);
+  }
+
+  addresses(): readonly MemberAddress[] {
+    return addressesOf(this, this.members.length + 1, this.current);
   }
 
   close(): Promise<void> {

@@ -1,5 +1,9 @@
 import type { Epochs, Genesis } from '@concordat/protocol';
+import { type AcrossEpochs, verifyEpochChain } from '../epoch-chain';
+import type { EpochChainJson } from '../epoch-chain-format';
 import { EpochFollower } from '../epoch-follower';
+import { type EpochPin, faultOfPin } from '../epoch-pin';
+import type { CertificateFault } from '../json-fields';
 import type { VerifierPrimitives } from '../verifier';
 import { verifyDecision, type DecisionProof } from '../verify-decision';
 import { UnprovenError } from './errors';
@@ -12,6 +16,7 @@ export class Proofs {
     private readonly genesis: Genesis,
     private readonly primitives: VerifierPrimitives,
     ask: (afterEpoch: number) => Promise<unknown>,
+    private readonly pin?: EpochPin,
   ) {
     this.follower = new EpochFollower({
       ...{ genesis, primitives, ask, monotonicMs: () => performance.now() },
@@ -20,10 +25,25 @@ export class Proofs {
     });
   }
 
-  /** All epochs up to now, as far as a member told of them. */
-  async newestEpochs(): Promise<Epochs> {
+  /** What a verifier needs: all epochs up to now, as far as a member told of them, and the pin. */
+  async acrossNewest(): Promise<AcrossEpochs> {
     await this.follower.catchUp();
-    return this.follower.epochs;
+    return { epochs: this.epochs, pin: this.pin };
+  }
+
+  /** Why the known epochs do not satisfy the pin; undefined if they do, or there is none. */
+  get pinFault(): CertificateFault | undefined {
+    return this.pin && faultOfPin(this.epochs, this.pin);
+  }
+
+  /** Takes the new changes of a chain, which may begin with known ones. Throws for a chain that is malformed or invalid. */
+  learn(told: unknown): void {
+    const { epoch, table } = this.epochs.newest;
+    const changes = (told as EpochChainJson).changes.filter((change) => Number(change.table['epoch']) > epoch);
+    const chain = { ...(told as EpochChainJson), changes };
+    const verdict = verifyEpochChain(this.genesis, this.primitives, { chain, trustedTable: table });
+    if (!verdict.holds) throw new UnprovenError(`the chain of epochs does not hold: ${verdict.reason}`);
+    for (const change of verdict.epochs.changesAfter(epoch, Infinity)) this.follower.learn(change);
   }
 
   /** As far as they are known, without asking. */
@@ -43,6 +63,10 @@ export class Proofs {
     await this.reach(epoch);
     const verdict = verifyDecision(certificate, this.genesis, this.primitives, { epochs });
     if (!verdict.holds) throw new UnprovenError(`the certificate of ${proposalId} does not hold: ${verdict.reason}`);
+    if (verdict.epoch < (this.pin?.epoch ?? 0))
+      throw new UnprovenError(`the certificate of ${proposalId} is of epoch ${verdict.epoch}, before the pinned one`);
+    const { pinFault } = this;
+    if (pinFault !== undefined) throw new UnprovenError(pinFault.message);
     if (verdict.proposal_id === proposalId) return verdict;
     throw new UnprovenError(`the certificate is that of ${verdict.proposal_id}, not of ${proposalId}`);
   }

@@ -70,6 +70,8 @@ export interface SwarmClientParts {
   readonly link: SwarmLink;
   /** What the client trusts. Without it gateways sign its proposals, and no certificate is checked. */
   readonly trust?: Trust;
+  /** Asks for the confirmation of its epoch at once, and not only when an answer needs it. */
+  readonly confirmsAtOnce?: boolean;
 }
 
 const ANSWER_MS = 5_000;
@@ -108,8 +110,11 @@ export class SwarmClient {
       [this.state, this.tickets] = [new SwarmState(channel), new SwarmTickets({ channel, closed: signal })];
       return;
     }
-    this.proofs = new Proofs(trust.genesis, trust.primitives, (after) =>
-      call(link, 'list_epochs', { after }, { signal }),
+    this.proofs = new Proofs(
+      trust.genesis,
+      trust.primitives,
+      (after) => call(link, 'list_epochs', { after }, { signal }),
+      trust.pin,
     );
     const submitter = new Submitter(link, trust, this.proofs);
     const nonces = noncesFrom(Date.now());
@@ -118,6 +123,7 @@ export class SwarmClient {
     );
     this.ownBallots = new SwarmBallots(link, trust, this.proofs);
     const channel = new SignedChannel({ link, trust, proofs: this.proofs, submitter, nonces, closed: signal });
+    if (parts.confirmsAtOnce === true) channel.confirmer.start();
     this.state = new SwarmState(channel);
     this.tickets = new SwarmTickets({ channel, closed: signal, checks: { trust, proofs: this.proofs } });
   }
@@ -146,9 +152,14 @@ export class SwarmClient {
    * in the same envelope: it is decided once or not at all. Rejects with a NotDecidedError when it comes to nothing.
    */
   async decide(value: unknown, options: ProposeOptions = {}): Promise<Decision> {
+    const knownEpoch = this.proofs?.epochs.newest.epoch ?? 0;
     const decision = await (this.envelopes === undefined
       ? this.read(await this.handIn(value, options, true))
       : this.decisionIn(await this.sign(this.envelopes, value, options, true), options));
+    if (decision.certificate.epoch < knownEpoch)
+      throw new UnprovenError(
+        `the certificate of ${decision.proposalId} is of an epoch that had ended before the request`,
+      );
     const [latest] = this.decided;
     if (latest.add(decision.proposalId).size >= DECIDED_MAX) this.decided = [new Set(), latest];
     return decision;

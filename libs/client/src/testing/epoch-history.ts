@@ -15,6 +15,7 @@ import {
   view,
   type CheckpointContent,
   type Digest,
+  type Envelope,
   type EpochChange,
   type EpochTable,
   type Genesis,
@@ -35,6 +36,8 @@ export interface DecisionOptions {
   readonly signers?: readonly number[];
   /** Signs with the keys of this epoch instead of its own. */
   readonly keysOf?: number;
+  /** What is decided; by default a request of a new client. */
+  readonly envelope?: Envelope;
 }
 
 const BOUNDARIES = [0, 32, 64, 96];
@@ -149,7 +152,12 @@ export class EpochHistory {
   /** A certificate of a decision in an epoch: a client's request; by default one sequence above the epoch's base. */
   decision(
     of: number,
-    { at = (BOUNDARIES[of] ?? 0) + 1, signers = [0, 1, 2, ...(of > 1 ? [4] : [])], keysOf = of }: DecisionOptions = {},
+    {
+      at = (BOUNDARIES[of] ?? 0) + 1,
+      signers = [0, 1, 2, ...(of > 1 ? [4] : [])],
+      keysOf = of,
+      envelope,
+    }: DecisionOptions = {},
   ): DecisionCertificate {
     const committee = this.committee(of);
     const { privateKey } = suite.generate();
@@ -164,7 +172,7 @@ export class EpochHistory {
       expiresAt: millis(1_800_000_000_000),
     } as const;
     const batch = createBatch(nativeHash, millis(1_700_000_000_000), [
-      client.signEnvelope({ firstNonce: 1n, requests: [request] }),
+      envelope ?? client.signEnvelope({ firstNonce: 1n, requests: [request] }),
       client.signEnvelope({ firstNonce: 2n, requests: [request] }),
     ]);
     const statement = {

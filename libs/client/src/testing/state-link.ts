@@ -8,6 +8,7 @@ import {
   type Envelope,
   fromBase64Url,
   memberIndex,
+  proposalId,
   sequence,
   stateDigest,
   toBase64Url,
@@ -18,6 +19,7 @@ import {
 import {
   attestedBytes,
   type Attestation,
+  confirmationBytes,
   encodeStateRequest,
   proveKey,
   type Question,
@@ -30,9 +32,10 @@ import {
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
+import type { EpochPin } from '../epoch-pin';
 import { keyProof, type KeyProof } from '../key-proof';
 import { UnreachableError } from '../swarm/errors';
-import type { AskingOptions, ClientVerb, SwarmLink } from '../swarm/link';
+import type { AskingOptions, ClientVerb, MemberAddress, SwarmLink } from '../swarm/link';
 import { SwarmClient } from '../swarm/swarm-client';
 import { onAbort, pause } from '../swarm/waiting';
 import { ticketReceipt, type TicketReceipt } from '../ticket-receipt';
@@ -84,6 +87,9 @@ export class StateLink implements SwarmLink {
   /** By member; the others are honest. The first is the one that a client begins with. */
   readonly conduct: (Conduct | undefined)[] = [];
   readonly asked: Pick<Asked, 'verb' | 'question' | 'member'>[] = [];
+  /** As `conduct` and `asked`, for the requests that confirm a client's epoch. */
+  readonly surveyConduct: (Conduct | undefined)[] = [];
+  readonly surveyed: Pick<Asked, 'verb' | 'question' | 'member'>[] = [];
   /** Each once, in their order. */
   readonly executed: Envelope[] = [];
   /** In which members sign. */
@@ -95,7 +101,7 @@ export class StateLink implements SwarmLink {
   private readonly watchers = new Set<() => void>();
 
   /** A client with the genesis. */
-  client(privateKey?: Uint8Array): SwarmClient {
+  client(privateKey?: Uint8Array, pin?: EpochPin): SwarmClient {
     const keys = {
       signer: signerOf(privateKey),
       createSession: () => signerOf(),
@@ -103,7 +109,7 @@ export class StateLink implements SwarmLink {
     };
     return new SwarmClient({
       link: this,
-      trust: { genesis: HISTORY.genesis, primitives: verifierPrimitives('ed25519'), ...keys },
+      trust: { genesis: HISTORY.genesis, pin, primitives: verifierPrimitives('ed25519'), ...keys },
     });
   }
 
@@ -112,16 +118,44 @@ export class StateLink implements SwarmLink {
     this.conduct.splice(0, MEMBERS, ...Array.from({ length: MEMBERS }, () => conduct));
   }
 
-  async ask(verb: ClientVerb, question: Fields, { signal, timeoutMs, aside }: AskingOptions): Promise<unknown> {
+  async ask(verb: ClientVerb, question: Fields, options: AskingOptions): Promise<unknown> {
+    const { signal, aside } = options;
     signal?.throwIfAborted();
     const member = (this.current + (aside === undefined ? 0 : 1 + (aside % (MEMBERS - 1)))) % MEMBERS;
     this.asked.push({ verb, question, member });
+    return this.behave(this.conduct[member], { verb, question, member }, options);
+  }
+
+  addresses(): MemberAddress[] {
+    return Array.from({ length: MEMBERS }, (_, member) => ({
+      ask: (verb, question, options) => {
+        this.surveyed.push({ verb, question, member });
+        return this.behave(this.surveyConduct[member], { verb, question, member }, options);
+      },
+    }));
+  }
+
+  /** Signatures over a nonce, with the keys of an epoch; by default those of a quorum. */
+  confirm(nonce: unknown, epoch = this.epoch, members = [0, 1, 2, ...(epoch > 1 ? [4] : [])]): Fields {
+    const bytes = confirmationBytes(HISTORY.swarmId, HISTORY.committee(epoch), digest(String(nonce)));
+    const signatures = members.map((member) => ({
+      node_id: `n${member}`,
+      signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
+    }));
+    return { epoch, signatures };
+  }
+
+  private async behave(
+    conduct: Conduct | undefined,
+    { verb, question, member }: Pick<Asked, 'verb' | 'question' | 'member'>,
+    { signal, timeoutMs }: AskingOptions,
+  ): Promise<unknown> {
     const honest = (changed: Fields = {}): Promise<Fields> => this.answer(verb, { ...question, ...changed }, signal);
     const silence = async (): Promise<never> => {
       await pause(timeoutMs, signal);
       throw new UnreachableError('no answer');
     };
-    const answer = await (this.conduct[member]?.({ verb, question, member, honest, silence }) ?? honest());
+    const answer = await (conduct?.({ verb, question, member, honest, silence }) ?? honest());
     return JSON.parse(JSON.stringify(answer)) as unknown;
   }
 
@@ -224,7 +258,13 @@ export class StateLink implements SwarmLink {
         return { ...this.receipt(ticket) };
       }
       case 'cluster.epochs':
-        return { ...HISTORY.chain(Number(question['after'])) };
+        if (question['nonce'] !== undefined) return this.confirm(question['nonce']);
+        return { ...HISTORY.chain(Number(question['after']), Math.max(0, this.epoch - Number(question['after']))) };
+      case 'consensus': {
+        const envelope = this.executed.find((each) => proposalId(each, 0) === question['proposal_id']);
+        if (envelope === undefined) throw new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'there is no such proposal');
+        return { status: 'decided', certificate: HISTORY.decision(this.epoch, { envelope }) };
+      }
       default:
         throw new RangeError(`nobody here answers ${verb}`);
     }

@@ -207,12 +207,14 @@ export class SwarmTickets {
     const { members } = this.channel;
     try {
       return await members.insist(patienceOf(options), async (asking) => {
+        const patience = patienceOf(asking);
         const receipt = (await call(
           members.link,
           'get_receipt',
           { ticket: id, at_least: revision },
           asking,
         )) as TicketReceipt;
+        await this.channel.confirmEpoch?.(patience);
         await unlessAborted(this.check(receipt, { id, revision }), asking.signal);
         return receipt;
       });

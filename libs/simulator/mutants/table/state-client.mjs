@@ -25,7 +25,7 @@ export const STATE_CLIENT = [
     [
       SIGNED,
       'const committee = proofs.epochs.newest;',
-      'const committee = epoch === 0 ? proofs.epochs.at(1) : proofs.epochs.newest;',
+      'const committee = proofs.epochs.all.find((each) => isAttested({ committee: each, verify }, attestedBytes(hash, this.swarmId, question, answer), attestations)) ?? proofs.epochs.newest;',
     ],
     [SIGNED, 'follows the epochs, and then believes no keys of an old one'],
   ),
@@ -50,7 +50,7 @@ export const STATE_CLIENT = [
   mutant(
     'client-believes-changes',
     'A watcher believes changes only with the signatures of f + 1 members.',
-    [WATCH, 'channel.believe(question, answer as Changes)', 'Promise.resolve(answer)'],
+    [WATCH, 'channel.believe(question, answer as Changes, patience)', 'Promise.resolve(answer)'],
     [WATCH, 'tells each change once and in order when a member skips a change'],
   ),
   mutant(

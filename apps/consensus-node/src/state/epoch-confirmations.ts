@@ -1,0 +1,96 @@
+import { type AnswerOf } from '@concordat/api';
+import { askMembers } from '@concordat/client';
+import { verifierPrimitives } from '@concordat/crypto';
+import { ApiError, type Bus } from '@concordat/nats';
+import { type Committee, type Digest, type Epochs, type MemberIndex, type NodeId } from '@concordat/protocol';
+import { type Attestation, attesterOf, confirmationBytes } from '@concordat/shared-state';
+import { type MemberState } from './member-state';
+
+type Confirmation = AnswerOf<'confirm_epoch'>;
+
+/** Asks another member for its own confirmation. Rejects when it gives none; the answer is not yet verified. */
+export type AskToConfirm = (node: NodeId, nonce: Digest, epoch: number) => Promise<unknown>;
+
+/** What confirming an epoch needs of a member. */
+export interface ConfirmingMember {
+  readonly nodeId: NodeId;
+  readonly swarmId: Digest;
+  readonly committee: Committee;
+  readonly epochs: Epochs;
+  readonly shared: Pick<MemberState, 'until' | 'attesters'>;
+  state(): { readonly executed: number; readonly boundary: number };
+}
+
+/** How long a member waits for the next epoch to begin. */
+const EPOCH_WAIT_MS = 1_000;
+const ANSWER_MS = EPOCH_WAIT_MS + 500;
+
+/** Asks members over the bus. */
+export const askToConfirm =
+  (bus: Pick<Bus, 'request'>, swarm: string): AskToConfirm =>
+  (node, nonce, epoch) =>
+    askMembers(bus, swarm)('cluster.epochs', { nonce, epoch }, { node, timeoutMs: ANSWER_MS });
+
+/** Confirms to clients that the member's epoch is the current one (Spec §14.9). Nothing is ordered or stored. All methods throw ApiErrors. */
+export class EpochConfirmations {
+  constructor(
+    private readonly member: ConfirmingMember,
+    private readonly ask: AskToConfirm,
+  ) {}
+
+  /** This member's signature alone. It waits a moment if it has not reached the epoch. */
+  async own(nonce: Digest, epoch: number): Promise<Confirmation> {
+    await this.member.shared.until(() => this.member.committee.epoch >= epoch, EPOCH_WAIT_MS);
+    const { committee } = this.member;
+    if (committee.epoch !== epoch || this.hasEnded())
+      throw new ApiError(503, 'BEHIND', `epoch ${epoch} is not the current one at this member`);
+    const signature = this.member.shared.attesters.sign(confirmationBytes(this.member.swarmId, committee, nonce));
+    if (signature === undefined) throw new ApiError(503, 'NOT_A_MEMBER', 'this node is no member of the swarm now');
+    return { epoch, table_hash: committee.hash, signatures: [signature] };
+  }
+
+  /** The signatures of a quorum, as soon as they have arrived. */
+  async collect(nonce: Digest): Promise<Confirmation> {
+    const { member } = this;
+    await member.shared.until(() => !this.hasEnded(), EPOCH_WAIT_MS);
+    if (this.hasEnded()) throw new ApiError(503, 'BEHIND', 'this member is between two epochs: ask again');
+    const { committee } = member;
+    const signatures = await this.gather(committee, nonce);
+    if (signatures === undefined)
+      throw new ApiError(503, 'NOT_ATTESTED', `no quorum has confirmed epoch ${committee.epoch}: ask again`);
+    return { epoch: committee.epoch, table_hash: committee.hash, signatures };
+  }
+
+  /**
+   * A member that has executed the boundary has signed the checkpoint that ends the epoch. It must stop confirming then, and not only when it
+   * sees the certificate: others may have formed that already.
+   */
+  private hasEnded(): boolean {
+    const { committee, epochs } = this.member;
+    const { executed, boundary } = this.member.state();
+    const isAtBoundary = boundary !== 0 && executed >= boundary;
+    return isAtBoundary || epochs.newest.epoch > committee.epoch;
+  }
+
+  private gather(committee: Committee, nonce: Digest): Promise<Attestation[] | undefined> {
+    const { nodeId, swarmId } = this.member;
+    const basis = { committee, verify: verifierPrimitives(committee.table.signatureScheme).verifySignature };
+    const bytes = confirmationBytes(swarmId, committee, nonce);
+    const voters = committee.voters.flatMap((index) => committee.member(index)?.nodeId ?? []);
+    const signed = new Map<MemberIndex, Attestation>();
+    return new Promise((resolve) => {
+      const askOne = async (node: NodeId): Promise<void> => {
+        const answer = await (node === nodeId
+          ? this.own(nonce, committee.epoch)
+          : this.ask(node, nonce, committee.epoch));
+        if (committee.isQuorum(signed.keys())) return;
+        const [given] = (answer as Confirmation).signatures;
+        const signer = attesterOf(basis, bytes, given);
+        if (given === undefined || signer === undefined) return;
+        signed.set(signer, { node_id: given.node_id, signature: given.signature });
+        if (committee.isQuorum(signed.keys())) resolve([...signed.values()]);
+      };
+      void Promise.allSettled(voters.map(askOne)).then(() => resolve(undefined));
+    });
+  }
+}

@@ -1,0 +1,140 @@
+"""Asks a client's addresses which epoch is the current one (specification 14.9). No address is trusted."""
+
+from __future__ import annotations
+
+import os
+import queue
+import threading
+from collections.abc import Callable
+from typing import Any
+
+from ..answers import Json
+from ..decisions import proven_value
+from ..encoding import base64url, unbase64
+from ..ed25519 import signed_by
+from ..epochs import Epoch
+from ..errors import Refused, SwarmError, must, well_formed
+from ..members import Members
+from ..proofs import Proofs
+
+# How long an address has before the next one is asked as well, and how long it has at most.
+HEDGE_SECONDS = 0.25
+ANSWER_SECONDS = 3.0
+
+
+def confirmation_bytes(epoch: Epoch, nonce: bytes) -> bytes:
+    """What a member signs to say that the epoch had not ended when it received the nonce."""
+    return b"concordat/1 epoch confirmation\n" + epoch.swarm_id + epoch.hash + nonce
+
+
+def _check_confirmation(epoch: Epoch, nonce: bytes, signatures: list[Json]) -> None:
+    """f + 1 signers would not do: retired keys and liars together can be that many."""
+    must(len(signatures) <= len(epoch.names), "more signatures than members")
+    said = confirmation_bytes(epoch, nonce)
+    signers = {
+        one["node_id"] for one in signatures if signed_by(epoch.key_of(one["node_id"]), said, unbase64(one["signature"]))
+    }
+    epoch.check_weight([epoch.names.index(name) for name in signers])
+
+
+class _Requests:
+    """Runs one request for each address, each in a thread of its own."""
+
+    def __init__(self, ask: Callable[[str], None]) -> None:
+        self._ask = ask
+        self._outcomes: queue.SimpleQueue[Exception | None] = queue.SimpleQueue()
+        self.running = 0
+
+    def start(self, server: str) -> None:
+        threading.Thread(target=self._run, args=(server,), daemon=True).start()
+        self.running += 1
+
+    def next_failure(self, timeout: float | None = None) -> Exception | None:
+        """Of the next request that ends; None for a success. Raises queue.Empty after the timeout."""
+        failure = self._outcomes.get(timeout=timeout)
+        self.running -= 1
+        return failure
+
+    def _run(self, server: str) -> None:
+        try:
+            with well_formed("the answer"):
+                self._ask(server)
+        except Exception as failed:  # noqa: BLE001 - the waiting thread needs an outcome, whatever a member sends.
+            self._outcomes.put(failed)
+        else:
+            self._outcomes.put(None)
+
+
+def _first_success(servers: list[str], ask: Callable[[str], None]) -> Exception | None:
+    """None as soon as one succeeds, else the last failure. The next is asked when the previous one fails or is slow."""
+    requests, waiting = _Requests(ask), list(servers)
+    failure: Exception | None = Refused("there is no address")
+    while failure and (waiting or requests.running):
+        if waiting:
+            requests.start(waiting.pop(0))
+        try:
+            failure = requests.next_failure(HEDGE_SECONDS if waiting else None)
+        except queue.Empty:
+            continue
+    return failure
+
+
+class EpochSurvey:
+    """`has_answer`: some address has returned a valid chain of epochs."""
+
+    def __init__(self, members: Members, proofs: Proofs) -> None:
+        self._members, self._proofs = members, proofs
+        self.has_answer = False
+
+    def confirm_by_nonce(self) -> Exception | None:
+        """None as soon as a quorum of the newest known epoch has signed a new nonce, else the reason why not.
+
+        Every address is also asked for newer epochs. A failure waits for these answers, and a success does not.
+        """
+        nonce = os.urandom(32)
+        servers = self._members.in_turn
+        learning = _Requests(self._learn_from)
+        for server in servers:
+            learning.start(server)
+        failure = _first_success(servers, lambda server: self._ask_to_confirm(server, nonce))
+        while failure and learning.running:
+            other = learning.next_failure()
+            failure = other if is_denial(other) else failure
+        return failure
+
+    def confirm_by_certificate(self, proposal_id: str, envelope: bytes) -> Exception | None:
+        """None when a quorum of the newest known epoch has certified this client's envelope, else the reason why not."""
+        servers = self._members.in_turn
+        return _first_success(servers, lambda server: self._ask_for_certificate(server, proposal_id, envelope))
+
+    def _call(self, server: str, name: str, **fields: object) -> Any:
+        return self._members.call_at(server, name, fields, ANSWER_SECONDS)
+
+    def _learn_from(self, server: str) -> None:
+        epochs, after = self._proofs.epochs, -1
+        while after < epochs.known.number:
+            after = epochs.known.number
+            epochs.extend(after, self._call(server, "list_epochs", after=after))
+            self.has_answer = True
+
+    def _ask_to_confirm(self, server: str, nonce: bytes) -> None:
+        told, epochs = self._call(server, "confirm_epoch", nonce=nonce.hex()), self._proofs.epochs
+        if told["epoch"] > epochs.known.number:
+            self._learn_from(server)
+        epoch = epochs.known
+        _check_confirmation(epoch, nonce, told["signatures"])
+        must(epoch is epochs.known, f"epoch {epoch.number} has ended")
+
+    def _ask_for_certificate(self, server: str, proposal_id: str, envelope: bytes) -> None:
+        certificate, epochs = self._call(server, "get_proposal", proposal_id=proposal_id)["certificate"], self._proofs.epochs
+        # The id does not show that the certificate is recent, the client's own signature does.
+        must(certificate["envelope"] == base64url(envelope), "the certificate is of another envelope")
+        if certificate["epoch"] > epochs.known.number:
+            self._learn_from(server)
+        proven_value(epochs, certificate)
+        must(certificate["epoch"] == epochs.known.number, f"epoch {certificate['epoch']} has ended")
+
+
+def is_denial(failure: Exception | None) -> bool:
+    """Whether a member refuses the caller's token."""
+    return isinstance(failure, SwarmError) and failure.status in (401, 403)

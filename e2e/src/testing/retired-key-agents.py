@@ -1,0 +1,34 @@
+"""Prints what new clients are told. Arguments: genesis file, timeout in seconds, addresses."""
+
+import json
+import sys
+
+from concordat_client import Refused, Swarm, SwarmError, read
+
+genesis, timeout, servers = read(sys.argv[1]), float(sys.argv[2]), sys.argv[3:]
+
+
+def outcome(act):
+    with Swarm(*servers, genesis=genesis) as swarm:
+        try:
+            return act(swarm)
+        except SwarmError as failed:
+            return failed.code
+        except Refused:
+            return "UNPROVEN"
+
+
+def value(swarm):
+    return swarm.state.get("owner", timeout=timeout)["entry"]["value"]
+
+
+def lock(swarm):
+    with swarm.state.lock("deploy", wait=0, timeout=timeout) as held:
+        return held.fence
+
+
+def start(swarm):
+    return swarm.tickets.start(1, kind="pay", arguments={}, store="s" * 16, timeout=timeout)["state"]
+
+
+print(json.dumps([outcome(value), outcome(lock), outcome(start)]))

@@ -1,0 +1,43 @@
+import { type Epoch, Epochs, type Hash } from '@concordat/protocol';
+import { CertificateFault } from './json-fields';
+
+/** The oldest epoch whose signatures are accepted. After a key theft, pin the first epoch without the stolen keys. */
+export interface EpochPin {
+  readonly epoch: number;
+  /** Hex, as `concordat epochs` shows it. With it, even a quorum of older keys cannot substitute another table. */
+  readonly tableHash?: string | undefined;
+}
+
+/** Returns the pin. Throws a TypeError that names its invalid field. */
+export function checkedPin(pin: EpochPin): EpochPin {
+  const { epoch, tableHash } = Object(pin) as EpochPin;
+  if (!Number.isSafeInteger(epoch) || epoch < 0) throw new TypeError('pin.epoch: must be an integer from 0 on');
+  if (tableHash !== undefined && !/^[0-9a-f]{64}$/.test(tableHash))
+    throw new TypeError('pin.tableHash: must be 64 lowercase hexadecimal digits');
+  return pin;
+}
+
+/** Why the epochs do not satisfy the pin; undefined if they do. With `missing`, a longer chain may. */
+export function faultOfPin(epochs: Epochs, { epoch, tableHash }: EpochPin): CertificateFault | undefined {
+  const newest = epochs.newest.epoch;
+  if (newest < epoch)
+    return new CertificateFault(
+      `the pinned epoch ${epoch} is not reached: epochs are proven up to ${newest}`,
+      'epochs',
+    );
+  const hash = epochs.of(epoch as Epoch)?.hash;
+  if (tableHash === undefined || hash === undefined || hash === tableHash) return undefined;
+  return new CertificateFault(`the table of epoch ${epoch} has the hash ${hash}, not the pinned ${tableHash}`);
+}
+
+/** The epochs from the pinned one on. Throws a CertificateFault, and a TypeError for an invalid pin. */
+export function pinnedEpochs(hash: Hash, epochs: Epochs, pin: EpochPin): Epochs {
+  const fault = faultOfPin(epochs, checkedPin(pin));
+  if (fault !== undefined) throw fault;
+  const first = epochs.of(pin.epoch as Epoch);
+  // The reader already trusts a later table.
+  if (first === undefined) return epochs;
+  const pinned = new Epochs(hash, first.table);
+  for (const change of epochs.changesAfter(first.epoch, Infinity)) pinned.add(change);
+  return pinned;
+}
