@@ -14,6 +14,26 @@ import { Looker, startBrowser } from './browser';
 const PICTURES = process.env['PICTURES_DIR'];
 const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
+const DRAWN_IN_ORDER = `(() => {
+  const drawn = [];
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    const node = texts.currentNode;
+    const boxAt = (offset) => {
+      const range = new Range();
+      range.setStart(node, offset);
+      range.setEnd(node, offset + 1);
+      return range.getBoundingClientRect();
+    };
+    for (const { index } of node.data.matchAll(/9000 10/g)) {
+      const first = boxAt(index);
+      const second = boxAt(index + 5);
+      if (first.width > 0) drawn.push(first.left < second.left || first.bottom <= second.top);
+    }
+  }
+  return drawn;
+})()`;
+
 interface Violations {
   readonly violations: readonly { readonly id: string; readonly nodes: readonly { readonly html: string }[] }[];
 }
@@ -23,6 +43,8 @@ describe('the live page of a local swarm', () => {
   let browser: Browser;
   let looker: Looker;
   let proposing: NodeJS.Timeout;
+  /** While it is set, it is what is proposed all the time. */
+  let proposedText: string | undefined;
 
   beforeAll(async () => {
     [up, browser] = await Promise.all([LocalUp.start(), startBrowser()]);
@@ -30,7 +52,7 @@ describe('the live page of a local swarm', () => {
     let n = 0;
     // Somebody uses the swarm all the time; node-3 is never killed.
     proposing = setInterval(() => {
-      const body = JSON.stringify({ value: { action: 'scale', replicas: ++n } });
+      const body = JSON.stringify({ value: proposedText ?? { action: 'scale', replicas: ++n } });
       const headers = { 'content-type': 'application/json' };
       fetch(`${up.urlOf('node-3')}/api/v1/propose`, { method: 'POST', headers, body }).catch(() => undefined);
     }, 400);
@@ -234,6 +256,45 @@ describe('the live page of a local swarm', () => {
       'It is due',
     ]);
     await Promise.all([page, ...clients].map((each) => each.close()));
+  });
+
+  it('shows signed text in signed order', async () => {
+    const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
+    const servers = up.urlOf('node-3');
+    const client = await connect({ servers, genesis, keyFile: join(up.folder, 'operator.json') });
+    const hebrew = '\u05d0 9000 10 \u05d1';
+    const arabic = '\u0627 9000 10 \u0628';
+    const approvers = [{ id: client.tickets.id ?? '', name: arabic }];
+    await client.tickets.setPolicy({
+      name: 'wire',
+      kinds: ['wire'],
+      requesters: 'anybody',
+      rule: 1,
+      approvers,
+      executors: [],
+    });
+    const agent = await connect({ servers, genesis });
+    await agent.tickets.ask({ kind: 'wire', key: hebrew, purpose: arabic, arguments: { first: hebrew, next: arabic } });
+    await client.state.put(`!${hebrew}`, arabic);
+    const page = await looker.open(`${servers}/?view=tickets`);
+    /** For each "9000 10" on the page, whether 9000 is drawn first. */
+    const expectSignedOrder = async (atLeast: number): Promise<void> => {
+      await page.getByText('9000 10').first().waitFor();
+      const drawn = await page.evaluate<boolean[]>(DRAWN_IN_ORDER);
+      expect(drawn.length).toBeGreaterThanOrEqual(atLeast);
+      expect(drawn).not.toContain(false);
+    };
+    await expectSignedOrder(5);
+    await press(page, 'Shared state');
+    await page.getByRole('rowheader', { name: '9000' }).waitFor();
+    await expectSignedOrder(2);
+    await page.goto(servers);
+    proposedText = `${hebrew} \u202e9000 10 \u2067\u05d0 9000 10`;
+    await page.getByRole('button', { name: '9000' }).first().click();
+    await page.getByText('It holds').waitFor();
+    await expectSignedOrder(3);
+    proposedText = undefined;
+    await Promise.all([page, client, agent].map((each) => each.close()));
   });
 
   it('does not believe a server that changes a decision', async () => {

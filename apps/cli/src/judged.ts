@@ -4,6 +4,7 @@ import { commandLine } from './command-line';
 import { fetchChain } from './decision-check';
 import { CliError, EXIT, type ExitCode } from './errors';
 import { type HttpApi } from './http-api';
+import { cellText } from './table';
 
 /** What something is judged by, beside the genesis. */
 export interface JudgedBy {
@@ -65,7 +66,7 @@ const MISSING: Readonly<Record<MissingPart, readonly [what: string, command: str
 
 /** Why something does not hold, or what it takes to say; `subject` as a sentence begins with it. */
 export function describeRefusal(subject: string, { reason, missing }: Exclude<Judged, { holds: true }>): string {
-  if (missing === undefined) return `${subject} does not hold: ${reason}.`;
+  if (missing === undefined) return `${subject} does not hold: ${cellText(reason)}.`;
   const [what, command, option] = MISSING[missing];
   return [
     `${subject} cannot be checked without ${what}: ${reason}.`,

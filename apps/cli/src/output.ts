@@ -1,4 +1,5 @@
 import ora from 'ora';
+import { inSignedOrder } from './displayed-text';
 import { type CliError } from './errors';
 import { jsonLine } from './json-line';
 
@@ -37,17 +38,24 @@ export class Output {
 
   /** The command's result: `value` for machines, `human` for people. */
   result(value: unknown, human: () => string): void {
-    this.surroundings.out(`${this.json ? jsonLine(value) : human()}\n`);
+    this.surroundings.out(`${this.json ? this.displayed(jsonLine(value)) : human()}\n`);
+  }
+
+  /** JSON for standard output: unchanged for a pipe, and with the same values in signed order for a terminal. */
+  displayed(json: string): string {
+    return this.surroundings.outIsTerminal === true ? inSignedOrder(json) : json;
   }
 
   /** Something that happened meanwhile. */
   event(value: unknown, human: string): void {
-    this.surroundings.err(`${this.json ? JSON.stringify(value) : human}\n`);
+    this.surroundings.err(`${this.json ? inSignedOrder(JSON.stringify(value)) : human}\n`);
   }
 
   /** Why the command failed. */
   failure({ code, message }: Pick<CliError, 'code' | 'message'>): void {
-    this.surroundings.err(`${this.json ? JSON.stringify({ error: { code, message } }) : `concordat: ${message}`}\n`);
+    this.surroundings.err(
+      `${this.json ? inSignedOrder(JSON.stringify({ error: { code, message } })) : `concordat: ${message}`}\n`,
+    );
   }
 
   /** A spinner on a terminal, plain lines elsewhere, nothing for machines. */

@@ -1,5 +1,6 @@
 import { JsonText } from '@concordat/protocol';
 import Table from 'cli-table3';
+import { escaped, inSignedOrder, withoutControls } from './displayed-text';
 
 /** A table for people: `head` over `rows`, without colours. */
 export function renderTable(head: readonly string[], rows: readonly (readonly unknown[])[]): string {
@@ -30,17 +31,11 @@ function proposedText(told: JsonText): string {
   // Quotes are left out where they are all that is.
   if (typeof value === 'string' && JSON.stringify(value) === told.text) return printable(value);
   // A line that begins anew over another one hides it.
-  return told.text.replace(/\r(?!\n)|(?![\n\r\t])\p{Cc}/gu, escaped);
+  return inSignedOrder(told.text.replace(/\r(?!\n)|(?![\n\r\t])\p{Cc}/gu, escaped));
 }
 
-/** A character as JSON may write it. `JSON.stringify` leaves all from DEL on as they are, though U+009B begins a sequence as `ESC [` does. */
-export const escaped = (character: string): string =>
-  character < ' '
-    ? JSON.stringify(character).slice(1, -1)
-    : character.replace(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-
-/** What comes from others may hold sequences that steer a terminal. */
-const printable = (text: string): string => text.replace(/\p{Cc}/gu, escaped);
+/** What comes from others may hold sequences that steer a terminal, or characters that reorder a line. */
+const printable = (text: string): string => inSignedOrder(withoutControls(text));
 
 /** A text in one line. Each run of white space is looked at once, however long somebody made it. */
 export const oneLine = (text: string): string => text.replace(/\s+/g, (space) => (/[\r\n]/.test(space) ? ' ' : space));

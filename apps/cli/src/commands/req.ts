@@ -35,7 +35,7 @@ async function request(subject: string, payload: string, options: ReqOptions, se
     const bus = await connectBus({ ...broker, name: 'concordat-cli' });
     try {
       const reply = await bus.request(subject, new TextEncoder().encode(payload), { timeoutMs: options.timeoutMs });
-      session.surroundings.out(`${new TextDecoder().decode(reply.bytes)}\n`);
+      session.surroundings.out(`${session.output.displayed(new TextDecoder().decode(reply.bytes))}\n`);
       if (reply.error === undefined) return EXIT.done;
       throw new CliError(
         EXIT.no,

@@ -98,7 +98,9 @@ async function setNamespace(prefix: string, options: NamespaceOptions, session: 
     'operator',
   );
   session.output.result({ prefix, writers, revision }, () =>
-    writers === null ? `'${prefix}' is no namespace` : `writers of '${prefix}', beside operators: ${cellText(writers)}`,
+    writers === null
+      ? `'${cellText(prefix)}' is no namespace`
+      : `writers of '${cellText(prefix)}', beside operators: ${cellText(writers)}`,
   );
   return EXIT.done;
 }

@@ -1,5 +1,6 @@
 import { type Change, type Entry } from '@concordat/shared-state';
 import { type Command, Option } from 'commander';
+import { withoutControls } from '../displayed-text';
 import { EXIT, type ExitCode, usageError } from '../errors';
 import { integer } from '../options';
 import { type Session } from '../session';
@@ -77,10 +78,14 @@ async function get(key: string, options: GetOptions, session: Session): Promise<
   return entry === null ? EXIT.absent : EXIT.done;
 }
 
+/** Fields with tabs between them. In a pipe all letters stay as they are, because scripts pass keys on to other commands. */
+const lineOf = (fields: readonly string[], { surroundings }: Session): string =>
+  fields.map(surroundings.outIsTerminal === true ? cellText : withoutControls).join('\t');
+
 async function list(prefix: string, options: ListOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
   const { keysOnly = false, read, atLeast, timeoutMs } = options;
-  const line = ({ key, value }: Entry): string => (keysOnly ? [key] : [key, value]).map(cellText).join('\t');
+  const line = ({ key, value }: Entry): string => lineOf(keysOnly ? [key] : [key, value], session);
   await withSwarm(options, session, async ({ state }) => {
     for await (const { entries } of pagesOf((from) =>
       state.list(prefix, { read, atLeast, timeoutMs, keysOnly, ...from }),
@@ -92,8 +97,8 @@ async function list(prefix: string, options: ListOptions, session: Session): Pro
   return EXIT.done;
 }
 
-const changeText = (change: Change): string =>
-  [change.revision, change.kind, change.key, ...('value' in change ? [change.value] : [])].map(cellText).join('\t');
+const changeText = (change: Change, session: Session): string =>
+  lineOf([String(change.revision), change.kind, change.key, ...('value' in change ? [change.value] : [])], session);
 
 async function watch(prefix: string, options: WatchOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
@@ -106,7 +111,7 @@ async function watch(prefix: string, options: WatchOptions, session: Session): P
     const from = after ?? revision;
     session.output.event({ event: 'watching', after: from }, `watching after revision ${from}`);
     for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', after: from, signal })) {
-      session.output.result(change, () => changeText(change));
+      session.output.result(change, () => changeText(change, session));
       if (--left === 0) return;
     }
   });

@@ -48,7 +48,7 @@ async function exportKeys(prefix: string, options: ExportOptions, session: Sessi
   const lines = entries.map(({ key, value, ...rest }) => `${JSON.stringify({ key, value, ...rest })}\n`).join('');
   const [told, human] = [{ exported: entries.length, revision }, `${entries.length} exported, revision ${revision}`];
   if (out === undefined) {
-    session.surroundings.out(lines);
+    session.surroundings.out(session.output.displayed(lines));
     session.output.event(told, human);
   } else {
     writeOut(out, lines);

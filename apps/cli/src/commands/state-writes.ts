@@ -130,7 +130,7 @@ async function transact(json: string | undefined, options: TxnOptions, session: 
   const txn = txnIn(await givenText('transaction', json, options.from, (file) => readSaved(file, TXN_BYTES_MAX)));
   const done = await withSwarm(options, session, ({ state }) => state.txn(txn, { timeoutMs: options.timeoutMs }));
   const branch = done.succeeded ? 'then' : 'else';
-  const lines = done.results.map((result, at) => `${txn[branch]?.[at]?.key ?? ''}\t${stepText(result)}`);
+  const lines = done.results.map((result, at) => `${cellText(txn[branch]?.[at]?.key ?? '')}\t${stepText(result)}`);
   session.output.result(done, () => [`ran "${branch}", revision ${done.revision}`, ...lines].join('\n'));
   return done.succeeded ? EXIT.done : EXIT.no;
 }

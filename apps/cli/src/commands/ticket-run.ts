@@ -12,6 +12,7 @@ import {
 } from '@concordat/client';
 import { meantText } from '@concordat/service/given';
 import { type Command } from 'commander';
+import { withoutControls } from '../displayed-text';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from '../errors';
 import { ENDING, exitCodeOfSignal } from '../lock/child';
 import { type Session } from '../session';
@@ -166,6 +167,6 @@ async function leave(tickets: SwarmTickets, ticket: Ticket, options: RunOptions,
     return;
   }
   const end = session.target.commandLine('ticket', 'revoke', String(id));
-  const human = `concordat: ticket ${id} stays open: run the same with --once ${visible(key)} to go on, or \`${end}\``;
+  const human = `concordat: ticket ${id} stays open: run the same with --once ${withoutControls(key)} to go on, or \`${end}\``;
   session.output.event({ event: 'left_open', ticket: id, once: key }, human);
 }

@@ -14,6 +14,7 @@ import { DEFAULT_GUARDS_PORT, GUARDS, LocalGuards } from '../swarm/local-guards'
 import { spawnFrom } from '../swarm/member-process';
 import { portsOrOthers } from '../swarm/ports';
 import { startReaper, type Reaper } from '../swarm/reaper';
+import { cellText } from '../table';
 import { assess, type Sample } from './assessment';
 import { hearMember, nobodyHeard } from './hearing';
 import { OperatorPen } from './operator-pen';
@@ -186,7 +187,10 @@ export class Protection {
   private tell(event: SecurityEvent): void {
     const { timestamp, type, name, members, detail } = event;
     const about = members.length === 0 ? '' : ` (${members.join(', ')})`;
-    this.session.output.event({ event: 'security', ...event }, `${timestamp} ${type}: ${name}${about}: ${detail}`);
+    this.session.output.event(
+      { event: 'security', ...event },
+      `${timestamp} ${type}: ${name}${about}: ${cellText(detail)}`,
+    );
   }
 
   private async write(orchestrator: OrchestratorApi, monitoredMs: number): Promise<ExitCode> {

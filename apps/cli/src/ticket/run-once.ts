@@ -1,5 +1,6 @@
 import { type SwarmTickets, StateError, type Ticket, type TicketChange } from '@concordat/client';
 import { isFinal } from '@concordat/shared-state';
+import { withoutControls } from '../displayed-text';
 import { CliError, EXIT, type ExitCode, messageOf } from '../errors';
 import { type Session } from '../session';
 import { hadNoEffect, tellAwaited } from './asking';
@@ -127,7 +128,7 @@ export class Run {
   private tellUnreported(why: string): void {
     this.tell(
       'unreported',
-      `${visible(why)}. The same command with --once ${visible(this.ticket.key)} runs nothing, and reports what the store has`,
+      `${visible(why)}. The same command with --once ${withoutControls(this.ticket.key)} runs nothing, and reports what the store has`,
     );
   }
 

@@ -1,8 +1,8 @@
 import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
-import { cellText, escaped, renderFields } from '../table';
+import { cellText, renderFields } from '../table';
 
 /** What a requester wrote, for an approver to judge. Characters that are not seen, or that turn the text around, could show other arguments than it has. */
-export const visible = (text: string): string => cellText(text).replace(/[\p{Cf}\p{Zl}\p{Zp}]/gu, escaped);
+export const visible = (text: string): string => cellText(text);
 
 const stated = (text: string | null): string | undefined => (text === null || text === '' ? undefined : visible(text));
 const timeText = (ms: number | null): string | undefined => (ms === null ? undefined : new Date(ms).toISOString());

@@ -10,6 +10,9 @@ export const visible = (text: string): string =>
     (character) => ESCAPES[character] ?? `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`,
   );
 
+/** The same for JSON that was laid out in lines: its line breaks and tabs are outside its strings, and stay. */
+export const visibleJson = (text: string): string => text.replaceAll('\r\n', '\n').replaceAll(/[^\n\t]+/g, visible);
+
 /** A value of which only the beginning may have come. */
 export const valueText = ({ value, bytes }: { readonly value: string; readonly bytes: number }): string =>
   new TextEncoder().encode(value).length < bytes ? `${value}…` : value;

@@ -1,4 +1,5 @@
 import type { PageAnswer } from '../model/answers';
+import { visibleJson } from '../model/state-words';
 import { agoText, durationText, grouped } from '../model/words';
 
 const SHOWN = 7;
@@ -34,7 +35,7 @@ export function Decisions({
             <li key={decision.proposal_id}>
               <button type="button" onClick={() => onOpen(decision.proposal_id)}>
                 {OWN_WORDS[decision.category] === undefined ? (
-                  <code>{decision.value}</code>
+                  <code>{visibleJson(decision.value)}</code>
                 ) : (
                   <span>{OWN_WORDS[decision.category]}</span>
                 )}

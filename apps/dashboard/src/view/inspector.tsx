@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { ask } from '../feed/requests';
+import { visible, visibleJson } from '../model/state-words';
 import { Sign } from './glyph';
 
 type Verdict = Awaited<ReturnType<typeof check>>;
@@ -26,10 +27,10 @@ function Proof({ decision, verdict, tookMs }: Verdict) {
         <Sign kind={verdict.holds ? 'good' : 'proven'} />
         {verdict.holds
           ? `It holds. Your browser checked every signature in ${Math.max(1, Math.round(tookMs))} ms.`
-          : `It does not hold: ${verdict.reason}`}
+          : `It does not hold: ${visible(verdict.reason)}`}
       </p>
       <h3>Value</h3>
-      <pre tabIndex={0}>{valueText ?? JSON.stringify(decision?.decided_value, null, 2)}</pre>
+      <pre tabIndex={0}>{visibleJson(valueText ?? JSON.stringify(decision?.decided_value ?? null, null, 2))}</pre>
       {verdict.holds && (
         <dl>
           <dt>Signed by</dt>
@@ -56,7 +57,7 @@ function Proof({ decision, verdict, tookMs }: Verdict) {
       </p>
       <details>
         <summary>The whole certificate</summary>
-        <pre tabIndex={0}>{JSON.stringify(certificate, null, 2)}</pre>
+        <pre tabIndex={0}>{visibleJson(JSON.stringify(certificate, null, 2))}</pre>
       </details>
     </>
   );

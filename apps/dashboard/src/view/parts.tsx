@@ -3,8 +3,10 @@ import { type Share, visible } from '../model/state-words';
 /** Text that anybody may have written; of a long one the beginning. */
 export function Given({ text }: { readonly text: string }) {
   const shown = visible(text);
+  // No style reaches a tooltip, so these two controls override its direction.
+  const title = `\u202d${shown}\u202c`;
   return (
-    <code class="given" title={shown}>
+    <code class="given" title={title}>
       {shown}
     </code>
   );

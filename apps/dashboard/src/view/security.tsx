@@ -1,4 +1,5 @@
 import type { PageAnswer, SecurityEvent, Threat } from '../model/answers';
+import { visible } from '../model/state-words';
 import { agoText, listed, plain, sentence } from '../model/words';
 
 const SHOWN_EVENTS = 7;
@@ -14,7 +15,7 @@ function ThreatNow({ threat, now }: { threat: Threat; now: number }) {
           {sentence(plain(kind))}
           {members.length === 0 ? '' : ` by ${listed(members)}`}
         </strong>{' '}
-        {reasons[0]}
+        {visible(reasons[0] ?? '')}
         <span class="facts">
           {certainty === 'proven' ? 'Its own signatures show it. ' : 'It looks so; nobody loses a vote for it. '}
           {sentence(level)}, began {agoText(now - since)}
@@ -69,7 +70,7 @@ export function SecurityEvents({
                   {sentence(plain(event.name))}
                   {event.members.length === 0 ? '' : ` ${listed(event.members)}`}
                 </strong>{' '}
-                {event.detail}
+                {visible(event.detail)}
                 <span class="facts">{agoText(now - Date.parse(event.timestamp))}</span>
               </p>
             </li>

@@ -45,4 +45,11 @@ export const AGENT_HOSTS = [
     patches: [patch('cli/mcp/shown-ticket', 'if (offset <= shownThrough)', 'if (true)')],
     killers: [test('cli/mcp/served-tools', 'approve a ticket that is too large only after all its parts were read')],
   },
+  {
+    name: 'terminal-reorders-signed-text',
+    section: '15',
+    rule: 'A terminal shows signed text in signed order.',
+    patches: [patch('cli/displayed-text', '.replace(RIGHT_TO_LEFT, escaped)', '')],
+    killers: [test('cli/signed-order', 'is escaped where it has Hebrew letters')],
+  },
 ];
