@@ -106,7 +106,7 @@ describe('concordat lock', () => {
     const waiter = lock(1, ['revoked'], 'echo ran');
     await waiter.says(/waiting for/);
     waiter.child.kill('SIGINT');
-    expect(await waiter.ended).toMatchObject({ exitCode: 130, out: '' });
+    expect([(await waiter.ended).out, waiter.child.signalCode]).toEqual(['', 'SIGINT']);
     expect(await json('locks', 'revoked')).toMatchObject({ locks: [{ waiting: 0 }] });
     expect(await state('revoke', String(lease))).toMatchObject({ exitCode: 0 });
     expect(await holder.ended).toMatchObject({ exitCode: 76, err: containing('the command is ended') });

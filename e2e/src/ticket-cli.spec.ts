@@ -114,7 +114,8 @@ describe('concordat ticket run', () => {
     const [unnamed, named] = [run('waits', [], script), run('waits', ['--once', 'a', '--wait', '100ms'], script)];
     const [id = 0] = await unnamed.says(/ticket (\d+) \(waits\) waits for the vote of bob/);
     unnamed.child.kill('SIGINT');
-    expect(await Promise.all([unnamed.finish(), named.finish()])).toMatchObject([{ exitCode: 130 }, { exitCode: 75 }]);
+    expect(await Promise.all([unnamed.finish(), named.finish()])).toMatchObject([{ exitCode: null }, { exitCode: 75 }]);
+    expect(unnamed.child.signalCode).toBe('SIGINT');
     expect([(await operator.tickets.get(id)).state, (await ticketOf('waits', 'a'))?.state]).toEqual([
       'revoked',
       'asked',
@@ -131,7 +132,8 @@ describe('concordat ticket run', () => {
     killed.child.kill('SIGKILL');
     await once(killed.child, 'exit');
     process.kill(orphan, 'SIGKILL');
-    expect([(await asked.finish()).exitCode, runs(child)]).toEqual([143, false]);
+    await asked.finish();
+    expect([asked.child.signalCode, runs(child)]).toEqual(['SIGTERM', false]);
     expect(await ticketOf('cut', 'a')).toMatchObject({ state: 'failed', reason: 'exit code 143' });
 
     const id = (await ticketOf('cut', 'b'))?.id ?? 0;

@@ -1,3 +1,4 @@
+import './lock/at-start';
 import { runCli } from './program';
 
 // Whoever read the output may be gone (a closed terminal, `| head`): that is no reason to fail.

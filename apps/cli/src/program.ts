@@ -41,6 +41,7 @@ import { registerVerify } from './commands/verify';
 import { registerWhy } from './commands/why';
 import { takeSwarm } from './discovery/swarm-option';
 import { CliError, EXIT, messageOf, type ExitCode } from './errors';
+import { checkArgumentBytes, takeOnlyValidPaths } from './given-bytes';
 import { takeMeantArguments } from './meant-arguments';
 import { Output, type Surroundings } from './output';
 import { Session, type Register } from './session';
@@ -102,6 +103,7 @@ export async function runCli(
   );
   const program = createProgram(session, commands);
   try {
+    checkArgumentBytes(args, surroundings.env);
     await program.parseAsync(args, { from: 'user' });
     return session.exitCode;
   } catch (thrown) {
@@ -129,6 +131,7 @@ export function createProgram(session: Session, commands: readonly Register[] = 
   for (const register of commands) register(program, session);
   takeSwarm(program, session);
   takeMeantArguments(program);
+  takeOnlyValidPaths(program, session.env);
   return program;
 }
 

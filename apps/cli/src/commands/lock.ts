@@ -4,9 +4,10 @@ import { type HeldLock, StateError, type SwarmClient } from '@concordat/client';
 import { BOUNDS } from '@concordat/shared-state';
 import { type Command, Option } from 'commander';
 import { CliError, EXIT, type ExitCode, usageError } from '../errors';
-import { ENDING, exitCodeOfSignal } from '../lock/child';
+import { checkVariableBytes } from '../given-bytes';
 import { runHeld } from '../lock/run-held';
 import { startWarden, type Warden } from '../lock/warden';
+import { exitCodeOfSignal, onFatalSignal } from '../lock/wrapper-process';
 import { integer } from '../options';
 import { type Session } from '../session';
 import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
@@ -65,6 +66,7 @@ export function registerLock(program: Command, session: Session): void {
   stateOptions(command).action(
     session.action(async (name: string, words: readonly string[], options: LockOptions) => {
       checkDashes(session.args, words);
+      checkVariableBytes(session.env);
       const { value = `process ${process.pid} on ${hostname()}` } = options;
       check({ op: 'acquire', name, lease: 1, value });
       const warden = startWarden(cliMain);
@@ -107,7 +109,7 @@ async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<
   const { ttl: ttlMs, wait: waitMs, permits, timeoutMs } = options;
   const [interrupted, over] = [new AbortController(), new AbortController()];
   const interrupt = (signal: NodeJS.Signals): void => interrupted.abort(signal);
-  for (const signal of ENDING) process.once(signal, interrupt);
+  const stopListening = onFatalSignal(interrupt);
   const timer = setTimeout(() => void tellHolders(job, swarm, session, over.signal), QUIET_MS);
   const { signal } = interrupted;
   try {
@@ -126,7 +128,7 @@ async function acquire(job: Job, swarm: SwarmClient, session: Session): Promise<
   } finally {
     clearTimeout(timer);
     over.abort();
-    for (const each of ENDING) process.removeListener(each, interrupt);
+    stopListening();
   }
 }
 

@@ -4,6 +4,7 @@ import { serveLoad } from '../bench/load-process';
 import { servePayer } from '../demo/payer-process';
 import { EXIT } from '../errors';
 import { runWarden, WARDEN_ACTED } from '../lock/warden';
+import { FATAL_SIGNALS, ignoreSignals } from '../lock/wrapper-process';
 import { type Session } from '../session';
 import { serveSweep } from '../simulate/sweepers';
 import { runReaper } from '../swarm/reaper';
@@ -18,6 +19,8 @@ export function registerProcesses(program: Command, session: Session): void {
   );
   program.command('warden', { hidden: true }).action(
     session.action(async () => {
+      // A service manager signals every process of a service. The warden has to outlast the command, and ends when its input does.
+      ignoreSignals(FATAL_SIGNALS);
       const hasActed = await runWarden(process.stdin, () => session.surroundings.out('ready\n'));
       process.stdin.destroy();
       return hasActed ? WARDEN_ACTED : EXIT.done;

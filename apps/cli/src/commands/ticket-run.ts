@@ -14,7 +14,8 @@ import { meantText } from '@concordat/service/given';
 import { type Command } from 'commander';
 import { withoutControls } from '../displayed-text';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from '../errors';
-import { ENDING, exitCodeOfSignal } from '../lock/child';
+import { checkVariableBytes } from '../given-bytes';
+import { exitCodeOfSignal, onFatalSignal } from '../lock/wrapper-process';
 import { type Session } from '../session';
 import { stateOptions, withSwarm } from '../state/connection';
 import { askFor } from '../ticket/asking';
@@ -57,6 +58,7 @@ export function registerTicketRun(ticket: Command, session: Session): void {
   stateOptions(command).action(
     session.action(async (words: readonly string[], options: RunOptions) => {
       checkDashes(session.args, words);
+      checkVariableBytes(session.env);
       const ask = askOf(options, options.once ?? randomUUID(), { command: words });
       const job = { ask, words, options, store: await openStore(options, session) };
       return withSwarm(options, session, (swarm) =>
@@ -91,7 +93,7 @@ async function untilInterrupted(work: (signal: AbortSignal) => Promise<ExitCode>
     interrupted.abort(
       new CliError(exitCodeOfSignal(signal), 'INTERRUPTED', `${signal}: this process has run nothing.`),
     );
-  for (const signal of ENDING) process.once(signal, interrupt);
+  const stopListening = onFatalSignal(interrupt);
   try {
     return await work(interrupted.signal);
   } catch (thrown) {
@@ -99,7 +101,7 @@ async function untilInterrupted(work: (signal: AbortSignal) => Promise<ExitCode>
     if (!(thrown instanceof StateError && NO_LEAVE.includes(thrown.code))) throw thrown;
     throw new CliError(EXIT.noLeave, thrown.code, `${visible(thrown.message)}.`, { cause: thrown });
   } finally {
-    for (const signal of ENDING) process.removeListener(signal, interrupt);
+    stopListening();
   }
 }
 

@@ -7,6 +7,7 @@ import { removeAddresses, writeAddresses } from '../discovery/address-file';
 import { rememberSwarm } from '../discovery/known-swarms';
 import { DEFAULTS, SWARMS_FOLDER } from '../discovery/parts';
 import { EXIT, usageError, type ExitCode } from '../errors';
+import { checkWorkingDirectoryBytes } from '../given-bytes';
 import { integer, natsUrl, subjectToken } from '../options';
 import { type Progress } from '../output';
 import { type Session, tokenOf } from '../session';
@@ -138,6 +139,7 @@ class Up {
 
   async run(): Promise<ExitCode> {
     const { swarm, nodes, natsPort } = this.options;
+    if (this.options.data === undefined) checkWorkingDirectoryBytes();
     const spawn = this.system.spawnMember();
     const state = openSwarmState({
       folder: this.folder,

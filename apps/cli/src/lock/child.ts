@@ -1,20 +1,31 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { constants } from 'node:os';
+import { randomBytes } from 'node:crypto';
+import { accessSync, closeSync, constants, openSync, statSync, unlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode } from '../errors';
+import { type Surroundings } from '../output';
 import { cellText } from '../table';
-import { send } from './family';
-import { terminalPlace } from './process-table';
+import { type CommandProcess, spawnProcess } from './command-process';
+import { type Kinship } from './family';
+import { SignalForwarder } from './forwarding';
+import { withIgnoredSignals } from './ignored-signals';
+import { processTable, terminalPlace } from './process-table';
+import { inheritance } from './wrapper-process';
 
-// A user's command that stands in this process's place, with its input, its output, its signals and its exit code.
+// A user's command that stands in this process's place, with its descriptors, its signals and its exit code.
 
-/** Signals that ask a process to end. */
-export const ENDING: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
-const FORWARDED: readonly NodeJS.Signals[] = [...ENDING, 'SIGUSR1', 'SIGUSR2'];
-/** The terminal sends these to the command too, and many programs take a second one for "do not clean up". */
-const OF_KEYS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
+/** Above the descriptors that scripts choose by hand. */
+const MARK_DESCRIPTOR_MIN = 64;
+/** Where execvp(3) searches without a PATH. */
+const DEFAULT_PATH = '/usr/bin:/bin';
 
-/** As a shell tells of a signal. */
-export const exitCodeOfSignal = (signal: NodeJS.Signals): ExitCode => 128 + constants.signals[signal];
+/** A command that was started. */
+export interface RunningCommand {
+  readonly pid: number;
+  /** `wasInterrupted`: a signal has ended the command early. */
+  readonly exit: Promise<{ readonly exitCode: ExitCode; readonly wasInterrupted: boolean }>;
+  readonly stopForwarding: () => void;
+}
 
 function notStarted(file: string, thrown: unknown): CliError {
   const code = systemCode(thrown);
@@ -23,34 +34,78 @@ function notStarted(file: string, thrown: unknown): CliError {
   return new CliError(EXIT.notRunnable, 'COMMAND_NOT_RUNNABLE', message, { cause: thrown });
 }
 
-/** Passes this process's signals on. Returns what ends that, and says whether one asked for the end. */
-export function forwardSignals({ pid }: ChildProcess, hasOwnGroup: boolean): () => boolean {
-  let isAskedToEnd = false;
-  const forward = (signal: NodeJS.Signals): void => {
-    isAskedToEnd ||= ENDING.includes(signal);
-    if (pid === undefined || (OF_KEYS.includes(signal) && terminalPlace() === 'foreground')) return;
-    send(hasOwnGroup && ENDING.includes(signal) ? -pid : pid, signal);
-  };
-  for (const signal of FORWARDED) process.on(signal, forward);
-  return () => {
-    for (const signal of FORWARDED) process.removeListener(signal, forward);
-    return isAskedToEnd;
-  };
+/** Chooses how the processes of the next command will be recognized. Each command has its own mark, so a command under two locks has both. */
+export function newKinship(): Kinship {
+  const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
+  let markDescriptor = MARK_DESCRIPTOR_MIN;
+  while (inheritance().descriptors.includes(markDescriptor)) markDescriptor++;
+  const outsiders = (processTable() ?? []).filter(({ group }) => group === process.pid).map(({ pid }) => pid);
+  return { mark, markDescriptor, ...(outsiders.length > 0 && { sharedGroup: { id: process.pid, outsiders } }) };
 }
 
-/** Throws a CliError. */
-export function startCommand(words: readonly string[], env: NodeJS.ProcessEnv, detached: boolean): ChildProcess {
-  const [file = '', ...args] = words;
+/** An empty, deleted file that is named after the mark. Undefined where it could not be seen, or cannot be created. */
+function openMarkFile(mark: string): number | undefined {
+  if (process.platform !== 'linux') return undefined;
   try {
-    return spawn(file, args, { stdio: 'inherit', env, detached });
-  } catch (thrown) {
-    throw notStarted(file, thrown);
+    const path = join(tmpdir(), mark);
+    const descriptor = openSync(path, constants.O_RDONLY | constants.O_CREAT | constants.O_EXCL, 0o400);
+    unlinkSync(path);
+    return descriptor;
+  } catch {
+    return undefined;
   }
 }
 
-/** Rejects with a CliError for a command that did not begin. */
-export const exitOf = (child: ChildProcess): Promise<ExitCode> =>
-  new Promise((resolve, reject) => {
-    child.once('error', (thrown) => reject(notStarted(child.spawnfile, thrown)));
-    child.once('exit', (code, signal) => resolve(signal === null ? (code ?? EXIT.no) : exitCodeOfSignal(signal)));
+function isRunnable(file: string, { PATH: path = DEFAULT_PATH }: Surroundings['env']): boolean {
+  const candidates = file.includes('/') ? [file] : path.split(delimiter).map((directory) => join(directory, file));
+  return candidates.some((candidate) => {
+    try {
+      accessSync(candidate, constants.X_OK);
+      return statSync(candidate).isFile();
+    } catch {
+      return false;
+    }
   });
+}
+
+async function spawnCommand(
+  words: readonly string[],
+  env: Surroundings['env'],
+  kinship: Kinship,
+): Promise<CommandProcess> {
+  const { descriptors, ignored } = inheritance();
+  // A command that cannot start is spawned directly, so that its failure is not taken for an exit code.
+  const isIndirect = ignored.length > 0 && isRunnable(words[0] ?? '', env);
+  const commandLine = isIndirect ? withIgnoredSignals(words, ignored) : words;
+  const passed = new Map([0, 1, 2, ...descriptors].map((descriptor) => [descriptor, descriptor]));
+  const markFile = openMarkFile(kinship.mark);
+  if (markFile !== undefined && kinship.markDescriptor !== undefined) passed.set(kinship.markDescriptor, markFile);
+  const stdio = Array.from({ length: Math.max(...passed.keys()) + 1 }, (_, index) => passed.get(index) ?? 'ignore');
+  // Only Linux shows the marks of other processes. Elsewhere the command needs a group of its own to be found with its children. Node.js
+  // creates a group only together with a session, in which the command could not open the terminal.
+  const detached = process.platform !== 'linux' && terminalPlace() === 'none';
+  try {
+    return await spawnProcess(commandLine, { stdio, env: { ...env, [kinship.mark]: '1' }, detached });
+  } finally {
+    if (markFile !== undefined) closeSync(markFile);
+  }
+}
+
+/** Starts a command, and forwards signals to it until `stopForwarding`. Rejects with a CliError if it cannot start. */
+export async function startCommand(
+  words: readonly string[],
+  env: Surroundings['env'],
+  kinship: Kinship,
+): Promise<RunningCommand> {
+  const forwarder = new SignalForwarder();
+  const command = await spawnCommand(words, env, kinship).catch((thrown: unknown) => {
+    forwarder.stop();
+    throw notStarted(words[0] ?? '', thrown);
+  });
+  forwarder.forwardTo(command);
+  return {
+    pid: command.pid,
+    exit: command.ended.then((end) => ({ exitCode: end.exitCode, wasInterrupted: forwarder.hasInterrupted(end) })),
+    stopForwarding: () => forwarder.stop(),
+  };
+}

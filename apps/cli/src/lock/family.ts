@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { hasVariable, processTable } from './process-table';
+import { descriptorTarget } from './descriptors';
+import { hasVariable, type Process, processTable } from './process-table';
 
 const STEP_MS = 25;
 /** A process may start another one between a look at the table and its own end. */
@@ -17,15 +18,22 @@ export function send(pid: number, signal: NodeJS.Signals | 0): boolean {
   }
 }
 
-/**
- * A command and all that it started. A process group alone would not do: a command that shares the terminal has none of its own, and children
- * may leave theirs. A child whose parent has ended is known by a variable that it inherited.
- */
+/** How a descendant of a command is recognized after its parent has ended. */
+export interface Kinship {
+  /** The name of a variable that the command inherits. */
+  readonly mark: string;
+  /** A descriptor that the command inherits, of a file named `mark`. It outlasts `env -i`. */
+  readonly markDescriptor?: number;
+  /** The process group, if the wrapper leads it. `outsiders` were in it before the command started, such as the rest of a pipeline. */
+  readonly sharedGroup?: { readonly id: number; readonly outsiders: readonly number[] };
+}
+
+/** A command and all that it started. A process group alone would not do: the command shares its caller's, and children may leave theirs. */
 export class Family {
   private known: ReadonlySet<number>;
 
   constructor(
-    private readonly mark: string,
+    private readonly kinship: Kinship,
     /** The command. Undefined while it may not have been started. */
     private readonly root?: number,
   ) {
@@ -37,7 +45,8 @@ export class Family {
     const table = processTable();
     if (table === undefined) return [...this.known].filter((pid) => send(pid, 0));
     const heads = table.filter(
-      ({ pid, group }) => this.known.has(pid) || group === this.root || hasVariable(pid, this.mark),
+      (each) =>
+        this.known.has(each.pid) || each.group === this.root || this.isMarked(each) || this.isOrphan(each, table),
     );
     const found = new Set(heads.map(({ pid }) => pid));
     for (const member of found) for (const { pid, parent } of table) if (parent === member) found.add(pid);
@@ -52,6 +61,19 @@ export class Family {
       await pause(Math.max(0, Math.min(STEP_MS, killAtMs() - machineMs())));
     for (let round = 0; round < KILL_ROUNDS_MAX && this.tell('SIGKILL'); round++) await pause(1);
     return true;
+  }
+
+  private isMarked({ pid }: Process): boolean {
+    const { mark, markDescriptor } = this.kinship;
+    if (hasVariable(pid, mark)) return true;
+    return markDescriptor !== undefined && descriptorTarget(pid, markDescriptor)?.includes(mark) === true;
+  }
+
+  /** Whether a process has joined the wrapper's group since the command started, and has lost its parent. */
+  private isOrphan({ pid, parent, group }: Process, table: readonly Process[]): boolean {
+    const { sharedGroup } = this.kinship;
+    if (group !== sharedGroup?.id || sharedGroup.outsiders.includes(pid)) return false;
+    return !table.some((each) => each.pid === parent && each.group === group);
   }
 
   private tell(signal: NodeJS.Signals): boolean {

@@ -11,7 +11,7 @@ export interface Process {
 }
 
 /** Empty for a process that has ended meanwhile, or is another user's. */
-function procFile(pid: number, name: string): string {
+export function procFile(pid: number, name: string): string {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'latin1');
   } catch {
@@ -21,13 +21,26 @@ function procFile(pid: number, name: string): string {
 
 const isAlive = (state: string): boolean => /^[^ZX]/.test(state);
 
+/** The fields of proc_pid_stat(5), from the third one on. The name before them may hold anything. */
+function statFields(pid: number): string[] {
+  const stat = procFile(pid, 'stat');
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+/** Field 52. */
+const WAIT_STATUS_FIELD = 49;
+
+/** The wait(2) status of a child that has not been reaped. Undefined while it runs, and 0 where the system does not show it. */
+export function waitStatusOf(pid: number): number | undefined {
+  const fields = statFields(pid);
+  return isAlive(fields[0] ?? '') ? undefined : Number(fields[WAIT_STATUS_FIELD] ?? 0);
+}
+
 /** Small images have no `ps`. */
 function fromProc(): Process[] {
   const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
   return pids.flatMap((pid) => {
-    const stat = procFile(pid, 'stat');
-    // The name before these fields may hold anything.
-    const [state = '', parent, group, , , foreground] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    const [state = '', parent, group, , , foreground] = statFields(pid);
     return isAlive(state) ? { pid, parent: Number(parent), group: Number(group), foreground: Number(foreground) } : [];
   });
 }

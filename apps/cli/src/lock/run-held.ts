@@ -1,10 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import { CliError, EXIT, type ExitCode } from '../errors';
 import { type Surroundings } from '../output';
 import { cellText } from '../table';
-import { exitOf, forwardSignals, startCommand } from './child';
+import { newKinship, startCommand } from './child';
 import { Family, machineMs } from './family';
-import { terminalPlace } from './process-table';
 import { type Order, type Warden } from './warden';
 
 /** A lock that is held. */
@@ -57,28 +55,24 @@ export async function runHeld(
   inherited: Surroundings['env'],
 ): Promise<ExitCode> {
   if (deadlines(hold).termAtMs <= machineMs()) throw lost(hold, 'ran out before the command began: try a longer --ttl');
-  // A name of its own, so that a command under two locks has both.
-  const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
+  const kinship = newKinship();
   const told = { FENCE: String(hold.fence), CONCORDAT_LOCK: hold.name, CONCORDAT_LEASE: String(hold.lease) };
-  // Node.js gives a group only with a session, in which the command could not open the terminal.
-  const hasOwnGroup = terminalPlace() === 'none';
-  warden.tell({ mark, ...deadlines(hold) });
-  const child = startCommand(words, { ...inherited, ...told, [mark]: '1' }, hasOwnGroup);
-  if (child.pid !== undefined) warden.tell({ pid: child.pid });
-  const [stopTelling, stopForwarding] = [keepTelling(hold, warden), forwardSignals(child, hasOwnGroup)];
-  const exit = exitOf(child);
+  warden.tell({ ...kinship, ...deadlines(hold) });
+  const { pid, exit, stopForwarding } = await startCommand(words, { ...inherited, ...told }, kinship);
+  warden.tell({ pid });
+  const stopTelling = keepTelling(hold, warden);
   const endFamily = (): Promise<boolean> => {
     const latestMs = machineMs() + deadlines(hold).graceMs;
-    return new Family(mark, child.pid).end(() => Math.min(latestMs, deadlines(hold).killAtMs));
+    return new Family(kinship, pid).end(() => Math.min(latestMs, deadlines(hold).killAtMs));
   };
   try {
     // A warden may be killed, or have found nothing to end while this process was stopped before the command began.
     const first = await Promise.race([exit, warden.outcome]);
     if (typeof first === 'string' && (await endFamily()))
       throw lost(hold, 'is no longer watched by a second process: the command is ended');
-    const exitCode = await exit;
+    const { exitCode, wasInterrupted } = await exit;
     // What a command leaves behind when it is cut short was not meant to outlast it.
-    if (stopForwarding() || child.signalCode !== null) await endFamily();
+    if (wasInterrupted) await endFamily();
     warden.tell({ isDone: true });
     if ((await warden.outcome) === 'acted')
       throw lost(hold, 'was revoked, or not renewed in time: the command is ended');

@@ -1,13 +1,20 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { temporaryFolder } from '../testing/captured';
+import { eventually } from '../testing/eventually';
+import { newKinship, startCommand } from './child';
 import { machineMs, send } from './family';
-import { fromPs, processTable } from './process-table';
+import { fromPs, hasVariable, processTable } from './process-table';
 import { deadlines } from './run-held';
 import { type Order, runWarden } from './warden';
 
 const HOUR_MS = 3_600_000;
+const folder = temporaryFolder();
+afterAll(folder.remove);
 const runs = (pid: number): boolean => processTable()?.some((each) => each.pid === pid) === true;
 
 interface Started {
@@ -77,6 +84,22 @@ describe('the warden', () => {
     await hasActed;
     // Only Linux shows the environment of other processes.
     expect([pid, named].map(runs)).toEqual(process.platform === 'linux' ? [false, false] : [true, true]);
+  });
+
+  it('finds an orphan without the variable by the descriptor that it inherited', async () => {
+    const kinship = newKinship();
+    const file = join(folder.path, 'orphan');
+    const script = 'env -i sleep 600 >/dev/null 2>&1 & echo $! > "$0"';
+    const command = await startCommand(['sh', '-c', script, file], process.env, kinship);
+    await command.exit.finally(command.stopForwarding);
+    const orphan = Number(readFileSync(file, 'utf8'));
+    await eventually('env has run', () => !hasVariable(orphan, kinship.mark) || undefined);
+    const { input, hasActed } = warden(kinship);
+    input.end();
+    await hasActed;
+    const hasSurvived = runs(orphan);
+    send(orphan, 'SIGKILL');
+    expect(hasSurvived).toBe(process.platform !== 'linux');
   });
 
   it('leaves alone what a command that ended by itself has started', async () => {

@@ -1,14 +1,12 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { Family, machineMs } from './family';
+import { Family, type Kinship, machineMs } from './family';
 
 // The warden ends a command before its lock can be another's. It is a process of its own, so that it does this also when the holder is killed
 // or stopped: the holder only ever puts the time off.
 
-/** What the holder tells the warden: a line of JSON each. Times are of `machineMs`. */
-export interface Order {
-  /** The variable that the command inherits. It is told before the command starts. */
-  readonly mark?: string;
+/** What the holder tells the warden: a line of JSON each. The kinship is sent before the command starts. Times are of `machineMs`. */
+export interface Order extends Partial<Kinship> {
   readonly pid?: number;
   readonly termAtMs?: number;
   readonly killAtMs?: number;
@@ -38,7 +36,7 @@ export async function runWarden(input: NodeJS.ReadableStream, onReady: () => voi
   const { mark, pid, graceMs = 0, isDone = false } = orders;
   const latestMs = machineMs() + graceMs;
   const killAtMs = (): number => Math.min(latestMs, orders.killAtMs ?? 0);
-  const hasActed = mark !== undefined && !isDone && (await new Family(mark, pid).end(killAtMs));
+  const hasActed = mark !== undefined && !isDone && (await new Family({ ...orders, mark }, pid).end(killAtMs));
   lines.close();
   clearTimeout(timer);
   return hasActed;

@@ -1,9 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { EffectError, type Ticket } from '@concordat/client';
 import { CliError, EXIT, type ExitCode } from '../errors';
-import { exitOf, forwardSignals, startCommand } from '../lock/child';
+import { newKinship, startCommand } from '../lock/child';
 import { Family, machineMs } from '../lock/family';
-import { terminalPlace } from '../lock/process-table';
 import { type Surroundings } from '../output';
 
 /** From SIGTERM to SIGKILL, for what a command leaves behind. */
@@ -42,16 +40,14 @@ export class Effect {
   }
 
   private async spawn(words: readonly string[], { id, fence }: Ticket): Promise<ExitCode> {
-    const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
-    const env = { ...this.inherited, CONCORDAT_TICKET: String(id), FENCE: String(fence), [mark]: '1' };
-    const hasOwnGroup = terminalPlace() === 'none';
-    const child = startCommand(words, env, hasOwnGroup);
-    const stopForwarding = forwardSignals(child, hasOwnGroup);
+    const kinship = newKinship();
+    const env = { ...this.inherited, CONCORDAT_TICKET: String(id), FENCE: String(fence) };
+    const { pid, exit, stopForwarding } = await startCommand(words, env, kinship);
     try {
-      const exitCode = await exitOf(child);
+      const { exitCode, wasInterrupted } = await exit;
       const killAtMs = machineMs() + GRACE_MS;
       // The end of the ticket frees the resource: children of a command that was cut short must not work on beside the next one.
-      if (stopForwarding() || child.signalCode !== null) await new Family(mark, child.pid).end(() => killAtMs);
+      if (wasInterrupted) await new Family(kinship, pid).end(() => killAtMs);
       return exitCode;
     } finally {
       stopForwarding();

@@ -17,6 +17,7 @@ import { LINEAR } from './linear.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
+import { PROCESSES } from './processes.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
@@ -68,6 +69,7 @@ export const MUTANTS = [
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,
+  ...PROCESSES,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
   ...STATE_FRAMES,

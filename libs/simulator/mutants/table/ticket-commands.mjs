@@ -34,7 +34,7 @@ export const TICKET_COMMANDS = [
     name: 'children-outlive-ticket',
     section: '15',
     rule: 'The children of a command that is cut short end before its ticket frees the resource.',
-    patches: [patch('cli/ticket/run-command', 'stopForwarding() || child.signalCode !== null', 'stopForwarding()')],
+    patches: [patch('cli/ticket/run-command', 'if (wasInterrupted)', 'if (wasInterrupted && exitCode === 0)')],
     killers: [test('cli/ticket/run-command', 'leaves no child behind when it is cut short')],
   },
   {

@@ -1,0 +1,73 @@
+import { isUtf8 } from 'node:buffer';
+import { readFileSync, realpathSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { type Command } from 'commander';
+import { usageError } from './errors';
+import { type Surroundings } from './output';
+import { cellText } from './table';
+
+// Node.js decodes arguments, variables and the working directory as UTF-8, and replaces invalid bytes with U+FFFD. Two different keys would
+// become one, and a command would get another file name than the user typed. The checks here refuse such input.
+
+type Environment = Surroundings['env'];
+
+const REPLACEMENT = '\uFFFD';
+/** The variables from which the command takes paths and settings. */
+const SETTINGS = /^(HOME|TMPDIR|XDG_\w+_HOME|CONCORDAT_\w+|NATS_\w+)$/;
+const AMBIGUOUS = 'contains U+FFFD, which cannot be told apart here from bytes that are not valid UTF-8';
+
+/** The arguments or variables that this process was started with. Undefined on systems other than Linux. */
+function originalBytes(file: 'cmdline' | 'environ'): Buffer[] | undefined {
+  try {
+    const entries = readFileSync(`/proc/self/${file}`, 'latin1').split('\0').slice(0, -1);
+    return entries.map((entry) => Buffer.from(entry, 'latin1'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** npx is a Node.js program too: it has replaced invalid bytes before this process starts. */
+const isStartedByNpx = (env: Environment): boolean => /^"?concordat"?$/.test(env['npm_lifecycle_script'] ?? '');
+
+/** Throws a CliError for an argument that is not valid UTF-8. The message does not repeat the argument, which may be a secret. */
+export function checkArgumentBytes(args: readonly string[], env: Environment, read = originalBytes): void {
+  if (!args.some((argument) => argument.includes(REPLACEMENT))) return;
+  const originals = isStartedByNpx(env) ? undefined : read('cmdline')?.slice(-args.length);
+  for (const [index, argument] of args.entries()) {
+    if (!argument.includes(REPLACEMENT) || originals?.[index]?.equals(Buffer.from(argument)) === true) continue;
+    const fault = originals === undefined ? AMBIGUOUS : 'is not valid UTF-8';
+    throw usageError(`argument ${index + 1} ${fault}: convert it, encode it as base64, or put it into a script.`);
+  }
+}
+
+/** Throws a CliError for a variable whose name or value is not valid UTF-8. `names` selects the variables to check. */
+export function checkVariableBytes(env: Environment, names = /^/, read = originalBytes): void {
+  const originals = read('environ');
+  const changed =
+    originals?.filter((entry) => !isUtf8(entry)).map(String) ??
+    Object.entries(env)
+      .map(([name, value = '']) => `${name}=${value}`)
+      .filter((entry) => entry.includes(REPLACEMENT));
+  const name = changed.map((entry) => entry.replace(/=.*/s, '')).find((each) => names.test(each));
+  if (name === undefined) return;
+  const fault = originals === undefined ? AMBIGUOUS : 'is not valid UTF-8';
+  throw usageError(`the environment variable ${cellText(name)} ${fault}: convert it or unset it.`);
+}
+
+/** Throws a CliError if the working directory's path is not valid UTF-8. An absolute path built from it would name another directory. */
+export function checkWorkingDirectoryBytes(): void {
+  if (process.cwd().includes(REPLACEMENT) && !isUtf8(realpathSync.native('.', 'buffer')))
+    throw usageError(
+      'the path of the working directory is not valid UTF-8: name an absolute path, or change directory.',
+    );
+}
+
+/** Has every command refuse settings and directories that would name another place than the user meant. */
+export function takeOnlyValidPaths(program: Command, env: Environment): void {
+  program.hook('preAction', (_, command) => {
+    checkVariableBytes(env, SETTINGS);
+    const directories = command.options.filter(({ flags }) => /<(dir|folder)>/.test(flags));
+    const values = directories.map((option): unknown => command.getOptionValue(option.attributeName()));
+    if (values.some((value) => typeof value === 'string' && !isAbsolute(value))) checkWorkingDirectoryBytes();
+  });
+}

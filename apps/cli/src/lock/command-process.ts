@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { Worker } from 'node:worker_threads';
+import { type Surroundings } from '../output';
+import { waitStatusOf } from './process-table';
+
+// Node.js reports exit code 0 for a child that dies of a signal without a name, such as SIGRTMIN, so a killed command would count as a success.
+// Linux shows the real status until the child is reaped. A worker thread therefore spawns the command, and blocks before it can reap it, until
+// the main thread has read that status.
+
+const WORKER = `
+const { parentPort, workerData: { file, args, options, gate } } = require('node:worker_threads');
+const child = require('node:child_process').spawn(file, args, options);
+child.once('exit', (code, signal) => parentPort.postMessage({ code, signal }));
+if (child.pid !== undefined) {
+  parentPort.postMessage(child.pid);
+  Atomics.wait(gate, 0, 0);
+}`;
+const SIGNAL_BITS = 0x7f;
+/** A sandbox such as Jest's delivers no SIGCHLD to listeners. */
+const POLL_MS = 250;
+
+/** How a process has ended. */
+export interface ProcessEnd {
+  /** 128 + n after signal n, as a shell reports it. */
+  readonly exitCode: number;
+  readonly isBySignal: boolean;
+}
+
+/** A process that has started. */
+export interface CommandProcess {
+  readonly pid: number;
+  readonly ended: Promise<ProcessEnd>;
+}
+
+/** The options of `spawn` that a command needs. */
+export interface CommandOptions {
+  readonly stdio: readonly (number | 'ignore')[];
+  readonly env: Surroundings['env'];
+  readonly detached: boolean;
+}
+
+/** Rejects with the system's error if the process cannot start. */
+export async function spawnProcess(words: readonly string[], options: CommandOptions): Promise<CommandProcess> {
+  const [file, ...args] = words;
+  const gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const worker = new Worker(WORKER, { eval: true, workerData: { file, args, options, gate } });
+  const [pid] = (await once(worker, 'message')) as [number];
+  let status: number | undefined;
+  const readStatus = (): void => {
+    status = waitStatusOf(pid);
+    if (status === undefined) return;
+    process.removeListener('SIGCHLD', readStatus);
+    clearInterval(poll);
+    Atomics.store(gate, 0, 1);
+    Atomics.notify(gate, 0);
+  };
+  const ended = once(worker, 'message').then(([message]): ProcessEnd => {
+    const { code, signal } = message as { readonly code: number | null; readonly signal: NodeJS.Signals | null };
+    const number = signal === null ? (status ?? 0) & SIGNAL_BITS : constants.signals[signal];
+    return number === 0 ? { exitCode: code ?? 1, isBySignal: false } : { exitCode: 128 + number, isBySignal: true };
+  });
+  const poll = setInterval(readStatus, POLL_MS);
+  process.on('SIGCHLD', readStatus);
+  readStatus();
+  return { pid, ended };
+}

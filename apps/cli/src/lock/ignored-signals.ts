@@ -1,0 +1,60 @@
+import { spawnSync } from 'node:child_process';
+import { readlinkSync } from 'node:fs';
+import { constants } from 'node:os';
+import { basename } from 'node:path';
+import { type Surroundings } from '../output';
+import { procFile } from './process-table';
+
+// A program normally inherits which signals are ignored. Node.js resets them all before any script runs, and again in each child. So they are
+// inferred here from the parent process, and a system program ignores them again for the command.
+
+/** Shells, `system(3)` and language runtimes ignore other signals for themselves only, and restore them for a child. */
+const FROM_ANY_PARENT: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGUSR1', 'SIGUSR2'];
+/** A shell that runs a script ignores these only after `trap ''`, or if it inherited that. Both apply to its children. */
+const FROM_SCRIPT: readonly NodeJS.Signals[] = [
+  ...FROM_ANY_PARENT,
+  'SIGINT',
+  'SIGQUIT',
+  'SIGTERM',
+  'SIGPIPE',
+  'SIGALRM',
+];
+const SHELL_PROGRAM = /^(a|ba|da|k|z)?sh$/;
+
+/** The signals that were ignored when this process started, as far as the parent (on Linux) and the variable `_` show. */
+export function ignoredSignals(env: Surroundings['env']): NodeJS.Signals[] {
+  const status = procFile(process.ppid, 'status');
+  const mask = BigInt(`0x${/^SigIgn:\t(\w+)$/m.exec(status)?.[1] ?? 0}`);
+  const isIgnored = (signal: NodeJS.Signals): boolean => ((mask >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n;
+  const parent = parentProgram();
+  // An interactive shell ignores SIGTSTP for its job control.
+  const isScript = SHELL_PROGRAM.test(parent) && !isIgnored('SIGTSTP');
+  const ignored = new Set((isScript ? FROM_SCRIPT : FROM_ANY_PARENT).filter(isIgnored));
+  // Every shell but dash may ignore SIGQUIT for itself. A background job ignores it together with SIGINT.
+  if (parent !== 'dash' && !ignored.has('SIGINT')) ignored.delete('SIGQUIT');
+  if (isStartedByNohup(env)) ignored.add('SIGHUP');
+  return [...ignored];
+}
+
+function parentProgram(): string {
+  try {
+    return basename(readlinkSync(`/proc/${process.ppid}/exe`));
+  } catch {
+    return '';
+  }
+}
+
+/** bash and zsh set `_` to the program that they start. If the parent was started with the same value, it is only inherited. */
+function isStartedByNohup({ _: program = '' }: Surroundings['env']): boolean {
+  return basename(program) === 'nohup' && !procFile(process.ppid, 'environ').split('\0').includes(`_=${program}`);
+}
+
+/** A command line that ignores `signals` and then replaces itself with the command. */
+export function withIgnoredSignals(words: readonly string[], signals: readonly NodeJS.Signals[]): string[] {
+  const names = signals.map((signal) => signal.slice('SIG'.length));
+  const option = `--ignore-signal=${names.join()}`;
+  // GNU env is preferred, because a shell adds variables and drops those with unusual names. But env reads a word with `=` as a variable.
+  const canUseEnv = !/=|^-$/.test(words[0] ?? '') && spawnSync('/usr/bin/env', [option, '--version']).status === 0;
+  if (canUseEnv) return ['/usr/bin/env', option, '--', ...words];
+  return ['/bin/sh', '-c', `trap '' ${names.join(' ')}; exec "$@"`, 'sh', ...words];
+}

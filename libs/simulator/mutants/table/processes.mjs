@@ -1,0 +1,26 @@
+import { patch, test } from './build.mjs';
+
+/** What wrapped commands, argument bytes and other platforms must not break. */
+export const PROCESSES = [
+  {
+    name: 'unnamed-signal-counts-as-success',
+    section: '15',
+    rule: 'A command that dies of a real-time signal has failed.',
+    patches: [patch('cli/lock/command-process', '(status ?? 0) & SIGNAL_BITS', '0')],
+    killers: [test('cli/ticket/run-command', 'when it is killed by a signal without a name')],
+  },
+  {
+    name: 'orphan-without-variable-outlives-lock',
+    section: '14',
+    rule: 'A descendant of the command ends with the lock, also after it has cleared its environment.',
+    patches: [patch('cli/lock/family', '?.includes(mark) === true', '=== mark')],
+    killers: [test('cli/lock/warden', 'finds an orphan without the variable by the descriptor that it inherited')],
+  },
+  {
+    name: 'invalid-argument-bytes-are-replaced',
+    section: '14',
+    rule: 'An argument that is not UTF-8 is refused, so that two keys never become one.',
+    patches: [patch('cli/given-bytes', '?.equals(Buffer.from(argument)) === true', '!== undefined')],
+    killers: [test('cli/given-bytes', 'is refused if it stands for an invalid byte')],
+  },
+];
