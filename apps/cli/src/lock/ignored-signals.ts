@@ -3,6 +3,7 @@ import { readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
 import { basename } from 'node:path';
 import { type Surroundings } from '../output';
+import { descriptorTarget } from './descriptors';
 import { procFile } from './process-table';
 
 // A program normally inherits which signals are ignored. Node.js resets them all before any script runs, and again in each child. So they are
@@ -44,9 +45,18 @@ function parentProgram(): string {
   }
 }
 
-/** bash and zsh set `_` to the program that they start. If the parent was started with the same value, it is only inherited. */
+/** nohup replaces itself with its command, so only its traces show. */
 function isStartedByNohup({ _: program = '' }: Surroundings['env']): boolean {
-  return basename(program) === 'nohup' && !procFile(process.ppid, 'environ').split('\0').includes(`_=${program}`);
+  const ofParent = (file: string): string[] => procFile(process.ppid, file).split('\0');
+  // bash and zsh set `_` to the program that they start. If the parent was started with the same value, it is only inherited.
+  if (basename(program) === 'nohup' && !ofParent('environ').includes(`_=${program}`)) return true;
+  // A parent such as `timeout 1h nohup concordat ...` has it right before this process's own command line.
+  const words = ofParent('cmdline');
+  const isOwn = (word = ''): boolean =>
+    [process.argv0, process.argv[1] ?? ''].some((own) => basename(own) === basename(word));
+  if (words.some((word, index) => basename(word) === 'nohup' && isOwn(words[index + 1]))) return true;
+  // GNU nohup replaces a terminal on standard input with /dev/null, opened for writing only.
+  return descriptorTarget('self', 0) === '/dev/null' && /^flags:\t\d*1$/m.test(procFile(process.pid, 'fdinfo/0'));
 }
 
 /** A command line that ignores `signals` and then replaces itself with the command. */

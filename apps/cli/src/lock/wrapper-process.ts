@@ -1,4 +1,4 @@
-import { closeSync, writeFileSync } from 'node:fs';
+import { closeSync, constants as files, openSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { type ExitCode } from '../errors';
@@ -55,6 +55,18 @@ function keepBlocking(stream: NodeJS.WriteStream): void {
   (stream as { _handle?: { setBlocking?: (isBlocking: boolean) => void } })._handle?.setBlocking?.(true);
 }
 
+/** At its exit Node.js restores the modes of each terminal on a standard descriptor, which would undo the command's `stty`. */
+function keepTerminalModes(terminals: readonly number[]): void {
+  if (terminals.length === 0 || process.platform === 'win32') return;
+  try {
+    // Stays open until the exit. Closing the last descriptor of a pseudo-terminal makes its owner hang up.
+    openSync('/dev/tty', files.O_RDONLY | files.O_NONBLOCK);
+  } catch {
+    // Without a controlling terminal there is no hangup.
+  }
+  for (const descriptor of terminals) closeSync(descriptor);
+}
+
 /** Call it before this process opens any file or stream. */
 export function prepareWrapper(args: readonly string[]): void {
   // Otherwise SIGUSR1 opens a debugger port into a process that holds a private key.
@@ -65,8 +77,7 @@ export function prepareWrapper(args: readonly string[]): void {
   keepBlocking(process.stderr);
   const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
   process.once('exit', (exitCode) => {
-    // At its exit Node.js restores the modes of each terminal that is still open, which would undo the command's `stty`.
-    for (const descriptor of terminals) closeSync(descriptor);
+    keepTerminalModes(terminals);
     endBySignal(exitCode);
   });
 }
