@@ -1,5 +1,9 @@
 import './lock/at-start';
+import { homedir } from 'node:os';
 import { runCli } from './program';
+
+// Keys, caches and ticket stores lie below HOME, which Windows does not set.
+if (process.platform === 'win32') process.env['HOME'] ??= homedir();
 
 // Whoever read the output may be gone (a closed terminal, `| head`): that is no reason to fail.
 const outClosed = new AbortController();

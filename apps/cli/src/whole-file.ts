@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { nodeFileSystem } from '@concordat/storage';
 import { systemCode } from './errors';
 
 type Content = string | Uint8Array;
@@ -32,4 +34,5 @@ function place(path: string, content: Content, mode: number, move: (from: string
   } finally {
     rmSync(temporary, { force: true });
   }
+  nodeFileSystem.syncFolder(dirname(path));
 }

@@ -1,6 +1,8 @@
 import type { Judge } from '@concordat/consensus';
 import { judgeIsolation } from '@concordat/evidence';
 import type { Digest, Hash } from '@concordat/protocol';
+import { hasBlst } from './bls/point';
+import { isPortableProvenKey } from './bls/portable';
 import { checkBlsPossession } from './bls/possession';
 import type { SignatureSuite } from './signature-suite';
 
@@ -16,7 +18,8 @@ export function createJudge({ swarmId, hash, suite }: JudgeOptions): Judge {
   const verify: Judge['verify'] = (publicKey, bytes, signature) => suite.verify(publicKey, bytes, signature);
   return {
     verify,
-    possesses: ({ publicKey, possession }) => checkBlsPossession(publicKey, possession) === undefined,
+    possesses: (key) =>
+      hasBlst() ? checkBlsPossession(key.publicKey, key.possession) === undefined : isPortableProvenKey(key),
     proves: (...proof) => judgeIsolation({ swarmId, hash, verify }, ...proof).holds,
   };
 }

@@ -98,7 +98,8 @@ export function createKeyFile(path: string, scheme: SignatureScheme): StoredKey 
     } finally {
       removeIfThere(temporary);
     }
-    syncFolder(dirname(path));
+    // Windows cannot sync a directory. NTFS journals the new name instead.
+    if (process.platform !== 'win32') syncFolder(dirname(path));
   } catch (error) {
     const code = codeOf(error);
     if (code === 'EEXIST') throw new KeyFileError('exists', path, 'exists already; a key is never replaced');

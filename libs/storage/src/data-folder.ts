@@ -5,7 +5,7 @@ import { StorageCorruption, StorageFailure } from './errors';
 import { FailureLatch } from './failure-latch';
 import type { FileSystem } from './file-system';
 import { GatewayCounter } from './gateway-counter';
-import { openLevelAnew, type Level } from './level';
+import { openLevelAnew, type Level, writeDurably } from './level';
 import { MessageNumbers } from './message-numbers';
 import { nodeFileSystem } from './node-file-system';
 import { PageStore } from './page-store';
@@ -100,7 +100,8 @@ export class DataFolder {
       });
       const messageNumbers = await MessageNumbers.open(state, options.firstMessageNumber, copy);
       // Last: from now on, whatever is missing was lost.
-      if (!isKnown) await latch.runLater(location, 'index', () => state.put(BEGUN, BEGUN, { sync: true }));
+      if (!isKnown)
+        await latch.runLater(location, 'index', () => writeDurably(state, (sync) => state.put(BEGUN, BEGUN, sync)));
       const repairs = [...decisions.repairs];
       if (wasUsed && !isKnown)
         repairs.push(

@@ -28,7 +28,7 @@ import {
   type IndexedBlock,
 } from './index-layout';
 import { Gaps, type Gap } from './gaps';
-import { isLevelDamage, openLevelAnew, type Level, type OpenedLevel } from './level';
+import { isLevelDamage, openLevelAnew, type Level, type OpenedLevel, writeDurably } from './level';
 import { countBlock, StatisticsCounter, type DecisionStatistics } from './statistics';
 
 /** Entries that `find` looks at in each key space before it gives up. */
@@ -179,7 +179,9 @@ export class DecisionIndex {
     }
     const { requests, durations } = this.written;
     changes.push(put(HEAD_KEY, encodeHead({ lastSequence: last, requests, durations })));
-    await this.latch.runLater(this.level.location, 'index', () => this.level.batch(changes, { sync: true }));
+    await this.latch.runLater(this.level.location, 'index', () =>
+      writeDurably(this.level, (sync) => this.level.batch(changes, sync)),
+    );
     this.writtenSequence = last;
     this.current = new StatisticsCounter(this.written);
   }
@@ -266,7 +268,8 @@ export class DecisionIndex {
 
   /** Something was not where it should be: the next start begins the index anew. Rejects with a StorageFailure. */
   async distrust(): Promise<void> {
-    const put = (): Promise<void> => this.level.put(DISTRUST_KEY, DISTRUST_KEY, { sync: true });
+    const put = (): Promise<void> =>
+      writeDurably(this.level, (sync) => this.level.put(DISTRUST_KEY, DISTRUST_KEY, sync));
     await this.latch.runLater(this.level.location, 'index', put);
   }
 

@@ -6,6 +6,7 @@ export { DataFolder } from './data-folder';
 export { DecisionStore } from './decision-store';
 export { BufferFull, FolderInUse, StorageCorruption, StorageFailure } from './errors';
 export type { Gap } from './gaps';
+export { loadLevelBinding } from './level';
 export type { MessageNumbers } from './message-numbers';
 export { nodeFileSystem } from './node-file-system';
 export type { DecisionStatistics } from './statistics';

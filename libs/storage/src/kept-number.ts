@@ -2,7 +2,7 @@ import { asciiBytes, Reader, Writer } from '@concordat/protocol';
 import { crc32c } from '@concordat/records';
 import type { FailureLatch } from './failure-latch';
 import { copyKey } from './index-layout';
-import type { Level } from './level';
+import { type Level, writeDurably } from './level';
 
 type Place = readonly [Level, Uint8Array];
 
@@ -44,7 +44,7 @@ export class KeptNumber {
     const bytes = new Writer(12).bigU64(number).bytes();
     const value = new Writer(12).raw(bytes).u32(crc32c(bytes)).bytes();
     const put = ([level, key]: Place): Promise<void> =>
-      this.latch.runLater(level.location, 'index', () => level.put(key, value, { sync: true }));
+      this.latch.runLater(level.location, 'index', () => writeDurably(level, (sync) => level.put(key, value, sync)));
     await Promise.all(this.places.map(put));
   }
 }

@@ -1,11 +1,13 @@
 import { readdirSync, rmSync } from 'node:fs';
+import { open as openFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
+import type * as Binding from 'classic-level';
 import { asFailure, FolderInUse, StorageCorruption, StorageFailure } from './errors';
 import { inspectLevel, type LevelFiles } from './level-files';
 
 /** Keys and values as bytes. */
-export type Level = ClassicLevel<Uint8Array, Uint8Array>;
+export type Level = Binding.ClassicLevel<Uint8Array, Uint8Array>;
 
 /** A database, and what was wrong with its files. */
 export interface OpenedLevel extends LevelFiles {
@@ -18,7 +20,40 @@ export const isLevelDamage = (error: unknown): boolean => codeOf(error) === 'LEV
 const codeOf = (error: unknown): unknown =>
   typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
 
+/**
+ * LevelDB's native binding. It is loaded on first use, so that a platform without a build can run everything that stores nothing. Throws an
+ * Error that names the module and the platform.
+ */
+export function loadLevelBinding(): typeof Binding {
+  try {
+    return createRequire(__filename)('classic-level') as typeof Binding;
+  } catch (cause) {
+    const platform = `${process.platform}-${process.arch}`;
+    const advice = 'install Concordat again on this machine, or use a supported system';
+    throw new Error(`storage needs the native module classic-level, which does not load on ${platform}: ${advice}`, {
+      cause,
+    });
+  }
+}
+
+/**
+ * On macOS LevelDB's fsync leaves the data in the drive's cache. The fsync of Node.js uses F_FULLFSYNC, which also persists everything that
+ * was synced on the same device before (fcntl(2)). It is applied to the directory, because LevelDB may replace any of its files.
+ */
+async function flushDriveCache({ location }: Level): Promise<void> {
+  if (process.platform !== 'darwin') return;
+  const directory = await openFile(location, 'r');
+  await directory.sync().finally(() => directory.close());
+}
+
+/** Runs a write with the options that make it durable, and resolves once it would survive a power loss. */
+export async function writeDurably(level: Level, write: (options: { sync: true }) => Promise<void>): Promise<void> {
+  await write({ sync: true });
+  await flushDriveCache(level);
+}
+
 async function open(location: string, cacheBytes: number, dataFolder: string): Promise<Level> {
+  const { ClassicLevel } = loadLevelBinding();
   const level: Level = new ClassicLevel(location, {
     keyEncoding: 'view',
     valueEncoding: 'view',
@@ -29,8 +64,11 @@ async function open(location: string, cacheBytes: number, dataFolder: string): P
   });
   try {
     await level.open();
+    // Opening moves the last run's writes into a new table, and deletes their log.
+    await flushDriveCache(level);
     return level;
   } catch (error) {
+    await level.close();
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
     if (codeOf(cause) === 'LEVEL_LOCKED') throw new FolderInUse(dataFolder, cause);
     if (isLevelDamage(cause)) throw new StorageCorruption(location, 0, (cause as Error).message);
@@ -46,6 +84,8 @@ async function open(location: string, cacheBytes: number, dataFolder: string): P
  * StorageCorruption where anything in it is damaged, and with a StorageFailure.
  */
 export async function openLevel(location: string, cacheBytes: number, dataFolder: string): Promise<Level> {
+  // First, so that a missing binding is not reported as damage.
+  loadLevelBinding();
   const { damage } = await inspectLevel(location);
   const asDamage = (error: unknown): unknown =>
     damage === undefined || error instanceof FolderInUse ? error : new StorageCorruption(location, 0, damage);
@@ -68,6 +108,8 @@ export async function openLevelAnew(
   dataFolder: string,
   isStale = false,
 ): Promise<OpenedLevel> {
+  // First, so that nothing is emptied without the lock.
+  loadLevelBinding();
   const found = await inspectLevel(location);
   const files = isStale ? { damage: 'what it finds is damaged', isTorn: true } : found;
   try {

@@ -63,20 +63,29 @@ class NodeFile implements StorageFile {
   }
 }
 
+/** Windows can neither open nor sync a directory as POSIX does. NTFS journals changes of names instead. */
+const UNSUPPORTED_ON_WINDOWS: readonly unknown[] = ['EPERM', 'EISDIR', 'EINVAL'];
+
+function syncFolder(folder: string): void {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(folder, 'r');
+    fsyncSync(descriptor);
+  } catch (error) {
+    if (process.platform !== 'win32' || !UNSUPPORTED_ON_WINDOWS.includes((error as NodeJS.ErrnoException).code))
+      throw error;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
+
 /** The operating system's files. */
 export const nodeFileSystem: FileSystem = {
   create: (path) => new NodeFile(openSync(path, 'wx+', 0o600)),
   open: (path) => new NodeFile(openSync(path, 'r+')),
   list: (folder) => readdirSync(folder),
   createFolder: (folder) => void mkdirSync(folder, { recursive: true, mode: 0o700 }),
-  syncFolder: (folder) => {
-    const descriptor = openSync(folder, 'r');
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
-  },
+  syncFolder,
   remove: (path) => unlinkSync(path),
   rename: (from, to) => renameSync(from, to),
 };

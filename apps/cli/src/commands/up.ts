@@ -1,12 +1,13 @@
 import { dirname, join, resolve } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
+import { loadLevelBinding } from '@concordat/storage';
 import { type Command, Option } from 'commander';
 import { accessOf } from '../broker-options';
 import { removeAddresses, writeAddresses } from '../discovery/address-file';
 import { rememberSwarm } from '../discovery/known-swarms';
 import { DEFAULTS, SWARMS_FOLDER } from '../discovery/parts';
-import { EXIT, usageError, type ExitCode } from '../errors';
+import { CliError, EXIT, messageOf, usageError, type ExitCode } from '../errors';
 import { checkWorkingDirectoryBytes } from '../given-bytes';
 import { integer, natsUrl, subjectToken } from '../options';
 import { type Progress } from '../output';
@@ -117,6 +118,15 @@ export function registerUp(program: Command, session: Session, system: UpSystem 
     .action(session.action((options: UpOptions) => new Up(options, session, system).run()));
 }
 
+/** Throws a CliError on a platform where no member could open its data. */
+function checkStorage(): void {
+  try {
+    loadLevelBinding();
+  } catch (thrown) {
+    throw new CliError(EXIT.no, 'UNSUPPORTED_PLATFORM', `${messageOf(thrown)}.`, { cause: thrown });
+  }
+}
+
 class Up {
   private reaper: Reaper | undefined;
   private broker: Broker | undefined;
@@ -140,6 +150,7 @@ class Up {
   async run(): Promise<ExitCode> {
     const { swarm, nodes, natsPort } = this.options;
     if (this.options.data === undefined) checkWorkingDirectoryBytes();
+    checkStorage();
     const spawn = this.system.spawnMember();
     const state = openSwarmState({
       folder: this.folder,

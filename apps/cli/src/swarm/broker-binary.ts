@@ -37,7 +37,8 @@ export async function brokerBinary(options: BinaryOptions, findInstalled = findN
   const { text: named, fault } = meantSetting('NATS_SERVER_BIN', env['NATS_SERVER_BIN']);
   if (fault !== undefined) throw usageError(`NATS_SERVER_BIN ${fault}.`);
   const find = async (): Promise<string | undefined> =>
-    findInstalled({ ...env, NATS_SERVER_BIN: named }) ?? (named === '' ? fetchedEarlier(options) : undefined);
+    findInstalled({ PATH: env['PATH'], NATS_SERVER_BIN: named }) ??
+    (named === '' ? fetchedEarlier(options) : undefined);
   const present = await find();
   if (present !== undefined) return resolve(present);
   if (named !== '') throw noServer(`NATS_SERVER_BIN names ${named}, which is no program.`);

@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
@@ -8,8 +9,15 @@ import { systemCode } from '../errors';
 const PATH_BYTES_MAX = 100;
 const SOCKET = 'up.sock';
 
-/** Where the `up` of a state folder listens: always in the folder, so that whoever answers there runs this swarm and no other. */
+/** On Windows Node.js listens on named pipes only, which lie outside the file system. All spellings of a folder give the same name. */
+function pipeName(folder: string): string {
+  const path = existsSync(folder) ? realpathSync.native(folder) : resolve(folder);
+  return `\\\\.\\pipe\\concordat-${createHash('sha256').update(path).digest('hex')}`;
+}
+
+/** Where the `up` of a state folder listens: in the folder, or under a name derived from it, so that the listener runs this swarm and no other. */
 export function controlPath(folder: string): string {
+  if (process.platform === 'win32') return pipeName(folder);
   const inside = join(resolve(folder), SOCKET);
   const near = relative('.', inside);
   return near.length < inside.length ? near : inside;

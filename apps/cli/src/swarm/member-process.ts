@@ -47,7 +47,8 @@ export const spawnFrom =
   ({ logFile, env }) => {
     const log = openLog(logFile);
     try {
-      return spawn(process.execPath, [...MEMBER_FLAGS, nodeMain], { stdio: ['ignore', log, log], env, detached: true });
+      const how = { env, detached: true, windowsHide: true };
+      return spawn(process.execPath, [...MEMBER_FLAGS, nodeMain], { stdio: ['ignore', log, log], ...how });
     } finally {
       closeSync(log);
     }

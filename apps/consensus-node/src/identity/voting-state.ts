@@ -14,6 +14,7 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { type Digest, toBase64Url } from '@concordat/protocol';
 import { GROUP_HEADER_BYTES } from '@concordat/records';
+import { nodeFileSystem } from '@concordat/storage';
 import { z } from 'zod';
 
 /** Why a member may not start on a data folder. */
@@ -69,15 +70,6 @@ function readLabel(path: string, twin: string): Label | undefined {
 
 const twinOf = (keyFile: string): string => `${keyFile}.voting-state`;
 
-function syncFolder(folder: string): void {
-  const descriptor = openSync(folder, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
 function writeLabel(path: string, value: Label): void {
   const temporary = `${path}.tmp`;
   const descriptor = openSync(temporary, 'w', 0o600);
@@ -88,7 +80,7 @@ function writeLabel(path: string, value: Label): void {
     closeSync(descriptor);
   }
   renameSync(temporary, path);
-  syncFolder(dirname(resolve(path)));
+  nodeFileSystem.syncFolder(dirname(resolve(path)));
 }
 
 const keysOf = ({ public_key: first, further_keys: further = [] }: Label): readonly string[] => [first, ...further];

@@ -1,4 +1,6 @@
-import { createEd25519Suite, generateBlsKey } from '../index';
+import { type Digest } from '@concordat/protocol';
+import { createEd25519Suite, createJudge, generateBlsKey, isBlsSignature, nativeHash } from '../index';
+import { encodeG1, encodeG2, keyPoint, possessionMessage, scalarOf, signWith, text } from '../testing/bls';
 
 jest.mock('@chainsafe/blst', () => {
   throw new Error('no binary');
@@ -9,4 +11,14 @@ it('says what is missing when BLS is wanted, and stops nothing else', () => {
   const { publicKey, privateKey } = ed25519.generate();
   expect(ed25519.verify(publicKey, publicKey, ed25519.sign(privateKey, publicKey))).toBe(true);
   expect(() => generateBlsKey()).toThrow('BLS needs @chainsafe/blst, which does not load on this platform');
+});
+
+it('verifies signatures and proofs of possession in plain JavaScript', () => {
+  const publicKey = encodeG1(keyPoint(1));
+  const sign = (message: Uint8Array): Uint8Array => encodeG2(signWith(scalarOf(1), message));
+  const signature = sign(text('signed'));
+  expect(['signed', 'other'].map((each) => isBlsSignature(publicKey, text(each), signature))).toEqual([true, false]);
+  const judge = createJudge({ swarmId: '' as Digest, hash: nativeHash, suite: createEd25519Suite() });
+  const proofs = [sign(possessionMessage(publicKey)), signature];
+  expect(proofs.map((possession) => judge.possesses({ publicKey, possession }))).toEqual([true, false]);
 });

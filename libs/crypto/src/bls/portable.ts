@@ -19,6 +19,9 @@ function readProvenKey({ publicKey, possession }: BlsKey): BlsPoint | undefined 
   return key;
 }
 
+/** Whether `checkBlsPossession` accepts a key and its proof, in plain JavaScript. */
+export const isPortableProvenKey = (key: BlsKey): boolean => readProvenKey(key) !== undefined;
+
 /** `isBlsSignature` in plain JavaScript: the same verdict on any bytes, some thirty times slower. */
 export function isPortableBlsSignature(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   const key = blsGroup.decode(publicKey, 'public key');

@@ -1,4 +1,5 @@
-import { blst, readPublicKey, readSignature } from './point';
+import { blst, hasBlst, readPublicKey, readSignature } from './point';
+import { isPortableBlsSignature } from './portable';
 import { isBlsRefusal } from './refusal';
 import { isReserved } from './reserved';
 
@@ -7,6 +8,7 @@ import { isReserved } from './reserved';
  * proof of possession, because nobody adds them up: the swarm's, and the members' parts of it. Never throws.
  */
 export function isBlsSignature(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+  if (!hasBlst()) return isPortableBlsSignature(publicKey, message, signature);
   const key = readPublicKey(publicKey);
   const point = readSignature(signature, 'signature');
   if (isBlsRefusal(key) || isBlsRefusal(point) || isReserved(message)) return false;

@@ -23,4 +23,18 @@ export const PROCESSES = [
     patches: [patch('cli/given-bytes', '?.equals(Buffer.from(argument)) === true', '!== undefined')],
     killers: [test('cli/given-bytes', 'is refused if it stands for an invalid byte')],
   },
+  {
+    name: 'directory-sync-error-is-ignored-everywhere',
+    section: '6',
+    rule: 'A failed directory sync is an error, except where Windows has no such call.',
+    patches: [patch('storage/node-file-system', "process.platform !== 'win32' ||", '')],
+    killers: [test('storage/platforms', 'fails on linux after EPERM')],
+  },
+  {
+    name: 'reservation-stays-in-drive-cache',
+    section: '6',
+    rule: "On macOS a reserved number is used only after the drive's cache is flushed.",
+    patches: [patch('storage/level', "process.platform !== 'darwin'", "process.platform !== 'aix'")],
+    killers: [test('storage/platforms', 'a reserved number counts only after')],
+  },
 ];

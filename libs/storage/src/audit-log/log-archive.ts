@@ -10,7 +10,7 @@ import {
 import type { Signed } from '@concordat/guards';
 import { asciiBytes, utf8Bytes, utf8Text, type Hash } from '@concordat/protocol';
 import { FailureLatch } from '../failure-latch';
-import { openLevel, openLevelAnew, type Level } from '../level';
+import { openLevel, openLevelAnew, type Level, writeDurably } from '../level';
 
 const CACHE_BYTES = 1 << 20;
 /** Critical entries of dropped files. */
@@ -58,7 +58,9 @@ export class LogArchive {
 
   /** Marks that the log has files. Rejects with a StorageFailure. */
   begin(): Promise<void> {
-    return this.latch.runLater(this.level.location, 'index', () => this.level.put(BEGUN, BEGUN, { sync: true }));
+    return this.latch.runLater(this.level.location, 'index', () =>
+      writeDurably(this.level, (sync) => this.level.put(BEGUN, BEGUN, sync)),
+    );
   }
 
   /** What was noted last; undefined for nothing. Rejects with a StorageFailure. */
@@ -79,7 +81,9 @@ export class LogArchive {
       value: encode(entry),
     }));
     const put = { type: 'put' as const, key: keyOf('receipt', receipt.value.size), value: encode(receipt) };
-    await this.latch.runLater(this.level.location, 'index', () => this.level.batch([...puts, put], { sync: true }));
+    await this.latch.runLater(this.level.location, 'index', () =>
+      writeDurably(this.level, (sync) => this.level.batch([...puts, put], sync)),
+    );
     this.known = [...this.known, receipt];
   }
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { nodeFileSystem } from '../node-file-system';
 
 const KEY_BYTES = 32;
 
@@ -25,5 +26,6 @@ export function readLogKey(path: string): Uint8Array {
   } finally {
     rmSync(temporary, { force: true });
   }
+  nodeFileSystem.syncFolder(dirname(path));
   return key;
 }

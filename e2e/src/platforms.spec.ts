@@ -1,0 +1,58 @@
+import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CLI } from './testing/command-line';
+import { LocalUp } from './testing/local-up';
+
+type Platform = 'windows' | 'without-natives';
+
+const COMMAND_MS_MAX = 120_000;
+const folder = mkdtempSync(join(tmpdir(), 'concordat-platforms-'));
+const data = join(folder, 'swarm');
+let up: LocalUp | undefined;
+
+const environmentOf = (platform: Platform): NodeJS.ProcessEnv => ({
+  ...process.env,
+  HOME: folder,
+  OTHER_PLATFORM: platform,
+  NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, 'testing/other-platform.cjs'))}`,
+});
+
+const concordat = (platform: Platform, ...args: readonly string[]): SpawnSyncReturns<string> =>
+  spawnSync(process.execPath, [CLI, ...args], {
+    cwd: folder,
+    env: environmentOf(platform),
+    encoding: 'utf8',
+    timeout: COMMAND_MS_MAX,
+  });
+
+afterAll(async () => {
+  await up?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+it('`key` works on Windows, where a directory cannot be synced', () => {
+  expect(concordat('windows', 'key', 'key.json')).toMatchObject({ status: 0, stderr: '' });
+});
+
+it('`--version` works without native modules', () => {
+  expect(concordat('without-natives', '--version')).toMatchObject({ status: 0, stderr: '' });
+});
+
+it('a swarm decides on Windows, and `verify` checks its BLS certificate without native modules', async () => {
+  const how = { command: process.execPath, args: [CLI], cwd: folder, env: environmentOf('windows') };
+  up = await LocalUp.launch(how, data, ['--no-guards', '--nodes', '1', '--certificates', 'bls-aggregate']);
+  // Linux takes the name of the pipe for a file in the working directory.
+  expect(readdirSync(folder)).toContainEqual(expect.stringMatching(/^\\\\\.\\pipe\\concordat-/));
+  const proposed = concordat('windows', 'propose', '1', '--wait', '--cert', 'decision.json', '--swarm', data);
+  expect(proposed).toMatchObject({ status: 0 });
+  const verified = concordat('without-natives', 'verify', 'decision.json', '--genesis', join(data, 'genesis.json'));
+  expect(verified).toMatchObject({ status: 0, stderr: '' });
+});
+
+it('`up` names the native module that members need, before it writes anything', () => {
+  const { status, stderr } = concordat('without-natives', 'up', '--data', 'none');
+  expect([status, readdirSync(folder).includes('none')]).toEqual([1, false]);
+  expect(stderr).toMatch(/^concordat: .*classic-level.*does not load on linux-.*\n$/);
+});

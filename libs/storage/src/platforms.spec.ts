@@ -1,0 +1,77 @@
+import { asciiBytes } from '@concordat/protocol';
+import type * as Fs from 'node:fs';
+import type * as FsPromises from 'node:fs/promises';
+import { join } from 'node:path';
+import { LogArchive } from './audit-log/log-archive';
+import { readLogKey } from './audit-log/log-key';
+import { FailureLatch } from './failure-latch';
+import { KeptNumber } from './kept-number';
+import { openLevel } from './level';
+import { nodeFileSystem } from './node-file-system';
+import { removeTemporaryFolders, temporaryFolder } from './testing/temporary-folder';
+
+const fs = jest.requireActual<typeof Fs>('node:fs');
+const fsPromises = jest.requireActual<typeof FsPromises>('node:fs/promises');
+
+// The real platform's binary has to be loaded before another platform is simulated.
+beforeAll(async () => (await openLevel(temporaryFolder(), 1 << 20, '')).close());
+afterEach(() => jest.restoreAllMocks());
+afterAll(removeTemporaryFolders);
+
+const simulate = (platform: NodeJS.Platform): void => void jest.replaceProperty(process, 'platform', platform);
+
+function failSyncs(code: string): void {
+  const { fsyncSync, fstatSync } = fs;
+  jest.spyOn(fs, 'fsyncSync').mockImplementation((descriptor) => {
+    if (fstatSync(descriptor).isDirectory()) throw Object.assign(new Error(code), { code });
+    fsyncSync(descriptor);
+  });
+}
+
+describe('a directory sync', () => {
+  it.each(['EPERM', 'EISDIR', 'EINVAL'])('is skipped on Windows after %s', (code) => {
+    simulate('win32');
+    failSyncs(code);
+    expect(() => nodeFileSystem.syncFolder(temporaryFolder())).not.toThrow();
+  });
+
+  it.each([
+    ['linux', 'EPERM'],
+    ['win32', 'EIO'],
+  ] as const)('fails on %s after %s', (platform, code) => {
+    simulate(platform);
+    failSyncs(code);
+    expect(() => nodeFileSystem.syncFolder(temporaryFolder())).toThrow(code);
+  });
+
+  it('makes the name of a new log key durable', () => {
+    failSyncs('EIO');
+    expect(() => readLogKey(join(temporaryFolder(), 'key'))).toThrow('EIO');
+  });
+});
+
+describe('on macOS', () => {
+  /** Replaces the sync of Node.js, which uses F_FULLFSYNC there. */
+  function onFullSync(sync: () => Promise<void>): void {
+    const { open } = fsPromises;
+    jest.spyOn(fsPromises, 'open').mockImplementation(async (...args) => Object.assign(await open(...args), { sync }));
+  }
+
+  it("a reserved number counts only after the drive's cache is flushed", async () => {
+    const level = await openLevel(temporaryFolder(), 1 << 20, '');
+    const stored: boolean[] = [];
+    simulate('darwin');
+    onFullSync(async () => void stored.push((await level.get(asciiBytes('next'))) !== undefined));
+    await new KeptNumber(new FailureLatch(), 'next', level).write(7n);
+    await level.close();
+    expect(stored).toEqual([true]);
+  });
+
+  it('a failed flush fails the write of the log archive', async () => {
+    const archive = await LogArchive.open(temporaryFolder());
+    simulate('darwin');
+    onFullSync(() => Promise.reject(new Error('EIO')));
+    await expect(archive.begin()).rejects.toMatchObject({ name: 'StorageFailure' });
+    await archive.close();
+  });
+});
