@@ -10,15 +10,20 @@ import { openLevel } from './level';
 import { nodeFileSystem } from './node-file-system';
 import { removeTemporaryFolders, temporaryFolder } from './testing/temporary-folder';
 
+const REAL_PLATFORM = process.platform;
 const fs = jest.requireActual<typeof Fs>('node:fs');
 const fsPromises = jest.requireActual<typeof FsPromises>('node:fs/promises');
 
 // The real platform's binary has to be loaded before another platform is simulated.
 beforeAll(async () => (await openLevel(temporaryFolder(), 1 << 20, '')).close());
-afterEach(() => jest.restoreAllMocks());
+afterEach(() => {
+  jest.restoreAllMocks();
+  simulate(REAL_PLATFORM);
+});
 afterAll(removeTemporaryFolders);
 
-const simulate = (platform: NodeJS.Platform): void => void jest.replaceProperty(process, 'platform', platform);
+const simulate = (platform: NodeJS.Platform): void =>
+  void Object.defineProperty(process, 'platform', { value: platform });
 
 function failSyncs(code: string): void {
   const { fsyncSync, fstatSync } = fs;
