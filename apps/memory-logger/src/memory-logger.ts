@@ -1,5 +1,5 @@
 import { type LogEvent, ticketEvent, ticketNoteIn } from '@concordat/audit-log';
-import { askMembers, EpochFollower, type VerifierPrimitives } from '@concordat/client';
+import { askMembers, clientOnBus, EpochFollower, type SwarmClient, type VerifierPrimitives } from '@concordat/client';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
 import { subjectsOf } from '@concordat/protocol';
@@ -57,6 +57,8 @@ export class MemoryLogger implements LoggerPort {
   private readonly primitives: VerifierPrimitives;
   private readonly ask: ReturnType<typeof askMembers>;
   private readonly follower: EpochFollower;
+  /** Only has the epoch confirmed. */
+  private readonly client: SwarmClient;
   private readonly journal: Journal;
   private readonly witness: HeadWitness;
   private readonly memory: SwarmMemory;
@@ -76,6 +78,7 @@ export class MemoryLogger implements LoggerPort {
     this.files = files;
     this.primitives = verifierPrimitives(genesis.table.signatureScheme);
     this.ask = askMembers(bus, genesis.swarm);
+    this.client = clientOnBus(bus, genesis);
     this.follower = new EpochFollower({
       genesis,
       primitives: this.primitives,
@@ -174,6 +177,7 @@ export class MemoryLogger implements LoggerPort {
 
   /** Ends what is under way, and writes what waits. */
   async stop(): Promise<void> {
+    await this.client.close();
     await Promise.all([...this.running.values()].map((each) => each.stop()));
     await this.journal.flush();
   }
@@ -190,6 +194,7 @@ export class MemoryLogger implements LoggerPort {
     const { follower, primitives, ask, files } = this;
     const feed = new TicketFeed({
       ...{ swarmId: this.identity.swarmId, follower, primitives, ask },
+      confirmedEpoch: () => this.client.confirmedEpoch(),
       findPlace: () => findRevision(files),
       mayRecord: () => this.gate.isOpen,
       record: (note) => this.record(ticketEvent(note), false),

@@ -136,6 +136,7 @@ export {
   type EpochTable,
   type Genesis,
 } from '@concordat/protocol';
+export { clientOnBus } from './swarm/bus-client';
 export { connect, type ConnectOptions } from './swarm/connect';
 export { type FetchAnswer, localFetch } from './swarm/local-fetch';
 export { memberAddress } from './swarm/member-address';

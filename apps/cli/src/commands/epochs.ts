@@ -46,13 +46,14 @@ function write(path: string, chain: unknown): void {
 
 const describeEpochs = ({ all }: Epochs): string =>
   renderTable(
-    ['epoch', 'from', 'n', 'f', 'quorum', 'members'],
-    all.map(({ epoch, table, n, f, quorumWeight }) => [
+    ['epoch', 'from', 'n', 'f', 'quorum', 'members', 'table hash'],
+    all.map(({ epoch, table, n, f, quorumWeight, hash }) => [
       epoch,
       table.baseSequence + 1,
       n,
       f,
       quorumWeight,
       table.members.map(({ nodeId, isolated }) => (isolated ? `${nodeId} (isolated)` : nodeId)).join(', '),
+      hash,
     ]),
   );

@@ -115,6 +115,17 @@ describe('concordat verify', () => {
       expect(out).toContain(says);
     });
 
+    it('holds with a pin of its epoch, and one of an earlier epoch does not', async () => {
+      const pinned = async (pin: string, ...more: string[]): Promise<number> =>
+        (await verify('--pin-epoch', pin, ...more)).exitCode;
+      expect(await pinned('1', '--epochs', epochsFile)).toBe(EXIT.done);
+      expect(await pinned(`1:${'0'.repeat(64)}`, '--epochs', epochsFile)).toBe(EXIT.no);
+      expect(await pinned('1:abc')).toBe(EXIT.usage);
+      writeFileSync(file, text);
+      expect(await pinned('1', '--epochs', epochsFile)).toBe(EXIT.no);
+      expect(await pinned('1')).toBe(EXIT.unjudged);
+    });
+
     it('is not called false where the chain is missing', async () => {
       const { exitCode, out } = await verify();
       expect(exitCode).toBe(EXIT.unjudged);

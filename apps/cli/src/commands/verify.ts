@@ -4,7 +4,8 @@ import { type Command } from 'commander';
 import { genesisOption } from '../discovery/parts';
 import { checkRecord, isBallotRecord } from '../ballots/check-record';
 import { checkDecisionText } from '../decision-check';
-import { type ExitCode } from '../errors';
+import { pinOf, pinOption, type PinOptions } from '../epoch-pin';
+import { type ExitCode, usageError } from '../errors';
 import { checkEvidence, isEvidence } from '../evidence-check';
 import { readGenesisFile } from '../genesis-file';
 import { readChain, readSwarmKey, readText } from '../input-file';
@@ -20,7 +21,7 @@ import { tellRecord } from './ballot';
 import { tellEvidence } from './evidence';
 import { tellSuccession } from './succeed';
 
-interface VerifyOptions extends ServerOptions {
+interface VerifyOptions extends ServerOptions, PinOptions {
   readonly genesis: string;
   readonly epochs?: string;
   readonly swarmKey?: string;
@@ -46,6 +47,7 @@ export function registerVerify(program: Command, session: Session): void {
       'key of the swarm, as `concordat swarm-key --out` writes it, for a compact certificate',
     )
     .addOption(maxEpochAgeOption())
+    .addOption(pinOption())
     .addOption(serverOption('the member to ask where one of these two is needed and not given'))
     .action(session.action((file: string, options: VerifyOptions) => verify(file, options, session)));
 }
@@ -53,9 +55,12 @@ export function registerVerify(program: Command, session: Session): void {
 async function verify(file: string, options: VerifyOptions, session: Session): Promise<ExitCode> {
   const { epochs, maxEpochAge, swarmKey } = options;
   const [text, genesis] = [readText(file, 'certificate'), readGenesisFile(options.genesis)];
+  const pin = pinOf(options, session);
+  if (isSuccession(text) && pin !== undefined)
+    throw usageError('a succession cannot be checked against a pinned epoch: leave the pin out.');
   if (isSuccession(text)) return tellSuccession(checkSuccession(text, genesis, maxEpochAge), session);
   const given = {
-    across: { maxEpochAge, ...(epochs === undefined ? {} : { chain: readChain(epochs) }) },
+    across: { maxEpochAge, pin, ...(epochs === undefined ? {} : { chain: readChain(epochs) }) },
     ...(swarmKey === undefined ? {} : { swarmKey: readSwarmKey(swarmKey) }),
   };
   const judged = <V extends Judged>(judge: (by: JudgedBy) => V): Promise<V> =>

@@ -37,7 +37,15 @@ const gone = (compacted: number): never => {
 
 /** A feed whose log covers revision 1, and its swarm. The member that is asked first answers by `lie`, where there is one. */
 function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number) => object } = {}) {
-  const swarm = { changes: [2, 4].map(changeAt), revision: 5, compacted: 0, asked: 0, isOpen: true, onAsk: () => 0 };
+  const swarm = {
+    changes: [2, 4].map(changeAt),
+    revision: 5,
+    epoch: 0,
+    compacted: 0,
+    asked: 0,
+    isOpen: true,
+    onAsk: () => 0,
+  };
   const [notes, settled, failures]: [TicketNote[], number[], string[]] = [[], [], []];
   const answer = (after: number, node?: string): object => {
     swarm.asked++;
@@ -53,6 +61,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
   const feed = new TicketFeed({
     ...{ swarmId, ask, primitives: verifierPrimitives('ed25519') },
     follower: { epochs, catchUp: () => Promise.resolve() },
+    confirmedEpoch: () => Promise.resolve({ epoch: swarm.epoch }),
     findPlace: () => Promise.resolve(1),
     mayRecord: () => swarm.isOpen,
     record: (note) => void notes.push(note),
@@ -70,6 +79,13 @@ it('logs each change once and in order, and remembers revisions that leave no en
   Object.assign(swarm, { changes: [2, 4, 7].map(changeAt), revision: 9 });
   await feed.pull();
   expect({ logged: logged(), settled }).toEqual({ logged: [2, 4, 7], settled: [5, 9] });
+});
+
+it('logs nothing that an epoch before the confirmed one has signed', async () => {
+  const { swarm, feed, logged, failures } = begun();
+  swarm.epoch = 1;
+  expect(await feed.pull()).toBe(false);
+  expect([logged(), failures.length]).toEqual([[], 1]);
 });
 
 it("logs who did what, and none of a ticket's arguments and texts", async () => {

@@ -10,6 +10,8 @@ export interface TicketFeedOptions {
   readonly follower: Pick<EpochFollower, 'epochs' | 'catchUp'>;
   readonly primitives: VerifierPrimitives;
   readonly ask: Ask;
+  /** Resolves with an epoch that a quorum has recently confirmed. */
+  readonly confirmedEpoch: () => Promise<{ readonly epoch: number }>;
   /** The last revision that the log covers. Called once, and only in a swarm that can have tickets. */
   readonly findPlace: () => Promise<number>;
   /** Whether the log takes entries now. */
@@ -126,7 +128,10 @@ export class TicketFeed {
     const question = { of: 'tickets', prefix: '', after } as const;
     const told = await ask('state.watch', { ...question, wait_ms: 0, attest: true }, { node, timeoutMs: ANSWER_MS });
     const { revision, changes, epoch, attestations } = answerSchema.parse(told);
-    if (epoch > follower.epochs.newest.epoch) await follower.catchUp();
+    // A liar and a retired key are f + 1 signers of an old epoch. A page that leads nowhere is not used, and needs no confirmation.
+    const confirmed = revision > after ? (await this.options.confirmedEpoch()).epoch : 0;
+    if (Math.max(epoch, confirmed) > follower.epochs.newest.epoch) await follower.catchUp();
+    if (confirmed > follower.epochs.newest.epoch) throw new Error(`the table of epoch ${confirmed} is not known yet`);
     const bytes = attestedBytes(primitives.hash, swarmId, { ...question, through: revision }, { revision, changes });
     // By the newest epoch: those who were members once may all be liars by now.
     if (!isAttested({ committee: follower.epochs.newest, verify: primitives.verifySignature }, bytes, attestations))

@@ -9,13 +9,17 @@ import {
 } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decision-format';
+import type { EpochPin } from '../epoch-pin';
+import { patienceOf } from '../state/channel';
 import { SignedChannel } from '../state/signed-channel';
 import { SwarmState } from '../state/swarm-state';
+import type { CallOptions } from '../state/types';
 import { UnsignedChannel } from '../state/unsigned-channel';
 import { SwarmTickets } from '../tickets/swarm-tickets';
 import { SwarmBallots } from './ballots';
 import { openedText, openedValue, proposedText } from '../told-texts';
 import { Envelopes, noncesFrom, type Placed } from './envelopes';
+import type { EpochConfirmer } from './epoch-confirmer';
 import { isPassing, isUndecided, NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './errors';
 import { call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
 import { framesOf, type LiveFrame } from './live-frames';
@@ -99,6 +103,7 @@ export class SwarmClient {
   /** Ids of its latest decisions, and of those before: the member that told of one may be ahead of the one that is asked next. */
   private decided = [new Set<string>(), new Set<string>()] as const;
   private readonly proofs: Proofs | undefined;
+  private readonly confirmer: EpochConfirmer | undefined;
   private readonly ownBallots: SwarmBallots | undefined;
 
   constructor(private readonly parts: SwarmClientParts) {
@@ -123,7 +128,8 @@ export class SwarmClient {
     );
     this.ownBallots = new SwarmBallots(link, trust, this.proofs);
     const channel = new SignedChannel({ link, trust, proofs: this.proofs, submitter, nonces, closed: signal });
-    if (parts.confirmsAtOnce === true) channel.confirmer.start();
+    this.confirmer = channel.confirmer;
+    if (parts.confirmsAtOnce === true) this.confirmer.start();
     this.state = new SwarmState(channel);
     this.tickets = new SwarmTickets({ channel, closed: signal, checks: { trust, proofs: this.proofs } });
   }
@@ -252,6 +258,18 @@ export class SwarmClient {
    */
   call<N extends CallName>(name: N, ...rest: CallArguments<N, Partial<LinkOptions>>): Promise<AnswerOf<N>> {
     return call(this.parts.link, name, ...rest);
+  }
+
+  /**
+   * The newest known epoch, once a quorum has confirmed it or an earlier one within the last 30 s. It can be the `pin` of a verifier. Rejects
+   * with an UnreachableError without a quorum, and with a TypeError without a genesis.
+   */
+  async confirmedEpoch(options: CallOptions = {}): Promise<EpochPin> {
+    if (this.confirmer === undefined || this.proofs === undefined)
+      throw new TypeError('epochs are checked only with the genesis');
+    await this.confirmer.confirmed(patienceOf(options));
+    const { epoch, hash } = this.proofs.epochs.newest;
+    return { epoch, tableHash: hash };
   }
 
   /** How the swarm is, as one member sees it. */

@@ -8,6 +8,7 @@ import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
+import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
@@ -72,6 +73,7 @@ export const MUTANTS = [
   ...PROCESSES,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
+  ...EPOCH_CONFIRMATION,
   ...STATE_FRAMES,
   ...TICKET_PAGE,
   ...PAGE_TREE,

@@ -1,0 +1,37 @@
+import { type EpochPin } from '@concordat/client';
+import { InvalidArgumentError, Option } from 'commander';
+import { usageError } from './errors';
+import { type Session } from './session';
+
+const SETTING = 'CONCORDAT_PIN_EPOCH';
+const FORM = 'must be EPOCH or EPOCH:TABLE_HASH, as `concordat epochs` shows them';
+
+/** What `pinOption` gives. */
+export interface PinOptions {
+  readonly pinEpoch?: EpochPin;
+}
+
+function parsePin(text: string): EpochPin | undefined {
+  const [, epoch, tableHash] = /^(\d{1,15})(?::([0-9a-f]{64}))?$/.exec(text) ?? [];
+  return epoch === undefined ? undefined : { epoch: Number(epoch), tableHash };
+}
+
+/** The option that names the oldest epoch whose signatures are accepted. */
+export const pinOption = (): Option =>
+  new Option('--pin-epoch <epoch[:hash]>', `refuse what earlier epochs have signed (default: ${SETTING})`).argParser(
+    (text) => {
+      const pin = parsePin(text);
+      if (pin === undefined) throw new InvalidArgumentError(`It ${FORM}.`);
+      return pin;
+    },
+  );
+
+/** The pin of the option, else of the environment. Throws a CliError for an invalid one. */
+export function pinOf({ pinEpoch }: PinOptions, session: Pick<Session, 'setting'>): EpochPin | undefined {
+  if (pinEpoch !== undefined) return pinEpoch;
+  const text = session.setting(SETTING);
+  if (text === undefined) return undefined;
+  const pin = parsePin(text);
+  if (pin === undefined) throw usageError(`${SETTING} ${FORM}.`);
+  return pin;
+}

@@ -1,0 +1,72 @@
+import { patch, test } from './build.mjs';
+
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
+  name,
+  section: '14.9',
+  rule,
+  patches: [patch(file, find, replace)],
+  killers: [test(spec, title)],
+});
+
+const CONFIRMER = 'client/swarm/epoch-confirmer';
+const CHANNEL = 'client/state/signed-channel';
+const MEMBER = 'node/state/epoch-confirmations';
+
+/** How a client learns that its epoch has not ended. */
+export const EPOCH_CONFIRMATION = [
+  mutant(
+    'epoch-unconfirmed',
+    'A client believes f + 1 signatures only in a confirmed epoch.',
+    [CHANNEL, 'await this.confirmer.confirmed(patience, own);', ''],
+    [CONFIRMER, 'that pretends to be old is not believed at any address'],
+  ),
+  mutant(
+    'epoch-confirmed-by-few',
+    'A confirmation takes a quorum.',
+    ['shared-state/epoch-confirmation', 'committee.isQuorum(', 'committee.hasHonest('],
+    [CONFIRMER, 'that confirms with f + 1 keys is not believed at any address'],
+  ),
+  mutant(
+    'epoch-confirmation-replayed',
+    "A confirmation covers the client's nonce.",
+    ['shared-state/epoch-confirmation', ', digestBytes(nonce))', ')'],
+    [CONFIRMER, 'that replays an old confirmation is not believed at any address'],
+  ),
+  mutant(
+    'epoch-confirmation-never-expires',
+    'A confirmation expires, also while the machine is suspended.',
+    [CONFIRMER, 'Date.now() - moment.wallMs', '0'],
+    [CONFIRMER, 'when its answer arrives after the machine was suspended'],
+  ),
+  mutant(
+    'epoch-learnt-too-late',
+    'An answer is checked again when its confirmation brings a newer epoch.',
+    [CHANNEL, 'proofs.epochs.newest !== checkedBy', 'false'],
+    [CONFIRMER, 'is not believed when the newer epoch is learnt only after its answer'],
+  ),
+  mutant(
+    'proven-read-of-ended-epoch',
+    'A client takes no proven read of an epoch that it knows has ended.',
+    [CHANNEL, '!isOfNewestEpoch(proof, proofs.epochs)', 'false'],
+    [CONFIRMER, 'a proven read of an ended epoch is refused'],
+  ),
+  mutant(
+    'pin-ignored',
+    'A verifier with a pin accepts nothing of an earlier epoch.',
+    ['client/epoch-pin', 'return pinned;', 'return epochs;'],
+    [CONFIRMER, 'makes a verifier refuse what earlier epochs have signed'],
+  ),
+  mutant(
+    'member-confirms-past-boundary',
+    'A member confirms no epoch whose boundary it has executed.',
+    [MEMBER, 'executed >= boundary', 'executed > boundary'],
+    [MEMBER, 'signs until it has executed the boundary'],
+  ),
+  mutant(
+    'member-confirms-ended-epoch',
+    'A member confirms no epoch whose successor it knows.',
+    [MEMBER, 'epochs.newest.epoch > committee.epoch', 'false'],
+    [MEMBER, 'signs no epoch that it knows has ended, although it lags'],
+  ),
+];
