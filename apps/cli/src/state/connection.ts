@@ -12,6 +12,7 @@ import { genesisToJson } from '@concordat/protocol';
 import { type Command } from 'commander';
 import { brokerFilesOf, brokerOf, brokerOptions, type BrokerOptions } from '../broker-options';
 import { genesisOption } from '../discovery/parts';
+import { pinOf, pinOption, type PinOptions } from '../epoch-pin';
 import { CliError, EXIT, type ExitCode } from '../errors';
 import { readGenesisFile } from '../genesis-file';
 import { exitCodeOfStatus } from '../http-api';
@@ -22,7 +23,7 @@ import { cellText } from '../table';
 import { clientKeyFile, KEY_SETTING, type KeyOptions, operatorKeyFile, readKeyFor } from './client-key';
 
 /** Options of all commands that sign requests to the shared state. */
-export interface StateOptions extends ServerOptions, BrokerOptions, KeyOptions {
+export interface StateOptions extends ServerOptions, BrokerOptions, KeyOptions, PinOptions {
   readonly timeoutMs: number;
 }
 
@@ -32,6 +33,7 @@ const reachOptions = (command: Command): Command =>
   brokerOptions(
     command
       .addOption(genesisOption('genesis that you trust'))
+      .addOption(pinOption())
       .option('--timeout-ms <ms>', 'longest wait for one answer', integer(100, 600_000), TIMEOUT_MS)
       .addOption(serverOption()),
   );
@@ -53,14 +55,15 @@ export const operatorOptions = (command: Command): Command => reachOptions(opera
 /** A flag wins over the environment, and there a member over a broker. Of a local swarm all members, so that a lock outlasts one of them. */
 export async function reachOf(options: StateOptions, session: Session): Promise<ConnectOptions> {
   const { target } = session;
+  const pin = pinOf(options, session);
   const isSet = (name: string): boolean => !target.isNamed && session.setting(name) !== undefined;
   const isMemberNamed = options.server !== undefined || isSet('CONCORDAT_URL');
   if (options.nats !== undefined || (!isMemberNamed && isSet('NATS_URL')))
-    return { servers: (await brokerOf(options, session)).url, brokerFiles: brokerFilesOf(options, session) };
+    return { servers: (await brokerOf(options, session)).url, brokerFiles: brokerFilesOf(options, session), pin };
   const { server } = apiOf(options, session);
   const token = tokenOf(session);
   const servers = [...new Set([server, ...(isMemberNamed ? [] : target.urlsOf('member'))])];
-  return { servers, ...(token === undefined ? {} : { token }) };
+  return { servers, pin, ...(token === undefined ? {} : { token }) };
 }
 
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {
