@@ -103,7 +103,9 @@ class Record:
         must(follows == self._fields["outcome"], "outcome: another one follows from the votes")
 
 
-def verify_ballot(genesis: Json, record: Json, chain: Json | None = None, *, pin: EpochPin | None = None) -> BallotProof:
+def verify_ballot(
+    genesis: Json, record: Json, chain: Json | None = None, *, pin: EpochPin | None = None
+) -> BallotProof:
     """Checks every signature and proof of a record, and counts its votes again. Raises Refused."""
     epochs = Epochs(genesis, chain, pin=pin)
     with well_formed("the record"):

@@ -75,6 +75,8 @@ def proven_value(epochs: Epochs, certificate: Json) -> bytes:
         return check_request(check_envelope(epochs, certificate, data), certificate, data)
 
 
-def verify_decision(genesis: Json, certificate: Json, chain: Json | None = None, *, pin: EpochPin | None = None) -> bytes:
+def verify_decision(
+    genesis: Json, certificate: Json, chain: Json | None = None, *, pin: EpochPin | None = None
+) -> bytes:
     """The bytes of the value that was decided. After epoch 0 it takes the chain of epochs. Raises Refused."""
     return proven_value(Epochs(genesis, chain, pin=pin), certificate)

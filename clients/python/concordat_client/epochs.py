@@ -151,7 +151,7 @@ def swarm_id_of(genesis: Json) -> bytes:
 class EpochPin(NamedTuple):
     """The oldest epoch whose signatures are accepted. After a key theft, pin the first epoch without the stolen keys.
 
-    With `table_hash`, in hex as `concordat epochs` shows it, even a quorum of older keys cannot substitute another table.
+    With `table_hash`, as `concordat epochs` shows it, even a quorum of older keys cannot substitute another table.
     """
 
     epoch: int

@@ -132,9 +132,10 @@ class EpochConfirmer:
         epochs = self._proofs.epochs
 
         def is_reached() -> bool:
-            if epochs.known.number < epochs.pin.epoch:
-                self._start()
-            return epochs.known.number >= epochs.pin.epoch
+            if epochs.known.number >= epochs.pin.epoch:
+                return True
+            self._start()
+            return False
 
         self._until(deadline, is_reached)
         fault = epochs.pin_fault

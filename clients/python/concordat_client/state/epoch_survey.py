@@ -10,8 +10,8 @@ from typing import Any
 
 from ..answers import Json
 from ..decisions import proven_value
-from ..encoding import base64url, unbase64
 from ..ed25519 import signed_by
+from ..encoding import base64url, unbase64
 from ..epochs import Epoch
 from ..errors import Refused, SwarmError, must, well_formed
 from ..members import Members
@@ -32,7 +32,9 @@ def _check_confirmation(epoch: Epoch, nonce: bytes, signatures: list[Json]) -> N
     must(len(signatures) <= len(epoch.names), "more signatures than members")
     said = confirmation_bytes(epoch, nonce)
     signers = {
-        one["node_id"] for one in signatures if signed_by(epoch.key_of(one["node_id"]), said, unbase64(one["signature"]))
+        one["node_id"]
+        for one in signatures
+        if signed_by(epoch.key_of(one["node_id"]), said, unbase64(one["signature"]))
     }
     epoch.check_weight([epoch.names.index(name) for name in signers])
 
@@ -103,7 +105,7 @@ class EpochSurvey:
         return failure
 
     def confirm_by_certificate(self, proposal_id: str, envelope: bytes) -> Exception | None:
-        """None when a quorum of the newest known epoch has certified this client's envelope, else the reason why not."""
+        """None when a quorum of the newest known epoch has certified this client's envelope, else the failure."""
         servers = self._members.in_turn
         return _first_success(servers, lambda server: self._ask_for_certificate(server, proposal_id, envelope))
 
@@ -126,7 +128,10 @@ class EpochSurvey:
         must(epoch is epochs.known, f"epoch {epoch.number} has ended")
 
     def _ask_for_certificate(self, server: str, proposal_id: str, envelope: bytes) -> None:
-        certificate, epochs = self._call(server, "get_proposal", proposal_id=proposal_id)["certificate"], self._proofs.epochs
+        certificate, epochs = (
+            self._call(server, "get_proposal", proposal_id=proposal_id)["certificate"],
+            self._proofs.epochs,
+        )
         # The id does not show that the certificate is recent, the client's own signature does.
         must(certificate["envelope"] == base64url(envelope), "the certificate is of another envelope")
         if certificate["epoch"] > epochs.known.number:

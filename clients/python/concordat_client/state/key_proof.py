@@ -89,11 +89,16 @@ def proven_key(epochs: Epochs, proof: Json, key: str) -> Found:
 def check_newest(epochs: Epochs, proof: Json) -> None:
     """A valid proof shows a state of the newest known epoch, or the one in which that epoch began. Raises Refused."""
     newest, checkpoint = epochs.known, proof["checkpoint"]
-    is_first_state = (checkpoint["sequence"], unhex(checkpoint["state_digest"])) == (newest.base, newest.first_state_digest)
+    is_first_state = (checkpoint["sequence"], unhex(checkpoint["state_digest"])) == (
+        newest.base,
+        newest.first_state_digest,
+    )
     must(proof["epoch"] == newest.number or is_first_state, f"the proof is of epoch {proof['epoch']}, which has ended")
 
 
-def verify_key(genesis: Json, proof: Json, key: str, chain: Json | None = None, *, pin: EpochPin | None = None) -> Found:
+def verify_key(
+    genesis: Json, proof: Json, key: str, chain: Json | None = None, *, pin: EpochPin | None = None
+) -> Found:
     """What the key had at the proof's checkpoint. After epoch 0 it takes the chain of epochs. Raises UnprovenError."""
     try:
         return proven_key(Epochs(genesis, chain, pin=pin), proof, key)

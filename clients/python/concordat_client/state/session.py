@@ -42,7 +42,9 @@ class Session:
             EpochSurvey(members, proofs), proofs, lambda: self._requests.run(SMALLEST_READ, SMALLEST_READ_SECONDS)
         )
         self._requests = (
-            SignedRequests(members, proofs, self._confirmer, turns, genesis, key) if genesis else UnsignedRequests(members, turns)
+            SignedRequests(members, proofs, self._confirmer, turns, genesis, key)
+            if genesis
+            else UnsignedRequests(members, turns)
         )
         self.id, self._leases = self._requests.id, Leases(self._requests.run)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""

@@ -137,7 +137,9 @@ class SignedRequests:
             raise
         question = {"envelope": H("envelope", call.envelope).hex()}
         own = OwnEnvelope(f"{client_name(self._session_key.public)}:{call.nonce}", call.envelope, call.created_at)
-        self._confirmer.believe(lambda: check_attested(self._proofs.epochs, told, question, told["results"]), deadline, own)
+        self._confirmer.believe(
+            lambda: check_attested(self._proofs.epochs, told, question, told["results"]), deadline, own
+        )
         (result,) = told["results"]
         if result is None and call.is_read:
             raise SwarmError(503, "NOT_EXECUTED", "the read was not executed")

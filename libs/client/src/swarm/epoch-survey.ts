@@ -1,6 +1,7 @@
 import { type Digest, type Envelope, proposalId, swarmId, toBase64Url, toHex } from '@concordat/protocol';
 import { confirmationBytes, isConfirmed } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
+import type { DecisionCertificate } from '../decision-format';
 import { UnprovenError } from './errors';
 import { call, type LinkOptions, type MemberAddress, type SwarmLink } from './link';
 import type { Proofs } from './proofs';
@@ -102,11 +103,12 @@ export class EpochSurvey {
   private async askForCertificate(address: MemberAddress, envelope: Envelope): Promise<void> {
     const id = proposalId(envelope, 0);
     const answer = await call(address, 'get_proposal', { proposal_id: id }, this.options);
-    const certificate = answer.status === 'decided' ? answer.certificate : undefined;
+    const certificate =
+      answer.status === 'decided' ? (answer.certificate as DecisionCertificate | undefined) : undefined;
     // The id does not show that the certificate is recent: the same key may have used the same nonce before.
-    if (certificate?.['envelope'] !== toBase64Url(envelope.bytes))
+    if (certificate?.envelope !== toBase64Url(envelope.bytes))
       throw new UnprovenError(`the answer has no certificate of the envelope of ${id}`);
-    if (Number(certificate['epoch']) > this.proofs.epochs.newest.epoch) await this.learnFrom(address);
+    if (certificate.epoch > this.proofs.epochs.newest.epoch) await this.learnFrom(address);
     const { epoch } = await this.proofs.check(certificate, id);
     if (epoch !== this.proofs.epochs.newest.epoch) throw new UnprovenError(`epoch ${epoch} has ended`);
   }
