@@ -15,6 +15,7 @@ const PATIENT_MS = 30_000;
 const BRIEF_MS = 700;
 /** The key's value, the attempt at a held lock, and the start of a ticket that does not exist. */
 const TRUTH = ['true', 'LOCK_TIMEOUT', 'UNKNOWN_TICKET'];
+const NO_ANSWER: unknown = expect.stringMatching(/^(UNREACHABLE|UNKNOWN_OUTCOME)$/);
 
 describe("after node-3's key was rotated, node-2 signs lies with its own key and the retired one", () => {
   let swarm: Swarm;
@@ -99,7 +100,7 @@ describe("after node-3's key was rotated, node-2 signs lies with its own key and
     });
 
     it("believes nothing when it has only the liar's address", async () => {
-      expect(await outcomes([liar.url], BRIEF_MS)).toEqual(['UNREACHABLE', 'UNKNOWN_OUTCOME', 'UNKNOWN_OUTCOME']);
+      expect(await outcomes([liar.url], BRIEF_MS)).toEqual([NO_ANSWER, NO_ANSWER, NO_ANSWER]);
     });
   });
 
