@@ -317,8 +317,8 @@ describe('commands that change the member table', () => {
   it('epochs shows the chain that it verified, and writes it down', async () => {
     const said = await ask('epochs', '--out', file('epochs.json'));
     expect(said.exitCode).toBe(EXIT.done);
-    expect(said.out).toMatch(/^│ 0 +│ 1 +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │$/m);
-    expect(said.out).toMatch(/^│ 1 +│ \d+ +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │$/m);
+    expect(said.out).toMatch(/^│ 0 +│ 1 +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);
+    expect(said.out).toMatch(/^│ 1 +│ \d+ +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);
     expect(JSON.parse(readFileSync(file('epochs.json'), 'utf8'))).toMatchObject({
       format: EPOCH_CHAIN_FORMAT,
       changes: [{ table: { epoch: 1 } }],

@@ -19,25 +19,25 @@ export const EPOCH_CONFIRMATION = [
     'epoch-unconfirmed',
     'A client believes f + 1 signatures only in a confirmed epoch.',
     [CHANNEL, 'await this.confirmer.confirmed(patience, own);', ''],
-    [CONFIRMER, 'that pretends to be old is not believed at any address'],
+    [CONFIRMER, 'is not believed at any address'],
   ),
   mutant(
     'epoch-confirmed-by-few',
     'A confirmation takes a quorum.',
     ['shared-state/epoch-confirmation', 'committee.isQuorum(', 'committee.hasHonest('],
-    [CONFIRMER, 'that confirms with f + 1 keys is not believed at any address'],
+    [CONFIRMER, 'is not believed at any address'],
   ),
   mutant(
     'epoch-confirmation-replayed',
     "A confirmation covers the client's nonce.",
     ['shared-state/epoch-confirmation', ', digestBytes(nonce))', ')'],
-    [CONFIRMER, 'that replays an old confirmation is not believed at any address'],
+    [CONFIRMER, 'is not believed at any address'],
   ),
   mutant(
     'epoch-confirmation-never-expires',
     'A confirmation expires, also while the machine is suspended.',
     [CONFIRMER, 'Date.now() - moment.wallMs', '0'],
-    [CONFIRMER, 'when its answer arrives after the machine was suspended'],
+    [CONFIRMER, 'does not deceive a connected client when its answer arrives after the machine was suspended'],
   ),
   mutant(
     'epoch-learnt-too-late',
@@ -49,7 +49,7 @@ export const EPOCH_CONFIRMATION = [
     'proven-read-of-ended-epoch',
     'A client takes no proven read of an epoch that it knows has ended.',
     [CHANNEL, '!isOfNewestEpoch(proof, proofs.epochs)', 'false'],
-    [CONFIRMER, 'a proven read of an ended epoch is refused'],
+    [CONFIRMER, 'of an ended epoch is refused'],
   ),
   mutant(
     'pin-ignored',
