@@ -6,6 +6,7 @@ import { inOwnWords, stateOptions, type StateOptions, withSwarm } from '../state
 import { check, readSaved, sourceName, STANDARD_INPUT, writeOut } from '../state/given';
 import { groupsOf, type Pair, readImport } from '../state/import-file';
 import { atOneRevision } from '../state/listing';
+import { TtlLeases } from '../state/ttl-leases';
 
 interface ExportOptions extends StateOptions {
   readonly out?: string;
@@ -93,7 +94,11 @@ async function importKeys(file: string, options: ImportOptions, session: Session
     session.output.result({ checked: pairs.length, leased }, () => `${pairs.length} would be imported${left}`);
     return EXIT.done;
   }
-  const revision = await withSwarm(options, session, (swarm) => writeAll(pairs, swarm, timeoutMs));
+  const revision = await withSwarm(options, session, async (swarm) => {
+    const last = await writeAll(pairs, swarm, timeoutMs);
+    await new TtlLeases(swarm, timeoutMs).releaseAll();
+    return last;
+  });
   session.output.result({ imported: pairs.length, leased, revision }, () => `${pairs.length} imported${left}`);
   return EXIT.done;
 }

@@ -4,6 +4,7 @@ import { type Command } from 'commander';
 import { EXIT, type ExitCode } from '../errors';
 import { apiOf, serverOption, type ServerOptions, type Session } from '../session';
 import { check } from '../state/given';
+import { isTtlMarker } from '../state/ttl-leases';
 import { cellText, renderFields, renderTable, shortened } from '../table';
 
 type Lock = AnswerOf<'explain_lock'>['lock'];
@@ -63,10 +64,11 @@ async function listLocks(prefix: string, options: ServerOptions, session: Sessio
   check({ op: 'list', prefix });
   const api = apiOf(options, session);
   const locks: Lock[] = [];
+  let after: string | undefined;
   for (let more = true; more;) {
-    const after = locks.at(-1)?.name;
     const page = await api.call('list_locks', { prefix, limit: 100, ...(after === undefined ? {} : { after }) });
-    locks.push(...page.locks);
+    locks.push(...page.locks.filter(({ name }) => prefix.startsWith('~') || !isTtlMarker(name)));
+    after = page.locks.at(-1)?.name;
     more = page.more && page.locks.length > 0;
   }
   const row = ({ name, held, permits, waiting, holders: [first] }: Lock): unknown[] => [

@@ -6,6 +6,7 @@ import { integer } from '../options';
 import { type Session } from '../session';
 import { stateOptions, type StateOptions, withSwarm } from '../state/connection';
 import { check, count, readSaved, readValue, STANDARD_INPUT, ttl } from '../state/given';
+import { TtlLeases } from '../state/ttl-leases';
 import { cellText } from '../table';
 
 interface PutOptions extends StateOptions {
@@ -82,14 +83,11 @@ async function put(key: string, text: string | undefined, options: PutOptions, s
   const { revision: before, ttl: ttlMs, timeoutMs } = options;
   const written = await withSwarm(options, session, async (swarm) => {
     const { state } = swarm;
-    // Where the write fails, the lease has nothing on it and ends by itself.
-    const lease = ttlMs === undefined ? undefined : await state.grant(ttlMs, { timeoutMs });
-    const how = { timeoutMs, lease };
-    if (before === undefined) return { revision: await state.put(key, value, how), lease };
-    return {
-      revision: await (before === 0 ? state.create(key, value, how) : state.update(key, value, before, how)),
-      lease,
-    };
+    return new TtlLeases(swarm, timeoutMs).write(key, ttlMs, (lease) => {
+      const how = { timeoutMs, lease };
+      if (before === undefined) return state.put(key, value, how);
+      return before === 0 ? state.create(key, value, how) : state.update(key, value, before, how);
+    });
   });
   session.output.result(written, () => `revision ${written.revision}`);
   return EXIT.done;
@@ -101,9 +99,15 @@ async function remove(key: string, options: DeleteOptions, session: Session): Pr
   if (prefix && ifRevision !== undefined) throw usageError('--revision is of one key: it does not go with --prefix.');
   // A variable that is not set is the likelier reason.
   if (key === '' && !all) throw usageError('the prefix is empty: add --all to delete every key.');
-  const done = await withSwarm(options, session, ({ state }) =>
-    prefix ? state.deletePrefix(key, { timeoutMs }) : state.delete(key, { timeoutMs, ifRevision }),
-  );
+  const done = await withSwarm(options, session, async (swarm) => {
+    const { state } = swarm;
+    const leases = new TtlLeases(swarm, timeoutMs);
+    const deleted = await (prefix
+      ? state.deletePrefix(key, { timeoutMs })
+      : state.delete(key, { timeoutMs, ifRevision }));
+    await (prefix ? leases.releaseAll() : leases.release(key));
+    return deleted;
+  });
   session.output.result(done, () => `${done.deleted} deleted, revision ${done.revision}`);
   return EXIT.done;
 }
@@ -128,7 +132,14 @@ function stepText(result: StepResult): string {
 
 async function transact(json: string | undefined, options: TxnOptions, session: Session): Promise<ExitCode> {
   const txn = txnIn(await givenText('transaction', json, options.from, (file) => readSaved(file, TXN_BYTES_MAX)));
-  const done = await withSwarm(options, session, ({ state }) => state.txn(txn, { timeoutMs: options.timeoutMs }));
+  const done = await withSwarm(options, session, async (swarm) => {
+    const { timeoutMs } = options;
+    const answer = await swarm.state.txn(txn, { timeoutMs });
+    const leases = new TtlLeases(swarm, timeoutMs);
+    const writes = (txn[answer.succeeded ? 'then' : 'else'] ?? []).filter(({ op }) => op !== 'get');
+    await Promise.all(writes.map(({ key }) => leases.release(key)));
+    return answer;
+  });
   const branch = done.succeeded ? 'then' : 'else';
   const lines = done.results.map((result, at) => `${cellText(txn[branch]?.[at]?.key ?? '')}\t${stepText(result)}`);
   session.output.result(done, () => [`ran "${branch}", revision ${done.revision}`, ...lines].join('\n'));

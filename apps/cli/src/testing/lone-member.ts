@@ -36,9 +36,9 @@ export class LoneMember {
   readonly operator: SwarmClient;
   /** True: no question arrives. */
   isDown = false;
+  readonly state: SharedState;
   private readonly key = suite.generate();
   private readonly genesis: Genesis;
-  private readonly state: SharedState;
   private readonly results = new Map<string, Result[]>();
 
   constructor() {
@@ -78,6 +78,8 @@ export class LoneMember {
     if (this.isDown) throw new UnreachableError('the member is down');
     if (verb === 'cluster.epochs') return this.confirm(String(question['nonce']));
     if (verb === 'state.watch') return this.watch(question as unknown as WatchQuestion, signal);
+    if (verb === 'state.locks') return this.locks(String(question['prefix']));
+    if (verb === 'state.leases') return this.leases(Number(question['after']));
     const bytes = fromBase64Url(String(question['envelope']));
     const envelope = decodeEnvelope(nativeHash, bytes, wireLimits(this.genesis.table));
     // Log time stands still: a ticket lapses only when a test says so.
@@ -86,6 +88,16 @@ export class LoneMember {
     this.results.set(envelope.id, results);
     this.state.endBatch();
     return { results, ...this.attested({ envelope: envelope.id }, results) };
+  }
+
+  private locks(prefix: string): Fields {
+    const { state } = this;
+    return { revision: state.revision, locks: Array.from(state.lockNames(prefix), (name) => state.lock(name)) };
+  }
+
+  private leases(after: number): Fields {
+    const later = [...this.state.leases.values()].filter(({ id }) => id > after);
+    return { revision: this.state.revision, leases: later.map(({ id, attached }) => ({ lease: id, attached })) };
   }
 
   private async watch({ of, prefix, after }: WatchQuestion, signal: AbortSignal | undefined): Promise<Fields> {

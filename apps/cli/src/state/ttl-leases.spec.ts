@@ -1,0 +1,68 @@
+import { type SwarmClient } from '@concordat/client';
+import { LoneMember } from '../testing/lone-member';
+import { TtlLeases } from './ttl-leases';
+
+const DAY_MS = 86_400_000;
+
+describe('the leases of put --ttl', () => {
+  let member: LoneMember;
+  let swarm: SwarmClient;
+  let leases: TtlLeases;
+  beforeEach(() => {
+    member = new LoneMember();
+    swarm = member.client();
+    leases = new TtlLeases(swarm, 5_000);
+  });
+
+  const put = (key: string, ttlMs?: number): ReturnType<TtlLeases['write']> =>
+    leases.write(key, ttlMs, (lease) => swarm.state.put(key, '', { lease }));
+  const living = (): number[] => [...member.state.leases.keys()];
+
+  it('are one for each key, whatever is refreshed, refused or written at the same time', async () => {
+    await put('a', DAY_MS);
+    await Promise.all([put('a', DAY_MS), put('a', 60_000), put('a', DAY_MS)]);
+    const create = leases.write('a', DAY_MS, (lease) => swarm.state.create('a', '', { lease }));
+    await expect(create).rejects.toMatchObject({ code: 'CONFLICT' });
+    expect(living()).toEqual([member.state.get('a')?.lease]);
+  });
+
+  it('end when the key is written without a ttl, or deleted', async () => {
+    for (const key of ['plain', 'deleted', 'many/1', 'many/2']) await put(key, DAY_MS);
+    const kept = await put('kept', DAY_MS);
+    await put('plain');
+    await swarm.state.delete('deleted');
+    await leases.release('deleted');
+    expect(living()).toHaveLength(3);
+    await swarm.state.deletePrefix('many/');
+    await leases.releaseAll();
+    expect([living(), member.state.get('plain')?.lease]).toEqual([[kept.lease], null]);
+  });
+
+  it('make room at the limit where another client has deleted their keys', async () => {
+    await member.operator.state.setLimits({ owner_leases: 2 });
+    for (const key of ['a', 'b']) await put(key, DAY_MS);
+    await expect(put('c', DAY_MS)).rejects.toMatchObject({ code: 'STATE_FULL' });
+    await member.client().state.delete('a');
+    await put('c', DAY_MS);
+    expect(living()).toEqual(['b', 'c'].map((key) => member.state.get(key)?.lease));
+  });
+
+  it('leave alone a lease of a program with the same key, and one that a user has put to other use', async () => {
+    const own = await swarm.state.grant(DAY_MS);
+    await swarm.state.put('a', '', { lease: own });
+    const reused = await put('a', DAY_MS);
+    await swarm.state.put('b', '', { lease: reused.lease });
+    const last = await put('a', DAY_MS);
+    await leases.releaseAll();
+    expect(living()).toEqual([own, reused.lease, last.lease]);
+  });
+
+  it('are not revoked because one member calls them unused', async () => {
+    const { lease = 0 } = await put('a', DAY_MS);
+    const call = swarm.call.bind(swarm) as (...asked: unknown[]) => Promise<unknown>;
+    const lying = (...asked: unknown[]): Promise<unknown> =>
+      asked[0] === 'list_leases' ? Promise.resolve({ revision: 99, leases: [{ lease, attached: 1 }] }) : call(...asked);
+    await new TtlLeases({ state: swarm.state, call: lying as SwarmClient['call'] }, 5_000).releaseAll();
+    expect(living()).toEqual([lease]);
+  });
+});

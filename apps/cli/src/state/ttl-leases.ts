@@ -1,0 +1,118 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { StateError, type SwarmClient } from '@concordat/client';
+
+type Swarm = Pick<SwarmClient, 'state' | 'call'>;
+
+/** Over NATS each request may reach another member, which can be a moment behind. */
+const CATCH_UP = { tries: 10, pauseMs: 20 };
+const PAGE = 100;
+/** Markers that one command looks through: a lying member could send pages without end. */
+const MARKERS_MAX = 20_000;
+
+/** True for the name of a lock that only marks a lease of `put --ttl`. */
+export const isTtlMarker = (name: string): boolean => /^~[^/]+\/ttl\/[0-9a-f]{64}\/\d+$/.test(name);
+
+const isLeaseLimit = (thrown: unknown): boolean =>
+  thrown instanceof StateError && (thrown.limit === 'leases' || thrown.limit === 'owner_leases');
+
+/** For cleanup that follows a write. The write stands, and a lease that is left over ends with its ttl. */
+const ignore = (): undefined => undefined;
+
+/**
+ * The leases of `put --ttl`: one for each key, revoked when the key no longer uses it. An empty lease may also belong to a program that signs
+ * with the same key and still needs it. So each of these leases holds a marker lock, `~<id>/ttl/<hash of the key>/<lease>`, and only marked
+ * leases are revoked. A lock is used because, unlike a key, it does not appear in lists, exports and watches of keys.
+ */
+export class TtlLeases {
+  private readonly patience: { readonly timeoutMs: number };
+  private readonly prefix: string;
+
+  constructor(
+    private readonly swarm: Swarm,
+    timeoutMs: number,
+  ) {
+    this.patience = { timeoutMs };
+    this.prefix = `~${swarm.state.id ?? ''}/ttl/`;
+  }
+
+  /** Runs `put`, with a new lease if there is a ttl, and revokes the key's earlier leases. Rejects as `put` does. */
+  async write(
+    key: string,
+    ttlMs: number | undefined,
+    put: (lease: number | undefined) => Promise<number>,
+  ): Promise<{ readonly revision: number; readonly lease: number | undefined }> {
+    const { state } = this.swarm;
+    const lease = ttlMs === undefined ? undefined : await this.grant(ttlMs);
+    const revision = await put(lease).catch(async (thrown: unknown) => {
+      // After any other failure the key may be on the lease.
+      const isRefused = thrown instanceof StateError && thrown.code !== 'UNKNOWN_OUTCOME';
+      if (isRefused && lease !== undefined) await state.revoke(lease, this.patience).catch(ignore);
+      throw thrown;
+    });
+    // Only after the put: until then a concurrent command would take the lease for an unused one.
+    if (lease !== undefined)
+      await state.acquire(`${this.prefixOf(key)}${lease}`, lease, { ...this.patience, value: key }).catch(ignore);
+    await this.release(key, lease);
+    return { revision, lease };
+  }
+
+  /** Revokes this client's marked leases that the key no longer uses, except `own`. Never rejects. */
+  release(key: string, own?: number): Promise<void> {
+    return this.releaseBelow(this.prefixOf(key), own).catch(ignore);
+  }
+
+  /** The same for all keys. Never rejects. */
+  releaseAll(): Promise<void> {
+    return this.releaseBelow(this.prefix).catch(ignore);
+  }
+
+  private prefixOf(key: string): string {
+    return `${this.prefix}${createHash('sha256').update(key).digest('hex')}/`;
+  }
+
+  /** Other clients may have deleted or overwritten keys, whose leases only this client can revoke. */
+  private async grant(ttlMs: number): Promise<number> {
+    try {
+      return await this.swarm.state.grant(ttlMs, this.patience);
+    } catch (thrown) {
+      if (!isLeaseLimit(thrown)) throw thrown;
+      await this.releaseAll();
+      return this.swarm.state.grant(ttlMs, this.patience);
+    }
+  }
+
+  /** One member's list only suggests what to check. */
+  private async releaseBelow(prefix: string, own?: number): Promise<void> {
+    let after: string | undefined;
+    for (let listed = 0; listed < MARKERS_MAX; listed += PAGE) {
+      const page = { prefix, limit: PAGE, ...(after === undefined ? {} : { after }) };
+      const { locks, more } = await this.swarm.call('list_locks', page, this.patience);
+      const others = locks.slice(0, PAGE).filter(({ holders }) => holders[0]?.lease !== own);
+      await Promise.all(others.map(({ name }) => this.revokeIfUnused(name).catch(ignore)));
+      if (!more) return;
+      after = locks.at(-1)?.name;
+    }
+  }
+
+  private async revokeIfUnused(marker: string): Promise<void> {
+    const { state } = this.swarm;
+    if (!marker.startsWith(this.prefix) || !isTtlMarker(marker)) return;
+    // f + 1 members sign these two reads, and their order matters: the marker is set after the put.
+    const [holder] = (await state.holders(marker, this.patience)).holders;
+    if (holder === undefined) return;
+    const { entry, revision } = await state.get(holder.value, this.patience);
+    if (entry?.lease !== holder.lease && (await this.holdsOnlyMarker(holder.lease, revision)))
+      await state.revoke(holder.lease, this.patience);
+  }
+
+  /** `put --json` prints the lease, so a user may have attached other keys or locks to it. */
+  private async holdsOnlyMarker(id: number, atLeast: number): Promise<boolean> {
+    for (let tries = 0; tries < CATCH_UP.tries; tries++) {
+      const { revision, leases } = await this.swarm.call('list_leases', { after: id - 1, limit: 1 }, this.patience);
+      if (revision >= atLeast) return leases[0]?.lease === id && leases[0].attached === 1;
+      await pause(CATCH_UP.pauseMs);
+    }
+    return false;
+  }
+}
