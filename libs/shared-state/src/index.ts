@@ -2,7 +2,7 @@ export { type Attestation, attestedBytes, attesterOf, isAttested, type Question 
 export { answerBytes } from './budget';
 export { type Basis, delegationBytes } from './callers';
 export { type Changes, type Scan, SCAN_BYTES_MAX, WATCHED, type WatchQuestion } from './history';
-export { LeaseClock } from './lease-clock';
+export { LeaseClock, type Elapsed } from './lease-clock';
 export { type Lease } from './leases';
 export { BOUNDS, DEFAULT_LIMITS, LIMIT_NAMES, type Limits } from './limits';
 export { type Namespace } from './namespaces';

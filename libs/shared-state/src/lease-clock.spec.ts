@@ -71,6 +71,34 @@ describe("a member's count of a lease", () => {
     expect([0, 5000, 5100].map((nowMs) => clock.look(leases, 0, nowMs).length)).toEqual([0, ...counts]);
   });
 
+  it('adds up the time of several runs', () => {
+    let clock = new LeaseClock('n1');
+    for (const startMs of [900, 0]) {
+      clock.look(tableOf([LEASE]), 0, startMs);
+      clock = new LeaseClock('n1', clock.elapsed(startMs + 2000.9));
+    }
+    expect(clock.leftMs(LEASE, 0)).toBe(1000);
+    expect([0, 999, 1000].map((nowMs) => clock.look(tableOf([LEASE]), 0, nowMs))).toEqual([[], [], [[1, 0]]]);
+  });
+
+  it('applies a saved time only to its own renewal, while the log is replayed and after it', () => {
+    const clock = new LeaseClock('n1', [[1, 1, 4000]]);
+    const leftMs = [0, 1, 2].map((renewals) => {
+      clock.look(tableOf([{ ...LEASE, renewals }]), 0, 0);
+      return clock.leftMs({ ...LEASE, renewals }, 0);
+    });
+    expect(leftMs).toEqual([5000, 1000, 5000]);
+  });
+
+  it("continues a ticket's time where the time of day was set back, and saves only what it has counted", () => {
+    const tickets = new Map([[1, { ...LEASE, endsAt: 3_600_000 }]]);
+    const clock = new LeaseClock('n1', [[1, 0, 4000]]);
+    expect([0, 1000].map((nowMs) => clock.look(tickets, 0, nowMs, 0))).toEqual([[], [[1, 0]]]);
+    const ahead = new LeaseClock('n1');
+    ahead.look(tickets, 0, 0, 3_599_000);
+    expect(ahead.elapsed(500)).toEqual([[1, 0, 500]]);
+  });
+
   it('says how long is left', () => {
     const clock = new LeaseClock('n1');
     clock.look(tableOf([LEASE]), 0, 0);

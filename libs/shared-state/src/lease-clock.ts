@@ -7,8 +7,13 @@ const REPEAT_MS = 1000;
 /** Keys and locks that go with the leases of one request: they are taken out in one step. */
 const ATTACHED_AT_ONCE = 4096;
 
+/** A lease or ticket, the number of its renewals, and the milliseconds that a member has counted since the last one. */
+export type Elapsed = readonly [id: number, renewals: number, elapsedMs: number];
+
 interface Running {
   readonly renewals: number;
+  /** When the count began, moved back by the time counted before a restart. */
+  readonly startMs: number;
   readonly endMs: number;
   /** From when on the member says, or says again, that it has expired. */
   dueMs: number;
@@ -16,12 +21,26 @@ interface Running {
 
 /**
  * One member's count of the time of each lease, or of each open ticket (Spec §14.5), by a clock that never goes back. It counts from when it first sees a renewal,
- * which is after the holder asked for it. A restart begins the count anew: late is safe, early is not.
+ * which is after the holder asked for it. After a restart it continues from the saved elapsed time, and does not count the downtime:
+ * late is safe, early is not.
  */
 export class LeaseClock {
   private readonly running = new Map<number, Running>();
+  /** Kept after the first look: a member that replays its log passes earlier renewals before it reaches the saved one. */
+  private readonly restored: ReadonlyMap<number, Elapsed>;
 
-  constructor(private readonly nodeId: string) {}
+  /** `restored`: what `elapsed` returned before a restart. An old copy is safe, because each count belongs to one renewal. */
+  constructor(
+    private readonly nodeId: string,
+    restored: readonly Elapsed[] = [],
+  ) {
+    this.restored = new Map(restored.map((elapsed) => [elapsed[0], elapsed]));
+  }
+
+  /** The time counted for each lease of the last look. */
+  elapsed(nowMs: number): Elapsed[] {
+    return Array.from(this.running, ([id, { renewals, startMs }]) => [id, renewals, Math.floor(nowMs - startMs)]);
+  }
 
   /** Looks at the leases as they stand, and returns those that this member is to call expired now. `clockMs`: since 1970, for those with `endsAt`. */
   look(leases: ReadonlyMap<number, Timed>, epoch: number, nowMs: number, clockMs = -Infinity): Renewal[] {
@@ -43,14 +62,21 @@ export class LeaseClock {
   /** Until this member calls the lease expired, unless it is renewed. */
   leftMs({ id, renewals, ttlMs }: Timed, nowMs: number): number {
     const running = this.running.get(id);
-    return running?.renewals === renewals ? Math.max(0, Math.ceil(running.endMs - nowMs)) : ttlMs;
+    const leftMs = running?.renewals === renewals ? running.endMs - nowMs : ttlMs - this.restoredMs(id, renewals);
+    return Math.max(0, Math.ceil(leftMs));
+  }
+
+  private restoredMs(id: number, renewals: number): number {
+    const [, savedRenewals, elapsedMs = 0] = this.restored.get(id) ?? [];
+    return savedRenewals === renewals ? elapsedMs : 0;
   }
 
   private runningOf({ id, renewals, ttlMs, endsAt = Infinity }: Timed, nowMs: number, clockMs: number): Running {
     const known = this.running.get(id);
     if (known?.renewals === renewals) return known;
-    const endMs = nowMs + Math.min(ttlMs, endsAt - clockMs);
-    const running = { renewals, endMs, dueMs: endMs };
+    const elapsedMs = this.restoredMs(id, renewals);
+    const endMs = nowMs + Math.min(ttlMs - elapsedMs, endsAt - clockMs);
+    const running = { renewals, startMs: nowMs - elapsedMs, endMs, dueMs: endMs };
     this.running.set(id, running);
     return running;
   }

@@ -7,6 +7,7 @@ export { DecisionStore } from './decision-store';
 export { BufferFull, FolderInUse, StorageCorruption, StorageFailure } from './errors';
 export type { Gap } from './gaps';
 export { loadLevelBinding } from './level';
+export { LeaseTimesFile } from './lease-times';
 export type { MessageNumbers } from './message-numbers';
 export { nodeFileSystem } from './node-file-system';
 export type { DecisionStatistics } from './statistics';

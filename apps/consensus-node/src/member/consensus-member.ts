@@ -17,6 +17,7 @@ import { DecidedTotals, type Gateway, ProposalLookup, Proposals, type SwarmView 
 import { type EpochStart, type HostObserver, ReplicaHost } from '@concordat/replica-host';
 import { systemClock } from '../clocks/system-clock';
 import { type DecisionRecord } from '@concordat/records';
+import { LeaseTimesFile } from '@concordat/storage';
 import { Waiters } from '../clocks/waiters';
 import { Control } from '../control/control';
 import { MemberBallots } from '../ballots/member-ballots';
@@ -29,6 +30,7 @@ import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
 import { MemberState } from '../state/member-state';
+import { SavedTimes } from '../state/saved-times';
 import { askForPart } from '../swarm-key/ask-for-part';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
 import { FailedViews, TrafficCounts, EpochStopwatch } from '../telemetry/counts';
@@ -95,6 +97,7 @@ export class ConsensusMember implements MemberPort {
     start: EpochStart,
     last: DecisionRecord | undefined,
     readonly timeOrigin: LogTimeOrigin,
+    savedTimes: SavedTimes,
   ) {
     const { identity, settings, folder, bus, metrics, logger } = options;
     const { nodeId, swarmId, genesis } = identity;
@@ -137,6 +140,7 @@ export class ConsensusMember implements MemberPort {
       replica: () => this.host.runtime.replica,
       ask: askAttester(bus, genesis.swarm),
       clock: () => systemClock.now(),
+      savedTimes,
     });
     this.confirmations = new EpochConfirmations(this, askToConfirm(bus, genesis.swarm));
     this.askValidator = askValidator(bus, genesis.swarm);
@@ -187,7 +191,8 @@ export class ConsensusMember implements MemberPort {
     const start = await recoverFolder(folder, { genesis: genesis.table, placeOf: (each) => placeOf(each, keys) });
     checkBroker(bus, start.epochs.limits);
     const [last] = await folder.decisions.recent(1);
-    return new ConsensusMember(options, start, last, await LogTimeOrigin.find(folder.decisions));
+    const savedTimes = await SavedTimes.open(new LeaseTimesFile(folder.folder, identity.swarmId), options.logger);
+    return new ConsensusMember(options, start, last, await LogTimeOrigin.find(folder.decisions), savedTimes);
   }
 
   /** Its place in the epoch that it is in; OBSERVER for none. */
@@ -232,6 +237,7 @@ export class ConsensusMember implements MemberPort {
     this.events.flush();
     this.proposals.close();
     this.epochWaiters.close();
+    await this.shared.saveTimes();
   }
 
   now(): Millis {

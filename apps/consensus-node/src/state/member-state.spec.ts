@@ -57,6 +57,23 @@ describe("a member's part in the shared state", () => {
     expect(ordered).toEqual([{ op: 'expire', leases: [[1, 0]], priority: 'critical' }]);
   });
 
+  it.each([
+    ['a clean stop', true, 5_600],
+    ['a crash', false, 6_000],
+  ])('continues a ttl after %s, without the downtime', async (_, isClean, leftMs) => {
+    const { sharing } = member;
+    execute({ op: 'grant', ttl_ms: 10_000 });
+    await pass(4_500);
+    member.shared.stop();
+    if (isClean) await member.shared.saveTimes();
+    member.elapsedMs += 60_000;
+    sharing.restart();
+    await pass(leftMs);
+    expect(sharing.ordered).toEqual([]);
+    await pass(100);
+    expect(sharing.ordered).toEqual([{ op: 'expire', leases: [[1, 0]], priority: 'critical' }]);
+  });
+
   it('has no timer while there is no lease and nobody waits', async () => {
     execute({ op: 'grant', ttl_ms: 1000 });
     execute({ op: 'revoke', lease: 1 });

@@ -1,10 +1,11 @@
 import { type CommittedBlock, type EnvelopeResults, type Replica, type StableState } from '@concordat/consensus';
 import { ApiError } from '@concordat/nats';
-import { encodeStateRequest, type Lease, LeaseClock, type StateView } from '@concordat/shared-state';
+import { type Elapsed, encodeStateRequest, type Lease, LeaseClock, type StateView } from '@concordat/shared-state';
 import { Waiters } from '../clocks/waiters';
 import { type OrderRequest } from '../requests/order-request';
 import { type AttesterPorts, Attesters } from './attesters';
 import { RecentResults } from './recent-results';
+import { type SavedTimes } from './saved-times';
 
 /** What a member's part in the shared state needs of it. */
 export interface StatePorts extends AttesterPorts {
@@ -15,6 +16,7 @@ export interface StatePorts extends AttesterPorts {
   readonly monotonicMs: () => number;
   /** Milliseconds since 1970. */
   readonly clock: () => number;
+  readonly savedTimes: SavedTimes;
 }
 
 /** How often leases, tickets and waiting callers are looked after, while there are any. */
@@ -25,6 +27,8 @@ const TICK = encodeStateRequest({ op: 'tick' });
 /** A member's part in the shared state beside its execution: it counts the time of leases and tickets, keeps results, and lets callers wait for changes. */
 export class MemberState {
   readonly attesters: Attesters;
+  /** After `stop`, nothing waits any more. */
+  hasStopped = false;
   private readonly results = new RecentResults();
   private readonly clock: LeaseClock;
   private readonly ticketClock: LeaseClock;
@@ -34,12 +38,12 @@ export class MemberState {
   private ticking: Promise<unknown> | undefined;
   /** Batches with requests about the state. */
   private batches = 0;
-  private hasStopped = false;
 
   constructor(private readonly ports: StatePorts) {
     this.attesters = new Attesters(ports);
-    this.clock = new LeaseClock(ports.identity.nodeId);
-    this.ticketClock = new LeaseClock(ports.identity.nodeId);
+    // The ids of leases and tickets are revisions, so they never collide.
+    this.clock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored);
+    this.ticketClock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored);
   }
 
   /** As far as it is executed here. Not to be kept across an `await`. */
@@ -106,6 +110,16 @@ export class MemberState {
     this.waiters.close();
   }
 
+  /** Saves the elapsed time of leases and tickets for the next start. Call it after `stop`. Never rejects. */
+  saveTimes(): Promise<void> {
+    return this.ports.savedTimes.close(this.elapsed());
+  }
+
+  private elapsed(): Elapsed[] {
+    const nowMs = this.ports.monotonicMs();
+    return [...this.clock.elapsed(nowMs), ...this.ticketClock.elapsed(nowMs)];
+  }
+
   /** One that is refused at once is not tried again at once. */
   private async tick(): Promise<void> {
     const before = this.batches;
@@ -124,6 +138,7 @@ export class MemberState {
     if (leases.length > 0) void order('state', encodeStateRequest({ op: 'expire', leases }), 'critical');
     const tickets = this.ticketClock.look(this.view.tickets.book.timed, committee().epoch, monotonicMs(), clock());
     if (tickets.length > 0) void order('state', encodeStateRequest({ op: 'expire_tickets', tickets }), 'critical');
+    this.ports.savedTimes.saveIfDue(monotonicMs(), () => this.elapsed());
     this.look();
     if (this.waiting > 0) this.wake();
   }

@@ -254,10 +254,13 @@ export class FakeMember implements MemberPort {
   };
 
   readonly sharing = new FakeSharing(this, MEMBER_KEYS);
-  readonly shared = this.sharing.member;
   readonly confirmations: EpochConfirmations = new EpochConfirmations(this, (node, nonce) =>
     this.sharing.confirm(node, nonce),
   );
+
+  get shared(): MemberPort['shared'] {
+    return this.sharing.member;
+  }
 
   now(): ReturnType<MemberPort['now']> {
     return millis(NOW + this.elapsedMs);

@@ -1,17 +1,20 @@
 import { type EnvelopeResults, type StableState } from '@concordat/consensus';
 import { nativeHash, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { type Digest, type Envelope, isAboutState, type NodeId } from '@concordat/protocol';
-import { confirmationBytes, type Question, readStateRequest, SharedState } from '@concordat/shared-state';
+import { confirmationBytes, type Elapsed, type Question, readStateRequest, SharedState } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
+import { SavedTimes } from '../state/saved-times';
 
 type Owner = Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'monotonicMs'>;
 
 /** The real shared state behind a fake member, and other members that sign what it finds. */
 export class FakeSharing {
   readonly state: SharedState;
-  readonly member: MemberState;
+  member: MemberState;
+  /** Each write of the elapsed times. */
+  readonly saved: (readonly Elapsed[])[] = [];
   /** What the member has ordered in its own name. */
   readonly ordered: unknown[] = [];
   /** Members that it asked for a signature, in order. */
@@ -33,7 +36,24 @@ export class FakeSharing {
       committee,
       verify: (...signed) => suite.verify(...signed),
     });
-    this.member = new MemberState({
+    this.member = this.start();
+  }
+
+  /** Replaces the member's part with one that has only the state and the last saved times, as after `kill -9`. */
+  restart(): void {
+    this.member.stop();
+    this.member = this.start();
+    this.member.look();
+  }
+
+  private start(): MemberState {
+    const { owner, saved } = this;
+    const store = {
+      read: () => Promise.resolve([]),
+      write: (times: readonly Elapsed[]) => Promise.resolve(void saved.push(times)),
+    };
+    return new MemberState({
+      savedTimes: new SavedTimes(saved.at(-1) ?? [], store, { warn: () => undefined }),
       ...this.portsOf(owner.nodeId),
       replica: () => ({ sharedState: () => this.state, stableState: () => this.stable }),
       order: (_, value, priority = 'normal') =>

@@ -273,7 +273,7 @@ export const TICKET_RULES = [
     name: 'ticket-time-begins-anew',
     section: '15',
     rule: "Every ask ends: a member's restart does not put that off.",
-    patches: [patch('shared-state/lease-clock', 'Math.min(ttlMs, endsAt - clockMs)', 'ttlMs')],
+    patches: [patch('shared-state/lease-clock', 'Math.min(ttlMs - elapsedMs, endsAt - clockMs)', 'ttlMs - elapsedMs')],
     killers: [test('node/state/ticket-time', 'does not begin anew on a member that has restarted')],
   },
   {
