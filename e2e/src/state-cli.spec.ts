@@ -153,6 +153,30 @@ describe('concordat state', () => {
     ]);
   });
 
+  it('keeps one lease for a key with a ttl, and none once the key has no ttl', async () => {
+    const ofDay = async (): Promise<unknown[]> => {
+      const { leases } = (await json('leases')) as { readonly leases: readonly { readonly ttl_ms: number }[] };
+      return leases.filter(({ ttl_ms: ttlMs }) => ttlMs === 86_400_000);
+    };
+    for (const verb of ['put', 'put', 'create']) await state(verb, 'alive', 'x', '--ttl', '24h');
+    const [leases, locks] = await Promise.all([ofDay(), state('locks')]);
+    expect([leases.length, locks.out.includes('/ttl/')]).toEqual([1, false]);
+    await state('delete', 'alive');
+    expect(await ofDay()).toEqual([]);
+  });
+
+  it('refuses a revision or a cursor that the swarm has not reached', async () => {
+    const failed = { exitCode: 1, err: containing('has not reached revision 99999999') };
+    expect(
+      await Promise.all([state('watch', '--after', '99999999'), state('get', 'a', '--at-least', '99999999')]),
+    ).toMatchObject([failed, failed]);
+    const { executed } = (await (
+      await fetch(`${swarm.member(2).url}/api/v1/decisions?after=${2 ** 53 - 1}`)
+    ).json()) as { executed: number };
+    const refused = await fetch(`${swarm.member(2).url}/api/v1/decisions?after=${executed + 100}`);
+    expect(await refused.json()).toMatchObject({ error: { code: 'FUTURE_CURSOR' } });
+  });
+
   it('saves a proof that is checked offline', async () => {
     await state('put', 'proven', 'so');
     expect(await state('get', 'proven', '--proof', at('proof.json'))).toMatchObject({ exitCode: 0, out: 'so' });

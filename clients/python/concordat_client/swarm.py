@@ -208,17 +208,21 @@ class Swarm:
     def watch(self, after: int | None = None) -> Iterator[Batch]:
         """Every executed batch behind a cursor, in order; by default from now on. Goes on when a member fails."""
         cursor = self.call("follow_decisions", after=2**53 - 1, timeout=5)["executed"] if after is None else after
-        gone = 0
+        gone = future = 0
         while True:
             try:
                 answer, gone = self.call("follow_decisions", after=cursor, wait_ms=2000, timeout=5), 0
             except SwarmError as failed:
                 gone += failed.code == "DECISIONS_GONE"  # Others may still have them.
-                if not failed.passes and not 0 < gone < 8:
+                # It takes more members in a row than can lie.
+                future = future + 1 if failed.code == "FUTURE_CURSOR" else 0
+                may_be_reached = 0 < future < (self._genesis["f"] if self._genesis else 1) + 2
+                if not failed.passes and not 0 < gone < 8 and not may_be_reached:
                     raise
                 self._members.avoid(self._members.last_asked)
                 time.sleep(0.2)
                 continue
+            future = 0
             for batch in answer["batches"]:
                 if batch["cursor"] != cursor + 1:  # A member that leaves something out.
                     self._members.avoid(self._members.last_asked)

@@ -71,6 +71,7 @@ class Call(NamedTuple):
     path: str
     envelope: bytes
     connection: socket.socket
+    body: Any = None
 
     @property
     def values(self) -> list[Any]:
@@ -87,7 +88,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "{}")
-        call = Call(self.path, unbase64(body.get("envelope", "")), self.connection)
+        call = Call(self.path, unbase64(body.get("envelope", "")), self.connection, body)
         is_about_epochs = self.path.startswith("/api/v1/cluster/epochs")
         if not is_about_epochs:
             self.server.calls.append(call)

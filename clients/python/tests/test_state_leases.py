@@ -12,7 +12,7 @@ from concordat_client import StateError, Swarm, SwarmError
 from concordat_client.answers import Json
 from concordat_client.state.leases import Leases
 
-from .fakes import GENESIS, PATIENCE_SECONDS, Call, Member, until
+from .fakes import GENESIS, Call, Member, until
 from .state_fakes import attested, results
 
 
@@ -122,10 +122,6 @@ class Locks(unittest.TestCase):
         with self.swarm:
             held = self.state.lock("a", ttl=600)
         self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
-
-    def test_a_waiter_whose_lease_ends_is_told(self) -> None:
-        self.ended = [4]
-        self.assertRaisesRegex(StateError, "^LEASE_ENDED", self.state.lock, "a", ttl=1, wait=PATIENCE_SECONDS)
 
     def test_a_forked_child_neither_holds_nor_releases_it(self) -> None:
         self.fences, parent = [5], self.state.id

@@ -96,6 +96,13 @@ export class Locks {
     return this.claimOf(placeOf('queue', name), id)?.fence;
   }
 
+  /** The fences of the holders, by their leases. It does not read the waiters. */
+  fences(name: string): ReadonlyMap<number, number> {
+    const lock = placeOf('queue', name);
+    const holders = this.claims(lock, this.claims(lock, 1)[0]?.permits ?? 1);
+    return new Map(holders.map(({ lease, fence }) => [lease, fence]));
+  }
+
   state(name: string): LockState {
     const claims = this.claims(placeOf('queue', name));
     const permits = claims[0]?.permits ?? 0;

@@ -40,6 +40,8 @@ export interface StateView {
   lock(name: string): LockState;
   /** The fence with which a lease holds a lock; 0 while it waits, undefined when it does neither. */
   standing(name: string, lease: number): number | undefined;
+  /** The fences of a lock's holders, by their leases. */
+  fences(name: string): ReadonlyMap<number, number>;
   /** Of the locks that somebody holds, ascending from behind `after`. */
   lockNames(prefix: string, after?: string): Iterable<string>;
   /** Undefined when some of them are gone. */
@@ -123,6 +125,10 @@ export class SharedState implements StateView {
 
   standing(name: string, lease: number): number | undefined {
     return this.locks.standing(name, lease);
+  }
+
+  fences(name: string): ReadonlyMap<number, number> {
+    return this.locks.fences(name);
   }
 
   lockNames(prefix: string, after?: string): Iterable<string> {

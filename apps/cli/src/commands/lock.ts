@@ -52,7 +52,7 @@ export function registerLock(program: Command, session: Session): void {
     .argument('<command...>', 'the program and its arguments; no shell reads them')
     .option(
       '--wait <time>',
-      'give up after so long, such as 10s; 0: unless it is free (default: never)',
+      'give up after so long, such as 10s; 0: unless it is free (default: never, also not during an outage)',
       duration(0, WAIT_MS_MAX),
     )
     .addOption(

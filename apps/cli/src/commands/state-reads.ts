@@ -107,7 +107,13 @@ async function watch(prefix: string, options: WatchOptions, session: Session): P
   let left = options.count ?? Infinity;
   await withSwarm(options, session, async ({ state }) => {
     // Asked in either case: a watch waits for a swarm that does not answer, and a wrong address is to be an error.
-    const { revision } = await state.list(prefix, { limit: 1, keysOnly: true, timeoutMs });
+    const { revision } = await state.list(prefix, {
+      limit: 1,
+      keysOnly: true,
+      read: 'latest',
+      atLeast: after,
+      timeoutMs,
+    });
     const from = after ?? revision;
     session.output.event({ event: 'watching', after: from }, `watching after revision ${from}`);
     for await (const change of state.watch(prefix, { of: locks ? 'locks' : 'keys', after: from, signal })) {

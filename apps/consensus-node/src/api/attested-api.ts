@@ -13,16 +13,22 @@ import {
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 import { ATTEST_WAIT_MS, type Attested } from '../state/attesters';
+import { LockTurns } from './lock-turns';
 import { type NodeApi } from './node-api';
+import { reachRevision, VERDICT_MS } from './reached';
 import { leaving, refusalOf } from './refusals';
 import { behind, checkedRequest, checkProtocol, compactedError, notAttested, notExecuted } from './state-refusals';
 
 /** Answers about the shared state that f + 1 members sign, for clients that believe none of them (Spec §14.7). All methods throw ApiErrors. */
 export class AttestedApi {
+  private readonly turns: LockTurns;
+
   constructor(
     private readonly member: MemberPort,
     private readonly proposals: Pick<NodeApi, 'submit'>,
-  ) {}
+  ) {
+    this.turns = new LockTurns(member);
+  }
 
   /** Handing an envelope in twice is the same as once. */
   async submit(bytes: Uint8Array, may: 'read' | 'write'): Promise<AnswerOf<'submit_state'>> {
@@ -39,17 +45,14 @@ export class AttestedApi {
   }
 
   /** Answers as soon as there is a change, and with none when there is none in time. */
-  async watch({
-    of,
-    prefix,
-    after,
-    wait_ms: waitMs,
-    attest,
-  }: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
+  async watch(question: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
+    const { of, prefix, after, wait_ms: waitMs, attest, lease } = question;
     const { member } = this;
     checkProtocol(member);
     checkedRequest({ op: 'list', prefix });
+    if (lease !== undefined) return this.turns.wait(lease, question);
     const untilMs = member.monotonicMs() + waitMs;
+    if (after > member.shared.view.revision) await reachRevision(member, after, Math.max(waitMs, VERDICT_MS));
     // What does not concern this watcher is looked through once. But those who sign look through all of it again: a signed answer comes
     // while they still can, or the watcher of a quiet prefix in a busy swarm would fall behind until it is too late.
     const bytesMax = attest ? Math.min(SCAN_BYTES_MAX, member.shared.view.limits.history_bytes) / 2 : Infinity;

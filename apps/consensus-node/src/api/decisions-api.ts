@@ -23,7 +23,14 @@ export class DecisionsApi {
 
   /** Answers as soon as there is a batch behind `after`, and with none when there is none in time. Rejects with an ApiError. */
   async read({ after, limit, wait_ms: waitMs }: InputOf<'follow_decisions'>): Promise<AnswerOf<'follow_decisions'>> {
-    if (this.past.bounds().executed <= after && waitMs > 0 && !this.member.isLeaving) await this.nextDecision(waitMs);
+    const { member } = this;
+    const untilMs = member.monotonicMs() + waitMs;
+    // Clients ask with the highest cursor to learn `executed`.
+    const isProbe = after === Number.MAX_SAFE_INTEGER && waitMs === 0;
+    if (after > this.past.bounds().executed && !isProbe) await this.counted(() => this.past.check(after));
+    const leftMs = untilMs - member.monotonicMs();
+    if (this.past.bounds().executed <= after && leftMs > 0 && !member.isLeaving)
+      await this.counted(() => member.live.executed(leftMs));
     const { executed, oldest } = this.past.bounds();
     if (this.member.isLeaving && executed <= after) throw leaving();
     if (after + 1 < oldest) {
@@ -55,10 +62,9 @@ export class DecisionsApi {
     return batches;
   }
 
-  private async nextDecision(waitMs: number): Promise<void> {
+  private async counted(wait: () => Promise<unknown>): Promise<void> {
     if (this.waiting >= WAITERS_MAX) throw new ApiError(429, 'POOL_FULL', 'as many wait for decisions here as may');
     this.waiting++;
-    await this.member.live.executed(waitMs);
-    this.waiting--;
+    await wait().finally(() => this.waiting--);
   }
 }

@@ -25,7 +25,6 @@ describe('decisions behind a cursor', () => {
     const second = await api.read({ ...ask, after: first.cursor });
     expect(second).toMatchObject({ cursor: 3, batches: [{ decisions: [{ value: new JsonText('"c"') }] }] });
     expect(await api.read({ ...ask, after: 3 })).toEqual({ cursor: 3, executed: 3, batches: [] });
-    expect(await api.read({ ...ask, after: 9 })).toEqual({ cursor: 9, executed: 3, batches: [] });
   });
 
   it('are waited for, as long as was asked for', async () => {

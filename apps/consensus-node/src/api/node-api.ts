@@ -22,6 +22,7 @@ import { type MemberPort } from '../member/member-port';
 import { type AnswerContext, consensusAnswer, envelopeCertificate, historyEntry } from './answers';
 import { BallotsApi } from './ballots-api';
 import { checkCapacity, WAIT_SLACK_MS } from './proposed';
+import { checkCursor } from './reached';
 import { poolFull, prunedProposal, refusalOf, translated, unauthorised, unknownProposal } from './refusals';
 import { historySums } from './status-answers';
 import { Unanimity } from './unanimity';
@@ -192,6 +193,7 @@ export class NodeApi {
     const { decisions } = this.member;
     const sums = historySums(decisions.statistics);
     const from = cursor === undefined ? undefined : parseCursor(cursor);
+    if (from !== undefined) await checkCursor(this.member, from.sequence);
     const bounds = {
       ...{ requestsMax: limit, valueBytesMax: HISTORY_VALUE_BYTES_MAX, blocksMax: HISTORY_BLOCKS_MAX },
       without: LEFT_OUT[scope],

@@ -1,13 +1,10 @@
-import { type AnswerOf, type InputOf, TIMEOUT_MS } from '@concordat/api';
+import { type AnswerOf, type InputOf } from '@concordat/api';
 import { keyProof } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
-import { ApiError } from '@concordat/nats';
-import { invariant, STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
+import { invariant } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';
 import {
   type AtRevision,
-  encodeStateRequest,
-  isFailure,
   type Outcomes,
   provenEntry,
   proveKey,
@@ -16,8 +13,9 @@ import {
   type StateView,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
-import { checkCapacity, proposed, WAIT_SLACK_MS } from './proposed';
-import { behind, checkedRequest, checkProtocol, failed, notExecuted } from './state-refusals';
+import { type OrderedFields, orderState } from './order-state';
+import { reachRevision } from './reached';
+import { behind, checkedRequest, checkProtocol, failed, futureRevision } from './state-refusals';
 
 /** How long a read waits for its barrier, its revision or its checkpoint. */
 const READ_MS = 10_000;
@@ -45,39 +43,8 @@ export class StateApi {
   constructor(private readonly member: MemberPort) {}
 
   /** Has a request executed, which this member signs for the caller. */
-  async order<Op extends StateOperationName>(
-    op: Op,
-    {
-      timeout_ms: timeoutMs = TIMEOUT_MS.default,
-      ...fields
-    }: Readonly<Record<string, unknown>> & { readonly timeout_ms?: number },
-  ): Promise<AtRevision & Outcomes[Op]> {
-    const { member } = this;
-    checkProtocol(member);
-    const value = encodeStateRequest(checkedRequest({ op, ...fields }) as StateRequest);
-    if (value.length > STATE_REQUEST_BYTES_MAX)
-      throw new ApiError(
-        413,
-        'PAYLOAD_TOO_LARGE',
-        `the request has ${value.length} bytes as JSON, at most ${STATE_REQUEST_BYTES_MAX} are allowed`,
-      );
-    const untilMs = member.monotonicMs() + timeoutMs + WAIT_SLACK_MS;
-    for (;;) {
-      checkCapacity(member, true);
-      const priority = op === 'renew' ? 'high' : 'normal';
-      const { proposalId, submission, requestIndex } = await proposed(member, {
-        value,
-        category: 'state',
-        priority,
-        timeoutMs,
-      });
-      await member.proposals.executionOf(submission, untilMs);
-      const result = member.shared.resultsOf(submission.envelope.id)?.[requestIndex];
-      if (result === undefined || result === null) throw notExecuted(proposalId);
-      if (!isFailure(result)) return result as AtRevision & Outcomes[Op];
-      // Strangers share an envelope: what the others read is not this caller's fault.
-      if (result.error !== 'ENVELOPE_FULL' || member.monotonicMs() >= untilMs) throw failed(result);
-    }
+  order<Op extends StateOperationName>(op: Op, fields: OrderedFields): Promise<AtRevision & Outcomes[Op]> {
+    return orderState(this.member, op, fields);
   }
 
   /** A put or a delete. */
@@ -97,7 +64,7 @@ export class StateApi {
 
   async list({ read, at_least: atLeast, ...given }: InputOf<'list_keys'>): Promise<AnswerOf<'list_keys'>> {
     const question = checkedRequest({ op: 'list', ...given }) as Extract<StateRequest, { op: 'list' }>;
-    if (isLatest(read, atLeast)) return this.order('list', { ...given, timeout_ms: READ_MS });
+    if (isLatest(read, atLeast)) return this.latest('list', given, atLeast);
     return this.here(atLeast, (view) => view.list(question));
   }
 
@@ -118,21 +85,34 @@ export class StateApi {
   private async entry({ key, read, at_least: atLeast }: InputOf<'get_key'>): Promise<AnswerOf<'get_key'>> {
     checkedRequest({ op: 'get', key });
     if (read === 'proven') return this.proven(key, atLeast ?? 0);
-    if (isLatest(read, atLeast)) return this.order('get', { key, timeout_ms: READ_MS });
+    if (isLatest(read, atLeast)) return this.latest('get', { key }, atLeast);
     return this.here(atLeast, (view) => ({ entry: view.get(key) }));
+  }
+
+  private async latest<Op extends 'get' | 'list'>(
+    op: Op,
+    fields: OrderedFields,
+    atLeast = 0,
+  ): Promise<AtRevision & Outcomes[Op]> {
+    const answer = await this.order(op, { ...fields, timeout_ms: READ_MS });
+    if (answer.revision < atLeast) throw futureRevision(atLeast, answer.revision);
+    return answer;
   }
 
   private async here<T>(atLeast = 0, read: (view: StateView) => T): Promise<AtRevision & T> {
     const { shared } = this.member;
     checkProtocol(this.member);
-    if (!(await shared.until(() => shared.view.revision >= atLeast, READ_MS)))
+    if (!(await reachRevision(this.member, atLeast, READ_MS)))
       throw behind(`this member has revision ${shared.view.revision}, not ${atLeast}`);
     return { revision: shared.view.revision, ...read(shared.view) };
   }
 
   private async proven(key: string, atLeast: number): Promise<AnswerOf<'get_key'>> {
     checkProtocol(this.member);
-    const stable = await this.member.shared.stable(atLeast, READ_MS);
+    const { member } = this;
+    const untilMs = member.monotonicMs() + READ_MS;
+    await reachRevision(member, atLeast, READ_MS);
+    const stable = await member.shared.stable(atLeast, untilMs - member.monotonicMs());
     if (stable === undefined) throw behind(`this member has no stable checkpoint with revision ${atLeast}`);
     const { pages: version, shape } = stable;
     const pages = version === undefined ? [] : proveKey(version, key);

@@ -35,6 +35,15 @@ export const failed = ({ error, message, ...details }: Failure & AtRevision): Ap
 /** 503: this member cannot tell yet, or no more. */
 export const behind = (what: string): ApiError => new ApiError(503, 'BEHIND', `${what}: ask another member`);
 
+/** 400 for a revision above `current`, the revision of an ordered read. */
+export const futureRevision = (wanted: number, current: number): ApiError =>
+  new ApiError(
+    400,
+    'FUTURE_REVISION',
+    `the swarm has not reached revision ${wanted}, it is at revision ${current}: check that the revision comes from this swarm`,
+    { wanted, revision: current },
+  );
+
 /** 503: the request may have been executed, or still be. */
 export const notExecuted = (proposalId: string): ApiError =>
   new ApiError(

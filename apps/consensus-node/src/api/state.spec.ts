@@ -93,6 +93,7 @@ describe('keys over REST', () => {
     const unproven = await calls.waiting('state/key?key=a&read=proven&at_least=2');
     await put();
     expect((await soon.answer).body).toEqual({ revision: 1, entry: ENTRY });
+    calls.member.decidesAtOnce = false;
     calls.pass(10_000);
     expect([await never.answer, await unproven.answer]).toMatchObject(Array(2).fill(refused(503, 'BEHIND')));
   });

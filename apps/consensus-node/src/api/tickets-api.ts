@@ -3,6 +3,7 @@ import { ticketReceipt } from '@concordat/client';
 import { invalidFields } from '@concordat/service';
 import { canonicalArguments, type Ticket, type TicketFilter, type TicketView } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
+import { reachRevision } from './reached';
 import { type StateApi } from './state-api';
 import { behind, checkedRequest, checkProtocol, failed, notAttested } from './state-refusals';
 
@@ -41,6 +42,7 @@ export class TicketsApi {
     const { member } = this;
     await this.reach(atLeast, id);
     this.ticket(id);
+    if (after > member.shared.view.revision) await reachRevision(member, after, CATCH_UP_MS);
     // One that is not open changes no more.
     await member.shared.until(
       () => member.isLeaving || (member.shared.view.tickets.book.open.get(id)?.revision ?? Infinity) > after,
@@ -88,12 +90,9 @@ export class TicketsApi {
   private async reach(atLeast: number, id: number): Promise<void> {
     const { shared } = this.member;
     checkProtocol(this.member);
-    await shared.until(
-      () => shared.view.revision >= Math.max(atLeast, id),
-      atLeast > 0 ? CATCH_UP_MS : CATCH_UP_MS / 10,
-    );
-    if (shared.view.revision < atLeast)
+    if (shared.view.revision < atLeast && !(await reachRevision(this.member, atLeast, CATCH_UP_MS)))
       throw behind(`this member has revision ${shared.view.revision}, not ${atLeast}`);
+    await shared.until(() => shared.view.revision >= id, atLeast > 0 ? CATCH_UP_MS : CATCH_UP_MS / 10);
   }
 
   private ticket(id: number): Ticket {

@@ -90,11 +90,15 @@ describe("a member's view of tickets", () => {
     await operate({ op: 'put', key: 'a', value: '' });
     await revoke();
     expect((await answer).body).toMatchObject({ ticket: { state: 'revoked' } });
-    expect((await calls.ask('tickets/ticket?ticket=3&after=99&wait_ms=10000')).status).toBe(200);
+    expect((await calls.ask('tickets/ticket?ticket=3&after=5&wait_ms=10000')).status).toBe(200);
+    expect(await calls.askWhileTimePasses('tickets/ticket?ticket=3&after=99&wait_ms=10000')).toMatchObject(
+      refused(400, 'FUTURE_REVISION'),
+    );
   });
 
   it.each(['ticket', 'receipt'])('gives no %s from before the revision that the caller knows', async (path) => {
     const { answer } = await calls.waiting(`tickets/${path}?ticket=3&at_least=4`);
+    calls.member.decidesAtOnce = false;
     calls.pass(2001);
     expect(await answer).toMatchObject(refused(503, 'BEHIND'));
   });

@@ -14,7 +14,7 @@ import { type Channel, Subscriber } from './subscriber';
 
 /** What serving WebSockets needs. */
 export interface LiveServerOptions {
-  readonly member: Pick<MemberPort, 'live' | 'decisions' | 'state' | 'now'> & ConversationPorts['member'];
+  readonly member: MemberPort;
   readonly api: NodeApi;
   readonly relay: RelayApi;
   readonly calls: ConversationPorts['calls'];

@@ -151,6 +151,17 @@ describe('the watches of a connection', () => {
     ]);
   });
 
+  it('end with FUTURE_REVISION, but wait for a revision that this member only lags behind', async () => {
+    scene.watch({ after: 1 });
+    scene.watch({ after: 9 });
+    scene.put('a');
+    scene.member.elapsedMs += 100;
+    scene.put('b');
+    await scene.until(() => scene.told.length === 4);
+    expect(scene.revisions()).toEqual([2]);
+    expect(scene.told).toContainEqual(expect.objectContaining({ code: 'FUTURE_REVISION', watch_id: 2 }));
+  });
+
   it('end with COMPACTED in place of a gap, and do not begin behind one', async () => {
     scene.execute({ op: 'set_limits', history_bytes: 100_000 });
     scene.watch();

@@ -2,6 +2,7 @@ import { setImmediate as aTurn } from 'node:timers/promises';
 import { fields, integer, OPERATIONS } from '@concordat/api';
 import { ApiError } from '@concordat/nats';
 import { type z } from 'zod';
+import { reachRevision, VERDICT_MS } from '../api/reached';
 import { leaving } from '../api/refusals';
 import { checkedRequest, checkProtocol, compactedError } from '../api/state-refusals';
 import { type MemberPort } from '../member/member-port';
@@ -21,7 +22,7 @@ export const unwatchRequest = fields({ watch_id: integer(1) });
 
 /** What watching needs. */
 export interface WatchPorts {
-  readonly member: Pick<MemberPort, 'shared' | 'committee' | 'monotonicMs'>;
+  readonly member: MemberPort;
   readonly subscriber: Pick<Subscriber, 'say' | 'sayInTurn'>;
   /** Tells the client why a watch has ended. */
   readonly refuse: (thrown: unknown, about: object) => void;
@@ -65,6 +66,7 @@ export class StateWatches {
     const isCatchingUp = after < view.revision;
     this.watches.set(this.lastId, { of, prefix, after, about, isCatchingUp, toldMs: member.monotonicMs() });
     subscriber.say({ type: 'watching', revision: after, ...about });
+    if (after > view.revision) void this.checkReached(this.lastId, after);
     void this.tellAll();
   }
 
@@ -77,6 +79,16 @@ export class StateWatches {
   end(): void {
     this.hasEnded = true;
     this.watches.clear();
+  }
+
+  /** Ends the watch with FUTURE_REVISION if the swarm has not reached its revision. Never rejects. */
+  private async checkReached(id: number, after: number): Promise<void> {
+    const { member } = this.ports;
+    try {
+      while (this.watches.has(id) && !member.isLeaving) if (await reachRevision(member, after, VERDICT_MS)) return;
+    } catch (thrown) {
+      this.fail([id], thrown);
+    }
   }
 
   private isBehind({ after }: Watch): boolean {

@@ -1,3 +1,4 @@
+import { ApiError } from '@concordat/nats';
 import { view } from '@concordat/protocol';
 import { type DecisionRecord } from '@concordat/records';
 import { type LiveEvent } from '../events/frames';
@@ -15,6 +16,8 @@ class Scene {
   /** Decisions that are not in the store yet. */
   lag = 0;
   reads = 0;
+  /** The last sequence that any member has executed. */
+  reached = Infinity;
   /** Called in the middle of each read. */
   meanwhile: () => void = () => undefined;
   readonly channel = {
@@ -30,6 +33,8 @@ class Scene {
     this.channel,
     {
       bounds: () => ({ executed: this.executed, oldest: this.oldest }),
+      check: (cursor) =>
+        cursor <= this.reached ? Promise.resolve(true) : Promise.reject(new ApiError(400, 'FUTURE_CURSOR', '')),
       read: async (from, through) => {
         this.reads++;
         await Promise.resolve();
@@ -93,6 +98,15 @@ describe('a watcher', () => {
     scene.subscriber.subscribe(DECIDED, 5);
     for (let more = 0; more < 3; more++) scene.decide();
     expect(scene.told).toEqual(['subscribed@5', '6']);
+  });
+
+  it('is told that the swarm has not reached its cursor, and gets decisions from now on', async () => {
+    const fresh = new Scene();
+    fresh.reached = 0;
+    fresh.subscriber.subscribe(DECIDED, 5);
+    await new Promise((resolved) => setImmediate(resolved));
+    fresh.decide();
+    expect(fresh.told).toEqual(['subscribed@5', 'FUTURE_CURSOR@', '1']);
   });
 
   it('is told what this member keeps no more', async () => {

@@ -1,3 +1,5 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { errorReply } from '@concordat/nats';
 import { type DecisionRecord } from '@concordat/records';
 import { type PastDecisions } from '../api/past-decisions';
 import { decidedFrame, frameBytes, type LiveEvent } from '../events/frames';
@@ -31,6 +33,7 @@ export class Subscriber implements LiveListener {
   /** Last sequence that he was told of, or asked to be told after. */
   private position = 0;
   private isCatchingUp = false;
+  private isChecking = false;
   private hasEnded = false;
   private wasCut = false;
   private stopListening: (() => void) | undefined;
@@ -58,6 +61,7 @@ export class Subscriber implements LiveListener {
     this.stopListening ??= this.live.listen(this);
     this.say({ type: 'subscribed', events, cursor: this.position });
     this.catchUp();
+    void this.checkPosition();
   }
 
   onEvent(event: LiveEvent, bytes: Uint8Array, sequence?: number): void {
@@ -99,6 +103,25 @@ export class Subscriber implements LiveListener {
     this.wasCut = true;
     this.end();
     this.channel.close(TOO_SLOW, 'too slow');
+  }
+
+  /** A cursor that the swarm has not reached is reported, and decisions go on from now. Never rejects. */
+  private async checkPosition(): Promise<void> {
+    if (this.isChecking) return;
+    this.isChecking = true;
+    while (!this.hasEnded && this.position > this.past.bounds().executed) {
+      const { position } = this;
+      try {
+        if (!(await this.past.check(position))) await pause(NOT_THERE_YET_MS, undefined, { ref: false });
+        else if (position === this.position) break;
+      } catch (thrown) {
+        // The client may have subscribed again meanwhile.
+        if (position !== this.position) continue;
+        this.position = this.past.bounds().executed;
+        this.say({ type: 'error', ...errorReply(thrown).body.error });
+      }
+    }
+    this.isChecking = false;
   }
 
   private catchUp(): void {

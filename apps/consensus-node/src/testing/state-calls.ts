@@ -68,6 +68,12 @@ export class StateCalls {
     return { answer };
   }
 
+  /** A GET, during which time passes until the member has answered. */
+  askWhileTimePasses(path: string): Promise<StateAnswer> {
+    const timer = setInterval(() => this.pass(100), 5);
+    return this.ask(path).finally(() => clearInterval(timer));
+  }
+
   /** Lets time pass. */
   pass(ms: number): void {
     this.member.elapsedMs += ms;

@@ -9,6 +9,7 @@ from typing import Any, Literal, cast
 
 from ..answers import Json
 from .answers import Change, Deleted, Found, Listed, LockState, Transacted
+from .errors import check_reached
 from .leases import Lease
 from .locks import Held, acquire
 from .requests import (
@@ -58,7 +59,7 @@ class State:
             return self._session().read_proven(key, at_least or 0, timeout)
         if level == "any":
             return cast(Found, self._session().read_any("get_key", {"key": key}, at_least or 0, timeout))
-        return cast(Found, self._run("get", timeout, key=key))
+        return cast(Found, self._latest("get", at_least, timeout, key=key))
 
     def list(
         self,
@@ -80,7 +81,7 @@ class State:
         fields = {"prefix": prefix, "after": after, "limit": limit, "keys_only": bool(keys_only)}
         if _level(read, at_least) == "any":
             return cast(Listed, self._session().read_any("list_keys", fields, at_least or 0, timeout))
-        return cast(Listed, self._run("list", timeout, **fields))
+        return cast(Listed, self._latest("list", at_least, timeout, **fields))
 
     def put(self, key: str, value: str, *, lease: Lease | int | None = None, timeout: float = TIMEOUT_SECONDS) -> int:
         """Gives the new revision. With `lease`, the key goes when that ends."""
@@ -136,7 +137,8 @@ class State:
     ) -> Iterator[Change]:
         """Every change below a prefix after a revision, once and in order; by default from this call on.
 
-        It goes on when members fail, and ends when `stop` is set. Raises COMPACTED where changes are kept no more.
+        It goes on when members fail, and ends when `stop` is set. Raises COMPACTED where changes are kept no more,
+        and FUTURE_REVISION where the swarm has not reached `after`.
         """
         check_name("prefix", prefix, may_be_empty=True)
         check_choice("of", of, "keys", "locks")
@@ -160,7 +162,10 @@ class State:
         value: str = "",
         timeout: float = TIMEOUT_SECONDS,
     ) -> Held:
-        """Waits for the lock, by default for ever; after `wait` raises LOCK_TIMEOUT. A `with` block releases it."""
+        """Waits for the lock, by default for ever; after `wait` raises LOCK_TIMEOUT. A `with` block releases it.
+
+        A waiter that loses its lease, as in an outage, queues again with a new one.
+        """
         return acquire(self._session(), name, 1, value, ttl, wait, timeout)
 
     def elect(
@@ -204,6 +209,11 @@ class State:
 
     def _run(self, op: str, timeout: float, /, **fields: object) -> Any:
         return self._session().run(request_of(op, **fields), timeout)
+
+    def _latest(self, op: str, at_least: int | None, timeout: float, /, **fields: object) -> Any:
+        answer = self._run(op, timeout, **fields)
+        check_reached(at_least or 0, answer["revision"])
+        return answer
 
     def _put(self, key: str, value: str, if_revision: int | None, lease: Lease | int | None, timeout: float) -> int:
         number = lease.id if isinstance(lease, Lease) else lease

@@ -10,6 +10,7 @@ from .answers import Entry
 
 # Why the state changed nothing, with the status that members give it over HTTP.
 FAILURES = {
+    "FUTURE_REVISION": 400,
     "INVALID_FIELD": 400,
     "NOT_PERMITTED": 403,
     "LEASE_ENDED": 404,
@@ -56,6 +57,14 @@ class UnprovenError(Refused):
 
 def refusal(code: str, message: str, details: Any = None) -> StateError:
     return StateError(FAILURES.get(code, 400), code, message, details)
+
+
+def check_reached(wanted: int, current: int) -> None:
+    """Raises FUTURE_REVISION if `wanted` is above `current`, the revision of a linearizable read."""
+    if wanted > current:
+        message = f"the swarm has not reached revision {wanted}, it is at revision {current}"
+        details = {"wanted": wanted, "revision": current}
+        raise refusal("FUTURE_REVISION", f"{message}: check that the revision comes from this swarm", details)
 
 
 def unknown_outcome(op: str, reason: object) -> StateError:

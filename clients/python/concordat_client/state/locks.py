@@ -2,14 +2,22 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import time
+from typing import cast
 
 from ..answers import Json
-from .errors import StateError, refusal
+from ..errors import Refused, SwarmError
+from .errors import StateError, UnprovenError, refusal
 from .leases import Lease
 from .requests import TIMEOUT_SECONDS, check_name, check_seconds, request_of
 from .session import Session
+from .turns import PATIENCE_SECONDS_MAX, ROUND_PAUSE_SECONDS
+from .waiters import Waiter
+
+# How long a caller that gives up during an outage tries to revoke its lease, which ends by itself anyway.
+LEAVE_SECONDS = 2.0
 
 
 class Held:
@@ -33,42 +41,64 @@ class Held:
 def acquire(
     session: Session, name: str, permits: int, value: str, ttl: float, wait: float | None, timeout: float
 ) -> Held:
-    """With a lease of its own, which leaves the queue when the caller gives up."""
+    """With a lease of its own, which leaves the queue when the caller gives up.
+
+    A waiter has held nothing, so after losing its lease it can safely queue again with a new one.
+    """
     wait = math.inf if wait is None else wait
     check_name("name", name)
     check_seconds("wait", wait)
     check_seconds("timeout", timeout)
     request = request_of("acquire", name=name, permits=permits, value=value, queue=wait > 0)
-    deadline = time.monotonic() + wait
-    lease = session.leases.grant(ttl, timeout)
-    try:
-        fence = _fence_of(session, {**request, "lease": lease.id}, lease, deadline, timeout)
-        if lease.lost.is_set():
-            raise refusal("LEASE_ENDED", f"lease {lease.id} was lost while it waited for {name}")
-        if fence is None:
-            raise StateError(408, "LOCK_TIMEOUT", f"{name} was not free within {wait} s")
-        return Held(name, fence, lease)
-    except BaseException:
-        lease.abandon()
-        raise
+    deadline, closings = time.monotonic() + wait, session.closings
+    lease: Lease | None = None
+    is_retry = False
+    while True:
+        # A free lock is taken however short the wait is.
+        seconds = min(timeout, max(deadline - time.monotonic(), ROUND_PAUSE_SECONDS)) if is_retry else timeout
+        try:
+            if lease is not None:
+                # It may still stand in the queue, and would block it for a ttl.
+                lease.revoke(timeout=min(seconds, PATIENCE_SECONDS_MAX))
+                lease = None
+            lease = session.leases.grant(ttl, seconds)
+            fence = _fence_of(session, {**request, "lease": lease.id}, lease, deadline, seconds)
+            if fence is not None and not lease.lost.is_set():
+                return Held(name, fence, lease)
+            if lease.lost.is_set():
+                raise refusal("LEASE_ENDED", f"lease {lease.id} was lost while it waited for {name}")
+            break
+        except BaseException as failed:
+            if wait == 0 or session.closings != closings or not _may_pass(failed, is_retry, lease is not None):
+                if lease is not None:
+                    lease.abandon()
+                raise
+        is_retry = True
+        if time.monotonic() + ROUND_PAUSE_SECONDS >= deadline:
+            break
+        time.sleep(ROUND_PAUSE_SECONDS)
+    if lease is not None:
+        with contextlib.suppress(SwarmError, Refused):
+            lease.revoke(timeout=min(ttl, LEAVE_SECONDS if is_retry else TIMEOUT_SECONDS))
+    raise StateError(408, "LOCK_TIMEOUT", f"{name} was not free within {wait} s")
+
+
+def _may_pass(failed: BaseException, is_retry: bool, has_lease: bool) -> bool:
+    """Whether an outage or an overload can have caused it. Before the first grant it may be a wrong address."""
+    code = failed.code if isinstance(failed, SwarmError) else None
+    if code == "LEASE_ENDED":
+        return True
+    if code == "STATE_FULL":
+        # Just after an outage, the leases from before it still count against the limits.
+        return is_retry
+    is_transient = code in ("UNKNOWN_OUTCOME", "ENVELOPE_FULL") or isinstance(failed, UnprovenError)
+    return (is_retry or has_lease) and (is_transient or (isinstance(failed, SwarmError) and failed.passes))
 
 
 def _fence_of(session: Session, request: Json, lease: Lease, deadline: float, timeout: float) -> int | None:
     """None when time is over, or the lease lost."""
     joined = session.run(request, timeout)
-    fence: int | None = joined["fence"]
-    after = joined["revision"]
-    while fence is None and not lease.lost.is_set() and (left := deadline - time.monotonic()) > 0:
-        try:
-            after, changes = session.poll("locks", request["name"], after, left, min(timeout, left))
-        except StateError as refused:
-            if refused.code != "COMPACTED":
-                raise
-            # Asking twice with one lease is the same as once, and tells where it stands.
-            joined = session.run(request, timeout)
-            fence, after = joined["fence"], joined["revision"]
-            continue
-        for change in changes:
-            if (change["kind"], change["key"], change["lease"]) == ("acquired", request["name"], lease.id):
-                fence = change["revision"]
-    return fence
+    if joined["fence"] is not None:
+        return cast(int, joined["fence"])
+    waiter = Waiter(lease.id, lease.lost, joined["revision"], lambda: session.run(request, timeout))
+    return session.waiters.fence_of(request["name"], waiter, deadline, timeout)

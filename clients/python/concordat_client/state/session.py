@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import time
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar
 
 from ..answers import Json
 from ..ed25519 import Key
@@ -15,14 +16,19 @@ from ..tickets.answers import TicketReceipt
 from ..tickets.receipts import newest_ticket
 from .answers import Change, Found
 from .attestation import check_attested
+from .canonical import INTEGER_MAX
 from .epoch_confirmer import EpochConfirmer
 from .epoch_survey import EpochSurvey
+from .errors import check_reached
 from .key_proof import check_newest, proven_key
 from .leases import Leases
 from .requests import check_seconds
 from .signed import SignedRequests
 from .turns import PATIENCE_SECONDS, ROUND_PAUSE_SECONDS, FalseProof, Turns
 from .unsigned import UnsignedRequests
+from .waiters import Hint, Waiters
+
+T = TypeVar("T")
 
 POLL_SECONDS = 2.0
 # After its wait, a member has at least so long to gather signatures.
@@ -48,6 +54,11 @@ class Session:
         )
         self.id, self._leases = self._requests.id, Leases(self._requests.run)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
+        self.waiters = Waiters(self)
+        # A waiter whose lease `close` has ended must not queue again.
+        self.closings = 0
+        # A revision that the swarm is known to have reached.
+        self._reached = 0
 
     @property
     def leases(self) -> Leases:
@@ -55,13 +66,16 @@ class Session:
         return self._leases
 
     def close(self) -> None:
+        self.closings += 1
         self._leases.abandon_all()
 
     def run(self, request: Json, timeout: float) -> Any:
         """Has a request ordered and executed."""
         self._check_key()
         check_seconds("timeout", timeout)
-        return self._requests.run(request, timeout)
+        result = self._requests.run(request, timeout)
+        self._reached = result.get("revision", self._reached)
+        return result
 
     def read_any(self, name: str, fields: Json, at_least: int, timeout: float) -> Any:
         """On one member's word."""
@@ -72,7 +86,7 @@ class Session:
             return told
 
         check_seconds("timeout", timeout)
-        return self._turns.take(ask, timeout)
+        return self._take_from(at_least, ask, timeout)
 
     def read_proven(self, key: str, at_least: int, timeout: float) -> Found:
         if not self._has_genesis:
@@ -94,7 +108,7 @@ class Session:
         check_seconds("timeout", timeout)
         deadline = time.monotonic() + timeout
         self._confirmer.survey(timeout)
-        return self._turns.take(ask, deadline - time.monotonic())
+        return self._take_from(at_least, ask, deadline - time.monotonic())
 
     def read_receipt(self, ticket: int, at_least: int, timeout: float) -> TicketReceipt:
         def ask(server: str, seconds: float) -> TicketReceipt:
@@ -113,7 +127,7 @@ class Session:
             return told
 
         check_seconds("timeout", timeout)
-        return self._turns.take(ask, timeout)
+        return self._take_from(at_least, ask, timeout)
 
     def poll(self, of: str, prefix: str, after: int, wait: float, timeout: float) -> tuple[int, list[Change]]:
         """The next `after`, and the changes up to it. No changes where no member is reached: callers poll again."""
@@ -130,16 +144,87 @@ class Session:
             return told["revision"], told["changes"]
 
         try:
-            revision, changes = self._turns.take(ask, wait + max(timeout, ANSWER_SECONDS_MIN), wait + PATIENCE_SECONDS)
+            seconds = wait + max(timeout, ANSWER_SECONDS_MIN)
+            revision, changes = self._take_from(after, ask, seconds, wait + PATIENCE_SECONDS)
         except SwarmError as failed:
             if not failed.passes:
                 raise
             return after, []
+        if self._has_genesis or revision > after:
+            self._reached = max(self._reached, revision)
+        else:
+            # A member of 0.2.0 answers a future revision as if nothing had changed.
+            self._check_reached(after, min(timeout, PATIENCE_SECONDS))
         if not changes:
             # Signatures show that nothing is left out up to a revision, not that there is no later one.
             self._members.move_on()
             time.sleep(max(0, start + min(wait, ROUND_PAUSE_SECONDS) - time.monotonic()))
         return revision, changes
+
+    def poll_turn(self, name: str, lease: int, after: int, wait: float, timeout: float) -> Hint | None:
+        """Waits until a lease holds a lock. None from a member of 0.2.0, which does not know the field `lease`."""
+        wait = min(wait, POLL_SECONDS)
+        fields = {"of": "locks", "prefix": name, "after": after, "lease": lease, "wait_ms": int(wait * 1000)}
+
+        def ask(server: str, seconds: float) -> Hint | None:
+            try:
+                told = self._members.call_at(server, "watch_state", fields, seconds)
+            except SwarmError as refused:
+                if refused.code in ("INVALID_FIELD", "COMPACTED"):
+                    return None
+                raise
+            if "holders" not in told:
+                return None
+            fences = {each["lease"]: each["fence"] for each in told["holders"]}
+            must(all(type(each) is int and each <= INTEGER_MAX for each in fences.values()), "a fence is no integer")
+            return Hint(fences, told["queued"] is not False)
+
+        try:
+            return self._turns.take(ask, wait + max(timeout, ANSWER_SECONDS_MIN), wait + PATIENCE_SECONDS)
+        except SwarmError as failed:
+            if not failed.passes:
+                raise
+            return Hint({}, is_queued=True)
+
+    def move_on(self) -> None:
+        """This thread asks the next member from now on."""
+        self._members.move_on()
+
+    def _take_from(
+        self, revision: int, ask: Callable[[str, float], T], timeout: float, patience: float = PATIENCE_SECONDS
+    ) -> T:
+        """`Turns.take` for a request that names a revision. Raises FUTURE_REVISION if the swarm has not reached it.
+
+        One member's error cannot decide that: it may lie, and a member of 0.2.0 only says that it is behind.
+        """
+        deadline = time.monotonic() + timeout
+
+        def checked(server: str, seconds: float) -> T:
+            try:
+                return ask(server, seconds)
+            except SwarmError as failed:
+                is_claimed = failed.code == "FUTURE_REVISION"
+                if is_claimed:
+                    # The swarm may have been replaced since the last check.
+                    self._reached = 0
+                if is_claimed or failed.passes:
+                    self._members.avoid(server)
+                    self._check_reached(revision, min(PATIENCE_SECONDS, deadline - time.monotonic()))
+                if is_claimed:
+                    raise SwarmError(503, "BEHIND", f"a member has not reached revision {revision}") from None
+                raise
+
+        return self._turns.take(checked, timeout, patience)
+
+    def _check_reached(self, revision: int, timeout: float) -> None:
+        """By a linearizable read. Without a quorum the question stays open."""
+        if revision <= self._reached or timeout <= 0:
+            return
+        try:
+            current = self.run({"op": "get", "key": "~"}, timeout)["revision"]
+        except (SwarmError, Refused):
+            return
+        check_reached(revision, current)
 
     def _check_key(self) -> None:
         if self._has_key and not self._has_genesis:

@@ -292,6 +292,7 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     }),
     example: { limit: 5 },
     answer: named('History', history),
+    errors: ['FUTURE_CURSOR'],
   },
   follow_decisions: {
     summary: 'Executed batches after a cursor, in order.',
@@ -301,13 +302,17 @@ export const PROPOSALS = topic('Proposals', ['member'], {
     verb: 'decisions',
     inFlightMax: 2_048,
     request: fields({
-      after: integer(0).default(0).describe('Cursor of the last batch that the caller knows; it may lie ahead.'),
+      after: integer(0)
+        .default(0)
+        .describe(
+          'Cursor of the last batch that the caller knows. 2^53 - 1 without `wait_ms` only asks for `executed`.',
+        ),
       limit: limit(1_000),
       wait_ms: integer(0, 25_000).default(0).describe('How long to wait while there is none.'),
     }),
     example: { after: 0, wait_ms: 2_000 },
     answer: named('Batches', batches),
-    errors: ['DECISIONS_GONE', 'POOL_FULL', 'LEAVING'],
+    errors: ['DECISIONS_GONE', 'FUTURE_CURSOR', 'POOL_FULL', 'LEAVING'],
     waits: true,
   },
 });

@@ -1,6 +1,6 @@
 import { BOUNDS, type Result, WATCHED } from '@concordat/shared-state';
 import { z } from 'zod';
-import { certified, named, specified, text, texts, unchecked, whole, yesNo } from '../answer-fields';
+import { added, certified, named, specified, text, texts, unchecked, whole, yesNo } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { anyText, bytes, fields, flag, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
@@ -90,7 +90,7 @@ export const STATE = topic('Shared state', ['member'], {
       entry: entry.nullable(),
       proof: unchecked(certified('concordat.key-proof.v1', '14.8')).exactOptional().describe('With `proven`.'),
     }),
-    errors: ['BEHIND', ...ORDERED],
+    errors: ['BEHIND', 'FUTURE_REVISION', ...ORDERED],
   },
   list_keys: {
     ...ordered,
@@ -108,7 +108,7 @@ export const STATE = topic('Shared state', ['member'], {
     }),
     example: { prefix: 'config/' },
     answer: atRevision({ entries: z.array(entry), more }),
-    errors: ['BEHIND', ...ORDERED],
+    errors: ['BEHIND', 'FUTURE_REVISION', ...ORDERED],
   },
   put_key: {
     ...ordered,
@@ -166,13 +166,18 @@ export const STATE = topic('Shared state', ['member'], {
     summary: 'Every change of keys, locks or tickets below a prefix after a revision, in order.',
     http: 'GET /api/v1/state/watch',
     verb: 'state.watch',
-    inFlightMax: 4_096,
+    inFlightMax: WAITING_MAX,
     request: fields({
       of,
       prefix,
       after: revision.describe('`revision` of the answer before, or of a list.'),
       wait_ms: waitMs('How long to wait while there is none.'),
       attest: flag.describe('Have f + 1 members sign the answer.'),
+      lease: lease
+        .optional()
+        .describe(
+          'For a waiter, with `of=locks` and the name of the lock as `prefix`: wait until this lease holds the lock or has ended, and return `holders` instead of changes. Since 0.3.0.',
+        ),
     }),
     example: { prefix: 'config/', after: 0 },
     answer: z.object({
@@ -180,8 +185,14 @@ export const STATE = topic('Shared state', ['member'], {
       changes: z.array(change),
       epoch: attested.epoch.exactOptional(),
       attestations: attested.attestations.exactOptional(),
+      holders: added(
+        '0.3.0',
+        z.array(z.object({ lease: whole, fence: whole })),
+        'With `lease`: the holders, unsigned.',
+      ),
+      queued: added('0.3.0', yesNo, 'With `lease`: whether it still waits.'),
     }),
-    errors: ['COMPACTED', 'NOT_ATTESTED', 'NOT_SUPPORTED', 'POOL_FULL', 'LEAVING'],
+    errors: ['COMPACTED', 'FUTURE_REVISION', 'NOT_ATTESTED', 'NOT_SUPPORTED', 'POOL_FULL', 'LEAVING'],
     waits: true,
   },
   grant_lease: {

@@ -75,7 +75,7 @@ export const TICKETS = topic('Tickets', ['member'], {
     }),
     example: { ticket: 999_999 },
     answer: atRevision({ ticket }),
-    errors: NOT_HERE,
+    errors: ['FUTURE_REVISION', ...NOT_HERE],
     waits: true,
   },
   find_ticket: {
@@ -118,7 +118,7 @@ export const TICKETS = topic('Tickets', ['member'], {
     request: fields({ ticket: id, at_least: atLeast }),
     example: { ticket: 999_999 },
     answer: unchecked(certified('concordat.ticket-receipt.v1', '15.8')),
-    errors: ['NOT_ATTESTED', ...NOT_HERE],
+    errors: ['NOT_ATTESTED', 'FUTURE_REVISION', ...NOT_HERE],
     waits: true,
   },
   get_policy: {

@@ -148,16 +148,8 @@ describe('leases and locks of a client', () => {
   it('never resolves with a lock whose lease is lost', async () => {
     const now = jest.spyOn(performance, 'now');
     link.all(at('acquire', ({ honest }) => honest().finally(() => now.mockReturnValue(10_100))));
-    await expect(settled(state.lock('a'))).rejects.toMatchObject({ code: 'LEASE_ENDED' });
+    await expect(settled(state.lock('a', { waitMs: 0 }))).rejects.toMatchObject({ code: 'LEASE_ENDED' });
     now.mockRestore();
-  });
-
-  it('stops waiting when its lease ends', async () => {
-    await settled(state.lock('a'));
-    const waiting = state.lock('a');
-    await pass(100);
-    link.expire(link.state.lock('a').waiters[0]?.lease ?? 0);
-    await expect(settled(waiting)).rejects.toMatchObject({ code: 'LEASE_ENDED' });
   });
 
   it.each<[string, Conduct | undefined, number]>([

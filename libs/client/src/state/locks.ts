@@ -1,23 +1,37 @@
-import { timerMs, underAny } from '../swarm/waiting';
-import { type Channel, order } from './channel';
+import { RefusedRequest } from '../ask-members';
+import { isPassing, UnprovenError } from '../swarm/errors';
+import { pause, PAUSE_MS, timerMs, underAny } from '../swarm/waiting';
+import { type Channel, order, type Outcome } from './channel';
 import type { Leases } from './leases';
-import { checkedRequest, hasCode, invalid, StateError } from './state-error';
-import type { CallOptions, HeldLock, LockOptions } from './types';
-import { changesAfter } from './watch';
+import { LockQueue } from './lock-queue';
+import { checkedRequest, hasCode, invalid, StateError, type StateErrorCode } from './state-error';
+import type { HeldLease, HeldLock, LockOptions } from './types';
 
 const TTL_MS = 10_000;
 /** How long one who gives up waits to hear that it has left the queue. The revocation goes on without it. */
 const LEAVE_MS = 2_000;
+const TRANSIENT: readonly StateErrorCode[] = ['LEASE_ENDED', 'UNKNOWN_OUTCOME', 'ENVELOPE_FULL'];
 
-interface Acquire {
-  readonly op: 'acquire';
-  readonly name: string;
-  readonly lease: number;
-  readonly [field: string]: unknown;
+/** One call of `Locks.take`. */
+interface Wanted {
+  readonly request: { readonly op: 'acquire'; readonly name: string; readonly queue: boolean };
+  readonly ttlMs: number;
+  readonly timeoutMs: number | undefined;
+  /** The caller's. */
+  readonly signal: AbortSignal | undefined;
+  /** Aborts with LOCK_TIMEOUT after `waitMs`. */
+  readonly deadline: AbortSignal;
 }
 
 const timedOut = (name: string, waitMs: number): StateError =>
   new StateError('LOCK_TIMEOUT', waitMs === 0 ? `${name} is held` : `${name} was not free within ${waitMs} ms`);
+
+/** True for a failure that an outage or an overload can cause. */
+const isTransient = (thrown: unknown): boolean =>
+  isPassing(thrown) ||
+  thrown instanceof UnprovenError ||
+  (thrown instanceof RefusedRequest && thrown.status >= 500) ||
+  TRANSIENT.some((code) => hasCode(thrown, code));
 
 /** Aborts a signal after some time, unless the work is done before. */
 async function within<T>(ms: number, reason: () => Error, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
@@ -30,66 +44,111 @@ async function within<T>(ms: number, reason: () => Error, work: (signal: AbortSi
   }
 }
 
-/** Waits in the queue from a revision on. Rejects with the signal's reason. */
-async function fenceAfter(channel: Channel, request: Acquire, revision: number, options: CallOptions): Promise<number> {
-  const { name, lease } = request;
-  for (let after = revision; ;) {
-    try {
-      for await (const change of changesAfter(channel, { of: 'locks', prefix: name, after }, [options.signal]))
-        if (change.kind === 'acquired' && change.key === name && change.lease === lease) return change.revision;
-    } catch (thrown) {
-      if (!hasCode(thrown, 'COMPACTED')) throw thrown;
+/** Takes locks, elections and semaphores for one client. */
+export class Locks {
+  private readonly queues = new Map<string, LockQueue>();
+
+  constructor(
+    private readonly channel: Channel,
+    private readonly leases: Leases,
+    private readonly closing: AbortSignal,
+  ) {}
+
+  /** Takes one of a lock's permits with a lease of its own. A call that fails leaves the queue. */
+  async take(name: string, permits: number, options: LockOptions): Promise<HeldLock> {
+    const { ttlMs = TTL_MS, waitMs = Infinity, value, timeoutMs, signal } = options;
+    if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalid('waitMs', 'must be a number from 0 on');
+    const request = { op: 'acquire', name, permits, value, queue: waitMs > 0 } as const;
+    checkedRequest({ ...request, lease: 1 });
+    return within(
+      waitMs,
+      () => timedOut(name, waitMs),
+      (deadline) => this.hold({ request, ttlMs, timeoutMs, signal, deadline }),
+    );
+  }
+
+  /** A waiter has held nothing, so after losing its lease it can safely queue again with a new one. */
+  private async hold(wanted: Wanted): Promise<HeldLock> {
+    const { request, ttlMs, timeoutMs, signal, deadline } = wanted;
+    // The first grant is not repeated: a wrong address is an error.
+    let lease = await this.leases.grant(ttlMs, { timeoutMs, signal });
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        // A free lock is taken however short the wait is.
+        const fence = await this.fenceOf(wanted, lease, isFirst ? undefined : deadline);
+        lease.signal.throwIfAborted();
+        return heldLock(request.name, fence, lease);
+      } catch (thrown) {
+        // Just after an outage, the leases from before it still count against the limits.
+        const mayPass = isTransient(thrown) || (!isFirst && hasCode(thrown, 'STATE_FULL'));
+        if (!mayPass || !request.queue || signal?.aborted === true || this.closing.aborted) {
+          await leave(request.name, lease);
+          throw thrown;
+        }
+      }
+      // This stops the renewals. `replace` repeats the revocation until members confirm it.
+      lease.revoke().catch(() => undefined);
+      const lost = lease.id;
+      lease = await underAny([signal, deadline, this.closing], (waiting) => this.replace(wanted, lost, waiting));
     }
-    options.signal?.throwIfAborted();
-    // Its turn may have come among the changes that are gone. Asking again keeps its place.
-    const standing = await order(channel, request, options);
-    if (standing.fence !== null) return standing.fence;
-    after = standing.revision;
+  }
+
+  private fenceOf(wanted: Wanted, lease: HeldLease, joinDeadline: AbortSignal | undefined): Promise<number> {
+    const { request, timeoutMs, signal, deadline } = wanted;
+    const acquire = (until: AbortSignal): Promise<Outcome<'acquire'>> =>
+      order(this.channel, { ...request, lease: lease.id }, { timeoutMs, signal: until });
+    return underAny([signal, lease.signal, joinDeadline], async (wanting) => {
+      const { fence, revision, ahead } = await acquire(wanting);
+      if (fence !== null) return fence;
+      if (!request.queue) throw timedOut(request.name, 0);
+      return underAny([wanting, deadline], (waiting) => {
+        const queued = { lease: lease.id, revision, ahead: ahead ?? 0, acquire: () => acquire(waiting) };
+        return this.queueOf(request.name).fenceOf(queued, waiting);
+      });
+    });
+  }
+
+  /** Retries until members are back. The lost lease is revoked first: it may still stand in the queue, and would block it for a ttl. */
+  private async replace({ ttlMs, timeoutMs }: Wanted, lost: number, signal: AbortSignal): Promise<HeldLease> {
+    let isRevoked = false;
+    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most)) {
+      await pause(pauseMs, signal);
+      try {
+        if (!isRevoked)
+          await order(this.channel, { op: 'revoke', lease: lost }, { timeoutMs, signal }).catch((thrown: unknown) => {
+            if (!hasCode(thrown, 'LEASE_ENDED')) throw thrown;
+          });
+        isRevoked = true;
+        return await this.leases.grant(ttlMs, { timeoutMs, signal });
+      } catch (thrown) {
+        signal.throwIfAborted();
+        if (!isTransient(thrown) && !hasCode(thrown, 'STATE_FULL')) throw thrown;
+      }
+    }
+  }
+
+  private queueOf(name: string): LockQueue {
+    const queue = this.queues.get(name) ?? new LockQueue(this.channel, name, () => this.queues.delete(name));
+    this.queues.set(name, queue);
+    return queue;
   }
 }
 
-/** Takes one of a lock's permits with a lease of its own. Whoever fails leaves the queue. */
-export async function takeLock(
-  { channel, leases }: { readonly channel: Channel; readonly leases: Leases },
-  name: string,
-  permits: number,
-  { ttlMs = TTL_MS, waitMs = Infinity, value, timeoutMs, signal }: LockOptions,
-): Promise<HeldLock> {
-  if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalid('waitMs', 'must be a number from 0 on');
-  const untilMs = performance.now() + waitMs;
-  const wanted = { op: 'acquire', name, permits, value, queue: waitMs > 0 } as const;
-  checkedRequest({ ...wanted, lease: 1 });
-  const lease = await leases.grant(ttlMs, { timeoutMs, signal });
-  const request = { ...wanted, lease: lease.id };
-  try {
-    const fence = await underAny([signal, lease.signal], async (wanting) => {
-      const joined = await order(channel, request, { timeoutMs, signal: wanting });
-      if (joined.fence !== null) return joined.fence;
-      if (waitMs === 0) throw timedOut(name, waitMs);
-      const wait = (over: AbortSignal): Promise<number> =>
-        underAny([wanting, over], (waiting) =>
-          fenceAfter(channel, request, joined.revision, { timeoutMs, signal: waiting }),
-        );
-      return within(untilMs - performance.now(), () => timedOut(name, waitMs), wait);
-    });
-    lease.signal.throwIfAborted();
-    return {
-      name,
-      fence,
-      lease: lease.id,
-      get signal() {
-        return lease.signal;
-      },
-      leftMs: () => lease.leftMs(),
-      release: (options) => lease.revoke(options),
-    };
-  } catch (thrown) {
-    // Where that fails, the lease ends by itself: nobody renews it.
-    await within(
-      LEAVE_MS,
-      () => timedOut(name, LEAVE_MS),
-      (over) => lease.revoke({ signal: over }),
-    ).catch(() => undefined);
-    throw thrown;
-  }
-}
+const heldLock = (name: string, fence: number, lease: HeldLease): HeldLock => ({
+  name,
+  fence,
+  lease: lease.id,
+  get signal() {
+    return lease.signal;
+  },
+  leftMs: () => lease.leftMs(),
+  release: (options) => lease.revoke(options),
+});
+
+/** If the revocation fails, the lease ends by itself: the client no longer renews it. */
+const leave = (name: string, lease: HeldLease): Promise<void> =>
+  within(
+    LEAVE_MS,
+    () => timedOut(name, LEAVE_MS),
+    (over) => lease.revoke({ signal: over }),
+  ).catch(() => undefined);

@@ -5,6 +5,7 @@ import { SwarmError } from '../swarm/errors';
 export type StateErrorCode =
   | Failure['error']
   | 'COMPACTED'
+  | 'FUTURE_REVISION'
   | 'LOCK_TIMEOUT'
   | 'UNKNOWN_OUTCOME'
   | 'NO_EFFECT'

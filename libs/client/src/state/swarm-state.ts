@@ -10,7 +10,8 @@ import { SwarmError, UnreachableError } from '../swarm/errors';
 import { call, type LinkOptions } from '../swarm/link';
 import { type Channel, order, type Outcome, patienceOf } from './channel';
 import { Leases } from './leases';
-import { takeLock } from './locks';
+import { Locks } from './locks';
+import { assertReached, RevisionGuard } from './reached';
 import { checkedRequest, checkRevision, invalid } from './state-error';
 import type {
   CallOptions,
@@ -45,9 +46,11 @@ function levelOf({ read, atLeast }: GetOptions, levels: readonly string[]): stri
 export class SwarmState {
   private readonly closing = new AbortController();
   private readonly leases: Leases;
+  private readonly locks: Locks;
 
   constructor(private readonly channel: Channel) {
     this.leases = new Leases(channel, this.closing.signal);
+    this.locks = new Locks(channel, this.leases, this.closing.signal);
   }
 
   /** This client's id: `~<id>/` is its own prefix. Undefined without a genesis. */
@@ -59,7 +62,7 @@ export class SwarmState {
   async get(key: string, options: GetOptions = {}): Promise<KeyAnswer> {
     const { channel } = this;
     const level = levelOf(options, ['latest', 'any', 'proven']);
-    if (level === 'latest') return this.order({ op: 'get', key }, options);
+    if (level === 'latest') return this.latest({ op: 'get', key }, options);
     checkedRequest({ op: 'get', key });
     const { atLeast = 0 } = options;
     if (level === 'any') {
@@ -70,14 +73,15 @@ export class SwarmState {
       return { revision, entry };
     }
     if (channel.prove === undefined) throw new TypeError('a proven read needs the genesis of the swarm');
-    return channel.prove(key, atLeast, patienceOf(options));
+    const prove = channel.prove.bind(channel);
+    return new RevisionGuard(channel).around(atLeast, options, (patience) => prove(key, atLeast, patience));
   }
 
   /** One page of the keys below a prefix, in the order of their bytes. */
   async list(prefix: string, options: ListOptions = {}): Promise<ListAnswer> {
     const { after, limit = BOUNDS.keysAtOnce, keysOnly = false, atLeast = 0 } = options;
     const page = { prefix, ...(after !== undefined && { after }), limit, keys_only: keysOnly };
-    if (levelOf(options, ['latest', 'any']) === 'latest') return this.order({ op: 'list', ...page }, options);
+    if (levelOf(options, ['latest', 'any']) === 'latest') return this.latest({ op: 'list', ...page }, options);
     checkedRequest({ op: 'list', ...page });
     const question = { ...page, read: 'any', at_least: atLeast } as const;
     return this.fromAny(options, (asking) => call(this.channel.members.link, 'list_keys', question, asking));
@@ -121,7 +125,7 @@ export class SwarmState {
 
   /**
    * Every change below a prefix, once and in order, whichever members fail. Ends when `signal` aborts or the client closes. Rejects with COMPACTED when
-   * the changes are gone. Throws a StateError at once for a wrong option.
+   * the changes are gone, and with FUTURE_REVISION when the swarm has not reached `after`. Throws a StateError at once for a wrong option.
    */
   watch(prefix: string, options: WatchOptions = {}): AsyncGenerator<Change, void, void> {
     const { of = 'keys', signal } = options;
@@ -157,7 +161,7 @@ export class SwarmState {
     return (await this.order({ op: 'revoke', lease }, options)).revision;
   }
 
-  /** Waits for a lock. Rejects with LOCK_TIMEOUT after `waitMs`, and with LEASE_ENDED where its lease is lost meanwhile. */
+  /** Waits for a lock. Rejects with LOCK_TIMEOUT after `waitMs`. A waiter that loses its lease, as in an outage, queues again with a new one. */
   lock(name: string, options: LockOptions = {}): Promise<HeldLock> {
     return this.semaphore(name, 1, options);
   }
@@ -170,7 +174,7 @@ export class SwarmState {
   /** A lock that so many hold at one time. All of them name the same number, or get a CONFLICT. */
   async semaphore(name: string, permits: number, options: LockOptions = {}): Promise<HeldLock> {
     this.closing.signal.throwIfAborted();
-    return takeLock({ channel: this.channel, leases: this.leases }, name, permits, options);
+    return this.locks.take(name, permits, options);
   }
 
   /** Takes a lock that is free with a lease of `grant`, so that it outlasts this client. Resolves with the fence, also when repeated; null where it is held. */
@@ -217,6 +221,15 @@ export class SwarmState {
     return order(this.channel, request, options);
   }
 
+  private async latest<Op extends 'get' | 'list'>(
+    request: { readonly op: Op } & Readonly<Record<string, unknown>>,
+    options: GetOptions,
+  ): Promise<Outcome<Op>> {
+    const answer = await this.order(request, options);
+    assertReached(options.atLeast ?? 0, answer.revision);
+    return answer;
+  }
+
   private async write(fields: object, options: PutOptions): Promise<number> {
     const { lease } = options;
     const id = (lease as Partial<HeldLease> | null | undefined)?.id ?? lease;
@@ -237,7 +250,7 @@ export class SwarmState {
   ): Promise<T> {
     const { atLeast = 0 } = options;
     try {
-      return await this.channel.members.insist(patienceOf(options), async (asking) => {
+      return await new RevisionGuard(this.channel).insist(atLeast, patienceOf(options), async (asking) => {
         const answer = await ask(asking);
         if (answer.revision >= atLeast) return answer;
         throw new UnreachableError(`a member has not reached revision ${atLeast}`);

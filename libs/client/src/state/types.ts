@@ -13,7 +13,7 @@ export interface CallOptions {
 export interface GetOptions extends CallOptions {
   /** `latest` (default) is linearizable; `any` is one member's word; `proven` is as old as a checkpoint, and needs the genesis. */
   readonly read?: 'latest' | 'any' | 'proven' | undefined;
-  /** No answer from before this revision. With it, `read` is `any` by default. */
+  /** No answer from before this revision; FUTURE_REVISION if the swarm has not reached it. With it, `read` is `any` by default. */
   readonly atLeast?: number | undefined;
 }
 
@@ -88,7 +88,7 @@ export interface HeldLease {
 export interface LockOptions extends CallOptions {
   /** The lock is free so long after its holder died. Default 10,000. */
   readonly ttlMs?: number | undefined;
-  /** Longest wait in the queue; 0 tries once. Default: no end. */
+  /** Longest wait, including outages of the swarm; 0 tries once. Default: no end. */
   readonly waitMs?: number | undefined;
   /** What the holder tells others. */
   readonly value?: string | undefined;

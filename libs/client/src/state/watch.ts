@@ -5,6 +5,7 @@ import { TRY_MS } from '../swarm/submitter';
 import { onAbort, unlessAborted } from '../swarm/waiting';
 import { type Channel, patienceOf } from './channel';
 import { type Patience } from './members';
+import { RevisionGuard } from './reached';
 import { asStateError } from './unsigned-channel';
 
 /** A member holds an answer back for so long while nothing changes. Short, since one that dies meanwhile says nothing over NATS. */
@@ -19,18 +20,24 @@ class Cursor {
   private reachable = 0;
   private opinions = 0;
   private opinionMs = performance.now();
+  private readonly guard: RevisionGuard;
+  /** True while no answer has gone beyond the first `after`: without signatures, that is all that a member of 0.2.0 shows of a future revision. */
+  private isStuck: boolean | undefined;
 
   constructor(
     private readonly channel: Channel,
     private question: WatchQuestion,
     private readonly signal: AbortSignal,
-  ) {}
+  ) {
+    this.guard = new RevisionGuard(channel);
+  }
 
   /** The next changes; none after a quiet while. Goes on for as long as no member answers. */
   async next(): Promise<readonly Change[]> {
     const { members } = this.channel;
     const insistence = { signal: this.signal, startMs: 0, timeoutMs: Infinity, tryMs: WATCH_WAIT_MS + TRY_MS };
-    const { revision, changes } = await members.insist(insistence, async (options) => {
+    const { revision, changes } = await this.guard.insist(this.question.after, insistence, async (options, suspect) => {
+      if (this.isStuck === true && this.channel.id === undefined) suspect();
       const [{ reachable }, startMs, leave] = [this, performance.now(), members.link.leaver?.()];
       if (startMs - this.opinionMs >= WATCH_WAIT_MS / 2) this.askAnother();
       const answer = await this.ask(WATCH_WAIT_MS, options);
@@ -39,6 +46,7 @@ class Cursor {
         throw new UnreachableError('a member does not wait for changes');
       return answer;
     });
+    this.isStuck = this.isStuck !== false && revision <= this.question.after;
     this.question = { ...this.question, after: revision };
     return changes;
   }
@@ -72,7 +80,7 @@ async function askMember(
 /** The first answer that goes beyond `after`. Rejects with a StateError COMPACTED when its changes are gone. */
 export async function pageAfter(channel: Channel, question: WatchQuestion, patience: Patience): Promise<Changes> {
   try {
-    return await channel.members.insist(patience, async (options) => {
+    return await new RevisionGuard(channel).insist(question.after, patience, async (options) => {
       const answer = await askMember(channel, question, 0, options);
       if (answer.revision > question.after) return answer;
       throw new UnreachableError(`no member tells of the changes after revision ${question.after}`);

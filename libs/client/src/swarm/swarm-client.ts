@@ -180,7 +180,8 @@ export class SwarmClient {
 
   /**
    * Every executed batch behind a cursor, in order, without end: first those of the past, then each as it is decided. It goes on by itself
-   * when a member fails. What a batch holds is the word of one member: `decision` proves it. Ends when `signal` says so.
+   * when a member fails. What a batch holds is the word of one member: `decision` proves it. Ends when `signal` says so. Rejects with
+   * FUTURE_CURSOR when the swarm has not reached `after`.
    */
   async *watch({ after, signal }: { readonly after?: number; readonly signal?: AbortSignal } = {}): AsyncGenerator<
     WatchedBatch,
@@ -190,12 +191,14 @@ export class SwarmClient {
     let cursor = after ?? (await this.executed(signal));
     const isOver = (): boolean => signal?.aborted === true;
     let gone = 0;
+    let future = 0;
     for (let pauseMs = PAUSE_MS.first; !isOver();) {
       try {
         const question = { after: cursor, wait_ms: WAIT_MS };
         const answer = await this.call('follow_decisions', question, { signal, timeoutMs: 2 * WAIT_MS });
         pauseMs = PAUSE_MS.first;
         gone = 0;
+        future = 0;
         for (const batch of answer.batches) {
           if (batch.cursor !== cursor + 1)
             throw new UnreachableError(`a member leaves out what follows ${String(cursor)}`);
@@ -206,7 +209,10 @@ export class SwarmClient {
         if (isOver()) return;
         // One that took over a state lacks what others still have.
         const mayBeElsewhere = isGone(thrown) && ++gone < GONE_TRIES;
-        if (!isPassing(thrown) && !mayBeElsewhere) throw thrown;
+        // It takes more members in a row than can lie. Over NATS one of them may answer twice.
+        future = thrown instanceof RefusedRequest && thrown.code === 'FUTURE_CURSOR' ? future + 1 : 0;
+        const mayBeReached = future > 0 && future < (this.proofs?.epochs.newest.f ?? 1) + 2;
+        if (!isPassing(thrown) && !mayBeElsewhere && !mayBeReached) throw thrown;
         this.parts.link.next?.();
         await pause(pauseMs, signal).catch(() => undefined);
         pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most);
@@ -233,7 +239,7 @@ export class SwarmClient {
         for await (const frame of framesOf(link.open(name, { events: events.join(), ...after }), signal)) {
           pauseMs = PAUSE_MS.first;
           // What is not kept any more is told, and skipped.
-          if (frame['code'] === 'DECISIONS_GONE') cursor = undefined;
+          if (frame['code'] === 'DECISIONS_GONE' || frame['code'] === 'FUTURE_CURSOR') cursor = undefined;
           if (frame.type === 'decided') {
             if (frame['cursor'] !== (cursor ?? Number(frame['cursor']) - 1) + 1)
               throw new UnreachableError(`a member leaves out what follows ${String(cursor)}`);

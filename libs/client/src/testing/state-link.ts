@@ -243,6 +243,7 @@ export class StateLink implements SwarmLink {
       case 'state.read':
         return this.submit(envelopeIn(question));
       case 'state.watch':
+        if (question['lease'] !== undefined) return this.turn(question, signal);
         return this.watch(question as unknown as WatchQuestion, Number(question['wait_ms']), signal);
       case 'state.get':
         return {
@@ -288,19 +289,7 @@ export class StateLink implements SwarmLink {
     signal: AbortSignal | undefined,
   ): Promise<Fields> {
     const look = (): ReturnType<SharedState['changes']> => this.state.changes({ of, prefix, after });
-    if (look()?.changes.length === 0 && waitMs > 0)
-      await new Promise<void>((resolve) => {
-        const end = (): void => {
-          clearTimeout(timer);
-          forget();
-          this.watchers.delete(check);
-          resolve();
-        };
-        const check = (): void => (look()?.changes.length === 0 ? undefined : end());
-        const [timer, forget] = [setTimeout(end, waitMs), onAbort(signal, end)];
-        this.watchers.add(check);
-      });
-    signal?.throwIfAborted();
+    await this.until(() => look()?.changes.length !== 0, waitMs, signal);
     const found = look();
     if (found === undefined) throw compacted(this.state.usage.compacted);
     return {
@@ -308,6 +297,30 @@ export class StateLink implements SwarmLink {
       epoch: this.epoch,
       attestations: this.attest({ of, prefix, after, through: found.revision }, found),
     };
+  }
+
+  private async turn(question: Fields, signal: AbortSignal | undefined): Promise<Fields> {
+    const name = String(question['prefix']);
+    const isQueued = (): boolean => this.state.standing(name, Number(question['lease'])) === 0;
+    await this.until(() => !isQueued(), Number(question['wait_ms']), signal);
+    const holders = Array.from(this.state.fences(name), ([lease, fence]) => ({ lease, fence }));
+    return { revision: question['after'], changes: [], holders, queued: isQueued() };
+  }
+
+  private async until(holds: () => boolean, waitMs: number, signal: AbortSignal | undefined): Promise<void> {
+    if (!holds() && waitMs > 0)
+      await new Promise<void>((resolve) => {
+        const end = (): void => {
+          clearTimeout(timer);
+          forget();
+          this.watchers.delete(check);
+          resolve();
+        };
+        const check = (): void => (holds() ? end() : undefined);
+        const [timer, forget] = [setTimeout(end, waitMs), onAbort(signal, end)];
+        this.watchers.add(check);
+      });
+    signal?.throwIfAborted();
   }
 
   private endBatch(): void {

@@ -25,6 +25,7 @@ import { STATE_CLIENT } from './state-client.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
 import { STATE_RULES } from './state-rules.mjs';
+import { STATE_WAITING } from './state-waiting.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
@@ -75,6 +76,7 @@ export const MUTANTS = [
   ...STATE_CLIENT,
   ...EPOCH_CONFIRMATION,
   ...STATE_FRAMES,
+  ...STATE_WAITING,
   ...TICKET_PAGE,
   ...PAGE_TREE,
   ...STATE_SCHEDULES,

@@ -120,7 +120,7 @@ export const STATE_CLIENT = [
   mutant(
     'waiter-takes-others-turn',
     'A waiter holds a lock only when its own lease has acquired it.',
-    ['state/locks', ' && change.lease === lease', ''],
-    [LEASES, 'hands a lock on in the order of the queue, each time with a higher fence'],
+    ['state/lock-queue', 'this.waiters.get(change.lease)', 'this.head'],
+    ['state/lock-waiters', 'need a constant number of requests each: a semaphore at members of 0.2.0 over NATS'],
   ),
 ];

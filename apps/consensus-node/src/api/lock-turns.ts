@@ -1,0 +1,45 @@
+import { type AnswerOf, type InputOf } from '@concordat/api';
+import { invalidFields } from '@concordat/service';
+import { type MemberPort } from '../member/member-port';
+import { leaving } from './refusals';
+import { checkedRequest } from './state-refusals';
+
+/** Answers `watch_state` with `lease`: each waiter is woken by its own turn, not by every release. All methods throw ApiErrors. */
+export class LockTurns {
+  /** The holders of the locks that were asked about at `revision`. Every batch checks all waiters, so each lock is read once for all of them. */
+  private readonly holders = new Map<string, ReadonlyMap<number, number>>();
+  private revision = 0;
+
+  constructor(private readonly member: Pick<MemberPort, 'shared' | 'isLeaving'>) {}
+
+  /** Answers when the lease holds the lock or has ended, or after `wait_ms`. */
+  async wait(lease: number, question: InputOf<'watch_state'>): Promise<AnswerOf<'watch_state'>> {
+    const { of, prefix: name, after, wait_ms: waitMs, attest } = question;
+    if (of !== 'locks' || attest)
+      throw invalidFields([{ field: 'lease', message: 'needs of=locks, and cannot be combined with attest' }]);
+    checkedRequest({ op: 'get_lock', name });
+    const { member } = this;
+    const { shared } = member;
+    // A member that lags does not know the lease yet.
+    const isCurrent = (): boolean => shared.view.revision >= after;
+    const isOver = (): boolean => isCurrent() && (!shared.view.leases.has(lease) || this.holdersOf(name).has(lease));
+    await shared.until(() => member.isLeaving || isOver(), waitMs);
+    if (member.isLeaving && !isOver()) throw leaving();
+    return {
+      revision: after,
+      changes: [],
+      holders: Array.from(this.holdersOf(name), ([id, fence]) => ({ lease: id, fence })),
+      queued: !isCurrent() || shared.view.standing(name, lease) === 0,
+    };
+  }
+
+  private holdersOf(name: string): ReadonlyMap<number, number> {
+    const { view } = this.member.shared;
+    if (view.revision !== this.revision) this.holders.clear();
+    this.revision = view.revision;
+    const holders = this.holders.get(name) ?? view.fences(name);
+    // Only locks that exist are cached, which bounds the cache.
+    if (holders.size > 0) this.holders.set(name, holders);
+    return holders;
+  }
+}

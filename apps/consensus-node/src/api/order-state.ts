@@ -1,0 +1,50 @@
+import { TIMEOUT_MS } from '@concordat/api';
+import { ApiError } from '@concordat/nats';
+import { STATE_REQUEST_BYTES_MAX } from '@concordat/protocol';
+import {
+  type AtRevision,
+  encodeStateRequest,
+  isFailure,
+  type Outcomes,
+  type StateOperationName,
+  type StateRequest,
+} from '@concordat/shared-state';
+import { type MemberPort } from '../member/member-port';
+import { checkCapacity, proposed, WAIT_SLACK_MS } from './proposed';
+import { checkedRequest, checkProtocol, failed, notExecuted } from './state-refusals';
+
+/** The fields of a request, and how long it may take. */
+export type OrderedFields = Readonly<Record<string, unknown>> & { readonly timeout_ms?: number };
+
+/** Signs a request about the shared state with the member's key, and resolves with its result. Rejects with an ApiError. */
+export async function orderState<Op extends StateOperationName>(
+  member: MemberPort,
+  op: Op,
+  { timeout_ms: timeoutMs = TIMEOUT_MS.default, ...fields }: OrderedFields,
+): Promise<AtRevision & Outcomes[Op]> {
+  checkProtocol(member);
+  const value = encodeStateRequest(checkedRequest({ op, ...fields }) as StateRequest);
+  if (value.length > STATE_REQUEST_BYTES_MAX)
+    throw new ApiError(
+      413,
+      'PAYLOAD_TOO_LARGE',
+      `the request has ${value.length} bytes as JSON, at most ${STATE_REQUEST_BYTES_MAX} are allowed`,
+    );
+  const untilMs = member.monotonicMs() + timeoutMs + WAIT_SLACK_MS;
+  for (;;) {
+    checkCapacity(member, true);
+    const priority = op === 'renew' ? 'high' : 'normal';
+    const { proposalId, submission, requestIndex } = await proposed(member, {
+      value,
+      category: 'state',
+      priority,
+      timeoutMs,
+    });
+    await member.proposals.executionOf(submission, untilMs);
+    const result = member.shared.resultsOf(submission.envelope.id)?.[requestIndex];
+    if (result === undefined || result === null) throw notExecuted(proposalId);
+    if (!isFailure(result)) return result as AtRevision & Outcomes[Op];
+    // Strangers share an envelope: what the others read is not this caller's fault.
+    if (result.error !== 'ENVELOPE_FULL' || member.monotonicMs() >= untilMs) throw failed(result);
+  }
+}

@@ -1,0 +1,70 @@
+import 'reflect-metadata';
+import { type ReplicaState } from '@concordat/consensus';
+import { cursorText, sequence } from '@concordat/protocol';
+import { refused, type StateAnswer, StateCalls } from '../testing/state-calls';
+
+let calls: StateCalls;
+beforeEach(async () => {
+  calls = await StateCalls.open();
+  await calls.ask('state/put', { key: 'a', value: '' });
+});
+afterEach(() => calls.close());
+
+const ask = (path: string): Promise<StateAnswer> => calls.askWhileTimePasses(path);
+
+describe('a revision that the swarm has not reached', () => {
+  it.each([
+    'state/watch?after=2',
+    'state/watch?after=2&wait_ms=25000&attest=true&of=tickets',
+    'state/key?key=a&at_least=2',
+    'state/key?key=a&at_least=2&read=proven',
+    'state/key?key=a&at_least=2&read=latest',
+    'state/keys?at_least=2',
+    'state/keys?at_least=2&read=latest',
+    'tickets/ticket?ticket=1&at_least=2',
+    'tickets/receipt?ticket=1&at_least=2',
+  ])('is refused in %s', async (path) => {
+    expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_REVISION', { details: { wanted: 2, revision: 1 } }));
+  });
+
+  it('is not claimed by a member whose own read is not ordered', async () => {
+    calls.member.decidesAtOnce = false;
+    expect(await ask('state/watch?after=2')).toMatchObject({ status: 200, body: { revision: 2, changes: [] } });
+  });
+});
+
+describe('a cursor that the swarm has not reached', () => {
+  /** Heartbeats keep coming, from members that have executed so much. */
+  function hear(heights: readonly number[], more: Partial<ReplicaState> = {}): void {
+    const { member } = calls;
+    const state = member.state();
+    const peers = () =>
+      state.peers
+        .slice(0, heights.length)
+        .map((peer, at) => ({ ...peer, heardAt: member.now(), executed: sequence(heights[at] ?? 0) }));
+    member.state = () => ({ ...state, peers: peers(), ...more });
+  }
+  const pending = { timer: {} } as Partial<ReplicaState>;
+  const history = `history?cursor=${cursorText({ sequence: 2, envelopeIndex: 0, requestIndex: 0 })}`;
+
+  it.each(['decisions?after=2', 'decisions?after=2&wait_ms=25000', history])('is refused in %s', async (path) => {
+    hear([1, 1, 1]);
+    expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_CURSOR', { details: { cursor: 2, executed: 1 } }));
+  });
+
+  it.each<[string, number, number[], Partial<ReplicaState>, number]>([
+    ['one liar claims to have it', 2, [9, 1, 1], {}, 400],
+    ['it is beyond anything that may be pending', 1_000_000, [1, 1, 1], pending, 400],
+    ['this member lags', 2, [2, 2, 1], {}, 200],
+    ['no quorum is heard', 2, [1], {}, 200],
+    ['it may be pending in a view change', 2, [1, 1], pending, 200],
+    ['it only asks for the last sequence', Number.MAX_SAFE_INTEGER, [1, 1, 1], {}, 200],
+  ])('is judged correctly when %s', async (_, after, heights, more, status) => {
+    hear(heights, more);
+    expect(await ask(`decisions?after=${after}`)).toMatchObject({ status });
+  });
+
+  it('is not judged by heartbeats from before the request', async () => {
+    expect(await ask('decisions?after=2')).toMatchObject({ status: 200, body: { cursor: 2, executed: 1 } });
+  });
+});

@@ -1,0 +1,149 @@
+"""The threads of one client that wait for locks. Per lock only the first of them polls the members."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable
+from typing import Any, NamedTuple, Protocol
+
+from .answers import Change
+from .errors import StateError
+from .turns import ROUND_PAUSE_SECONDS
+
+# How often a thread that does not poll checks whether its lease is lost.
+LOOK_SECONDS = 2.0
+
+
+class Hint(NamedTuple):
+    """One member's unsigned answer. It only tells the client when to ask for signatures."""
+
+    fences: dict[int, int]
+    is_queued: bool
+
+
+class Feed(Protocol):
+    """What waiters need of a session."""
+
+    def poll(self, of: str, prefix: str, after: int, wait: float, timeout: float) -> tuple[int, list[Change]]: ...
+
+    def poll_turn(self, name: str, lease: int, after: int, wait: float, timeout: float) -> Hint | None: ...
+
+    def move_on(self) -> None: ...
+
+
+class Waiter:
+    """A lease that joined a queue at `revision`. `acquire` repeats its request, which keeps its place."""
+
+    def __init__(self, lease: int, lost: threading.Event, revision: int, acquire: Callable[[], Any]) -> None:
+        self.lease, self.lost, self.revision, self.acquire = lease, lost, revision, acquire
+        # It still waited at this revision.
+        self.after = revision
+        self.fence: int | None = None
+        self.woken = threading.Event()
+
+
+class _Queue:
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.waiters: dict[int, Waiter] = {}
+        self.head: Waiter | None = None
+        # Members of 0.2.0 cannot wait for one lease, so the first waiter reads every change of the lock.
+        self.reads_all = False
+
+
+class Waiters:
+    """A member answers a poll only when the lease's turn has come, so a release costs a constant number of requests."""
+
+    def __init__(self, feed: Feed) -> None:
+        self._feed = feed
+        self._lock = threading.Lock()
+        self._queues: dict[str, _Queue] = {}
+
+    def fence_of(self, name: str, waiter: Waiter, deadline: float, timeout: float) -> int | None:
+        """The fence, which f + 1 members have signed. None when time is over, or the lease is lost."""
+        queue = self._join(name, waiter)
+        try:
+            while True:
+                waiter.woken.clear()
+                left = deadline - time.monotonic()
+                if waiter.fence is not None or waiter.lost.is_set() or left <= 0:
+                    return waiter.fence
+                if queue.head is not waiter:
+                    waiter.woken.wait(min(left, LOOK_SECONDS))
+                elif queue.reads_all:
+                    self._read_all(queue, waiter, left, min(timeout, left))
+                else:
+                    self._poll(queue, waiter, left, min(timeout, left))
+        finally:
+            self._leave(queue, waiter)
+
+    def _join(self, name: str, waiter: Waiter) -> _Queue:
+        with self._lock:
+            queue = self._queues.setdefault(name, _Queue(name))
+            queue.waiters[waiter.lease] = waiter
+            if queue.head is None or waiter.revision < queue.head.revision:
+                queue.head = waiter
+        return queue
+
+    def _leave(self, queue: _Queue, waiter: Waiter) -> None:
+        with self._lock:
+            del queue.waiters[waiter.lease]
+            if not queue.waiters:
+                del self._queues[queue.name]
+            elif queue.head is waiter:
+                queue.head = min(queue.waiters.values(), key=lambda each: each.revision)
+                queue.head.woken.set()
+
+    def _poll(self, queue: _Queue, head: Waiter, wait: float, timeout: float) -> None:
+        start = time.monotonic()
+        hint = self._feed.poll_turn(queue.name, head.lease, head.revision, wait, timeout)
+        if hint is None:
+            queue.reads_all = True
+            return
+        with self._lock:
+            named = [(queue.waiters.get(lease), fence) for lease, fence in hint.fences.items()]
+        fences = [fence for each, fence in named if each and each.fence is None and fence > each.revision]
+        if fences:
+            self._read(queue, head, min(fences) - 1, 0, timeout)
+        if head.fence is None and not hint.is_queued:
+            head.fence = head.acquire()["fence"]
+        if head.fence is None:
+            # A liar may hide the turn, or answer at once.
+            self._feed.move_on()
+            time.sleep(max(0, start + min(wait, ROUND_PAUSE_SECONDS) - time.monotonic()))
+
+    def _read_all(self, queue: _Queue, head: Waiter, wait: float, timeout: float) -> None:
+        with self._lock:
+            last = min(queue.waiters.values(), key=lambda each: each.after)
+        self._read(queue, last, last.after, wait, timeout)
+
+    def _read(self, queue: _Queue, waiter: Waiter, after: int, wait: float, timeout: float) -> None:
+        """Hands out the fences among the signed changes after a revision. If they are gone, `waiter` asks again."""
+        try:
+            through, changes = self._feed.poll("locks", queue.name, after, wait, timeout)
+        except StateError as refused:
+            # Only a false hint names a future revision.
+            if refused.code not in ("COMPACTED", "FUTURE_REVISION"):
+                raise
+            self._acquire_again(waiter)
+            return
+        acquired = [each for each in changes if (each["kind"], each["key"]) == ("acquired", queue.name)]
+        fences = {each["lease"]: each["revision"] for each in acquired}
+        with self._lock:
+            for each in queue.waiters.values():
+                if each.after >= after:
+                    each.after = max(each.after, through)
+                if each.lease in fences:
+                    each.fence = fences[each.lease]
+                    each.woken.set()
+
+    def _acquire_again(self, waiter: Waiter) -> None:
+        try:
+            standing = waiter.acquire()
+            waiter.fence, waiter.after = standing["fence"], standing["revision"]
+        except StateError as refused:
+            if refused.code != "LEASE_ENDED":
+                raise
+            waiter.lost.set()
+        waiter.woken.set()

@@ -1,0 +1,179 @@
+from __future__ import annotations
+
+import threading
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+from urllib.parse import parse_qsl, urlsplit
+
+from concordat_client import StateError, Swarm, SwarmError
+
+from .fakes import PATIENCE_SECONDS, Call, Member, until
+
+
+class LockMember(Member):
+    """The queue of one lock, for a client without a genesis. Tests set `refusal` to make every request fail."""
+
+    def __init__(self, test: unittest.TestCase, knows_lease: bool = True) -> None:
+        super().__init__(test)
+        self.answer, self.knows_lease = self.respond, knows_lease
+        self.changed = threading.Condition()
+        self.revision = 0
+        self.leases: set[int] = set()
+        self.queue: list[int] = []
+        self.acquired: list[dict[str, Any]] = []
+        self.refusal: SwarmError | None = None
+        self.lies = 0
+
+    def respond(self, call: Call) -> Any:
+        url = urlsplit(call.path)
+        with self.changed:
+            if self.refusal:
+                raise self.refusal
+            name = url.path.split("/")[-1]
+            answer = self.watch(dict(parse_qsl(url.query))) if name == "watch" else self.execute(name, call.body)
+            return {"revision": self.revision, **answer}
+
+    def execute(self, op: str, fields: Any) -> Any:
+        if op == "renew":
+            return {"ended": [each for each in fields["leases"] if each not in self.leases]}
+        if op == "key":
+            return {"entry": None}
+        self.revision += 1
+        if op == "grant":
+            self.leases.add(self.revision)
+            return {"lease": self.revision}
+        lease = fields["lease"]
+        if lease not in self.leases:
+            raise SwarmError(404, "LEASE_ENDED", "")
+        if op == "revoke":
+            self.leases.remove(lease)
+        if op == "acquire" and lease not in self.queue:
+            self.queue.append(lease)
+        self.queue = [each for each in self.queue if each in self.leases]
+        if self.queue and self.queue[0] not in self.holders():
+            self.acquired.append({"kind": "acquired", "key": "a", "lease": self.queue[0], "revision": self.revision})
+        self.changed.notify_all()
+        return {"fence": self.holders().get(lease)}
+
+    def holders(self) -> dict[int, int]:
+        return {each["lease"]: each["revision"] for each in self.acquired[-1:] if each["lease"] in self.leases}
+
+    def watch(self, query: dict[str, str]) -> Any:
+        after, wait = int(query["after"]), int(query["wait_ms"]) / 1000
+        if "lease" not in query:
+            self.changed.wait_for(lambda: self.acquired and self.acquired[-1]["revision"] > after, wait)
+            changes = [each for each in self.acquired if each["revision"] > after]
+            return {"revision": max(after, self.revision), "changes": changes}
+        if not self.knows_lease:
+            raise SwarmError(400, "INVALID_FIELD", "lease: is unknown")
+        lease = int(query["lease"])
+        if self.lies:
+            self.lies -= 1
+            return {"holders": [{"lease": lease, "fence": after + 1}], "queued": True}
+        self.changed.wait_for(lambda: lease not in self.queue[1:], wait)
+        holders = [{"lease": each, "fence": fence} for each, fence in self.holders().items()]
+        return {"holders": holders, "queued": lease in self.queue[1:]}
+
+
+class Waiters(unittest.TestCase):
+    def start(self, knows_lease: bool = True) -> None:
+        self.member = LockMember(self, knows_lease)
+        self.swarm = Swarm(self.member.url)
+        self.pool = ThreadPoolExecutor(30)
+        self.addCleanup(self.pool.shutdown)
+        self.addCleanup(self.swarm.close)
+        self.first = self.swarm.state.lock("a", ttl=600)
+
+    def take_turn(self, ttl: float = 600, wait: float = PATIENCE_SECONDS) -> int:
+        with self.swarm.state.lock("a", ttl=ttl, wait=wait) as held:
+            self.assertEqual(self.member.holders(), {held.lease: held.fence})
+            return held.lease
+
+    def check_linear(self) -> None:
+        turns = [self.pool.submit(self.take_turn) for _ in range(30)]
+        until(lambda: len(self.member.queue) == 31)
+        self.first.release()
+        self.assertEqual(len({turn.result() for turn in turns}), 30)
+        self.assertLess(len(self.member.calls), 7 * 30)
+
+    def test_each_needs_a_constant_number_of_requests(self) -> None:
+        self.start()
+        self.check_linear()
+
+    def test_each_needs_a_constant_number_of_requests_at_a_member_of_0_2_0(self) -> None:
+        self.start(knows_lease=False)
+        self.check_linear()
+
+    def test_a_false_hint_gives_no_lock(self) -> None:
+        self.start()
+        self.member.lies = 2
+        turn = self.pool.submit(self.take_turn)
+        until(lambda: self.member.lies == 0)
+        self.assertFalse(turn.done())
+        self.first.release()
+        self.assertGreater(turn.result(), self.first.lease)
+
+    def test_one_queues_again_after_an_outage_longer_than_its_ttl(self) -> None:
+        self.start()
+        turn = self.pool.submit(self.take_turn, 1)
+        until(lambda: len(self.member.queue) == 2)
+        old = self.member.queue[1]
+        self.member.refusal = SwarmError(503, "NO_QUORUM", "")
+        until(lambda: old not in self.swarm.state._session().leases._kept)
+        self.member.refusal = None
+        until(lambda: self.member.queue[-1] > old or turn.done())
+        self.first.release()
+        self.assertGreater(turn.result(), old)
+        self.assertNotIn(old, self.member.leases)
+
+    def test_closing_the_client_ends_the_wait(self) -> None:
+        self.start()
+        turn = self.pool.submit(self.take_turn)
+        until(lambda: len(self.member.queue) == 2)
+        self.swarm.close()
+        self.assertIsInstance(turn.exception(), SwarmError)
+        until(lambda: not self.member.leases)
+
+
+class FutureRevisions(unittest.TestCase):
+    """The swarm is at revision 5."""
+
+    def swarm_of(self, *refusals: SwarmError | None) -> Swarm:
+        def member(refusal: SwarmError | None) -> str:
+            def answer(call: Call) -> Any:
+                if refusal and ("after=" in call.path or "at_least=" in call.path):
+                    raise refusal
+                changes = [{"key": "a", "revision": 5}] if "after=4" in call.path else []
+                return {"revision": 9 if "after=9" in call.path else 5, "entry": None, "changes": changes}
+
+            server = Member(self)
+            server.answer = answer
+            return server.url
+
+        return Swarm(*map(member, refusals))
+
+    def test_they_are_an_error_whatever_members_say(self) -> None:
+        for refusal in SwarmError(400, "FUTURE_REVISION", ""), SwarmError(503, "BEHIND", ""):
+            swarm = self.swarm_of(refusal)
+            with self.subTest(refusal.code):
+                self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, timeout=5)
+                self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, read="latest")
+                self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, swarm.tickets.watch(after=9))
+
+    def test_they_are_an_error_where_a_member_of_0_2_0_reports_no_changes(self) -> None:
+        self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, self.swarm_of(None).state.watch(after=9))
+
+    def test_one_liar_ends_no_watch(self) -> None:
+        swarm = self.swarm_of(SwarmError(400, "FUTURE_REVISION", ""), None)
+        self.assertEqual(next(swarm.state.watch(after=4))["revision"], 5)
+
+    def test_a_future_cursor_takes_three_members_in_a_row(self) -> None:
+        member = Member(self)
+
+        def refuse(_: Call) -> Any:
+            raise SwarmError(400, "FUTURE_CURSOR", "")
+
+        member.answer = refuse
+        self.assertRaisesRegex(SwarmError, "^FUTURE_CURSOR", next, Swarm(member.url).watch(9))
+        self.assertEqual(len(member.calls), 3)

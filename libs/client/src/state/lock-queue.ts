@@ -1,0 +1,215 @@
+import type { Change } from '@concordat/shared-state';
+import { RefusedRequest } from '../ask-members';
+import { type AskingOptions, call } from '../swarm/link';
+import { TRY_MS } from '../swarm/submitter';
+import { pause, PAUSE_MS, unlessAborted } from '../swarm/waiting';
+import { type Channel, type Outcome, patienceOf } from './channel';
+import { hasCode } from './state-error';
+import { changesAfter, pageAfter, WATCH_WAIT_MS } from './watch';
+
+/** A lease in the queue of a lock. */
+export interface QueuedLease {
+  readonly lease: number;
+  /** The revision at which it joined. Its fence will be higher. */
+  readonly revision: number;
+  /** Waiters before it when it joined. */
+  readonly ahead: number;
+  /** Repeats its `acquire`, which keeps its place. */
+  readonly acquire: () => Promise<Outcome<'acquire'>>;
+}
+
+interface Waiter extends QueuedLease {
+  readonly resolve: (fence: number) => void;
+  readonly reject: (reason: unknown) => void;
+}
+
+/** One member's unsigned answer. It only tells the client when to ask for signatures. */
+interface Hint {
+  /** The lowest fence with which a waiter of this client is said to hold the lock. */
+  readonly fence: number | undefined;
+  readonly isQueued: boolean;
+}
+
+/** A waiter far back in the queue polls less often. This is also the longest time for which one liar can hide a waiter's turn. */
+const POLL_MS = { least: WATCH_WAIT_MS, perWaiterAhead: 100, most: 10_000 };
+
+/**
+ * The waiters of one client for one lock. A lock is handed over in order, so only the first of them polls, and a member answers that poll only
+ * when its turn has come. A release therefore costs a constant number of requests, however many clients wait.
+ */
+export class LockQueue {
+  private readonly waiters = new Map<number, Waiter>();
+  /** The waiter for which the current poll was sent. */
+  private head: Waiter | undefined;
+  private round: AbortController | undefined;
+  private opinions = 0;
+  /** Set once a member of 0.2.0 was met: all changes of the lock up to this revision were read from a watch. */
+  private watchedThrough: number | undefined;
+
+  constructor(
+    private readonly channel: Channel,
+    private readonly name: string,
+    private readonly onEmpty: () => void,
+  ) {}
+
+  /** Resolves with the fence, which f + 1 members have signed. Rejects with the signal's reason, and with LEASE_ENDED. */
+  async fenceOf(queued: QueuedLease, signal: AbortSignal): Promise<number> {
+    const fence = new Promise<number>((resolve, reject) => this.add({ ...queued, resolve, reject }));
+    try {
+      return await unlessAborted(fence, signal);
+    } finally {
+      this.remove(queued.lease);
+    }
+  }
+
+  private add(waiter: Waiter): void {
+    this.waiters.set(waiter.lease, waiter);
+    if (this.round === undefined) void this.run();
+    // Answers to `acquire` can arrive out of order.
+    else if (waiter.revision <= (this.watchedThrough ?? this.head?.revision ?? 0)) this.round.abort();
+    if (this.watchedThrough !== undefined) this.watchedThrough = Math.min(this.watchedThrough, waiter.revision);
+  }
+
+  private remove(lease: number): void {
+    if (!this.waiters.delete(lease)) return;
+    if (this.waiters.size === 0 || (this.watchedThrough === undefined && lease === this.head?.lease))
+      this.round?.abort();
+  }
+
+  private first(): Waiter | undefined {
+    let first: Waiter | undefined;
+    for (const waiter of this.waiters.values()) if (waiter.revision < (first?.revision ?? Infinity)) first = waiter;
+    return first;
+  }
+
+  /** Runs until no waiter is left. Never rejects. */
+  private async run(): Promise<void> {
+    for (this.head = this.first(); this.head !== undefined; this.head = this.first()) {
+      const round = new AbortController();
+      this.round = round;
+      try {
+        while (this.watchedThrough === undefined) await this.poll(this.head, round.signal);
+        await this.watch(this.watchedThrough, round.signal);
+      } catch (thrown) {
+        if (!round.signal.aborted) for (const waiter of this.waiters.values()) this.fail(waiter, thrown);
+      }
+      round.abort();
+    }
+    this.onEmpty();
+  }
+
+  /** One long poll. Rejects once the signal has aborted, which it does when the first waiter gets the lock. */
+  private async poll(head: Waiter, signal: AbortSignal): Promise<void> {
+    const { members } = this.channel;
+    const waitMs = Math.min(POLL_MS.most, POLL_MS.least + POLL_MS.perWaiterAhead * head.ahead);
+    const insistence = { signal, startMs: 0, timeoutMs: Infinity, tryMs: waitMs + TRY_MS };
+    const { hint, leave, hasWaited } = await members.insist(insistence, async (options) => {
+      const asked = { leave: members.link.leaver?.(), hasWaited: false };
+      // A liar may hide the turn, and over NATS a member that has died is just silent. A member that answers before this timer is left below.
+      const timer = setTimeout(() => {
+        asked.hasWaited = true;
+        void this.askAnother(head, signal, asked.leave);
+      }, waitMs / 2);
+      const answer = await this.ask(head, waitMs, options).finally(() => clearTimeout(timer));
+      return { ...asked, hint: answer };
+    });
+    if (hint === undefined) {
+      this.watchedThrough = this.first()?.revision ?? head.revision;
+      return;
+    }
+    if (hint.fence !== undefined && (await this.confirm(head, hint.fence, signal))) return;
+    if (!hint.isQueued) await this.acquireAgain(head);
+    signal.throwIfAborted();
+    if (hint.fence === undefined && hasWaited) return;
+    leave?.();
+    await pause(PAUSE_MS.most / 4, signal);
+  }
+
+  private async askAnother(head: Waiter, signal: AbortSignal, leave: (() => void) | undefined): Promise<void> {
+    try {
+      const hint = await this.ask(head, 0, { aside: this.opinions++, timeoutMs: TRY_MS, signal });
+      if (hint?.fence === undefined) return;
+      leave?.();
+      await this.confirm(head, hint.fence, signal);
+    } catch {
+      // The next second opinion comes from another member.
+    }
+  }
+
+  /** Undefined from a member of 0.2.0, which refuses or ignores the field `lease`. */
+  private async ask({ lease, revision }: Waiter, waitMs: number, options: AskingOptions): Promise<Hint | undefined> {
+    const question = { of: 'locks', prefix: this.name, after: revision, lease, wait_ms: waitMs } as const;
+    const answer: unknown = await call(this.channel.members.link, 'watch_state', question, options).catch(
+      (thrown: unknown) => {
+        if (!(thrown instanceof RefusedRequest && ['INVALID_FIELD', 'COMPACTED'].includes(thrown.code))) throw thrown;
+      },
+    );
+    const { holders, queued } = Object(answer) as { readonly holders?: unknown; readonly queued?: unknown };
+    if (!Array.isArray(holders)) return undefined;
+    let lowest: number | undefined;
+    for (const holder of holders) {
+      const { lease: id = 0, fence = 0 } = Object(holder) as { readonly lease?: number; readonly fence?: number };
+      if (Number.isSafeInteger(fence) && fence > (this.waiters.get(id)?.revision ?? Infinity))
+        lowest = Math.min(lowest ?? fence, fence);
+    }
+    return { fence: lowest, isQueued: queued !== false };
+  }
+
+  /** Reads the signed changes from a fence on. True if they gave the lock to a waiter. */
+  private async confirm(head: Waiter, fence: number, signal: AbortSignal): Promise<boolean> {
+    const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;
+    try {
+      const { changes } = await pageAfter(this.channel, question, patienceOf({ timeoutMs: 2 * TRY_MS, signal }));
+      return changes.filter((change) => this.onChange(change)).length > 0;
+    } catch (thrown) {
+      // Any other failure means that the hint was false, or that members are away: the next poll finds out.
+      if (hasCode(thrown, 'COMPACTED')) await this.acquireAgain(head);
+      return false;
+    }
+  }
+
+  /** With members of 0.2.0 all waiters share one watch of the lock. */
+  private async watch(after: number, signal: AbortSignal): Promise<void> {
+    try {
+      for await (const change of changesAfter(this.channel, { of: 'locks', prefix: this.name, after }, [signal])) {
+        // More changes of this revision may follow.
+        this.watchedThrough = change.revision - 1;
+        this.onChange(change);
+      }
+    } catch (thrown) {
+      if (!hasCode(thrown, 'COMPACTED')) throw thrown;
+      // A turn may have come among the changes that are gone.
+      this.watchedThrough = Infinity;
+      const revisions = await Promise.all([...this.waiters.values()].map((waiter) => this.acquireAgain(waiter)));
+      this.watchedThrough = Math.min(this.watchedThrough, ...revisions);
+    }
+  }
+
+  private onChange(change: Change): boolean {
+    const waiter = change.kind === 'acquired' && change.key === this.name ? this.waiters.get(change.lease) : undefined;
+    if (waiter !== undefined) this.grant(waiter, change.revision);
+    return waiter !== undefined;
+  }
+
+  /** Resolves with a revision at which the lease still waited, or with Infinity if it waits no longer. */
+  private async acquireAgain(waiter: Waiter): Promise<number> {
+    try {
+      const { fence, revision } = await waiter.acquire();
+      if (fence === null) return revision;
+      this.grant(waiter, fence);
+    } catch (thrown) {
+      this.fail(waiter, thrown);
+    }
+    return Infinity;
+  }
+
+  private grant(waiter: Waiter, fence: number): void {
+    waiter.resolve(fence);
+    this.remove(waiter.lease);
+  }
+
+  private fail(waiter: Waiter, reason: unknown): void {
+    waiter.reject(reason);
+    this.remove(waiter.lease);
+  }
+}

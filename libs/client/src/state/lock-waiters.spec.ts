@@ -1,0 +1,153 @@
+import { RefusedRequest } from '../ask-members';
+import { pause } from '../swarm/waiting';
+import { settled } from '../testing/fake-time';
+import { type Conduct, requestsIn, StateLink } from '../testing/state-link';
+import type { SwarmState } from './swarm-state';
+import type { HeldLock } from './types';
+
+describe('waiters of a lock', () => {
+  let link: StateLink;
+  let state: SwarmState;
+  beforeEach(() => {
+    jest.useFakeTimers();
+    link = new StateLink();
+    ({ state } = link.client());
+  });
+  afterEach(() => jest.useRealTimers());
+
+  const pass = (ms: number): Promise<void> => jest.advanceTimersByTimeAsync(ms);
+  const silent: Conduct = ({ silence }) => silence();
+  const onWatch =
+    (conduct: Conduct): Conduct =>
+    (asked) =>
+      asked.verb === 'state.watch' ? conduct(asked) : asked.honest();
+  const refusesLease = onWatch(({ question, honest }) =>
+    'lease' in question ? Promise.reject(new RefusedRequest(400, 'INVALID_FIELD', 'lease: is unknown')) : honest(),
+  );
+  const ignoresLease = onWatch(({ honest }) => honest({ lease: undefined }));
+
+  /** Each waiter holds the lock for a moment. Returns the requests per waiter. */
+  async function requestsPerWaiter(states: readonly SwarmState[], permits: number): Promise<number> {
+    const fences: number[] = [];
+    const turns = states.map(async (each) => {
+      const held = await each.semaphore('a', permits);
+      expect(link.state.standing('a', held.lease)).toBe(held.fence);
+      await pause(fences.push(held.fence) % 7, undefined);
+      await held.release();
+    });
+    await settled(Promise.all(turns));
+    expect(new Set(fences).size).toBe(states.length);
+    return link.asked.length / states.length;
+  }
+
+  it.each<[string, number, number, Conduct | undefined]>([
+    ['a lock in one client', 1, 1, undefined],
+    ['a lock in one client each', 40, 1, undefined],
+    ['a semaphore in ten clients', 10, 3, undefined],
+    ['a lock at members of 0.2.0 over HTTP', 1, 1, refusesLease],
+    ['a semaphore at members of 0.2.0 over NATS', 1, 3, ignoresLease],
+  ])('need a constant number of requests each: %s', async (_, clients, permits, conduct) => {
+    link.all(conduct);
+    const states = Array.from({ length: clients }, () => link.client().state);
+    const waiters = Array.from({ length: 40 }, (__, at) => states[at % clients] ?? state);
+    expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
+  });
+
+  const waitingLease = (): number => link.state.lock('a').waiters[0]?.lease ?? 0;
+
+  it.each<[string, Conduct]>([
+    [
+      'says that it holds the lock',
+      ({ question }) =>
+        Promise.resolve({ holders: [{ lease: waitingLease(), fence: Number(question['after']) + 1 }], queued: true }),
+    ],
+    [
+      'withholds its turn',
+      ({ question }) => pause(Number(question['wait_ms']), undefined).then(() => ({ holders: [], queued: true })),
+    ],
+    ['never waits', () => Promise.resolve({ holders: [], queued: true })],
+    ['says that it has left the queue', () => Promise.resolve({ holders: [], queued: false })],
+    ['sends malformed holders', () => Promise.resolve({ holders: [null, { lease: waitingLease(), fence: 'x' }] })],
+    ['is silent', silent],
+  ])('get the lock, and only in their turn, when a member %s', async (_, conduct) => {
+    const first = await settled(link.client().state.lock('a'));
+    link.conduct[0] = onWatch(conduct);
+    let held: HeldLock | undefined;
+    void state.lock('a').then((lock) => (held = lock));
+    await pass(500);
+    link.run({ op: 'put', key: 'other', value: '' });
+    await pass(500);
+    expect(held).toBeUndefined();
+    const lease = waitingLease();
+    await settled(first.release());
+    await pass(8_000);
+    expect(held).toMatchObject({ lease, fence: link.state.standing('a', lease) });
+    expect(link.asked.length).toBeLessThan(40);
+  });
+
+  it.each<[string, Conduct | undefined]>([
+    ['this version', undefined],
+    ['0.2.0', refusesLease],
+  ])('get a turn that came before the answer to their own request, at members of %s', async (_, conduct) => {
+    const first = await settled(link.client().state.semaphore('a', 1));
+    link.all(async (asked) => {
+      const answer = await (conduct?.(asked) ?? asked.honest());
+      if (requestsIn(asked.question).some((request) => 'value' in request)) await pause(500, undefined);
+      return answer;
+    });
+    const slow = state.elect('a', 'slow');
+    await pass(50);
+    void state.lock('a').catch(() => undefined);
+    await pass(50);
+    await settled(first.release());
+    const held = await settled(slow);
+    expect([held.fence, performance.now() < 1_500]).toEqual([link.state.standing('a', held.lease), true]);
+  });
+
+  it.each<[string, () => Promise<HeldLock>]>([
+    ['a lock', () => state.lock('a')],
+    ['an election', () => state.elect('a', 'standby', { waitMs: 200_000 })],
+  ])('queue again for %s after an outage longer than the ttl, and revoke the old lease', async (_, take) => {
+    const first = await settled(link.client().state.lock('a'));
+    const waiting = take();
+    await pass(100);
+    const old = waitingLease();
+    link.all(silent);
+    await pass(100_000);
+    link.all(undefined);
+    await pass(10_000);
+    expect(first.signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
+    expect([link.state.leases.has(old), link.state.lock('a').waiting]).toEqual([false, 1]);
+    link.expire(first.lease);
+    const held = await settled(waiting);
+    expect([held.fence, held.signal.aborted]).toEqual([link.state.standing('a', held.lease), false]);
+  });
+
+  it('queue again at once when members end their lease, also while the state is full for a time', async () => {
+    const first = await settled(link.client().state.lock('a'));
+    const waiting = state.lock('a', { ttlMs: 3_600_000 });
+    await pass(100);
+    link.operate({ op: 'set_limits', leases: 1 });
+    link.expire(waitingLease());
+    await pass(3_000);
+    link.operate({ op: 'set_limits', leases: 2 });
+    await pass(3_000);
+    expect(link.state.lock('a').waiting).toBe(1);
+    await settled(first.release());
+    expect((await settled(waiting)).signal.aborted).toBe(false);
+  });
+
+  it('give up at their own deadline during an outage', async () => {
+    await settled(link.client().state.lock('a'));
+    const failure = state.lock('a', { waitMs: 25_000 }).catch((thrown: unknown) => [thrown, performance.now()]);
+    await pass(100);
+    link.all(silent);
+    await pass(28_000);
+    expect(await failure).toEqual([expect.objectContaining({ code: 'LOCK_TIMEOUT' }), expect.closeTo(26_000, -3.5)]);
+  });
+
+  it('fail where the swarm has never answered', async () => {
+    link.all(silent);
+    await expect(settled(state.lock('a', { timeoutMs: 1_000 }))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
+  });
+});

@@ -1,0 +1,97 @@
+import { RefusedRequest } from '../ask-members';
+import { UnprovenError, UnreachableError } from '../swarm/errors';
+import type { LinkOptions } from '../swarm/link';
+import { TRY_MS } from '../swarm/submitter';
+import { underAny } from '../swarm/waiting';
+import { type Channel, order, patienceOf } from './channel';
+import type { Insistence, Patience } from './members';
+import { StateError } from './state-error';
+import type { CallOptions } from './types';
+
+/** Throws FUTURE_REVISION if `wanted` is above `current`, the revision of a linearizable read. */
+export function assertReached(wanted: number, current: number): void {
+  if (wanted <= current) return;
+  const message = `the swarm has not reached revision ${wanted}, it is at revision ${current}: check that the revision comes from this swarm`;
+  throw new StateError('FUTURE_REVISION', message);
+}
+
+const hasRefusalCode = (thrown: unknown, code: string): boolean =>
+  thrown instanceof RefusedRequest && thrown.code === code;
+
+/**
+ * Sends requests that name a revision, and finds out whether the swarm has reached it. One member's error cannot decide that: the member may
+ * lie, and a member of 0.2.0 does not distinguish a future revision from its own lag. So the client checks with a linearizable read.
+ */
+export class RevisionGuard {
+  /** The highest revision that a linearizable read has shown. */
+  private confirmed = 0;
+
+  constructor(private readonly channel: Channel) {}
+
+  /** Like `Members.insist`, but rejects with FUTURE_REVISION. A failed request starts the check, and so does a call of `suspect`. */
+  insist<T>(
+    revision: number,
+    insistence: Insistence,
+    ask: (options: LinkOptions, suspect: () => void) => Promise<T>,
+  ): Promise<T> {
+    return this.run(revision, insistence.signal, (signal, suspect) =>
+      this.channel.members.insist({ ...insistence, signal }, (options) =>
+        ask(options, suspect).catch((thrown: unknown) => {
+          if (hasRefusalCode(thrown, 'FUTURE_REVISION')) {
+            // The swarm may have been replaced since the last check.
+            this.confirmed = 0;
+            suspect();
+            throw new UnreachableError(`a member has not reached revision ${revision}`, { cause: thrown });
+          }
+          if (!(thrown instanceof UnprovenError) && !hasRefusalCode(thrown, 'COMPACTED')) suspect();
+          throw thrown;
+        }),
+      ),
+    );
+  }
+
+  /** The same for a call that goes from member to member by itself. The check starts when it is slow, or fails with FUTURE_REVISION. */
+  around<T>(revision: number, options: CallOptions, work: (patience: Patience) => Promise<T>): Promise<T> {
+    const patience = patienceOf(options);
+    return this.run(revision, options.signal, async (signal, suspect) => {
+      const timer = setTimeout(suspect, TRY_MS);
+      try {
+        return await work({ ...patience, signal });
+      } catch (thrown) {
+        if (hasRefusalCode(thrown, 'FUTURE_REVISION'))
+          assertReached(revision, (await order(this.channel, { op: 'tick' }, options)).revision);
+        throw thrown;
+      } finally {
+        clearTimeout(timer);
+      }
+    });
+  }
+
+  /** Runs `work`, and aborts it with FUTURE_REVISION if the check that `suspect` starts in the background fails. */
+  private async run<T>(
+    revision: number,
+    signal: AbortSignal | undefined,
+    work: (signal: AbortSignal, suspect: () => void) => Promise<T>,
+  ): Promise<T> {
+    const ended = new AbortController();
+    let isChecking = false;
+    const check = async (): Promise<void> => {
+      // Without a quorum the question stays open, and the next failure asks again.
+      const answer = await order(this.channel, { op: 'tick' }, { signal: ended.signal }).catch(() => undefined);
+      isChecking = false;
+      if (answer === undefined) return;
+      this.confirmed = answer.revision;
+      assertReached(revision, answer.revision);
+    };
+    const suspect = (): void => {
+      if (isChecking || revision <= this.confirmed || ended.signal.aborted || signal?.aborted === true) return;
+      isChecking = true;
+      check().catch((thrown: unknown) => ended.abort(thrown));
+    };
+    try {
+      return await underAny([signal, ended.signal], (any) => work(any, suspect));
+    } finally {
+      ended.abort();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import { patch, test } from './build.mjs';
+
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
+  name,
+  section: '14.5',
+  rule,
+  patches: [patch(file, find, replace)],
+  killers: [test(spec, title)],
+});
+
+const WAITERS = 'client/state/lock-waiters';
+const TTL_LEASES = 'cli/state/ttl-leases';
+
+/** Waiters of locks, the saved time of leases, the leases of `put --ttl`, and revisions that the swarm has not reached. */
+export const STATE_WAITING = [
+  mutant(
+    'waiter-believes-hint',
+    'A waiter takes its fence only from signed changes.',
+    [
+      'client/state/lock-queue',
+      "const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;",
+      "this.grant(head, fence); const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;",
+    ],
+    [WAITERS, 'get the lock, and only in their turn, when a member says that it holds the lock'],
+  ),
+  mutant(
+    'waiter-asks-one-member',
+    'A waiter also asks other members whether its turn has come.',
+    ['client/state/lock-queue', 'void this.askAnother(head, signal, asked.leave);', ''],
+    [WAITERS, 'get the lock, and only in their turn, when a member withholds its turn'],
+  ),
+  mutant(
+    'saved-time-of-other-renewal',
+    'A saved time counts only for the renewal that it was counted for.',
+    ['shared-state/lease-clock', 'savedRenewals === renewals ? elapsedMs : 0', 'elapsedMs'],
+    [
+      'shared-state/lease-clock',
+      'applies a saved time only to its own renewal, while the log is replayed and after it',
+    ],
+  ),
+  mutant(
+    'saved-time-unchecked',
+    'A member takes saved times only from an intact file of its own swarm.',
+    ['storage/lease-times', '`${FORMAT} ${this.swarmId}`', 'FORMAT'],
+    ['storage/lease-times', 'is rejected if it was copied from another swarm'],
+  ),
+  mutant(
+    'ttl-lease-revoked-in-use',
+    '`put --ttl` revokes no lease that other keys or locks use.',
+    [TTL_LEASES, ' && leases[0].attached === 1', ''],
+    [TTL_LEASES, 'leave alone a lease of a program with the same key, and one that a user has put to other use'],
+  ),
+  mutant(
+    'ttl-lease-revoked-unsigned',
+    '`put --ttl` revokes a lease only after a signed read shows that its key has left it.',
+    [TTL_LEASES, 'entry?.lease !== holder.lease && ', ''],
+    [TTL_LEASES, 'are not revoked because one member calls them unused'],
+  ),
+  mutant(
+    'client-believes-future-revision',
+    "A client checks a member's FUTURE_REVISION with a linearizable read.",
+    [
+      'client/state/reached',
+      'throw new UnreachableError(`a member has not reached revision ${revision}`, { cause: thrown });',
+      '',
+    ],
+    ['client/state/reached', 'does not end a watch while only a liar answers'],
+  ),
+  mutant(
+    'future-cursor-without-quorum',
+    'A member calls a cursor unreached only on the heartbeats of a quorum.',
+    ['node/api/reached', '!committee.isQuorum(committee.isVoter(self) ? [self, ...below] : below)', 'false'],
+    ['node/api/reached', 'is judged correctly when no quorum is heard'],
+  ),
+];
