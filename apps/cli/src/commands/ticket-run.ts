@@ -20,6 +20,7 @@ import { type Session } from '../session';
 import { stateOptions, withSwarm } from '../state/connection';
 import { askFor } from '../ticket/asking';
 import { askOf, askOptions, type AskOptions, waitOption } from '../ticket/given';
+import { queueForResource } from '../ticket/resource-queue';
 import { Effect } from '../ticket/run-command';
 import { Run } from '../ticket/run-once';
 import { durationText, visible } from '../ticket/text';
@@ -146,7 +147,8 @@ async function askAndRun(job: Job, swarm: SwarmClient, interrupted: AbortSignal,
     return guardedRun(ticket, ask.arguments, { salt, timeoutMs });
   };
   const [signal, isNamed] = [patience(interrupted, options.wait, asked), options.once !== undefined];
-  const run = new Run({ tickets, call, effect, storeId: store.id, signal, timeoutMs, isNamed, session }, asked);
+  const queue = (ticket: Ticket): Promise<void> => queueForResource(swarm, ticket, { signal, timeoutMs });
+  const run = new Run({ tickets, call, queue, effect, storeId: store.id, signal, timeoutMs, isNamed, session }, asked);
   try {
     return await run.toEnd();
   } catch (thrown) {

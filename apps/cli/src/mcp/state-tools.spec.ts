@@ -38,6 +38,13 @@ describe('the tools of the shared state', () => {
     expect(await call('state_get', { key: 'plan' })).toMatchObject({ value: 'b' });
   });
 
+  it('leaves no lease behind for a claim that it refuses', async () => {
+    await call('claim', claim);
+    const leases = member.state.leases.size;
+    expect(JSON.stringify(await call('claim', { ...claim, name: 'other' }))).toContain('KEY_REUSED');
+    expect(member.state.leases.size).toBe(leases);
+  });
+
   it('refuses a key that was used for another call', async () => {
     await call('state_put', put);
     expect(await call('state_put', { ...put, value: 'b' })).toMatchObject({ error: 'KEY_REUSED' });

@@ -46,7 +46,13 @@ const claimTools = (markersOf: MarkersOf): Tool[] => [
       if (holders.length > 0) throw busy(claimed, holders[0]?.owner);
       const granted = await state.grant(ttlMs, patience);
       // A key has one lease for good: a late repetition cannot claim again what was released.
-      const { note: lease } = await markersOf(state).mark({ tool: 'claim', key, content: claimed }, granted, patience);
+      const { note: lease } = await markersOf(state)
+        .mark({ tool: 'claim', key, content: claimed }, granted, patience)
+        .catch(async (thrown: unknown) => {
+          // After a refusal no marker names the lease.
+          if (thrown instanceof ToolError) await state.revoke(granted, patience);
+          throw thrown;
+        });
       if (lease !== granted) await state.revoke(granted, patience);
       const fence = await state.acquire(claimed, lease, { ...patience, value: key }).catch((thrown: unknown) => {
         if (!(thrown instanceof StateError && thrown.code === 'LEASE_ENDED')) throw thrown;

@@ -101,6 +101,7 @@ it.each(CASES)('a run $name', async ({ from, waits = [], calls = [], watches = [
       list: () => Promise.resolve({ revision: 10, tickets: [], next: null }),
       watch: () => streamOf(next(watches)),
     },
+    queue: () => Promise.resolve(),
     call: () => {
       const { code, ticket = from, end } = next(calls);
       effect.end = end;

@@ -12,6 +12,8 @@ export interface RunParts {
   readonly tickets: Pick<SwarmTickets, 'id' | 'policy' | 'wait' | 'list' | 'watch'>;
   /** The guarded call: it starts the ticket and runs `effect`, or reports what the store has. */
   readonly call: (ticket: Ticket) => Promise<{ readonly ticket: Ticket }>;
+  /** Waits until this process is next for the ticket's resource; see `queueForResource`. */
+  readonly queue: (ticket: Ticket) => Promise<void>;
   readonly effect: Pick<Effect, 'end'>;
   readonly storeId: string;
   /** Ends all waiting, with its reason. A start is never cut short: the ticket would become `unsure` for a command that did not run. */
@@ -83,6 +85,7 @@ export class Run {
     const { id, resource } = this.ticket;
     if (why !== this.toldBusy) this.tell('busy', `ticket ${id} waits for '${visible(resource)}': ${visible(why)}`);
     this.toldBusy = why;
+    if (this.busyAfter === undefined) await this.parts.queue(this.ticket);
     // A refusal has no revision. So the first one only leads to another try, after which a watch misses nothing.
     this.busyAfter =
       (this.busyAfter === undefined ? undefined : await this.nextChance(this.busyAfter)) ??

@@ -1,0 +1,24 @@
+import { createHash } from 'node:crypto';
+import { type SwarmClient, type Ticket } from '@concordat/client';
+
+/**
+ * Waits until this process is the first of those that sign with its key and wait for the ticket's resource. Otherwise each end of a ticket would
+ * wake all of them. The place is a lock, held until the client closes. Resolves early if the ticket changes state or the signal aborts. Never
+ * rejects: the queue only saves requests, and members decide which ticket starts.
+ */
+export async function queueForResource(
+  { state, tickets }: Pick<SwarmClient, 'state' | 'tickets'>,
+  ticket: Ticket,
+  options: { readonly signal: AbortSignal; readonly timeoutMs: number },
+): Promise<void> {
+  // Tickets that are not exclusive can all start together.
+  if (!ticket.exclusive) return;
+  const name = `~${state.id ?? ''}/resource/${createHash('sha256').update(ticket.resource).digest('hex')}`;
+  const over = new AbortController();
+  const waiting = { ...options, signal: AbortSignal.any([options.signal, over.signal]) };
+  await Promise.race([
+    state.lock(name, { ...waiting, value: `ticket ${ticket.id}` }),
+    tickets.wait(ticket, { ...waiting, until: ['started', 'unsure'] }),
+  ]).catch(() => undefined);
+  over.abort();
+}
