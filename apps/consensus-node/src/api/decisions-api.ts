@@ -4,6 +4,7 @@ import { writeJson } from '@concordat/protocol';
 import { type Batch, decidedFrame } from '../events/frames';
 import { type MemberPort } from '../member/member-port';
 import { pastDecisions, type PastDecisions } from './past-decisions';
+import { checkCursor } from './reached';
 import { leaving } from './refusals';
 
 /** A broker carries 1 MiB. */
@@ -27,7 +28,7 @@ export class DecisionsApi {
     const untilMs = member.monotonicMs() + waitMs;
     // Clients ask with the highest cursor to learn `executed`.
     const isProbe = after === Number.MAX_SAFE_INTEGER && waitMs === 0;
-    if (after > this.past.bounds().executed && !isProbe) await this.counted(() => this.past.check(after));
+    if (after > this.past.bounds().executed && !isProbe) await this.counted(() => checkCursor(member, after));
     const leftMs = untilMs - member.monotonicMs();
     if (this.past.bounds().executed <= after && leftMs > 0 && !member.isLeaving)
       await this.counted(() => member.live.executed(leftMs));

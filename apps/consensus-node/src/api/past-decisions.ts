@@ -1,7 +1,6 @@
 import { type DecisionRecord } from '@concordat/records';
 import { LongWork } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
-import { checkCursor, type CursorWitness } from './reached';
 
 /** Where decisions of the past are read. */
 export interface PastDecisions {
@@ -9,15 +8,13 @@ export interface PastDecisions {
   read(from: number, through: number, isWanted?: () => boolean): Promise<readonly DecisionRecord[]>;
   /** The last executed sequence, and the oldest from which on all can be read. */
   bounds(): { readonly executed: number; readonly oldest: number };
-  /** Rejects with FUTURE_CURSOR if the swarm has not reached it. Resolves with false if this member cannot tell yet. */
-  check(cursor: number): Promise<boolean>;
 }
 
 const READ_BYTES_MAX = 256 * 1024;
 
 /** Decisions out of the member's store. At most `readersMax` take turns, and leave the member half of its time. */
 export function pastDecisions(
-  member: Pick<MemberPort, 'decisions'> & CursorWitness,
+  member: Pick<MemberPort, 'decisions' | 'state'>,
   readersMax: number,
 ): PastDecisions {
   const reading = new LongWork(1, readersMax);
@@ -25,6 +22,5 @@ export function pastDecisions(
     read: (from, through, isWanted = () => true) =>
       reading.run(() => (isWanted() ? member.decisions.read(from, through, READ_BYTES_MAX) : [])),
     bounds: () => member.state(),
-    check: (cursor) => checkCursor(member, cursor),
   };
 }

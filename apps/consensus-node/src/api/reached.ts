@@ -14,7 +14,7 @@ const CURSOR_GRACE_MS = 300;
 const LOOK_MS = 50;
 
 /** What judging a cursor needs of a member. */
-export type CursorWitness = Pick<MemberPort, 'state' | 'swarm' | 'committee' | 'self' | 'monotonicMs' | 'isLeaving'>;
+type CursorWitness = Pick<MemberPort, 'state' | 'swarm' | 'committee' | 'self' | 'monotonicMs' | 'isLeaving'>;
 
 /**
  * Waits until this member has a revision, and resolves with false if it still lags after `waitMs`. Rejects with FUTURE_REVISION if a read that

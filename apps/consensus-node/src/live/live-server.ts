@@ -5,6 +5,7 @@ import { onWebSockets, parsed } from '@concordat/service';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { type NodeApi } from '../api/node-api';
 import { pastDecisions, type PastDecisions } from '../api/past-decisions';
+import { checkCursor } from '../api/reached';
 import { type RelayApi } from '../api/relay-api';
 import { DEFAULT_EVENTS } from '../events/frames';
 import { type MemberPort } from '../member/member-port';
@@ -99,7 +100,7 @@ export class LiveServer {
 
   private serve(client: WebSocket, rights: Rights, wanted: Parameters<Subscriber['subscribe']>): void {
     const { member, api, relay, calls, logger, onFatal } = this.options;
-    const subscriber = new Subscriber(channelOf(client), this.past, member.live);
+    const subscriber = new Subscriber(channelOf(client), this.past, member.live, (cursor) => checkCursor(member, cursor));
     const conversation = new Conversation({
       ...{ api, relay, calls, member, subscriber, rights, now: () => member.now(), view: () => member.state().view },
       onError: (error) => {

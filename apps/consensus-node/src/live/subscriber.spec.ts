@@ -33,8 +33,6 @@ class Scene {
     this.channel,
     {
       bounds: () => ({ executed: this.executed, oldest: this.oldest }),
-      check: (cursor) =>
-        cursor <= this.reached ? Promise.resolve(true) : Promise.reject(new ApiError(400, 'FUTURE_CURSOR', '')),
       read: async (from, through) => {
         this.reads++;
         await Promise.resolve();
@@ -45,6 +43,8 @@ class Scene {
       },
     },
     this.live,
+(cursor) =>
+        cursor <= this.reached ? Promise.resolve(true) : Promise.reject(new ApiError(400, 'FUTURE_CURSOR', '')),
   );
 
   /** The member executes one batch more. */

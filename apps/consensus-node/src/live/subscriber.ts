@@ -42,6 +42,8 @@ export class Subscriber implements LiveListener {
     private readonly channel: Channel,
     private readonly past: PastDecisions,
     private readonly live: LiveEvents,
+    /** Rejects with FUTURE_CURSOR if the swarm has not reached it. Resolves with false if this member cannot tell yet. */
+    private readonly checkCursor: (cursor: number) => Promise<boolean>,
   ) {}
 
   /** Last decision that he was told of. */
@@ -112,7 +114,7 @@ export class Subscriber implements LiveListener {
     while (!this.hasEnded && this.position > this.past.bounds().executed) {
       const { position } = this;
       try {
-        if (!(await this.past.check(position))) await pause(NOT_THERE_YET_MS, undefined, { ref: false });
+        if (!(await this.checkCursor(position))) await pause(NOT_THERE_YET_MS, undefined, { ref: false });
         else if (position === this.position) break;
       } catch (thrown) {
         // The client may have subscribed again meanwhile.

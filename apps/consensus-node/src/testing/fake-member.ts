@@ -258,7 +258,7 @@ export class FakeMember implements MemberPort {
     this.sharing.confirm(node, nonce),
   );
 
-  get shared(): MemberPort['shared'] {
+  get shared(): FakeSharing['member'] {
     return this.sharing.member;
   }
 

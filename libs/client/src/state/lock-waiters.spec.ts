@@ -53,6 +53,13 @@ describe('waiters of a lock', () => {
     expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
   });
 
+  it("join a long queue in portions that fit into an envelope's budget", async () => {
+    void Promise.allSettled(Array.from({ length: 60 }, () => state.lock('a')));
+    await pass(100);
+    const joins = link.asked.map(({ question }) => requestsIn(question).filter(({ op }) => op === 'acquire').length);
+    expect([link.state.lock('a').waiting, Math.max(...joins)]).toEqual([59, 24]);
+  });
+
   const waitingLease = (): number => link.state.lock('a').waiters[0]?.lease ?? 0;
 
   it.each<[string, Conduct]>([

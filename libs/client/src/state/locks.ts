@@ -1,5 +1,7 @@
+import { BOUNDS } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
 import { isPassing, UnprovenError } from '../swarm/errors';
+import { SendWindow } from '../swarm/send-window';
 import { pause, PAUSE_MS, timerMs, underAny } from '../swarm/waiting';
 import { type Channel, order, type Outcome } from './channel';
 import type { Leases } from './leases';
@@ -10,6 +12,8 @@ import type { HeldLease, HeldLock, LockOptions } from './types';
 const TTL_MS = 10_000;
 /** How long one who gives up waits to hear that it has left the queue. The revocation goes on without it. */
 const LEAVE_MS = 2_000;
+/** Members read a lock's whole queue for each `acquire`. More of them at once would exceed an envelope's budget, and delay renewals. */
+const JOINING = { requestsMax: Math.floor(BOUNDS.envelopeSteps / BOUNDS.queue), bytesMax: Infinity, spanMax: Infinity };
 const TRANSIENT: readonly StateErrorCode[] = ['LEASE_ENDED', 'UNKNOWN_OUTCOME', 'ENVELOPE_FULL'];
 
 /** One call of `Locks.take`. */
@@ -47,6 +51,7 @@ async function within<T>(ms: number, reason: () => Error, work: (signal: AbortSi
 /** Takes locks, elections and semaphores for one client. */
 export class Locks {
   private readonly queues = new Map<string, LockQueue>();
+  private readonly joining = new Map<string, { readonly window: SendWindow; calls: number }>();
 
   constructor(
     private readonly channel: Channel,
@@ -96,7 +101,7 @@ export class Locks {
   private fenceOf(wanted: Wanted, lease: HeldLease, joinDeadline: AbortSignal | undefined): Promise<number> {
     const { request, timeoutMs, signal, deadline } = wanted;
     const acquire = (until: AbortSignal): Promise<Outcome<'acquire'>> =>
-      order(this.channel, { ...request, lease: lease.id }, { timeoutMs, signal: until });
+      this.inTurn(request.name, until, () => order(this.channel, { ...request, lease: lease.id }, { timeoutMs, signal: until }));
     return underAny([signal, lease.signal, joinDeadline], async (wanting) => {
       const { fence, revision, ahead } = await acquire(wanting);
       if (fence !== null) return fence;
@@ -124,6 +129,17 @@ export class Locks {
         signal.throwIfAborted();
         if (!isTransient(thrown) && !hasCode(thrown, 'STATE_FULL')) throw thrown;
       }
+    }
+  }
+
+  private async inTurn<T>(name: string, signal: AbortSignal, send: () => Promise<T>): Promise<T> {
+    const joining = this.joining.get(name) ?? { window: new SendWindow(JOINING), calls: 0 };
+    this.joining.set(name, joining);
+    joining.calls++;
+    try {
+      return await joining.window.run({ requests: 1, bytes: 0, timeoutMs: Number.MAX_SAFE_INTEGER, signal }, send);
+    } finally {
+      if (--joining.calls === 0) this.joining.delete(name);
     }
   }
 
