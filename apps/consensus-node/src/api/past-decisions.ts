@@ -13,10 +13,7 @@ export interface PastDecisions {
 const READ_BYTES_MAX = 256 * 1024;
 
 /** Decisions out of the member's store. At most `readersMax` take turns, and leave the member half of its time. */
-export function pastDecisions(
-  member: Pick<MemberPort, 'decisions' | 'state'>,
-  readersMax: number,
-): PastDecisions {
+export function pastDecisions(member: Pick<MemberPort, 'decisions' | 'state'>, readersMax: number): PastDecisions {
   const reading = new LongWork(1, readersMax);
   return {
     read: (from, through, isWanted = () => true) =>

@@ -100,7 +100,9 @@ export class LiveServer {
 
   private serve(client: WebSocket, rights: Rights, wanted: Parameters<Subscriber['subscribe']>): void {
     const { member, api, relay, calls, logger, onFatal } = this.options;
-    const subscriber = new Subscriber(channelOf(client), this.past, member.live, (cursor) => checkCursor(member, cursor));
+    const subscriber = new Subscriber(channelOf(client), this.past, member.live, (cursor) =>
+      checkCursor(member, cursor),
+    );
     const conversation = new Conversation({
       ...{ api, relay, calls, member, subscriber, rights, now: () => member.now(), view: () => member.state().view },
       onError: (error) => {

@@ -34,7 +34,7 @@ class Scene {
     },
     close: (code: number): void => void this.closed.push(code),
   } satisfies Channel;
-  private readonly subscriber = new Subscriber(this.channel, pastDecisions(this.member, 1), this.member.live, () => Promise.resolve(true));
+  private readonly subscriber = new Subscriber(this.channel, pastDecisions(this.member, 1), this.member.live);
   readonly watches = new StateWatches({
     member: this.member,
     subscriber: this.subscriber,

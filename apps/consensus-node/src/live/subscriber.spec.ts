@@ -43,8 +43,8 @@ class Scene {
       },
     },
     this.live,
-(cursor) =>
-        cursor <= this.reached ? Promise.resolve(true) : Promise.reject(new ApiError(400, 'FUTURE_CURSOR', '')),
+    (cursor) =>
+      cursor <= this.reached ? Promise.resolve(true) : Promise.reject(new ApiError(400, 'FUTURE_CURSOR', '')),
   );
 
   /** The member executes one batch more. */

@@ -42,8 +42,8 @@ export class Subscriber implements LiveListener {
     private readonly channel: Channel,
     private readonly past: PastDecisions,
     private readonly live: LiveEvents,
-    /** Rejects with FUTURE_CURSOR if the swarm has not reached it. Resolves with false if this member cannot tell yet. */
-    private readonly checkCursor: (cursor: number) => Promise<boolean>,
+    /** Rejects with FUTURE_CURSOR if the swarm has not reached it. Resolves with false if this member cannot tell yet. By default every cursor is trusted. */
+    private readonly checkCursor: (cursor: number) => Promise<boolean> = () => Promise.resolve(true),
   ) {}
 
   /** Last decision that he was told of. */

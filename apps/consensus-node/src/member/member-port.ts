@@ -105,7 +105,10 @@ export interface MemberPort {
   /** Its part in ballots. */
   readonly ballots: Pick<MemberBallots, 'log' | 'keyed' | 'hasRoomForVote' | 'judge' | 'count' | 'countOf' | 'ended'>;
   /** Its part in keys, leases and locks. */
-  readonly shared: Pick<MemberState, 'hasStopped' | 'look' | 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'>;
+  readonly shared: Pick<
+    MemberState,
+    'hasStopped' | 'look' | 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'
+  >;
   /** Confirms its epoch to clients. */
   readonly confirmations: EpochConfirmations;
   /** What others may ask of it. */

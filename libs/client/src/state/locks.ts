@@ -101,7 +101,9 @@ export class Locks {
   private fenceOf(wanted: Wanted, lease: HeldLease, joinDeadline: AbortSignal | undefined): Promise<number> {
     const { request, timeoutMs, signal, deadline } = wanted;
     const acquire = (until: AbortSignal): Promise<Outcome<'acquire'>> =>
-      this.inTurn(request.name, until, () => order(this.channel, { ...request, lease: lease.id }, { timeoutMs, signal: until }));
+      this.inTurn(request.name, until, () =>
+        order(this.channel, { ...request, lease: lease.id }, { timeoutMs, signal: until }),
+      );
     return underAny([signal, lease.signal, joinDeadline], async (wanting) => {
       const { fence, revision, ahead } = await acquire(wanting);
       if (fence !== null) return fence;
