@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -356,6 +357,77 @@ export function ensureHelm() {
   if (folder) return join(folder, 'bin', 'helm');
   throw new SetupError(
     'There is no Helm here: install it (https://helm.sh/docs/intro/install) so that it is on the PATH, or set HELM_BIN to its path.',
+  );
+}
+
+const APT_DOWNLOAD = ['-o', 'Debug::NoLocking=1', '--no-install-recommends', '--download-only', '-y', 'install'];
+
+/** The library folders of Debian packages that were unpacked into `prefix`, for LD_LIBRARY_PATH. */
+function librariesIn(prefix) {
+  const below = (folder) => (existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : []);
+  const folders = [...below(join(prefix, 'usr', 'lib')), ...below(join(prefix, 'lib'))];
+  return folders.filter((folder) => folder.includes('-linux-gnu')).join(delimiter);
+}
+
+/** The newest PostgreSQL server that Debian's packages have put below `prefix`. */
+function debianPostgres(prefix) {
+  const versions = join(prefix, 'usr', 'lib', 'postgresql');
+  return (existsSync(versions) ? readdirSync(versions) : [])
+    .sort((a, b) => Number(b) - Number(a))
+    .map((version) => join(versions, version, 'bin'))
+    .find((bin) => isExecutable(join(bin, 'initdb')));
+}
+
+/**
+ * PostgreSQL's server programs: the system's, or those of Debian or conda-forge, fetched into the folder `prefix` of this repository.
+ * `libraries` is for LD_LIBRARY_PATH. Throws a SetupError when there are none to be had.
+ *
+ * @returns {{ bin: string, prefix?: string, libraries?: string }}
+ */
+export function ensurePostgres() {
+  const onPath = findOnPath('initdb');
+  const system = onPath ? dirname(realpathSync(onPath)) : debianPostgres(sep);
+  if (system) return { bin: system };
+  const prefix = join(TOOLS, 'postgres');
+  if (!debianPostgres(prefix) && findOnPath('apt-get')) {
+    say('fetching postgresql (apt-get)');
+    fromApt(prefix, [...APT_DOWNLOAD, 'postgresql']);
+  }
+  const unpacked = debianPostgres(prefix);
+  if (unpacked) return { bin: unpacked, prefix, libraries: librariesIn(prefix) };
+  const folder = ensureFromConda('postgres-conda', ['postgresql=17']);
+  if (folder) return { bin: join(folder, 'bin'), prefix: folder };
+  throw new SetupError('There is no PostgreSQL here: install its server so that `initdb` is on the PATH.');
+}
+
+/**
+ * A Python with psycopg 3, its pool and psycopg2: the one on the PATH, or that of Debian or conda-forge with packages that are fetched into this
+ * repository. `path` is for PYTHONPATH, and `libraries` for LD_LIBRARY_PATH. Throws a SetupError when there is none to be had.
+ *
+ * @returns {{ command: string, path: string, libraries: string }}
+ */
+export function ensurePostgresPython() {
+  const prefix = join(TOOLS, 'python-postgres');
+  const debian = () => ({
+    command: '/usr/bin/python3',
+    path: join(prefix, 'usr', 'lib', 'python3', 'dist-packages'),
+    libraries: librariesIn(prefix),
+  });
+  const hasDrivers = ({ command, path, libraries }) => {
+    const env = { ...process.env, PYTHONPATH: path, LD_LIBRARY_PATH: libraries };
+    return spawnSync(command, ['-c', 'import psycopg, psycopg_pool, psycopg2'], { env, stdio: 'ignore' }).status === 0;
+  };
+  const present = [{ command: 'python3', path: '', libraries: '' }, debian()].find(hasDrivers);
+  if (present) return present;
+  if (findOnPath('apt-get') && isExecutable('/usr/bin/python3')) {
+    say('fetching psycopg and psycopg2 (apt-get)');
+    fromApt(prefix, [...APT_DOWNLOAD, 'python3-psycopg', 'python3-psycopg-pool', 'python3-psycopg2']);
+    if (hasDrivers(debian())) return debian();
+  }
+  const folder = ensureFromConda('python-postgres-conda', ['python=3.12', 'psycopg=3', 'psycopg-pool=3', 'psycopg2=2']);
+  if (folder) return { command: join(folder, 'bin', 'python'), path: '', libraries: '' };
+  throw new SetupError(
+    'There is no Python with PostgreSQL drivers here: install them, so that `python3 -c "import psycopg, psycopg_pool, psycopg2"` works.',
   );
 }
 

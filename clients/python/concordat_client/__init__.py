@@ -20,6 +20,7 @@ from .tickets.answers import Budget, Halt, Policy, Ticket, TicketChange, TicketP
 from .tickets.client import Tickets
 from .tickets.executor import EffectContext, Guarded, GuardedResult, guarded
 from .tickets.files import file_store
+from .tickets.postgres import postgres_store
 from .tickets.receipts import verify_leave, verify_receipt
 from .tickets.sqlite import sqlite_store
 from .tickets.stores import EffectError, TicketStore, TicketTable, transaction_store
@@ -71,6 +72,7 @@ __all__ = [
     "Why",
     "file_store",
     "guarded",
+    "postgres_store",
     "read",
     "read_key",
     "sqlite_store",

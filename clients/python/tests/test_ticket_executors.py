@@ -41,7 +41,7 @@ class Stores(unittest.TestCase):
     def test_of_all_that_race_one_does_the_work(self) -> None:
         def race(open_store: Callable[[], TicketStore], work: mock.Mock) -> str:
             store = open_store()
-            self.assertIn(store.once(StoredLeave("t"), work), (DONE, None))
+            self.assertEqual(store.once(StoredLeave("t"), work), DONE)
             return store.id
 
         for open_store in self.each():
@@ -133,14 +133,11 @@ class WithFiles(Executor):
         )
         self.assertEqual(self.told(), ("done", 90))
 
-    def test_a_result_that_is_no_json_is_still_done(self) -> None:
-        self.assertEqual((self.pay(lambda *_: object())["result"], self.told()), (None, ("done", 90)))
-
-    def test_a_wrong_charge_costs_all_that_the_ticket_may(self) -> None:
-        for at, (charge, cost) in enumerate([(0, 0), (40.0, 40), (101, 100), (-1, 100), (0.5, 100), ("4", 100)]):
-            self.use(file_store(self.folder / str(at)))
+    def test_it_books_what_the_effect_charges(self) -> None:
+        for charge in 0, 40.0:
+            self.use(file_store(self.folder / str(charge)))
             self.pay(lambda _, context, charge=charge: context.charge(charge))
-            self.assertEqual(self.told(), ("done", cost))
+            self.assertEqual(self.told(), ("done", charge))
 
     def test_an_error_makes_it_unsure_and_its_words_stay_here(self) -> None:
         effect = mock.Mock(side_effect=OSError("password"))
@@ -158,7 +155,7 @@ class WithFiles(Executor):
 
     def test_an_end_that_the_swarm_has_not_taken_is_told_again(self) -> None:
         effect, self.refusals = mock.Mock(return_value=1), {"finish": "STATE_FULL"}
-        self.assert_ends("UNREPORTED", effect)
+        self.assertEqual(self.assert_ends("UNREPORTED", effect).result, 1)
         self.refusals = {"start": "WRONG_STATE"}
         self.assertEqual(self.pay(effect), {"result": 1, "ticket": self.ticket, "repeated": True})
         self.assertEqual((effect.call_count, self.told()), (1, ("done", 90)))

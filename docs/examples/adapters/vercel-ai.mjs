@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { tool } from 'ai';
 
 /** A tool for the Vercel AI SDK. `ask` gives kind, key and costMax of an input; `execute` reaches the executor's `guarded` call. */
@@ -7,7 +8,9 @@ export function ticketed(swarm, { description, schema, ask }, execute) {
     const { id, state, reason } = await swarm.tickets.wait(asked, { waitMs: 25_000, signal });
     if (state === 'asked') return `Ticket ${id} waits for votes. Repeat this call to go on waiting.`;
     if (!['granted', 'started', 'done'].includes(state)) return `Ticket ${id} is ${state}: ${reason}`;
-    return JSON.stringify((await execute(id, input)).result);
+    const { result = null, warning } = await execute(id, input);
+    // The effect has happened: an error about its result would tell the model that the call failed.
+    return warning ? `Done: ${inspect(result, { depth: 8 })} (${warning})` : JSON.stringify(result);
   }
   return tool({ description, inputSchema: schema, execute: run });
 }

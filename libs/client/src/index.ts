@@ -207,14 +207,9 @@ export {
   type GuardedCall,
   type GuardedOptions,
   type GuardedResult,
-  storedLeave,
 } from './tickets/guarded';
-export {
-  EffectError,
-  type Ended,
-  STALE_FENCE,
-  type StoredLeave,
-  type TicketStore,
-  type TicketTable,
-  transactionStore,
-} from './tickets/ticket-store';
+export { type PostgresConnection, postgresStore } from './tickets/postgres-store';
+export { type SqliteDatabase, sqliteStore } from './tickets/sqlite-store';
+export { storedLeave, type StoreWaitOptions } from './tickets/store-access';
+export { EffectError, type Ended, STALE_FENCE, type StoredLeave, type TicketStore } from './tickets/ticket-store';
+export { type TicketTable, transactionStore } from './tickets/transaction-store';

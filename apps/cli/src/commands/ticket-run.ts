@@ -144,7 +144,7 @@ async function askAndRun(job: Job, swarm: SwarmClient, interrupted: AbortSignal,
   });
   const call = (ticket: Ticket): ReturnType<typeof guardedRun> => {
     interrupted.throwIfAborted();
-    return guardedRun(ticket, ask.arguments, { salt, timeoutMs });
+    return guardedRun(ticket, ask.arguments, { salt, timeoutMs, waitMs: 0 });
   };
   const [signal, isNamed] = [patience(interrupted, options.wait, asked), options.once !== undefined];
   const queue = (ticket: Ticket): Promise<void> => queueForResource(swarm, ticket, { signal, timeoutMs });

@@ -30,6 +30,7 @@ const failed = ticketOf({ state: 'failed', reason: 'exit code 3' });
 const here = ticketOf({ state: 'started', executor: me, store: 'here' });
 const [elsewhere, unsure] = [{ ...here, store: 'elsewhere' }, { ...here, state: 'unsure' } as const];
 const busy = { code: 'RESOURCE_BUSY', ticket: granted } as const;
+const runsOn = { code: 'STILL_RUNNING', ticket: unsure } as const;
 const ran = { ticket: done, end: 0 };
 const freed = { revision: 20, ticket: { ...done, id: 5 } };
 const against = { voter: partyId('a'), name: 'alice', approve: false, reason: 'Friday' };
@@ -51,9 +52,24 @@ const CASES: readonly Case[] = [
   {
     name: 'waits for the process that was first',
     from: granted,
-    calls: [{ code: 'UNSURE', ticket: here }],
+    calls: [{ code: 'STILL_RUNNING', ticket: here }],
     waits: [failed],
     ends: 3,
+  },
+  {
+    name: 'waits for a command that runs on after its ticket has become unsure',
+    from: unsure,
+    calls: [runsOn, runsOn],
+    waits: [unsure, done],
+    ends: 0,
+    says: 'another process',
+  },
+  {
+    name: 'is unsure once the process that it waited for has died',
+    from: unsure,
+    calls: [runsOn, { code: 'UNSURE', ticket: unsure }],
+    waits: [unsure],
+    ends: EXIT.unsure,
   },
   { name: 'reports late what its store has', from: unsure, calls: [{ code: 'FAILED', ticket: failed }], ends: 3 },
   {

@@ -10,7 +10,7 @@ import { stateText, visible, voteText } from './text';
 /** What a run needs. */
 export interface RunParts {
   readonly tickets: Pick<SwarmTickets, 'id' | 'policy' | 'wait' | 'list' | 'watch'>;
-  /** The guarded call: it starts the ticket and runs `effect`, or reports what the store has. */
+  /** The guarded call: it starts the ticket and runs `effect`, or reports what the store has. It does not wait for another process. */
   readonly call: (ticket: Ticket) => Promise<{ readonly ticket: Ticket }>;
   /** Waits until this process is next for the ticket's resource; see `queueForResource`. */
   readonly queue: (ticket: Ticket) => Promise<void>;
@@ -24,6 +24,9 @@ export interface RunParts {
   readonly session: Pick<Session, 'output' | 'target'>;
 }
 
+/** How often the store is asked about a command that runs on after its ticket has become `unsure`. */
+const RECHECK_MS = 2_000;
+
 /** Whether a change may let a ticket start whose resource is busy, or take its leave away. */
 const concerns = (change: TicketChange, { id, resource }: Ticket): boolean =>
   !('ticket' in change) ||
@@ -35,6 +38,9 @@ export class Run {
   /** A revision from before the last start that was tried, once one has found the resource busy. */
   private busyAfter: number | undefined;
   private toldBusy = '';
+  private hasToldOther = false;
+  /** Whether the last call found the command running in another process of this store. */
+  private isRunningElsewhere = false;
 
   constructor(
     private readonly parts: RunParts,
@@ -55,14 +61,15 @@ export class Run {
       if (state === 'granted' || (executor === tickets.id && store === storeId)) await this.tryStart();
       if (effect.end instanceof CliError) throw effect.end;
       if (effect.end !== undefined) return effect.end;
-      if (this.ticket.state === 'unsure') throw this.unsure();
-      if (this.ticket.state === 'started') await this.waitForOther();
+      if (this.ticket.state === 'unsure' && !this.isRunningElsewhere) throw this.unsure();
+      if (this.ticket.state === 'started' || this.ticket.state === 'unsure') await this.waitForOther();
     }
     return this.earlierEnd();
   }
 
   private async tryStart(): Promise<void> {
     const { call, effect } = this.parts;
+    this.isRunningElsewhere = false;
     try {
       ({ ticket: this.ticket } = await call(this.ticket));
     } catch (thrown) {
@@ -74,6 +81,7 @@ export class Run {
       }
       if (!(thrown instanceof StateError)) throw thrown;
       this.ticket = thrown.ticket ?? this.ticket;
+      this.isRunningElsewhere = thrown.code === 'STILL_RUNNING';
       if (thrown.code === 'RESOURCE_BUSY') return this.waitForResource(thrown.message);
       // A ticket that is still granted would be refused again.
       if (thrown.code === 'UNREPORTED' || thrown.ticket === undefined || this.ticket.state === 'granted') throw thrown;
@@ -106,8 +114,12 @@ export class Run {
 
   private async waitForOther(): Promise<void> {
     const { tickets, signal, timeoutMs } = this.parts;
-    this.tell('started_elsewhere', `another process has started ticket ${this.ticket.id}: waiting for its end`);
-    this.ticket = await tickets.wait(this.ticket, { until: ['unsure'], signal, timeoutMs });
+    if (!this.hasToldOther)
+      this.tell('started_elsewhere', `another process has started ticket ${this.ticket.id}: waiting for its end`);
+    this.hasToldOther = true;
+    // The swarm says nothing more when the process of an unsure ticket dies: only the store can tell.
+    const end = this.ticket.state === 'unsure' ? { until: [], waitMs: RECHECK_MS } : { until: ['unsure'] as const };
+    this.ticket = await tickets.wait(this.ticket, { ...end, signal, timeoutMs });
   }
 
   private earlierEnd(): ExitCode {

@@ -31,10 +31,10 @@ FAILURES = {
 
 
 class StateError(SwarmError):
-    """A refusal of the state, LOCK_TIMEOUT or UNKNOWN_OUTCOME; of `guarded` NO_EFFECT, FAILED, UNSURE or UNREPORTED.
+    """A refusal of the state, LOCK_TIMEOUT or UNKNOWN_OUTCOME, or one of the errors that `guarded` lists.
 
     `entry`: of a CONFLICT, what the key has now. `limit` and `max`: of STATE_FULL, the limit's name and its number.
-    `ticket`: of a call about a ticket, as it stands.
+    `ticket`: of a call about a ticket, as it stands. `result`: of UNREPORTED, what the effect returned in this call.
     """
 
     def __init__(self, status: int, code: str, message: str, details: Any = None) -> None:
@@ -44,6 +44,7 @@ class StateError(SwarmError):
         self.ticket: Ticket | None = told.get("ticket")
         self.limit: str | None = told.get("limit")
         self.max: int | None = told.get("max")
+        self.result: Any = None
 
     @property
     def passes(self) -> bool:

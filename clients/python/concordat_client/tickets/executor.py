@@ -2,27 +2,37 @@
 
 from __future__ import annotations
 
+import copy
 import inspect
 import json
+import logging
 import time
-from collections.abc import Callable
+import uuid
+from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple, Protocol, TypedDict
 
 from ..errors import Refused, SwarmError
 from ..state.errors import StateError
 from ..state.requests import TIMEOUT_SECONDS, check_integer, check_seconds
 from ..swarm import Swarm
-from ..values import written
 from .answers import OPEN_STATES, Ticket, TicketReceipt
 from .arguments import arguments_text, check_word, deed_digest
-from .client import Tickets
+from .client import Tickets, id_of
+from .database_errors import is_constraint_violation, is_transient, is_value_too_long
+from .outcomes import NOT_STORED, done, failed, no_effect, without_result
 from .receipts import CLOCK_ERROR_SECONDS, fault_of_leave
-from .stores import EffectError, Ended, TicketStore, stored_leave
+from .store_access import StoreAccess, store_failed
+from .stores import EffectError, Ended, TicketStore
 
-REASON_BYTES_MAX = 512
 # What others may read of an error: its own words could hold a secret.
 THREW = "the effect threw an error"
 NOT_PLAIN = "an effect must be done when it returns: no `async def`, no generator"
+LEFT_TRANSACTION = "the effect ended its transaction itself"
+# How often a transaction is tried that fails after its effect with an error of unknown kind. The second try finds a
+# commit whose answer was lost.
+UNKNOWN_FAILURES_MAX = 3
+
+_log = logging.getLogger("concordat_client")
 
 
 class EffectContext:
@@ -32,12 +42,22 @@ class EffectContext:
         self.ticket, self.receipt, self.transaction, self.cost = receipt["ticket"], receipt, transaction, cost
 
     def charge(self, cost: int) -> None:
-        """Says what the call has cost, where that is less than `cost_max`."""
+        """Reports what the call has cost: an integer from 0 to `cost_max`.
+
+        A fraction is rounded up, and any other value books `cost_max`. Both give a `warning`.
+        """
         self.cost = cost
 
 
-class GuardedResult(TypedDict):
-    """`result` is as JSON keeps it, and None where it cannot. `repeated`: the effect had run before."""
+class _Warned(TypedDict, total=False):
+    warning: str
+
+
+class GuardedResult(_Warned):
+    """`result` is what the effect returned. If `repeated`, the effect had run before, and it is the stored JSON form.
+
+    `warning` is present if the result was not stored or was stored with changes, or if the charge was invalid.
+    """
 
     result: Any
     ticket: Ticket
@@ -45,10 +65,20 @@ class GuardedResult(TypedDict):
 
 
 class Guarded(Protocol):
-    """Runs the effect under a ticket, or gives what came of it before. `timeout` is for each request."""
+    """Runs the effect under a ticket, or gives what came of it before.
+
+    `timeout` applies to each request to the swarm, and to the retries of a transaction. `wait` limits the wait for
+    another call that runs the same ticket, and is `timeout` by default.
+    """
 
     def __call__(
-        self, ticket: Ticket | int, arguments: object, *, salt: str | None = None, timeout: float = TIMEOUT_SECONDS
+        self,
+        ticket: Ticket | int,
+        arguments: object,
+        *,
+        salt: str | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+        wait: float | None = None,
     ) -> GuardedResult: ...
 
 
@@ -63,29 +93,11 @@ class _Deed(NamedTuple):
     cost: int | None
 
 
-def _reason(text: str) -> str:
-    return text.encode("utf-8", "replace")[:REASON_BYTES_MAX].decode("utf-8", "ignore")
+class _Run(NamedTuple):
+    """A run of the effect that came to an end which the store was given."""
 
-
-def _no_effect(reason: str) -> Ended:
-    return Ended(outcome="no_effect", cost=0, reason=_reason(reason))
-
-
-def _result_text(result: object) -> str:
-    try:
-        return written(result, compact=True)
-    except (TypeError, ValueError, RecursionError):
-        # The effect has happened: that must be kept, whatever it gave.
-        return "null"
-
-
-def _done(cost: object, ticket: Ticket) -> Ended:
-    """The effect has happened, so a wrong amount is not refused: the ticket costs all that it may, and says why."""
-    if cost is None:
-        return Ended(outcome="done", cost=ticket["cost_max"])
-    if isinstance(cost, (int, float)) and 0 <= cost <= ticket["cost_max"] and cost == int(cost):
-        return Ended(outcome="done", cost=int(cost))
-    return Ended(outcome="done", cost=ticket["cost_max"], reason=_reason(f"its executor charged {cost!r}"))
+    ended: Ended
+    value: object = None
 
 
 def _error(code: str, message: str, ticket: Ticket) -> StateError:
@@ -95,47 +107,56 @@ def _error(code: str, message: str, ticket: Ticket) -> StateError:
 class _Attempt:
     """One call of a guarded effect."""
 
-    def __init__(self, tickets: Tickets, store: TicketStore, deed: _Deed, clock_error: float, timeout: float) -> None:
-        self._tickets, self._store, self._deed = tickets, store, deed
-        self._clock_error, self._timeout, self._began = clock_error, timeout, time.monotonic()
+    def __init__(self, tickets: Tickets, access: StoreAccess, deed: _Deed, clock_error: float) -> None:
+        self._tickets = tickets
+        self._access = access
+        self._store = access.store
+        self._deed = deed
+        self._clock_error = clock_error
         self._digest = deed_digest(deed.kind, deed.resource, deed.arguments, deed.salt)
         self._has_run = False
-        self._cause: Exception | None = None
+        # The last run of the effect in this call, or what that run raised.
+        self._own: _Run | None = None
+        self._raised: Exception | None = None
+        # The error with which the store rejected the result as too long.
+        self._too_long: Exception | None = None
+        self._unknown_failures = 0
 
-    def run(self, given: Ticket | int, effect: Effect) -> GuardedResult:
+    def run(self, effect: Effect) -> GuardedResult:
+        access = self._access
+        access.check()
+        asked = time.monotonic()
         try:
-            ticket = self._tickets.start(given, **self._deed._asdict(), store=self._store.id, timeout=self._timeout)
+            ticket = self._tickets.start(
+                access.number, **self._deed._asdict(), store=self._store.id, timeout=access.timeout
+            )
         except StateError as refused:
             if refused.ticket is None or refused.code == "ARGUMENTS_DIFFER" or not self._is_own(refused.ticket):
                 raise
             # This store has started it before, and may not act any more. What it has not begun, it now bars for good.
-            return self._report(refused.ticket, self._keep(refused.ticket, _no_effect(refused.message)))
-        receipt = self._tickets.receipt(ticket, timeout=self._timeout)
+            return self._report(refused.ticket, self._keep(refused.ticket, no_effect(refused.message)))
+        receipt = self._tickets.receipt(ticket, timeout=access.timeout)
         try:
-            ended = self._once(ticket, lambda transaction: self._act(effect, receipt, transaction))
+            ended = access.once(ticket, lambda within: self._act(effect, receipt, within, asked), self._should_retry)
         except Exception as raised:
-            if not self._has_run:
+            if not self._has_run or access.has_given_up:
                 raise
-            self._cause = raised
-            # A transaction is undone, unless only the answer to its commit was lost: the store knows which.
-            ended = self._keep(ticket, self._end_after(raised, ticket))
+            ended = self._recover(ticket, raised)
         return self._report(ticket, ended)
 
     def _is_own(self, ticket: Ticket) -> bool:
         own = self._tickets.id, self._store.id, self._digest
         return (ticket["executor"], ticket["store"], ticket["digest"]) == own
 
-    def _once(self, ticket: Ticket, work: Callable[[Any], Ended]) -> Ended | None:
-        return self._store.once(stored_leave(self._tickets.swarm_id, ticket), work)
-
     def _keep(self, ticket: Ticket, ended: Ended) -> Ended | None:
-        return self._once(ticket, lambda _: ended)
+        """Stores `ended`, unless the store knows the ticket."""
+        return self._access.once(ticket, lambda _: ended)
 
-    def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any) -> Ended:
+    def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any, asked: float) -> Ended:
         """Inside the store's `once`, so that nothing waits between the look at the clock and the effect."""
         deed, ticket = self._deed, receipt["ticket"]
         # Log time may be ahead of this clock, and the receipt's life still has to end.
-        now = max(time.time(), (ticket["started_at"] or 0) / 1000 + time.monotonic() - self._began)
+        now = max(time.time(), (ticket["started_at"] or 0) / 1000 + time.monotonic() - asked)
         fault = fault_of_leave(
             ticket,
             executor=self._tickets.id,
@@ -146,51 +167,109 @@ class _Attempt:
             latest=now + self._clock_error,
         )
         if fault is not None:
-            return _no_effect(fault)
-        context, self._has_run = EffectContext(receipt, transaction, deed.cost), True
+            return no_effect(fault)
+        context = EffectContext(receipt, transaction, self._default_cost(ticket))
+        self._has_run = True
+        self._own = self._raised = None
         try:
-            result = effect(deed.arguments, context)
-        except EffectError as raised:
-            if self._store.rolls_back:
+            # Each run gets its own copy: a run that was rolled back may have changed its arguments.
+            value = effect(copy.deepcopy(deed.arguments), context)
+            if inspect.isawaitable(value) or inspect.isgenerator(value) or inspect.isasyncgen(value):
+                raise TypeError(NOT_PLAIN)
+        except Exception as raised:
+            self._raised = raised
+            if self._store.rolls_back or not isinstance(raised, EffectError):
                 raise
-            self._cause = raised
-            return self._end_after(raised, ticket)
-        if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
-            raise TypeError(NOT_PLAIN)
-        return {**_done(context.cost, ticket), "result": _result_text(result)}
+            self._own = _Run(self._end_after(raised, ticket))
+            return self._own.ended
+        ended = done(value, context.cost, ticket)
+        if self._store.rolls_back:
+            ended["run"] = str(uuid.uuid4())
+        self._own = _Run(ended if self._too_long is None else without_result(ended, self._too_long), value)
+        return self._own.ended
+
+    def _default_cost(self, ticket: Ticket) -> int:
+        return ticket["cost_max"] if self._deed.cost is None else self._deed.cost
+
+    def _should_retry(self, raised: Exception) -> bool:
+        """Whether to try a transaction again that failed with `raised`."""
+        if isinstance(self._raised, EffectError):
+            return False
+        if is_transient(raised) or is_transient(self._raised):
+            self._raised = None
+            return True
+        if self._own is None or is_constraint_violation(raised):
+            return False
+        if is_value_too_long(raised):
+            self._too_long = raised
+        self._unknown_failures += 1
+        return self._unknown_failures < UNKNOWN_FAILURES_MAX
+
+    def _recover(self, ticket: Ticket, raised: Exception) -> Ended | None:
+        """The ticket's end after the store's `once` failed for good. Raises if the ticket stays open."""
+        if not self._store.rolls_back:
+            return None if self._own is None else without_result(self._own.ended, raised)
+        if self._raised is None:
+            if not is_constraint_violation(raised):
+                raise store_failed(ticket["id"], ticket) from raised
+            self._raised = raised
+        return self._keep(ticket, self._end_after(self._raised, ticket))
 
     def _end_after(self, raised: Exception, ticket: Ticket) -> Ended:
         if not isinstance(raised, EffectError):
-            return _no_effect(f"{THREW}, and was rolled back")
+            return no_effect(f"{THREW}, and was rolled back")
         if raised.outcome == "no_effect":
-            return _no_effect(raised.message)
-        cost = _done(self._deed.cost if raised.cost is None else raised.cost, ticket)["cost"]
-        return Ended(outcome="failed", cost=cost, reason=_reason(raised.message))
+            return no_effect(raised.message)
+        return failed(raised.message, self._default_cost(ticket) if raised.cost is None else raised.cost, ticket)
+
+    def _run_of(self, ended: Ended) -> _Run | None:
+        """This call's run, unless it was rolled back and `ended` is another call's. A user's store may drop `run`."""
+        own = self._own
+        if own is None or not self._store.rolls_back:
+            return own
+        field: Any = "run" if "run" in ended else "result"
+        return own if ended.get(field) == own.ended.get(field) else None
 
     def _report(self, known: Ticket, ended: Ended | None) -> GuardedResult:
-        name = f"ticket {known['id']}"
-        if ended is None and known["state"] not in OPEN_STATES:
-            raise _error("WRONG_STATE", f"{name} was settled as {known['state']}", known)
-        # Another process may be at it, and will say how it ended.
-        if ended is None and not self._has_run:
-            raise _error("UNSURE", f"the effect of {name} has begun, and its end is not known here", known)
-        ticket = self._finish(known, ended)
         if ended is None:
-            raise _error("UNSURE", f"{THREW}: look at the resource, and settle {name}", ticket) from self._cause
+            return self._report_begun(known)
+        own = self._run_of(ended)
+        ticket = self._finish(known, ended, None if own is None else own.value)
+        reason = ended.get("reason") or ""
         if ended["outcome"] != "done":
-            message = f"{name} is {ended['outcome']}: {ended.get('reason', '')}"
-            raise _error(ended["outcome"].upper(), message, ticket) from self._cause
-        return GuardedResult(result=json.loads(ended.get("result", "null")), ticket=ticket, repeated=not self._has_run)
+            message = f"ticket {known['id']} is {ended['outcome']}: {reason}"
+            raise _error(ended["outcome"].upper(), message, ticket) from self._raised
+        result = json.loads(ended.get("result") or "null") if own is None else own.value
+        answer = GuardedResult(result=result, ticket=ticket, repeated=own is None)
+        if reason:
+            answer["warning"] = reason
+            if own is not None:
+                _log.warning("ticket %s: %s", known["id"], reason)
+        return answer
 
-    def _finish(self, known: Ticket, ended: Ended | None) -> Ticket:
-        end: Any = ended or {"outcome": "unsure", "reason": THREW}
-        fields = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
+    def _report_begun(self, known: Ticket) -> GuardedResult:
+        """The store has no end for an effect that began and is no longer running."""
+        name = f"ticket {known['id']}"
+        if known["state"] == "done" and known["reason"].startswith(NOT_STORED):
+            return GuardedResult(result=None, ticket=known, repeated=True, warning=known["reason"])
+        if known["state"] not in OPEN_STATES:
+            raise _error("WRONG_STATE", f"{name} was settled as {known['state']}", known)
+        if not self._has_run:
+            raise _error("UNSURE", f"the effect of {name} has begun, and its end is not known here", known)
+        why = LEFT_TRANSACTION if self._raised is None else THREW
+        ticket = self._finish(known, {"outcome": "unsure", "reason": why}, None)
+        raise _error("UNSURE", f"{why}: look at the resource, and settle {name}", ticket) from self._raised
+
+    def _finish(self, known: Ticket, end: Mapping[str, Any], result: object) -> Ticket:
+        fields: Any = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
         try:
-            return self._tickets.finish(known, **fields, timeout=self._timeout)
-        except (SwarmError, Refused) as failed:
-            now = failed.ticket if isinstance(failed, StateError) else None
-            message = f"ticket {known['id']} is {end['outcome']} here, and the swarm has not taken that: {failed}"
-            raise _error("UNREPORTED", message, now or known) from failed
+            return self._tickets.finish(known, **fields, timeout=self._access.timeout)
+        except (SwarmError, Refused) as refused:
+            now = refused.ticket if isinstance(refused, StateError) else None
+            message = f"ticket {known['id']} is {end['outcome']} here, and the swarm has not taken that: {refused}"
+            error = _error("UNREPORTED", message, now or known)
+            error.result = result
+            raise error from refused
 
 
 def guarded(
@@ -208,7 +287,8 @@ def guarded(
     how many seconds this machine's clock may be behind.
 
     The call may be repeated after any failure. It raises a StateError: NO_EFFECT, FAILED, UNSURE, UNREPORTED (the store
-    knows, the swarm does not), or what `start` was refused with. The effect's own error is its `__cause__`.
+    knows, the swarm does not), STILL_RUNNING (another call runs the effect), STORE_FAILED (the ticket stays open), or
+    what `start` was refused with. The effect's own error is its `__cause__`.
     """
     if not swarm.tickets.id:
         raise ValueError("an executor takes `genesis`, and the `key` that the policy names")
@@ -224,15 +304,24 @@ def guarded(
             raise TypeError(NOT_PLAIN)
 
         def call(
-            ticket: Ticket | int, arguments: object, *, salt: str | None = None, timeout: float = TIMEOUT_SECONDS
+            ticket: Ticket | int,
+            arguments: object,
+            *,
+            salt: str | None = None,
+            timeout: float = TIMEOUT_SECONDS,
+            wait: float | None = None,
         ) -> GuardedResult:
+            wait = timeout if wait is None else wait
+            check_seconds("timeout", timeout)
+            check_seconds("wait", wait)
             # The effect gets the copy that was digested, whatever the caller does to its own meanwhile.
-            copy = json.loads(arguments_text(arguments))
-            price = None if cost is None else cost(copy)
+            given = json.loads(arguments_text(arguments))
+            price = None if cost is None else cost(given)
             if cost is not None:
                 check_integer("cost", price)
-            deed = _Deed(kind, resource(copy) if callable(resource) else resource, copy, salt, price)
-            return _Attempt(swarm.tickets, store, deed, clock_error, timeout).run(ticket, effect)
+            deed = _Deed(kind, resource(given) if callable(resource) else resource, given, salt, price)
+            access = StoreAccess(store, swarm.tickets.swarm_id, id_of(ticket), timeout, wait)
+            return _Attempt(swarm.tickets, access, deed, clock_error).run(effect)
 
         return call
 

@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import json
 import os
 import re
 import sys
+import time
 import uuid
 from collections.abc import Callable
 from pathlib import Path
 from typing import cast
 
+from .outcomes import without_result
+from .run_marker import is_running, run_marker
 from .stores import STALE_FENCE, Ended, Fence, StoredLeave, TicketStore, check_same_store
+from .waiting import next_pause
 
 
 def _sync(descriptor: int) -> None:
@@ -26,13 +31,19 @@ def _sync(descriptor: int) -> None:
 
 
 def _sync_folder(folder: Path) -> None:
-    # Windows cannot open a folder, and its file systems journal names.
-    if sys.platform != "win32":
+    # Windows cannot open a directory.
+    if sys.platform == "win32":
+        return
+    try:
         descriptor = os.open(folder, os.O_RDONLY)
         try:
             _sync(descriptor)
         finally:
             os.close(descriptor)
+    except OSError as error:
+        # Some file systems cannot sync a directory. Any other error may be a lost write.
+        if error.errno not in (errno.EPERM, errno.EISDIR, errno.EINVAL, errno.ENOTSUP):
+            raise
 
 
 def _make_folder(folder: Path) -> None:
@@ -62,35 +73,102 @@ def _id_in(folder: Path) -> str:
     return (folder / "store-id").read_text("utf-8").strip()
 
 
+def _text_of(file: Path) -> str | None:
+    try:
+        return file.read_text("utf-8")
+    except FileNotFoundError:
+        return None
+
+
+def _is_stale(folder: Path, fence: Fence) -> bool:
+    """Leaves its fence, and then looks: of two that race, the lower sees the higher, or has come first."""
+    fences = folder / f"fence-{fence.resource}"
+    _make_folder(fences)
+    _create(fences / str(fence.value), "")
+    seen = [int(name) for name in os.listdir(fences) if re.fullmatch("[0-9]+", name)]
+    for lower in (each for each in seen if each < fence.value):
+        (fences / str(lower)).unlink(missing_ok=True)
+    return any(each > fence.value for each in seen)
+
+
+class _TicketFiles:
+    """One ticket's files. The first line of `<ticket>.begun` names the marker of its run.
+
+    `<ticket>.json` has its end. Where that file could not be written, a second line of `<ticket>.begun` has the end
+    without the result, and a dot after that line shows that it is complete.
+    """
+
+    def __init__(self, folder: Path, leave: StoredLeave) -> None:
+        self._folder = folder
+        self._fence = leave.fence
+        self._begun = folder / f"{leave.ticket}.begun"
+        self._ended = folder / f"{leave.ticket}.json"
+
+    def once(self, work: Callable[[None], Ended]) -> Ended | None:
+        while True:
+            marker = self._marker()
+            # A run writes its end before it removes its marker, so the marker has to be read first.
+            is_live = marker is not None and is_running(self._folder, marker)
+            ended = self._try_run(work) if marker is None else self._read_end()
+            if ended is not None:
+                return ended
+            if is_live:
+                time.sleep(next_pause())
+            elif marker is not None and self._marker() == marker:
+                return None
+
+    def _marker(self) -> str | None:
+        text = _text_of(self._begun)
+        return None if text is None else text.partition("\n")[0]
+
+    def _try_run(self, work: Callable[[None], Ended]) -> Ended | None:
+        """Returns None if another call was first."""
+        with run_marker(self._folder) as marker:
+            if not _create(self._begun, f"{marker}\n"):
+                return None
+            return self._write_end(STALE_FENCE if self._is_stale() else work(None))
+
+    def _is_stale(self) -> bool:
+        try:
+            return self._fence is not None and _is_stale(self._folder, self._fence)
+        except OSError:
+            # The effect has not begun, so a later call may run it.
+            self._begun.unlink()
+            raise
+
+    def _write_end(self, ended: Ended) -> Ended:
+        try:
+            _create(self._ended, json.dumps(ended, separators=(",", ":")))
+        except OSError as error:
+            # A short line fits into the block that the file already has, also on a full disk.
+            ended = without_result(ended, error)
+            with open(self._begun, "ab") as begun:
+                begun.write(f"{json.dumps(ended)}\n.".encode())
+                begun.flush()
+                _sync(begun.fileno())
+        return ended
+
+    def _read_end(self) -> Ended | None:
+        text = _text_of(self._ended)
+        if text is None:
+            line = re.search(r"\n(.+)\n\.$", _text_of(self._begun) or "")
+            text = line[1] if line else None
+        return None if text is None else cast(Ended, json.loads(text))
+
+
 class _FileStore:
     rolls_back = False
 
     def __init__(self, folder: Path) -> None:
         _make_folder(folder)
-        _create(folder / "store-id", str(uuid.uuid4()))
+        # An existing store opens without a write, also on a full disk.
+        if not (folder / "store-id").exists():
+            _create(folder / "store-id", str(uuid.uuid4()))
         self.id, self._folder = _id_in(folder), folder
 
     def once(self, leave: StoredLeave, work: Callable[[None], Ended]) -> Ended | None:
         check_same_store(self._folder, self.id, _id_in(self._folder))
-        file = self._folder / f"{leave.ticket}.json"
-        if not _create(self._folder / f"{leave.ticket}.begun", ""):
-            try:
-                return cast(Ended, json.loads(file.read_bytes()))
-            except FileNotFoundError:
-                return None
-        ended = STALE_FENCE if leave.fence and self._is_stale(leave.fence) else work(None)
-        _create(file, json.dumps(ended, separators=(",", ":")))
-        return ended
-
-    def _is_stale(self, fence: Fence) -> bool:
-        """Leaves its fence, and then looks: of two that race, the lower sees the higher, or has come first."""
-        fences = self._folder / f"fence-{fence.resource}"
-        _make_folder(fences)
-        _create(fences / str(fence.value), "")
-        seen = [int(name) for name in os.listdir(fences) if re.fullmatch("[0-9]+", name)]
-        for lower in (each for each in seen if each < fence.value):
-            (fences / str(lower)).unlink(missing_ok=True)
-        return any(each > fence.value for each in seen)
+        return _TicketFiles(self._folder, leave).once(work)
 
 
 def file_store(path: str | os.PathLike[str]) -> TicketStore:

@@ -9,62 +9,108 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .stores import TicketStore, check_same_store, transaction_store
+from .stores import ID_KEY, TicketStore, TransactionStore, check_same_store
+from .waiting import Calls
 
 if TYPE_CHECKING:
     from sqlite3 import Connection
 
 BUSY_SECONDS = 30.0
+NO_FILE = "path: must name a file, as a store outlasts its process"
+
+# A connection has one transaction at a time, whichever store uses it.
+_connections = Calls()
+
+
+def _begin(database: Connection) -> None:
+    # A commit must outlast a power cut before it is reported. On macOS, fsync alone leaves it in the drive's cache.
+    database.execute("PRAGMA synchronous = EXTRA")
+    database.execute("PRAGMA fullfsync = ON")
+    database.execute("BEGIN IMMEDIATE")
+
+
+@contextlib.contextmanager
+def _in_file(path: Path) -> Iterator[Connection]:
+    # Python can be built without it, and the rest of the package works there.
+    import sqlite3
+
+    is_lent = False
+
+    def authorize(action: int, *_: object) -> int:
+        """An effect that commits would part its writes from the ticket: after a crash it would run again."""
+        return sqlite3.SQLITE_DENY if is_lent and action == sqlite3.SQLITE_TRANSACTION else sqlite3.SQLITE_OK
+
+    # A connection of its own, as threads and forked processes may share none.
+    with contextlib.closing(sqlite3.connect(path, BUSY_SECONDS)) as database, database:
+        database.set_authorizer(authorize)
+        _begin(database)
+        is_lent = True
+        try:
+            yield database
+        finally:
+            is_lent = False
+
+
+@contextlib.contextmanager
+def _on_connection(database: Connection) -> Iterator[Connection]:
+    with _connections.turn(id(database), BUSY_SECONDS):
+        if database.in_transaction:
+            raise ValueError("the store's connection is in a transaction: commit it, or give the store its own")
+        _begin(database)
+        try:
+            yield database
+            if database.in_transaction:
+                database.execute("COMMIT")
+        finally:
+            if database.in_transaction:
+                database.execute("ROLLBACK")
+
+
+def _text(database: Connection, query: str, *values: str) -> str | None:
+    """The first column of the first row, whatever factories the user has set."""
+    with contextlib.closing(database.cursor()) as cursor:
+        cursor.row_factory = None
+        row = cursor.execute(query, values).fetchone()
+    return None if row is None else row[0].decode() if isinstance(row[0], bytes) else str(row[0])
 
 
 class _Table:
-    def __init__(self, path: Path) -> None:
-        self._path = path
+    def __init__(self, source: Path | Connection) -> None:
+        self._source = source
         with self._begun() as database:
+            if not _text(database, "SELECT file FROM pragma_database_list WHERE name = 'main'"):
+                raise ValueError(NO_FILE)
             database.execute("CREATE TABLE IF NOT EXISTS concordat_tickets (key TEXT PRIMARY KEY, value TEXT NOT NULL)")
-            self.id = self.get(database, "store-id") or str(uuid.uuid4())
-            self.put(database, "store-id", self.id)
+            self.id = self.get(database, ID_KEY) or str(uuid.uuid4())
+            self.put(database, ID_KEY, self.id)
 
     @contextlib.contextmanager
     def transaction(self) -> Iterator[Connection]:
         with self._begun() as database:
-            check_same_store(self._path, self.id, self.get(database, "store-id"))
+            check_same_store("the table concordat_tickets", self.id, self.get(database, ID_KEY))
             yield database
 
-    @contextlib.contextmanager
-    def _begun(self) -> Iterator[Connection]:
-        # Python can be built without it, and the rest of the package works there.
-        import sqlite3
-
-        is_lent = False
-
-        def authorize(action: int, *_: object) -> int:
-            """An effect that commits would part its writes from the ticket: after a crash it would run again."""
-            return sqlite3.SQLITE_DENY if is_lent and action == sqlite3.SQLITE_TRANSACTION else sqlite3.SQLITE_OK
-
-        # A connection of its own, as threads and forked processes may share none.
-        with contextlib.closing(sqlite3.connect(self._path, BUSY_SECONDS)) as database, database:
-            database.set_authorizer(authorize)
-            database.execute("BEGIN IMMEDIATE")
-            is_lent = True
-            try:
-                yield database
-            finally:
-                is_lent = False
+    def _begun(self) -> contextlib.AbstractContextManager[Connection]:
+        return _in_file(self._source) if isinstance(self._source, Path) else _on_connection(self._source)
 
     def get(self, database: Connection, key: str) -> str | None:
-        row = database.execute("SELECT value FROM concordat_tickets WHERE key = ?", [key]).fetchone()
-        return None if row is None else str(row[0])
+        return _text(database, "SELECT value FROM concordat_tickets WHERE key = ?", key)
 
     def put(self, database: Connection, key: str, value: str) -> None:
         database.execute("REPLACE INTO concordat_tickets VALUES (?, ?)", [key, value])
 
 
-def sqlite_store(path: str | os.PathLike[str]) -> TicketStore:
+def sqlite_store(path: str | os.PathLike[str] | Connection) -> TicketStore:
     """Keeps tickets in the table `concordat_tickets` of a database file. A copy must not run beside it.
 
-    The effect writes through `context.transaction`, a `sqlite3.Connection` that refuses to commit or roll back.
+    `path` names the file, or is a `sqlite3.Connection` to it that nothing else uses; for calls from several threads,
+    open that with `check_same_thread=False`. The effect writes through `context.transaction`, a `sqlite3.Connection`,
+    and must not commit or roll back. Executors in TypeScript and Python may share the file.
     """
+    if not isinstance(path, (str, os.PathLike)):
+        if not hasattr(path, "in_transaction"):
+            raise TypeError("sqlite_store takes a path or a sqlite3.Connection")
+        return TransactionStore(_Table(path), marks_begun=True)
     if os.fspath(path) in ("", ":memory:"):
-        raise ValueError("path: must name a file, as a store outlasts its process")
-    return transaction_store(_Table(Path(path).absolute()))
+        raise ValueError(NO_FILE)
+    return TransactionStore(_Table(Path(path).absolute()), marks_begun=True)

@@ -9,15 +9,28 @@ from typing import Any, Literal, NamedTuple, Protocol, TypedDict, cast
 
 from ..encoding import sha256
 from .answers import End, Ticket
+from .waiting import Calls
+
+# The row with a ready-made store's id.
+ID_KEY = "store-id"
+# A ticket's row while its effect runs. It is committed only if the effect ends the transaction itself.
+BEGUN = '"begun"'
+
+# Calls of one ticket queue here, so that they do not each take a connection only to wait for a lock.
+_tickets = Calls()
 
 
 class _Told(TypedDict, total=False):
     result: str
     reason: str
+    run: str
 
 
 class Ended(_Told):
-    """What came of an effect, as a store keeps it. `result` is JSON text."""
+    """What came of an effect, as a store keeps it. `result` is JSON text.
+
+    `run` identifies the run of the effect, so that a caller recognizes its own commit after a lost acknowledgement.
+    """
 
     outcome: End
     cost: int
@@ -67,7 +80,11 @@ class EffectError(Exception):
 
 
 class TicketStore(Protocol):
-    """All processes with one `id` share the store, and it outlasts them."""
+    """All processes with one `id` share the store, and it outlasts them.
+
+    A store may also have a method `check()` that raises if it cannot be used now. `guarded` calls it before it starts a
+    ticket, so that an outage does not use up the approval.
+    """
 
     @property
     def id(self) -> str:
@@ -80,43 +97,83 @@ class TicketStore(Protocol):
     def once(self, leave: StoredLeave, work: Callable[[Any], Ended]) -> Ended | None:
         """Runs `work(transaction)` and keeps what it gives, unless the store knows the ticket. Raises as `work` does.
 
-        Of a known ticket it gives what it has: None where work has begun and its end is not known. Where the resource
-        has seen a higher fence it keeps STALE_FENCE, and runs nothing.
+        Of a known ticket it returns the stored end, or None if work was interrupted. While another call runs the same
+        ticket it waits. If the resource has seen a higher fence, it stores STALE_FENCE and runs nothing.
         """
 
 
 class TicketTable(Protocol):
-    """A table of texts in the database that the effect writes to."""
+    """A table of texts in the database that the effect writes to. Its key column must be the primary key."""
 
     @property
     def id(self) -> str:
         """Names the database. A copy that runs beside it needs another one."""
 
     def transaction(self) -> AbstractContextManager[Any]:
-        """Commits after its block, and rolls back on an error. Serializable, or `get` locks its key, present or not."""
+        """Commits after its block, and rolls back on an error. Calls that overlap must not share a connection."""
 
     def get(self, transaction: Any, key: str, /) -> str | None: ...
 
-    def put(self, transaction: Any, key: str, value: str, /) -> object: ...
+    def put(self, transaction: Any, key: str, value: str, /) -> object:
+        """Inserts or updates the row, which stays locked until the transaction ends."""
 
 
-class _TransactionStore:
-    rolls_back = True
+class _TicketRows:
+    """One call of `once`. The TypeScript client writes the same rows in the same order."""
 
-    def __init__(self, table: TicketTable) -> None:
-        self.id, self._table = table.id, table
+    def __init__(self, table: TicketTable, leave: StoredLeave, marks_begun: bool) -> None:
+        self._table = table
+        self._leave = leave
+        self._marks_begun = marks_begun
+        self._key = f"ticket-{leave.ticket}"
+        self._is_locking = False
 
-    def once(self, leave: StoredLeave, work: Callable[[Any], Ended]) -> Ended:
-        table, key = self._table, f"ticket-{leave.ticket}"
-        with table.transaction() as transaction:
-            known = table.get(transaction, key)
-            if known is not None:
-                return cast(Ended, json.loads(known))
-            ended = STALE_FENCE if leave.fence and self._is_stale(transaction, leave.fence) else work(transaction)
-            table.put(transaction, key, json.dumps(ended))
-            return ended
+    def once(self, work: Callable[[Any], Ended]) -> Ended | None:
+        table = self._table
+        try:
+            with table.transaction() as transaction:
+                self._lock(transaction)
+                known = table.get(transaction, self._key)
+                if known is None:
+                    known = self._run(transaction, work)
+        except Exception:
+            if not self._is_locking:
+                raise
+            # The lock fails after another call's commit if `put` only inserts, or if the transaction has a snapshot.
+            with table.transaction() as transaction:
+                known = table.get(transaction, self._key)
+            if known is None:
+                raise
+        return None if known == BEGUN else cast(Ended, json.loads(known))
 
-    def _is_stale(self, transaction: Any, fence: Fence) -> bool:
+    def _lock(self, transaction: Any) -> None:
+        """A read locks nothing, least of all an absent row, but a write waits for every other writer of its key.
+
+        Each read after it sees their commits, or the database aborts the transaction. Both locks come before the first
+        read, at which some databases take their snapshot.
+        """
+        ticket, fence = self._leave
+        self._is_locking = True
+        self._table.put(transaction, f"lock-{ticket}", "1")
+        if fence:
+            self._table.put(transaction, f"lock-{fence.resource}", str(fence.value))
+        self._is_locking = False
+
+    def _run(self, transaction: Any, work: Callable[[Any], Ended]) -> str:
+        table = self._table
+        if self._marks_begun:
+            table.put(transaction, self._key, BEGUN)
+        text = json.dumps(STALE_FENCE if self._is_stale(transaction) else work(transaction))
+        # If the effect rolled the transaction back and went on, only a part of its writes may have happened.
+        if self._marks_begun and table.get(transaction, self._key) != BEGUN:
+            text = BEGUN
+        table.put(transaction, self._key, text)
+        return text
+
+    def _is_stale(self, transaction: Any) -> bool:
+        fence = self._leave.fence
+        if not fence:
+            return False
         key = f"fence-{fence.resource}"
         if int(self._table.get(transaction, key) or 0) > fence.value:
             return True
@@ -124,6 +181,25 @@ class _TransactionStore:
         return False
 
 
+class TransactionStore:
+    """`marks_begun`: writes a ticket's row twice, which a user's `put` need not support."""
+
+    rolls_back = True
+
+    def __init__(self, table: TicketTable, marks_begun: bool) -> None:
+        self.id = table.id
+        self._table = table
+        self._marks_begun = marks_begun
+
+    def once(self, leave: StoredLeave, work: Callable[[Any], Ended]) -> Ended | None:
+        with _tickets.turn((self.id, leave.ticket)):
+            return _TicketRows(self._table, leave, self._marks_begun).once(work)
+
+    def check(self) -> None:
+        with self._table.transaction() as transaction:
+            self._table.get(transaction, ID_KEY)
+
+
 def transaction_store(table: TicketTable) -> TicketStore:
     """Keeps a ticket in its effect's transaction: that happens once or not at all, and the store knows which."""
-    return _TransactionStore(table)
+    return TransactionStore(table, marks_begun=False)

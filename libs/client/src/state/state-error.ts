@@ -1,7 +1,7 @@
 import { type Entry, type Failure, faultOfRequest, type StateOperation, type Ticket } from '@concordat/shared-state';
 import { SwarmError } from '../swarm/errors';
 
-/** After UNKNOWN_OUTCOME a write may have been executed. After any other code it was not. The last four are of `guarded`. */
+/** After UNKNOWN_OUTCOME a write may have been executed. After any other code it was not. The last six are of `guarded`. */
 export type StateErrorCode =
   | Failure['error']
   | 'COMPACTED'
@@ -11,11 +11,14 @@ export type StateErrorCode =
   | 'NO_EFFECT'
   | 'FAILED'
   | 'UNSURE'
-  | 'UNREPORTED';
+  | 'UNREPORTED'
+  | 'STILL_RUNNING'
+  | 'STORE_FAILED';
 
 type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'ticket'> & {
   readonly compacted?: number;
   readonly cause?: unknown;
+  readonly result?: unknown;
 };
 
 /** The shared state refuses a call, or nobody can say what came of it. */
@@ -30,14 +33,17 @@ export class StateError extends SwarmError {
   readonly max: number | undefined;
   /** Of COMPACTED: the least `after` that a watch may have. */
   readonly compacted: number | undefined;
+  /** Of UNREPORTED: what the effect returned, if it ran in this call. Not enumerable, so that loggers leave it out. */
+  declare readonly result: unknown;
 
   constructor(
     readonly code: StateErrorCode,
     message: string,
-    { entry, ticket, limit, max, compacted, cause }: Details = {},
+    { entry, ticket, limit, max, compacted, cause, result }: Details = {},
   ) {
     super(message, cause === undefined ? undefined : { cause });
     this.ticket = ticket;
+    Object.defineProperty(this, 'result', { value: result });
     [this.entry, this.limit, this.max, this.compacted] = [entry, limit, max, compacted];
   }
 }

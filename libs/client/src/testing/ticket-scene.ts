@@ -1,6 +1,6 @@
 import type { PolicyTerms, Ticket } from '@concordat/shared-state';
 import type { TicketAsk } from '../tickets/types';
-import type { TicketTable } from '../tickets/ticket-store';
+import type { TicketTable } from '../tickets/transaction-store';
 import { StateLink } from './state-link';
 
 export interface Payment {
@@ -43,7 +43,7 @@ export class TicketScene {
 export class MemoryTable implements TicketTable<Map<string, string>> {
   readonly id = 'memory';
   rows = new Map<string, string>();
-  /** What happens to the next commit. */
+  /** What happens to the next commit that adds a row. */
   fault: 'fails' | 'answer lost' | undefined;
   private last: Promise<unknown> = Promise.resolve();
 
@@ -51,8 +51,8 @@ export class MemoryTable implements TicketTable<Map<string, string>> {
     const running = this.last.then(async () => {
       const rows = new Map(this.rows);
       const result = await work(rows);
-      const { fault } = this;
-      this.fault = undefined;
+      const fault = rows.size > this.rows.size ? this.fault : undefined;
+      if (fault !== undefined) this.fault = undefined;
       if (fault !== 'fails') this.rows = rows;
       if (fault !== undefined) throw new Error('the connection is lost');
       return result;

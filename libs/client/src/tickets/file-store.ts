@@ -1,16 +1,23 @@
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
+import { appendFile, link, mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { SwarmError } from '../swarm/errors';
+import { pause } from '../swarm/waiting';
+import { withoutResult } from './outcomes';
+import { createRunMarker, hasCode, isRunning } from './run-marker';
 import { type Ended, STALE_FENCE, type StoredLeave, type TicketStore } from './ticket-store';
 
-const hasCode = (thrown: unknown, code: string): boolean => (thrown as { code?: unknown } | null)?.code === code;
+/** How often a call looks whether another call of its ticket has ended. */
+const POLL_MS = 50;
 
 async function syncFolder(folder: string): Promise<void> {
-  // Windows cannot open a folder, and its file systems journal names.
-  if (process.platform === 'win32') return;
-  const handle = await open(folder, 'r');
-  await handle.sync().finally(() => handle.close());
+  try {
+    const handle = await open(folder, 'r');
+    await handle.sync().finally(() => handle.close());
+  } catch (thrown) {
+    // Windows and some file systems cannot sync a directory. Any other error may be a lost write.
+    if (!hasCode(thrown, 'EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP')) throw thrown;
+  }
 }
 
 async function makeFolder(folder: string): Promise<void> {
@@ -57,33 +64,94 @@ async function textOf(file: string): Promise<string | undefined> {
   }
 }
 
-async function endIn(file: string): Promise<Ended | 'begun'> {
-  const text = await textOf(file);
-  return text === undefined ? 'begun' : (JSON.parse(text) as Ended);
+/**
+ * One ticket's files. The first line of `<ticket>.begun` names the marker of its run. `<ticket>.json` has its end; where that file could not be
+ * written, a second line of `<ticket>.begun` has the end without the result.
+ */
+class TicketFiles {
+  private readonly begun: string;
+  private readonly ended: string;
+
+  constructor(
+    private readonly folder: string,
+    private readonly leave: StoredLeave,
+  ) {
+    this.begun = join(folder, `${leave.ticket}.begun`);
+    this.ended = join(folder, `${leave.ticket}.json`);
+  }
+
+  async once(work: () => Promise<Ended>, signal: AbortSignal | undefined): Promise<Ended | 'begun'> {
+    for (;;) {
+      const [marker] = (await textOf(this.begun))?.split('\n') ?? [];
+      // A run writes its end before it removes its marker, so the marker has to be read first.
+      const isLive = marker !== undefined && (await isRunning(this.folder, marker));
+      const ended = marker === undefined ? await this.tryRun(work) : await this.readEnd();
+      if (ended !== undefined) return ended;
+      if (isLive) await pause(POLL_MS, signal);
+      else if (marker !== undefined && (await textOf(this.begun))?.startsWith(marker) === true) return 'begun';
+    }
+  }
+
+  /** Resolves with undefined if another call was first. */
+  private async tryRun(work: () => Promise<Ended>): Promise<Ended | undefined> {
+    const marker = await createRunMarker(this.folder);
+    try {
+      if (!(await create(this.begun, `${marker.name}\n`))) return undefined;
+      return await this.writeEnd((await this.isStale()) ? STALE_FENCE : await work());
+    } finally {
+      await marker.remove();
+    }
+  }
+
+  private async isStale(): Promise<boolean> {
+    const { fence } = this.leave;
+    try {
+      return fence !== undefined && (await isStale(this.folder, fence));
+    } catch (thrown) {
+      // The effect has not begun, so a later call may run it.
+      await rm(this.begun, { force: true });
+      throw thrown;
+    }
+  }
+
+  private async writeEnd(ended: Ended): Promise<Ended> {
+    try {
+      await create(this.ended, JSON.stringify(ended));
+      return ended;
+    } catch (thrown) {
+      // A short line fits into the block that the file already has, also on a full disk.
+      const short = withoutResult(ended, thrown);
+      await appendFile(this.begun, `${JSON.stringify(short)}\n.`, { flush: true });
+      return short;
+    }
+  }
+
+  private async readEnd(): Promise<Ended | undefined> {
+    // The dot after the second line shows that the line is complete.
+    const text = (await textOf(this.ended)) ?? /\n(.+)\n\.$/s.exec((await textOf(this.begun)) ?? '')?.[1];
+    return text === undefined ? undefined : (JSON.parse(text) as Ended);
+  }
 }
 
 /**
  * Keeps tickets in a folder of a local disk, which the processes of one executor may share: `<ticket>.begun` before the effect, `<ticket>.json` after it.
- * An effect happens at most once; of one that a crash interrupts, nobody knows. A copy of the folder must not run beside it.
+ * An effect happens at most once; whether one happened that a crash interrupted is unknown. A copy of the folder must not run beside it.
  */
 export async function fileStore(path: string): Promise<TicketStore> {
   const folder = resolve(path);
   await makeFolder(folder);
   const idFile = join(folder, 'store-id');
-  await create(idFile, randomUUID());
+  // An existing store opens without a write, also on a full disk.
+  if ((await textOf(idFile)) === undefined) await create(idFile, randomUUID());
   const id = (await readFile(idFile, 'utf8')).trim();
   return {
     id,
     rollsBack: false,
-    async once({ ticket, fence }, work) {
+    async once(leave, work, signal) {
       // An emptied folder knows no ticket: under its old id it would run an effect again, or say that there was none.
       if ((await textOf(idFile)) !== id)
         throw new SwarmError(`${folder} is not the store that was opened: its store-id is gone or new`);
-      const file = join(folder, `${ticket}.json`);
-      if (!(await create(join(folder, `${ticket}.begun`), ''))) return endIn(file);
-      const ended = fence !== undefined && (await isStale(folder, fence)) ? STALE_FENCE : await work(undefined);
-      await create(file, JSON.stringify(ended));
-      return ended;
+      return new TicketFiles(folder, leave).once(() => work(undefined), signal);
     },
   };
 }

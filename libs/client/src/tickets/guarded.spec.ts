@@ -8,7 +8,8 @@ import { type Asked, requestsIn } from '../testing/state-link';
 import { MemoryTable, type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
 import { type EffectContext, guarded, type GuardedOptions } from './guarded';
-import { EffectError, type TicketStore, transactionStore } from './ticket-store';
+import { EffectError, type TicketStore } from './ticket-store';
+import { transactionStore } from './transaction-store';
 
 type Effect = (payment: Payment, context: EffectContext<unknown>) => unknown;
 
@@ -87,7 +88,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
 
   it('runs once when it is called five times at once', async () => {
     const codes = await Promise.all(Array.from({ length: 5 }, () => codeOf(pay())));
-    expect(codes.filter((code) => code !== 'UNSURE' && code !== 'done')).toEqual([]);
+    expect(new Set(codes)).toEqual(new Set(['done']));
     expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([1, 'done']);
   });
 
@@ -192,11 +193,6 @@ describe('a guarded call with files alone', () => {
     await expect(pay()).rejects.toMatchObject({ code: 'WRONG_STATE', ticket: { state: 'done' } });
     expect(effect).toHaveBeenCalledTimes(1);
   });
-
-  it('leaves the ticket to the call whose effect is running', async () => {
-    effect.mockImplementation(async () => [await codeOf(pay()), scene.now(ticket)?.state]);
-    expect((await pay()).result).toEqual(['UNSURE', 'started']);
-  });
 });
 
 describe('a guarded call with a table alone', () => {
@@ -206,12 +202,12 @@ describe('a guarded call with a table alone', () => {
   });
 
   it.each([
-    ['fails', 'NO_EFFECT', 'no_effect', false],
-    ['answer lost', 'done', 'done', true],
-  ] as const)('knows what came of a commit: %s', async (fault, code, state, isPaid) => {
+    ['fails', 2],
+    ['answer lost', 1],
+  ] as const)('knows what came of a commit: %s', async (fault, runs) => {
     table.fault = fault;
-    expect([await codeOf(pay()), scene.now(ticket)?.state, table.rows.has('paid')]).toEqual([code, state, isPaid]);
-    expect(effect).toHaveBeenCalledTimes(1);
+    expect(await pay()).toMatchObject({ repeated: false, ticket: { state: 'done' } });
+    expect([table.rows.has('paid'), effect.mock.calls.length]).toEqual([true, runs]);
   });
 
   it.each([new Error('token hunter2'), new EffectError('no_effect', 'no')])(
@@ -268,18 +264,9 @@ describe('a guarded call', () => {
     expect([await codeOf(paying), effect.mock.calls[0]?.[0]]).toEqual(['done', PAYMENT]);
   });
 
-  it.each([
-    [40, 40, ''],
-    [101, 100, 'its executor charged 101'],
-    [0.5, 100, 'its executor charged 0.5'],
-  ])('is done whatever it charges: %d', async (amount, cost, reason) => {
-    effect.mockImplementation((_, { charge }) => charge(amount));
-    expect(await pay()).toMatchObject({ result: null, ticket: { state: 'done', cost, reason } });
-  });
-
-  it('is done with a result that JSON cannot keep', async () => {
-    effect.mockImplementation(() => 1n);
-    expect(await pay()).toMatchObject({ result: null, ticket: { state: 'done' } });
+  it('books what its effect charges', async () => {
+    effect.mockImplementation((_, { charge }) => charge(40));
+    expect(await pay()).toMatchObject({ ticket: { state: 'done', cost: 40, reason: '' } });
   });
 
   it('reports an effect whose caller has given up meanwhile', async () => {

@@ -1,11 +1,14 @@
-import { portableHash, toHex, utf8Bytes } from '@concordat/protocol';
+import { randomUUID } from 'node:crypto';
+import { portableHash } from '@concordat/protocol';
 import { isFinal, type Ticket } from '@concordat/shared-state';
 import { StateError } from '../state/state-error';
-import type { CallOptions } from '../state/types';
 import { faultOfLeave, type TicketReceipt } from '../ticket-receipt';
+import { isConstraintViolation, isTransient, isValueTooLong } from './database-errors';
+import { done, failed, noEffect, NOT_STORED, withoutResult } from './outcomes';
+import { StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
 import { argumentsText, deedDigest, type SwarmTickets } from './swarm-tickets';
-import { EffectError, type Ended, type StoredLeave, type TicketStore } from './ticket-store';
-import type { TicketStart } from './types';
+import { EffectError, type Ended, type TicketStore } from './ticket-store';
+import type { TicketEnd, TicketStart } from './types';
 
 /** What an executor says of its dangerous call. It goes by the arguments alone, and believes nothing that a requester says of them. */
 export interface GuardedOptions<Arguments, Transaction> {
@@ -25,24 +28,26 @@ export interface EffectContext<Transaction> {
   /** For a resource that checks it again, by `verifyLeave`. */
   readonly receipt: TicketReceipt;
   readonly transaction: Transaction;
-  /** Says what the call has cost, where that is less than `cost_max`. */
+  /** Reports what the call has cost: an integer from 0 to `cost_max`. A fraction is rounded up, any other value books `cost_max`; both give a `warning`. */
   readonly charge: (cost: number) => void;
 }
 
 /** A call that is done. */
 export interface GuardedResult<Result> {
-  /** As JSON keeps it; null where it cannot. */
+  /** The value that the effect returned. If `repeated`, its stored JSON form, or null if it could not be stored. */
   readonly result: Result;
   readonly ticket: Ticket;
   /** The effect had run before, and this is what the store has of it. */
   readonly repeated: boolean;
+  /** Present if the result was not stored or was stored with changes, or if the charge was invalid. */
+  readonly warning?: string;
 }
 
 /** Runs the effect under a ticket, or gives what came of it before. */
 export type GuardedCall<Arguments, Result> = (
   ticket: number | Pick<Ticket, 'id'>,
   given: Arguments,
-  options?: CallOptions & { readonly salt?: string | undefined },
+  options?: StoreWaitOptions & { readonly salt?: string | undefined },
 ) => Promise<GuardedResult<Result>>;
 
 type Effect<Arguments, Result, Transaction> = (
@@ -50,55 +55,38 @@ type Effect<Arguments, Result, Transaction> = (
   context: EffectContext<Transaction>,
 ) => Result | Promise<Result>;
 
-/** Characters, of which each has 3 bytes at the most. */
-const REASON_LENGTH_MAX = 170;
 const CODES = { failed: 'FAILED', no_effect: 'NO_EFFECT' } as const;
 /** What others may read of an error: its own words could hold a secret. */
 const THREW = 'the effect threw an error';
-
-const reasonOf = (text: string): string => text.slice(0, REASON_LENGTH_MAX).replace(/\p{Cs}/gu, '\ufffd');
-const noEffect = (reason: string): Ended => ({ outcome: 'no_effect', cost: 0, reason: reasonOf(reason) });
-
-function resultText(result: unknown): string {
-  try {
-    return JSON.stringify([result]).slice(1, -1);
-  } catch {
-    // The effect has happened: that must be kept, whatever it gave.
-    return 'null';
-  }
-}
-
-/** The effect has happened, so a wrong amount is not refused: the ticket costs all that it may, and says why. */
-function charged(cost: number | undefined, { cost_max: costMax }: Ticket): Pick<Ended, 'cost' | 'reason'> {
-  if (cost === undefined || (Number.isInteger(cost) && cost >= 0 && cost <= costMax)) return { cost: cost ?? costMax };
-  return { cost: costMax, reason: reasonOf(`its executor charged ${cost}`) };
-}
-
-/** What a store calls a ticket of that swarm. */
-export function storedLeave(swarmId: string, { id, exclusive, resource, fence }: Ticket): StoredLeave {
-  const swarm = swarmId.slice(0, 32);
-  const name = `${swarm}-${toHex(portableHash(utf8Bytes(resource))).slice(0, 32)}`;
-  return { ticket: `${swarm}-${id}`, ...(exclusive && { fence: { resource: name, value: fence ?? 0 } }) };
-}
+const LEFT_TRANSACTION = 'the effect ended its transaction itself';
+/** How often a transaction is tried that fails after its effect with an error of unknown kind. The second try finds a commit whose answer was lost. */
+const UNKNOWN_FAILURES_MAX = 3;
 
 /** One call of a guarded effect. */
 class Attempt<Arguments, Result, Transaction> {
   private hasRun = false;
-  private cause: unknown;
+  /** The last run of the effect in this call, if it came to an end that the store was given. */
+  private own: { readonly ended: Ended; readonly value?: Result } | undefined;
+  /** What the last run of the effect in this call threw. */
+  private threw: { readonly error: unknown } | undefined;
+  /** The error with which the store rejected the result as too long. */
+  private tooLong: unknown;
+  private unknownFailures = 0;
 
   constructor(
     private readonly tickets: SwarmTickets,
     private readonly guard: GuardedOptions<Arguments, Transaction>,
     private readonly start: TicketStart & { readonly arguments: Arguments },
-    private readonly options: CallOptions,
+    private readonly access: StoreAccess<Transaction>,
   ) {}
 
   async run(id: number, effect: Effect<Arguments, Result, Transaction>): Promise<GuardedResult<Result>> {
-    const { tickets, start, options } = this;
+    const { tickets, start, access } = this;
+    await access.check();
     const askedMs = performance.now();
     let ticket: Ticket;
     try {
-      ticket = await tickets.start(id, start, options);
+      ticket = await tickets.start(id, start, access.options);
     } catch (thrown) {
       const isPast = thrown instanceof StateError && thrown.code !== 'ARGUMENTS_DIFFER';
       const own = isPast ? thrown.ticket : undefined;
@@ -106,17 +94,13 @@ class Attempt<Arguments, Result, Transaction> {
       // Members may have refused the executor before they looked at the arguments.
       if (own.kind !== start.kind || own.digest !== deedDigest(start)) throw thrown;
       // This store has started it before, and may not act any more. What it has not begun, it now bars for good.
-      return this.report(own, await this.once(own, () => Promise.resolve(noEffect((thrown as StateError).message))));
+      return this.report(own, await this.keep(own, noEffect((thrown as StateError).message)));
     }
-    const receipt = await tickets.receipt(ticket, options);
-    const ended = await this.once(ticket, (transaction) => this.act(effect, receipt, transaction, askedMs)).catch(
-      (thrown: unknown) => {
-        if (!this.hasRun) throw thrown;
-        this.cause = thrown;
-        // A transaction is undone, unless only the answer to its commit was lost: the store knows which.
-        return this.once(ticket, () => Promise.resolve(this.endAfter(thrown, ticket)));
-      },
-    );
+    const receipt = await tickets.receipt(ticket, access.options);
+    const work = (transaction: Transaction): Promise<Ended> => this.act(effect, receipt, transaction, askedMs);
+    const ended = await access
+      .once(ticket, work, (thrown) => this.shouldRetry(thrown))
+      .catch((thrown: unknown) => this.recover(ticket, thrown));
     return this.report(ticket, ended);
   }
 
@@ -134,72 +118,111 @@ class Attempt<Arguments, Result, Transaction> {
     const deed = { ...start, executor: tickets.id ?? '', nowMs, clockErrorMs: guard.clockErrorMs };
     const fault = faultOfLeave(ticket, deed, { hash: portableHash });
     if (fault !== undefined) return noEffect(fault);
-    let cost = start.cost;
+    let cost: unknown = start.cost ?? ticket.cost_max;
+    const charge = (amount: number): void => void (cost = amount);
     this.hasRun = true;
+    this.own = undefined;
+    this.threw = undefined;
     try {
-      const result = await effect(start.arguments, {
-        ticket,
-        receipt,
-        transaction,
-        charge: (amount) => void (cost = amount),
-      });
-      return { outcome: 'done', result: resultText(result), ...charged(cost, ticket) };
+      // Each run gets its own copy: a run that was rolled back may have changed its arguments.
+      const given = JSON.parse(JSON.stringify(start.arguments)) as Arguments;
+      const value = await effect(given, { ticket, receipt, transaction, charge });
+      const ended = { ...done(value, cost, ticket), ...(guard.store.rollsBack && { run: randomUUID() }) };
+      this.own = { value, ended: this.tooLong === undefined ? ended : withoutResult(ended, this.tooLong) };
     } catch (thrown) {
+      this.threw = { error: thrown };
       if (guard.store.rollsBack || !(thrown instanceof EffectError)) throw thrown;
-      this.cause = thrown;
-      return this.endAfter(thrown, ticket);
+      this.own = { ended: this.endAfter(thrown, ticket) };
     }
+    return this.own.ended;
+  }
+
+  /** Whether to try a transaction again that failed with `thrown`. */
+  private shouldRetry(thrown: unknown): boolean {
+    const { threw, own } = this;
+    if (threw?.error instanceof EffectError) return false;
+    if (isTransient(thrown) || isTransient(threw?.error)) {
+      this.threw = undefined;
+      return true;
+    }
+    if (own === undefined || isConstraintViolation(thrown)) return false;
+    if (isValueTooLong(thrown)) this.tooLong = thrown;
+    return ++this.unknownFailures < UNKNOWN_FAILURES_MAX;
+  }
+
+  /** The ticket's end after the store's `once` failed for good. Rejects if the ticket stays open for another call. */
+  private async recover(ticket: Ticket, thrown: unknown): Promise<Ended | 'begun'> {
+    const { own } = this;
+    if (!this.hasRun || this.access.hasGivenUp) throw thrown;
+    if (!this.guard.store.rollsBack) return own === undefined ? 'begun' : withoutResult(own.ended, thrown);
+    if (this.threw === undefined && !isConstraintViolation(thrown)) throw storeFailed(ticket.id, thrown, ticket);
+    this.threw ??= { error: thrown };
+    return this.keep(ticket, this.endAfter(this.threw.error, ticket));
   }
 
   private endAfter(thrown: unknown, ticket: Ticket): Ended {
     if (!(thrown instanceof EffectError)) return noEffect(`${THREW}, and was rolled back`);
     if (thrown.outcome === 'no_effect') return noEffect(thrown.message);
-    return { ...charged(thrown.cost ?? this.start.cost, ticket), outcome: 'failed', reason: reasonOf(thrown.message) };
+    return failed(thrown.message, thrown.cost ?? this.start.cost ?? ticket.cost_max, ticket);
   }
 
-  private once(ticket: Ticket, work: (transaction: Transaction) => Promise<Ended>): Promise<Ended | 'begun'> {
-    return this.guard.store.once(storedLeave(this.tickets.swarmId ?? '', ticket), work);
+  /** Stores `ended`, unless the store knows the ticket. */
+  private keep(ticket: Ticket, ended: Ended): Promise<Ended | 'begun'> {
+    return this.access.once(ticket, () => Promise.resolve(ended));
   }
 
   private async report(known: Ticket, ended: Ended | 'begun'): Promise<GuardedResult<Result>> {
-    const { id } = known;
-    const { cause } = this;
-    if (ended === 'begun' && isFinal(known.state))
-      throw new StateError('WRONG_STATE', `ticket ${id} was settled as ${known.state}`, { ticket: known });
-    // Another process may be at it, and will say how it ended.
-    if (ended === 'begun' && !this.hasRun)
+    if (ended === 'begun') return this.reportBegun(known);
+    // After a rollback, the stored end may be that of another call. A user's own store may drop `run`.
+    const { run, result } = this.own?.ended ?? {};
+    const isOwn = ended.run === undefined ? ended.result === result : ended.run === run;
+    const own = isOwn || !this.guard.store.rollsBack ? this.own : undefined;
+    const ticket = await this.finish(known, ended, own?.value);
+    if (ended.outcome !== 'done')
+      throw new StateError(CODES[ended.outcome], `ticket ${known.id} is ${ended.outcome}: ${ended.reason ?? ''}`, {
+        ticket,
+        cause: this.threw?.error,
+      });
+    const warning = ended.reason ? { warning: ended.reason } : {};
+    if (own === undefined)
+      return { result: JSON.parse(ended.result ?? 'null') as Result, ticket, repeated: true, ...warning };
+    if (ended.reason) process.emitWarning(`ticket ${known.id}: ${ended.reason}`, 'ConcordatWarning');
+    return { result: own.value as Result, ticket, repeated: false, ...warning };
+  }
+
+  /** The store has no end for an effect that began and is no longer running. */
+  private async reportBegun(known: Ticket): Promise<GuardedResult<Result>> {
+    const { id, state, reason } = known;
+    if (state === 'done' && reason.startsWith(NOT_STORED))
+      return { result: null as Result, ticket: known, repeated: true, warning: reason };
+    if (isFinal(state)) throw new StateError('WRONG_STATE', `ticket ${id} was settled as ${state}`, { ticket: known });
+    if (!this.hasRun)
       throw new StateError('UNSURE', `the effect of ticket ${id} has begun, and its end is not known here`, {
         ticket: known,
       });
-    let ticket: Ticket;
+    const why = this.threw === undefined ? LEFT_TRANSACTION : THREW;
+    const ticket = await this.finish(known, { outcome: 'unsure', reason: why });
+    const cause = this.threw?.error;
+    throw new StateError('UNSURE', `${why}: look at the resource, and settle ticket ${id}`, { ticket, cause });
+  }
+
+  private async finish(known: Ticket, end: TicketEnd, result?: Result): Promise<Ticket> {
     try {
       // Not under the caller's signal: what has happened is to be told.
-      ticket = await this.tickets.finish(id, ended === 'begun' ? { outcome: 'unsure', reason: THREW } : ended, {
-        timeoutMs: this.options.timeoutMs,
-      });
+      return await this.tickets.finish(known.id, end, { timeoutMs: this.access.options.timeoutMs });
     } catch (thrown) {
-      const what = ended === 'begun' ? 'unsure' : ended.outcome;
       const why = thrown instanceof Error ? thrown.message : String(thrown);
       const now = thrown instanceof StateError ? thrown.ticket : undefined;
-      throw new StateError('UNREPORTED', `ticket ${id} is ${what} here, and the swarm has not taken that: ${why}`, {
-        ticket: now ?? known,
-        cause: thrown,
-      });
+      const message = `ticket ${known.id} is ${end.outcome} here, and the swarm has not taken that: ${why}`;
+      throw new StateError('UNREPORTED', message, { ticket: now ?? known, cause: thrown, result });
     }
-    if (ended === 'begun')
-      throw new StateError('UNSURE', `${THREW}: look at the resource, and settle ticket ${id}`, { ticket, cause });
-    if (ended.outcome !== 'done')
-      throw new StateError(CODES[ended.outcome], `ticket ${id} is ${ended.outcome}: ${ended.reason ?? ''}`, {
-        ticket,
-        cause,
-      });
-    return { result: JSON.parse(ended.result ?? 'null') as Result, ticket, repeated: !this.hasRun };
   }
 }
 
 /**
  * Makes a dangerous call run only under a ticket, only with its arguments, and at most once (docs/tickets.md). The call may be repeated after any
- * failure. It rejects with a StateError: NO_EFFECT, FAILED, UNSURE, UNREPORTED (the store knows, the swarm does not), or what `start` was refused with.
+ * failure. It rejects with a StateError: NO_EFFECT, FAILED, UNSURE, UNREPORTED (the store knows, the swarm does not), STILL_RUNNING (another call
+ * runs the effect), STORE_FAILED (the ticket stays open), or what `start` was refused with.
  */
 export function guarded<Arguments, Result, Transaction = undefined>(
   { tickets }: { readonly tickets: SwarmTickets },
@@ -216,9 +239,8 @@ export function guarded<Arguments, Result, Transaction = undefined>(
       throw new StateError('INVALID_FIELD', 'cost: must be an integer');
     const deed = { kind, resource: typeof resource === 'function' ? resource(copy) : resource, arguments: copy };
     const start = { ...deed, salt: options.salt, store: store.id, cost };
-    return new Attempt<Arguments, Result, Transaction>(tickets, guard, start, options).run(
-      typeof ticket === 'number' ? ticket : ticket.id,
-      effect,
-    );
+    const id = typeof ticket === 'number' ? ticket : ticket.id;
+    const access = new StoreAccess(store, tickets.swarmId ?? '', id, options);
+    return new Attempt<Arguments, Result, Transaction>(tickets, guard, start, access).run(id, effect);
   };
 }

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryTable } from '../testing/ticket-scene';
 import { fileStore } from './file-store';
-import { type Ended, STALE_FENCE, type TicketStore, transactionStore } from './ticket-store';
+import { type Ended, STALE_FENCE, type TicketStore } from './ticket-store';
+import { transactionStore } from './transaction-store';
 
 const DONE: Ended = { outcome: 'done', cost: 1, result: '"paid"' };
 const fenced = (value: number, resource = 'web') => ({ ticket: `t-${value}`, fence: { resource, value } });

@@ -8,6 +8,8 @@ export interface Ended {
   /** JSON text. */
   readonly result?: string;
   readonly reason?: string;
+  /** Identifies the run of the effect, so that a caller recognizes its own commit after a lost acknowledgement. */
+  readonly run?: string;
 }
 
 /** A ticket as a store knows it. Both names have letters, digits and `-` only, and tell swarms apart. */
@@ -38,51 +40,18 @@ export interface TicketStore<Transaction = undefined> {
   /** True where an error of `work` undoes all that it did. */
   readonly rollsBack: boolean;
   /**
-   * Runs `work` and keeps what it gives, unless the store knows the ticket: then it gives what it has, and `begun` where work has begun and its end is
-   * not known. Where the resource has seen a higher fence it keeps STALE_FENCE, and runs nothing. Rejects as `work` does.
+   * Runs `work` and stores what it returns, unless the store knows the ticket: then it returns the stored end, or `begun` if work was interrupted.
+   * If the resource has seen a higher fence, it stores STALE_FENCE and runs nothing. Rejects as `work` does.
+   * While another call runs the same ticket it waits; `signal` ends that wait, and nothing else.
    */
-  once(leave: StoredLeave, work: (transaction: Transaction) => Promise<Ended>): Promise<Ended | 'begun'>;
+  once(
+    leave: StoredLeave,
+    work: (transaction: Transaction) => Promise<Ended>,
+    signal?: AbortSignal,
+  ): Promise<Ended | 'begun'>;
+  /** Rejects if the store cannot be used now. `guarded` calls it before it starts a ticket, so that an outage does not use up the approval. */
+  check?(): Promise<void>;
 }
 
 /** What a store keeps of a ticket that comes after a later one. */
 export const STALE_FENCE: Ended = { outcome: 'no_effect', cost: 0, reason: 'the resource has seen a later ticket' };
-
-/** A table of texts in the database that the effect writes to. */
-export interface TicketTable<Transaction> {
-  /** Names the database. A copy that runs beside it needs another one. */
-  readonly id: string;
-  /** Commits when `work` resolves and rolls back when it rejects. Transactions must be serializable, or `get` must lock its key, present or not. */
-  transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
-  get(transaction: Transaction, key: string): Promise<string | null | undefined> | string | null | undefined;
-  put(transaction: Transaction, key: string, value: string): unknown;
-}
-
-/** A driver may give bytes, a row or parsed JSON. Taken for absent, that would run the effect again. */
-async function textAt<Transaction>(
-  table: TicketTable<Transaction>,
-  transaction: Transaction,
-  key: string,
-): Promise<string | undefined> {
-  const found: unknown = (await table.get(transaction, key)) ?? undefined;
-  if (found === undefined || typeof found === 'string') return found;
-  throw new TypeError(
-    `get must give the text that put was given, or null: for ${key} it gave a value of type ${typeof found}`,
-  );
-}
-
-/** Keeps a ticket in the same transaction as its effect: that happens exactly once, or not at all, and the executor always knows which. */
-export const transactionStore = <Transaction>(table: TicketTable<Transaction>): TicketStore<Transaction> => ({
-  id: table.id,
-  rollsBack: true,
-  once: ({ ticket, fence }, work) =>
-    table.transaction(async (transaction) => {
-      const known = await textAt(table, transaction, `ticket-${ticket}`);
-      if (known !== undefined) return JSON.parse(known) as Ended;
-      const isStale =
-        fence !== undefined && Number((await textAt(table, transaction, `fence-${fence.resource}`)) ?? 0) > fence.value;
-      if (fence !== undefined && !isStale) await table.put(transaction, `fence-${fence.resource}`, String(fence.value));
-      const ended = isStale ? STALE_FENCE : await work(transaction);
-      await table.put(transaction, `ticket-${ticket}`, JSON.stringify(ended));
-      return ended;
-    }),
-});

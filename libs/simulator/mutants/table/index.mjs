@@ -32,6 +32,7 @@ import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
 import { TICKET_COMMANDS } from './ticket-commands.mjs';
 import { TICKET_CLIENT } from './ticket-client.mjs';
+import { TICKET_EXECUTORS } from './ticket-executors.mjs';
 import { TICKET_RULES } from './ticket-rules.mjs';
 import { TICKET_TERMS } from './ticket-terms.mjs';
 import { TICKET_LOG } from './ticket-log.mjs';
@@ -67,6 +68,7 @@ export const MUTANTS = [
   ...TICKET_RULES,
   ...TICKET_TERMS,
   ...TICKET_CLIENT,
+  ...TICKET_EXECUTORS,
   ...CALLS,
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,

@@ -129,11 +129,7 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'A resource applies a ticket at most once: with files.',
     patches: [
-      patch(
-        'client/tickets/file-store',
-        "if (!(await create(join(folder, `${ticket}.begun`), ''))) return endIn(file);",
-        'if ((await textOf(file)) !== undefined) return endIn(file);',
-      ),
+      patch('client/tickets/file-store', 'if (!(await create(this.begun, `${marker.name}\\n`))) return undefined;', ''),
     ],
     killers: [test('client/tickets/ticket-store', 'knows after a crash that the work has begun')],
   },
@@ -155,7 +151,7 @@ export const TICKET_CLIENT = [
     name: 'table-store-runs-twice',
     section: '15',
     rule: 'A resource applies a ticket at most once: with a table.',
-    patches: [patch('client/tickets/ticket-store', 'if (known !== undefined)', 'if (false)')],
+    patches: [patch('client/tickets/transaction-store', '(await this.read(transaction)) ?? this.run(', 'this.run(')],
     killers: [test('client/tickets/ticket-store', 'has one id, and runs a ticket once, in all processes')],
   },
   {
@@ -164,7 +160,7 @@ export const TICKET_CLIENT = [
     rule: 'What a table gives in place of a text is not taken for absent.',
     patches: [
       patch(
-        'client/tickets/ticket-store',
+        'client/tickets/transaction-store',
         "if (found === undefined || typeof found === 'string') return found;",
         "return typeof found === 'string' ? found : undefined;",
       ),
@@ -177,8 +173,8 @@ export const TICKET_CLIENT = [
     rule: 'A resource applies tickets in the order of fences: with a table.',
     patches: [
       patch(
-        'client/tickets/ticket-store',
-        'isStale ? STALE_FENCE : await work(transaction)',
+        'client/tickets/transaction-store',
+        '(await this.isStale(transaction)) ? STALE_FENCE : await work(transaction)',
         'await work(transaction)',
       ),
     ],
@@ -188,7 +184,7 @@ export const TICKET_CLIENT = [
     name: 'guarded-without-fence',
     section: '15',
     rule: 'A paused executor does not act after a later ticket.',
-    patches: [patch('client/tickets/guarded', '...(exclusive && {', '...(false && {')],
+    patches: [patch('client/tickets/store-access', '...(exclusive && {', '...(false && {')],
     killers: [
       test('client/tickets/guarded', 'that was paused does not run after a later ticket of its exclusive resource'),
     ],
@@ -218,11 +214,7 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'An executor says `no_effect` only of what its store bars for good.',
     patches: [
-      patch(
-        'client/tickets/guarded',
-        'await this.once(own, () => Promise.resolve(noEffect((thrown as StateError).message)))',
-        "noEffect('')",
-      ),
+      patch('client/tickets/guarded', 'await this.keep(own, noEffect((thrown as StateError).message))', "noEffect('')"),
     ],
     killers: [
       test('client/tickets/guarded', 'that was paused does not run once a second call has given up for a halt'),
@@ -251,17 +243,22 @@ export const TICKET_CLIENT = [
     patches: [
       patch(
         'client/tickets/guarded',
-        'return this.once(ticket, () => Promise.resolve(this.endAfter(thrown, ticket)));',
-        'return this.endAfter(thrown, ticket);',
+        "own === undefined ? 'begun' : withoutResult",
+        "own === undefined ? noEffect('') : withoutResult",
       ),
     ],
-    killers: [test('client/tickets/guarded', 'knows what came of a commit: answer lost')],
+    killers: [
+      test(
+        'client/tickets/guarded',
+        'is unsure after any other error, keeps its words to itself, and does not run again',
+      ),
+    ],
   },
   {
     name: 'guarded-commits-half',
     section: '15',
     rule: 'An effect that throws is rolled back.',
-    patches: [patch('client/tickets/guarded', 'guard.store.rollsBack || ', '')],
+    patches: [patch('client/tickets/guarded', 'guard.store.rollsBack || !(', '!(')],
     killers: [test('client/tickets/guarded', 'undoes an effect that throws: 1')],
   },
 ];

@@ -1,0 +1,63 @@
+"""Classifies the errors of database drivers, without importing one."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+CAUSE_DEPTH_MAX = 5
+# Connection, rollback (serialization failure, deadlock), resources, cancellation and shutdown; then lock timeout,
+# session timeouts in a transaction, and a write to a standby after a failover.
+TRANSIENT_STATES = "(08|40|53|57)...|55P03|25P03|25P04|25006"
+# For errors without a SQLSTATE: those of sqlite3, of MySQL's drivers, and about connections and pools.
+TRANSIENT_MESSAGES = (
+    "could not serialize access|deadlock (detected|found)|lock (wait )?timeout"
+    "|database (table )?is locked|database or disk is full"
+    "|connection (is |was |already )?(terminated|lost|closed|error)|terminating connection|lost connection"
+    "|server closed the connection|server has gone away|connection pool exhausted"
+)
+
+
+def _chain(error: BaseException | None) -> Iterator[BaseException]:
+    """The error and its causes."""
+    for _ in range(CAUSE_DEPTH_MAX):
+        if error is None:
+            return
+        yield error
+        error = error.__cause__
+
+
+def sqlstate(error: BaseException) -> str | None:
+    state = getattr(error, "sqlstate", None) or getattr(error, "pgcode", None)
+    return state if isinstance(state, str) else None
+
+
+def _matches(error: BaseException | None, states: str, messages: str) -> bool:
+    # A message can quote the user's data, so it counts only where no SQLSTATE says what happened.
+    return any(
+        re.fullmatch(states, state) if (state := sqlstate(each)) else re.search(messages, str(each), re.IGNORECASE)
+        for each in _chain(error)
+    )
+
+
+def _is_connection_error(error: BaseException) -> bool:
+    """psycopg and psycopg2 raise an OperationalError without a SQLSTATE if they cannot reach the server."""
+    return isinstance(error, (ConnectionError, TimeoutError)) or (
+        sqlstate(error) is None
+        and any(each.__name__ == "OperationalError" and "psycopg" in each.__module__ for each in type(error).__mro__)
+    )
+
+
+def is_transient(error: BaseException | None) -> bool:
+    """Whether the same transaction may succeed when it is tried again."""
+    return _matches(error, TRANSIENT_STATES, TRANSIENT_MESSAGES) or any(map(_is_connection_error, _chain(error)))
+
+
+def is_constraint_violation(error: BaseException) -> bool:
+    """Whether a constraint or a trigger rejected the transaction. A deferred one does so at the commit."""
+    return _matches(error, "23...|P0001", "constraint failed|violates .*constraint")
+
+
+def is_value_too_long(error: BaseException) -> bool:
+    """Whether a value was too long for its column."""
+    return _matches(error, "22001|54000", "value too long|string or blob too big")

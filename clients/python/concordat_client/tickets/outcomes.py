@@ -1,0 +1,141 @@
+"""Turns what an effect returned and charged into the end that a store keeps."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import dataclasses
+import datetime
+import decimal
+import enum
+import errno
+import math
+import numbers
+import uuid
+from collections.abc import Mapping
+from typing import Any
+
+from ..values import JsonText, written
+from .answers import Ticket
+from .database_errors import sqlstate
+from .stores import Ended
+
+# The longest JSON text of a result that a store is given.
+RESULT_BYTES_MAX = 16 * 1024 * 1024
+# Begins the reason of a ticket that is done and whose store has no result. The TypeScript client uses the same words.
+NOT_STORED = "the result was not stored"
+REASON_BYTES_MAX = 512
+
+
+def _reason(text: str) -> str:
+    return text.encode("utf-8", "replace")[:REASON_BYTES_MAX].decode("utf-8", "ignore")
+
+
+def _with_remarks(ended: Ended, *remarks: str | None) -> Ended:
+    """Joins remarks into a ticket's reason. All readers of the swarm see it, so no remark quotes a result."""
+    reason = _reason("; ".join(filter(None, remarks)))
+    return {**ended, "reason": reason} if reason else ended
+
+
+def _substitute(value: object) -> object:
+    """A JSON form for a value that JSON has no type for, or None."""
+    if isinstance(value, float):
+        return "NaN" if math.isnan(value) else "Infinity" if value > 0 else "-Infinity"
+    if isinstance(value, (datetime.date, datetime.time)):
+        return value.isoformat()
+    if isinstance(value, (decimal.Decimal, uuid.UUID, numbers.Number, datetime.timedelta)):
+        return str(value)
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return base64.b64encode(value).decode()
+    if isinstance(value, enum.Enum):
+        return value.value
+    if isinstance(value, Mapping):
+        return dict(value)
+    if dataclasses.is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    return list(value) if isinstance(value, (set, frozenset)) else None
+
+
+def _plain(value: object, ancestors: tuple[int, ...], changed: set[str]) -> object:
+    """The value in JSON's types. Adds to `changed` the types of the values that do not come back as they were."""
+    if value is None or isinstance(value, (str, int)) or (isinstance(value, float) and math.isfinite(value)):
+        return value
+    if id(value) in ancestors:
+        changed.add("cycle")
+        return None
+    ancestors = (*ancestors, id(value))
+    if isinstance(value, (list, tuple)):
+        return [_plain(each, ancestors, changed) for each in value]
+    if isinstance(value, dict):
+        return {_key(key, changed): _plain(each, ancestors, changed) for key, each in value.items()}
+    changed.add(type(value).__name__)
+    return _plain(_substitute(value), ancestors, changed)
+
+
+def _key(key: object, changed: set[str]) -> str:
+    if isinstance(key, str):
+        return key
+    changed.add(f"{type(key).__name__} key")
+    plain = _plain(key, (), set())
+    return plain if isinstance(plain, str) else written(plain, compact=True)
+
+
+def _stored_result(value: object) -> tuple[str | None, str | None]:
+    """A result's JSON text and a remark. Never raises: the effect has happened, and that must be recorded."""
+    changed: set[str] = set()
+    try:
+        text = written(value if isinstance(value, JsonText) else _plain(value, (), changed), compact=True)
+        size = len(text.encode())
+    except Exception:
+        return None, f"{NOT_STORED}: it cannot be written as JSON"
+    if size > RESULT_BYTES_MAX:
+        return None, f"{NOT_STORED}: it has more than {RESULT_BYTES_MAX} bytes"
+    types = ", ".join(sorted(changed))
+    return text, f"the stored result differs in values that JSON lacks: {types}" if changed else None
+
+
+def _booked(amount: Any, ticket: Ticket) -> tuple[int, str | None]:
+    """The effect has happened, so an invalid amount cannot be refused. A fraction is rounded up."""
+    cost = cost_max = ticket["cost_max"]
+    is_number = isinstance(amount, (numbers.Real, decimal.Decimal)) and not isinstance(amount, bool)
+    given = f"of type {type(amount).__name__}"
+    # A Decimal NaN raises when it is compared, and so does an integer of thousands of digits when it is printed.
+    with contextlib.suppress(ArithmeticError, ValueError):
+        given = str(amount)[:40] if is_number else given
+        if is_number and 0 <= amount <= cost_max:
+            cost = math.ceil(amount)
+            if cost == amount:
+                return cost, None
+    return cost, f"the charge {given} is not an integer from 0 to {cost_max}: {cost} was booked"
+
+
+def done(value: object, amount: object, ticket: Ticket) -> Ended:
+    """The end of an effect that returned `value` and charged `amount`."""
+    result, result_remark = _stored_result(value)
+    cost, cost_remark = _booked(amount, ticket)
+    ended = Ended(outcome="done", cost=cost)
+    if result is not None:
+        ended["result"] = result
+    return _with_remarks(ended, result_remark, cost_remark)
+
+
+def failed(message: str, amount: object, ticket: Ticket) -> Ended:
+    """The end of an effect that reported a failure."""
+    cost, remark = _booked(amount, ticket)
+    return _with_remarks(Ended(outcome="failed", cost=cost), message, remark)
+
+
+def no_effect(reason: str) -> Ended:
+    """The end of a ticket whose effect did not happen."""
+    return Ended(outcome="no_effect", cost=0, reason=_reason(reason))
+
+
+def without_result(ended: Ended, error: BaseException) -> Ended:
+    """The same end without the result, which the store rejected with `error`."""
+    if "result" not in ended:
+        return ended
+    rest = ended.copy()
+    del rest["result"]
+    code = errno.errorcode.get(error.errno or 0) if isinstance(error, OSError) else sqlstate(error)
+    why = f" with {code}" if code else ""
+    return _with_remarks(rest, f"{NOT_STORED}: the store failed{why}", ended.get("reason"))

@@ -1,0 +1,112 @@
+"""A store of tickets in the PostgreSQL database that the effect writes to."""
+
+from __future__ import annotations
+
+import contextlib
+import inspect
+import uuid
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from .stores import ID_KEY, TicketStore, TransactionStore, check_same_store
+from .waiting import Calls
+
+BUSY_SECONDS = 30.0
+# Of libpq's transaction states: in a command, in a transaction, in a failed transaction.
+IN_TRANSACTION = (1, 2, 3)
+# A commit that the server may still lose must not be reported to the swarm.
+DURABLE = "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'"
+# Concurrent CREATE TABLE statements fail in spite of IF NOT EXISTS. The TypeScript client takes the same lock.
+SETUP_LOCK = "SELECT pg_advisory_xact_lock(hashtext('concordat_tickets'))"
+UPSERT = (
+    "INSERT INTO concordat_tickets (key, value) VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET value = excluded.value"
+)
+
+# A connection has one transaction at a time, whichever store uses it.
+_connections = Calls()
+
+
+def _execute(connection: Any, query: str, *values: str) -> Any:
+    """The first column of the first row, if there is one."""
+    with connection.cursor() as cursor:
+        cursor.execute(query, values or None)
+        row = cursor.fetchone() if cursor.description else None
+    return None if row is None else next(iter(row.values() if isinstance(row, Mapping) else row))
+
+
+@contextlib.contextmanager
+def _borrowed(source: Any) -> Iterator[Any]:
+    if not hasattr(source, "getconn"):
+        with _connections.turn(id(source), BUSY_SECONDS):
+            yield source
+        return
+    connection = source.getconn()
+    try:
+        yield connection
+    finally:
+        # The pools of both drivers discard a connection that is broken.
+        source.putconn(connection)
+
+
+@contextlib.contextmanager
+def _in_transaction(source: Any) -> Iterator[Any]:
+    with _borrowed(source) as connection:
+        if connection.info.transaction_status in IN_TRANSACTION:
+            raise ValueError("the store's connection is in a transaction: commit it, or give the store its own")
+        # Without autocommit the drivers begin a transaction themselves. With it, psycopg2's commit() does nothing.
+        is_explicit = connection.autocommit
+        try:
+            if is_explicit:
+                _execute(connection, "BEGIN")
+            yield connection
+            _execute(connection, "COMMIT") if is_explicit else connection.commit()
+        except BaseException:
+            # On a broken connection the rollback fails too, and the first error says more.
+            with contextlib.suppress(Exception):
+                _execute(connection, "ROLLBACK") if is_explicit else connection.rollback()
+            raise
+
+
+class _Table:
+    def __init__(self, source: Any) -> None:
+        self._source = source
+        with _in_transaction(source) as connection:
+            _execute(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED")
+            _execute(connection, DURABLE)
+            _execute(connection, SETUP_LOCK)
+            # A role that may not create tables can use one that exists.
+            if _execute(connection, "SELECT to_regclass('concordat_tickets') IS NULL"):
+                columns = "key text PRIMARY KEY, value text NOT NULL"
+                _execute(connection, f"CREATE TABLE IF NOT EXISTS concordat_tickets ({columns})")
+            known = self.get(connection, ID_KEY)
+            self.id = known or str(uuid.uuid4())
+            if known is None:
+                self.put(connection, ID_KEY, self.id)
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[Any]:
+        with _in_transaction(self._source) as connection:
+            _execute(connection, DURABLE)
+            check_same_store("the table concordat_tickets", self.id, self.get(connection, ID_KEY))
+            yield connection
+
+    def get(self, connection: Any, key: str) -> str | None:
+        value = _execute(connection, "SELECT value FROM concordat_tickets WHERE key = %s", key)
+        # psycopg returns bytes from a database with the encoding SQL_ASCII.
+        return None if value is None else value.decode() if isinstance(value, bytes) else str(value)
+
+    def put(self, connection: Any, key: str, value: str) -> None:
+        _execute(connection, UPSERT, key, value)
+
+
+def postgres_store(source: Any) -> TicketStore:
+    """Keeps tickets in the table `concordat_tickets`, and creates it if it is missing. A copy must not run beside it.
+
+    `source` is a pool of psycopg 3 or psycopg2, or a connection that nothing else uses, on which calls run one after
+    the other. The effect writes through `context.transaction`, a connection, and must not commit or roll back.
+    Executors in TypeScript and Python may share the table.
+    """
+    method = getattr(source, "getconn", None) or (hasattr(source, "info") and getattr(source, "commit", None))
+    if not method or inspect.iscoroutinefunction(method):
+        raise TypeError("postgres_store takes a synchronous pool or connection of psycopg or psycopg2")
+    return TransactionStore(_Table(source), marks_begun=True)

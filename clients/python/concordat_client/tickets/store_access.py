@@ -1,0 +1,97 @@
+"""One guarded call's use of its store: waits for overlapping calls, and retries transactions."""
+
+from __future__ import annotations
+
+import random
+import time
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from ..state.errors import StateError
+from .answers import Ticket
+from .database_errors import is_transient
+from .stores import Ended, TicketStore, stored_leave
+from .waiting import Calls, StillRunning, wait_limit
+
+# The longest pause before a transaction is retried: the first, which doubles, and its limit.
+RETRY_PAUSE_FIRST_SECONDS = 0.02
+RETRY_PAUSE_MAX_SECONDS = 1.0
+
+T = TypeVar("T")
+ShouldRetry = Callable[[Exception], bool]
+
+# The calls of `once` that are under way, by store and ticket.
+_under_way = Calls()
+
+
+def store_failed(number: int, ticket: Ticket | None) -> StateError:
+    """The error for a store that failed without ending the ticket."""
+    message = f"the store failed, and ticket {number} stays open: repeat the call (this error's cause has the details)"
+    return StateError(503, "STORE_FAILED", message, {"ticket": ticket})
+
+
+class StoreAccess:
+    """`timeout` limits the retries of a transaction, and `wait` the wait for another call of the same ticket."""
+
+    def __init__(self, store: TicketStore, swarm_id: str, number: int, timeout: float, wait: float) -> None:
+        self.store = store
+        self.number = number
+        self.timeout = timeout
+        # True once a limit has ended a wait. The error then says nothing about the effect.
+        self.has_given_up = False
+        self._swarm_id = swarm_id
+        self._wait = wait
+        self._key = (store.id, swarm_id, number)
+
+    def check(self) -> None:
+        """Raises unless the store answers."""
+        check = getattr(self.store, "check", None)
+        # An overlapping call may hold the store's only connection.
+        if check is not None and self._key not in _under_way:
+            self._retrying(check, is_transient, None)
+
+    def once(
+        self, ticket: Ticket, work: Callable[[Any], Ended], should_retry: ShouldRetry = is_transient
+    ) -> Ended | None:
+        """The store's `once`. A transaction that fails is tried again while `should_retry` agrees."""
+        leave = stored_leave(self._swarm_id, ticket)
+
+        def tracked() -> Ended | None:
+            with _under_way.entered(self._key):
+                return self.store.once(leave, work)
+
+        def call() -> Ended | None:
+            try:
+                with wait_limit(self._wait):
+                    ended = tracked()
+                    if ended is not None:
+                        return ended
+                    # A user's own store may answer None for a healthy run. One in this process can be awaited.
+                    _under_way.wait_for_current(self._key)
+                    return tracked()
+            except StillRunning:
+                self.has_given_up = True
+                advice = "repeat this call to get its result, and do not settle the ticket"
+                message = f"another call is still running ticket {self.number}: {advice}"
+                raise StateError(409, "STILL_RUNNING", message, {"ticket": ticket}) from None
+
+        return self._retrying(call, should_retry, ticket)
+
+    def _retrying(self, call: Callable[[], T], should_retry: ShouldRetry, ticket: Ticket | None) -> T:
+        deadline = None
+        pause = RETRY_PAUSE_FIRST_SECONDS
+        while True:
+            try:
+                return call()
+            except Exception as raised:
+                if self.has_given_up or not self.store.rolls_back or not should_retry(raised):
+                    raise
+                if deadline is None:
+                    deadline = time.monotonic() + self.timeout
+                left = deadline - time.monotonic()
+                if left <= 0:
+                    self.has_given_up = True
+                    raise store_failed(self.number, ticket) from raised
+            # At random, so that transactions which conflicted do not meet again.
+            time.sleep(min(left, random.uniform(0, pause)))
+            pause = min(2 * pause, RETRY_PAUSE_MAX_SECONDS)

@@ -1,0 +1,234 @@
+"""Overlapping calls, rollbacks, results and charges of `guarded`."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import errno
+import logging
+import os
+import sqlite3
+import stat
+import threading
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+from types import SimpleNamespace
+from typing import Any
+from unittest import mock
+
+from concordat_client import EffectContext, StateError, file_store, guarded, sqlite_store, transaction_store
+from concordat_client.tickets.stores import Ended, StoredLeave
+
+from .test_ticket_executors import Executor
+from .ticket_fakes import PAYMENT, folder_of
+
+DEADLINE_SECONDS = 60
+
+
+class DatabaseError(Exception):
+    def __init__(self, sqlstate: str) -> None:
+        self.sqlstate = sqlstate
+
+
+class Table:
+    """Locks nothing. `faults`: for each commit that writes, whether it takes place, and the error that it raises."""
+
+    id = "bank"
+
+    def __init__(self, *faults: tuple[bool, Exception]) -> None:
+        self.rows: dict[str, str] = {}
+        self.faults = list(faults)
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[dict[str, str]]:
+        writes: dict[str, str] = {}
+        yield writes
+        commits, error = self.faults.pop(0) if writes and self.faults else (True, None)
+        if commits:
+            self.rows.update(writes)
+        if error:
+            raise error
+
+    def get(self, writes: dict[str, str], key: str) -> str | None:
+        return writes.get(key, self.rows.get(key))
+
+    def put(self, writes: dict[str, str], key: str, value: str) -> None:
+        writes[key] = value
+
+
+def own_store() -> Any:
+    """A store as a user may have written it: it never waits."""
+    ends: dict[str, Ended | None] = {}
+
+    def once(leave: StoredLeave, work: Callable[[Any], Ended]) -> Ended | None:
+        if leave.ticket not in ends:
+            ends[leave.ticket] = None
+            ends[leave.ticket] = work(None)
+        return ends[leave.ticket]
+
+    return SimpleNamespace(id="own", rolls_back=False, once=once)
+
+
+class OverlappingCalls(Executor):
+    def test_a_thread_gets_still_running_or_the_first_result(self) -> None:
+        folder = folder_of(self)
+        for store in file_store(folder), sqlite_store(folder / "db"), transaction_store(Table()), own_store():
+            with self.subTest(store):
+                self.use(store)
+                self.overlap()
+
+    def overlap(self) -> None:
+        in_effect = threading.Event()
+        may_end = threading.Event()
+
+        def effect(*_: object) -> str:
+            in_effect.set()
+            may_end.wait(DEADLINE_SECONDS)
+            return "first"
+
+        def once(leave: StoredLeave, work: Callable[[Any], Ended]) -> Ended | None:
+            may_end.set()
+            return self.store.once(leave, work)
+
+        ending: Any = SimpleNamespace(id=self.store.id, rolls_back=self.store.rolls_back, once=once)
+        with ThreadPoolExecutor(1) as threads, contextlib.ExitStack() as stack:
+            stack.callback(may_end.set)
+            first = threads.submit(self.pay, effect)
+            self.assertTrue(in_effect.wait(DEADLINE_SECONDS))
+            with self.assertRaisesRegex(StateError, "^STILL_RUNNING"):
+                guarded(self.swarm, kind="pay", store=self.store)(lambda *_: "second")(5, PAYMENT, wait=0)
+            second = guarded(self.swarm, kind="pay", store=ending)(lambda *_: "second")(5, PAYMENT)
+        self.assertEqual((second["result"], second["repeated"], first.result()["repeated"]), ("first", True, False))
+
+
+class Rollbacks(Executor):
+    def test_a_transaction_that_a_retry_cures_is_retried(self) -> None:
+        busy = sqlite3.OperationalError("database is locked")
+        for error in DatabaseError("40001"), DatabaseError("40P01"), busy, ConnectionResetError():
+            self.use(transaction_store(Table((False, error))))
+            self.assertEqual(self.pay(mock.Mock(side_effect=[error, 1, 2]))["result"], 2)
+
+    def test_a_commit_whose_answer_is_lost_returns_the_real_result(self) -> None:
+        self.use(transaction_store(Table((True, Exception("what now")))))
+        answer = self.pay(mock.Mock(side_effect=[(1, 2)]))
+        self.assertEqual((answer["result"], answer["repeated"]), ((1, 2), False))
+
+    def test_commits_that_keep_failing_leave_the_ticket_open(self) -> None:
+        self.use(transaction_store(Table(*[(False, Exception("what now"))] * 3)))
+        self.assert_ends("STORE_FAILED", lambda *_: 1)
+        self.assertEqual(self.finished, [])
+        self.assertEqual(self.pay(lambda *_: 2)["result"], 2)
+
+    def test_a_ticket_does_not_start_while_the_database_is_down(self) -> None:
+        table = Table()
+        self.refusals = {"start": "NOT_PERMITTED"}
+        pay = guarded(self.swarm, kind="pay", store=transaction_store(table))(lambda *_: 1)
+        down = mock.patch.object(table, "transaction", side_effect=ConnectionRefusedError())
+        with down, self.assertRaisesRegex(StateError, "^STORE_FAILED"):
+            pay(5, PAYMENT, timeout=0.05)
+
+    def test_a_deferred_constraint_means_no_effect(self) -> None:
+        self.use(transaction_store(Table((False, DatabaseError("23503")))))
+        self.assert_ends("NO_EFFECT", lambda *_: 1)
+
+
+class Sqlite(Executor):
+    def connection(self) -> sqlite3.Connection:
+        database = sqlite3.connect(self.folder / "bank.db")
+        self.addCleanup(database.close)
+        return database
+
+    def test_commits_are_synced_to_the_drive(self) -> None:
+        def settings(_: object, context: EffectContext) -> list[int]:
+            return [
+                context.transaction.execute(f"PRAGMA {each}").fetchone()[0] for each in ("fullfsync", "synchronous")
+            ]
+
+        self.use(sqlite_store(self.folder / "other.db"))
+        self.assertEqual(self.pay(settings)["result"], [1, 3])
+        self.use(sqlite_store(self.connection()))
+        self.assertEqual(self.pay(settings)["result"], [1, 3])
+
+    def test_an_effect_that_commits_and_fails_is_unsure(self) -> None:
+        def effect(_: object, context: EffectContext) -> None:
+            context.transaction.commit()
+            raise ValueError
+
+        self.use(sqlite_store(self.connection()))
+        self.assert_ends("UNSURE", effect)
+
+    def test_a_connection_with_an_open_transaction_is_refused(self) -> None:
+        database = self.connection()
+        database.execute("BEGIN")
+        with self.assertRaisesRegex(ValueError, "is in a transaction"):
+            sqlite_store(database)
+
+
+class Results(Executor):
+    def assert_warns(self, effect: Any, warning: str) -> tuple[Any, Any]:
+        """The results of the first call and of a repeat."""
+        self.use(file_store(folder_of(self)))
+        with self.assertLogs("concordat_client", logging.WARNING):
+            first = self.pay(effect)
+        repeat = self.pay(effect)
+        self.assertEqual([first["warning"], repeat["warning"], self.finished[-1]["reason"]], [warning] * 3)
+        return first["result"], repeat["result"]
+
+    def test_the_first_caller_gets_the_real_result(self) -> None:
+        cycle: list[object] = []
+        cycle.append(cycle)
+        cases: list[tuple[str, object, object]] = [
+            ("Decimal", Decimal("0.30"), "0.30"),
+            ("datetime", datetime.datetime(2020, 1, 2), "2020-01-02T00:00:00"),
+            ("bytes", b"\x01\x02\x03", "AQID"),
+            ("float", float("nan"), "NaN"),
+            ("int key", {1: 2}, {"1": 2}),
+            ("cycle", cycle, [None]),
+            ("object", object(), None),
+        ]
+        for name, fee, stored in cases:
+            value = {"id": "tr_1", "fee": fee}
+            warning = f"the stored result differs in values that JSON lacks: {name}"
+            first, repeat = self.assert_warns(mock.Mock(return_value=value), warning)
+            self.assertIs(first, value)
+            self.assertEqual(repeat, {"id": "tr_1", "fee": stored})
+
+    def test_a_result_above_the_limit_is_not_stored(self) -> None:
+        value = "x" * (16 * 1024 * 1024 - 1)
+        warning = "the result was not stored: it has more than 16777216 bytes"
+        first, repeat = self.assert_warns(lambda *_: value, warning)
+        self.assertEqual((first is value, repeat), (True, None))
+
+    def test_a_full_disk_is_reported_and_the_ticket_is_done(self) -> None:
+        def fill(*_: object) -> str:
+            full = mock.patch("os.link", side_effect=OSError(errno.ENOSPC, "full"))
+            full.start()
+            self.addCleanup(full.stop)
+            return "paid"
+
+        warning = "the result was not stored: the store failed with ENOSPC"
+        self.assertEqual((self.assert_warns(fill, warning), self.told()), (("paid", None), ("done", 90)))
+
+    def test_an_invalid_charge_gives_a_warning(self) -> None:
+        cases: list[tuple[Any, str, int]] = [
+            (12.5, "12.5", 13),
+            (Decimal("0.3"), "0.3", 1),
+            (Decimal("NaN"), "NaN", 100),
+            (-1, "-1", 100),
+            (101, "101", 100),
+            (True, "of type bool", 100),
+        ]
+        for amount, given, cost in cases:
+            warning = f"the charge {given} is not an integer from 0 to 100: {cost} was booked"
+            self.assert_warns(lambda _, context, amount=amount: context.charge(amount), warning)
+            self.assertEqual(self.told(), ("done", cost))
+
+    def test_a_directory_that_cannot_be_synced_is_no_fault(self) -> None:
+        def fsync(descriptor: int) -> None:
+            if stat.S_ISDIR(os.fstat(descriptor).st_mode):
+                raise OSError(errno.EPERM, "not permitted")
+
+        with mock.patch("os.fsync", fsync):
+            self.use(file_store(self.folder / "new"))
+            self.assertEqual(self.pay(lambda *_: "paid")["result"], "paid")

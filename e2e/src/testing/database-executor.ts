@@ -1,0 +1,91 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { PostgresPython } from './ensured';
+import { ROOT, type Swarm } from './swarm';
+
+/** One guarded call. Its effect runs `statements`, and with `hangs` then answers `hanging` and never returns. */
+export interface Order {
+  readonly ticket: number;
+  readonly invoice: number;
+  readonly statements: readonly string[];
+  readonly hangs?: boolean;
+  readonly waitMs?: number;
+}
+
+/** What came of an order. The code `GONE` says that the process ended first. */
+export interface OrderAnswer {
+  readonly result?: number;
+  readonly repeated?: boolean;
+  readonly hanging?: boolean;
+  readonly code?: string;
+}
+
+/** Which executor to start. `driver` is a name in its script, and `place` a URL or a path. */
+export interface ExecutorPlan {
+  readonly language: 'TypeScript' | 'Python';
+  readonly driver: string;
+  readonly place: string;
+}
+
+/** This Node.js if it has `node:sqlite`, else the one that the images have. */
+function nodeWithSqlite(): string {
+  if (process.getBuiltinModule('node:sqlite') !== undefined) return process.execPath;
+  const [, version = ''] = /^ARG NODE_IMAGE=node:([\d.]+)/m.exec(readFileSync(join(ROOT, 'Dockerfile'), 'utf8')) ?? [];
+  const line = [version, 'node', '-p', 'process.execPath'];
+  return execFileSync(join(ROOT, '.ci/with-node'), line, { encoding: 'utf8' }).trim();
+}
+
+/** An executor's process, which takes any number of orders at once. */
+export class DatabaseExecutor {
+  /** Resolves when the process has opened its store, or has ended. */
+  readonly ready: Promise<OrderAnswer>;
+  private readonly child: ChildProcess;
+  private readonly gone: Promise<OrderAnswer>;
+  private readonly waiting = new Map<number | undefined, ((answer: OrderAnswer) => void)[]>();
+
+  constructor(swarm: Swarm, python: PostgresPython, { language, driver, place }: ExecutorPlan) {
+    const { folder } = swarm;
+    const servers = swarm.members.map(({ url }) => url);
+    const plan = JSON.stringify({ client: join(ROOT, 'dist/client/index.cjs'), servers, folder, driver, place });
+    const node = driver === 'node:sqlite' ? nodeWithSqlite() : process.execPath;
+    const env = {
+      ...process.env,
+      NODE_NO_WARNINGS: '1',
+      PYTHONPATH: [join(ROOT, 'clients/python'), python.path].filter(Boolean).join(delimiter),
+      PYTHONPYCACHEPREFIX: join(folder, 'bytecode'),
+      PYTHONDONTWRITEBYTECODE: '',
+      LD_LIBRARY_PATH: python.libraries,
+    };
+    const script = join(__dirname, `database-executor.${language === 'Python' ? 'py' : 'cjs'}`);
+    const child = spawn(language === 'Python' ? python.command : node, [script, plan], { env });
+    this.child = child;
+    child.stderr.pipe(process.stderr, { end: false });
+    // An order may be written to a process that was just killed.
+    child.stdin.on('error', () => undefined);
+    this.gone = once(child, 'close').then(() => ({ code: 'GONE' }));
+    this.ready = this.answerFor(undefined);
+    createInterface({ input: child.stdout }).on('line', (line) => {
+      const { ticket, ...answer } = JSON.parse(line) as OrderAnswer & { ticket?: number };
+      this.waiting.get(ticket)?.shift()?.(answer);
+    });
+  }
+
+  execute(order: Order): Promise<OrderAnswer> {
+    this.child.stdin?.write(`${JSON.stringify(order)}\n`);
+    return this.answerFor(order.ticket);
+  }
+
+  async kill(): Promise<void> {
+    this.child.kill('SIGKILL');
+    await this.gone;
+  }
+
+  private answerFor(ticket: number | undefined): Promise<OrderAnswer> {
+    const earlier = this.waiting.get(ticket) ?? [];
+    const answer = new Promise<OrderAnswer>((resolve) => this.waiting.set(ticket, [...earlier, resolve]));
+    return Promise.race([answer, this.gone]);
+  }
+}

@@ -1,0 +1,243 @@
+import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect, guarded, postgresStore, type SwarmClient, transactionStore } from '@concordat/client';
+import { createKeyFile } from '@concordat/crypto';
+import { genesisToJson } from '@concordat/protocol';
+import { Client, Pool, type PoolClient } from 'pg';
+import { patience } from './testing/busyness';
+import { DatabaseExecutor, type ExecutorPlan, type Order } from './testing/database-executor';
+import { ensuredPostgresPython, type PostgresPython } from './testing/ensured';
+import { Postgres } from './testing/postgres';
+import { Swarm } from './testing/swarm';
+import { until } from './testing/until';
+
+const SCHEMA = `
+CREATE TABLE paid (invoice int);
+CREATE TABLE own_tickets (key text PRIMARY KEY, value text);
+CREATE SEQUENCE tries;
+-- Runs a statement unless the sequence has passed last_try. A sequence is not rolled back.
+CREATE FUNCTION until_try(last_try bigint, statement text) RETURNS void LANGUAGE plpgsql AS
+  $$ BEGIN IF nextval('tries') <= last_try THEN EXECUTE statement; END IF; END $$`;
+const CONFLICT = 'DO $do$ BEGIN RAISE serialization_failure; END $do$';
+const DISCONNECT = 'SELECT pg_terminate_backend(pg_backend_pid())';
+
+let postgres: Postgres;
+let python: PostgresPython;
+let swarm: Swarm;
+let pool: Pool;
+let payer: SwarmClient;
+let invoices = 0;
+const executors: DatabaseExecutor[] = [];
+
+beforeAll(async () => {
+  python = ensuredPostgresPython();
+  postgres = await Postgres.start();
+  pool = new Pool({ connectionString: postgres.url }).on('error', () => undefined);
+  await pool.query(SCHEMA);
+  swarm = await Swarm.start({ environment: patience() });
+  const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
+  const { privateKey } = createKeyFile(join(swarm.folder, 'payer.json'), 'ed25519');
+  payer = await connect({ ...reach, privateKey });
+  const operator = await connect({ ...reach, privateKey: swarm.operator.privateKey });
+  const terms = { requesters: 'anybody', rule: 0, executors: [payer.tickets.id!], receipt_ms: 600_000 } as const;
+  await operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], ...terms });
+  await operator.close();
+});
+afterEach(() => Promise.all(executors.splice(0).map((executor) => executor.kill())));
+afterAll(async () => {
+  await Promise.all([payer.close(), pool.end()]);
+  await Promise.all([swarm.stop(), postgres.stop()]);
+});
+
+function start(language: ExecutorPlan['language'], driver: string, place = postgres.url): DatabaseExecutor {
+  const executor = new DatabaseExecutor(swarm, python, { language, driver, place });
+  executors.push(executor);
+  return executor;
+}
+
+/** A granted ticket whose effect inserts its invoice, and then runs `more`. */
+async function order(...more: string[]): Promise<Order> {
+  const invoice = ++invoices;
+  const { id } = await payer.tickets.ask({ kind: 'pay', key: `invoice-${invoice}`, arguments: { invoice } });
+  return { ticket: id, invoice, statements: [`INSERT INTO paid VALUES (${invoice})`, ...more] };
+}
+
+const timesPaid = async ({ invoice }: Order): Promise<number> =>
+  (await pool.query('SELECT FROM paid WHERE invoice = $1', [invoice])).rows.length;
+
+/** A statement that runs `fault` the first time only. */
+async function firstTime(fault: string): Promise<string> {
+  const { rows } = await pool.query<{ next: string }>("SELECT nextval('tries') + 1 AS next");
+  return `SELECT until_try(${rows[0]!.next}, '${fault}')`;
+}
+
+const lockWaiters = (count: number): Promise<true> =>
+  until(`${count} transactions wait for a lock`, 30_000, async () => {
+    const { rows } = await pool.query('SELECT FROM pg_locks WHERE NOT granted');
+    return rows.length >= count || undefined;
+  });
+
+describe("a user's own table with an upsert", () => {
+  const storeAt = (level: string) =>
+    transactionStore<PoolClient>({
+      id: 'bank',
+      async transaction(work) {
+        const client = await pool.connect();
+        try {
+          await client.query(`BEGIN ISOLATION LEVEL ${level}`);
+          const result = await work(client);
+          await client.query('COMMIT');
+          return result;
+        } catch (thrown) {
+          await client.query('ROLLBACK');
+          throw thrown;
+        } finally {
+          client.release();
+        }
+      },
+      get: async (client, key) =>
+        (await client.query<{ value: string }>('SELECT value FROM own_tickets WHERE key = $1', [key])).rows[0]?.value,
+      put: (client, key, value) =>
+        client.query('INSERT INTO own_tickets VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = $2', [
+          key,
+          value,
+        ]),
+    });
+
+  it.each(['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'])(
+    'pays once at %s when calls in both languages overlap',
+    async (level) => {
+      const other = start('Python', 'psycopg table');
+      const both = await order('SELECT pg_advisory_xact_lock(1)');
+      const gate = await pool.connect();
+      await gate.query('SELECT pg_advisory_lock(1)');
+      const first = other.execute(both);
+      await lockWaiters(1);
+      const second = guarded(payer, { kind: 'pay', store: storeAt(level) }, async (_, { transaction }) => {
+        for (const sql of both.statements) await transaction.query(sql);
+      })(both.ticket, { invoice: both.invoice });
+      await lockWaiters(2).finally(() => gate.release(true));
+      const answers = await Promise.all([first, second]);
+      expect(await timesPaid(both)).toBe(1);
+      expect(answers).toMatchObject([false, true].map((repeated) => ({ result: both.invoice, repeated })));
+    },
+  );
+});
+
+describe('the ready-made PostgreSQL store', () => {
+  it.each([
+    ['TypeScript', 'pg pool', [CONFLICT, DISCONNECT]],
+    ['Python', 'psycopg pool', [CONFLICT, DISCONNECT]],
+    ['Python', 'psycopg2 pool', [CONFLICT, DISCONNECT]],
+    ['Python', 'psycopg', [CONFLICT]],
+    ['Python', 'psycopg2', [CONFLICT]],
+  ] as const)(
+    'in %s with %s retries rollbacks, and keeps overlapping calls apart',
+    async (language, driver, faults) => {
+      const executor = start(language, driver);
+      for (const fault of faults) {
+        const retried = await order(await firstTime(fault));
+        expect(await executor.execute(retried)).toEqual({ result: retried.invoice, repeated: false });
+        expect(await timesPaid(retried)).toBe(1);
+      }
+      const slow = 'SELECT pg_sleep(0.05)';
+      const orders = await Promise.all([order(slow), order(slow, 'SELECT 1 / 0'), order('COMMIT', 'SELECT 1 / 0')]);
+      const answers = await Promise.all([...orders, orders[0]].map((each) => executor.execute(each)));
+      expect(answers.map(({ code }) => code)).toEqual([undefined, 'NO_EFFECT', 'UNSURE', undefined]);
+      expect(await Promise.all(orders.map(timesPaid))).toEqual([1, 0, 1]);
+    },
+  );
+
+  it('keeps overlapping calls apart on one client of pg', async () => {
+    const client = new Client(postgres.url);
+    await client.connect();
+    const store = await postgresStore(client);
+    const slow = 'SELECT pg_sleep(0.05)';
+    const orders = await Promise.all([order(slow), order(slow, 'SELECT 1 / 0'), order('ROLLBACK'), order(slow)]);
+    const codes = orders.map(({ ticket, invoice, statements }) =>
+      guarded(payer, { kind: 'pay', store }, async (_, { transaction }) => {
+        for (const sql of statements) await transaction.query(sql);
+      })(ticket, { invoice }).then(
+        () => 'done',
+        (thrown: unknown) => (thrown as { code?: string }).code,
+      ),
+    );
+    expect(await Promise.all(codes).finally(() => client.end())).toEqual(['done', 'NO_EFFECT', 'UNSURE', 'done']);
+    expect(await Promise.all(orders.map(timesPaid))).toEqual([1, 0, 0, 1]);
+  });
+
+  it('pays each of 200 tickets once while both executors are killed at random', async () => {
+    // One try in ten is rolled back, and one in fifty loses its connection.
+    const unlucky = [
+      `SELECT until_try(CASE WHEN random() < 0.1 THEN 1e9::bigint ELSE 0 END, '${CONFLICT}')`,
+      `${DISCONNECT} WHERE random() < 0.02`,
+      'SELECT pg_sleep(random() * 0.03)',
+    ];
+    const orders: Order[] = [];
+    while (orders.length < 200)
+      orders.push(...(await Promise.all(Array.from({ length: 20 }, () => order(...unlucky)))));
+    const open = new Set(orders);
+    const errors: string[] = [];
+    let interrupted = 0;
+    /** Both executors take the oldest open tickets, so that they meet. Each process is killed with calls under way. */
+    async function work(language: ExecutorPlan['language'], driver: string): Promise<void> {
+      while (open.size > 0 && errors.length === 0) {
+        const executor = start(language, driver);
+        expect(await executor.ready).toEqual({ ready: true });
+        const queue = [...open];
+        let left = randomInt(1, 16);
+        const lane = async (): Promise<void> => {
+          for (let next; (next = queue.shift()) !== undefined;) {
+            const { code, result } = await executor.execute(next);
+            if (code === 'GONE') return void interrupted++;
+            if (result === next.invoice) open.delete(next);
+            else errors.push(`${language}: ${code ?? String(result)}`);
+            if (--left === 0) void pause(randomInt(50)).then(() => executor.kill());
+          }
+        };
+        await Promise.all([lane(), lane(), lane(), lane()]);
+      }
+    }
+    await Promise.all([work('TypeScript', 'pg pool'), work('Python', 'psycopg pool')]);
+
+    expect(errors).toEqual([]);
+    expect(interrupted).toBeGreaterThan(20);
+    expect(await Promise.all(orders.map(timesPaid))).toEqual(orders.map(() => 1));
+    const states = await Promise.all(orders.map(async ({ ticket }) => (await payer.tickets.get(ticket)).state));
+    expect(states).toEqual(orders.map(() => 'done'));
+  });
+});
+
+it('executors in both languages share a SQLite file, and take over from one that is killed', async () => {
+  const file = join(swarm.folder, 'bank.db');
+  const pair = [start('TypeScript', 'node:sqlite', file), start('Python', 'sqlite3', file)] as const;
+  // A second payment of an invoice would fail.
+  const create = 'CREATE TABLE IF NOT EXISTS paid (invoice UNIQUE)';
+  const withTable = (each: Order): Order => ({ ...each, statements: [create, ...each.statements] });
+  const orders = (await Promise.all([order(), order(), order(), order('SELECT * FROM missing')])).map(withTable);
+  for (const answers of await Promise.all(pair.map((one) => Promise.all(orders.map((each) => one.execute(each))))))
+    expect(answers.map(({ result, code }) => result ?? code)).toEqual([
+      ...orders.slice(0, 3).map(({ invoice }) => invoice),
+      'NO_EFFECT',
+    ]);
+  const last = await order();
+  expect(await pair[1].execute({ ...last, hangs: true })).toEqual({ hanging: true });
+  const busy = pair[0].execute(last);
+  await pair[1].kill();
+  expect(await busy).toEqual({ result: last.invoice, repeated: false });
+});
+
+it.each([
+  ['TypeScript', 'Python'],
+  ['Python', 'TypeScript'],
+] as const)('a run with files in %s is STILL_RUNNING for %s, and UNSURE once it is killed', async (one, two) => {
+  const running = start(one, 'files', join(swarm.folder, 'files'));
+  const asking = start(two, 'files', join(swarm.folder, 'files'));
+  const both = { ...(await order()), statements: [] };
+  expect(await running.execute({ ...both, hangs: true })).toEqual({ hanging: true });
+  expect(await asking.execute({ ...both, waitMs: 300 })).toEqual({ code: 'STILL_RUNNING' });
+  const waiting = asking.execute(both);
+  await running.kill();
+  expect(await waiting).toEqual({ code: 'UNSURE' });
+});

@@ -1,0 +1,57 @@
+import type { TicketTable } from '../tickets/transaction-store';
+
+/** An open transaction: its writes, and a promise of its end. */
+export interface Session {
+  readonly writes: Map<string, string>;
+  readonly ended: Promise<void>;
+}
+
+/** A database at READ COMMITTED: reads see committed rows and lock nothing, and a write locks its key until the transaction ends. */
+export class ReadCommitted {
+  readonly rows = new Map<string, string>();
+  /** Called before each commit that writes. It throws to make that commit fail. */
+  beforeCommit: (session: Session) => void = () => undefined;
+  /** Called when a write has to wait for a lock. */
+  onWait: () => void = () => undefined;
+  private readonly locks = new Map<string, Session>();
+
+  /** Each `id` stands for one process: a store queues only the calls that have the same id. */
+  table(id: string): TicketTable<Session> {
+    return {
+      id,
+      transaction: (work) => this.transaction(work),
+      get: ({ writes }, key) => writes.get(key) ?? this.rows.get(key),
+      put: (session, key, value) => this.put(session, key, value),
+    };
+  }
+
+  private async put(session: Session, key: string, value: string): Promise<void> {
+    for (let holder; (holder = this.locks.get(key)) !== undefined && holder !== session;) {
+      this.onWait();
+      await holder.ended;
+    }
+    this.locks.set(key, session);
+    session.writes.set(key, value);
+  }
+
+  private async transaction<T>(work: (session: Session) => Promise<T>): Promise<T> {
+    const end = deferred();
+    const session = { writes: new Map<string, string>(), ended: end.promise };
+    try {
+      const result = await work(session);
+      if (session.writes.size > 0) this.beforeCommit(session);
+      for (const [key, value] of session.writes) this.rows.set(key, value);
+      return result;
+    } finally {
+      for (const [key, holder] of this.locks) if (holder === session) this.locks.delete(key);
+      end.resolve();
+    }
+  }
+}
+
+/** A promise with the function that resolves it. */
+export function deferred(): { readonly promise: Promise<void>; readonly resolve: () => void } {
+  let resolve = (): void => undefined;
+  const promise = new Promise<void>((done) => (resolve = done));
+  return { promise, resolve };
+}

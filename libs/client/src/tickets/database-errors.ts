@@ -1,0 +1,59 @@
+/** Where drivers and ORMs put a SQLSTATE or a code of their own. */
+const CODE_FIELDS = ['code', 'sqlState', 'sqlstate'];
+/** Where ORMs put the driver's error. */
+const CAUSE_FIELDS = ['cause', 'original', 'driverError'];
+const CAUSE_DEPTH_MAX = 5;
+
+const TRANSIENT_CODES = [
+  // SQLSTATE: connection, rollback (serialization failure, deadlock), resources, cancellation and shutdown.
+  /^(08|40|53|57)[0-9A-Z]{3}$/,
+  // SQLSTATE: lock timeout, session timeouts in a transaction, and a write to a standby after a failover.
+  /^(55P03|25P03|25P04|25006)$/,
+  /^SQLITE_(BUSY|LOCKED|FULL)/,
+  /^(ECONNRESET|ECONNREFUSED|ECONNABORTED|EPIPE|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EAI_AGAIN)$/,
+  // MySQL and Prisma.
+  /^(ER_LOCK_DEADLOCK|ER_LOCK_WAIT_TIMEOUT|PROTOCOL_CONNECTION_LOST|P1001|P1017|P2024|P2034)$/,
+];
+
+/** For errors without a telling code: those of `pg` about its connection, and those of `node:sqlite`. */
+const TRANSIENT_MESSAGES = [
+  /could not serialize access|deadlock detected|lock timeout/i,
+  /database (table )?is locked|database or disk is full/i,
+  /connection (is |was )?(terminated|lost|closed|error)|terminating connection|server closed the connection/i,
+  /timeout exceeded when trying to connect|query read timeout/i,
+];
+
+/** The codes and messages of an error and of its causes. */
+function cluesOf(error: unknown, depth = 0): { readonly codes: string[]; readonly messages: string[] } {
+  if (typeof error !== 'object' || error === null || depth > CAUSE_DEPTH_MAX) return { codes: [], messages: [] };
+  const fields = error as Record<string, unknown>;
+  const texts = (names: string[]): string[] =>
+    names.map((name) => fields[name]).filter((value) => typeof value === 'string');
+  const causes = CAUSE_FIELDS.map((name) => cluesOf(fields[name], depth + 1));
+  const codes = texts(CODE_FIELDS);
+  // A message can quote the user's data, so it counts only where no SQLSTATE says what happened.
+  const messages = codes.some((code) => /^(\d\d|P0)[0-9A-Z]{3}$/.test(code)) ? [] : texts(['message']);
+  return {
+    codes: [...codes, ...causes.flatMap((cause) => cause.codes)],
+    messages: [...messages, ...causes.flatMap((cause) => cause.messages)],
+  };
+}
+
+function matches(error: unknown, codes: readonly RegExp[], messages: readonly RegExp[]): boolean {
+  const clues = cluesOf(error);
+  return (
+    clues.codes.some((code) => codes.some((pattern) => pattern.test(code))) ||
+    clues.messages.some((message) => messages.some((pattern) => pattern.test(message)))
+  );
+}
+
+/** Whether the same transaction may succeed when it is tried again. */
+export const isTransient = (error: unknown): boolean => matches(error, TRANSIENT_CODES, TRANSIENT_MESSAGES);
+
+/** Whether a constraint or a trigger rejected the transaction. A deferred one does so at the commit. */
+export const isConstraintViolation = (error: unknown): boolean =>
+  matches(error, [/^(23[0-9A-Z]{3}|P0001)$/, /^SQLITE_CONSTRAINT/], [/constraint failed|violates .*constraint/]);
+
+/** Whether a value was too long for its column. */
+export const isValueTooLong = (error: unknown): boolean =>
+  matches(error, [/^(22001|54000|SQLITE_TOOBIG)$/], [/value too long|string or blob too big/]);

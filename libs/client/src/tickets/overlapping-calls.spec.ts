@@ -1,0 +1,138 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Ticket } from '@concordat/shared-state';
+import { deferred, ReadCommitted } from '../testing/locking-table';
+import { PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { fileStore } from './file-store';
+import { guarded } from './guarded';
+import type { Ended, TicketStore } from './ticket-store';
+import { transactionStore } from './transaction-store';
+
+let folder: string;
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'concordat-overlap-'))));
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+/** A store as a user may have written it: it never waits. */
+function ownStore(): TicketStore<unknown> {
+  const ends = new Map<string, Ended | 'begun'>();
+  return {
+    id: 'own',
+    rollsBack: false,
+    async once({ ticket }, work) {
+      const known = ends.get(ticket);
+      if (known !== undefined) return known;
+      ends.set(ticket, 'begun');
+      const ended = await work(undefined);
+      ends.set(ticket, ended);
+      return ended;
+    },
+  };
+}
+
+describe.each<[string, () => Promise<TicketStore<unknown>>]>([
+  ['files', () => fileStore(folder)],
+  ['files at a path that is too long for a socket', () => fileStore(join(folder, 'x'.repeat(200)))],
+  ['a table', () => Promise.resolve(transactionStore(new ReadCommitted().table('bank')))],
+  ["a user's own store", () => Promise.resolve(ownStore())],
+])('a call that overlaps a healthy run, with %s,', (_, open) => {
+  let scene: TicketScene;
+  let ticket: Ticket;
+  let first: Promise<unknown>;
+  let endFirst: () => void;
+  let second: ReturnType<typeof guarded<unknown, unknown, unknown>>;
+  /** Resolves when the second call has reached the store. */
+  let arrived: Promise<void>;
+
+  beforeEach(async () => {
+    scene = new TicketScene();
+    ticket = await scene.ask();
+    const store = await open();
+    const inEffect = deferred();
+    const mayEnd = deferred();
+    const arrival = deferred();
+    endFirst = mayEnd.resolve;
+    arrived = arrival.promise;
+    first = guarded(scene.payer, { kind: 'pay', store }, async () => {
+      inEffect.resolve();
+      await mayEnd.promise;
+      return 'first';
+    })(ticket, PAYMENT);
+    await inEffect.promise;
+    const watched: typeof store.once = (...given) => {
+      arrival.resolve();
+      return store.once(...given);
+    };
+    second = guarded(scene.payer, { kind: 'pay', store: { ...store, once: watched } }, () => 'second');
+  });
+  afterEach(async () => {
+    endFirst();
+    expect(await first).toMatchObject({ result: 'first', repeated: false, ticket: { state: 'done' } });
+  });
+
+  it('waits for the first result', async () => {
+    const waiting = second(ticket, PAYMENT).catch((thrown: unknown) => thrown);
+    await arrived;
+    // Once a later call has given up, the earlier one has found the run under way too.
+    await second(ticket, PAYMENT, { waitMs: 0 }).catch(() => undefined);
+    endFirst();
+    expect(await waiting).toMatchObject({ result: 'first', repeated: true });
+  });
+
+  it('is told STILL_RUNNING after waitMs, and leaves the ticket started', async () => {
+    await expect(second(ticket, PAYMENT, { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
+    expect(scene.now(ticket)?.state).toBe('started');
+  });
+
+  it('is told STILL_RUNNING also when the run has outlasted settle_ms', async () => {
+    scene.link.expireTicket(ticket.id);
+    await expect(second(ticket, PAYMENT, { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
+  });
+
+  it('stops waiting at its signal', async () => {
+    const caller = new AbortController();
+    void arrived.then(() => caller.abort(new Error('enough')));
+    await expect(second(ticket, PAYMENT, { signal: caller.signal })).rejects.toThrow('enough');
+  });
+});
+
+describe('a file store whose ticket another process has begun', () => {
+  const look = async (): Promise<unknown> => {
+    const store = await fileStore(folder);
+    return store.once({ ticket: 't' }, jest.fn(), AbortSignal.abort('running')).catch((reason: unknown) => reason);
+  };
+  const begin = (pid: number): string => {
+    const marker = `.run-${pid}-0123456789abcdef`;
+    writeFileSync(join(folder, 't.begun'), `${marker}\n`);
+    return marker;
+  };
+
+  it('tells a stopped process from a dead one by its socket, whatever its process id', async () => {
+    const listen = "require('net').createServer().listen(process.argv[1], () => console.log())";
+    const child = spawn(process.execPath, ['-e', listen, begin(process.pid)], { cwd: folder });
+    try {
+      await once(child.stdout, 'data');
+      child.kill('SIGSTOP');
+      expect(await look()).toBe('running');
+    } finally {
+      child.kill('SIGKILL');
+    }
+    await once(child, 'exit');
+    expect(await look()).toBe('begun');
+    expect(readdirSync(folder).sort()).toEqual(['store-id', 't.begun']);
+  });
+
+  it('goes by the process id where the marker is no socket', async () => {
+    writeFileSync(join(folder, begin(process.pid)), '');
+    expect(await look()).toBe('running');
+    writeFileSync(join(folder, begin(spawnSync(process.execPath, ['--version']).pid)), '');
+    expect(await look()).toBe('begun');
+  });
+
+  it('reads the empty mark of release 0.2.0', async () => {
+    writeFileSync(join(folder, 't.begun'), '');
+    expect(await look()).toBe('begun');
+  });
+});

@@ -1,0 +1,133 @@
+import { portableHash, toHex, utf8Bytes } from '@concordat/protocol';
+import type { Ticket } from '@concordat/shared-state';
+import { StateError } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import { onAbort, pause, TIMEOUT_MS, timerMs, unlessAborted } from '../swarm/waiting';
+import { isTransient } from './database-errors';
+import type { Ended, StoredLeave, TicketStore } from './ticket-store';
+
+/** The limits of a guarded call. `timeoutMs` applies to each request to the swarm, and to the retries of a transaction. */
+export interface StoreWaitOptions extends CallOptions {
+  /** How long to wait for another call that runs the same ticket, before STILL_RUNNING. Default: `timeoutMs`. */
+  readonly waitMs?: number | undefined;
+}
+
+type Work<Transaction> = (transaction: Transaction) => Promise<Ended>;
+
+/** The longest pause before a transaction is retried: the first, which doubles, and its limit. */
+const RETRY_PAUSE_MS = { first: 20, most: 1_000 };
+
+/** The calls of `once` that are under way in this process, by store and ticket. */
+const underWay = new Map<string, Set<Promise<unknown>>>();
+
+/** What a store calls a ticket of that swarm. */
+export function storedLeave(swarmId: string, { id, exclusive, resource, fence }: Ticket): StoredLeave {
+  const swarm = swarmId.slice(0, 32);
+  const name = `${swarm}-${toHex(portableHash(utf8Bytes(resource))).slice(0, 32)}`;
+  return { ticket: `${swarm}-${id}`, ...(exclusive && { fence: { resource: name, value: fence ?? 0 } }) };
+}
+
+/** The error for a store that failed without ending the ticket. */
+export function storeFailed(id: number, cause: unknown, ticket?: Ticket): StateError {
+  const message = `the store failed, and ticket ${id} stays open: repeat the call (this error's cause has the details)`;
+  return new StateError('STORE_FAILED', message, { cause, ...(ticket && { ticket }) });
+}
+
+/** One guarded call's use of its store: waits for overlapping calls, and retries transactions. */
+export class StoreAccess<Transaction> {
+  /** True once a limit or the caller's signal has ended a wait. The error then says nothing about the effect. */
+  hasGivenUp = false;
+  private readonly key: string;
+  private readonly timeoutMs: number;
+  private readonly waitMs: number;
+
+  constructor(
+    private readonly store: TicketStore<Transaction>,
+    private readonly swarmId: string,
+    private readonly id: number,
+    readonly options: StoreWaitOptions,
+  ) {
+    this.key = `${store.id}/${swarmId}/${id}`;
+    this.timeoutMs = timerMs(options.timeoutMs ?? TIMEOUT_MS);
+    const { waitMs = this.timeoutMs } = options;
+    if (!(waitMs >= 0)) throw new RangeError(`waitMs must be a number of milliseconds from 0 on, not ${waitMs}`);
+    this.waitMs = timerMs(Math.min(waitMs, Number.MAX_SAFE_INTEGER));
+  }
+
+  /** Rejects unless the store answers. */
+  async check(): Promise<void> {
+    const { store, id, timeoutMs } = this;
+    // An overlapping call may hold the store's only connection.
+    if (store.check === undefined || underWay.has(this.key)) return;
+    const silent = (): StateError => storeFailed(id, new Error(`the store did not answer within ${timeoutMs} ms`));
+    const check = (signal: AbortSignal): Promise<void> => unlessAborted(Promise.resolve(store.check?.()), signal);
+    await this.retrying(() => this.within(timeoutMs, silent, check), isTransient);
+  }
+
+  /** The store's `once`. A transaction that fails is tried again while `shouldRetry` agrees, for `timeoutMs`. */
+  once(ticket: Ticket, work: Work<Transaction>, shouldRetry = isTransient): Promise<Ended | 'begun'> {
+    const leave = storedLeave(this.swarmId, ticket);
+    const message = `another call is still running ticket ${ticket.id}: repeat this call to get its result, and do not settle the ticket`;
+    const stillRunning = (): StateError => new StateError('STILL_RUNNING', message, { ticket });
+    const call = async (signal: AbortSignal): Promise<Ended | 'begun'> => {
+      const ended = await this.tracked(this.store.once(leave, work, signal));
+      if (ended !== 'begun') return ended;
+      // A user's own store may answer `begun` for a healthy run. If that run is in this process, it can be awaited.
+      const others = underWay.get(this.key);
+      if (others !== undefined) await unlessAborted(Promise.allSettled(others), signal);
+      return this.tracked(this.store.once(leave, work, signal));
+    };
+    return this.retrying(() => this.within(this.waitMs, stillRunning, call), shouldRetry, ticket);
+  }
+
+  private async tracked<T>(call: Promise<T>): Promise<T> {
+    const calls = underWay.get(this.key) ?? new Set();
+    underWay.set(this.key, calls.add(call));
+    try {
+      return await call;
+    } finally {
+      calls.delete(call);
+      if (calls.size === 0) underWay.delete(this.key);
+    }
+  }
+
+  /** Gives `call` a signal that aborts with `late()` after `ms`, or with the caller's signal. */
+  private async within<T>(ms: number, late: () => Error, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const over = new AbortController();
+    const timer = setTimeout(() => over.abort(late()), ms);
+    const { signal } = this.options;
+    if (signal?.aborted === true) over.abort(signal.reason);
+    const forget = onAbort(signal, () => over.abort(signal?.reason));
+    try {
+      return await call(over.signal);
+    } catch (thrown) {
+      if (over.signal.aborted && thrown === over.signal.reason) this.hasGivenUp = true;
+      throw thrown;
+    } finally {
+      clearTimeout(timer);
+      forget();
+    }
+  }
+
+  private async retrying<T>(
+    call: () => Promise<T>,
+    shouldRetry: (thrown: unknown) => boolean,
+    ticket?: Ticket,
+  ): Promise<T> {
+    let deadlineMs: number | undefined;
+    for (let pauseMs = RETRY_PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS.most)) {
+      try {
+        return await call();
+      } catch (thrown) {
+        if (this.hasGivenUp || !this.store.rollsBack || !shouldRetry(thrown)) throw thrown;
+        deadlineMs ??= performance.now() + this.timeoutMs;
+        const leftMs = deadlineMs - performance.now();
+        this.hasGivenUp = true;
+        if (leftMs <= 0) throw storeFailed(this.id, thrown, ticket);
+        // At random, so that transactions which conflicted do not meet again.
+        await pause(Math.min(leftMs, Math.random() * pauseMs), this.options.signal);
+        this.hasGivenUp = false;
+      }
+    }
+  }
+}

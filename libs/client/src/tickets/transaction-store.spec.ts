@@ -1,0 +1,168 @@
+import type { Ticket } from '@concordat/shared-state';
+import { deferred, ReadCommitted, type Session } from '../testing/locking-table';
+import { type Payment, PAYMENT, TicketScene } from '../testing/ticket-scene';
+import { type EffectContext, guarded } from './guarded';
+import { type Ended, STALE_FENCE, type StoredLeave } from './ticket-store';
+import { type TicketTable, transactionStore } from './transaction-store';
+
+const DONE: Ended = { outcome: 'done', cost: 1, result: '"paid"' };
+const coded = (code: string): Error => Object.assign(new Error('refused'), { code });
+
+let database: ReadCommitted;
+beforeEach(() => void (database = new ReadCommitted()));
+
+describe('a table at READ COMMITTED', () => {
+  /** The second call begins while the first is in its effect, which lasts until the second waits or has ended. */
+  async function overlap(first: StoredLeave, second: StoredLeave): Promise<unknown[]> {
+    const inEffect = deferred();
+    const mayEnd = deferred();
+    database.onWait = mayEnd.resolve;
+    const running = transactionStore(database.table('one')).once(first, async () => {
+      inEffect.resolve();
+      await mayEnd.promise;
+      return DONE;
+    });
+    await inEffect.promise;
+    const other = transactionStore(database.table('two')).once(second, () => Promise.resolve({ ...DONE, cost: 2 }));
+    return Promise.all([running, other.finally(mayEnd.resolve)]);
+  }
+
+  it('runs a ticket once when two processes overlap', async () => {
+    expect(await overlap({ ticket: 't' }, { ticket: 't' })).toEqual([DONE, DONE]);
+  });
+
+  it('refuses a lower fence that overlaps a higher one', async () => {
+    const fenced = (value: number): StoredLeave => ({ ticket: `t-${value}`, fence: { resource: 'web', value } });
+    expect(await overlap(fenced(9), fenced(8))).toEqual([DONE, STALE_FENCE]);
+  });
+
+  it('runs different tickets side by side', async () => {
+    const store = transactionStore(database.table('one'));
+    const inner = (): Promise<Ended> => store.once({ ticket: 'b' }, () => Promise.resolve(DONE)) as Promise<Ended>;
+    expect(await store.once({ ticket: 'a' }, inner)).toEqual(DONE);
+  });
+
+  it('runs a ticket once in one process, also if the table locks nothing', async () => {
+    const { rows } = database;
+    const table: TicketTable<undefined> = {
+      id: 'one',
+      transaction: (work) => work(undefined),
+      get: (_, key) => rows.get(key),
+      put: (_, key, value) => rows.set(key, value),
+    };
+    const work = jest.fn(() => Promise.resolve(DONE));
+    await Promise.all([1, 2].map(() => transactionStore(table).once({ ticket: 't' }, work)));
+    expect(work).toHaveBeenCalledTimes(1);
+  });
+
+  it('reads the rows of release 0.2.0', async () => {
+    database.rows.set('ticket-t', '{"outcome":"done","result":"\\"paid\\"","cost":1}').set('fence-web', '9');
+    const store = transactionStore(database.table('one'));
+    const work = jest.fn();
+    expect(await store.once({ ticket: 't' }, work)).toEqual(DONE);
+    expect(await store.once({ ticket: 'u', fence: { resource: 'web', value: 8 } }, work)).toEqual(STALE_FENCE);
+  });
+
+  it('repeats a result if put only inserts', async () => {
+    const table = database.table('one');
+    const put: typeof table.put = (session, key, value) =>
+      database.rows.has(key) ? Promise.reject(coded('23505')) : table.put(session, key, value);
+    const store = transactionStore({ ...table, put });
+    await store.once({ ticket: 't' }, () => Promise.resolve(DONE));
+    expect(await store.once({ ticket: 't' }, jest.fn())).toEqual(DONE);
+  });
+});
+
+describe('a guarded call whose transaction is rolled back', () => {
+  let scene: TicketScene;
+  let ticket: Ticket;
+  let table: TicketTable<Session>;
+  let effect: jest.Mock<unknown, [Payment, EffectContext<Session>]>;
+  beforeEach(async () => {
+    scene = new TicketScene();
+    ticket = await scene.ask();
+    table = database.table('bank');
+    effect = jest.fn<unknown, [Payment, EffectContext<Session>]>(() => 'paid');
+  });
+  afterEach(() => jest.restoreAllMocks());
+
+  const pay = (timeoutMs?: number) =>
+    guarded(scene.payer, { kind: 'pay', store: transactionStore(table) }, effect)(ticket, PAYMENT, { timeoutMs });
+  const failing = (error: Error) => (): never => {
+    throw error;
+  };
+
+  it.each<[string, Error]>([
+    ['a serialization failure', coded('40001')],
+    ['a deadlock', coded('40P01')],
+    ['a lock timeout', coded('55P03')],
+    ['a server that shuts down', coded('57P01')],
+    ['a lost connection', new Error('Connection terminated unexpectedly')],
+    ['SQLITE_BUSY', coded('SQLITE_BUSY_SNAPSHOT')],
+    ['SQLITE_BUSY of node:sqlite', Object.assign(new Error('database is locked'), { code: 'ERR_SQLITE_ERROR' })],
+    ['an error that an ORM has wrapped', new Error('query failed', { cause: coded('40001') })],
+  ])('is retried after %s, in the effect and at the commit', async (_, error) => {
+    effect.mockImplementationOnce(failing(error));
+    database.beforeCommit = jest.fn().mockImplementationOnce(failing(error));
+    expect(await pay()).toMatchObject({ result: 'paid', repeated: false, ticket: { state: 'done' } });
+    expect(effect).toHaveBeenCalledTimes(3);
+  });
+
+  it('gives each try the approved arguments and the default cost', async () => {
+    effect.mockImplementationOnce((payment, { charge }) => {
+      Object.assign(payment, { amount: 9000 });
+      charge(1);
+      throw coded('40001');
+    });
+    expect((await pay()).ticket.cost).toBe(100);
+    expect(effect.mock.calls[1]?.[0]).toEqual(PAYMENT);
+  });
+
+  it.each<[string, Error]>([
+    ['for longer than its timeout', coded('40001')],
+    ['with an unknown error', new Error('what now')],
+  ])('keeps the approval if commits fail %s', async (_, cause) => {
+    const now = performance.now.bind(performance);
+    let aheadMs = 0;
+    jest.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
+    database.beforeCommit = () => {
+      aheadMs += 10_000;
+      throw cause;
+    };
+    await expect(pay(15_000)).rejects.toMatchObject({ code: 'STORE_FAILED', cause });
+    expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([3, 'started']);
+    database.beforeCommit = () => undefined;
+    expect(await pay()).toMatchObject({ result: 'paid', repeated: false });
+  });
+
+  it('does not start the ticket while the database is down', async () => {
+    table = { ...table, transaction: () => Promise.reject(coded('ECONNREFUSED')) };
+    await expect(pay(50)).rejects.toMatchObject({ code: 'STORE_FAILED' });
+    expect(scene.now(ticket)?.state).toBe('granted');
+  });
+
+  it('returns the result of the call that committed meanwhile, not its own', async () => {
+    database.beforeCommit = ({ writes }) => {
+      database.beforeCommit = () => undefined;
+      for (const key of writes.keys()) database.rows.set(key, JSON.stringify({ ...DONE, result: '"other"', run: 'x' }));
+      throw coded('40001');
+    };
+    expect(await pay()).toMatchObject({ result: 'other', repeated: true });
+  });
+
+  it('has no effect if a deferred constraint rejects the commit', async () => {
+    database.beforeCommit = jest.fn().mockImplementationOnce(failing(coded('23503')));
+    await expect(pay()).rejects.toMatchObject({ code: 'NO_EFFECT', cause: { code: '23503' } });
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
+  it('commits without a result that is too long for the column, and says so', async () => {
+    const { put } = database.table('bank');
+    table = { ...table, put: (...row) => (row[2].length > 255 ? Promise.reject(coded('22001')) : put(...row)) };
+    jest.spyOn(process, 'emitWarning').mockImplementation();
+    effect.mockReturnValue('x'.repeat(300));
+    const warning = 'the result was not stored: the store failed with 22001';
+    expect(await pay()).toMatchObject({ result: 'x'.repeat(300), warning, ticket: { state: 'done' } });
+    expect(await pay()).toMatchObject({ result: null, repeated: true, warning });
+  });
+});

@@ -1,0 +1,88 @@
+import { patch, test } from './build.mjs';
+
+/** Locks, retries, overlapping calls and results of executors. */
+export const TICKET_EXECUTORS = [
+  {
+    name: 'table-store-reads-unlocked',
+    section: '15',
+    rule: 'A store locks a ticket before it reads it.',
+    patches: [
+      patch('client/tickets/transaction-store', "await this.table.put(transaction, `lock-${ticket}`, '1');", ''),
+    ],
+    killers: [test('client/tickets/transaction-store', 'runs a ticket once when two processes overlap')],
+  },
+  {
+    name: 'table-store-fence-unlocked',
+    section: '15',
+    rule: 'A store locks a resource before it reads its fence.',
+    patches: [
+      patch(
+        'client/tickets/transaction-store',
+        'if (fence !== undefined) await this.table.put(',
+        'if (false) await this.table.put(',
+      ),
+    ],
+    killers: [test('client/tickets/transaction-store', 'refuses a lower fence that overlaps a higher one')],
+  },
+  {
+    name: 'guarded-never-retries',
+    section: '15',
+    rule: 'A rollback that a retry cures does not use up the approval.',
+    patches: [patch('client/tickets/guarded', 'isTransient(thrown) || isTransient(threw?.error)', 'false')],
+    killers: [test('client/tickets/transaction-store', 'gives each try the approved arguments and the default cost')],
+  },
+  {
+    name: 'guarded-starts-without-store',
+    section: '15',
+    rule: 'A ticket does not start while its store is down.',
+    patches: [patch('client/tickets/guarded', 'await access.check();', '')],
+    killers: [test('client/tickets/transaction-store', 'does not start the ticket while the database is down')],
+  },
+  {
+    name: 'guarded-returns-rolled-back-result',
+    section: '15',
+    rule: 'A caller never gets the result of a run that was rolled back.',
+    patches: [patch('client/tickets/guarded', 'isOwn || !this.guard.store.rollsBack', 'true')],
+    killers: [
+      test('client/tickets/transaction-store', 'returns the result of the call that committed meanwhile, not its own'),
+    ],
+  },
+  {
+    name: 'file-store-healthy-run-unsure',
+    section: '15',
+    rule: 'A run whose process lives is not reported as interrupted.',
+    patches: [
+      patch(
+        'client/tickets/run-marker',
+        'marker.isSocket() ? await isListening(folder, name) : isAlive(Number(pid))',
+        'false',
+      ),
+    ],
+    killers: [
+      test(
+        'client/tickets/overlapping-calls',
+        'tells a stopped process from a dead one by its socket, whatever its process id',
+      ),
+    ],
+  },
+  {
+    name: 'guarded-first-result-from-store',
+    section: '15',
+    rule: 'The first caller gets the value that the effect returned.',
+    patches: [
+      patch(
+        'client/tickets/guarded',
+        'result: own.value as Result',
+        "result: JSON.parse(ended.result ?? 'null') as Result",
+      ),
+    ],
+    killers: [test('client/tickets/outcomes', 'is real for the first caller, and stored with a warning: Date')],
+  },
+  {
+    name: 'run-calls-healthy-run-unsure',
+    section: '15',
+    rule: '`ticket run` does not report a command that still runs as unsure.',
+    patches: [patch('cli/ticket/run-once', ' && !this.isRunningElsewhere', '')],
+    killers: [test('cli/ticket/run-once', 'waits for a command that runs on after its ticket has become unsure')],
+  },
+];
