@@ -58,9 +58,14 @@ export async function runHeld(
   const kinship = newKinship();
   const told = { FENCE: String(hold.fence), CONCORDAT_LOCK: hold.name, CONCORDAT_LEASE: String(hold.lease) };
   warden.tell({ ...kinship, ...deadlines(hold) });
-  const { pid, exit, stopForwarding } = await startCommand(words, { ...inherited, ...told }, kinship);
-  warden.tell({ pid });
   const stopTelling = keepTelling(hold, warden);
+  const { pid, exit, stopForwarding } = await startCommand(words, { ...inherited, ...told }, kinship).catch(
+    (thrown: unknown) => {
+      stopTelling();
+      throw thrown;
+    },
+  );
+  warden.tell({ pid });
   const endFamily = (): Promise<boolean> => {
     const latestMs = machineMs() + deadlines(hold).graceMs;
     return new Family(kinship, pid).end(() => Math.min(latestMs, deadlines(hold).killAtMs));
