@@ -38,7 +38,7 @@ function notStarted(file: string, thrown: unknown): CliError {
 export function newKinship(): Kinship {
   const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
   let markDescriptor = MARK_DESCRIPTOR_MIN;
-  while (inheritance().descriptors.includes(markDescriptor)) markDescriptor++;
+  while (inheritance().descriptors().includes(markDescriptor)) markDescriptor++;
   const outsiders = (processTable() ?? []).filter(({ group }) => group === process.pid).map(({ pid }) => pid);
   return { mark, markDescriptor, ...(outsiders.length > 0 && { sharedGroup: { id: process.pid, outsiders } }) };
 }
@@ -77,7 +77,7 @@ async function spawnCommand(
   // A command that cannot start is spawned directly, so that its failure is not taken for an exit code.
   const isIndirect = ignored.length > 0 && isRunnable(words[0] ?? '', env);
   const commandLine = isIndirect ? withIgnoredSignals(words, ignored) : words;
-  const passed = new Map([0, 1, 2, ...descriptors].map((descriptor) => [descriptor, descriptor]));
+  const passed = new Map([0, 1, 2, ...descriptors()].map((descriptor) => [descriptor, descriptor]));
   const markFile = openMarkFile(kinship.mark);
   if (markFile !== undefined && kinship.markDescriptor !== undefined) passed.set(kinship.markDescriptor, markFile);
   const stdio = Array.from({ length: Math.max(...passed.keys()) + 1 }, (_, index) => passed.get(index) ?? 'ignore');

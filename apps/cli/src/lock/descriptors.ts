@@ -59,6 +59,25 @@ function fromDev(args: readonly string[]): number[] {
   });
 }
 
-/** The descriptors above 2 that this process was started with. Call it before the process opens any file or stream. */
-export const inheritedDescriptors = (args: readonly string[]): number[] =>
-  (process.platform === 'linux' ? fromProc() : fromDev(args)).filter((descriptor) => descriptor >= FIRST_EXTRA);
+function identityOf(descriptor: number): string | undefined {
+  try {
+    const { dev, ino } = fstatSync(descriptor, { bigint: true });
+    return `${dev}:${ino}`;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Records the descriptors above 2 that this process was started with. Call it before the process opens any file or stream. The returned function
+ * lists those that still refer to the same file: a thread of Node.js may have had a file open for a moment, such as the system's certificates.
+ */
+export function recordDescriptors(args: readonly string[]): () => number[] {
+  const open = process.platform === 'linux' ? fromProc() : fromDev(args);
+  const extra = open.filter((descriptor) => descriptor >= FIRST_EXTRA);
+  const identities = extra.map(identityOf);
+  return () =>
+    extra.filter(
+      (descriptor, index) => identities[index] !== undefined && identityOf(descriptor) === identities[index],
+    );
+}

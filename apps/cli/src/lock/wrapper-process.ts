@@ -2,7 +2,7 @@ import { closeSync, constants as files, openSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { type ExitCode } from '../errors';
-import { inheritedDescriptors } from './descriptors';
+import { recordDescriptors } from './descriptors';
 import { ignoredSignals } from './ignored-signals';
 
 // `lock` and `ticket run` wrap a user's command. This module holds the state of such a process, and undoes what Node.js does differently from a
@@ -10,7 +10,7 @@ import { ignoredSignals } from './ignored-signals';
 
 /** What this process was started with, and passes on to the command. */
 export interface Inheritance {
-  readonly descriptors: readonly number[];
+  readonly descriptors: () => readonly number[];
   readonly ignored: readonly NodeJS.Signals[];
 }
 
@@ -25,7 +25,7 @@ export const FATAL_SIGNALS: readonly NodeJS.Signals[] = (
   ] as NodeJS.Signals[]
 ).filter((signal) => signal in constants.signals);
 
-let inherited: Inheritance = { descriptors: [], ignored: [] };
+let inherited: Inheritance = { descriptors: () => [], ignored: [] };
 const received = new Set<NodeJS.Signals>();
 
 /** Empty before `prepareWrapper`. */
@@ -71,7 +71,7 @@ function keepTerminalModes(terminals: readonly number[]): void {
 export function prepareWrapper(args: readonly string[]): void {
   // Otherwise SIGUSR1 opens a debugger port into a process that holds a private key.
   if (FATAL_SIGNALS.includes('SIGUSR1')) restoreDefaultAction('SIGUSR1');
-  inherited = { descriptors: inheritedDescriptors(args), ignored: ignoredSignals(process.env) };
+  inherited = { descriptors: recordDescriptors(args), ignored: ignoredSignals(process.env) };
   ignoreSignals(inherited.ignored.filter((signal) => FATAL_SIGNALS.includes(signal)));
   keepBlocking(process.stdout);
   keepBlocking(process.stderr);

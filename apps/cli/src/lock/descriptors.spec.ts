@@ -1,0 +1,14 @@
+import { closeSync, openSync } from 'node:fs';
+import { recordDescriptors } from './descriptors';
+
+it('does not pass on a descriptor whose number has been reused for another file', () => {
+  const kept = openSync(__filename, 'r');
+  const closed = openSync(__filename, 'r');
+  const descriptors = recordDescriptors([]);
+  closeSync(closed);
+  const reused = openSync('/dev/null', 'r');
+  const passed = descriptors();
+  closeSync(kept);
+  closeSync(reused);
+  expect([passed.includes(kept), passed.includes(closed)]).toEqual([true, false]);
+});
