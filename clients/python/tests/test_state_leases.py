@@ -58,6 +58,13 @@ class LeaseTime(unittest.TestCase):
         until(lambda: other._lost.at > 3000)
         self.assertEqual((self.renewals, one._lost.at, other._lost.at), ([[one.id, other.id]], 40, 3010))
 
+    def test_a_long_lease_is_renewed_before_members_forget_the_client(self) -> None:
+        self.leases = Leases(self.execute, request_lifetime=120)
+        lease = self.leases.grant(3000, 30)
+        self.go_to(40)
+        until(lambda: lease._lost.at > 3000)
+        self.assertEqual(self.renewals, [[lease.id]])
+
     def test_a_late_confirmation_revives_nothing(self) -> None:
         lease = self.leases.grant(30, 30)
         self.takes = 25

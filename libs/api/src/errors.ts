@@ -67,7 +67,7 @@ export const ERRORS = {
   UNSUPPORTED_MEDIA_TYPE: [415, 'The body is not `application/json`.'],
   DEMO_BUSY: [429, 'Too many demonstrations are running or waiting.'],
   ENVELOPE_FULL: [429, 'The requests before it fill its envelope or batch. It was not executed: hand it in again.'],
-  POOL_FULL: [429, 'As many requests wait as may: try again later.'],
+  POOL_FULL: [429, 'A queue is full, or the client table has no room for a new client: try again later.'],
   RATE_LIMITED: [429, 'The client asks more often than it may.'],
   HEADERS_TOO_LARGE: [431, 'The headers are too large.'],
   INTERNAL: [500, 'The service failed; its log says why.'],

@@ -86,6 +86,13 @@ export class Deduplication {
     }
   }
 
+  /** Number of clients that `forget` would drop at `logTime`. Changes nothing. */
+  countExpired(logTime: Millis): number {
+    let count = 0;
+    for (const [key, { forgetAfter }] of this.clients) if (forgetAfter < logTime && key.startsWith('c:')) count++;
+    return count;
+  }
+
   /** Appends the whole table. */
   write(writer: Writer): void {
     writer.u32(this.clients.size);

@@ -181,6 +181,16 @@ export class Ledger {
     return this.deduplication.hasRoomFor(signerKey);
   }
 
+  /** Records in the client table, those of gateways included. */
+  get clients(): number {
+    return this.deduplication.size;
+  }
+
+  /** Number of client records that a checkpoint at that log time would drop. */
+  expiredClients(logTime: Millis): number {
+    return this.deduplication.countExpired(logTime);
+  }
+
   /** Executes the next sequence; `batch` is undefined for the null batch. */
   execute(sequence: Sequence, batch: Batch | undefined): Execution {
     invariant(

@@ -359,6 +359,8 @@ export interface ReplicaState {
   readonly membersNonce: number;
   /** True for a member of the epoch whose votes count. */
   readonly votes: boolean;
+  /** Records in the client table (Spec §9.5). New clients are refused at `clients_max`. */
+  readonly clients: number;
   readonly poolEnvelopes: number;
   readonly poolBytes: number;
   /** Members against whom this member holds a proof. */
@@ -389,6 +391,8 @@ export interface Replica {
    */
   unknownVote(message: Verified): string | undefined;
   state(): ReplicaState;
+  /** Number of client records that a checkpoint at that log time would drop. Reads the whole table. */
+  expiredClients(logTime: Millis): number;
   /** How far the members are with the key that they share; undefined where they share none. */
   swarmKey(): KeyProgress | undefined;
   /** The ballots that the swarm knows of; undefined where it has none. */

@@ -1,3 +1,4 @@
+export { ClientSweeper, type SweeperPorts } from './client-sweeper';
 export { clockInWords, clocksApart } from './clocks';
 export type { Connectivity, Link } from './connectivity';
 export { DecidedTotals } from './decided-totals';

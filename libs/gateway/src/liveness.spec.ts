@@ -37,6 +37,12 @@ describe('the swarm as a member sees it', () => {
       { health: 'healthy', healthy: 4, reachesQuorum: true, canLoseOneMore: true, faultMargin: 1, behind: 0 },
     ],
     [
+      'the client table is full',
+      state(all, { clients: 20_000 }),
+      1_100,
+      { health: 'degraded', healthy: 4, reachesQuorum: true },
+    ],
+    [
       'one is silent',
       state([peer(1), peer(2)]),
       1_100,

@@ -120,9 +120,10 @@ export function viewSwarm(state: ReplicaState, now: Millis, options: LivenessOpt
     ({ executed, headDigest }) => executed === state.executed && headDigest !== state.headDigest,
   );
   const wellHere = state.promisedView === state.view && stateOf(self) === 'healthy' && !diverged;
+  const hasRoom = state.clients < committee.table.clientsMax;
   const allWell = members.every(({ state: its }) => its === 'healthy') && connectivity.down.length === 0;
   return {
-    health: !reachesQuorum ? 'partitioned' : allWell && wellHere ? 'healthy' : 'degraded',
+    health: !reachesQuorum ? 'partitioned' : allWell && wellHere && hasRoom ? 'healthy' : 'degraded',
     members,
     healthy: members.filter(({ member, state: its }) => its === 'healthy' && committee.isVoter(member)).length,
     reachesQuorum,

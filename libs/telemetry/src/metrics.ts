@@ -145,6 +145,10 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
       QUEUE_LANES,
     ),
     poolRequests: gauge('consensus_pool_requests', 'Requests in the pool, waiting for a decision.'),
+    clientsUsed: gauge(
+      'consensus_clients_used_ratio',
+      'Records in the client table, divided by clients_max. At 1, new clients are refused.',
+    ),
     poolUsed: gauge('consensus_pool_used_ratio', 'How full the pool is, by number or bytes, whichever is more.'),
     pipeline: gauge('consensus_pipeline_sequences', 'Sequences that this node has voted for and not seen decided.'),
     inboxEvents: gauge('consensus_inbox_events', 'Messages and requests that wait in the inbox for their turn.'),

@@ -319,3 +319,31 @@ tests:
         eval_time: 4m
         exp_samples:
           - { labels: '{alertname="PoolNearlyFull"}', value: 1 }
+
+  - name: a burst of clients fills the client table, and their records expire while one member lags
+    interval: 15s
+    input_series:
+      - {
+          series: 'consensus_clients_used_ratio{swarm="s", service="consensus-node", node="n0"}',
+          values: '0.1x8 1x8 0x8',
+        }
+      - {
+          series: 'consensus_clients_used_ratio{swarm="s", service="consensus-node", node="n1"}',
+          values: '0.1x8 1x8 0x8',
+        }
+      - {
+          series: 'consensus_clients_used_ratio{swarm="s", service="consensus-node", node="n2"}',
+          values: '0.1x8 1x8 0x8',
+        }
+      - { series: 'consensus_clients_used_ratio{swarm="s", service="consensus-node", node="n3"}', values: '0.1x8 1x17' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="ClientTableNearlyFull"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []

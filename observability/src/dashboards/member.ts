@@ -44,6 +44,13 @@ const now = [
     colors: lowIsGood(0.5, 0.8),
   }),
   figure({
+    title: 'Client table',
+    description: 'How full the client table is. When it is full, new clients are refused: see ClientTableNearlyFull.',
+    unit: PercentUnit,
+    queries: [{ expr: `consensus_clients_used_ratio{${MEMBER}}`, legend: 'used' }],
+    colors: lowIsGood(0.5, 0.8),
+  }),
+  figure({
     title: 'Engine',
     description: 'The protocol that orders requests, chosen with the genesis for life.',
     unit: Count,

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { AnswerOf } from '@concordat/api';
 import { messageOf } from '../errors';
 import { HttpApi } from '../http-api';
 
@@ -26,6 +27,13 @@ export interface WaitOptions {
   readonly enough?: readonly string[];
 }
 
+/** True for a healthy member, and for one that is degraded only by a full client table, which frees itself and must not fail a start. */
+export function isWell(health: AnswerOf<'get_health'>): boolean {
+  const { status, clients = 0, clients_max: clientsMax = Infinity } = health;
+  if (status !== 'degraded' || clients < clientsMax) return status === 'healthy';
+  return health.not_voting_because === null && health.out_of_reach.length + health.byzantine_nodes.length === 0;
+}
+
 /**
  * Waits until all members answer that they are healthy. Resolves with those that did not within `timeoutMs`, and at once
  * when `signal` aborts.
@@ -38,8 +46,9 @@ export async function waitUntilHealthy(members: readonly MemberAddress[], option
     let reason = '';
     while (performance.now() < deadlineMs && !options.signal.aborted) {
       try {
-        const { status } = await api.call('get_health', {}, { timeoutMs: PROBE_TIMEOUT_MS });
-        if (status === 'healthy' || options.enough?.includes(status) === true) {
+        const health = await api.call('get_health', {}, { timeoutMs: PROBE_TIMEOUT_MS });
+        const { status } = health;
+        if (isWell(health) || options.enough?.includes(status) === true) {
           healthy += 1;
           options.onHealthy(healthy);
           return undefined;

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { HttpApi } from '../http-api';
+import { isWell } from './health-wait';
 import { type LocalMember, type LocalSwarm } from './local-swarm';
 
 const STEP_MS = 100;
@@ -41,7 +42,7 @@ async function standingOf(member: LocalMember, swarm: LocalSwarm): Promise<Stand
     return {
       member,
       state: ready ? 'ready' : health.votes ? 'coming' : 'out',
-      isWell: health.status === 'healthy',
+      isWell: isWell(health),
       isIsolated,
       answers: true,
       reason: ready ? '' : isIsolated ? 'it is isolated, for it was proven to lie' : reasons.join(', and '),

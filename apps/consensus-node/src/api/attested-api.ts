@@ -16,7 +16,7 @@ import { ATTEST_WAIT_MS, type Attested } from '../state/attesters';
 import { LockTurns } from './lock-turns';
 import { type NodeApi } from './node-api';
 import { reachRevision, VERDICT_MS } from './reached';
-import { leaving, refusalOf } from './refusals';
+import { leaving, poolFull, refusalOf } from './refusals';
 import { behind, checkedRequest, checkProtocol, compactedError, notAttested, notExecuted } from './state-refusals';
 
 /** Answers about the shared state that f + 1 members sign, for clients that believe none of them (Spec §14.7). All methods throw ApiErrors. */
@@ -39,6 +39,8 @@ export class AttestedApi {
       shared.resultsOf(envelope.id) === undefined ? (await this.proposals.submit(bytes, true)).status : 'decided';
     const results = shared.resultsOf(envelope.id);
     if (results !== undefined) return { results, ...(await this.gather({ envelope: envelope.id }, results)) };
+    if (status === 'rejected' && this.member.state().clients >= this.member.committee.table.clientsMax)
+      throw poolFull('the client table filled up while the request waited, so it was refused: retry later');
     throw status === 'decided'
       ? behind('this member does not know any more what the envelope came to')
       : notExecuted(proposalId(envelope, 0));

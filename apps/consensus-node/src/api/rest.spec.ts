@@ -281,6 +281,8 @@ describe('the REST interface', () => {
       clock: member.now(),
       time: member.now(),
       time_decided_in: null,
+      clients: 0,
+      clients_max: 20_000,
       consensus_history_size: 0,
     });
     member.heard = [0, 2];

@@ -61,6 +61,8 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
     clock: member.clock(),
     time: member.now(),
     time_decided_in: member.timeOrigin.proposal ?? null,
+    clients: state.clients,
+    clients_max: committee.table.clientsMax,
   };
 }
 

@@ -13,7 +13,14 @@ import {
   OBSERVER,
   envelopesIn,
 } from '@concordat/protocol';
-import { DecidedTotals, type Gateway, ProposalLookup, Proposals, type SwarmView } from '@concordat/gateway';
+import {
+  type ClientSweeper,
+  DecidedTotals,
+  type Gateway,
+  ProposalLookup,
+  Proposals,
+  type SwarmView,
+} from '@concordat/gateway';
 import { type EpochStart, type HostObserver, ReplicaHost } from '@concordat/replica-host';
 import { systemClock } from '../clocks/system-clock';
 import { type DecisionRecord } from '@concordat/records';
@@ -38,6 +45,7 @@ import { FastPathShare } from '../telemetry/fast-path-share';
 import { observeHost } from '../telemetry/member-observer';
 import { PhaseClock } from '../telemetry/phase-clock';
 import { buildGateway } from './build-gateway';
+import { buildSweeper } from './build-sweeper';
 import { createRuntime, type MemberRuntime, placeOf } from './epoch-runtime';
 import { canHandOn, Regroup } from './hand-on';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
@@ -89,6 +97,7 @@ export class ConsensusMember implements MemberPort {
   private watch: SwarmWatch;
   private failedViews: FailedViews;
   private readonly epochStopwatch: EpochStopwatch;
+  private readonly clientSweeper: ClientSweeper;
   private readonly retention: Retention;
   private readonly regroup = new Regroup(this, () => systemClock.monotonicMs());
 
@@ -143,6 +152,7 @@ export class ConsensusMember implements MemberPort {
       savedTimes,
     });
     this.confirmations = new EpochConfirmations(this, askToConfirm(bus, genesis.swarm));
+    this.clientSweeper = buildSweeper(this, order, (time) => this.host.runtime.replica.expiredClients(time));
     this.askValidator = askValidator(bus, genesis.swarm);
     this.control = new Control({ identity, settings, logger, member: this, host: () => this.host });
     this.events = new MemberEvents({ identity, committee: () => this.committee, clock: systemClock, bus });
@@ -303,6 +313,7 @@ export class ConsensusMember implements MemberPort {
     this.replays.keep(systemClock.monotonicMs());
     this.ballots.look();
     this.shared.look();
+    this.clientSweeper.check();
     this.clocks.look();
     this.proposals.sweep(this.monotonicMs(), this.now());
     this.epochWaiters.look(this.monotonicMs(), () => false);

@@ -40,6 +40,7 @@ export function sampleMetrics(metrics: NodeMetrics, member: SampledMember, count
     metrics.poolRequests.set(state.poolEnvelopes);
     const { poolEnvelopesMax, poolBytesMax } = counts.pool;
     metrics.poolUsed.set(Math.max(state.poolEnvelopes / poolEnvelopesMax, state.poolBytes / poolBytesMax));
+    metrics.clientsUsed.set(state.clients / member.committee.table.clientsMax);
     metrics.pipeline.set(counts.phases.underWay);
     const stages = member.ballots.log?.all.map((ballot) => ballot.stageAt(state.logTime)) ?? [];
     for (const stage of BALLOT_STAGES) metrics.ballots.set(stage, stages.filter((each) => each === stage).length);

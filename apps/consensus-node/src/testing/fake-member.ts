@@ -293,6 +293,7 @@ export class FakeMember implements MemberPort {
       headDigest: head,
       logTime: this.now(),
       totalDecided: this.decisions.statistics.requests.decided,
+      clients: 0,
       poolEnvelopes: this.pool.length,
       poolBytes: 0,
       proven: this.proven.map(memberIndex),

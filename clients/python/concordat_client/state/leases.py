@@ -88,8 +88,10 @@ class Lease:
 class Leases:
     """The leases of one client. One daemon thread renews them together, and ends with the last."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: Run, request_lifetime: float = math.inf) -> None:
+        """Members forget a key that is silent for `request_lifetime` seconds, and a full client table refuses it."""
         self._run = run
+        self._request_lifetime = request_lifetime
         self._changed = threading.Condition()
         self._kept: dict[int, tuple[float, Lost]] = {}
         self._is_renewing = False
@@ -145,7 +147,7 @@ class Leases:
 
         def due_at(kept: tuple[float, Lost]) -> float:
             ttl, lost = kept
-            return lost.at - ttl + ttl / RENEWALS_PER_TTL
+            return lost.at - ttl + min(ttl, self._request_lifetime) / RENEWALS_PER_TTL
 
         with self._changed:
             while True:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable
 from typing import Any, TypeVar
@@ -52,7 +53,9 @@ class Session:
             if genesis
             else UnsignedRequests(members, turns)
         )
-        self.id, self._leases = self._requests.id, Leases(self._requests.run)
+        request_lifetime = genesis["request_lifetime_max_ms"] / 1000 if genesis else math.inf
+        self.id = self._requests.id
+        self._leases = Leases(self._requests.run, request_lifetime)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
         self.waiters = Waiters(self)
         # A waiter whose lease `close` has ended must not queue again.

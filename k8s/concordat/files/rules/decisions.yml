@@ -63,3 +63,13 @@ groups:
           summary: 'The pool of {{ $labels.node }} is {{ $value | humanizePercentage }} full'
           description: 'New requests will be refused when it is full.'
           runbook: https://concordat.example/docs/operating/alerts.md#poolnearlyfull
+      # All members have the same table: the median ignores one that lags or lies.
+      - alert: ClientTableNearlyFull
+        expr: quantile by (swarm) (0.5, consensus_clients_used_ratio) > 0.8
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The client table of swarm {{ $labels.swarm }} is {{ $value | humanizePercentage }} full'
+          description: 'When it is full, members refuse new clients until older records expire.'
+          runbook: https://concordat.example/docs/operating/alerts.md#clienttablenearlyfull

@@ -48,6 +48,8 @@ const health = z.object({
   clock: added('0.2.0', whole, 'Milliseconds since 1970, by the clock of its machine.'),
   time: added('0.2.0', whole, 'The time from which deadlines are counted (specification, 6.3).'),
   time_decided_in: added('0.2.0', text.nullable(), 'A decided proposal whose certificate proves log time.'),
+  clients: added('0.3.0', whole, 'Records in the client table.'),
+  clients_max: added('0.3.0', whole, 'With this many records, new clients are refused and `status` is `degraded`.'),
 });
 
 const nodeStatus = z.object({

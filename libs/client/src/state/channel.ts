@@ -19,6 +19,8 @@ export interface Channel {
   /** Client id; undefined where members sign for the client, and it believes them. */
   readonly id: string | undefined;
   readonly members: Members;
+  /** Longest time between two renewals that keeps this client in the members' client table. Absent for a client without a key. */
+  readonly renewalMaxMs?: number;
   /** Has a valid request executed. Rejects with a StateError where it fails. */
   execute(request: StateOperation, patience: Patience): Promise<AtRevision>;
   /** What a member told a watcher, if it is to be believed. Rejects with an UnprovenError. */

@@ -31,12 +31,13 @@ describe('leases and locks of a client', () => {
   it('renews all leases in one urgent request', async () => {
     const leases = await settled(Promise.all([state.lease(3_000), state.lease(9_000)]));
     await pass(10_500);
+    // Ten renewals, of which the first is sent under both keys.
     expect(leases.map(({ id, signal }) => [renewalsOf(id), signal.aborted])).toEqual([
-      [10, false],
-      [10, false],
+      [11, false],
+      [11, false],
     ]);
     expect(link.executed.slice(1).map(({ requests }) => requests.map(({ priority }) => priority))).toEqual(
-      Array(10).fill(['high']),
+      Array(11).fill(['high']),
     );
   });
 

@@ -40,7 +40,7 @@ export class Leases {
       const { lease: id } = await order(this.channel, { op: 'grant', ttl_ms: ttlMs }, { ...options, timeoutMs });
       // Nothing hangs on a lease that is dropped here, and it ends by itself.
       this.closing.throwIfAborted();
-      const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + ttlMs / RENEWALS };
+      const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + this.intervalMs(ttlMs) };
       if (performance.now() < times.endMs) return this.keep({ id, ttlMs, ended: new AbortController(), ...times });
     }
     throw new StateError('LEASE_ENDED', `the swarm grants no lease within its ttl of ${ttlMs} ms`);
@@ -53,6 +53,10 @@ export class Leases {
     let timer: ReturnType<typeof setTimeout> | undefined;
     await Promise.race([Promise.all(this.revoking), new Promise((resolve) => (timer = setTimeout(resolve, CLOSE_MS)))]);
     clearTimeout(timer);
+  }
+
+  private intervalMs(ttlMs: number): number {
+    return Math.min(ttlMs / RENEWALS, this.channel.renewalMaxMs ?? Infinity);
   }
 
   private keep(lease: Kept): HeldLease {
@@ -126,7 +130,7 @@ export class Leases {
 
   private async renew(leases: readonly Kept[]): Promise<void> {
     const askedMs = performance.now();
-    for (const lease of leases) lease.renewalMs = askedMs + lease.ttlMs / RENEWALS;
+    for (const lease of leases) lease.renewalMs = askedMs + this.intervalMs(lease.ttlMs);
     const timeoutMs = Math.min(TIMEOUT_MS, ...leases.map(({ ttlMs }) => ttlMs));
     const request = { op: 'renew', leases: leases.map(({ id }) => id) } as const;
     // What comes of a failure is told by each lease's signal, when its time is over.

@@ -63,6 +63,8 @@ interface Signed {
 interface Lane {
   readonly envelopes: Envelopes<Fate>;
   readonly as?: Delegation;
+  /** When its last executed request was sent, by `performance.now()`. Members then had a record of its key. */
+  usedAtMs?: number;
 }
 
 /** Least lifetime of a request that does no harm late: a clock that is some seconds behind must not lose a short lease. */
@@ -71,6 +73,8 @@ const HARMLESS_MS = 10_000;
 const LEFT_STEP_MS = 100;
 /** Ordered only for its certificate. */
 const SMALLEST_READ = { op: 'get', key: '~epoch' } as const;
+/** Renewals within one `request_lifetime_max_ms`, at least: members forget a key that is silent for longer. */
+const RENEWALS_PER_LIFETIME = 3;
 const NOTHING = new Uint8Array(0);
 /** Of the requests that only read, for as long as they are in use. */
 const reads = new WeakSet<Uint8Array>();
@@ -91,6 +95,7 @@ export class SignedChannel implements Channel {
   readonly id: string;
   readonly members: Members;
   readonly confirmer: EpochConfirmer;
+  readonly renewalMaxMs: number;
   private readonly swarmId: Digest;
   private usual: Lane | undefined;
   /** Renewals have a key of their own. Under one key they could not pass a burst of writes: members refuse nonces that too many have overtaken. */
@@ -104,10 +109,25 @@ export class SignedChannel implements Channel {
     const orderRead = (): Promise<unknown> => this.execute(SMALLEST_READ, patienceOf({ timeoutMs: HARMLESS_MS }));
     const survey = new EpochSurvey(link, trust, proofs, closed);
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
+    this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
   }
 
+  /**
+   * A full client table refuses keys that it has no record of (Spec §9.5). So a renewal is sent under both keys unless both were
+   * used recently: the usual key renews the lease while the other one is refused, and keeps its own record for the holder's writes.
+   */
   async execute(operation: StateOperation, patience: Patience): Promise<AtRevision> {
-    const { envelopes, as } = this.laneOf(operation);
+    const lane = this.laneOf(operation);
+    const usual = this.usualLane();
+    const sinceMs = performance.now() - this.renewalMaxMs / 2;
+    const isRecent = ({ usedAtMs = -Infinity }: Lane): boolean => usedAtMs > sinceMs;
+    if (lane === usual || (isRecent(lane) && isRecent(usual))) return this.executeIn(lane, operation, patience);
+    const first = this.executeIn(lane, operation, patience);
+    return Promise.any([first, this.executeIn(usual, operation, patience)]).catch(() => first);
+  }
+
+  private async executeIn(lane: Lane, operation: StateOperation, patience: Patience): Promise<AtRevision> {
+    const { envelopes, as } = lane;
     const value = encodeStateRequest(as === undefined ? operation : { ...operation, as });
     if (value.length > STATE_REQUEST_BYTES_MAX)
       throw invalid('request', `has ${value.length} bytes as JSON, at most ${STATE_REQUEST_BYTES_MAX} are allowed`);
@@ -117,6 +137,7 @@ export class SignedChannel implements Channel {
     for (let terms = { ...patience, wait: true }; ;) {
       const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms);
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;
+      if (result !== null) lane.usedAtMs = terms.startMs;
       if (result !== null && !isFailure(result)) return result;
       if (result !== null && result.error !== 'ENVELOPE_FULL')
         throw new StateError(result.error, result.message, result);
@@ -175,8 +196,13 @@ export class SignedChannel implements Channel {
   }
 
   private laneOf({ op }: StateOperation): Lane {
-    const { createSession, isKeyShared = false } = this.parts.trust;
+    const { createSession } = this.parts.trust;
     if (op === 'renew' && createSession !== undefined) return (this.urgent ??= this.createLane(createSession()));
+    return this.usualLane();
+  }
+
+  private usualLane(): Lane {
+    const { createSession, isKeyShared = false } = this.parts.trust;
     return (this.usual ??= this.createLane(isKeyShared ? createSession?.() : undefined));
   }
 

@@ -30,7 +30,10 @@ export class Admission {
   /** A client's envelope: checked strictly here, where somebody can still be told why it is refused. */
   onSubmit(envelope: Authentic, deadlineClock = this.context.clock): void {
     const { context } = this;
-    const rejection = this.refuseSubmission(envelope, deadlineClock) ?? this.admit(envelope, context.self);
+    const rejection =
+      this.refuseSubmission(envelope, deadlineClock) ??
+      this.refuseNewClient(envelope) ??
+      this.admit(envelope, context.self);
     if (rejection !== undefined) {
       context.emit({ kind: 'refused', id: envelope.id, rejection });
       return;
@@ -96,9 +99,22 @@ export class Admission {
         'nonce_used',
         'its nonces are used, or below the window: does another process sign with the same key, or was a clock set back?',
       );
-    if (!ledger.hasRoomFor(envelope.signerKey))
-      return reject('pool_full', 'as many clients as the swarm keeps are active now');
     return pool.admit(envelope, origin);
+  }
+
+  /**
+   * Refuses a new client while the client table is full. Applies only to envelopes that no member has admitted yet: one that
+   * waits anywhere must be ordered, or the member that holds it would time out and leave the view alone.
+   */
+  private refuseNewClient({ id, signerKey }: Authentic): Rejection | undefined {
+    const { ledger, pool, committee } = this.context;
+    if (ledger.hasRoomFor(signerKey) || pool.get(id) !== undefined) return undefined;
+    const { clientsMax, requestLifetimeMaxMs, logTimeBoundMs } = committee.table;
+    const keptSeconds = Math.ceil((requestLifetimeMaxMs + logTimeBoundMs) / 1000);
+    return reject(
+      'pool_full',
+      `the client table is full (clients_max is ${String(clientsMax)}), so new clients are refused. A client's record expires ${String(keptSeconds)} s after its last request: retry later, and reuse one client for many requests`,
+    );
   }
 
   /** True when log time passed all its deadlines a whole lifetime ago: nobody waits any more to hear that it expired. */

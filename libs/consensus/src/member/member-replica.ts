@@ -12,6 +12,7 @@ import {
   type Epochs,
   type Hash,
   type MemberIndex,
+  type Millis,
   type NodeId,
   type Rejection,
   type Sequence,
@@ -240,6 +241,10 @@ export class MemberReplica implements Replica {
 
   state(): ReplicaState {
     return stateOf(this.context, this.engine.report(), this.catchUp.heard(), this.snapshotFetch.progress());
+  }
+
+  expiredClients(logTime: Millis): number {
+    return this.context.ledger.expiredClients(logTime);
   }
 
   swarmKey(): KeyProgress | undefined {

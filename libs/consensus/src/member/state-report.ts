@@ -25,6 +25,7 @@ export function stateOf(
     next: ledger.nextTable,
     membersNonce: ledger.membersNonce,
     votes: context.votes,
+    clients: ledger.clients,
     poolEnvelopes: pool.size,
     poolBytes: pool.bytes,
     proven: context.provenMembers,

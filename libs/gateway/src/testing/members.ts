@@ -61,6 +61,7 @@ export const stateWith = (peers: readonly PeerState[], change: Partial<ReplicaSt
   headDigest: head,
   logTime: millis(0),
   totalDecided: 0,
+  clients: 0,
   poolEnvelopes: 0,
   poolBytes: 0,
   proven: [],

@@ -15,6 +15,7 @@ const ALIASES = {
   threats: 'libs/threat-detection/src',
   storage: 'libs/storage/src',
   host: 'libs/replica-host/src',
+  gateway: 'libs/gateway/src',
   crypto: 'libs/crypto/src',
   service: 'libs/service/src',
   client: 'libs/client/src',

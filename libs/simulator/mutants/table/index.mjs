@@ -6,6 +6,7 @@ import { BALLOT_LOG } from './ballot-log.mjs';
 import { BALLOTS } from './ballots.mjs';
 import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
+import { CLIENT_TABLE } from './client-table.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
@@ -53,6 +54,7 @@ export const MUTANTS = [
   ...SIGNATURES,
   ...AGGREGATES,
   ...CATCH_UP,
+  ...CLIENT_TABLE,
   ...EPOCHS,
   ...SWARM_KEY,
   ...BALLOT_LOG,

@@ -1,0 +1,40 @@
+import { ClientSweeper, type SweeperPorts } from '@concordat/gateway';
+import { asciiBytes, hasSharedState } from '@concordat/protocol';
+import { encodeStateRequest } from '@concordat/shared-state';
+import { type OrderRequest } from '../requests/order-request';
+import { type MemberPort } from './member-port';
+import { ownView } from './unready';
+
+const STATE_TICK = encodeStateRequest({ op: 'tick' });
+/** Protocol 1 has no request without effect, so its tick is an ordinary proposal. */
+const GENERAL_TICK = asciiBytes('{"concordat":"tick"}');
+
+type SweptMember = Pick<
+  MemberPort,
+  'nodeId' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now' | 'monotonicMs'
+>;
+
+/** Builds the sweeper of this member's client table. */
+export function buildSweeper(
+  member: SweptMember,
+  order: OrderRequest,
+  expiredClients: SweeperPorts['expiredClients'],
+): ClientSweeper {
+  return new ClientSweeper({
+    state: () => member.state(),
+    committee: () => member.committee,
+    self: () => member.self,
+    expiredClients,
+    canOrder() {
+      const swarm = member.swarm();
+      const isBehind = ownView(swarm, member.nodeId)?.state === 'behind';
+      return member.state().votes && swarm.reachesQuorum && !isBehind && !member.isLeaving;
+    },
+    now: () => member.now(),
+    monotonicMs: () => member.monotonicMs(),
+    orderTick(done) {
+      const hasState = hasSharedState(member.committee.table);
+      void (hasState ? order('state', STATE_TICK) : order('general', GENERAL_TICK)).then(done);
+    },
+  });
+}

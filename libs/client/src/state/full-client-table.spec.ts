@@ -1,0 +1,46 @@
+import { RefusedRequest } from '../ask-members';
+import { settled } from '../testing/fake-time';
+import { envelopeIn, HISTORY, StateLink } from '../testing/state-link';
+
+const { requestLifetimeMaxMs: KEPT_MS } = HISTORY.genesis.table;
+
+/** Members that forget silent keys, and refuse unknown keys once `isFull` is set. */
+function membersWithTable(): { link: StateLink; table: { isFull: boolean } } {
+  const link = new StateLink();
+  const table = { isFull: false };
+  const usedAtMs = new Map<string, number>();
+  link.all(({ question, honest }) => {
+    if (question['envelope'] === undefined) return honest();
+    const { signerKey } = envelopeIn(question);
+    const isKnown = performance.now() - (usedAtMs.get(signerKey) ?? -Infinity) <= KEPT_MS;
+    if (table.isFull && !isKnown)
+      return Promise.reject(new RefusedRequest(429, 'POOL_FULL', 'the client table is full'));
+    usedAtMs.set(signerKey, performance.now());
+    return honest();
+  });
+  return { link, table };
+}
+
+describe('a lease holder while the client table is full', () => {
+  beforeEach(() => void jest.useFakeTimers());
+  afterEach(() => jest.useRealTimers());
+
+  it('keeps a lease that it had not renewed yet', async () => {
+    const { link, table } = membersWithTable();
+    const lease = await settled(link.client().state.lease(3_000));
+    table.isFull = true;
+    await jest.advanceTimersByTimeAsync(7_000);
+    expect(lease.signal.aborted).toBe(false);
+  });
+
+  it('keeps a lease whose ttl is longer than members keep a record, and can still write', async () => {
+    const { link, table } = membersWithTable();
+    const { state } = link.client();
+    const lease = await settled(state.lease(4 * KEPT_MS));
+    await jest.advanceTimersByTimeAsync(KEPT_MS / 2);
+    table.isFull = true;
+    await jest.advanceTimersByTimeAsync(4 * KEPT_MS);
+    expect(lease.signal.aborted).toBe(false);
+    await expect(settled(state.put('key', 'value'))).resolves.toBeGreaterThan(0);
+  });
+});

@@ -1,0 +1,56 @@
+import { patch, test } from './build.mjs';
+
+/** @import { Mutant } from '../types' */
+
+const SWEEPER = 'gateway/client-sweeper';
+const SPEC = 'simulator/attack/client-table';
+const HOLDER = 'client/state/full-client-table';
+
+/**
+ * A full client table frees itself, and known clients are served meanwhile.
+ *
+ * @type {readonly Mutant[]}
+ */
+export const CLIENT_TABLE = [
+  {
+    name: 'client-table-never-swept',
+    section: '9',
+    rule: 'A member orders ticks up to the next checkpoint once client records have expired.',
+    patches: [patch(SWEEPER, 'if (this.dueChecks > turn + 1) this.tick();', '')],
+    killers: [test(SPEC, 'also frees a table that has room, once a tenth of it has expired')],
+  },
+  {
+    name: 'sweeps-by-a-wrong-clock',
+    section: '9',
+    rule: 'A clock that is ahead causes at most one sweep that frees nothing.',
+    patches: [patch(SWEEPER, 'this.logTimeOffsetMs = logTime - monotonicMs();', '')],
+    killers: [test(SPEC, 'is not repeated by a member whose clock is ahead')],
+  },
+  {
+    name: 'relayed-new-client-dropped',
+    section: '9',
+    rule: 'An envelope that another member admitted is ordered, also when the client table is full by then.',
+    patches: [
+      patch(
+        'member/admission',
+        'this.admit(envelope, origin);',
+        'this.refuseNewClient(envelope) ?? this.admit(envelope, origin);',
+      ),
+    ],
+    killers: [test(SPEC, 'orders a request that was admitted just before the table filled up, without a view change')],
+  },
+  {
+    name: 'renewal-under-a-new-key-alone',
+    section: '9',
+    rule: 'A renewal does not depend on a key that the client table may refuse.',
+    patches: [patch('client/state/signed-channel', '(isRecent(lane) && isRecent(usual))', 'true')],
+    killers: [test(HOLDER, 'keeps a lease that it had not renewed yet')],
+  },
+  {
+    name: 'holder-forgotten-between-renewals',
+    section: '9',
+    rule: 'A holder renews before members drop its record, whatever the ttl.',
+    patches: [patch('client/state/leases', 'this.channel.renewalMaxMs ?? Infinity', 'Infinity')],
+    killers: [test(HOLDER, 'keeps a lease whose ttl is longer than members keep a record, and can still write')],
+  },
+];

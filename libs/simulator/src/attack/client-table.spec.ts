@@ -1,0 +1,190 @@
+import { envelopeOf, testCommittee } from '@concordat/consensus/testing';
+import { ClientSweeper } from '@concordat/gateway';
+import { OUTCOMES, type EngineName, type Millis, type Rejection } from '@concordat/protocol';
+import { Cluster, type Node } from './cluster';
+
+const CLIENTS_MAX = 20;
+const LIFETIME_MS = 3_000;
+const BOUND_MS = 1_000;
+const KEPT_MS = LIFETIME_MS + BOUND_MS;
+const CHECKPOINT_INTERVAL = 8;
+const STEP_MS = 10;
+
+/** A swarm whose members sweep their client table, as the consensus node does. */
+class SweptSwarm extends Cluster {
+  ticks = 0;
+  /** By how much the sweepers' clocks are ahead of the leader's. */
+  sweepersAheadMs = 0;
+  private sweepers: ClientSweeper[] = [];
+  private readonly pending = new Map<() => boolean, () => void>();
+  private nonce = 0n;
+
+  constructor(engine: EngineName, protocol: number) {
+    const times = { requestLifetimeMaxMs: LIFETIME_MS, logTimeBoundMs: BOUND_MS };
+    const window = { checkpointInterval: CHECKPOINT_INTERVAL, windowSize: 2 * CHECKPOINT_INTERVAL };
+    super(4, { committee: testCommittee(4, { engine, protocol, clientsMax: CLIENTS_MAX, ...times, ...window }) });
+    this.sweepAt(0, 1, 2, 3);
+    this.run(20);
+  }
+
+  /** Only these members sweep, each with a new sweeper. The others behave like members of 0.2.0. */
+  sweepAt(...indexes: number[]): void {
+    this.sweepers = indexes.map((index) => this.sweeperOf(this.node(index)));
+  }
+
+  pass(ms: number): void {
+    for (let passed = 0; passed < ms; passed += STEP_MS) {
+      this.run(STEP_MS);
+      for (const [isOver, done] of [...this.pending]) if (isOver() && this.pending.delete(isOver)) done();
+      for (const sweeper of this.sweepers) sweeper.check();
+    }
+  }
+
+  /** Submits a request of that client, and returns the member's refusal, if any. */
+  request(client: string, to = 1): Rejection | undefined {
+    const envelope = envelopeOf(client, { nonce: ++this.nonce, expiresAt: this.now + 1_500 });
+    this.submit(to, envelope);
+    this.node(to).work();
+    const refusal = this.node(to).effects.findLast((effect) => effect.kind === 'refused' && effect.id === envelope.id);
+    return refusal?.kind === 'refused' ? refusal.rejection : undefined;
+  }
+
+  burst(clients: number): void {
+    for (let client = 0; client < clients; client++) this.request(`client ${String(client)}`);
+    this.pass(200);
+  }
+
+  get clients(): number {
+    return this.node(1).replica.state().clients;
+  }
+
+  private sweeperOf(node: Node): ClientSweeper {
+    return new ClientSweeper({
+      state: () => node.replica.state(),
+      committee: () => node.committee,
+      self: () => node.self,
+      expiredClients: (logTime) => node.replica.expiredClients(logTime),
+      canOrder: () => node.isUp,
+      now: () => (this.now + this.sweepersAheadMs) as Millis,
+      monotonicMs: () => this.now,
+      orderTick: (done) => {
+        const signer = { kind: 'gateway', nodeId: node.nodeId, acceptedView: node.replica.state().view } as const;
+        const tick = envelopeOf('tick', { signer, nonce: ++this.nonce, expiresAt: this.now + 2_000 });
+        this.ticks++;
+        node.submit(tick);
+        node.work();
+        this.pending.set(() => node.replica.waitingEnvelope(tick.id) === undefined, done);
+      },
+    });
+  }
+}
+
+describe.each<[EngineName, number]>([
+  ['pbft', 1],
+  ['pbft', 2],
+  ['hotstuff', 1],
+  ['hotstuff', 2],
+])('the client table with %s and protocol %i', (engine, protocol) => {
+  it('is freed in an idle swarm once its records have expired, and not before', () => {
+    const swarm = new SweptSwarm(engine, protocol);
+    swarm.burst(CLIENTS_MAX);
+    swarm.pass(KEPT_MS - 300);
+    expect(swarm.request('new')).toMatchObject({ code: 'pool_full', reason: expect.stringContaining('client table') });
+    expect([swarm.clients, swarm.ticks]).toEqual([CLIENTS_MAX, 0]);
+    swarm.pass(4_000);
+    // The record of the one gateway that swept.
+    expect(swarm.clients).toBe(1);
+    expect(swarm.ticks).toBeLessThanOrEqual(CHECKPOINT_INTERVAL);
+    expect(swarm.request('new')).toBeUndefined();
+    swarm.pass(200);
+    expect(swarm.node(1).replica.state().clients).toBe(2);
+    swarm.checkAgreement();
+  });
+});
+
+describe.each<EngineName>(['pbft', 'hotstuff'])('a client table with %s', (engine) => {
+  it('is freed by one member alone, after a restart of all, while a leader proposes nothing', () => {
+    const swarm = new SweptSwarm(engine, 2);
+    swarm.burst(CLIENTS_MAX);
+    for (const index of [0, 1, 2, 3]) swarm.crash(index);
+    swarm.now += KEPT_MS;
+    for (const index of [0, 1, 2, 3]) swarm.restart(index);
+    swarm.sweepAt(2);
+    swarm.filter = (from, _to, { kind }) => from !== 0 || (kind !== 'prePrepare' && kind !== 'proposal');
+    expect(swarm.request('new')?.code).toBe('pool_full');
+    swarm.pass(6_000);
+    expect(swarm.request('new')).toBeUndefined();
+  });
+
+  it('keeps serving a known client while it is full, and keeps its record through a sweep', () => {
+    const swarm = new SweptSwarm(engine, 2);
+    swarm.burst(CLIENTS_MAX);
+    for (let renewal = 0; renewal < 3; renewal++) {
+      expect(swarm.request('client 0')).toBeUndefined();
+      swarm.pass(2_200);
+    }
+    expect(swarm.node(1).replica.expiredClients(Infinity as Millis)).toBe(1);
+  });
+
+  it('orders a request that was admitted just before the table filled up, without a view change', () => {
+    const swarm = new SweptSwarm(engine, 2);
+    swarm.burst(CLIENTS_MAX - 1);
+    swarm.filter = (from, _to, { kind }) => from !== 2 || kind !== 'requests';
+    const late = envelopeOf('late', { expiresAt: swarm.now + 1_500 });
+    swarm.submit(2, late);
+    // In HotStuff a member that leads proposes its own requests, so its proposals are held back too.
+    swarm.delay = (from) => (from === 2 ? 40 : 1);
+    swarm.request('last', 1);
+    swarm.pass(30);
+    swarm.filter = () => true;
+    swarm.delay = () => 1;
+    swarm.pass(1_200);
+    expect(swarm.node(2).replica.state().poolEnvelopes).toBe(0);
+    expect(swarm.node(2).blocks.flatMap(({ outcomes }) => [...outcomes])).toContain(OUTCOMES.refused);
+    const { view, promisedView } = swarm.node(2).replica.state();
+    expect(promisedView).toBe(view);
+  });
+});
+
+describe('a sweep of the client table', () => {
+  it('also frees a table that has room, once a tenth of it has expired', () => {
+    const [few, many] = [1, CLIENTS_MAX / 2].map((clients) => {
+      const swarm = new SweptSwarm('pbft', 2);
+      swarm.burst(clients);
+      swarm.pass(KEPT_MS + 2_000);
+      return swarm;
+    });
+    expect(few?.ticks).toBe(0);
+    expect(many?.node(1).replica.expiredClients(Infinity as Millis)).toBe(0);
+  });
+
+  it('is not repeated by a member whose clock is ahead', () => {
+    const swarm = new SweptSwarm('pbft', 2);
+    swarm.sweepAt(0);
+    swarm.sweepersAheadMs = 3_600_000;
+    swarm.burst(CLIENTS_MAX);
+    swarm.pass(KEPT_MS - 300);
+    expect(swarm.ticks).toBeLessThanOrEqual(CHECKPOINT_INTERVAL);
+    expect(swarm.request('new')?.code).toBe('pool_full');
+    swarm.pass(2_000);
+    expect(swarm.request('new')).toBeUndefined();
+  });
+});
+
+describe('a full client table', () => {
+  it('does not refuse the retry of an envelope that still waits', () => {
+    const swarm = new SweptSwarm('pbft', 2);
+    swarm.burst(CLIENTS_MAX - 1);
+    swarm.filter = (from) => from !== 2;
+    const waiting = envelopeOf('waiting', { expiresAt: swarm.now + 1_500 });
+    swarm.submit(2, waiting);
+    swarm.request('last');
+    swarm.pass(100);
+    swarm.submit(2, waiting);
+    swarm.pass(STEP_MS);
+    const refusals = swarm
+      .node(2)
+      .effects.flatMap((effect) => (effect.kind === 'refused' ? effect.rejection.code : []));
+    expect([swarm.clients, refusals]).toEqual([CLIENTS_MAX, ['redundant']]);
+  });
+});
