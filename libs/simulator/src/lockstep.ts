@@ -23,6 +23,7 @@ import {
   type ReplicaHost,
 } from '@concordat/replica-host';
 import { SimulatedDecisions } from './decisions';
+import { SimulatedPages } from './pages';
 import { answerOf, watchedHost, type Watched } from './watched-host';
 
 /** A message that travels as it is, and never becomes bytes. */
@@ -54,12 +55,14 @@ export abstract class LockstepMember {
   readonly replayGuard = new ReplayGuard(1n);
   /** Of the last process, also when that has ended. */
   protected host: ReplicaHost<Letter> | undefined;
+  private readonly pages: SimulatedPages;
   private isRunning = false;
   private readonly timers = new Set<{ readonly at: number; readonly callback: () => void }>();
   private turn: (() => void) | undefined;
 
   constructor(protected readonly parts: LockstepParts) {
     this.decisions = new SimulatedDecisions(parts);
+    this.pages = new SimulatedPages(parts.hash);
   }
 
   get index(): MemberIndex {
@@ -86,7 +89,12 @@ export abstract class LockstepMember {
   /** Starts a process from what the disk holds. */
   start(tornTail = false): void {
     const { hash, genesis } = this.parts;
-    const found = { records: this.entries.map(encodeVoteLogEntry), tornTail, decisions: this.decisions };
+    const found = {
+      records: this.entries.map(encodeVoteLogEntry),
+      tornTail,
+      decisions: this.decisions,
+      pages: this.pages,
+    };
     this.crash();
     recoverMember({ ...found, hash, genesis, placeOf: (committee) => this.placeIn(committee) }, (start) => {
       if (start instanceof Error) throw start;
@@ -98,6 +106,7 @@ export abstract class LockstepMember {
 
   crash(): void {
     this.isRunning = false;
+    this.pages.crash();
     this.timers.clear();
     this.turn = undefined;
   }
@@ -192,6 +201,7 @@ export abstract class LockstepMember {
     return watchedHost(
       {
         ...{ start, decisions, clock },
+        pages: this.pages.port((run) => run()),
         runtimeOf: (next) => this.runtimeOf(next),
         log: {
           append,

@@ -16,6 +16,7 @@ import { heartbeatMaxMs, silenceMaxMs } from '../replica-config';
 import type { Checkpoints } from './checkpoints';
 import type { Context } from './context';
 import { Allowance, FETCH_DECIDED_MAX } from './answer-bounds';
+import { DecidedFetch } from './decided-fetch';
 import type { Help, Touch } from './engine';
 import { fetchDraft, type Wanted } from './fetch-draft';
 import { Heartbeat } from './heartbeat';
@@ -30,6 +31,8 @@ const UNHEARD_INTERVALS = 3;
  * decisions leaves a gap in the store, and members on a busy machine answer late.
  */
 const STARVED_TURNS = 5;
+/** Decisions per tick that the remaining suppliers must deliver once an honest one has dropped them. */
+const DECISIONS_PER_TICK_MIN = 16;
 /** A member's STATUS is answered at most so often: its repeats cost nobody anything. */
 const ANSWER_INTERVAL_MS = 50;
 
@@ -50,11 +53,10 @@ export class CatchUp implements Touch {
   private stuckTicks = 0;
   /** Of these, those in which one of the others was in touch: only then does it say something that no decision comes. */
   private unansweredTicks = 0;
-  /** Decided sequences that were asked for, up to here. */
-  private fetchingThrough = 0 as Sequence;
-  /** Whose turn it is to be asked: for what a view names, and for decided sequences. */
+  /** Ticks with little progress since more than f suppliers have dropped the next decision. */
+  private slowTicks = 0;
+  /** Whose turn it is to be asked for what a view names. */
   private turn = 0;
-  private supplier = 0;
   /** What was asked for since the last tick, and of whom if that matters: a further event is no reason to ask again. */
   private readonly asked = new Set<string>();
   /** Envelopes that were asked of each member at its last STATUS. */
@@ -62,6 +64,7 @@ export class CatchUp implements Touch {
   private listeningSince: Millis | undefined;
   private readonly allowance = new Allowance();
   private readonly heartbeat: Heartbeat;
+  private readonly decidedFetch: DecidedFetch;
 
   constructor(
     private readonly context: Context,
@@ -72,6 +75,7 @@ export class CatchUp implements Touch {
     private readonly snapshotFetch: SnapshotFetch,
   ) {
     this.heartbeat = new Heartbeat(context);
+    this.decidedFetch = new DecidedFetch(context);
   }
 
   /** Last STATUS of each member that was heard, by index. */
@@ -171,9 +175,12 @@ export class CatchUp implements Touch {
     this.stuckTicks = isStuck ? this.stuckTicks + 1 : 0;
     if (!isStuck) this.unansweredTicks = 0;
     else if (this.isInTouch(suppliers)) this.unansweredTicks++;
+    const progress = executed - this.executedAtLastTick;
+    if (!this.isDroppedByHonest(suppliers)) this.slowTicks = 0;
+    else if (progress < DECISIONS_PER_TICK_MIN && this.isInTouch(suppliers)) this.slowTicks++;
     this.executedAtLastTick = executed;
     this.snapshotFetch.onTick(suppliers, this.isStarved(suppliers));
-    if (isStuck) this.fetchDecided(suppliers);
+    this.fetchDecided(this.decidedFetch.onTick(suppliers, progress > 0));
     this.asked.clear();
     this.fetchMissing();
     this.heartbeat.startTimer(isBusy);
@@ -231,16 +238,12 @@ export class CatchUp implements Touch {
 
   /** After each event: the next part of a long way, as soon as the last one is executed. */
   continueFetching(): void {
-    const { executed } = this.context.ledger;
-    if (executed < this.fetchingThrough || this.fetchingThrough === 0) return;
-    this.fetchingThrough = 0 as Sequence;
-    const suppliers = this.suppliers();
-    if (suppliers.length > 0) this.fetchDecided(suppliers);
+    if (this.decidedFetch.takeCompletion()) this.fetchDecided(this.suppliers());
   }
 
   /** The state up to there was taken over: what comes next is fetched at once. */
   onInstalled(sequence: Sequence): void {
-    this.fetchingThrough = sequence;
+    this.decidedFetch.onInstalled(sequence);
   }
 
   onFetch(message: Verified<Fetch>): void {
@@ -324,24 +327,23 @@ export class CatchUp implements Touch {
     return [...known, ...others];
   }
 
-  /** True when the next decision is with nobody, by their own word, or does not come although all were asked again and again. */
+  /** True when more than f suppliers have dropped the next decision. Those that still offer it may all be liars. */
+  private isDroppedByHonest(suppliers: readonly Supplier[]): boolean {
+    const { ledger, committee } = this.context;
+    return suppliers.filter(({ oldest }) => oldest > ledger.executed + 1).length > committee.f;
+  }
+
+  /** True when no supplier claims to store the next decision, when it does not arrive although all were asked, or when it arrives too slowly. */
   private isStarved(suppliers: readonly Supplier[]): boolean {
+    const patience = STARVED_TURNS * (suppliers.length + 1);
+    if (this.slowTicks > patience) return true;
     if (this.stuckTicks === 0) return false;
     const next = this.context.ledger.executed + 1;
-    const patience = STARVED_TURNS * (suppliers.length + 1);
     return suppliers.every(({ oldest }) => oldest > next) || this.unansweredTicks > patience;
   }
 
   private fetchDecided(suppliers: readonly Supplier[]): void {
-    if (this.snapshotFetch.isUnderWay) return;
-    this.supplier++;
-    const next = (this.context.ledger.executed + 1) as Sequence;
-    const able = suppliers.filter(({ oldest }) => oldest <= next);
-    const supplier = able[this.supplier % able.length];
-    if (supplier === undefined) return;
-    const to = Math.min(supplier.executed, next + FETCH_DECIDED_MAX - 1) as Sequence;
-    this.fetchingThrough = to;
-    this.ask(this.context.addressOf(supplier.node), { decided: { from: next, to } });
+    if (!this.snapshotFetch.isUnderWay) this.decidedFetch.ask(suppliers);
   }
 
   /** This member's own CHECKPOINT: from a quorum of them the sender learns what is stable. */

@@ -2,6 +2,7 @@ import {
   OBSERVER,
   reject,
   type CheckpointCertificate,
+  type Millis,
   type NodeId,
   type Rejection,
   type Sequence,
@@ -9,20 +10,21 @@ import {
   type SnapshotOffer,
   type SnapshotRequest,
   type Statement,
-  type StateShape,
   type Verified,
 } from '@concordat/protocol';
 import type { RecoveredState, SnapshotProgress } from '../replica';
 import type { Context } from './context';
 import { fetchDraft } from './fetch-draft';
+import { PartRequests } from './part-requests';
+import { StateOffers, type Offer } from './state-offers';
 import { StateParts } from './state-parts';
 
-/** FETCHes for parts that are under way at one time. */
-const REQUESTS_MAX = 4;
-/** Ticks after which what did not come is asked of somebody else. */
-const REQUEST_TICKS = 2;
-/** Ticks without a single good chunk after which another snapshot is better than this one. */
+/** Ticks without a single chunk after which another snapshot is better than this one. */
 const STALL_TICKS = 6;
+/** Slow ticks after which a newer snapshot is better than one that possibly only liars serve. */
+const SLOW_TICKS = 10;
+/** Suppliers drop an older state 2 s after its last FETCH, and an answer on a slow link can take longer. */
+const KEEP_ALIVE_MS = 500;
 
 /** Somebody who may have a state. */
 export interface SnapshotSource {
@@ -30,30 +32,20 @@ export interface SnapshotSource {
   readonly executed: Sequence;
 }
 
-/** A state that a quorum certified. */
-interface Offer {
-  readonly certificate: CheckpointCertificate;
-  readonly shape: StateShape;
-}
-
-/** What one member was asked for last. */
-interface Request {
-  /** Parts that have not come. */
-  readonly missing: Set<number>;
-  readonly askedAt: number;
-  /** Parts of it that have come. */
-  received: number;
-}
-
 /** A state on its way, and who brings it. */
 interface Transfer {
-  readonly certificate: CheckpointCertificate;
+  readonly offer: Offer;
   readonly parts: StateParts;
-  /** Sent a chunk that is not of this state: not asked again. */
-  readonly liars: Set<NodeId>;
-  /** Offered another state when asked for this one, or let a request run out: asked again when nobody else is left. */
-  readonly passedOver: Set<NodeId>;
-  readonly requests: Map<NodeId, Request>;
+  readonly requests: PartRequests;
+  /** Factor for STALL_TICKS and SLOW_TICKS. */
+  readonly patience: number;
+  /** The tick of the last chunk. Duplicates count: on a slow link, new parts queue behind them. */
+  heardAt: number;
+  /** New parts since the last tick, in full FETCHes. */
+  delivered: number;
+  /** Ticks with less than one full FETCH, while a newer state was offered and at most f suppliers served this one. */
+  slowTicks: number;
+  keptAliveAt: Millis;
 }
 
 /**
@@ -64,16 +56,13 @@ interface Transfer {
  */
 export class SnapshotFetch {
   private transfer: Transfer | undefined;
-  /** Another offer that came meanwhile: taken when this one is served no more. */
-  private other: Offer | undefined;
+  private readonly offers = new StateOffers();
   private sources: readonly SnapshotSource[] = [];
   /** Whom it asked for something: only their answers are looked at. */
   private readonly asked = new Set<NodeId>();
   /** Decided sequences alone will not do. */
   private starved = false;
-  private turn = 0;
   private ticks = 0;
-  private progressAt = 0;
 
   constructor(
     private readonly context: Context,
@@ -83,13 +72,13 @@ export class SnapshotFetch {
 
   /** True while a state comes in: single decisions would only cost bandwidth. */
   get isUnderWay(): boolean {
-    return this.transfer !== undefined && !this.isStalled;
+    return this.transfer !== undefined && !this.isStalled(this.transfer);
   }
 
   progress(): SnapshotProgress | undefined {
     const { transfer } = this;
     if (transfer === undefined) return undefined;
-    return { sequence: transfer.certificate.sequence, ...transfer.parts.progress };
+    return { sequence: sequenceOf(transfer), ...transfer.parts.progress };
   }
 
   /** At each STATUS. `starved`: no supplier has the decision that comes next, or none sends it. */
@@ -98,15 +87,20 @@ export class SnapshotFetch {
     this.sources = sources;
     this.starved = starved;
     const { executed } = this.context.ledger;
-    if (this.transfer !== undefined && this.transfer.certificate.sequence <= executed) this.abandon();
-    if (this.transfer === undefined) {
+    if (this.transfer !== undefined && sequenceOf(this.transfer) <= executed) this.abandon();
+    const { transfer } = this;
+    if (transfer === undefined) {
       const highest = Math.max(executed, ...sources.map((source) => source.executed)) as Sequence;
       if (this.isWanted(highest)) this.askForOffer();
+      else if (sources.length <= this.faultsMax) this.offers.reset();
       return;
     }
-    this.releaseOverdue(this.transfer);
-    if (this.isStalled) this.leaveStalled(this.transfer);
-    this.askForChunks();
+    transfer.requests.expire(this.ticks);
+    this.measurePace(transfer);
+    if (this.switchIfBetter(transfer)) return;
+    if (this.isStalled(transfer)) this.askForOffer();
+    this.keepAlive(transfer);
+    this.askForParts(transfer);
   }
 
   /** Whether an offer or a chunk is worth its checks. */
@@ -114,7 +108,7 @@ export class SnapshotFetch {
     const node = this.nodeOf(statement);
     if (node === undefined || !this.asked.has(node) || statement.sequence <= this.context.ledger.executed)
       return reject('unsolicited', `${statement.kind} that was not asked for`);
-    if (statement.kind === 'chunk' && statement.sequence !== this.transfer?.certificate.sequence)
+    if (statement.kind === 'chunk' && statement.sequence !== this.transfer?.offer.certificate.sequence)
       return reject('unsolicited', 'a chunk of another state than the one that is fetched');
     return undefined;
   }
@@ -129,58 +123,52 @@ export class SnapshotFetch {
     const { certificate, shape } = message;
     const { transfer } = this;
     if (transfer === undefined) {
-      if (this.isWanted(certificate.sequence)) this.begin({ certificate, shape });
-      return;
+      if (this.isWanted(certificate.sequence)) this.begin({ node, certificate, shape });
+    } else if (certificate.sequence === sequenceOf(transfer)) this.offers.withdraw(node);
+    else {
+      this.offers.add({ node, certificate, shape });
+      transfer.requests.onDeclined(node, this.ticks);
+      if (!this.switchIfBetter(transfer)) this.askForParts(transfer);
     }
-    if (certificate.sequence === transfer.certificate.sequence) {
-      transfer.passedOver.delete(node);
-      return;
-    }
-    transfer.passedOver.add(node);
-    transfer.requests.delete(node);
-    if (this.other === undefined || this.other.certificate.sequence < certificate.sequence)
-      this.other = { certificate, shape };
-    if (this.isStalled) this.begin(this.other);
-    else this.askForChunks();
   }
 
   onChunk(message: Verified<SnapshotChunk>): void {
     const { context, transfer } = this;
     const sender = context.senderHere(message);
     const node = this.nodeOf(message);
-    const request = node === undefined ? undefined : transfer?.requests.get(node);
     const refusal = this.admit(message);
-    if (
-      refusal !== undefined ||
-      transfer === undefined ||
-      node === undefined ||
-      request === undefined ||
-      !transfer.parts.answers(message, request.missing)
-    ) {
-      context.reject(sender, refusal ?? reject('unsolicited', `chunk ${String(message.index)} was not asked of it`));
+    if (refusal !== undefined || transfer === undefined || node === undefined) {
+      if (refusal !== undefined) context.reject(sender, refusal);
       return;
     }
-    const taken = transfer.parts.take(message);
+    const { parts, requests } = transfer;
+    transfer.heardAt = this.ticks;
+    requests.onHeard(node, this.ticks);
+    if (!parts.answers(message, requests.owedBy(node))) {
+      context.reject(sender, reject('unsolicited', `chunk ${String(message.index)} was not asked of it`));
+      return;
+    }
+    const taken = parts.take(message);
     if (taken === undefined) {
-      transfer.liars.add(node);
-      transfer.requests.delete(node);
+      requests.ban(node);
       const what = `chunk ${String(message.index)} is not of the certified state after ${String(message.sequence)}`;
       context.reject(sender, reject('bad_chunk', what));
     } else if (taken.length > 0) {
-      request.received += taken.length;
-      this.progressAt = this.ticks;
-      // A late answer brings pages that another member was asked for since.
-      for (const [asked, { missing }] of transfer.requests) {
-        for (const part of taken) missing.delete(part);
-        if (missing.size === 0) transfer.requests.delete(asked);
-      }
+      transfer.delivered += parts.shareOf(taken);
+      requests.onDelivered(node, taken, this.ticks);
+      this.offers.withdraw(node);
     }
-    if (transfer.parts.isWhole) this.complete(transfer);
-    else if (!transfer.requests.has(node)) this.askForChunks();
+    if (parts.isWhole) this.complete(transfer);
+    else this.askForParts(transfer);
   }
 
-  private get isStalled(): boolean {
-    return this.ticks - this.progressAt >= STALL_TICKS;
+  /** Suppliers may belong to this epoch or to a later one. */
+  private get faultsMax(): number {
+    return Math.max(this.context.committee.f, this.context.epochs.newest.f);
+  }
+
+  private isStalled({ heardAt, patience }: Transfer): boolean {
+    return this.ticks - heardAt >= STALL_TICKS * patience;
   }
 
   private isWanted(sequence: Sequence): boolean {
@@ -189,83 +177,69 @@ export class SnapshotFetch {
     return this.starved || sequence - ledger.executed > config.snapshotGap;
   }
 
-  private begin({ certificate, shape }: Offer): void {
-    this.other = undefined;
-    this.progressAt = this.ticks;
+  private measurePace(transfer: Transfer): void {
+    const hasHonestSupplier = transfer.requests.serving.length > this.faultsMax;
+    const hasNewer = this.offers.best(sequenceOf(transfer)) !== undefined;
+    if (transfer.delivered < 1 && hasNewer && !hasHonestSupplier) transfer.slowTicks++;
+    transfer.delivered = 0;
+  }
+
+  /** Changes to another offer when this transfer has stalled, is too slow, or is out of turn. Returns true if it did. */
+  private switchIfBetter(transfer: Transfer): boolean {
+    const isStalled = this.isStalled(transfer);
+    const other = this.offers.best(isStalled ? this.context.ledger.executed : sequenceOf(transfer));
+    if (other === undefined) return false;
+    const isSlow = transfer.slowTicks >= SLOW_TICKS * transfer.patience;
+    if (!isStalled && !isSlow && !this.offers.isOutOfTurn(transfer.offer, other)) return false;
+    this.begin(other);
+    return true;
+  }
+
+  private begin(offer: Offer): void {
+    const { hash, ledger, at } = this.context;
+    const parts = new StateParts(hash, offer.shape, ledger.pages(), this.transfer?.parts);
     this.transfer = {
-      certificate,
-      parts: new StateParts(this.context.hash, shape, this.context.ledger.pages(), this.transfer?.parts),
-      liars: new Set(),
-      passedOver: new Set(),
-      requests: new Map(),
+      offer,
+      parts,
+      requests: new PartRequests(parts, this.faultsMax, offer.node, this.transfer?.requests),
+      patience: this.offers.take(offer),
+      heardAt: this.ticks,
+      delivered: 0,
+      slowTicks: 0,
+      keptAliveAt: at,
     };
-    this.askForChunks();
+    this.askForParts(this.transfer);
   }
 
   private abandon(): void {
     this.transfer = undefined;
-    this.other = undefined;
     this.asked.clear();
   }
 
-  private complete({ certificate, parts }: Transfer): void {
+  private complete({ offer: { certificate }, parts }: Transfer): void {
     this.abandon();
     this.install(certificate, { sequence: certificate.sequence, ...parts.state() });
   }
 
-  /** What a member did not send in time is asked of others. */
-  private releaseOverdue({ requests, passedOver }: Transfer): void {
-    for (const [node, { askedAt, received }] of requests) {
-      if (this.ticks - askedAt < REQUEST_TICKS) continue;
-      requests.delete(node);
-      // A part may be all that the member's bounds allowed it to send.
-      if (received === 0) passedOver.add(node);
-    }
-  }
-
-  /** Nobody serves this state, as it seems: another one that was offered, else whatever is offered next. */
-  private leaveStalled(transfer: Transfer): void {
-    if (this.other !== undefined) {
-      this.begin(this.other);
-      return;
-    }
-    transfer.passedOver.clear();
-    this.askForOffer();
-  }
-
   private askForOffer(): void {
-    const source = this.sources[this.turn++ % this.sources.length];
-    if (source === undefined) return;
+    const node = this.offers.nextToAsk(this.sources.map((source) => source.node));
     const atLeast = (this.context.ledger.executed + 1) as Sequence;
-    this.ask(source.node, { sequence: atLeast, from: 0, count: 0 });
+    if (node !== undefined) this.ask(node, { sequence: atLeast, from: 0, count: 0 });
   }
 
-  /** Everybody who may have the state has one request under way, as far as the bound for all of them reaches. */
-  private askForChunks(): void {
-    const { transfer } = this;
-    if (transfer === undefined) return;
-    const { certificate, requests, parts } = transfer;
-    const underWay = new Set([...requests.values()].flatMap(({ missing }) => [...missing]));
-    for (const node of this.candidates(transfer)) {
-      if (requests.size >= REQUESTS_MAX) return;
-      const range = parts.next(underWay);
-      if (range.length === 0) return;
-      for (const index of range) underWay.add(index);
-      requests.set(node, { missing: new Set(range), askedAt: this.ticks, received: 0 });
-      this.ask(node, { sequence: certificate.sequence, ...parts.requestFor(range) });
-    }
+  private askForParts(transfer: Transfer): void {
+    const sequence = sequenceOf(transfer);
+    const able = this.sources.filter(({ executed }) => executed >= sequence).map(({ node }) => node);
+    for (const [node, range] of transfer.requests.assign(able, this.ticks))
+      this.ask(node, { sequence, ...transfer.parts.requestFor(range) });
   }
 
-  /** Whom to ask now, in turn: who was passed over only when nobody else is left. */
-  private candidates({ certificate, liars, passedOver, requests }: Transfer): NodeId[] {
-    const able = this.sources
-      .filter(({ node, executed }) => executed >= certificate.sequence && !liars.has(node))
-      .map(({ node }) => node);
-    const willing = able.filter((node) => !passedOver.has(node));
-    if (willing.length === 0) passedOver.clear();
-    const free = (willing.length > 0 ? willing : able).filter((node) => !requests.has(node));
-    const first = free.length === 0 ? 0 : this.turn++ % free.length;
-    return [...free.slice(first), ...free.slice(0, first)];
+  private keepAlive(transfer: Transfer): void {
+    const { at } = this.context;
+    if (at - transfer.keptAliveAt < KEEP_ALIVE_MS) return;
+    transfer.keptAliveAt = at;
+    const request = { sequence: sequenceOf(transfer), ...transfer.parts.keepAlive };
+    for (const node of transfer.requests.engaged) this.ask(node, request);
   }
 
   private ask(node: NodeId, snapshot: SnapshotRequest): void {
@@ -279,3 +253,5 @@ export class SnapshotFetch {
     return sender === OBSERVER ? undefined : this.context.epochs.of(epoch)?.member(sender)?.nodeId;
   }
 }
+
+const sequenceOf = ({ offer }: Transfer): Sequence => offer.certificate.sequence;

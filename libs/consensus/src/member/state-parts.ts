@@ -66,16 +66,16 @@ export class StateParts {
     return { chunks: this.chunks.size + here, chunksInAll: this.count + known };
   }
 
-  /** The parts for one FETCH that nobody has sent or was asked for: the first chunks in a row, else pages. */
-  next(underWay: ReadonlySet<number>): number[] {
+  /** The parts for one FETCH that nobody has sent or was asked for: the first chunks in a row, else pages. `share`: of a full FETCH. */
+  next(underWay: ReadonlySet<number>, share = 1): number[] {
     const parts: number[] = [];
-    for (let index = 0; index < this.count && parts.length < CHUNKS_PER_REQUEST; index++) {
+    for (let index = 0; index < this.count && parts.length < CHUNKS_PER_REQUEST * share; index++) {
       if (!this.chunks.has(index) && !underWay.has(index)) parts.push(index);
       else if (parts.length > 0) break;
     }
     if (parts.length > 0) return parts;
     for (const ordinal of this.tree?.missing ?? [])
-      if (!underWay.has(this.count + ordinal) && parts.push(this.count + ordinal) === FETCH_PAGES_MAX) break;
+      if (!underWay.has(this.count + ordinal) && parts.push(this.count + ordinal) >= FETCH_PAGES_MAX * share) break;
     return parts;
   }
 
@@ -89,8 +89,18 @@ export class StateParts {
 
   /** Whether a chunk can be an answer to a FETCH for those parts. */
   answers({ index }: SnapshotChunk, asked: ReadonlySet<number>): boolean {
-    const [first = 0] = asked;
-    return first < this.count ? asked.has(index) : index === PAGES_CHUNK;
+    if (index !== PAGES_CHUNK) return index < this.count && asked.has(index);
+    return [...asked].some((part) => part >= this.count);
+  }
+
+  /** The share of a full FETCH that those parts are. */
+  shareOf(parts: readonly number[]): number {
+    return parts.reduce((share, part) => share + 1 / (part < this.count ? CHUNKS_PER_REQUEST : FETCH_PAGES_MAX), 0);
+  }
+
+  /** A request for no part, beyond the last chunk. It only makes the supplier keep the state. */
+  get keepAlive(): Omit<SnapshotRequest, 'sequence'> {
+    return { from: this.count, count: 1 };
   }
 
   /** Takes what a chunk brings, and says which parts are new. Undefined for one that is not of this state. */

@@ -28,9 +28,7 @@ export const CATCH_UP = [
     name: 'never-fetches',
     section: '10',
     rule: 'A member that is behind fetches what was decided.',
-    patches: [
-      patch('member/catch-up', 'this.ask(this.context.addressOf(supplier.node), { decided: { from: next, to } });', ''),
-    ],
+    patches: [patch('member/decided-fetch', "context.emit({ kind: 'send', to: context.addressOf(node), draft });", '')],
     // It would catch up by states; so the decisions themselves are looked for.
     killers: [
       test(
@@ -47,7 +45,7 @@ export const CATCH_UP = [
     name: 'one-supplier-only',
     section: '10',
     rule: 'A peer that serves nothing is passed over.',
-    patches: [patch('member/catch-up', 'this.supplier++;', '')],
+    patches: [patch('member/decided-fetch', 'this.choose(able)', 'able[0]')],
     killers: [
       test(
         'consensus/attack/bounds',

@@ -21,6 +21,7 @@ import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { PROCESSES } from './processes.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
@@ -55,6 +56,7 @@ export const MUTANTS = [
   ...AGGREGATES,
   ...CATCH_UP,
   ...CLIENT_TABLE,
+  ...SLOW_SUPPLIERS,
   ...EPOCHS,
   ...SWARM_KEY,
   ...BALLOT_LOG,

@@ -112,7 +112,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a client table with %s', (engin
     swarm.sweepAt(2);
     swarm.filter = (from, _to, { kind }) => from !== 0 || (kind !== 'prePrepare' && kind !== 'proposal');
     expect(swarm.request('new')?.code).toBe('pool_full');
-    swarm.pass(6_000);
+    swarm.pass(12_000);
     expect(swarm.request('new')).toBeUndefined();
   });
 

@@ -1,0 +1,91 @@
+import type { Millis, NodeId, Sequence } from '@concordat/protocol';
+import { FETCH_DECIDED_MAX } from './answer-bounds';
+import type { Context } from './context';
+import { fetchDraft } from './fetch-draft';
+import type { Supplier } from './reconfiguration';
+
+/**
+ * Fetches decided sequences, one range at a time (Spec §10.2).
+ *
+ * Each supplier is charged the time that its requests take, and the one with the lowest charge is asked next. So a slow or lying
+ * supplier gets an equal share of the time, however it words its STATUS. A request is not repeated while decisions arrive: on a
+ * slow link the duplicates would crowd out the rest.
+ */
+export class DecidedFetch {
+  private readonly chargedMs = new Map<NodeId, number>();
+  /** The charge from which a supplier starts. A supplier that was absent saves up no time. */
+  private baseMs = 0;
+  /** Suppliers that were asked since the last executed sequence. */
+  private readonly tried = new Set<NodeId>();
+  private triedAfter = 0 as Sequence;
+  private request: { readonly node: NodeId; readonly askedAt: Millis } | undefined;
+  /** The end of the range that is being fetched; 0 for none. */
+  private through = 0 as Sequence;
+  /** What each supplier claimed to have executed at the last tick. */
+  private claimed = new Map<NodeId, Sequence>();
+
+  constructor(private readonly context: Context) {}
+
+  /** True once after the range has been executed. */
+  takeCompletion(): boolean {
+    if (this.through === 0 || this.context.ledger.executed < this.through) return false;
+    this.through = 0 as Sequence;
+    this.endRequest();
+    return true;
+  }
+
+  /** A state was installed, which counts as a completed range. */
+  onInstalled(sequence: Sequence): void {
+    this.through = sequence;
+  }
+
+  /**
+   * Returns the suppliers of which one should be asked at this tick. Progress alone is no reason to wait: a liar can send one
+   * decision per tick without being asked.
+   */
+  onTick(suppliers: readonly Supplier[], hasMoved: boolean): readonly Supplier[] {
+    const { ledger, config } = this.context;
+    const reach = ledger.executed + config.pipelineDepth;
+    const farAhead = suppliers.filter(({ node }) => (this.claimed.get(node) ?? 0) > reach);
+    this.claimed = new Map(suppliers.map(({ node, executed }) => [node, executed]));
+    if (hasMoved) return this.request === undefined ? farAhead : [];
+    this.endRequest();
+    return suppliers;
+  }
+
+  /** Asks one of these suppliers for the next range, if any of them still stores it. */
+  ask(suppliers: readonly Supplier[]): void {
+    const { context } = this;
+    const next = (context.ledger.executed + 1) as Sequence;
+    const able = suppliers.filter(({ oldest }) => oldest <= next);
+    const supplier = this.choose(able);
+    if (supplier === undefined) return;
+    const { node, executed } = supplier;
+    this.baseMs = Math.min(...able.map((each) => this.chargeOf(each.node)));
+    this.tried.add(node);
+    this.request = { node, askedAt: context.at };
+    this.through = Math.min(executed, next + FETCH_DECIDED_MAX - 1) as Sequence;
+    const draft = fetchDraft(context.nodeId, { decided: { from: next, to: this.through } });
+    context.emit({ kind: 'send', to: context.addressOf(node), draft });
+  }
+
+  /** While nothing arrives, every supplier is asked once before any is asked again. */
+  private choose(able: readonly Supplier[]): Supplier | undefined {
+    const { executed } = this.context.ledger;
+    if (executed !== this.triedAfter || able.every(({ node }) => this.tried.has(node))) this.tried.clear();
+    this.triedAfter = executed;
+    const untried = able.filter(({ node }) => !this.tried.has(node));
+    return untried.sort((a, b) => this.chargeOf(a.node) - this.chargeOf(b.node))[0];
+  }
+
+  private chargeOf(node: NodeId): number {
+    return Math.max(this.baseMs, this.chargedMs.get(node) ?? 0);
+  }
+
+  private endRequest(): void {
+    if (this.request === undefined) return;
+    const { node, askedAt } = this.request;
+    this.chargedMs.set(node, this.chargeOf(node) + Math.max(1, this.context.at - askedAt));
+    this.request = undefined;
+  }
+}

@@ -1,0 +1,51 @@
+import { portableHash, STATE_CHUNK_BYTES, ZERO_DIGEST, type NodeId } from '@concordat/protocol';
+import { PartRequests } from './part-requests';
+import { StateParts } from './state-parts';
+
+const nodes = (count: number): NodeId[] => Array.from({ length: count }, (_, index) => `n${String(index)}` as NodeId);
+
+/** Requests for a state of that many chunks, among suppliers of which `faults` may lie. */
+function requestsFor(chunks: number, faults: number): PartRequests {
+  const shape = { bytes: chunks * STATE_CHUNK_BYTES, root: ZERO_DIGEST };
+  return new PartRequests(new StateParts(portableHash, shape, undefined, undefined), faults, 'n0' as NodeId);
+}
+
+describe('requests for the parts of a state', () => {
+  it('go to f + 1 suppliers at a time, so that liars cannot occupy them all', () => {
+    expect([...requestsFor(100, 5).assign(nodes(15), 0).keys()]).toEqual(nodes(6));
+  });
+
+  it('reach an honest supplier after two ticks per liar, although the liars never fall silent', () => {
+    const requests = requestsFor(1, 3);
+    const askedAt = new Map<NodeId, number>();
+    for (let tick = 0; tick <= 6; tick++) {
+      requests.expire(tick);
+      for (const node of requests.assign(nodes(9), tick).keys()) askedAt.set(node, tick);
+      for (const liar of nodes(3)) requests.onHeard(liar, tick);
+    }
+    expect(Object.fromEntries(askedAt)).toEqual({ n0: 0, n1: 2, n2: 4, n3: 6 });
+  });
+
+  it('are repeated less often while a supplier sends nothing', () => {
+    const requests = requestsFor(1, 1);
+    const askedAt: number[] = [];
+    for (let tick = 0; tick < 100; tick++) {
+      requests.expire(tick);
+      if (requests.assign(nodes(1), tick).size > 0) askedAt.push(tick);
+    }
+    expect(askedAt).toEqual([0, 2, 6, 14, 30, 62, 94]);
+  });
+
+  it('grow while they are answered promptly, and shrink when they take long', () => {
+    const requests = requestsFor(100, 1);
+    const sizes: number[] = [];
+    let now = 0;
+    for (const ticks of [0, 0, 0, 0, 9, 9, 0])
+      for (const [node, range] of requests.assign(nodes(1), now)) {
+        sizes.push(range.length);
+        now += ticks;
+        requests.onDelivered(node, range, now);
+      }
+    expect(sizes).toEqual([1, 2, 4, 8, 8, 4, 2]);
+  });
+});
