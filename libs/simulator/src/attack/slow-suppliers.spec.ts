@@ -73,14 +73,15 @@ describe('a state transfer', () => {
   it('completes over a slow link while the swarm moves on, without flooding the link', () => {
     const swarm = needingState('pbft');
     const carried = swarm.limitLink(150, 300);
-    const stateBytes = PAGES * 2_100;
+    // The state holds each value twice: under its key, and in the history.
+    const stateBytes = 2 * PAGES * 2_100;
     const keepDeciding = (): void => {
       if (swarm.now % 100 >= 10 || swarm.lagging.installs.length > 0) return;
       swarm.order();
       swarm.dropDecisions([0, 1, 2]);
     };
     expect(swarm.catchUp(10_000, keepDeciding)).toBeLessThan(10_000);
-    expect(carried()).toBeLessThan(4 * stateBytes);
+    expect(carried()).toBeLessThan(2 * stateBytes);
   });
 });
 
