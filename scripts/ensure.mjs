@@ -284,7 +284,13 @@ export function ensurePython() {
  * @returns {string}
  */
 export function ensurePythonTools() {
-  const folder = ensureFromConda('python-tools', ['python=3.9', 'mypy=1.17.1', 'ruff=0.16.9']);
+  const folder = ensureFromConda('python-tools', [
+    'python=3.9',
+    'mypy=1.17.1',
+    'ruff=0.16.9',
+    'cryptography',
+    'pynacl',
+  ]);
   if (folder) return join(folder, 'bin', 'python');
   if (spawnSync('python3', ['-c', 'import mypy, ruff']).status === 0) return 'python3';
   throw new SetupError('There is no Python with mypy and ruff here: install micromamba, or `pip install mypy ruff`.');

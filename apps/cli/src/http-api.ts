@@ -9,8 +9,15 @@ import {
   type RequestOf,
   routeOf,
 } from '@concordat/api';
-import { localFetch, parseTold } from '@concordat/client';
-import { writeJson } from '@concordat/protocol';
+import {
+  httpExchange,
+  isInDoubt,
+  isWrite,
+  localFetch,
+  NotSentError,
+  parseTold,
+  RefusedRequest,
+} from '@concordat/client';
 import { z } from 'zod';
 import { commandLine } from './command-line';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from './errors';
@@ -40,6 +47,14 @@ export function exitCodeOfStatus(status: number): ExitCode {
   return status >= 400 && status < 500 && ![404, 408, 409, 429].includes(status) ? EXIT.usage : EXIT.no;
 }
 
+/** For a write that reached the server, and has no answer that says what came of it. */
+const unknownOutcome = (reason: string): CliError =>
+  new CliError(
+    EXIT.unreachable,
+    'UNKNOWN_OUTCOME',
+    `the request may have been executed: check before you repeat it (${reason}).`,
+  );
+
 /** A service of Concordat over HTTP. Every method rejects with a CliError. */
 export class HttpApi {
   /** Option of the command line that names another one. */
@@ -56,63 +71,46 @@ export class HttpApi {
   async call<N extends CallName>(name: N, ...[request, options]: CallArguments<N, CallOptions>): Promise<AnswerOf<N>> {
     const [route, fields] = [routeOf(name), { ...request }];
     const { timeoutMs = patienceMs(route, fields), headers } = options ?? {};
-    const { path, body } = httpCall(route, fields, usageError);
-    const { status, value } = await this.fetch(path, timeoutMs, body, headers);
+    const request = { call: httpCall(route, fields, usageError), timeoutMs, headers, token: this.token || undefined };
+    const { status, text } = await httpExchange(localFetch, this.server, request).catch((thrown: unknown) => {
+      throw isWrite(route) && isInDoubt(thrown)
+        ? unknownOutcome(messageOf(thrown))
+        : this.unreachable(thrown, timeoutMs);
+    });
+    const value = parseJson(text);
     const { statuses = [] }: Operation = OPERATIONS[name];
-    if ((status >= 200 && status < 300) || statuses.includes(status)) return this.read(name, value);
+    if ((status >= 200 && status < 300) || statuses.includes(status)) return this.read(name, value, isWrite(route));
     const { data } = errorBody.safeParse(value);
-    const { code, message } = data?.error ?? { code: `HTTP_${status}`, message: `answered with HTTP ${status}` };
-    throw new CliError(exitCodeOfStatus(status), code, `${this.server}: ${message}`);
+    const { code, message } = data?.error ?? { code: '', message: `answered with HTTP ${status}` };
+    if (isWrite(route) && isInDoubt(new RefusedRequest(status, code, message)))
+      throw unknownOutcome(`${this.server}: ${code && `${code}: `}${message}`);
+    throw new CliError(exitCodeOfStatus(status), code || `HTTP_${status}`, `${this.server}: ${message}`);
   }
 
   /** Hands a proposal in, and returns what became of it. */
   async decide(proposal: RequestOf<'propose'>, options?: CallOptions): Promise<ProposalState> {
-    return this.read('get_proposal', await this.call('propose', { ...proposal, wait: true }, options));
+    return this.read('get_proposal', await this.call('propose', { ...proposal, wait: true }, options), true);
   }
 
   /** The value itself, not what the schema makes of it: `--json` prints the fields of later releases too. */
-  private read<N extends CallName>(name: N, value: unknown): AnswerOf<N> {
+  private read<N extends CallName>(name: N, value: unknown, wasWrite: boolean): AnswerOf<N> {
     const { error } = (OPERATIONS[name].answer as z.ZodType).safeParse(value);
     if (error === undefined) return value as AnswerOf<N>;
     const [issue] = error.issues;
     const what = issue === undefined ? '' : ` (${issue.path.join('.') || 'the answer'}: ${issue.message})`;
-    throw new CliError(
-      EXIT.unreachable,
-      'NOT_A_MEMBER',
-      `${this.server} does not answer as a Concordat member${what}.`,
-    );
-  }
-
-  private async fetch(
-    path: string,
-    timeoutMs: number,
-    body?: object,
-    headers: Readonly<Record<string, string>> = {},
-  ): Promise<{ status: number; value: unknown }> {
-    const who = this.token ? { authorization: `Bearer ${this.token}` } : {};
-    const sent =
-      body === undefined
-        ? { headers: who }
-        : {
-            method: 'POST',
-            headers: { 'content-type': 'application/json', ...who, ...headers },
-            body: writeJson(body),
-          };
-    try {
-      const response = await localFetch(`${this.server}${path}`, { ...sent, signal: AbortSignal.timeout(timeoutMs) });
-      return { status: response.status, value: parseJson(await response.text()) };
-    } catch (thrown) {
-      throw this.unreachable(thrown, timeoutMs);
-    }
+    const reason = `${this.server} does not answer as a Concordat member${what}`;
+    throw wasWrite ? unknownOutcome(reason) : new CliError(EXIT.unreachable, 'NOT_A_MEMBER', `${reason}.`);
   }
 
   private unreachable(thrown: unknown, timeoutMs: number): CliError {
-    // fetch says "fetch failed" and keeps the reason in `cause`. Its errors can come from another realm: no instanceof.
-    const { name, cause } = thrown as { name?: unknown; cause?: unknown };
+    // The errors of fetch can come from another realm: no instanceof.
+    const { name, cause } = Object((thrown as Error).cause) as { name?: unknown; cause?: unknown };
     if (name === 'TimeoutError') {
       const message = `${this.server} did not answer within ${timeoutMs / 1000} s.`;
       return new CliError(EXIT.unreachable, 'TIMEOUT', message, { cause: thrown });
     }
+    if (!(thrown instanceof NotSentError))
+      return new CliError(EXIT.unreachable, 'UNREACHABLE', `no answer from ${messageOf(thrown)}.`, { cause: thrown });
     const reason = systemCode(cause) ?? messageOf(cause ?? thrown);
     const message = `nobody answers at ${this.server} (${reason}): start a swarm with \`${commandLine('up')}\`, or name another server with ${this.option}.`;
     return new CliError(EXIT.unreachable, 'UNREACHABLE', message, { cause: thrown });

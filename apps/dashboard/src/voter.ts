@@ -59,10 +59,12 @@ export const covered = (deed: ShownDeed): Pick<Ticket, 'id' | 'digest' | 'cost_m
 
 /** What a person is told of a vote that came to nothing, or may have. */
 export function failureText(thrown: unknown): string {
-  if (thrown instanceof StateError && thrown.code === 'UNKNOWN_OUTCOME')
-    return `Members have not confirmed your vote. You may send it again: it counts once. (${messageOf(thrown.cause)})`;
-  if (thrown instanceof RefusedRequest && thrown.code === 'FORBIDDEN')
+  const isUnknown = thrown instanceof StateError && thrown.code === 'UNKNOWN_OUTCOME';
+  const failure = isUnknown ? thrown.cause : thrown;
+  if (failure instanceof RefusedRequest && failure.code === 'FORBIDDEN')
     return "Your vote is not counted: it needs a proposer's access token. Open this page in a new tab and give one, or use concordat ticket vote.";
+  if (isUnknown)
+    return `Members have not confirmed your vote. You may send it again: it counts once. (${messageOf(failure)})`;
   return `Your vote is not counted: ${messageOf(thrown)}.`;
 }
 

@@ -17,6 +17,7 @@ from typing import NamedTuple
 from .answers import Json
 from .envelope import Request
 from .errors import SwarmError
+from .outcomes import Tries
 
 REQUESTS_MAX, BYTES_MAX = 100, 256 * 1024
 # Header, key and signature of an envelope, and the header of its batch (specification 9.2).
@@ -45,6 +46,7 @@ class Submission:
         self.size = 0
         self.sealed_at = -math.inf
         self.envelope = ""
+        self.tries = Tries()
         self._turn = threading.Lock()
         self._result: Receipt | SwarmError | None = None
         self._failure = SwarmError(0, "UNREACHABLE", "no member answered in time")
@@ -57,6 +59,9 @@ class Submission:
                 self._insist(attempt, deadline)
             finally:
                 self._turn.release()
+        else:
+            # Another caller's try is under way.
+            self.tries.was_received = self.tries.may_be_taken = True
         if isinstance(self._result, Receipt):
             return self._result
         # Threads that raised the same object would mix their tracebacks.

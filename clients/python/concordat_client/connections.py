@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import collections
 import contextlib
 import functools
@@ -11,14 +12,15 @@ import json
 import selectors
 import socket
 import time
-import urllib.error
 import urllib.parse
 import urllib.request
 import weakref
 from typing import Any, cast
 
 from .addresses import is_local
-from .errors import SwarmError
+from .errors import NotSent, SwarmError
+from .scope import DEADLINE, raise_if_closed
+from .sockets import ANSWER_BYTES_MAX, PIECE_BYTES, TOO_LARGE, BoundedReader, connect, send_all
 from .values import read_told
 
 IDLE_CONNECTIONS_MAX = 256
@@ -26,6 +28,7 @@ IDLE_SECONDS_MAX = 30.0
 # A server may close an idle connection just as a request is on its way. What cannot be sent twice therefore takes
 # only a connection that is younger than any usual keep-alive timeout.
 IDLE_SECONDS_MAX_ONCE = 1.0
+REDIRECTS = "the server redirects, and redirects are not followed: name the final address"
 
 _Idle = collections.deque[tuple[http.client.HTTPConnection, float]]
 # select() cannot take descriptors above 1023, and Windows has no poll().
@@ -53,42 +56,54 @@ def _refusal(status: int, reason: str, data: bytes) -> SwarmError:
         return SwarmError(status, f"HTTP_{status}", reason)
 
 
-class _Until(io.RawIOBase):
-    """A socket's timeout begins anew with each byte: a member that sends one now and then would be heard for ever."""
-
-    def __init__(self, sock: socket.socket, deadline: float) -> None:
-        self._socket, self._file, self._deadline = sock, sock.makefile("rb", buffering=0), deadline
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: Any) -> int | None:
-        left = self._deadline - time.monotonic()
-        if left <= 0:
-            raise TimeoutError("timed out")
-        self._socket.settimeout(left)
-        return self._file.readinto(buffer)
-
-    def close(self) -> None:
-        self._file.close()
-        super().close()
+def parse_answer(server: str, data: str | bytes) -> dict[str, Any]:
+    """Every answer and frame of a member is a JSON object. Raises a SwarmError for anything else."""
+    with contextlib.suppress(ValueError, LookupError, TypeError, AttributeError, ArithmeticError, RecursionError):
+        answer = read_told(data)
+        if isinstance(answer, dict):
+            return answer
+    raise SwarmError(0, "UNREACHABLE", f"{server}: the answer is not a JSON object")
 
 
-def _answer_until(deadline: float | None, sock: socket.socket, **options: Any) -> http.client.HTTPResponse:
-    answer = http.client.HTTPResponse(sock, **options)
-    if deadline is not None:
-        answer.fp.close()
-        answer.fp = io.BufferedReader(_Until(sock, deadline))
-    return answer
+def _response_until(deadline: float, sock: socket.socket, **options: Any) -> http.client.HTTPResponse:
+    response = http.client.HTTPResponse(sock, **options)
+    response.fp.close()
+    response.fp = io.BufferedReader(BoundedReader(sock, deadline))
+    return response
+
+
+def _read(response: http.client.HTTPResponse) -> bytes:
+    """In pieces: `read()` would reserve as much memory as the member announces."""
+    if (response.length or 0) > ANSWER_BYTES_MAX:
+        raise OSError(TOO_LARGE)
+    data = b"".join(iter(lambda: response.read(PIECE_BYTES), b""))
+    if response.length:
+        raise http.client.IncompleteRead(data, response.length)
+    return data
+
+
+def _proxy_of(server: str) -> urllib.parse.SplitResult | None:
+    url = urllib.parse.urlsplit(server)
+    proxy = None if is_local(server) else urllib.request.getproxies().get(url.scheme)
+    if not proxy or urllib.request.proxy_bypass(url.netloc):
+        return None
+    return urllib.parse.urlsplit(proxy if "://" in proxy else f"http://{proxy}")
+
+
+def _proxy_headers(proxy: urllib.parse.SplitResult) -> dict[str, str]:
+    if not proxy.username:
+        return {}
+    credentials = urllib.parse.unquote(f"{proxy.username}:{proxy.password or ''}")
+    return {"Proxy-Authorization": f"Basic {base64.b64encode(credentials.encode()).decode()}"}
 
 
 class Connections:
     """Threads may share it: each call has a connection to itself. It holds no lock, so a forked child may close it."""
 
     def __init__(self, server: str) -> None:
-        self._server, self._url, self._is_local = server, urllib.parse.urlsplit(server), is_local(server)
-        has_proxy = not self._is_local and self._url.scheme in urllib.request.getproxies()
-        self._is_proxied = has_proxy and not urllib.request.proxy_bypass(self._url.netloc)
+        self._server = server
+        self._url = urllib.parse.urlsplit(server)
+        self._proxy = _proxy_of(server)
         self._idle: _Idle = collections.deque()
         weakref.finalize(self, _close_all, self._idle)
 
@@ -96,53 +111,62 @@ class Connections:
         _close_all(self._idle)
 
     def send(
-        self, path: str, body: bytes | None, headers: dict[str, str], timeout: float, once: bool, whole: bool = False
+        self,
+        path: str,
+        body: bytes | None,
+        headers: dict[str, str],
+        timeout: float,
+        once: bool,
+        connect_timeout: float | None = None,
     ) -> Any:
-        """The answer to a GET, or with a body to a POST. Raises a SwarmError.
+        """The answer to a GET, or with a body to a POST. Raises a SwarmError: NotSent where nothing has left.
 
-        `once`: it is never repeated. `whole`: `timeout` bounds all of the answer, not each silence in it.
+        `timeout` covers all of it: name lookup, connecting, TLS, headers and body. `once`: it is never repeated.
         """
-        deadline = time.monotonic() + timeout if whole else None
+        raise_if_closed()
+        start = time.monotonic()
+        deadline = min(start + timeout, DEADLINE.get())
+        request = path, body, headers, deadline
+        response = None
         try:
-            if self._is_proxied:
-                status, reason, data = self._by_urllib(path, body, headers, timeout)
-            else:
-                status, reason, data = self._directly(path, body, headers, timeout, once, deadline)
-                if 300 <= status < 400 and body is None:
-                    status, reason, data = self._by_urllib(path, body, headers, timeout)
-            if 200 <= status < 300:
-                return read_told(data)
-        except (OSError, http.client.HTTPException, ValueError, RecursionError) as failed:
-            refused = isinstance(getattr(failed, "reason", failed), ConnectionRefusedError)
-            code = "REFUSED_CONNECTION" if refused else "UNREACHABLE"
-            raise SwarmError(0, code, f"{self._server}: {failed}") from failed
+            kept = self._take(IDLE_SECONDS_MAX_ONCE if once else IDLE_SECONDS_MAX)
+            if kept:
+                with contextlib.suppress(*(() if once else (ConnectionError,))):
+                    response = self._exchange(kept, *request)
+            if response is None:
+                fresh = self._connect(min(deadline, start + (connect_timeout or timeout)), is_first=not kept)
+                response = self._exchange(fresh, *request)
+        except (OSError, http.client.HTTPException, ValueError, OverflowError) as failed:
+            raise SwarmError(0, "UNREACHABLE", f"{self._server}: {failed}") from failed
+        status, reason, data = response
+        if 200 <= status < 300:
+            return parse_answer(self._server, data)
+        if status < 400:
+            # A redirect would hand the request and its token to a server that the user never named.
+            raise SwarmError(0, "UNREACHABLE", f"{self._server}: {REDIRECTS if status >= 300 else reason}")
         raise _refusal(status, reason, data)
 
-    def _by_urllib(
-        self, path: str, body: bytes | None, headers: dict[str, str], timeout: float
-    ) -> tuple[int, str, bytes]:
-        """urllib knows proxies and redirects, but keeps no connection."""
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({} if self._is_local else None))
-        try:
-            answer = opener.open(urllib.request.Request(self._server + path, body, headers), timeout=timeout)
-        except urllib.error.HTTPError as refused:
-            answer = refused
-        with answer:
-            return answer.status, answer.reason, answer.read()
-
-    def _directly(
-        self, path: str, body: bytes | None, headers: dict[str, str], timeout: float, once: bool, deadline: float | None
-    ) -> tuple[int, str, bytes]:
-        kept = self._take(IDLE_SECONDS_MAX_ONCE if once else IDLE_SECONDS_MAX)
-        if kept:
+    def _connect(self, deadline: float, is_first: bool) -> http.client.HTTPConnection:
+        """`is_first`: the request has not gone out on another connection."""
+        url, proxy = self._url, self._proxy
+        is_tls = url.scheme == "https" or (proxy is not None and proxy.scheme == "https")
+        create = http.client.HTTPSConnection if is_tls else http.client.HTTPConnection
+        connection = create((proxy or url).netloc.rpartition("@")[2])
+        if proxy and url.scheme == "https":
+            connection.set_tunnel(url.netloc, headers=_proxy_headers(proxy))
+        connection.response_class = cast(Any, functools.partial(_response_until, deadline))
+        cast(Any, connection)._create_connection = functools.partial(connect, deadline)
+        with contextlib.ExitStack() as on_failure:
+            on_failure.callback(connection.close)
             try:
-                kept.sock.settimeout(timeout)
-                return self._exchange(kept, path, body, headers, deadline)
-            except ConnectionError:
-                if once:
+                connection.connect()
+            except (OSError, http.client.HTTPException, ValueError) as failed:
+                if not is_first:
                     raise
-        connect = http.client.HTTPSConnection if self._url.scheme == "https" else http.client.HTTPConnection
-        return self._exchange(connect(self._url.netloc, timeout=timeout), path, body, headers, deadline)
+                code = "REFUSED_CONNECTION" if isinstance(failed, ConnectionRefusedError) else "UNREACHABLE"
+                raise NotSent(0, code, f"{self._server}: {failed}") from failed
+            on_failure.pop_all()
+        return connection
 
     def _take(self, idle_seconds_max: float) -> http.client.HTTPConnection | None:
         while True:
@@ -160,13 +184,17 @@ class Connections:
         path: str,
         body: bytes | None,
         headers: dict[str, str],
-        deadline: float | None,
+        deadline: float,
     ) -> tuple[int, str, bytes]:
-        connection.response_class = cast(Any, functools.partial(_answer_until, deadline))
+        connection.response_class = cast(Any, functools.partial(_response_until, deadline))
+        cast(Any, connection).send = functools.partial(send_all, connection.sock, deadline)
+        target = self._url.path + path
+        if self._proxy and self._url.scheme == "http":
+            target, headers = self._server + path, {**headers, **_proxy_headers(self._proxy)}
         try:
-            connection.request("GET" if body is None else "POST", self._url.path + path, body, headers)
+            connection.request("GET" if body is None else "POST", target, body, headers)
             with connection.getresponse() as answer:
-                data = answer.read()
+                data = _read(answer)
         except BaseException:
             connection.close()
             raise

@@ -8,6 +8,8 @@ import itertools
 import os
 from typing import cast
 
+from .native import SEED_BYTES, signer_of
+
 Point = tuple[int, int, int, int]
 
 P = 2**255 - 19
@@ -126,15 +128,26 @@ def signed_by(key: bytes, message: bytes, signature: bytes) -> bool:
 
 
 class Key:
-    """An Ed25519 key (RFC 8032), which signs what its owner proposes."""
+    """An Ed25519 key (RFC 8032), which signs what its owner proposes.
+
+    It signs with `cryptography` or PyNaCl where one is installed, and else in plain Python, not in constant time.
+    """
 
     def __init__(self, seed: bytes | None = None) -> None:
-        digest = hashlib.sha512(seed or os.urandom(32)).digest()
+        self._seed = seed or os.urandom(SEED_BYTES)
+        self._native = signer_of(self._seed)
+        digest = hashlib.sha512(self._seed).digest()
         self.scalar = int.from_bytes(digest[:32], "little") & (1 << 254) - 8 | 1 << 254
         self.prefix = digest[32:]
-        self.public = encode(_base().times(self.scalar))
+        self.public = self._native.public if self._native else encode(_base().times(self.scalar))
+
+    def __reduce__(self) -> tuple[type[Key], tuple[bytes]]:
+        """The keys of those libraries cannot be pickled."""
+        return type(self), (self._seed,)
 
     def sign(self, message: bytes) -> bytes:
+        if self._native:
+            return self._native.sign(bytes(message))
         nonce = _hash(self.prefix, message)
         point = encode(_base().times(nonce))
         scalar = (nonce + _hash(point, self.public, message) * self.scalar) % L

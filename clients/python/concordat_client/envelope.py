@@ -39,6 +39,8 @@ def create_request(value: object, expires_at_ms: int, fields: Json) -> Request:
     for name, size, limit in ("value", len(data), VALUE_BYTES_MAX), ("metadata", len(metadata), METADATA_BYTES_MAX):
         if size > limit:
             raise SwarmError(413, "PAYLOAD_TOO_LARGE", f"{name} has {size} bytes, and may have {limit}")
+    if metadata and not metadata.startswith(b"{"):
+        raise SwarmError(400, "MALFORMED_ENVELOPE", "metadata must be a JSON object")
     if not 0 <= expires_at_ms < 2**53:
         raise ValueError("timeout is out of range: it is a number of seconds")
     content = _choice("category", fields.get("category", "general"), CATEGORIES)

@@ -16,11 +16,15 @@ class SwarmError(Exception):
 
     @property
     def passes(self) -> bool:
-        """Whether it may go over by itself."""
-        return self.status in (0, 429, 502, 503, 504)
+        """Whether it may go over by itself, so that the call may be repeated."""
+        return self.status in (0, 429, 502, 503, 504) and (self.status, self.code) != (0, "UNKNOWN_OUTCOME")
 
     def __reduce__(self) -> tuple[type[SwarmError], tuple[int, str, str, Any]]:
         return type(self), (self.status, self.code, self.message, self.details)
+
+
+class NotSent(SwarmError):
+    """No member has received the request: a name did not resolve, or no connection came about."""
 
 
 class Refused(Exception):
@@ -37,6 +41,6 @@ def well_formed(what: str) -> Iterator[None]:
     """Turns what Python raises for JSON of another form into Refused."""
     try:
         yield
-    except (LookupError, TypeError, ValueError, ArithmeticError, AttributeError) as fault:
+    except (LookupError, TypeError, ValueError, ArithmeticError, AttributeError, RecursionError) as fault:
         reason = f"{fault} is missing" if isinstance(fault, KeyError) else str(fault)
         raise Refused(f"{what} is malformed: {reason}") from fault

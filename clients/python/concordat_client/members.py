@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import collections
+import re
 import threading
 import time
 from collections.abc import Mapping
@@ -10,13 +11,21 @@ from typing import Any
 
 from .answers import Json
 from .connections import Connections
-from .errors import SwarmError
+from .errors import NotSent, SwarmError
 from .operations import OPERATIONS, http_call
+from .outcomes import IDEMPOTENT_WRITES, Tries, is_in_doubt, is_refusal, unknown, was_not_taken
 
-# Refusals after which a member has certainly taken nothing.
-NOT_TAKEN = ("REFUSED_CONNECTION", "NO_QUORUM", "NOT_A_MEMBER", "LEAVING")
 AVOID_SECONDS = 30.0
 PROBE_SECONDS = 1.0
+# Where another member could be asked: the time to connect, and the least time for a read.
+CONNECT_SECONDS = 3.0
+SHARE_SECONDS_MIN = 2.0
+
+
+def _outcome(failures: list[SwarmError], is_write: bool) -> SwarmError:
+    if is_write and any(map(is_in_doubt, failures)):
+        return unknown(failures)
+    return next((each for each in reversed(failures) if not isinstance(each, NotSent)), failures[-1])
 
 
 class Members:
@@ -32,6 +41,8 @@ class Members:
         self._busy: collections.Counter[str] = collections.Counter()
         self._avoided_until: dict[str, float] = {}
         self._probed: set[str] = set()
+        # Ends the watches that have begun since the last `close` of the client.
+        self.closed = threading.Event()
 
     @property
     def current(self) -> str:
@@ -51,6 +62,12 @@ class Members:
     def stay_with(self, server: str) -> None:
         self._thread.server = server
 
+    def prefer(self, server: str) -> None:
+        """This thread asks that member next, also if it is avoided."""
+        with self._lock:
+            self._avoided_until.pop(server, None)
+        self.stay_with(server)
+
     def move_on(self) -> None:
         """This thread asks the next member from now on. Those that are avoided are passed over."""
         servers, asked = self.servers, self.last_asked
@@ -62,6 +79,10 @@ class Members:
             self._avoided_until[server] = time.monotonic() + AVOID_SECONDS
             self._probed.discard(server)
             self.servers = sorted(self.servers, key=lambda each: each == server)
+
+    def end_watches(self) -> None:
+        closed, self.closed = self.closed, threading.Event()
+        closed.set()
 
     def close(self) -> None:
         for connections in list(self._connections.values()):
@@ -75,6 +96,7 @@ class Members:
         timeout: float | None = None,
         headers: Mapping[str, str] | None = None,
         spread: bool = False,
+        signed: tuple[Tries, int] | None = None,
     ) -> Any:
         if name not in OPERATIONS:
             raise ValueError(f"there is no operation {name} over HTTP")
@@ -83,7 +105,8 @@ class Members:
         if timeout is None:
             asked = fields.get("timeout_ms", fields.get("wait_ms"))
             timeout = 5 + (0 if not route.waits else min(max(asked, 0), 60000) / 1000 if type(asked) is int else 30)
-        return self.ask(path, body, timeout, body is not None and not route.idempotent, headers, spread)
+        once = body is not None and not route.idempotent
+        return self.ask(path, body, timeout, once, headers, spread, once or name in IDEMPOTENT_WRITES, signed)
 
     def ask(
         self,
@@ -93,35 +116,71 @@ class Members:
         once: bool,
         headers: Mapping[str, str] | None = None,
         spread: bool = False,
+        is_write: bool = False,
+        signed: tuple[Tries, int] | None = None,
     ) -> Any:
-        """The next member is asked where one cannot help; `once`: only if the first has taken nothing."""
+        """The next member is asked where one cannot help, all within `timeout`.
+
+        `once`: only if the first has taken nothing. `is_write`: raises UNKNOWN_OUTCOME where a member may have taken
+        it. `signed`: the tries of a signed write, and f. No refusal of one member ends it, and the caller judges.
+        """
+        deadline = time.monotonic() + timeout
         sent, left = self._headers(headers or {}), self.in_turn
+        failures: dict[str, SwarmError] = {}
         while True:
             server = self._choose(left, spread)
             is_out_of_turn = server != left[0]
             left.remove(server)
             try:
-                if is_out_of_turn and not self._is_up(server, sent):
+                if is_out_of_turn and not self._is_up(server, sent, deadline):
                     # It is still asked if all others fail.
                     left.append(server)
                     continue
-                return self._connections[server].send(path, body, sent, timeout, once)
+                seconds = deadline - time.monotonic()
+                if left and body is None and not re.search("[?&]wait", path):
+                    seconds = min(seconds, max(SHARE_SECONDS_MIN, seconds / 2))
+                answer = self._send(server, path, body, sent, seconds, once, has_others=bool(left))
             except SwarmError as failed:
-                if not failed.passes or failed.status == 429:
-                    raise
-                self.avoid(server)
+                failures[server] = failed
+                is_final = is_refusal(failed) and not was_not_taken(failed)
+                if not is_final:
+                    self.avoid(server)
+                if signed:
+                    signed[0].note(server, failed)
+                    is_final = signed[0].is_settled(failed, signed[1], self.servers)
                 # Two members that take the same proposal decide it twice.
-                if not left or (once and failed.code not in NOT_TAKEN):
-                    raise
+                if is_final or not left or time.monotonic() >= deadline or (once and not was_not_taken(failed)):
+                    if signed and (is_final or failed.passes):
+                        raise
+                    if signed:
+                        raise SwarmError(0, "UNREACHABLE", f"{server}: {failed}") from failed
+                    raise _outcome(list(failures.values()), once or is_write) from failed.__cause__
+            else:
+                for refusing in failures:
+                    self.avoid(refusing)
+                return answer
             finally:
                 with self._lock:
                     self._busy[server] -= spread
 
     def call_at(self, server: str, name: str, fields: Json, timeout: float, once: bool = False) -> Any:
-        """Asks this member and no other. `once`: REFUSED_CONNECTION then means that nothing was sent."""
+        """Asks this member and no other. Raises NotSent where nothing has left."""
         path, body = http_call(OPERATIONS[name], fields)
-        connections = self._connections[self._choose([server], False)]
-        return connections.send(path, body, self._headers({}), timeout, once, whole=True)
+        self._choose([server], False)
+        return self._send(server, path, body, self._headers({}), timeout, once, has_others=len(self.servers) > 1)
+
+    def _send(
+        self,
+        server: str,
+        path: str,
+        body: bytes | None,
+        headers: dict[str, str],
+        timeout: float,
+        once: bool,
+        has_others: bool,
+    ) -> Any:
+        connect_timeout = min(CONNECT_SECONDS, timeout / 2) if has_others else None
+        return self._connections[server].send(path, body, headers, timeout, once, connect_timeout)
 
     def _headers(self, given: Mapping[str, str]) -> dict[str, str]:
         sent = {"content-type": "application/json", **{name.lower(): text for name, text in given.items()}}
@@ -129,12 +188,13 @@ class Members:
             sent["authorization"] = f"Bearer {self.token}"
         return sent
 
-    def _is_up(self, server: str, headers: dict[str, str]) -> bool:
+    def _is_up(self, server: str, headers: dict[str, str], deadline: float) -> bool:
         """A probe finds out whether a member can take a share of the calls: a proposal might be lost there."""
         if server not in self._probed:
             path, _ = http_call(OPERATIONS["get_health"], {})
             try:
-                self._connections[server].send(path, None, headers, PROBE_SECONDS, once=False)
+                seconds = min(PROBE_SECONDS, (deadline - time.monotonic()) / 2)
+                self._connections[server].send(path, None, headers, seconds, once=False)
             except SwarmError:
                 self.avoid(server)
                 return False

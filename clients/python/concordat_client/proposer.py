@@ -2,22 +2,27 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import time
+from typing import Any
 
 from .answers import Decision, Json
-from .batching import Batcher, Receipt, Submission
+from .batching import GRACE_SECONDS, OVERHEAD_BYTES, Batcher, Receipt, Submission
 from .deadlines import deadline_anew
 from .ed25519 import Key
 from .encoding import base64url
-from .envelope import client_name, create_request, sign_envelope
+from .envelope import Request, client_name, create_request, sign_envelope
 from .epochs import swarm_id_of
-from .errors import SwarmError
+from .errors import Refused, SwarmError
 from .members import Members
-from .proofs import Proofs, with_value
+from .outcomes import UNDECIDED, Tries, unknown
+from .proofs import CATCH_UP_SECONDS, Proofs, with_value
+from .scope import no_later_than
 
 # Members before 0.2.0 refuse the field `certificate`. It is tried again after this time: they may be upgraded.
 OLDER_MEMBER_SECONDS = 60.0
+LOOK_AGAIN_SECONDS = 0.02
 CERTIFICATE_HEAD = ("format", "swarm_id", "epoch", "table_hash", "view", "sequence")
 
 
@@ -52,25 +57,48 @@ class Proposer:
         proposal, receipt = self._hand_in(value, timeout, fields, wait=True)
         if receipt and proposal.index in receipt.certified:
             return self._decision(proposal, receipt.answer)
-        status = receipt.answer["status"] if receipt else "partial"
-        if status not in ("decided", "partial") and len(proposal.carriers) == 1:
-            raise SwarmError(200, status.upper(), f"{self._id(proposal)} is not decided")
+        if receipt and receipt.answer["status"].upper() in UNDECIDED and len(proposal.carriers) == 1:
+            raise self._undecided(proposal.submission.tries, self._status(proposal, receipt.answer["status"]))
         return self._look_up(proposal)
+
+    def _status(self, proposal: _Proposal, status: str) -> SwarmError:
+        return SwarmError(200, status.upper(), f"{self._id(proposal)} is not decided")
+
+    def _undecided(self, tries: Tries, failed: SwarmError) -> SwarmError:
+        is_proven = failed.code in UNDECIDED and tries.is_confirmed(failed, self._genesis["f"])
+        return failed if is_proven else unknown([*tries.failures.values()])
 
     def _id(self, proposal: _Proposal) -> str:
         return f"{self._name}:{proposal.nonce}"
 
     def _hand_in(self, value: object, timeout: float, fields: Json, wait: bool) -> tuple[_Proposal, Receipt | None]:
         start, expires_at = time.monotonic(), int((time.time() + timeout) * 1000)
-        with self._batcher.pending(create_request(value, expires_at, fields), wait) as place:
+        request = create_request(value, expires_at, fields)
+        self._check(request, timeout)
+        with self._batcher.pending(request, wait) as place:
             proposal = _Proposal(*place)
             try:
+                try:
+                    return proposal, self._receipt(proposal, start + timeout)
+                except SwarmError as failed:
+                    refused = failed
+                with no_later_than(start + timeout + GRACE_SECONDS):
+                    times = expires_at, start, timeout
+                    proposal.go_alone(deadline_anew(self._members, self._proofs, self._genesis, refused, *times))
                 return proposal, self._receipt(proposal, start + timeout)
             except SwarmError as failed:
-                refused = failed
-            later = deadline_anew(self._members, self._proofs, self._genesis, refused, expires_at, start, timeout)
-            proposal.go_alone(later)
-            return proposal, self._receipt(proposal, start + timeout)
+                tries = [each.tries for each in proposal.carriers]
+                if all(each.is_refused(self._genesis["f"]) for each in tries):
+                    raise
+                raise unknown([*tries[-1].failures.copy().values(), failed]) from failed
+
+    def _check(self, request: Request, timeout: float) -> None:
+        """What no correct member takes is refused here: the refusal of a member would prove nothing."""
+        lifetime, size_max = self._genesis["request_lifetime_max_ms"] / 1000, self._genesis["batch_bytes_max"]
+        if timeout > lifetime:
+            raise SwarmError(400, "INVALID_FIELD", f"timeout sets a deadline more than {lifetime:g} s ahead")
+        if OVERHEAD_BYTES + 8 + len(request.content) > size_max:
+            raise SwarmError(413, "PAYLOAD_TOO_LARGE", f"the request does not fit a batch of {size_max} bytes")
 
     def _receipt(self, proposal: _Proposal, deadline: float) -> Receipt | None:
         """None where an earlier envelope with this request, whose answer was lost, may have used its nonce."""
@@ -112,9 +140,13 @@ class Proposer:
     def _ask(self, submission: Submission, envelope: bytes, timeout: float, spread: bool) -> Receipt:
         answer = self._submit(submission, timeout, spread)
         server = self._members.last_asked
-        if not isinstance(answer, dict) or not isinstance(answer.get("status"), str):
-            self._members.avoid(server)
-            raise SwarmError(0, "UNREACHABLE", f"{server}: the answer is not that of a member")
+        status = answer.get("status")
+        if not isinstance(status, str) or (submission.wait and status not in ("decided", "partial")):
+            failed = SwarmError(200, str(status).upper(), f"{server} says that it is not decided")
+            submission.tries.note(server, failed)
+            if not submission.tries.is_settled(failed, self._genesis["f"], self._members.servers):
+                self._members.avoid(server)
+                raise SwarmError(0, "UNREACHABLE", str(failed))
         told = self._proofs.certified(answer, envelope)
         # The batch's time is proven, the list is not: a request that was ordered after its deadline has expired.
         certified = frozenset(
@@ -124,8 +156,9 @@ class Proposer:
         )
         return Receipt(server, answer, certified)
 
-    def _submit(self, submission: Submission, timeout: float, spread: bool) -> object:
-        fields, call = {"envelope": submission.envelope, "wait": submission.wait}, self._members.call
+    def _submit(self, submission: Submission, timeout: float, spread: bool) -> Any:
+        fields = {"envelope": submission.envelope, "wait": submission.wait}
+        call = functools.partial(self._members.call, signed=(submission.tries, self._genesis["f"]))
         if submission.wait and time.monotonic() >= self._asks_certificate_from:
             try:
                 return call("submit_envelope", {**fields, "certificate": True}, timeout=timeout, spread=spread)
@@ -133,6 +166,7 @@ class Proposer:
                 if refused.code != "INVALID_FIELD" or "certificate" not in refused.message:
                     raise
                 self._asks_certificate_from = time.monotonic() + OLDER_MEMBER_SECONDS
+                submission.tries.forget_verdicts()
         return call("submit_envelope", fields, timeout=timeout, spread=spread)
 
     def _decision(self, proposal: _Proposal, answer: Json) -> Decision:
@@ -161,7 +195,26 @@ class Proposer:
         return with_value(told, proposal.request.value)
 
     def _look_up(self, proposal: _Proposal) -> Decision:
-        decision = self._proofs.executed_decision(self._id(proposal))
+        decision = self._proven(self._id(proposal))
         if all(decision["certificate"]["envelope"] != each.envelope for each in proposal.carriers):
             raise SwarmError(409, "NONCE_USED", "another request has its nonce: does another process use the same key?")
         return decision
+
+    def _proven(self, proposal_id: str) -> Decision:
+        """Of a proposal that a member calls executed without proving it. No error of one member ends the search."""
+        tries, deadline = Tries(), time.monotonic() + CATCH_UP_SECONDS
+        while True:
+            try:
+                with no_later_than(deadline):
+                    return self._proofs.decision(proposal_id)
+            except (SwarmError, Refused) as failed:
+                tries.note(self._members.last_asked, failed)
+                if tries.is_settled(failed, self._genesis["f"], self._members.servers) or time.monotonic() > deadline:
+                    if isinstance(failed, Refused):
+                        raise
+                    raise self._undecided(tries, failed) from None
+            # Not `move_on`: a member that is avoided for another reason may be the one that knows.
+            servers = sorted(self._members.servers)
+            following = [each for each in servers if each > self._members.last_asked]
+            self._members.prefer((following or servers)[0])
+            time.sleep(LOOK_AGAIN_SECONDS)

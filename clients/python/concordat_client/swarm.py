@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import collections
-import importlib
 import json
 import os
 import time
@@ -12,20 +11,21 @@ import weakref
 from collections.abc import AsyncIterator, Iterable, Iterator, Mapping
 from typing import Any, cast
 
-from .addresses import address, bare_token, bearer_protocol, is_local
+from .addresses import address, bare_token
 from .answers import Batch, Decision, Json, Status, Why
 from .ed25519 import Key
 from .epochs import EpochPin, checked_pin
-from .errors import SwarmError, must, well_formed
+from .errors import Refused, SwarmError, must, well_formed
 from .members import Members
 from .operations import OPERATIONS
+from .outcomes import unknown
 from .proofs import Proofs
 from .proposer import Proposer
+from .scope import until_closed
 from .state.client import State
 from .state.session import Session
 from .tickets.client import Tickets
 from .unsigned import Unsigned
-from .values import read_told
 
 _RECENT_DECISIONS_MAX = 4096
 _SENT_ONCE = {route.http for route in OPERATIONS.values() if not route.idempotent}
@@ -41,6 +41,13 @@ def _after_fork() -> None:
 
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_after_fork)
+
+
+def _taken(answer: Any, *texts: str) -> Any:
+    """A member's answer to an unsigned proposal, if it has these fields and the proposal's id."""
+    if "proposal_id" in answer and all(isinstance(answer.get(name), str) for name in texts):
+        return answer
+    raise unknown(["the answer is not that of a member"])
 
 
 class Swarm:
@@ -154,7 +161,8 @@ class Swarm:
         self.close()
 
     def close(self) -> None:
-        """Gives up all leases and locks, and closes the idle connections. A later call opens a new one."""
+        """Ends open watches, gives up all leases and locks, and closes idle connections. Later calls open new ones."""
+        self._members.end_watches()
         self._session.close()
         self._members.close()
 
@@ -178,7 +186,9 @@ class Swarm:
         """Hands a value in and returns its proposal id. `fields`: category, priority, metadata."""
         if self._proposer:
             return self._proposer.propose(value, timeout, fields)
-        return cast(str, self.call("propose", timeout=5, **self._unsigned(value, timeout, fields))["proposal_id"])
+        return cast(
+            str, _taken(self.call("propose", timeout=5, **self._unsigned(value, timeout, fields)))["proposal_id"]
+        )
 
     def decide(self, value: object, timeout: float = 30, **fields: Any) -> Decision:
         """Hands a value in and waits. Raises a SwarmError when it comes to nothing, Refused for a false certificate."""
@@ -189,7 +199,7 @@ class Swarm:
             must(is_current, "the certificate is of an epoch that had ended before the request")
         else:
             proposal = {**self._unsigned(value, timeout, fields), "wait": True}
-            decided = self._proofs.checked(self._gateway.decide(proposal, timeout + 3))
+            decided = self._proofs.checked(_taken(self._gateway.decide(proposal, timeout + 3), "status"))
         self._recent.append(decided["proposal_id"])
         return decided
 
@@ -206,29 +216,42 @@ class Swarm:
         return self._proofs.decision(proposal_id)
 
     def watch(self, after: int | None = None) -> Iterator[Batch]:
-        """Every executed batch behind a cursor, in order; by default from now on. Goes on when a member fails."""
+        """Every executed batch behind a cursor, in order; by default from now on.
+
+        It goes on when a member fails, and ends when the client is closed.
+        """
+        return until_closed(self._members.closed, self._batches(after))
+
+    def _batches(self, after: int | None) -> Iterator[Batch]:
         cursor = self.call("follow_decisions", after=2**53 - 1, timeout=5)["executed"] if after is None else after
         gone = future = 0
         while True:
             try:
-                answer, gone = self.call("follow_decisions", after=cursor, wait_ms=2000, timeout=5), 0
-            except SwarmError as failed:
-                gone += failed.code == "DECISIONS_GONE"  # Others may still have them.
-                # It takes more members in a row than can lie.
-                future = future + 1 if failed.code == "FUTURE_CURSOR" else 0
-                may_be_reached = 0 < future < (self._genesis["f"] if self._genesis else 1) + 2
-                if not failed.passes and not 0 < gone < 8 and not may_be_reached:
-                    raise
+                batches, gone = self._batches_after(cursor), 0
+            except (SwarmError, Refused) as failed:
+                if isinstance(failed, SwarmError):
+                    gone += failed.code == "DECISIONS_GONE"  # Others may still have them.
+                    # It takes more members in a row than can lie.
+                    future = future + 1 if failed.code == "FUTURE_CURSOR" else 0
+                    may_be_reached = 0 < future < (self._genesis["f"] if self._genesis else 1) + 2
+                    if not failed.passes and not 0 < gone < 8 and not may_be_reached:
+                        raise
                 self._members.avoid(self._members.last_asked)
                 time.sleep(0.2)
                 continue
             future = 0
-            for batch in answer["batches"]:
-                if batch["cursor"] != cursor + 1:  # A member that leaves something out.
-                    self._members.avoid(self._members.last_asked)
-                    break
-                cursor = batch["cursor"]
-                yield batch
+            cursor += len(batches)
+            yield from batches
+
+    def _batches_after(self, cursor: int) -> list[Batch]:
+        start = time.monotonic()
+        answer = self.call("follow_decisions", after=cursor, wait_ms=2000, timeout=5)
+        with well_formed("the answer"):
+            batches: list[Batch] = list(answer["batches"])
+            must(batches or time.monotonic() - start >= 1, "the member does not wait for decisions")
+            for expected, batch in enumerate(batches, cursor + 1):
+                must(batch["cursor"] == expected and isinstance(batch["decisions"], list), "a batch is left out")
+        return batches
 
     def status(self) -> Status:
         """How the swarm is, as one member sees it."""
@@ -241,18 +264,11 @@ class Swarm:
     async def events(
         self, agent: str, events: Iterable[str] = ("decided", "view_change", "threat"), after: int | None = None
     ) -> AsyncIterator[dict[str, Any]]:
-        """Frames of the WebSocket interface, as they come. Takes the package `websockets`."""
-        try:
-            websockets = importlib.import_module("websockets")
-        except ModuleNotFoundError as missing:
-            raise ModuleNotFoundError("events() needs a package: pip install websockets", name=missing.name) from None
+        """Frames of the WebSocket interface, until the client is closed. Takes the package `websockets`."""
+        # Not at the top: importing asyncio would slow down every program that has no use for it.
+        from .frames import frames_of
 
         query = {"events": ",".join(events), **({} if after is None else {"after": after})}
-        server = self._members.current
-        protocols = ["concordat.v1", *([bearer_protocol(self.token)] if self.token else [])]
-        # From version 15 on it goes by a proxy.
-        directly = {"proxy": None} if is_local(server) and int(websockets.__version__.split(".")[0]) >= 15 else {}
-        uri = f"{server.replace('http', 'ws', 1)}/ws/{agent}?{urllib.parse.urlencode(query)}"
-        async with websockets.connect(uri, subprotocols=protocols, **directly) as socket:
-            async for frame in socket:
-                yield read_told(frame)
+        path = f"/ws/{agent}?{urllib.parse.urlencode(query)}"
+        async for frame in frames_of(self._members.current, path, self.token, self._members.closed):
+            yield frame

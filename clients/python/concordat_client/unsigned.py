@@ -8,8 +8,9 @@ from typing import Any
 
 from .answers import Json
 from .batching import GATHER_FROM_REQUESTS, GATHER_SECONDS_MAX, REQUESTS_MAX
-from .errors import SwarmError
+from .errors import Refused, SwarmError, well_formed
 from .members import Members
+from .outcomes import is_in_doubt, is_refusal, unknown
 from .values import JsonText, written
 
 # About what a member puts into one envelope.
@@ -54,7 +55,7 @@ class Unsigned:
             if index == 0:
                 self._send(key, group, terms, timeout)
             elif not group.answered.wait(min(2 * timeout, threading.TIMEOUT_MAX)):
-                raise SwarmError(0, "UNREACHABLE", "no member answered in time")
+                raise unknown(["no member answered in time"])
             result = self._result(group, index)
             return self._members.call("propose", fields, timeout=timeout, spread=True) if result is None else result
         finally:
@@ -81,19 +82,26 @@ class Unsigned:
                 self._close(key, group)
             if len(group.texts) == 1:
                 return
-            group.results = SwarmError(0, "UNREACHABLE", "the call that had this proposal broke off")
+            group.results = unknown(["the call that had this proposal broke off"])
             fields = {**terms, "values": JsonText(f"[{','.join(group.texts)}]")}
-            results = self._members.call("propose_many", fields, timeout=timeout, spread=True)["results"]
+            answer = self._members.call("propose_many", fields, timeout=timeout, spread=True)
             # The answer has each envelope once.
             whole: Json = {}
-            for result in results:
-                if "certificate" in result:
-                    whole = result["certificate"] = {**whole, **result["certificate"]}
+            with well_formed("the answer"):
+                results = [{**each} for each in answer["results"]]
+                for result in results:
+                    if "certificate" in result:
+                        whole = result["certificate"] = {**whole, **result["certificate"]}
+                    if "error" in result:
+                        error = result["error"]
+                        result["error"] = SwarmError(int(error["status"]), str(error["code"]), str(error["message"]))
             if len(results) == len(group.texts):
                 group.results, group.server = results, self._members.last_asked
         except SwarmError as failed:
             # One of the values is wrong, or the member is of 0.1.0.
-            group.results = None if 400 <= failed.status < 429 else failed
+            group.results = None if is_refusal(failed) and failed.status < 429 else failed
+        except Refused as malformed:
+            group.results = unknown([malformed])
         finally:
             group.answered.set()
 
@@ -104,6 +112,6 @@ class Unsigned:
             raise copy.copy(group.results)
         result = group.results[index]
         if "error" in result:
-            raise SwarmError(result["error"]["status"], result["error"]["code"], result["error"]["message"])
+            raise unknown([result["error"]]) if is_in_doubt(result["error"]) else result["error"]
         self._members.stay_with(group.server)
         return result

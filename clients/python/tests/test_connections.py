@@ -46,7 +46,7 @@ class Connections(unittest.TestCase):
 
     def test_an_unsigned_proposal_is_never_sent_twice(self) -> None:
         self.first.answer = self.hang_up_once
-        self.assertRaisesRegex(SwarmError, "UNREACHABLE", self.swarm.decide, 1)
+        self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", self.swarm.decide, 1)
         self.assertEqual(self.counts(), (1, 0))
 
     def test_a_question_is_asked_again_on_a_new_connection(self) -> None:

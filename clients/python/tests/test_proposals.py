@@ -61,10 +61,10 @@ class SignedProposals(unittest.TestCase):
 
     def test_a_refused_request_fails_alone(self) -> None:
         self.refuse(lambda call: "bad" in call.values, 400, "MALFORMED_ENVELOPE")
-        self.assertEqual(list(map(fate, self.together([1, "bad", 2]))), [1, "MALFORMED_ENVELOPE", 2])
+        self.assertEqual(list(map(fate, self.together([1, "bad", 2]))), [1, "UNKNOWN_OUTCOME", 2])
 
     def test_an_expired_request_fails_alone(self) -> None:
-        self.assertEqual(list(map(fate, self.together([1, "late", 2]))), [1, "EXPIRED", 2])
+        self.assertEqual(list(map(fate, self.together([1, "late", 2]))), [1, "UNKNOWN_OUTCOME", 2])
 
     def test_a_rate_limit_gets_requests_one_by_one(self) -> None:
         self.refuse(lambda call: len(call.values) > 1, 429, "RATE_LIMITED")
@@ -126,6 +126,8 @@ class SignedProposals(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "category must be", self.swarm.decide, 1, category="other")
         self.assertRaisesRegex(ValueError, "timeout", self.swarm.decide, 1, timeout=1e30)
         self.assertRaisesRegex(SwarmError, "value has 70002 bytes", self.swarm.decide, "x" * 70000)
+        self.assertRaisesRegex(SwarmError, "^MALFORMED_ENVELOPE: metadata", self.swarm.decide, 1, metadata=[])
+        self.assertRaisesRegex(SwarmError, "^INVALID_FIELD: timeout", self.swarm.decide, 1, timeout=1e6)
         self.assertRaisesRegex(ValueError, "genesis", Swarm(self.member.url, key=self.key).decide, 1)
         self.assertRaisesRegex(TypeError, "content of the file", Swarm, self.member.url, genesis="genesis.json")
         self.assertEqual(self.member.calls, [])

@@ -34,7 +34,8 @@ class Signatures(unittest.TestCase):
             self.assertEqual(encode(table.times(scalar)), encode(times(scalar, BASE)))
 
     def test_the_rule_is_the_same_before_and_after_a_key_has_a_table(self) -> None:
-        key, mixed = Key(), Key()
+        # A seed of another length signs in plain Python, by the public key that it is given here.
+        key, mixed = Key(), Key(b"mixed")
         mixed.public = encode(add(times(mixed.scalar, BASE), (0, P - 1, 1, 0)))
         for message in map(bytes, range(16)):
             signature = key.sign(message)

@@ -5,7 +5,14 @@ export * from './browser';
 export { JsonText } from '@concordat/protocol';
 export { RefusedRequest } from './ask-members';
 export { connect, type BrowserConnectOptions } from './swarm/connect-browser';
-export { NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './swarm/errors';
+export {
+  NotDecidedError,
+  NotSentError,
+  SwarmError,
+  UnknownOutcomeError,
+  UnprovenError,
+  UnreachableError,
+} from './swarm/errors';
 export { type BallotAsked, type SwarmBallots } from './swarm/ballots';
 export { type LiveFrame } from './swarm/live-frames';
 export { SwarmClient, type Decision, type ProposeOptions, type WatchedBatch } from './swarm/swarm-client';

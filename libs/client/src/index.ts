@@ -139,8 +139,17 @@ export {
 export { clientOnBus } from './swarm/bus-client';
 export { connect, type ConnectOptions } from './swarm/connect';
 export { type FetchAnswer, localFetch } from './swarm/local-fetch';
+export { exchange as httpExchange } from './swarm/http-exchange';
+export { isInDoubt, isWrite } from './swarm/write-outcome';
 export { memberAddress } from './swarm/member-address';
-export { NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './swarm/errors';
+export {
+  NotDecidedError,
+  NotSentError,
+  SwarmError,
+  UnknownOutcomeError,
+  UnprovenError,
+  UnreachableError,
+} from './swarm/errors';
 export { type BallotAsked, type SwarmBallots } from './swarm/ballots';
 export { type LiveFrame } from './swarm/live-frames';
 export { SwarmClient, type Decision, type ProposeOptions, type WatchedBatch } from './swarm/swarm-client';

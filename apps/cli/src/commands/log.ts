@@ -11,14 +11,11 @@ import { readGenesisFile } from '../genesis-file';
 import { HttpApi } from '../http-api';
 import { readText } from '../input-file';
 import { type EntryWords, type ToldEntry, wordsOf } from '../log/entry-words';
-import { fetchLog, witnessedHead } from '../log/fetch-log';
+import { fetchLog, LOG_BYTES_MAX, witnessedHead } from '../log/fetch-log';
 import { newestNews, newestOf } from '../log/newest-entries';
 import { httpUrl, integer } from '../options';
 import { type Session, tokenOf } from '../session';
 import { renderFields, renderTable, shortened } from '../table';
-
-/** A text holds no more. */
-const LOG_BYTES_MAX = 500 * 1024 * 1024;
 
 interface LogOptions {
   readonly server?: string;

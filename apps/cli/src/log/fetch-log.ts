@@ -4,6 +4,9 @@ import { canonicalJson, type Genesis } from '@concordat/protocol';
 import { CliError, EXIT, messageOf, usageError } from '../errors';
 import { type HttpApi } from '../http-api';
 
+/** A text holds no more. */
+export const LOG_BYTES_MAX = 500 * 1024 * 1024;
+
 /** A head as members tell it. */
 export interface ToldHead {
   readonly size: number;
@@ -13,10 +16,16 @@ export interface ToldHead {
 /** All of a log, as its logger gives it: nothing in it is verified. Rejects with a CliError. */
 export async function fetchLog(api: HttpApi): Promise<LogFile> {
   const lines: string[] = [];
+  let size = 0;
   for (let from: number | undefined; ;) {
     const { entries, next, ...last } = await api.call('export_log', { from });
-    for (const entry of entries) lines.push(canonicalText(entry, api));
+    for (const line of entries.map((entry) => canonicalText(entry, api))) {
+      size += line.length + 1;
+      lines.push(line);
+    }
+    if (size > LOG_BYTES_MAX) throw noLog(api, `it sends more than ${LOG_BYTES_MAX} bytes`);
     if (next !== null && entries.length > 0) {
+      if (next <= (from ?? -1)) throw noLog(api, `its page after entry ${String(from)} does not lead on`);
       from = next;
       continue;
     }

@@ -4,6 +4,7 @@ import {
   RefusedRequest,
   StateError,
   type SwarmClient,
+  UnknownOutcomeError,
   UnprovenError,
   UnreachableError,
 } from '@concordat/client';
@@ -79,6 +80,7 @@ export function inOwnWords(thrown: unknown): unknown {
   if (thrown instanceof StateError) return said(EXIT_OF[thrown.code] ?? EXIT.no, thrown.code, thrown.message);
   if (thrown instanceof RefusedRequest) return said(exitCodeOfStatus(thrown.status), thrown.code, thrown.reason);
   if (thrown instanceof UnprovenError) return said(EXIT.no, 'UNPROVEN', thrown.message);
+  if (thrown instanceof UnknownOutcomeError) return said(EXIT.unreachable, thrown.code, thrown.message);
   if (thrown instanceof UnreachableError || thrown instanceof BusConnectError)
     return said(EXIT.unreachable, 'UNREACHABLE', thrown.message);
   return thrown;

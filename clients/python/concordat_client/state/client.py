@@ -137,7 +137,7 @@ class State:
     ) -> Iterator[Change]:
         """Every change below a prefix after a revision, once and in order; by default from this call on.
 
-        It goes on when members fail, and ends when `stop` is set. Raises COMPACTED where changes are kept no more,
+        It goes on when members fail, and ends at `stop` or `close`. Raises COMPACTED where changes are kept no more,
         and FUTURE_REVISION where the swarm has not reached `after`.
         """
         check_name("prefix", prefix, may_be_empty=True)
@@ -146,7 +146,7 @@ class State:
         if after is None:
             after = self.list(prefix, limit=1, keys_only=True, timeout=timeout)["revision"]
         check_integer("after", after)
-        return self._changes(of, prefix, after, stop or threading.Event(), timeout)
+        return self._session().until_closed(self._changes(of, prefix, after, stop or threading.Event(), timeout))
 
     def lease(self, ttl: float, *, timeout: float = TIMEOUT_SECONDS) -> Lease:
         """A lease that this client renews. A `with` block revokes it."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
 from ..answers import Json
@@ -13,6 +13,7 @@ from ..epochs import swarm_id_of
 from ..errors import Refused, SwarmError, must
 from ..members import Members
 from ..proofs import Proofs
+from ..scope import until_closed
 from ..tickets.answers import TicketReceipt
 from ..tickets.receipts import newest_ticket
 from .answers import Change, Found
@@ -67,6 +68,10 @@ class Session:
     def leases(self) -> Leases:
         self._check_key()
         return self._leases
+
+    def until_closed(self, items: Iterator[T]) -> Iterator[T]:
+        """The items of a watch, until the client is closed."""
+        return until_closed(self._members.closed, items)
 
     def close(self) -> None:
         self.closings += 1

@@ -13,7 +13,7 @@ from ..ed25519 import Key
 from ..encoding import H, base64url
 from ..envelope import STATE_REQUEST_BYTES_MAX, client_name, create_state_request, sign_envelope
 from ..epochs import swarm_id_of
-from ..errors import Refused, SwarmError
+from ..errors import NotSent, Refused, SwarmError
 from ..members import Members
 from ..proofs import Proofs
 from .attestation import check_attested, delegation
@@ -132,8 +132,7 @@ class SignedRequests:
         try:
             told = self._members.call_at(server, name, fields, seconds, once=not call.is_read)
         except SwarmError as failed:
-            # The status tells a connection that was refused from a member that only says so.
-            call.may_be_taken = was_taken or (failed.status, failed.code) != (0, "REFUSED_CONNECTION")
+            call.may_be_taken = was_taken or not isinstance(failed, NotSent)
             raise
         question = {"envelope": H("envelope", call.envelope).hex()}
         own = OwnEnvelope(f"{client_name(self._session_key.public)}:{call.nonce}", call.envelope, call.created_at)

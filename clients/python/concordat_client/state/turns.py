@@ -9,6 +9,7 @@ from typing import TypeVar
 
 from ..errors import Refused, SwarmError, well_formed
 from ..members import Members
+from ..scope import no_later_than
 from .errors import FAILURES, StateError, UnprovenError
 
 T = TypeVar("T")
@@ -40,7 +41,7 @@ class Turns:
                 if left <= 0:
                     raise _as_told(failure)
                 try:
-                    with well_formed("the answer"):
+                    with well_formed("the answer"), no_later_than(deadline):
                         return ask(server, min(patience, left))
                 except (StateError, UnprovenError):
                     raise

@@ -7,7 +7,8 @@ from typing import Any
 
 from ..answers import Json
 from ..errors import SwarmError
-from ..members import NOT_TAKEN, Members
+from ..members import Members
+from ..outcomes import is_in_doubt
 from ..values import JsonText
 from .errors import refusal, unknown_outcome
 from .requests import TICKET_READS
@@ -45,6 +46,8 @@ class UnsignedRequests:
             return self._view(op, fields, timeout)
         if op in TICKET_WRITES:
             return self._ticket_write(op, fields, timeout)
+        if op in ("renew", "acquire"):
+            return self._repeated(op, REPEATABLE[op], fields, timeout, patience)
         if op in REPEATABLE:
             call_at = self._members.call_at
             return self._turns.take(lambda at, seconds: call_at(at, REPEATABLE[op], fields, seconds), timeout, patience)
@@ -60,24 +63,40 @@ class UnsignedRequests:
         left = max(deadline - time.monotonic(), 0.001)
         timed = {**fields, "timeout_ms": max(int(left * 1000), TIMEOUT_MS_MIN)}
         try:
-            return self._members.call_at(server, SENT_ONCE[op], timed, left, once=True)
+            answer = self._members.call_at(server, SENT_ONCE[op], timed, left, once=True)
+            if "revision" not in answer:
+                raise SwarmError(0, "UNREACHABLE", f"{server}: the answer has no revision")
+            return answer
         except SwarmError as failed:
-            if failed.code in (*NOT_TAKEN, "STATE_FULL") or 400 <= failed.status < 500:
+            if not is_in_doubt(failed):
                 raise
             self._members.avoid(server)
             raise unknown_outcome(op, failed) from failed
 
     def _ticket_write(self, op: str, fields: Json, timeout: float) -> Any:
-        """Twice is the same as once, so each member may be asked."""
         if "arguments" in fields:
             fields = {**fields, "arguments": JsonText(fields["arguments"])}
-        call_at = self._members.call_at
+        return self._repeated(op, TICKET_WRITES[op], fields, timeout, PATIENCE_SECONDS)
+
+    def _repeated(self, op: str, name: str, fields: Json, timeout: float, patience: float) -> Any:
+        """Twice is the same as once, so each member may be asked. No refusal shows what an earlier member did."""
+        doubts: list[SwarmError] = []
+
+        def ask(server: str, seconds: float) -> Any:
+            try:
+                return self._members.call_at(server, name, fields, seconds, once=True)
+            except SwarmError as failed:
+                if is_in_doubt(failed):
+                    doubts[:] = [failed]
+                raise
+
         try:
-            return self._turns.take(lambda at, seconds: call_at(at, TICKET_WRITES[op], fields, seconds), timeout)
+            return self._turns.take(ask, timeout, patience)
         except SwarmError as failed:
-            if failed.passes:
-                raise unknown_outcome(op, failed) from failed
-            raise
+            # Whatever an earlier try did under a lease has ended with it.
+            if not doubts or failed.code == "LEASE_ENDED":
+                raise
+            raise unknown_outcome(op, "; ".join(dict.fromkeys(map(str, [*doubts, failed])))) from failed
 
     def _view(self, name: str, fields: Json, timeout: float) -> Any:
         """No operation orders these reads. After an ordered one, a member has all that came before the call."""

@@ -146,7 +146,7 @@ class Tickets:
     ) -> Iterator[TicketChange]:
         """Every change of tickets and, without `kind`, of terms: once and in order; by default from this call on.
 
-        It goes on when members fail, and ends when `stop` is set. Raises COMPACTED where changes are kept no more.
+        It goes on when members fail, and ends at `stop` or `close`. Raises COMPACTED where changes are kept no more.
         """
         if kind is not None:
             check_word("kind", kind)
@@ -154,7 +154,8 @@ class Tickets:
         if after is None:
             after = self._run("list_halts", timeout)["revision"]
         check_integer("after", after)
-        return changes_after(self._session, f"{kind}/" if kind else "", after, stop or threading.Event(), timeout)
+        changes = changes_after(self._session, f"{kind}/" if kind else "", after, stop or threading.Event(), timeout)
+        return self._session().until_closed(changes)
 
     def vote(
         self, ticket: Ticket, approve: bool, *, reason: str | None = None, timeout: float = TIMEOUT_SECONDS

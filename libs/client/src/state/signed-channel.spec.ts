@@ -131,6 +131,7 @@ describe('the shared state of a client with a genesis', () => {
     ],
     ['nothing that is an answer', after(() => Promise.resolve(null))],
     ['a refusal of what it has executed', after(refusing(409, 'NONCE_USED'))],
+    ['a refusal of the token, after it has executed', after(refusing(401, 'UNAUTHENTICATED'))],
     ['a CONFLICT of its own', after(refusing(409, 'CONFLICT'))],
     ['silence', after(({ silence }) => silence())],
   ])('with %s', (_, conduct) => {
@@ -165,11 +166,15 @@ describe('the shared state of a client with a genesis', () => {
     expect(await settled(state.put('a', '2'))).toBe(2);
   });
 
-  it('passes on a refusal of the caller only when it is not the word of one member', async () => {
+  it('calls a write unknown that members refuse without signatures, and gives their reason', async () => {
     link.conduct[0] = refusing(403, 'FORBIDDEN');
     expect(await settled(state.put('a', '1'))).toBe(1);
     link.all(refusing(403, 'FORBIDDEN'));
-    await expect(settled(state.put('a', '2'))).rejects.toMatchObject({ name: 'RefusedRequest', status: 403 });
+    await expect(settled(state.put('a', '2'))).rejects.toMatchObject({
+      code: 'UNKNOWN_OUTCOME',
+      message: expect.stringContaining('FORBIDDEN') as string,
+      cause: { status: 403 },
+    });
   });
 
   it('does not call a write turned away that another member over HTTP may have executed', async () => {

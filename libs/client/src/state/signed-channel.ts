@@ -29,7 +29,7 @@ import { isOfNewestEpoch, type KeyProof, verifyKeyProof } from '../key-proof';
 import { Envelopes, type Nonces, noncesFrom, type Terms } from '../swarm/envelopes';
 import { EpochConfirmer, now, type OwnEnvelope } from '../swarm/epoch-confirmer';
 import { EpochSurvey } from '../swarm/epoch-survey';
-import { UnprovenError, UnreachableError } from '../swarm/errors';
+import { NotSentError, UnprovenError, UnreachableError } from '../swarm/errors';
 import { call, type SwarmLink } from '../swarm/link';
 import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
@@ -85,10 +85,6 @@ const afterTurn = (seal: () => void): void => {
   if (soon === undefined) queueMicrotask(seal);
   else soon(seal);
 };
-
-/** Refusals of the caller or of the operation, before any look at the envelope. */
-const isTurnedAway = (thrown: unknown): boolean =>
-  thrown instanceof RefusedRequest && ([401, 403, 404].includes(thrown.status) || thrown.code === 'NOT_SUPPORTED');
 
 /** Signs requests, and believes what f + 1 members sign or a proof shows (Spec §14.7). */
 export class SignedChannel implements Channel {
@@ -222,7 +218,7 @@ export class SignedChannel implements Channel {
     return { envelopes, as: { key: toBase64Url(trust.signer.publicKey), signature: toBase64Url(signature) } };
   }
 
-  /** Rejects only where the envelope never left, or every member that was asked turned the caller away. */
+  /** Rejects only where the envelope never left. No refusal is signed: a member may hand on what it says that it refused. */
   private async handIn(submitter: Submitter, first: Envelope, terms: Terms): Promise<Fate> {
     const name = first.requests.every(({ value }) => reads.has(value)) ? 'submit_state_reads' : 'submit_state';
     const signedAt = now();
@@ -233,7 +229,7 @@ export class SignedChannel implements Channel {
         openTries++;
         const [question, once] = [{ envelope: toBase64Url(envelope.bytes) }, name === 'submit_state'];
         const told = await call(this.parts.link, name, question, { ...options, once }).catch((thrown: unknown) => {
-          if (isTurnedAway(thrown)) openTries--;
+          if (thrown instanceof NotSentError) openTries--;
           throw thrown;
         });
         const checked = this.checkAttested({ envelope: envelope.id }, told.results, told, patience, {

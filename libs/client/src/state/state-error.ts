@@ -1,5 +1,5 @@
 import { type Entry, type Failure, faultOfRequest, type StateOperation, type Ticket } from '@concordat/shared-state';
-import { SwarmError } from '../swarm/errors';
+import { SwarmError, UnknownOutcomeError } from '../swarm/errors';
 
 /** After UNKNOWN_OUTCOME a write may have been executed. After any other code it was not. The last six are of `guarded`. */
 export type StateErrorCode =
@@ -52,11 +52,9 @@ export const hasCode = (thrown: unknown, code: StateErrorCode): boolean =>
   thrown instanceof StateError && thrown.code === code;
 
 /** For a write that members may have executed. */
-export function unknownOutcome(cause: unknown): StateError {
-  const why = cause instanceof Error ? cause.message : String(cause);
-  return new StateError('UNKNOWN_OUTCOME', `the request may have been executed: look before you repeat it (${why})`, {
-    cause,
-  });
+export function unknownOutcome(failure: unknown): StateError {
+  const { message, cause } = new UnknownOutcomeError([failure]);
+  return new StateError('UNKNOWN_OUTCOME', message, { cause });
 }
 
 /** A field that no member would take. */

@@ -11,10 +11,10 @@ import {
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
-import { isPassing, UnreachableError } from '../swarm/errors';
-import { wasNotTaken } from '../swarm/http-link';
+import { UnknownOutcomeError, UnreachableError } from '../swarm/errors';
 import { call, type ClientVerb, type LinkOptions, type SwarmLink } from '../swarm/link';
 import { SendWindow } from '../swarm/send-window';
+import { isInDoubt } from '../swarm/write-outcome';
 import type { Channel, Outcome } from './channel';
 import { leftMs, Members, type Patience } from './members';
 import { StateError, type StateErrorCode, unknownOutcome } from './state-error';
@@ -64,10 +64,7 @@ export function asStateError(thrown: unknown): unknown {
 }
 
 /** The member has not ordered the request, and will not. */
-const isUntaken = (thrown: unknown): boolean =>
-  thrown instanceof RefusedRequest
-    ? wasNotTaken(thrown) || thrown.status < 500 || thrown.code === 'STATE_FULL'
-    : thrown instanceof UnreachableError && thrown.cause instanceof Error && wasNotTaken(thrown.cause);
+const isUntaken = (thrown: unknown): boolean => !isInDoubt(thrown);
 
 /** Has members sign requests, and believes the one that answers. */
 export class UnsignedChannel implements Channel {
@@ -104,15 +101,14 @@ export class UnsignedChannel implements Channel {
     if (name === undefined) throw new TypeError(`${op} needs the genesis of the swarm, and a key that may do it`);
     const isOnce = !isRead(request) && !REPEATABLE.has(op);
     const once = { tryMs: Infinity, mayRepeat: isUntaken };
-    let openTries = 0;
+    let doubt: unknown;
     const ask = async (options: LinkOptions): Promise<AtRevision> => {
       const timeoutMs = Math.min(GATEWAY_MS.most, Math.max(GATEWAY_MS.least, options.timeoutMs));
       const question = isOnce ? { ...fields, timeout_ms: timeoutMs } : fields;
-      openTries++;
       try {
         return (await this.link.ask(routeOf(name).verb as ClientVerb, question, options)) as AtRevision;
       } catch (thrown) {
-        if (isUntaken(thrown)) openTries--;
+        if (!isUntaken(thrown)) doubt = thrown;
         throw thrown;
       }
     };
@@ -120,8 +116,10 @@ export class UnsignedChannel implements Channel {
       return await this.members.insist({ ...patience, ...(isOnce && once) }, ask);
     } catch (thrown) {
       patience.signal?.throwIfAborted();
-      const isAnswered = isUntaken(thrown) && !isPassing(thrown);
-      throw isRead(request) || openTries === 0 || isAnswered ? asStateError(thrown) : unknownOutcome(thrown);
+      // Whatever an earlier try did under a lease has ended with it.
+      const hasEnded = thrown instanceof RefusedRequest && thrown.code === 'LEASE_ENDED';
+      if (isRead(request) || doubt === undefined || hasEnded) throw asStateError(thrown);
+      throw unknownOutcome(new UnknownOutcomeError([doubt, thrown]));
     }
   }
 

@@ -1,4 +1,5 @@
 import type { RequestOf } from '@concordat/api';
+import { patienceMs, routeOf } from '@concordat/api/routes';
 import { VOTE_SEED_BYTES } from '@concordat/ballots';
 import { ballotCastBytes, equalBytes, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
@@ -6,7 +7,8 @@ import { verifyBallot, type BallotProof } from '../verify-ballot';
 import { verifyBallotPaper, voteFor, type OpenedPaper } from '../verify-ballot-paper';
 import { NotDecidedError, UnprovenError } from './errors';
 import { call, type LinkOptions, type SwarmLink } from './link';
-import { pause } from './waiting';
+import { SignedWrite } from './signed-write';
+import { pause, underAny } from './waiting';
 import type { Proofs } from './proofs';
 import type { Trust } from './trust';
 
@@ -18,6 +20,7 @@ export type BallotAsked = Pick<RequestOf<'open_ballot'>, 'question' | 'duration_
 };
 
 const LOOK_EVERY_MS = 250;
+const LOOKS_PER_MEMBER = 20;
 
 /** Questions that agents answer together. Nothing that members say of them is believed without proof. */
 export class SwarmBallots {
@@ -25,6 +28,7 @@ export class SwarmBallots {
     private readonly link: SwarmLink,
     private readonly trust: Trust,
     private readonly proofs: Proofs,
+    private readonly closed?: AbortSignal,
   ) {}
 
   /** Asks a question. Resolves with the ballot's id. */
@@ -55,16 +59,32 @@ export class SwarmBallots {
     const vote = voteFor(paper, { voter, voterKey: signer.publicKey }, { choice: chosen, reason }, seed);
     const signature = signer.sign(ballotCastBytes(paper.digest, voter, vote));
     const cast = { ballot, voter, vote: toBase64Url(vote), signature: toBase64Url(signature) };
-    await call(this.link, 'cast_vote', cast, asking);
+    const tries = new SignedWrite(this.link, this.proofs.epochs.newest.f);
+    const timeoutMs = asking.timeoutMs ?? patienceMs(routeOf('cast_vote'), cast);
+    const limits = { signal: asking.signal, endMs: performance.now() + timeoutMs, tryMs: timeoutMs / 2 };
+    try {
+      await tries.insist(limits, (each) => call(this.link, 'cast_vote', cast, { ...asking, ...each }));
+    } catch (thrown) {
+      asking.signal?.throwIfAborted();
+      throw tries.outcome(thrown);
+    }
   }
 
   /** Waits until a ballot is over, and checks what it came to: all of its votes, and the members' word that there are no others. */
   async outcome(ballot: string, options: Partial<LinkOptions> = {}): Promise<BallotProof> {
-    for (;;) {
-      const record = await this.recordOf(ballot, options);
-      if (record !== undefined) return this.check(record, ballot);
-      await pause(LOOK_EVERY_MS, options.signal);
-    }
+    return underAny([options.signal, this.closed], async (signal) => {
+      for (let looks = 1; ; looks++) {
+        const record = await this.recordOf(ballot, { ...options, signal });
+        if (record !== undefined) return this.check(record, ballot);
+        await this.waitToLook(looks, signal);
+      }
+    });
+  }
+
+  /** One member could say "not yet" for ever. */
+  private waitToLook(looks: number, signal: AbortSignal | undefined): Promise<void> {
+    if (looks % LOOKS_PER_MEMBER === 0) this.link.next?.();
+    return pause(LOOK_EVERY_MS, signal);
   }
 
   private async recordOf(ballot: string, options: Partial<LinkOptions>): Promise<unknown> {
@@ -88,7 +108,7 @@ export class SwarmBallots {
   /** What a voter needs, once the members have a key for secret votes. */
   private async paper(ballot: string, options: Partial<LinkOptions>): Promise<OpenedPaper> {
     const { genesis, primitives } = this.trust;
-    for (;;) {
+    for (let looks = 1; ; looks++) {
       const { paper, status } = await call(this.link, 'get_ballot', { ballot }, options);
       if (paper !== undefined) {
         const opened = verifyBallotPaper(paper, genesis, primitives, await this.proofs.acrossNewest());
@@ -98,7 +118,7 @@ export class SwarmBallots {
         );
       }
       if (status !== 'key_being_made') throw new NotDecidedError(ballot, 'rejected');
-      await pause(LOOK_EVERY_MS, options.signal);
+      await this.waitToLook(looks, options.signal);
     }
   }
 }

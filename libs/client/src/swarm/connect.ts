@@ -10,6 +10,7 @@ import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus } from '@co
 import { type Genesis, genesisFromJson, swarmId } from '@concordat/protocol';
 import { WebSocket } from 'ws';
 import { checkedPin, type EpochPin } from '../epoch-pin';
+import { ANSWER_BYTES_MAX } from './answer-body';
 import { HttpLink } from './http-link';
 import type { SwarmLink } from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
@@ -74,7 +75,8 @@ function trustOf(options: ConnectOptions): Trust | undefined {
   return { genesis, pin, primitives: verifierPrimitives(scheme), signer: signerOf(privateKey), ...sessions };
 }
 
-const openSocket: OpenSocket = (url, protocols) => new WebSocket(url, protocols) as unknown as SocketLike;
+const openSocket: OpenSocket = (url, protocols) =>
+  new WebSocket(url, protocols, { maxPayload: ANSWER_BYTES_MAX }) as unknown as SocketLike;
 
 async function linkOf(
   { servers, token, brokerFiles = {}, swarm: named }: ConnectOptions,

@@ -42,15 +42,22 @@ interface Waiting<Outcome> {
   readonly fail: (reason: unknown) => void;
 }
 
+const isWellFormed = ({ value, metadata }: Request): boolean =>
+  value.length <= VALUE_BYTES_MAX &&
+  metadata.length <= METADATA_BYTES_MAX &&
+  (metadata[0] ?? OPENING_BRACE) === OPENING_BRACE;
+
 /** Members refuse an envelope as a whole: a request that they may refuse shares none. */
-const isPlain = ({ value, metadata, category }: Request): boolean =>
-  category === 'state' ||
-  ((CLIENT_CATEGORIES as readonly string[]).includes(category) &&
-    value.length <= VALUE_BYTES_MAX &&
-    metadata.length <= METADATA_BYTES_MAX &&
-    (metadata[0] ?? OPENING_BRACE) === OPENING_BRACE &&
-    isShallowJson(value) &&
-    isShallowJson(metadata));
+const isPlain = (request: Request): boolean =>
+  request.category === 'state' ||
+  ((CLIENT_CATEGORIES as readonly string[]).includes(request.category) &&
+    isWellFormed(request) &&
+    isShallowJson(request.value) &&
+    isShallowJson(request.metadata));
+
+/** Whether the client can tell by itself that no correct member executes these proposals. */
+export const isInadmissible = ({ bytes, requests }: Envelope, table: EpochTable): boolean =>
+  bytes.length > table.batchBytesMax || !requests.every(isWellFormed);
 
 /** The numbers of one key. All that signs with the key shares them. */
 export interface Nonces {

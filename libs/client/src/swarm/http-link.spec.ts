@@ -70,9 +70,11 @@ describe.each([
     expect(() => linkWith('top\nhidden')).toThrow(/^(?!.*(top|hidden)).*white space/);
   });
 
-  it('are followed to another address', async () => {
-    expect(await (await link('redirects')).ask('propose', { value: 1 }, options)).toEqual({ fine: true });
-    expect(paths.filter((path) => path === '/moved')).toHaveLength(1);
+  it('are not followed to another address', async () => {
+    const members = await link('redirects', 'answers');
+    await expect(members.ask('propose', { value: 1 }, options)).rejects.toThrow('redirects are not followed');
+    expect(await (await link('redirects', 'answers')).ask('health', {}, options)).toEqual({ fine: true });
+    expect(paths).not.toContain('/moved');
   });
 
   it.each([Number.NaN, Infinity, -1])('are not asked with a timeout of %d', async (timeoutMs) => {
@@ -106,9 +108,9 @@ describe.each([
   });
 
   it('are asked again only what does no harm twice', async () => {
-    await expect((await link('dies', 'answers')).ask('reputation.update', {}, options)).rejects.toThrow(
-      'nobody answers',
-    );
+    await expect((await link('dies', 'answers')).ask('reputation.update', {}, options)).rejects.toMatchObject({
+      code: 'UNKNOWN_OUTCOME',
+    });
     expect(await (await link('dies', 'answers')).ask('submit', { envelope: Uint8Array.of(1) }, options)).toEqual({
       fine: true,
     });

@@ -1,60 +1,45 @@
-import { httpCall, type HttpCall, routeOf } from '@concordat/api/routes';
-import { bareToken, bearerProtocol, toBase64Url, writeJson } from '@concordat/protocol';
+import { httpCall, routeOf } from '@concordat/api/routes';
+import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
-import { parseTold } from '../told-texts';
-import { UnreachableError } from './errors';
-import {
-  addressesOf,
-  type AskingOptions,
-  type MemberAddress,
-  type ClientVerb,
-  invalidField,
-  type LinkOptions,
-  type SwarmLink,
-} from './link';
+import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError } from './errors';
+import { answerIn, type Exchange, exchange } from './http-exchange';
+import { addressesOf, type AskingOptions, type ClientVerb, invalidField, type LinkOptions, type MemberAddress, type SwarmLink } from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import type { FetchText } from './local-fetch';
 import { memberAddress } from './member-address';
 import { Spread } from './spread';
-import { onAbort, timerMs } from './waiting';
+import { timerMs } from './waiting';
+import { isInDoubt, isRefusal, isWrite, wasNotTaken } from './write-outcome';
 
 type Question = Readonly<Record<string, unknown>>;
 
-/** Answers of a member that cannot help now, where another one may. */
-const ASK_ANOTHER: ReadonlySet<number> = new Set([502, 503, 504]);
-/** Refusals of a member that has taken nothing. */
-const NOT_TAKEN: ReadonlySet<string> = new Set(['NO_QUORUM', 'NOT_A_MEMBER', 'LEAVING']);
-
-/** True where the question cannot have reached anybody who acts on it. */
-export function wasNotTaken(thrown: unknown): boolean {
-  if (thrown instanceof RefusedRequest) return NOT_TAKEN.has(thrown.code);
-  return ((thrown as Error).cause as { readonly code?: unknown } | undefined)?.code === 'ECONNREFUSED';
-}
-
+const HEALTH = { verb: 'health', call: httpCall(routeOf('get_health'), {}) } as const;
 const PROBE_MS = 2_000;
+/** Timers may fire a little early: so much time is as good as none. */
+const TRY_MIN_MS = 5;
+/** A member has at least so long for a read, however many others could be asked. */
+const SHARE_MIN_MS = 2_000;
+/** The time to connect, where another member could be asked. */
+const CONNECT_MS = 3_000;
+/** A server that has answered so recently still has an open connection. */
+const CONNECTED_MS = 3_000;
+
+type Sent = Exchange & { readonly verb: ClientVerb };
 
 /** A call on its way. */
-interface Asked extends AskingOptions {
-  readonly verb: ClientVerb;
-  readonly call: HttpCall;
+interface Asked extends AskingOptions, Pick<Sent, 'verb' | 'call'> {
   readonly isOnce: boolean;
-  /** By its time or its caller. */
-  readonly ended: AbortSignal;
+  readonly isWrite: boolean;
+  /** By `performance.now()`. */
+  readonly endMs: number;
+  /** One for each member that was tried. */
+  readonly failures: unknown[];
 }
 
-/** Not by `AbortSignal.timeout`, whose timer stays for all of its time: thousands of calls end in each second. */
-async function within<T>({ timeoutMs, signal }: LinkOptions, work: (ended: AbortSignal) => Promise<T>): Promise<T> {
-  signal?.throwIfAborted();
-  const ended = new AbortController();
-  const end = (): void => ended.abort();
-  const timer = setTimeout(end, timerMs(timeoutMs));
-  const forget = onAbort(signal, end);
-  try {
-    return await work(ended.signal);
-  } finally {
-    clearTimeout(timer);
-    forget();
-  }
+/** Notes a failure, and says whether no other member may be asked after it. */
+function isFinal({ failures, endMs, isOnce }: Asked, failure: unknown): boolean {
+  failures.push(failure);
+  return endMs - performance.now() < TRY_MIN_MS || (isOnce && !wasNotTaken(failure));
 }
 
 /** Members over HTTP: the first address that answers is the usual one, until it fails. */
@@ -65,6 +50,7 @@ export class HttpLink implements SwarmLink {
   private readonly spread: Spread;
   private readonly servers: readonly string[];
   private readonly token: string | undefined;
+  private readonly answeredMs = new Map<string, number>();
 
   /** Addresses such as `http://127.0.0.1:8002`, at least one. Throws a TypeError for what is none, and for a token that can be none. */
   constructor(
@@ -88,8 +74,14 @@ export class HttpLink implements SwarmLink {
     );
     // It would be done twice if two members took it.
     const isOnce = call.body !== undefined && route.idempotent !== true;
-    const asked = { ...options, verb, call, isOnce: isOnce || options.once === true };
-    return within(options, (ended) => this.askInTurn({ ...asked, ended }));
+    options.signal?.throwIfAborted();
+    const endMs = performance.now() + timerMs(options.timeoutMs);
+    const kind = { isOnce: isOnce || options.once === true, isWrite: isWrite(route) };
+    return this.askInTurn({ ...options, ...kind, verb, call, endMs, failures: [] });
+  }
+
+  get size(): number {
+    return new Set(this.servers).size;
   }
 
   next(): void {
@@ -122,60 +114,80 @@ export class HttpLink implements SwarmLink {
 
   private async askInTurn(asked: Asked): Promise<unknown> {
     const { spread, aside } = asked;
-    if (asked.address !== undefined) return this.send(this.servers[asked.address] ?? '', asked);
+    const { servers } = this;
+    if (asked.address !== undefined) return this.attempt(servers[asked.address] ?? '', asked, false);
     if (aside !== undefined) {
-      const { servers, current } = this;
-      return this.send(
-        servers[(current + 1 + (aside % Math.max(1, servers.length - 1))) % servers.length] ?? '',
-        asked,
-      );
+      const server = servers[(this.current + 1 + (aside % Math.max(1, servers.length - 1))) % servers.length] ?? '';
+      return this.attempt(server, asked, false);
     }
     const other = spread && this.spread.lessBusyThan(this.usual);
     if (other !== undefined) {
       try {
-        const answer = await this.spread.counted(other, this.send(other, asked));
+        const answer = await this.spread.counted(other, this.attempt(other, asked, true));
         if (await spread?.(answer)) return answer;
         this.spread.failed(other);
+        asked.failures.push(new UnreachableError(`${other} answered without a proof`));
       } catch (thrown) {
         asked.signal?.throwIfAborted();
         this.spread.failed(other);
-        this.throwIfFinal(other, asked, thrown);
+        if (isFinal(asked, thrown)) throw this.failureOf(asked);
       }
     }
-    let failure: unknown;
-    for (let tries = 0; tries < this.servers.length; tries++) {
-      const [tried, server] = [this.current, this.usual];
+    for (let left = servers.length; left > 0; left--) {
+      const tried = this.current;
+      const server = this.usual;
       try {
-        const answer = this.send(server, asked);
+        const answer = this.attempt(server, asked, left > 1);
         return await (spread === undefined ? answer : this.spread.counted(server, answer));
       } catch (thrown) {
         asked.signal?.throwIfAborted();
-        if (thrown instanceof RefusedRequest && !ASK_ANOTHER.has(thrown.status)) throw thrown;
-        this.leave(tried);
-        this.spread.failed(server);
-        this.throwIfFinal(server, asked, thrown);
-        failure = thrown;
+        const isAnswered = isRefusal(thrown) && !wasNotTaken(thrown);
+        if (!isAnswered) {
+          this.leave(tried);
+          this.spread.failed(server);
+        }
+        if (isFinal(asked, thrown) || isAnswered) break;
       }
     }
-    throw this.unanswered(failure);
+    throw this.failureOf(asked);
   }
 
-  /** Throws where no other member may be asked after this failure. */
-  private throwIfFinal(server: string, { ended, timeoutMs, isOnce }: Asked, failure: unknown): void {
-    if (ended.aborted) throw new UnreachableError(`${server} did not answer within ${String(timeoutMs)} ms`);
-    if (isOnce && !wasNotTaken(failure)) throw this.unanswered(failure);
+  /** What the caller is told when no member has helped. */
+  private failureOf({ failures, isWrite }: Asked): unknown {
+    if (isWrite && failures.some(isInDoubt)) return new UnknownOutcomeError(failures);
+    const received = failures.filter((failure) => !(failure instanceof NotSentError));
+    const last = received.at(-1);
+    if (last instanceof RefusedRequest) return last;
+    const { cause } = (last ?? failures.at(-1)) as Error;
+    const message = `nobody answers at ${this.servers.join(', ')} (${reasonsOf(failures)})`;
+    return new (last === undefined ? NotSentError : UnreachableError)(message, { cause });
   }
 
-  private unanswered(cause: unknown): Error {
-    if (cause instanceof RefusedRequest) return cause;
-    return new UnreachableError(`nobody answers at ${this.servers.join(', ')}`, { cause });
+  /** `hasOthers`: this member leaves time for the next one, as far as that is safe. */
+  private async attempt(server: string, asked: Asked, hasOthers: boolean): Promise<unknown> {
+    const { verb, call, headers, signal } = asked;
+    const leftMs = (): number => Math.max(1, Math.ceil(asked.endMs - performance.now()));
+    const connectMs = hasOthers ? Math.min(CONNECT_MS, leftMs() / 2) : undefined;
+    if (connectMs !== undefined && asked.isOnce && asked.once !== true && server.startsWith('https:'))
+      await this.connect(server, { signal, timeoutMs: connectMs });
+    const isShared = hasOthers && call.body === undefined && !/[?&]wait/.test(call.path);
+    const timeoutMs = isShared ? Math.min(leftMs(), Math.max(SHARE_MIN_MS, Math.ceil(leftMs() / 2))) : leftMs();
+    asked.onSend?.(server);
+    return this.send(server, { verb, call, headers, signal, timeoutMs, connectMs });
+  }
+
+  /** `fetch` does not tell a stalled TLS handshake from a lost answer. So a read goes first, before a write that cannot be repeated. */
+  private async connect(server: string, options: LinkOptions): Promise<void> {
+    if (performance.now() - (this.answeredMs.get(server) ?? -Infinity) < CONNECTED_MS) return;
+    try {
+      await exchange(this.fetchAnswer, server, { ...options, call: HEALTH.call, token: this.token });
+    } catch (thrown) {
+      throw thrown instanceof UnreachableError ? new NotSentError(thrown.message, { cause: thrown.cause }) : thrown;
+    }
   }
 
   private probe(server: string): Promise<unknown> {
-    const call = httpCall(routeOf('get_health'), {});
-    return within({ timeoutMs: PROBE_MS, signal: this.closed.signal }, (ended) =>
-      this.send(server, { verb: 'health', call, ended }),
-    );
+    return this.send(server, { ...HEALTH, timeoutMs: PROBE_MS, signal: this.closed.signal });
   }
 
   /** Whoever finds a member wanting has all go on at the next one, once. */
@@ -183,27 +195,9 @@ export class HttpLink implements SwarmLink {
     if (this.current === tried) this.current++;
   }
 
-  private async send(
-    server: string,
-    { verb, call: { path, body }, ended: signal, headers: own }: Pick<Asked, 'verb' | 'call' | 'ended' | 'headers'>,
-  ): Promise<unknown> {
-    const headers = { ...own, ...(this.token !== undefined && { authorization: `Bearer ${this.token}` }) };
-    const posted =
-      body === undefined
-        ? { headers }
-        : { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, body: writeJson(body) };
-    const response = await this.fetchAnswer(`${server}${path}`, { ...posted, signal });
-    const answer: unknown = await response
-      .text()
-      .then(parseTold)
-      .catch(() => undefined);
-    if (response.ok) {
-      if (answer === undefined) throw new UnreachableError(`${server} broke off in the middle of its answer`);
-      return answer;
-    }
-    const { error } = (answer ?? {}) as { readonly error?: Question };
-    const code = typeof error?.['code'] === 'string' ? error['code'] : '';
-    const message = typeof error?.['message'] === 'string' ? error['message'] : `HTTP ${String(response.status)}`;
-    throw new RefusedRequest(response.status, code, `${verb}: ${message}`, message, error?.['details']);
+  private async send(server: string, sent: Sent): Promise<unknown> {
+    const response = await exchange(this.fetchAnswer, server, { ...sent, token: this.token });
+    this.answeredMs.set(server, performance.now());
+    return answerIn(sent.verb, response);
   }
 }

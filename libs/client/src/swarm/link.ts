@@ -24,6 +24,8 @@ export interface AskingOptions extends LinkOptions {
   readonly address?: number;
   /** After a member that may have taken it, no other one is asked: its refusal would hide that failure from the caller. */
   readonly once?: boolean;
+  /** Called before each request with the member that gets it; with undefined where the broker chooses the member. */
+  readonly onSend?: (member: string | undefined) => void;
 }
 
 /** What a link is asked for: a verb, or the name of an operation that has none. */
@@ -36,9 +38,11 @@ export type MemberAddress = Pick<SwarmLink, 'ask'>;
 export interface SwarmLink {
   /** It also carries the operations that have no verb. */
   readonly isHttp?: true;
+  /** How many different members it can address. Default 1. */
+  readonly size?: number;
   /**
    * Asks any member. Rejects with a RefusedRequest when one refuses, with an UnreachableError when none answers in time, and with the
-   * signal's reason. An envelope may stand in `submit` as its bytes.
+   * signal's reason. A write that a member may have taken rejects with an UnknownOutcomeError. An envelope may stand in `submit` as its bytes.
    */
   ask(verb: ClientVerb, question: Readonly<Record<string, unknown>>, options: AskingOptions): Promise<unknown>;
   /** The member that answered last is not to be asked next. Absent where another one answers anyway. */

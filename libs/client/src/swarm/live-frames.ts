@@ -1,4 +1,5 @@
-import { parseTold } from '../told-texts';
+import { ANSWER_MS } from '@concordat/api/routes';
+import { ANSWER_BYTES_MAX, parseAnswer } from './answer-body';
 import { SwarmError, UnreachableError } from './errors';
 
 /** One event of a swarm (Spec §13.3): `type` says which. */
@@ -11,6 +12,8 @@ export interface SocketLike {
   onclose: ((event: { readonly code: number; readonly reason: string }) => void) | null;
   onerror: ((event: unknown) => void) | null;
   close(code?: number, reason?: string): void;
+  /** Of `ws`: ends the connection without waiting for the member to agree. */
+  terminate?(): void;
 }
 
 /** Opens a WebSocket. */
@@ -27,24 +30,34 @@ export async function* framesOf(
   socket: SocketLike,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<LiveFrame, void, void> {
-  const unread: LiveFrame[] = [];
+  const unread: { readonly frame: LiveFrame; readonly size: number }[] = [];
+  let unreadSize = 0;
   let ended: Error | undefined;
   let wake: () => void = () => undefined;
   const end = (reason: Error): void => {
     ended ??= reason;
     wake();
   };
+  const disconnect = (): void => {
+    socket.close();
+    socket.terminate?.();
+  };
+  const opening = setTimeout(() => end(new UnreachableError(`no connection within ${ANSWER_MS} ms`)), ANSWER_MS);
+  socket.onopen = () => clearTimeout(opening);
   socket.onmessage = ({ data }) => {
-    if (unread.length >= UNREAD_MAX) {
-      end(new SwarmError(`${String(UNREAD_MAX)} events wait to be taken: take them faster, or ask for fewer`));
-      socket.close();
-      return;
-    }
+    if (ended !== undefined) return;
+    const text = String(data);
     try {
-      unread.push(parseTold(String(data)) as LiveFrame);
+      if (unread.length >= UNREAD_MAX)
+        throw new SwarmError(`${String(UNREAD_MAX)} events wait to be taken: take them faster, or ask for fewer`);
+      if (unreadSize + text.length > ANSWER_BYTES_MAX)
+        throw new UnreachableError(`the member sends more than ${ANSWER_BYTES_MAX} bytes ahead`);
+      unread.push({ frame: parseAnswer(text) as LiveFrame, size: text.length });
+      unreadSize += text.length;
       wake();
-    } catch {
-      end(new UnreachableError('the member sends what is no JSON'));
+    } catch (thrown) {
+      end(thrown as Error);
+      disconnect();
     }
   };
   socket.onerror = (event) => {
@@ -57,17 +70,23 @@ export async function* framesOf(
     );
   };
   socket.onclose = ({ code, reason }) => end(new UnreachableError(`the connection ended: ${String(code)} ${reason}`));
-  const stop = (): void => end(new UnreachableError('stopped'));
+  const stop = (): void => {
+    unread.length = 0;
+    end(new UnreachableError('stopped'));
+    disconnect();
+  };
   signal?.addEventListener('abort', stop, { once: true });
   try {
     for (;;) {
       const next = unread.shift();
-      if (next !== undefined) yield next;
+      unreadSize -= next?.size ?? 0;
+      if (next !== undefined) yield next.frame;
       else if (ended !== undefined) throw ended;
       else await new Promise<void>((resolve) => (wake = resolve));
     }
   } finally {
     signal?.removeEventListener('abort', stop);
-    socket.close();
+    clearTimeout(opening);
+    disconnect();
   }
 }

@@ -1,5 +1,7 @@
 import { Agent as HttpAgent, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
+import { AnswerTooLargeError, ANSWER_BYTES_MAX } from './answer-body';
+import { NoConnectionError } from './fetch-failure';
 import { onAbort } from './waiting';
 
 /** The part of `fetch` that members are asked with. */
@@ -10,11 +12,16 @@ export type FetchAnswer = (
     readonly headers: Readonly<Record<string, string>>;
     readonly body?: string;
     readonly signal: AbortSignal;
+    readonly redirect?: 'manual';
+    /** The longest wait for a connection. `fetch` has a limit of its own instead. */
+    readonly connectMs?: number | undefined;
   },
 ) => Promise<Response>;
 
-/** The same for who reads nothing but status and text. */
-export type FetchText = (...asked: Parameters<FetchAnswer>) => Promise<Pick<Response, 'ok' | 'status' | 'text'>>;
+/** The same for a caller that reads only status and text. An answer without `body` has been read already. */
+export type FetchText = (
+  ...asked: Parameters<FetchAnswer>
+) => Promise<Pick<Response, 'ok' | 'status' | 'text'> & Partial<Pick<Response, 'body' | 'headers'>>>;
 
 const LOCAL = /^(localhost|.+\.localhost|127\.\d+\.\d+\.\d+|\[::1\])$/;
 const OPTION = '--use-env-proxy';
@@ -38,17 +45,33 @@ let keptAlive: HttpAgent | undefined;
 /** An agent of our own knows of no proxy. */
 const askDirectly = (
   agent: HttpAgent,
-  ...[url, { body, signal, ...init }]: Parameters<FetchText>
+  ...[url, { body, signal, connectMs, method, headers }]: Parameters<FetchText>
 ): ReturnType<FetchText> =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    const request = (url.startsWith('https:') ? requestHttps : requestHttp)(url, { ...init, agent });
-    const fail = (cause: unknown): void =>
-      reject(signal.aborted ? (signal.reason as Error) : new TypeError('fetch failed', { cause }));
-    request.on(
-      'close',
-      onAbort(signal, () => request.destroy()),
-    );
+    const isTls = url.startsWith('https:');
+    const request = (isTls ? requestHttps : requestHttp)(url, { method, headers, agent });
+    let isConnected = false;
+    let timer: NodeJS.Timeout | undefined;
+    const fail = (cause: unknown): void => {
+      if (!isConnected) reject(new NoConnectionError('fetch failed', { cause }));
+      else reject(signal.aborted ? (signal.reason as Error) : new TypeError('fetch failed', { cause }));
+      request.destroy();
+    };
+    const forget = onAbort(signal, () => fail(new Error('no connection in time')));
+    request.on('socket', (socket) => {
+      isConnected = request.reusedSocket || !socket.connecting;
+      if (isConnected) return;
+      if (connectMs !== undefined) timer = setTimeout(() => fail(new Error('no connection in time')), connectMs);
+      socket.prependOnceListener(isTls ? 'secureConnect' : 'connect', () => {
+        isConnected = true;
+        clearTimeout(timer);
+      });
+    });
+    request.on('close', () => {
+      forget();
+      clearTimeout(timer);
+    });
     // Unless somebody listens for status 101, it ends the request with neither an answer nor an error.
     request.on('upgrade', (_, socket) => {
       socket.destroy();
@@ -58,7 +81,13 @@ const askDirectly = (
       const chunks: Buffer[] = [];
       const status = answer.statusCode ?? 0;
       const text = (): Promise<string> => Promise.resolve(Buffer.concat(chunks).toString('utf8'));
-      answer.on('data', (chunk: Buffer) => chunks.push(chunk)).on('error', fail);
+      let bytes = 0;
+      answer.on('error', fail).on('data', (chunk: Buffer) => {
+        bytes += chunk.length;
+        if (bytes > ANSWER_BYTES_MAX) fail(new AnswerTooLargeError());
+        else chunks.push(chunk);
+      });
+      if (Number(answer.headers['content-length']) > ANSWER_BYTES_MAX) fail(new AnswerTooLargeError());
       answer.on('end', () => resolve({ ok: status >= 200 && status < 300, status, text }));
     });
     request.end(body);
@@ -68,7 +97,7 @@ const askDirectly = (
 export const localFetch: FetchAnswer = async (url, init) => {
   if (!fetchesByProxy() || !LOCAL.test(new URL(url).hostname)) return fetch(url, init);
   const answer = await askDirectly(url.startsWith('https:') ? new HttpsAgent() : new HttpAgent(), url, init);
-  return new Response(await answer.text(), { status: answer.status });
+  return new Response((await answer.text()) || null, { status: answer.status });
 };
 
 /** `localFetch` for a fraction of its processor time, where nothing that `fetch` was told of proxies or TLS matters. */
@@ -77,8 +106,6 @@ export function quickFetch(): FetchText {
   return async (url, init) => {
     if (byProxy || !url.startsWith('http:') || hasOwnDispatcher()) return localFetch(url, init);
     keptAlive ??= new HttpAgent({ keepAlive: true, timeout: IDLE_MS });
-    const answer = await askDirectly(keptAlive, url, init);
-    // Who redirects has done nothing else, and `fetch` follows.
-    return answer.status >= 300 && answer.status < 400 ? fetch(url, init) : answer;
+    return askDirectly(keptAlive, url, init);
   };
 }

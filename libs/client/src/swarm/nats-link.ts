@@ -3,22 +3,28 @@ import { ANSWER_HEADER, CERTIFICATE_HEADER, routeOf } from '@concordat/api/route
 import type { Bus } from '@concordat/nats';
 import { fromBase64Url, subjectsOf } from '@concordat/protocol';
 import { askMembers, readAnswer, RefusedRequest } from '../ask-members';
-import { parseTold } from '../told-texts';
-import { UnreachableError } from './errors';
-import {
-  addressesOf,
-  type AskingOptions,
-  type ClientVerb,
-  type LinkOptions,
-  type MemberAddress,
-  type SwarmLink,
-} from './link';
+import { parseAnswer } from './answer-body';
+import { NoRespondersError, NotSentError, UnreachableError } from './errors';
+import { addressesOf, type AskingOptions, type ClientVerb, type MemberAddress, type SwarmLink } from './link';
 import { unlessAborted } from './waiting';
+import { asWriteFailure, isWrite } from './write-outcome';
 
 type Question = Readonly<Record<string, unknown>>;
 
 /** Refusals of a member that cannot help now, where another one may. */
 const ASK_ANOTHER: ReadonlySet<number> = new Set([429, 503]);
+
+/** The bus's error as this library's. A refusal is an answer, and stays as it is. */
+function asLinkFailure(thrown: unknown): unknown {
+  const { name, code, message, cause } = thrown as Error & { readonly code?: unknown };
+  if (name !== 'BusRequestError') return thrown;
+  // `unavailable` has a cause where the connection was lost after the request left.
+  if (code === 'permission_denied' || (code === 'unavailable' && cause === undefined))
+    return new NotSentError(message, { cause: thrown });
+  // The broker says so in an ordinary reply, which a member could forge. So it counts like a member's refusal.
+  if (code === 'no_responders') return new NoRespondersError(message, { cause: thrown });
+  return new UnreachableError(message, { cause: thrown });
+}
 
 /**
  * Members over NATS request/reply: whoever is ready answers, until that fails. Then they are asked by their names, in turn: a member can take away
@@ -39,6 +45,10 @@ export class NatsLink implements SwarmLink {
     this.first = Math.floor(Math.random() * members.length);
   }
 
+  get size(): number {
+    return Math.max(1, this.members.length);
+  }
+
   async ask(
     verb: ClientVerb,
     question: Question,
@@ -50,11 +60,11 @@ export class NatsLink implements SwarmLink {
       return unlessAborted(this.send(verb, question, options, this.members.length === 0 ? 0 : 1 + aside), signal);
     const tried = this.current;
     const answer = this.send(verb, question, options, tried).catch((thrown: unknown) => {
-      // The bus says so where nobody answered; a refusal is an answer.
-      const isUnanswered = (thrown as Error).name === 'BusRequestError';
-      if (isUnanswered || (thrown instanceof RefusedRequest && ASK_ANOTHER.has(thrown.status))) this.leave(tried);
-      if (isUnanswered) throw new UnreachableError((thrown as Error).message, { cause: thrown });
-      throw thrown;
+      const failure = asLinkFailure(thrown);
+      const isRefused = failure instanceof RefusedRequest;
+      if (!isRefused && !(failure instanceof UnreachableError)) throw failure;
+      if (!isRefused || ASK_ANOTHER.has(failure.status)) this.leave(tried);
+      throw isWrite(routeOf(verb, question)) ? asWriteFailure(failure) : failure;
     });
     return unlessAborted(answer, signal);
   }
@@ -83,7 +93,7 @@ export class NatsLink implements SwarmLink {
   private async send(
     asked: ClientVerb,
     question: Question,
-    options: Omit<LinkOptions, 'signal'>,
+    { onSend, ...options }: Omit<AskingOptions, 'signal'>,
     current: number,
   ): Promise<unknown> {
     const { bus, swarm, members, first } = this;
@@ -91,8 +101,12 @@ export class NatsLink implements SwarmLink {
     const verb = route.verb as ApiVerb | undefined;
     if (verb === undefined) throw new TypeError(`${asked} is answered over HTTP only`);
     const node = current === 0 || route.by !== 'member' ? undefined : members[(first + current) % members.length];
+    onSend?.(node);
     if (route.raw !== 'envelope')
-      return askMembers(bus, swarm, parseTold)(verb, question, { ...options, ...(node === undefined ? {} : { node }) });
+      return askMembers(bus, swarm, parseAnswer)(verb, question, {
+        ...options,
+        ...(node === undefined ? {} : { node }),
+      });
     const { envelope, wait, certificate } = question;
     const headers = {
       ...options.headers,
@@ -100,6 +114,10 @@ export class NatsLink implements SwarmLink {
       ...(certificate === true && { [CERTIFICATE_HEADER]: 'true' }),
     };
     const bytes = typeof envelope === 'string' ? fromBase64Url(envelope) : (envelope as Uint8Array);
-    return readAnswer(verb, await bus.request(subjectsOf(swarm).api(verb, node), bytes, { ...options, headers }));
+    return readAnswer(
+      verb,
+      await bus.request(subjectsOf(swarm).api(verb, node), bytes, { ...options, headers }),
+      parseAnswer,
+    );
   }
 }

@@ -2,6 +2,8 @@ import { HttpLink } from './http-link';
 
 type Conduct = 'answers' | 'is down' | 'dies' | 'lies' | 'refuses';
 
+const nameIn = (answer: unknown): string => (answer as { readonly name: string }).name;
+
 /** Members a, b and c; each answers with its name after 10 ms, unless b does otherwise. */
 function scene(conduct: Conduct) {
   const probed: string[] = [];
@@ -12,12 +14,14 @@ function scene(conduct: Conduct) {
     if (isProbe) probed.push(hostname);
     await new Promise((resolve) => setTimeout(resolve, 10));
     if (does === 'is down' || does === 'dies') throw new TypeError('fetch failed');
-    const text = () => Promise.resolve(JSON.stringify(does === 'lies' ? 'lie' : hostname));
+    const text = () => Promise.resolve(JSON.stringify({ name: does === 'lies' ? 'lie' : hostname }));
     return { ok: does !== 'refuses', status: does === 'refuses' ? 409 : 200, text };
   });
   const burst = async (calls: number, verb: 'submit' | 'propose' = 'submit') => {
-    const options = { timeoutMs: 1_000, spread: (answer: unknown) => answer !== 'lie' };
-    const answers = Promise.all(Array.from({ length: calls }, () => link.ask(verb, {}, options).catch(() => '!')));
+    const options = { timeoutMs: 1_000, spread: (answer: unknown) => nameIn(answer) !== 'lie' };
+    const answers = Promise.all(
+      Array.from({ length: calls }, () => link.ask(verb, {}, options).then(nameIn, () => '!')),
+    );
     await jest.advanceTimersByTimeAsync(100);
     return (await answers).join('');
   };

@@ -3,14 +3,15 @@ import { ANSWER_MS } from '@concordat/api/routes';
 import { type Envelope, proposalId, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decision-format';
-import type { Terms } from './envelopes';
-import { isPassing, isUndecided, NotDecidedError, UnprovenError } from './errors';
-import { call, type LinkOptions, type SwarmLink } from './link';
+import { isInadmissible, type Terms } from './envelopes';
+import { NotDecidedError, UnprovenError } from './errors';
+import { call, invalidField, type LinkOptions, type SwarmLink } from './link';
 import type { Proofs } from './proofs';
 import { SendWindow } from './send-window';
+import { SignedWrite } from './signed-write';
 import { deadlineAnew } from './swarm-time';
 import type { Trust } from './trust';
-import { pause, PAUSE_MS, SLACK_MS } from './waiting';
+import { SLACK_MS } from './waiting';
 
 type Answer = AnswerOf<'submit_envelope'>;
 
@@ -28,6 +29,8 @@ export interface Submitted {
   readonly status: Answer['status'];
   /** Undefined where the member sent none, or one that does not hold. */
   readonly proof: EnvelopeProof | undefined;
+  /** Of a status other than `decided` and `partial`: whether f + 1 members report it. */
+  readonly isConfirmed?: boolean;
 }
 
 /** Over NATS nobody tells of a member that dies with a question: the next one is asked after so long. */
@@ -57,8 +60,23 @@ export class Submitter {
   }
 
   /** Until a member has taken it, or executed it, or its time is over. */
-  submit(envelope: Envelope, terms: Terms): Promise<Submitted> {
-    return this.deliver(envelope, terms, (signed) => this.insist(signed, terms));
+  async submit(envelope: Envelope, terms: Terms): Promise<Submitted> {
+    const { table, f } = this.proofs.epochs.newest;
+    // Refused here, since a member could keep the envelope until its deadline is near enough.
+    if (terms.timeoutMs > table.requestLifetimeMaxMs)
+      throw invalidField(`timeoutMs sets a deadline more than ${table.requestLifetimeMaxMs} ms ahead`);
+    const tries = new SignedWrite(this.link, f, isInadmissible(envelope, table));
+    try {
+      return await this.deliver(envelope, terms, (signed) => {
+        // The first envelope may have used the nonces, for which members then refuse this one.
+        if (signed !== envelope) tries.restartInDoubt();
+        return this.insist(signed, terms, tries);
+      });
+    } catch (thrown) {
+      terms.signal?.throwIfAborted();
+      if (!(thrown instanceof NotDecidedError)) throw tries.outcome(thrown);
+      return { envelope, status: thrown.status, proof: undefined, isConfirmed: tries.isConfirmed(thrown) };
+    }
   }
 
   /** Runs `insist` when the envelope's turn has come, and once more where members refuse a deadline that may be set anew. */
@@ -104,23 +122,20 @@ export class Submitter {
     return trust.signer.signEnvelope({ firstNonce, requests: requests.map((request) => ({ ...request, expiresAt })) });
   }
 
-  private async insist(envelope: Envelope, { wait, signal, startMs, timeoutMs }: Terms): Promise<Submitted> {
-    const endMs = startMs + timeoutMs + SLACK_MS;
-    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most)) {
-      const options = { signal, timeoutMs: Math.ceil(Math.min(TRY_MS, Math.max(1, endMs - performance.now()))) };
-      try {
-        if (!wait) return await this.ask(envelope, false, options);
-        const submitted = await this.askForProof(envelope, options);
-        // A member that has to stop says that nothing is decided yet: another one waits for it.
-        if (submitted.status === 'active') throw new NotDecidedError(proposalId(envelope, 0), 'active');
-        return submitted;
-      } catch (thrown) {
-        const isOver = performance.now() + pauseMs >= endMs;
-        if (isOver && isUndecided(thrown)) return { envelope, status: 'active', proof: undefined };
-        if (isOver || !(isPassing(thrown) || isUndecided(thrown))) throw thrown;
-      }
-      await pause(pauseMs, signal);
-    }
+  private insist(
+    envelope: Envelope,
+    { wait, signal, startMs, timeoutMs }: Terms,
+    tries: SignedWrite,
+  ): Promise<Submitted> {
+    const limits = { signal, endMs: startMs + timeoutMs + SLACK_MS, tryMs: TRY_MS };
+    return tries.insist(limits, async (options) => {
+      if (!wait) return this.ask(envelope, false, options);
+      const submitted = await this.askForProof(envelope, options);
+      const { status } = submitted;
+      if (status === 'decided' || status === 'partial') return submitted;
+      // A member that has to stop says that nothing is decided yet: another one waits for it.
+      throw new NotDecidedError(proposalId(envelope, 0), status);
+    });
   }
 
   private async ask(envelope: Envelope, wait: boolean, options: LinkOptions): Promise<Submitted> {

@@ -187,8 +187,10 @@ describe('a client', () => {
   });
 
   it('is told what the request itself is wrong with, at once', async () => {
-    const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'timeout_ms'));
-    await expect(client.decide(1)).rejects.toMatchObject({ name: 'RefusedRequest', code: 'INVALID_FIELD' });
+    const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'metadata'));
+    const refused = client.decide(1, { metadata: [] as never });
+    await expect(refused).rejects.toMatchObject({ name: 'RefusedRequest', code: 'INVALID_FIELD' });
+    await expect(client.decide(1, { timeoutMs: 1e9 })).rejects.toMatchObject({ code: 'INVALID_FIELD' });
     expect(link.asked).toEqual(['submit']);
     await expect(client.propose(undefined)).rejects.toThrow(TypeError);
   });

@@ -20,14 +20,16 @@ import { SwarmBallots } from './ballots';
 import { openedText, openedValue, proposedText } from '../told-texts';
 import { Envelopes, noncesFrom, type Placed } from './envelopes';
 import type { EpochConfirmer } from './epoch-confirmer';
-import { isPassing, isUndecided, NotDecidedError, SwarmError, UnprovenError, UnreachableError } from './errors';
-import { call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
-import { framesOf, type LiveFrame } from './live-frames';
+import { isPassing, isUndecided, NotDecidedError, SwarmError, UnprovenError } from './errors';
+import { followBatches, followEvents, untilAny, type WatchedBatch } from './following';
+import { type AskingOptions, call, type ClientVerb, type LinkOptions, type SwarmLink } from './link';
+import type { LiveFrame } from './live-frames';
+import { SignedWrite } from './signed-write';
 import { type Submitted, Submitter } from './submitter';
 import { Proofs } from './proofs';
 import type { Trust } from './trust';
 import { UnsignedProposals } from './unsigned-proposals';
-import { pause, PAUSE_MS, TIMEOUT_MS } from './waiting';
+import { pause, TIMEOUT_MS } from './waiting';
 
 /** How to propose. */
 export interface ProposeOptions {
@@ -60,14 +62,8 @@ export interface Decision {
 }
 
 type AnyFields = Readonly<Record<string, unknown>>;
-type Batch = AnswerOf<'follow_decisions'>['batches'][number];
-type ToldDecision = Batch['decisions'][number];
 
-/** An executed batch, in the order in which all members executed it. `watch({ after: cursor })` goes on from it, at any member. */
-export interface WatchedBatch extends Batch {
-  /** With what a Decision has as `valueText` and `isValueExact`. */
-  readonly decisions: readonly (ToldDecision & { readonly value_text?: string; readonly value_is_exact: boolean })[];
-}
+export type { WatchedBatch };
 
 /** What a client is made of; `connect` makes it. */
 export interface SwarmClientParts {
@@ -83,11 +79,6 @@ const ANSWER_MS = 5_000;
 const BEHIND_MS = 10;
 /** Decisions of its own that a client remembers, at least. */
 const DECIDED_MAX = 4_096;
-/** A member holds an answer back for so long while nothing is decided. Short, since one that dies meanwhile says nothing over NATS. */
-const WAIT_MS = 2_000;
-
-/** Members in a row that are asked for decisions that the one before keeps no more. */
-const GONE_TRIES = 8;
 
 const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
@@ -126,7 +117,7 @@ export class SwarmClient {
     this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
       submitter.submit(envelope, terms),
     );
-    this.ownBallots = new SwarmBallots(link, trust, this.proofs);
+    this.ownBallots = new SwarmBallots(link, trust, this.proofs, signal);
     const channel = new SignedChannel({ link, trust, proofs: this.proofs, submitter, nonces, closed: signal });
     this.confirmer = channel.confirmer;
     if (parts.confirmsAtOnce === true) this.confirmer.start();
@@ -175,87 +166,32 @@ export class SwarmClient {
   async decision(proposalId: string, { signal }: Pick<ProposeOptions, 'signal'> = {}): Promise<Decision> {
     return this.decided.some((ids) => ids.has(proposalId))
       ? this.decisionElsewhere(proposalId, { signal })
-      : this.lookUp(proposalId, signal);
+      : this.lookUp(proposalId, { signal });
   }
 
   /**
    * Every executed batch behind a cursor, in order, without end: first those of the past, then each as it is decided. It goes on by itself
-   * when a member fails. What a batch holds is the word of one member: `decision` proves it. Ends when `signal` says so. Rejects with
-   * FUTURE_CURSOR when the swarm has not reached `after`.
+   * when a member fails. What a batch holds is the word of one member: `decision` proves it. Ends when `signal` aborts or the client closes.
+   * Rejects with FUTURE_CURSOR when the swarm has not reached `after`.
    */
-  async *watch({ after, signal }: { readonly after?: number; readonly signal?: AbortSignal } = {}): AsyncGenerator<
+  watch({ after, signal }: { readonly after?: number; readonly signal?: AbortSignal } = {}): AsyncGenerator<
     WatchedBatch,
     void,
     void
   > {
-    let cursor = after ?? (await this.executed(signal));
-    const isOver = (): boolean => signal?.aborted === true;
-    let gone = 0;
-    let future = 0;
-    for (let pauseMs = PAUSE_MS.first; !isOver();) {
-      try {
-        const question = { after: cursor, wait_ms: WAIT_MS };
-        const answer = await this.call('follow_decisions', question, { signal, timeoutMs: 2 * WAIT_MS });
-        pauseMs = PAUSE_MS.first;
-        gone = 0;
-        future = 0;
-        for (const batch of answer.batches) {
-          if (batch.cursor !== cursor + 1)
-            throw new UnreachableError(`a member leaves out what follows ${String(cursor)}`);
-          yield { ...batch, decisions: batch.decisions.map(opened) };
-          ({ cursor } = batch);
-        }
-      } catch (thrown) {
-        if (isOver()) return;
-        // One that took over a state lacks what others still have.
-        const mayBeElsewhere = isGone(thrown) && ++gone < GONE_TRIES;
-        // It takes more members in a row than can lie. Over NATS one of them may answer twice.
-        future = thrown instanceof RefusedRequest && thrown.code === 'FUTURE_CURSOR' ? future + 1 : 0;
-        const mayBeReached = future > 0 && future < (this.proofs?.epochs.newest.f ?? 1) + 2;
-        if (!isPassing(thrown) && !mayBeElsewhere && !mayBeReached) throw thrown;
-        this.parts.link.next?.();
-        await pause(pauseMs, signal).catch(() => undefined);
-        pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most);
-      }
-    }
+    const f = this.proofs?.epochs.newest.f ?? 1;
+    return untilAny([signal, this.closed.signal], (ended) => followBatches(this.parts.link, after, f, ended));
   }
 
   /**
    * What happens, as it happens: `proposal phase vote decided view_change member threat`, or some of them (Spec §13.3). Goes on at another
-   * member when one fails: decisions without a gap, other events from then on. Members over HTTP only. Ends when `signal` says so.
+   * member when one fails: decisions without a gap, other events from then on. Members over HTTP only. Ends when `signal` aborts or the client closes.
    */
-  async *events(
+  events(
     events: readonly string[],
     { name = 'client', signal }: { readonly name?: string; readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<LiveFrame, void, void> {
-    const { link } = this.parts;
-    if (link.open === undefined)
-      throw new TypeError('events come from members over HTTP; over NATS, subscribe to bft.<swarm>.event.>');
-    let cursor: number | undefined;
-    const isOver = (): boolean => signal?.aborted === true;
-    for (let pauseMs = PAUSE_MS.first; !isOver();) {
-      try {
-        const after = cursor === undefined ? {} : { after: String(cursor) };
-        for await (const frame of framesOf(link.open(name, { events: events.join(), ...after }), signal)) {
-          pauseMs = PAUSE_MS.first;
-          // What is not kept any more is told, and skipped.
-          if (frame['code'] === 'DECISIONS_GONE' || frame['code'] === 'FUTURE_CURSOR') cursor = undefined;
-          if (frame.type === 'decided') {
-            if (frame['cursor'] !== (cursor ?? Number(frame['cursor']) - 1) + 1)
-              throw new UnreachableError(`a member leaves out what follows ${String(cursor)}`);
-            cursor = frame['cursor'];
-          }
-          const { decisions } = frame as Partial<WatchedBatch>;
-          yield decisions === undefined ? frame : { ...frame, decisions: decisions.map(opened) };
-        }
-      } catch (thrown) {
-        if (isOver()) return;
-        if (!isPassing(thrown)) throw thrown;
-        link.next?.();
-        await pause(pauseMs, signal).catch(() => undefined);
-        pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most);
-      }
-    }
+    return untilAny([signal, this.closed.signal], (ended) => followEvents(this.parts.link, name, events, ended));
   }
 
   /**
@@ -296,7 +232,7 @@ export class SwarmClient {
     await this.ask('vote', vote, options);
   }
 
-  /** Gives up the leases and locks that it holds, and ends the connection. */
+  /** Ends its watches, gives up the leases and locks that it holds, and ends the connection. */
   async close(): Promise<void> {
     await this.state.close();
     this.closed.abort(new SwarmError('the client is closed'));
@@ -309,11 +245,6 @@ export class SwarmClient {
     { timeoutMs = ANSWER_MS, signal }: Partial<LinkOptions>,
   ): Promise<unknown> {
     return this.parts.link.ask(verb, question, { timeoutMs, signal });
-  }
-
-  private async executed(signal: AbortSignal | undefined): Promise<number> {
-    const asking = { signal, timeoutMs: ANSWER_MS };
-    return (await this.call('follow_decisions', { after: Number.MAX_SAFE_INTEGER }, asking)).executed;
   }
 
   /** Hands a value in for a gateway to sign. */
@@ -348,14 +279,14 @@ export class SwarmClient {
   }
 
   private async decisionIn(
-    { outcome: { envelope, status, proof }, index }: Placed<Submitted>,
+    { outcome: { envelope, status, proof, isConfirmed }, index }: Placed<Submitted>,
     options: ProposeOptions,
   ): Promise<Decision> {
     const proposalId = idOf(envelope, index);
-    if (status !== 'decided' && status !== 'partial') throw new NotDecidedError(proposalId, status);
+    if (status !== 'decided' && status !== 'partial') throw new NotDecidedError(proposalId, status, isConfirmed);
     const valueText = decoder.decode(envelope.requests[index]?.value);
     if (proof?.certified.has(index) !== true) {
-      const found = await this.decisionElsewhere(proposalId, options);
+      const found = await this.ownDecision(proposalId, options);
       // Another process with the same key was first with that nonce.
       if (found.valueText !== valueText) throw new NotDecidedError(proposalId, 'rejected');
       return found;
@@ -366,8 +297,24 @@ export class SwarmClient {
     return { proposalId, value, valueText, isValueExact, sequence, view, certificate, committedBy: proof.committedBy };
   }
 
-  private async lookUp(proposalId: string, signal: AbortSignal | undefined): Promise<Decision> {
-    return this.read(await this.call('get_proposal', { proposal_id: proposalId }, { signal }), proposalId);
+  private async lookUp(proposalId: string, options: Partial<AskingOptions>): Promise<Decision> {
+    return this.read(await call(this.parts.link, 'get_proposal', { proposal_id: proposalId }, options), proposalId);
+  }
+
+  /** Of a proposal that a member calls decided without proving it. No error of one member ends the search. */
+  private async ownDecision(proposalId: string, { signal }: ProposeOptions): Promise<Decision> {
+    const tries = new SignedWrite(this.parts.link, this.proofs?.epochs.newest.f ?? 0);
+    tries.restartInDoubt();
+    try {
+      const limits = { signal, endMs: performance.now() + ANSWER_MS, tryMs: ANSWER_MS };
+      return await tries.insist(limits, ({ once: _, ...options }) => this.lookUp(proposalId, options));
+    } catch (thrown) {
+      signal?.throwIfAborted();
+      if (thrown instanceof UnprovenError) throw thrown;
+      if (thrown instanceof NotDecidedError)
+        throw new NotDecidedError(proposalId, thrown.status, tries.isConfirmed(thrown));
+      throw tries.outcome(thrown);
+    }
   }
 
   /** What one member has executed, another one that is asked may only be about to. */
@@ -375,7 +322,7 @@ export class SwarmClient {
     const endMs = performance.now() + ANSWER_MS;
     for (;;) {
       try {
-        return await this.lookUp(proposalId, signal);
+        return await this.lookUp(proposalId, { signal });
       } catch (thrown) {
         const isBehind = thrown instanceof RefusedRequest ? thrown.code === 'UNKNOWN_PROPOSAL' : isUndecided(thrown);
         if (!(isBehind || isPassing(thrown)) || performance.now() > endMs) throw thrown;
@@ -408,11 +355,4 @@ export class SwarmClient {
     const told = { value, valueText: text, isValueExact: isExact };
     return { proposalId, ...told, sequence, view, certificate, committedBy: proof?.committed_by };
   }
-}
-
-const isGone = (thrown: unknown): boolean => thrown instanceof RefusedRequest && thrown.code === 'DECISIONS_GONE';
-
-function opened(told: ToldDecision): WatchedBatch['decisions'][number] {
-  const { value, text, isExact } = openedValue(told.value, told.value_encoding);
-  return { ...told, value, ...(text === undefined ? {} : { value_text: text }), value_is_exact: isExact };
 }

@@ -38,17 +38,18 @@ describe('proposals that a gateway signs', () => {
   });
 
   it.each([400, 404, 413])('go alone after a %i, which took none of them', async (status) => {
-    const { sent } = await burst(() => Promise.reject(new RefusedRequest(status, '', 'no')));
+    const { sent } = await burst(() => Promise.reject(new RefusedRequest(status, 'REFUSED', 'no')));
     expect(sent).toEqual(['0', '[1,2,3]', '1', '2', '3']);
   });
 
-  it.each([new UnreachableError('lost'), new RefusedRequest(500, 'INTERNAL', 'no')])(
-    'are not sent again after %s',
-    async (failure) => {
-      expect(await burst(() => Promise.reject(failure))).toEqual({
-        sent: ['0', '[1,2,3]'],
-        got: [failure, failure, failure],
-      });
-    },
-  );
+  it.each([
+    new UnreachableError('lost'),
+    new RefusedRequest(500, 'INTERNAL', 'no'),
+    new RefusedRequest(408, '', 'by a proxy'),
+  ])('are not sent again after %s', async (failure) => {
+    expect(await burst(() => Promise.reject(failure))).toEqual({
+      sent: ['0', '[1,2,3]'],
+      got: [failure, failure, failure],
+    });
+  });
 });

@@ -3,10 +3,12 @@ import { ANSWER_MS } from '@concordat/api/routes';
 import { type JsonText, writeJson } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import type { DecisionCertificate } from '../decision-format';
-import { UnreachableError } from './errors';
+import { isJsonObject } from './answer-body';
+import { UnknownOutcomeError, UnreachableError } from './errors';
 import type { SwarmLink } from './link';
 import { SendWindow } from './send-window';
 import { SLACK_MS, TIMEOUT_MS, unlessAborted } from './waiting';
+import { asWriteFailure, isRefusal } from './write-outcome';
 
 /** All of a proposal but its value. */
 type Terms = Omit<RequestOf<'propose'>, 'value'>;
@@ -27,8 +29,12 @@ const IN_FLIGHT = { requestsMax: 256, bytesMax: 2 * 1024 * 1024, spanMax: Infini
 /** Four groups fill the window; one is about what a gateway puts into an envelope. */
 const GROUP_MAX = { values: 64, bytes: 32 * 1024 };
 
+const malformed = (): Error =>
+  new UnknownOutcomeError([new UnreachableError('a member leaves a proposal out of its answer')]);
+
 /** Gives each certificate the envelope that the answer has only once. Its fields keep the order that verifiers of 0.1.0 ask for. */
 function withEnvelopes(results: Results): Results {
+  if (!Array.isArray(results) || !results.every(isJsonObject)) throw malformed();
   let whole: DecisionCertificate | undefined;
   return results.map((result) => {
     if (!('certificate' in result)) return result;
@@ -67,10 +73,10 @@ export class UnsignedProposals {
     const results = await group.results;
     if (results === undefined) return undefined;
     const result = results[index];
-    if (result === undefined) throw new UnreachableError('a member leaves a proposal out of its answer');
+    if (result === undefined) throw malformed();
     if (!('error' in result)) return result;
-    const { status, code, message } = result.error;
-    throw new RefusedRequest(status, code, `propose: ${message}`, message);
+    const { status, code, message } = { ...result.error };
+    throw asWriteFailure(new RefusedRequest(status, code, `propose: ${message}`, message));
   }
 
   private open(key: string, terms: Terms): Group {
@@ -83,7 +89,7 @@ export class UnsignedProposals {
         return withEnvelopes(((await this.send('propose_many', values, terms)) as AnswerOf<'propose_many'>).results);
       } catch (thrown) {
         // One of the values is wrong, or the member is of 0.1.0.
-        if (thrown instanceof RefusedRequest && thrown.status >= 400 && thrown.status < 429) return undefined;
+        if (isRefusal(thrown) && thrown.status < 429) return undefined;
         throw thrown;
       }
     };

@@ -41,6 +41,7 @@ import { TICKET_LOG } from './ticket-log.mjs';
 import { VALIDITY } from './validity.mjs';
 import { VIEWS } from './views.mjs';
 import { WITNESS } from './witness.mjs';
+import { WRITE_OUTCOMES } from './write-outcomes.mjs';
 
 /** Every mutant, by subject. */
 export const MUTANTS = [
@@ -74,6 +75,7 @@ export const MUTANTS = [
   ...TICKET_CLIENT,
   ...TICKET_EXECUTORS,
   ...CALLS,
+  ...WRITE_OUTCOMES,
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,

@@ -1,0 +1,53 @@
+"""Events over a WebSocket, by the package `websockets`."""
+
+from __future__ import annotations
+
+import asyncio
+import importlib
+import threading
+from collections.abc import AsyncIterator
+from typing import Any, NoReturn
+
+from .addresses import bearer_protocol, is_local
+from .connections import REDIRECTS, parse_answer
+from .errors import SwarmError
+from .scope import CLOSED_POLL_SECONDS
+from .sockets import ANSWER_BYTES_MAX
+
+
+def _refuse_redirect(*_: object) -> NoReturn:
+    """The token would go along."""
+    raise SwarmError(0, "UNREACHABLE", REDIRECTS)
+
+
+def _process_redirect(_: object, failed: Exception) -> Exception:
+    if 300 <= getattr(getattr(failed, "response", None), "status_code", 0) < 400:
+        _refuse_redirect()
+    return failed
+
+
+async def frames_of(server: str, path: str, token: str, closed: threading.Event) -> AsyncIterator[dict[str, Any]]:
+    """What one connection brings, until it ends or the event is set."""
+    try:
+        websockets = importlib.import_module("websockets")
+    except ModuleNotFoundError as missing:
+        raise ModuleNotFoundError("events() needs a package: pip install websockets", name=missing.name) from None
+
+    # The first is the hook of versions before 14, the second that of later ones.
+    hooks = {"handle_redirect": _refuse_redirect, "process_redirect": _process_redirect}
+    connect = type("Connect", (websockets.connect,), hooks)
+    protocols = ["concordat.v1", *([bearer_protocol(token)] if token else [])]
+    limits = {"max_size": ANSWER_BYTES_MAX, "max_queue": 4, "close_timeout": 1}
+    # From version 15 on it goes by a proxy.
+    directly = {"proxy": None} if is_local(server) and int(websockets.__version__.split(".")[0]) >= 15 else {}
+    async with connect(server.replace("http", "ws", 1) + path, subprotocols=protocols, **limits, **directly) as socket:
+        while not closed.is_set():
+            frame = asyncio.ensure_future(socket.recv())
+            try:
+                while not frame.done() and not closed.is_set():
+                    await asyncio.wait([frame], timeout=CLOSED_POLL_SECONDS)
+            finally:
+                is_waiting = frame.cancel()
+            if is_waiting or isinstance(frame.exception(), websockets.ConnectionClosedOK):
+                return
+            yield parse_answer(server, frame.result())

@@ -1,0 +1,44 @@
+"""Ed25519 signing by a library that does it in constant time. Signatures are the same as those of `ed25519`."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import importlib
+from collections.abc import Callable
+from typing import NamedTuple
+
+SEED_BYTES = 32
+
+
+class Signer(NamedTuple):
+    public: bytes
+    sign: Callable[[bytes], bytes]
+
+
+def by_cryptography(seed: bytes) -> Signer:
+    keys = importlib.import_module("cryptography.hazmat.primitives.asymmetric.ed25519")
+    forms = importlib.import_module("cryptography.hazmat.primitives.serialization")
+    key = keys.Ed25519PrivateKey.from_private_bytes(seed)
+    return Signer(key.public_key().public_bytes(forms.Encoding.Raw, forms.PublicFormat.Raw), key.sign)
+
+
+def by_pynacl(seed: bytes) -> Signer:
+    key = importlib.import_module("nacl.signing").SigningKey(seed)
+    return Signer(bytes(key.verify_key), lambda message: bytes(key.sign(message).signature))
+
+
+@functools.cache
+def _installed() -> Callable[[bytes], Signer] | None:
+    for library in by_cryptography, by_pynacl:
+        # Not only ImportError: an OpenSSL in FIPS mode may have no Ed25519.
+        with contextlib.suppress(Exception):
+            library(bytes(SEED_BYTES))
+            return library
+    return None
+
+
+def signer_of(seed: bytes) -> Signer | None:
+    """None where neither library works, and for a seed of another length than RFC 8032 has."""
+    library = _installed() if len(seed) == SEED_BYTES else None
+    return library(bytes(seed)) if library else None

@@ -1,0 +1,112 @@
+"""Socket operations that end at a deadline. A socket's own timeout begins anew with each byte."""
+
+from __future__ import annotations
+
+import contextlib
+import io
+import ipaddress
+import socket
+import threading
+import time
+from concurrent.futures import Future
+from concurrent.futures import TimeoutError as FutureTimeout
+from typing import Any
+
+from .scope import CLOSED, CLOSED_POLL_SECONDS, raise_if_closed
+
+# The largest response or WebSocket frame that the client reads.
+ANSWER_BYTES_MAX = 64 * 1024 * 1024
+TOO_LARGE = f"the answer has more than {ANSWER_BYTES_MAX} bytes"
+PIECE_BYTES = 64 * 1024
+
+
+def seconds_until(deadline: float) -> float:
+    """Raises a TimeoutError when none are left."""
+    left = deadline - time.monotonic()
+    if left <= 0:
+        raise TimeoutError("timed out")
+    return left
+
+
+def _resolve(host: str, port: int, deadline: float) -> list[Any]:
+    """The system's resolver has no timeout, so a name is looked up in a thread that may be left behind."""
+    found: Future[list[Any]] = Future()
+
+    def look_up() -> None:
+        try:
+            found.set_result(socket.getaddrinfo(host, port, type=socket.SOCK_STREAM))
+        except (OSError, ValueError) as failed:
+            found.set_exception(failed)
+
+    try:
+        ipaddress.ip_address(host)
+    except ValueError:
+        threading.Thread(target=look_up, name="concordat-resolver", daemon=True).start()
+    else:
+        look_up()
+    try:
+        return found.result(seconds_until(deadline))
+    except FutureTimeout:
+        raise TimeoutError(f"{host} was not resolved in time") from None
+
+
+def connect(deadline: float, address: tuple[str, int], *_: object) -> socket.socket:
+    """Like `socket.create_connection`. The addresses of a name share the time, and TLS gets the rest."""
+    failure = OSError(f"{address[0]} has no address")
+    found = _resolve(*address, deadline)
+    for index, (family, kind, protocol, _name, target) in enumerate(found):
+        try:
+            with contextlib.ExitStack() as on_failure:
+                sock = on_failure.enter_context(socket.socket(family, kind, protocol))
+                sock.settimeout(seconds_until(deadline) / (len(found) - index))
+                sock.connect(target)
+                sock.settimeout(seconds_until(deadline))
+                on_failure.pop_all()
+                return sock
+        except OSError as failed:
+            failure = failed
+    raise failure
+
+
+def send_all(sock: socket.socket, deadline: float, data: bytes) -> None:
+    rest = memoryview(data)
+    while rest:
+        sock.settimeout(seconds_until(deadline))
+        rest = rest[sock.send(rest[:PIECE_BYTES]) :]
+
+
+class BoundedReader(io.RawIOBase):
+    """Reads one response, headers included: until a deadline, and no more than ANSWER_BYTES_MAX."""
+
+    def __init__(self, sock: socket.socket, deadline: float) -> None:
+        self._socket = sock
+        # Keeps the socket open: http.client closes it as soon as a response says "Connection: close".
+        self._file = sock.makefile("rb", buffering=0)
+        self._deadline = deadline
+        self._size = 0
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        while True:
+            raise_if_closed()
+            left = seconds_until(self._deadline)
+            self._socket.settimeout(min(left, CLOSED_POLL_SECONDS) if CLOSED.get() else left)
+            try:
+                count = self._socket.recv_into(buffer)
+            except socket.timeout as timed_out:
+                # With an errno the system has given the connection up.
+                if timed_out.errno is not None:
+                    raise
+                continue
+            # The TLS handshake that follows a proxy's response takes the socket's timeout.
+            self._socket.settimeout(left)
+            self._size += count
+            if self._size > ANSWER_BYTES_MAX:
+                raise OSError(TOO_LARGE)
+            return count
+
+    def close(self) -> None:
+        self._file.close()
+        super().close()

@@ -1,0 +1,112 @@
+"""Members that answer too much, too slowly, or not in HTTP."""
+
+from __future__ import annotations
+
+import os
+import threading
+import time
+import unittest
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+from concordat_client import Swarm, SwarmError
+
+from .fakes import PATIENCE_SECONDS, Call, Member, until
+
+OK = b"HTTP/1.1 200 OK\r\n"
+CHUNKED = OK + b"transfer-encoding: chunked\r\n\r\n"
+MEBIBYTE = b" " * 2**20
+
+
+def sending(head: bytes, piece: bytes = b"", times: int = 0, pause: float = 0) -> Callable[[Call], None]:
+    def answer(call: Call) -> None:
+        call.connection.sendall(head)
+        for _ in range(times):
+            time.sleep(pause)
+            call.connection.sendall(piece)
+        raise ConnectionError
+
+    return answer
+
+
+def whole(body: bytes) -> Callable[[Call], None]:
+    return sending(OK + b"content-length: %d\r\n\r\n" % len(body) + body)
+
+
+def drain(items: Iterator[object]) -> list[object]:
+    return list(items)
+
+
+class BadMembers(unittest.TestCase):
+    def setUp(self) -> None:
+        self.bad = Member(self)
+        self.good = Member(self)
+        self.good.answer = lambda _: {"fine": True}
+
+    def test_an_answer_has_a_limit(self) -> None:
+        for self.bad.answer in (
+            sending(OK + b"content-length: 1000000000000000\r\n\r\n"),
+            sending(OK + b"\r\n", MEBIBYTE, 80),
+            sending(CHUNKED + b"ffffffffffff\r\n", MEBIBYTE, 80),
+        ):
+            with self.assertRaisesRegex(SwarmError, "more than 67108864 bytes"):
+                Swarm(self.bad.url).call("get_health", timeout=PATIENCE_SECONDS)
+
+    def test_the_next_member_is_asked_after_what_is_no_answer(self) -> None:
+        for self.bad.answer in (
+            sending(b"what\r\n\r\n"),
+            sending(OK + b"content-length: 99\r\n\r\n{}"),
+            sending(CHUNKED + b"-1\r\n{"),
+            sending(b"HTTP/1.1 404 Not Found\r\n\r\n<html>"),
+            whole(b"null"),
+            whole(b"[" * 100_000),
+            whole(b'{"batches": [1], "batches": {"a": 1}, "decisions": [{"value": NaN}]}'),
+        ):
+            self.assertEqual(Swarm(self.bad.url, self.good.url).call("get_health"), {"fine": True})
+
+    def test_a_redirect_is_not_followed(self) -> None:
+        self.bad.answer = sending(b"HTTP/1.1 302 Found\r\nlocation: %s/moved\r\n\r\n" % self.good.url.encode())
+        self.assertRaisesRegex(SwarmError, "redirects are not followed", Swarm(self.bad.url, token="secret").status)
+        self.assertEqual(self.good.calls, [])
+
+    def test_a_trickled_answer_ends_at_the_deadline_also_through_a_proxy(self) -> None:
+        for head in OK + b"x-slow: ", OK + b"content-length: 9999\r\n\r\n":
+            self.bad.answer = sending(head, b" ", 500, 0.01)
+            self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.bad.url).call, "get_health", timeout=0.1)
+            proxy = mock.patch.dict(os.environ, {"http_proxy": self.bad.url}, clear=True)
+            with proxy, mock.patch("concordat_client.connections.is_local", return_value=False):
+                self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.good.url).call, "get_health", timeout=0.1)
+
+    def test_a_slow_member_leaves_time_for_the_next(self) -> None:
+        self.bad.answer = sending(OK, b"x", 1000, 0.01)
+        with mock.patch("concordat_client.members.SHARE_SECONDS_MIN", 0):
+            self.assertEqual(Swarm(self.bad.url, self.good.url).call("get_health", timeout=2), {"fine": True})
+
+    def test_a_watch_leaves_a_member_that_sends_no_batches(self) -> None:
+        self.good.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}
+        for count in 1, 0:
+            self.bad.answer = mock.Mock(side_effect=[{"batches": [None] * count}, SwarmError(400, "ASKED_AGAIN", "")])
+            self.assertEqual(next(Swarm(self.bad.url, self.good.url).watch(after=0))["cursor"], 1)
+
+    def test_close_ends_open_watches(self) -> None:
+        released = threading.Event()
+
+        def hold(_: Call) -> None:
+            released.wait()
+            raise SwarmError(400, "STILL_WATCHING", "")
+
+        self.bad.answer = hold
+        swarm = Swarm(self.bad.url)
+        watches: list[Iterator[object]] = [each.watch(after=0) for each in (swarm.state, swarm.tickets)]
+        watches.append(swarm.watch(after=0))
+        with ThreadPoolExecutor(3) as pool:
+            try:
+                ends = [pool.submit(drain, each) for each in watches]
+                until(lambda: len(self.bad.calls) >= 3)
+                swarm.close()
+                self.assertEqual([each.result(PATIENCE_SECONDS) for each in ends], [[], [], []])
+            finally:
+                released.set()
+        self.bad.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}
+        self.assertEqual(next(swarm.watch(after=0))["cursor"], 1)

@@ -1,0 +1,98 @@
+"""What a caller is told of a write that failed."""
+
+from __future__ import annotations
+
+import socket
+import threading
+import unittest
+from collections.abc import Callable
+from typing import Any
+from unittest import mock
+
+from concordat_client import Swarm, SwarmError, batching
+
+from .fakes import GENESIS, Call, Member
+
+Answer = Callable[[Call], Any]
+
+
+def refusing(status: int, code: str) -> Answer:
+    return mock.Mock(side_effect=SwarmError(status, code, f"why {code}"))
+
+
+HANGS_UP: Answer = mock.Mock(side_effect=ConnectionResetError())
+CONFLICT = refusing(409, "NONCE_USED")
+EXPIRED: Answer = mock.Mock(return_value={"status": "expired"})
+WRITES: dict[str, Callable[[Swarm], object]] = {
+    "propose": lambda swarm: swarm.propose(1),
+    "decide": lambda swarm: swarm.decide(1),
+    "put": lambda swarm: swarm.state.put("a", "1", timeout=2),
+}
+
+
+@mock.patch.object(batching, "GRACE_SECONDS", 0)
+class Outcomes(unittest.TestCase):
+    def swarm(self, *answers: Answer | None, **options: Any) -> Swarm:
+        self.members = [Member(self) for _ in answers]
+        for member, answer in zip(self.members, answers):
+            member.answer = answer or member.honestly
+        swarm = Swarm(*(each.url for each in self.members), **options)
+        self.addCleanup(swarm.close)
+        return swarm
+
+    def test_a_signed_proposal_is_unknown_without_the_refusals_of_f_plus_one(self) -> None:
+        cases = {
+            "the only member refuses": [CONFLICT],
+            "two refuse after one has hung up": [HANGS_UP, CONFLICT, CONFLICT],
+            "they refuse for different reasons": [CONFLICT, refusing(403, "FORBIDDEN")],
+            "one calls it expired": [EXPIRED],
+            "no quorum": [refusing(503, "NO_QUORUM")],
+        }
+        for name, answers in cases.items():
+            with self.subTest(name), self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME") as raised:
+                self.swarm(*answers, genesis=GENESIS).decide(1, timeout=0.2)
+            self.assertFalse(raised.exception.passes)
+
+    def test_it_is_refused_when_f_plus_one_agree(self) -> None:
+        self.assertRaisesRegex(SwarmError, "^NONCE_USED", self.swarm(CONFLICT, CONFLICT, genesis=GENESIS).decide, 1)
+        self.assertRaisesRegex(SwarmError, "^EXPIRED", self.swarm(EXPIRED, EXPIRED, genesis=GENESIS).decide, 1)
+
+    def test_it_goes_to_the_next_member_whatever_one_says(self) -> None:
+        for lie in CONFLICT, EXPIRED, refusing(429, "POOL_FULL"), mock.Mock(return_value={"status": "active"}):
+            self.assertEqual(self.swarm(lie, None, genesis=GENESIS).decide(1, timeout=5)["decided_value"], 1)
+
+    def test_an_unsigned_write_that_may_be_taken_is_unknown_and_not_sent_again(self) -> None:
+        for answer in HANGS_UP, refusing(503, "STOPPING"), refusing(408, "HTTP_408"), mock.Mock(return_value={}):
+            swarm = self.swarm(answer, None)
+            for name, write in WRITES.items():
+                with self.subTest(name):
+                    self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", write, Swarm(*swarm.servers))
+            self.assertEqual(self.members[1].calls, [])
+
+    def test_a_later_refusal_does_not_hide_an_earlier_try(self) -> None:
+        swarm = self.swarm(HANGS_UP, refusing(409, "WRONG_STATE"))
+        self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME.*why WRONG_STATE", Swarm(*swarm.servers).tickets.revoke, 1)
+        self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", swarm.call, "cast_vote", ballot="b")
+
+    def test_an_unsigned_write_that_never_left_goes_to_the_next_member(self) -> None:
+        done = {"proposal_id": "n0:0:1", "status": "decided", "revision": 1}
+        (url,) = self.swarm(lambda _: done).servers
+        released, resolve = threading.Event(), socket.getaddrinfo
+        self.addCleanup(released.set)
+        # It accepts connections and sends nothing.
+        stalling = socket.create_server(("127.0.0.1", 0))
+        self.addCleanup(stalling.close)
+
+        def resolver(host: str, *rest: Any, **options: Any) -> Any:
+            if host == "127.0.0.1":
+                return resolve(host, *rest, **options)
+            if host == "slow.localhost":
+                released.wait(10)
+            raise socket.gaierror("unknown name")
+
+        firsts = ["gone.localhost:1", "slow.localhost:1", f"https://127.0.0.1:{stalling.getsockname()[1]}"]
+        with mock.patch("socket.getaddrinfo", resolver), mock.patch("concordat_client.members.CONNECT_SECONDS", 0.2):
+            for first in firsts:
+                for name, write in WRITES.items():
+                    with self.subTest(first=first, write=name):
+                        self.assertTrue(write(Swarm(first, url)))

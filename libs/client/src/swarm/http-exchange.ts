@@ -1,0 +1,75 @@
+import type { HttpCall } from '@concordat/api/routes';
+import { writeJson } from '@concordat/protocol';
+import { RefusedRequest } from '../ask-members';
+import { parseAnswer, readBody } from './answer-body';
+import { NotSentError, UnreachableError } from './errors';
+import { describeFailure, neverLeft } from './fetch-failure';
+import type { ClientVerb, LinkOptions } from './link';
+import type { FetchText } from './local-fetch';
+import { onAbort, timerMs } from './waiting';
+
+/** One request to one server. `timeoutMs` covers all of it: connecting, TLS, headers and body. */
+export interface Exchange extends Omit<LinkOptions, 'headers'> {
+  readonly call: HttpCall;
+  readonly headers?: LinkOptions['headers'] | undefined;
+  readonly token?: string | undefined;
+  readonly connectMs?: number | undefined;
+}
+
+/**
+ * Sends a request, and reads the response. It follows no redirect: that would hand the request to a server that the user never named.
+ * Rejects with the signal's reason, with a NotSentError, or else with an UnreachableError.
+ */
+export async function exchange(
+  fetchText: FetchText,
+  server: string,
+  { call: { path, body }, token, signal, timeoutMs, connectMs, headers: own }: Exchange,
+): Promise<{ readonly status: number; readonly text: string }> {
+  signal?.throwIfAborted();
+  const headers = { ...own, ...(token !== undefined && { authorization: `Bearer ${token}` }) };
+  const posted =
+    body === undefined
+      ? { headers }
+      : { method: 'POST', headers: { ...headers, 'content-type': 'application/json' }, body: writeJson(body) };
+  // Not by `AbortSignal.timeout`, whose timer stays for all of its time: thousands of calls end in each second.
+  const ended = new AbortController();
+  const timer = setTimeout(() => ended.abort(), timerMs(timeoutMs));
+  const forget = onAbort(signal, () => ended.abort());
+  let hasResponse = false;
+  try {
+    const init = { ...posted, signal: ended.signal, redirect: 'manual', connectMs } as const;
+    const response = await fetchText(`${server}${path}`, init);
+    hasResponse = true;
+    const { status } = response;
+    // Browsers report a redirect as status 0.
+    if (status !== 0 && (status < 300 || status >= 400)) return { status, text: await readBody(response) };
+    await response.body?.cancel();
+    throw new Error('it redirects, and redirects are not followed: name the final address');
+  } catch (cause) {
+    signal?.throwIfAborted();
+    if (!hasResponse && neverLeft(cause)) throw new NotSentError(`${server}: ${describeFailure(cause)}`, { cause });
+    if (!ended.signal.aborted) throw new UnreachableError(`${server}: ${describeFailure(cause)}`, { cause });
+    const timeout = new DOMException('the request timed out', 'TimeoutError');
+    throw new UnreachableError(`${server} did not answer within ${String(timeoutMs)} ms`, { cause: timeout });
+  } finally {
+    clearTimeout(timer);
+    forget();
+  }
+}
+
+function errorIn(text: string): Readonly<Record<string, unknown>> | null | undefined {
+  try {
+    return (parseAnswer(text) as { readonly error?: Readonly<Record<string, unknown>> | null }).error;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The answer in a response. Throws a RefusedRequest for an error status, and an UnreachableError for a body that is no answer. */
+export function answerIn(verb: ClientVerb, { status, text }: Awaited<ReturnType<typeof exchange>>): object {
+  if (status >= 200 && status < 300) return parseAnswer(text);
+  const error = errorIn(text);
+  const code = typeof error?.['code'] === 'string' ? error['code'] : '';
+  const message = typeof error?.['message'] === 'string' ? error['message'] : `HTTP ${String(status)}`;
+  throw new RefusedRequest(status, code, `${verb}: ${message}`, message, error?.['details']);
+}

@@ -1,0 +1,43 @@
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+
+/** Answers the first bytes of a connection. */
+export type RawAnswer = (socket: Socket) => void;
+
+/** A complete HTTP response. */
+export const response =
+  (status: number, body: string | Buffer, headers = ''): RawAnswer =>
+  (socket) => {
+    socket.write(
+      `HTTP/1.1 ${status} X\r\nconnection: close\r\n${headers}content-length: ${Buffer.byteLength(body)}\r\n\r\n`,
+    );
+    socket.end(body);
+  };
+
+/** TCP servers on 127.0.0.1 that send any bytes. */
+export class RawServers {
+  /** The address of each server that got bytes, once for each connection. */
+  readonly asked: string[] = [];
+  private readonly servers: Server[] = [];
+  private readonly sockets: Socket[] = [];
+
+  /** Resolves with the new server's address. */
+  async start(answer: RawAnswer): Promise<string> {
+    const server = createServer((socket) => {
+      this.sockets.push(socket.on('error', () => undefined));
+      socket.once('data', () => {
+        this.asked.push(url);
+        answer(socket);
+      });
+    });
+    this.servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
+    return url;
+  }
+
+  stop(): void {
+    this.asked.length = 0;
+    for (const socket of this.sockets.splice(0)) socket.destroy();
+    for (const server of this.servers.splice(0)) server.close();
+  }
+}

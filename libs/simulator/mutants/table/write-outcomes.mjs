@@ -1,0 +1,63 @@
+import { patch, test } from './build.mjs';
+
+/** @param {string} name @param {string} rule @param {[string, string, string]} change @param {[string, string]} killer */
+const mutant = (name, rule, [file, find, replace], [spec, title]) => ({
+  name,
+  section: '13',
+  rule,
+  patches: [patch(file, find, replace)],
+  killers: [test(spec, title)],
+});
+
+const SIGNED_WRITE = 'client/swarm/signed-write';
+const OUTCOME = 'client/swarm/write-outcome';
+const BAD_MEMBER = 'client/swarm/bad-member';
+
+/** What a client says of a write that failed, and what it takes from a bad member. */
+export const WRITE_OUTCOMES = [
+  mutant(
+    'proposal-refused-by-one',
+    'A signed proposal is refused only when f + 1 members refuse it.',
+    [SIGNED_WRITE, '?? 0) > this.f', '?? 0) > 0'],
+    [OUTCOME, 'has an unknown outcome when the only member refuses'],
+  ),
+  mutant(
+    'refusal-hides-lost-answer',
+    'No refusal stands after a try that may have succeeded.',
+    [SIGNED_WRITE, ' && !this.mayBeTaken', ''],
+    [OUTCOME, 'has an unknown outcome when two members refuse after one has hung up'],
+  ),
+  mutant(
+    'signed-write-turned-away',
+    'A signed write of the shared state that reached a member fails only by a signed result.',
+    ['client/state/signed-channel', 'thrown instanceof NotSentError', 'thrown instanceof RefusedRequest'],
+    [
+      'client/state/signed-channel',
+      'calls a write unknown that members refuse without signatures, and gives their reason',
+    ],
+  ),
+  mutant(
+    'proxy-error-is-refusal',
+    "An error without a member's code is no refusal.",
+    [OUTCOME, "thrown.code !== '' &&", ''],
+    [OUTCOME, "has an unknown outcome, and is not sent again, after a proxy's 408"],
+  ),
+  mutant(
+    'lost-connection-never-left',
+    'Only a failure before the connection shows that a request never left.',
+    ['client/swarm/fetch-failure', "syscall === 'connect' ||", 'syscall !== undefined ||'],
+    [OUTCOME, 'has an unknown outcome, and is not sent again, after a lost connection'],
+  ),
+  mutant(
+    'client-follows-redirect',
+    'A client follows no redirect.',
+    ['client/swarm/http-exchange', "redirect: 'manual', ", ''],
+    ['client/swarm/http-link', 'are not followed to another address'],
+  ),
+  mutant(
+    'answer-without-limit',
+    'A client stops reading an answer that is too large.',
+    ['client/swarm/answer-body', ' && bytes <= ANSWER_BYTES_MAX', ''],
+    [BAD_MEMBER, 'asks the next member when one compresses too much'],
+  ),
+];
