@@ -71,8 +71,8 @@ export class HttpApi {
   async call<N extends CallName>(name: N, ...[request, options]: CallArguments<N, CallOptions>): Promise<AnswerOf<N>> {
     const [route, fields] = [routeOf(name), { ...request }];
     const { timeoutMs = patienceMs(route, fields), headers } = options ?? {};
-    const request = { call: httpCall(route, fields, usageError), timeoutMs, headers, token: this.token || undefined };
-    const { status, text } = await httpExchange(localFetch, this.server, request).catch((thrown: unknown) => {
+    const sent = { call: httpCall(route, fields, usageError), timeoutMs, headers, token: this.token || undefined };
+    const { status, text } = await httpExchange(localFetch, this.server, sent).catch((thrown: unknown) => {
       throw isWrite(route) && isInDoubt(thrown)
         ? unknownOutcome(messageOf(thrown))
         : this.unreachable(thrown, timeoutMs);

@@ -48,6 +48,7 @@ class Proposer:
         self._members, self._proofs, self._genesis, self._key = members, proofs, genesis, key
         self._swarm_id, self._name, self._batcher = swarm_id_of(genesis), client_name(key.public), Batcher(genesis)
         self._asks_certificate_from = time.monotonic()
+        self._checked_token: str | None = None
 
     def propose(self, value: object, timeout: float, fields: Json) -> str:
         proposal, receipt = self._hand_in(value, timeout, fields, wait=False)
@@ -75,6 +76,7 @@ class Proposer:
         start, expires_at = time.monotonic(), int((time.time() + timeout) * 1000)
         request = create_request(value, expires_at, fields)
         self._check(request, timeout)
+        self._check_token(timeout)
         with self._batcher.pending(request, wait) as place:
             proposal = _Proposal(*place)
             try:
@@ -99,6 +101,18 @@ class Proposer:
             raise SwarmError(400, "INVALID_FIELD", f"timeout sets a deadline more than {lifetime:g} s ahead")
         if OVERHEAD_BYTES + 8 + len(request.content) > size_max:
             raise SwarmError(413, "PAYLOAD_TOO_LARGE", f"the request does not fit a batch of {size_max} bytes")
+
+    def _check_token(self, timeout: float) -> None:
+        """Where too few members are named to confirm a refusal, a read shows a wrong token before anything is sent."""
+        token = self._members.token
+        if token == self._checked_token or len(self._members.servers) > self._genesis["f"]:
+            return
+        try:
+            self._members.call("list_epochs", {"after": self._proofs.known_epoch}, timeout=min(3, timeout / 3))
+        except SwarmError as failed:
+            if failed.status == 401:
+                raise
+        self._checked_token = token
 
     def _receipt(self, proposal: _Proposal, deadline: float) -> Receipt | None:
         """None where an earlier envelope with this request, whose answer was lost, may have used its nonce."""

@@ -57,6 +57,12 @@ class Outcomes(unittest.TestCase):
         self.assertRaisesRegex(SwarmError, "^NONCE_USED", self.swarm(CONFLICT, CONFLICT, genesis=GENESIS).decide, 1)
         self.assertRaisesRegex(SwarmError, "^EXPIRED", self.swarm(EXPIRED, EXPIRED, genesis=GENESIS).decide, 1)
 
+    def test_a_wrong_token_is_refused_before_it_is_sent_to_the_only_member(self) -> None:
+        swarm = self.swarm(None, genesis=GENESIS)
+        with mock.patch.object(self.members[0], "about_epochs", refusing(401, "UNAUTHENTICATED")):
+            self.assertRaisesRegex(SwarmError, "^UNAUTHENTICATED", swarm.decide, 1)
+        self.assertEqual(self.members[0].calls, [])
+
     def test_it_goes_to_the_next_member_whatever_one_says(self) -> None:
         for lie in CONFLICT, EXPIRED, refusing(429, "POOL_FULL"), mock.Mock(return_value={"status": "active"}):
             self.assertEqual(self.swarm(lie, None, genesis=GENESIS).decide(1, timeout=5)["decided_value"], 1)

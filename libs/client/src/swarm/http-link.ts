@@ -3,7 +3,15 @@ import { bareToken, bearerProtocol, toBase64Url } from '@concordat/protocol';
 import { RefusedRequest } from '../ask-members';
 import { NotSentError, reasonsOf, UnknownOutcomeError, UnreachableError } from './errors';
 import { answerIn, type Exchange, exchange } from './http-exchange';
-import { addressesOf, type AskingOptions, type ClientVerb, invalidField, type LinkOptions, type MemberAddress, type SwarmLink } from './link';
+import {
+  addressesOf,
+  type AskingOptions,
+  type ClientVerb,
+  invalidField,
+  type LinkOptions,
+  type MemberAddress,
+  type SwarmLink,
+} from './link';
 import type { OpenSocket, SocketLike } from './live-frames';
 import type { FetchText } from './local-fetch';
 import { memberAddress } from './member-address';

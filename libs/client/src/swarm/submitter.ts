@@ -50,6 +50,7 @@ const refusesCertificate = (thrown: unknown): boolean =>
 /** Hands a client's envelopes in. Each is the same however often that takes, so that it is executed once. */
 export class Submitter {
   private readonly window: SendWindow;
+  private tokenCheck: Promise<void> | undefined;
 
   constructor(
     private readonly link: SwarmLink,
@@ -65,6 +66,7 @@ export class Submitter {
     // Refused here, since a member could keep the envelope until its deadline is near enough.
     if (terms.timeoutMs > table.requestLifetimeMaxMs)
       throw invalidField(`timeoutMs sets a deadline more than ${table.requestLifetimeMaxMs} ms ahead`);
+    if (this.link.isHttp === true && (this.link.size ?? 1) <= f) await (this.tokenCheck ??= this.checkToken(terms));
     const tries = new SignedWrite(this.link, f, isInadmissible(envelope, table));
     try {
       return await this.deliver(envelope, terms, (signed) => {
@@ -93,6 +95,18 @@ export class Submitter {
         }
       },
     );
+  }
+
+  /** Too few members are named to confirm a refusal. A read before the first write shows a wrong token while nothing can have been executed. */
+  private async checkToken({ timeoutMs }: Terms): Promise<void> {
+    const options = { timeoutMs: Math.ceil(Math.max(1, Math.min(TRY_MS, timeoutMs / 3))) };
+    try {
+      await call(this.link, 'list_epochs', { after: this.proofs.epochs.newest.epoch }, options);
+    } catch (thrown) {
+      if (!(thrown instanceof RefusedRequest && thrown.status === 401)) return;
+      this.tokenCheck = undefined;
+      throw thrown;
+    }
   }
 
   /** The same requests under the same numbers, where a clock that is behind set deadlines that are over. Else rejects with the refusal. */

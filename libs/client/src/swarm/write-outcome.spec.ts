@@ -80,6 +80,11 @@ describe('a signed proposal', () => {
     await expect(decide(over(expired, expired))).rejects.toMatchObject({ status: 'expired', code: 'NOT_DECIDED' });
   });
 
+  it('is refused for a wrong token before it is sent to the only member', async () => {
+    await expect(decide(over(refuses(401, 'UNAUTHENTICATED')))).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+    expect(posted).toEqual([]);
+  });
+
   it('goes to the next member when one refuses it', async () => {
     const client = signing(over(refuses(403, 'FORBIDDEN'), answers(202, { status: 'active' })));
     expect(await settled(client.propose(1))).toMatch(/:\d+$/);
