@@ -284,7 +284,7 @@ export function ensurePython() {
  * @returns {string}
  */
 export function ensurePythonTools() {
-  const folder = ensureFromConda('python-tools', [
+  const folder = ensureFromConda('python-checks', [
     'python=3.9',
     'mypy=1.17.1',
     'ruff=0.16.9',

@@ -71,8 +71,15 @@ export function createGenesis(options: {
 /** A genesis as the text of its file. */
 export const genesisText = (genesis: Genesis): string => `${JSON.stringify(genesisToJson(genesis), undefined, 2)}\n`;
 
+/** Stands for the path where the local genesis is not that of the named swarm. It is an error only for a command that reads it. */
+export const UNNAMED_GENESIS = '(no genesis)';
+
 /** Reads a genesis. Throws a CliError that names the file and what is wrong with it. */
 export function readGenesisFile(path: string): Genesis {
+  if (path === UNNAMED_GENESIS)
+    throw usageError(
+      'the named address does not answer for the swarm of this directory: give the genesis of its swarm with --genesis, or choose a local swarm with --swarm.',
+    );
   if (!existsSync(path)) {
     const where =
       'it lies in the folder that `concordat up` keeps its swarm in (--data, else .concordat/<swarm>), which --swarm finds';

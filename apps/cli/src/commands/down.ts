@@ -1,9 +1,9 @@
 import { type Command } from 'commander';
 import { removeAddresses } from '../discovery/address-file';
-import { findSwarm } from '../discovery/find-swarm';
+import { findSwarm, notLocal } from '../discovery/find-swarm';
 import { type KnownSwarm, knownSwarms, swarmIn } from '../discovery/known-swarms';
 import { type Part } from '../discovery/parts';
-import { swarmOption } from '../discovery/swarm-option';
+import { addressesInEnvironment, swarmOption } from '../discovery/swarm-option';
 import { CliError, EXIT, type ExitCode } from '../errors';
 import { integer } from '../options';
 import { type Session } from '../session';
@@ -30,9 +30,11 @@ export function registerDown(program: Command, session: Session): void {
 
 async function down({ swarm: selector, data, timeoutMs }: DownOptions, { env, output }: Session): Promise<ExitCode> {
   const given = new Map<Part, string>(data === undefined ? [] : [['folder', data]]);
-  const swarm = await findSwarm({ selector, given }, await knownSwarms(env));
+  const addresses = addressesInEnvironment({ env });
+  const swarm = await findSwarm({ selector, given, addresses }, await knownSwarms(env));
   if (swarm === undefined) {
     if (data !== undefined) throw new CliError(EXIT.usage, 'NO_SWARM', `${data} holds no swarm.`);
+    if (addresses.length > 0) throw notLocal(addresses);
     output.result({ swarm: null, folder: null, was_running: false }, () => 'No swarm runs here.');
     return EXIT.done;
   }

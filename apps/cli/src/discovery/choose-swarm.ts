@@ -55,9 +55,20 @@ export function urlsOf({ state, addresses }: KnownSwarm, service: Service): stri
 
 const hostOf = (url: string): string =>
   url
+    .trim()
+    .toLowerCase()
     .replace(/^\w+:\/\//, '')
-    .replace(/^.*@|\/$/g, '')
+    .replace(/^.*@|\/+$/g, '')
     .replace(/^localhost:/, '127.0.0.1:');
+
+/** Whether a running swarm listens at an address. Of a list of brokers, one is enough. */
+export function listensAt(swarm: KnownSwarm, address: string): boolean {
+  const { state, addresses } = swarm;
+  if (state !== 'running' || addresses === undefined) return false;
+  const urls = [...addresses.nodes, ...addresses.guards].map(({ url }) => url);
+  const own = [...urls, ...(addresses.nats_url?.split(',') ?? [])].map(hostOf);
+  return address.split(',').some((each) => own.includes(hostOf(each)));
+}
 
 /** The swarm that an address or a path belongs to; undefined where that is none, or several, as with a shared broker. */
 export function ownerOf(known: readonly KnownSwarm[], part: Part, value: string): KnownSwarm | undefined {

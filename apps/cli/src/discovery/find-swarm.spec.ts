@@ -23,6 +23,7 @@ beforeEach(() => {
   process.chdir(join(home, 'here'));
 });
 afterEach(async () => {
+  jest.restoreAllMocks();
   await Promise.all(open.splice(0).map((one) => one.close()));
   process.chdir(before);
 });
@@ -59,7 +60,10 @@ describe('the swarm that a command line means', () => {
         Promise.resolve(isDefaultTaken),
       )
     )?.name;
-  const given = (part: Part, value: string): Partial<Wish> => ({ given: new Map([[part, value]]) });
+  const given = (part: Part, value: string): Partial<Wish> => ({
+    given: new Map([[part, value]]),
+    addresses: part === 'member' ? [{ source: '--server', url: value, isMember: false }] : [],
+  });
   const [a, b] = [{ name: 'a' }, { name: 'b', members: () => ['http://127.0.0.1:7'] }];
   const usual = { name: 'usual', members: () => [DEFAULTS.member] };
 
@@ -148,6 +152,16 @@ async function member(id: string, nodeId: string, ready = true): Promise<FakeSer
   open.push(server);
   return server;
 }
+
+/** Whatever listens on the real default ports of this machine is none of the test's business. */
+async function closeDefaultPorts(): Promise<void> {
+  const server = await FakeServer.listen({});
+  const { url } = server;
+  await server.close();
+  for (const service of ['member', 'orchestrator', 'memory-logger'] as const)
+    jest.replaceProperty(DEFAULTS, service, url);
+  jest.replaceProperty(DEFAULTS, 'broker', url.replace('http', 'nats'));
+}
 const OTHER_ID = 'ab'.repeat(32);
 
 describe('the member that is asked', () => {
@@ -170,6 +184,7 @@ describe('the member that is asked', () => {
     async (line) => {
       const stranger = await member(OTHER_ID, 'stranger');
       await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
+      await closeDefaultPorts();
       const { exitCode, err } = await run(line.split(' '), env);
       expect([exitCode, err, stranger.requests]).toEqual([EXIT.unreachable, expect.stringContaining('was killed'), []]);
     },

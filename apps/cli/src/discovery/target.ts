@@ -1,5 +1,5 @@
 import { commandLine } from '../command-line';
-import { CliError, EXIT } from '../errors';
+import { CliError, EXIT, usageError } from '../errors';
 import { HttpApi } from '../http-api';
 import { ControlClient } from '../swarm/control';
 import { ownerOf, selectorOf, urlsOf } from './choose-swarm';
@@ -7,12 +7,20 @@ import { type KnownSwarm } from './known-swarms';
 import { DEFAULTS, type Service } from './parts';
 
 const PROBE_TIMEOUT_MS = 1_000;
+const OPTION_OF: Readonly<Record<Service, string>> = {
+  member: '--server',
+  broker: '--nats',
+  orchestrator: '--orchestrator',
+  'memory-logger': '--server',
+};
 
 /** What a command line led to. */
 export interface Choice {
   readonly swarm?: KnownSwarm | undefined;
-  /** By `--swarm`: then no default stands in for what the swarm lacks. */
+  /** By its name or its folder. */
   readonly isNamed?: boolean;
+  /** The option or variable that has named it: then no default stands in for what the swarm lacks. */
+  readonly namedBy?: string | undefined;
   readonly known?: readonly KnownSwarm[];
   /** Options with which another command reaches the same swarm. */
   readonly again?: readonly string[];
@@ -24,7 +32,7 @@ export class Target {
 
   constructor(private readonly choice: Choice = {}) {}
 
-  /** Whether `--swarm` named it, which wins over the addresses in the environment. */
+  /** Whether `--swarm` or `--data` named it, which wins over the addresses in the environment. */
   get isNamed(): boolean {
     return this.choice.isNamed === true;
   }
@@ -53,16 +61,21 @@ export class Target {
 
   /** Where a service listens. Throws a CliError where the swarm has none, and the default could be another swarm's. */
   address(service: Service): string {
-    const { swarm } = this.choice;
+    const { swarm, namedBy } = this.choice;
     const [url] = this.urlsOf(service);
     if (url !== undefined) return url;
+    const isLocal = swarm !== undefined && ['--swarm', '--data', '--genesis'].includes(namedBy ?? '');
+    if (namedBy !== undefined && !isLocal && swarm?.state !== 'running')
+      throw usageError(
+        `the ${service} of the swarm that ${namedBy} names is not known: give its address with ${OPTION_OF[service]}, or choose a local swarm with --swarm.`,
+      );
     if (swarm === undefined) return DEFAULTS[service];
     // Members that Compose or an earlier release runs, and the guards that `protect` starts, are in no address file.
     const isGuard = service !== 'member' && service !== 'broker';
     const mayBeUnlisted =
       swarm.addresses === undefined ||
       (isGuard && swarm.state === 'running' && !this.isAnothers(service, DEFAULTS[service]));
-    if (mayBeUnlisted && !this.isNamed) return DEFAULTS[service];
+    if (mayBeUnlisted && namedBy === undefined) return DEFAULTS[service];
     throw new CliError(EXIT.unreachable, 'NOT_UP', `swarm ${swarm.name} ${whyNone(swarm, service)}.`);
   }
 

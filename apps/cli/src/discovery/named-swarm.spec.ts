@@ -1,0 +1,203 @@
+import { mkdirSync, realpathSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { type Command } from 'commander';
+import { CliError, EXIT } from '../errors';
+import { readGenesisFile } from '../genesis-file';
+import { Output } from '../output';
+import { createProgram } from '../program';
+import { Session } from '../session';
+import { ControlServer } from '../swarm/control';
+import { openSwarmState } from '../swarm/state-folder';
+import { CapturedSurroundings, run, temporaryFolder } from '../testing/captured';
+import { FakeServer } from '../testing/fake-server';
+import { writeAddresses } from './address-file';
+import { identityIn, rememberSwarm } from './known-swarms';
+import { DEFAULTS, isService, type Part, PartOption } from './parts';
+import { deferSwarm } from './swarm-option';
+
+/** One server stands for all services of a swarm. */
+interface Laid {
+  readonly folder: string;
+  readonly genesis: string;
+  readonly server: FakeServer;
+  readonly broker: string;
+  readonly control: ControlServer | undefined;
+}
+
+const top = temporaryFolder();
+const before = process.cwd();
+const env = { HOME: realpathSync(top.path), TMPDIR: realpathSync(top.path), CONCORDAT_URL: '' };
+const defaults = { ...DEFAULTS };
+/** Runs in the working directory, on the default ports. */
+let local: Laid;
+/** Runs in another directory. */
+let blue: Laid;
+/** No `up` knows of it. */
+let production: Laid;
+
+async function lay(path: string, isUp: boolean): Promise<Laid> {
+  const folder = join(env.HOME, path);
+  const name = path.split('/').at(-1) ?? '';
+  const genesis = openSwarmState({ folder, swarm: name, nodes: 1 }).genesisFile;
+  const id = identityIn(genesis)?.id ?? '';
+  const server = await FakeServer.listen({
+    'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }),
+    'GET /readyz': () => ({ body: { ready: true, reasons: [] } }),
+  });
+  const { url } = server;
+  const broker = url.replace('http', 'nats');
+  if (!isUp) return { folder, genesis, server, broker, control: undefined };
+  const services = {
+    nodes: [{ node_id: 'node', url }],
+    guards: ['orchestrator', 'memory-logger'].map((name) => ({ name, url })),
+  };
+  writeAddresses(folder, { swarm: name, swarm_id: id, pid: process.pid, ready: true, nats_url: broker, ...services });
+  rememberSwarm(folder, env);
+  return { folder, genesis, server, broker, control: await ControlServer.listen(folder) };
+}
+
+function useDefaultPortsOf({ server: { url }, broker }: Laid): void {
+  Object.assign(DEFAULTS, { member: url, orchestrator: url, 'memory-logger': url, broker });
+}
+
+beforeAll(async () => {
+  for (const name of ['here', 'there', 'empty']) mkdirSync(join(env.HOME, name));
+  process.chdir(join(env.HOME, 'there'));
+  blue = await lay('there/.concordat/blue', true);
+  production = await lay('production', false);
+  process.chdir('../here');
+  local = await lay('here/.concordat/local', true);
+});
+beforeEach(() => {
+  process.chdir(join(env.HOME, 'here'));
+  useDefaultPortsOf(local);
+  for (const { server } of [local, blue, production]) server.requests.length = 0;
+});
+afterAll(async () => {
+  for (const { server, control } of [local, blue, production]) await Promise.all([server.close(), control?.close()]);
+  Object.assign(DEFAULTS, defaults);
+  process.chdir(before);
+  top.remove();
+});
+
+const partOptionsOf = ({ options }: Command): PartOption[] => options.filter((each) => each instanceof PartOption);
+const below = (command: Command): Command[] => [command, ...command.commands.flatMap(below)];
+const nameOf = (command: Command): string =>
+  (command.parent?.parent ? `${nameOf(command.parent)} ` : '') + command.name();
+
+/** How a swarm is named: by a variable, or by the option for a part. */
+type Naming = Partial<Record<Part | 'swarm' | 'witness' | 'CONCORDAT_URL' | 'NATS_URL', string>>;
+
+/** For each command that takes the naming: where each part would come from that the user has not given. */
+async function partsFound(naming: Naming): Promise<Map<string, string | undefined>> {
+  const { CONCORDAT_URL = '', NATS_URL = '', ...inOptions } = naming;
+  const surroundings = new CapturedSurroundings({ ...env, CONCORDAT_URL, NATS_URL });
+  const session = new Session(surroundings, new Output(surroundings, false));
+  const found = new Map<string, string | undefined>();
+  const ifAny = async <T>(work: () => T | Promise<T>): Promise<T | undefined> => {
+    try {
+      return await work();
+    } catch (thrown) {
+      if (thrown instanceof CliError) return undefined;
+      throw thrown;
+    }
+  };
+  for (const command of below(createProgram(session))) {
+    const options = partOptionsOf(command);
+    const optionFor = (key: string) =>
+      options.find(({ part }) => part === key) ?? command.options.find((each) => each.name() === key && !isPart(key));
+    if (options.length === 0 || !Object.keys(inOptions).every(optionFor)) continue;
+    for (const [key, value] of Object.entries(inOptions))
+      command.setOptionValue(optionFor(key)?.attributeName() ?? '', key === 'witness' ? [value] : value);
+    const isAimed = await ifAny(() => deferSwarm(command, session)().then(() => true));
+    for (const { part } of options.filter(({ part }) => !(part in inOptions))) {
+      const { data = '', genesis = '' } = command.opts<{ data?: string; genesis?: string }>();
+      const where = (): string => {
+        if (isService(part)) return session.target.address(part);
+        const file = part === 'folder' ? join(data, 'genesis.json') : genesis;
+        readGenesisFile(file);
+        return resolve(file);
+      };
+      found.set(`${nameOf(command)}: ${part}`, isAimed && (await ifAny(where)));
+    }
+  }
+  return found;
+}
+
+const isPart = (key: string): boolean => key in DEFAULTS;
+
+/** Each way to name a swarm. */
+const NAMINGS: [string, (swarm: Laid) => Naming][] = [
+  ['CONCORDAT_URL', ({ server }) => ({ CONCORDAT_URL: server.url })],
+  ['NATS_URL', ({ broker }) => ({ NATS_URL: broker })],
+  ['--server', ({ server }) => ({ member: server.url })],
+  ['--nats', ({ broker }) => ({ broker })],
+  ['--orchestrator', ({ server }) => ({ orchestrator: server.url })],
+  ["the logger's --server", ({ server }) => ({ 'memory-logger': server.url })],
+  ['--witness', ({ server }) => ({ witness: server.url })],
+  ['--genesis', ({ genesis }) => ({ genesis })],
+  ['--data', ({ folder }) => ({ folder })],
+  ['--swarm', ({ folder }) => ({ swarm: folder })],
+];
+const isOf = ({ server, broker, genesis }: Laid, where: string | undefined): boolean =>
+  [server.url, broker, genesis].includes(where ?? '');
+
+describe.each(NAMINGS)('every command whose swarm is named by %s', (_, namingOf) => {
+  it.each(['here', 'empty'])('takes no part from another swarm, in the directory "%s"', async (directory) => {
+    process.chdir(join(env.HOME, directory));
+    const found = [...(await partsFound(namingOf(production)))];
+    expect(found.length).toBeGreaterThan(0);
+    expect(found.filter(([, where]) => where !== undefined && !isOf(production, where))).toEqual([]);
+  });
+
+  it('finds all other parts of a local swarm', async () => {
+    const found = [...(await partsFound(namingOf(blue)))];
+    expect(found.length).toBeGreaterThan(0);
+    expect(found.filter(([, where]) => !isOf(blue, where))).toEqual([]);
+  });
+});
+
+describe('with CONCORDAT_URL naming production', () => {
+  it.each([
+    'override level enhanced',
+    'override release --node-id node-0',
+    'log export log.json',
+    'log tail',
+    'down',
+    'replace-node --node-id node-0',
+    'add-node --detach',
+    'req subject',
+  ])('`%s` leaves the local swarm alone', async (line) => {
+    const { exitCode, err } = await run(line.split(' '), { ...env, CONCORDAT_URL: production.server.url });
+    expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining('--swarm')]);
+    expect([local.server.requests, local.control?.stopping.aborted]).toEqual([[], false]);
+  });
+
+  it('--swarm still chooses a local swarm', async () => {
+    const found = await partsFound({ CONCORDAT_URL: production.server.url, swarm: 'blue' });
+    expect([...found].filter(([, where]) => !isOf(blue, where))).toEqual([]);
+  });
+
+  it("a local swarm's genesis does not bring its guards", async () => {
+    const found = await partsFound({ CONCORDAT_URL: production.server.url, genesis: local.genesis });
+    expect([...found].filter(([, where]) => where !== undefined)).toEqual([]);
+  });
+});
+
+describe('members that no `up` lists', () => {
+  it('are found on the default ports when they belong to the named genesis', async () => {
+    useDefaultPortsOf(production);
+    const found = await partsFound({ genesis: production.genesis });
+    expect([...found].filter(([, where]) => !isOf(production, where))).toEqual([]);
+  });
+
+  it("get the directory's genesis when they belong to it, and none of its addresses", async () => {
+    const id = identityIn(local.genesis)?.id;
+    const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
+    const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());
+    expect([found.get('override level: genesis'), found.get('override level: orchestrator')]).toEqual([
+      local.genesis,
+      undefined,
+    ]);
+  });
+});
