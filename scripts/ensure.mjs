@@ -278,8 +278,8 @@ export function ensurePython() {
 }
 
 /**
- * A Python with mypy and ruff: conda-forge's build of the oldest one that the client supports, or else the one on the PATH. Throws a SetupError when
- * there is none to be had.
+ * A Python with mypy, ruff and the client's optional packages: conda-forge's build of the oldest one that the client supports, or else the one on
+ * the PATH. Throws a SetupError when there is none to be had.
  *
  * @returns {string}
  */
@@ -288,12 +288,15 @@ export function ensurePythonTools() {
     'python=3.9',
     'mypy=1.17.1',
     'ruff=0.16.9',
-    'cryptography',
-    'pynacl',
+    'cryptography=45.0.6',
+    'pynacl=1.5.0',
+    'websockets=15.0.1',
   ]);
   if (folder) return join(folder, 'bin', 'python');
-  if (spawnSync('python3', ['-c', 'import mypy, ruff']).status === 0) return 'python3';
-  throw new SetupError('There is no Python with mypy and ruff here: install micromamba, or `pip install mypy ruff`.');
+  if (spawnSync('python3', ['-c', 'import mypy, ruff, cryptography, nacl, websockets']).status === 0) return 'python3';
+  throw new SetupError(
+    'There is no Python for the checks here: install micromamba, or `pip install mypy ruff cryptography pynacl websockets`.',
+  );
 }
 
 const CHROMIUM_NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
+import functools
+import importlib
 import os
 import threading
 import time
 import unittest
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 from unittest import mock
 
 from concordat_client import Swarm, SwarmError
@@ -36,6 +40,14 @@ def whole(body: bytes) -> Callable[[Call], None]:
 
 def drain(items: Iterator[object]) -> list[object]:
     return list(items)
+
+
+async def frames(swarm: Swarm, on_frame: Callable[[], object]) -> list[object]:
+    received: list[object] = []
+    async for frame in swarm.events("agent"):
+        received.append(frame)
+        on_frame()
+    return received
 
 
 class BadMembers(unittest.TestCase):
@@ -110,3 +122,23 @@ class BadMembers(unittest.TestCase):
                 released.set()
         self.bad.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}
         self.assertEqual(next(swarm.watch(after=0))["cursor"], 1)
+
+    def test_events_follow_no_redirect(self) -> None:
+        self.bad.answer = sending(b"HTTP/1.1 302 Found\r\nlocation: ws%s/moved\r\n\r\n" % self.good.url[4:].encode())
+        with self.assertRaisesRegex(SwarmError, "redirects are not followed"):
+            asyncio.run(frames(Swarm(self.bad.url, token="secret"), lambda: None))
+        self.assertEqual(self.good.calls, [])
+
+    def test_close_ends_events(self) -> None:
+        async def greet(socket: Any) -> None:
+            await socket.send('{"type": "hello"}')
+            await socket.wait_closed()
+
+        async def run() -> list[object]:
+            serve = importlib.import_module("websockets").serve
+            async with serve(greet, "127.0.0.1", 0, subprotocols=["concordat.v1"]) as server:
+                swarm = Swarm(f"127.0.0.1:{server.sockets[0].getsockname()[1]}")
+                close_soon = functools.partial(asyncio.get_running_loop().call_soon, swarm.close)
+                return await asyncio.wait_for(frames(swarm, close_soon), PATIENCE_SECONDS)
+
+        self.assertEqual(asyncio.run(run()), [{"type": "hello"}])

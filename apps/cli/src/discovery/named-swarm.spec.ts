@@ -94,6 +94,7 @@ async function partsFound(naming: Naming): Promise<Map<string, string | undefine
   const surroundings = new CapturedSurroundings({ ...env, CONCORDAT_URL, NATS_URL });
   const session = new Session(surroundings, new Output(surroundings, false));
   const found = new Map<string, string | undefined>();
+  const tried = new Set<string>();
   const ifAny = async <T>(work: () => T | Promise<T>): Promise<T | undefined> => {
     try {
       return await work();
@@ -107,6 +108,10 @@ async function partsFound(naming: Naming): Promise<Map<string, string | undefine
     const optionFor = (key: string) =>
       options.find(({ part }) => part === key) ?? command.options.find((each) => each.name() === key && !isPart(key));
     if (options.length === 0 || !Object.keys(inOptions).every(optionFor)) continue;
+    // Discovery depends on these options alone, so commands that have the same ones are tried once.
+    const kind = options.map(({ part, flags, setting }) => [part, flags, setting].join()).join();
+    if (tried.has(kind)) continue;
+    tried.add(kind);
     for (const [key, value] of Object.entries(inOptions))
       command.setOptionValue(optionFor(key)?.attributeName() ?? '', key === 'witness' ? [value] : value);
     const isAimed = await ifAny(() => deferSwarm(command, session)().then(() => true));
@@ -195,7 +200,7 @@ describe('members that no `up` lists', () => {
     const id = identityIn(local.genesis)?.id;
     const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
     const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());
-    expect([found.get('override level: genesis'), found.get('override level: orchestrator')]).toEqual([
+    expect([found.get('override release: genesis'), found.get('override release: orchestrator')]).toEqual([
       local.genesis,
       undefined,
     ]);

@@ -25,7 +25,7 @@ export async function fetchLog(api: HttpApi): Promise<LogFile> {
     }
     if (size > LOG_BYTES_MAX) throw noLog(api, `it sends more than ${LOG_BYTES_MAX} bytes`);
     if (next !== null && entries.length > 0) {
-      if (next <= (from ?? -1)) throw noLog(api, `its page after entry ${String(from)} does not lead on`);
+      if (next <= (from ?? -1)) throw noLog(api, `its page after entry ${String(from)} does not advance`);
       from = next;
       continue;
     }

@@ -55,6 +55,15 @@ describe.each(['secret', 'open'] as const)('an agent in a ballot that is %s', (s
     expect(suite.verify(publicKey, signed, fromBase64Url(String(signature)))).toBe(true);
   });
 
+  it("does not take one member's word that its vote is refused", async () => {
+    const refusal = new RefusedRequest(409, 'BALLOT_REFUSED', 'too late');
+    const { ballots } = scene({ ballots: [{ status: 'open', paper }], 'ballot.cast': [refusal] });
+    await expect(ballots.vote('n0:0:7', choice, seen)).rejects.toMatchObject({
+      code: 'UNKNOWN_OUTCOME',
+      cause: refusal,
+    });
+  });
+
   it('waits for what comes of it, and believes no member', async () => {
     const early = new RefusedRequest(409, 'BALLOT_NOT_TALLIED', 'not yet');
     const { ballots } = scene({ 'ballot.record': [early, record, { ...record, result: [] }, record] });
