@@ -123,7 +123,7 @@ async function partsFound(naming: Naming): Promise<Map<string, string | undefine
         readGenesisFile(file);
         return resolve(file);
       };
-      found.set(`${nameOf(command)}: ${part}`, isAimed && (await ifAny(where)));
+      found.set(`${nameOf(command)}: ${part}`, isAimed === true ? await ifAny(where) : undefined);
     }
   }
   return found;
