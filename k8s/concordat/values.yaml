@@ -86,6 +86,8 @@ api:
 nats:
   # The address of a broker of your own, tls://... or nats://..., several with commas. Empty: the chart runs three servers.
   externalUrl: ''
+  # JetStream domain of the broker: for the chart's own servers, or the one that holds the streams at a broker of your own.
+  jetstreamDomain: ''
   servers: 3
   image: nats:2.14.3
   storage: { size: 10Gi, className: '' }

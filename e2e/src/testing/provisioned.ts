@@ -25,10 +25,10 @@ export class Provisioned {
     private readonly lines: string[],
   ) {}
 
-  /** Makes both. */
-  static async start(nodes: number): Promise<Provisioned> {
+  /** Makes both. `more` are further options of `provision`. */
+  static async start(nodes: number, more: readonly string[] = []): Promise<Provisioned> {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-locked-'));
-    const names = ['--swarm', SWARM, '--nodes', String(nodes), '--nats-server', SERVER];
+    const names = ['--swarm', SWARM, '--nodes', String(nodes), '--nats-server', SERVER, ...more];
     const made = await concordat('provision', '--out', folder, ...names, '--nats-store', join(folder, 'streams'));
     if (made.exitCode !== 0) throw new Error(JSON.stringify(made.body));
     const lines: string[] = [];

@@ -54,6 +54,10 @@ describe('the chart', () => {
     });
   });
 
+  it.each(['prod-concordat', 'prod-concordat-memory-logger'])('names the JetStream domain to %s', (name) => {
+    expect(podOf(name, '{ nats: { jetstreamDomain: hub } }').env['NATS_JETSTREAM_DOMAIN']).toBe('hub');
+  });
+
   it.each([
     ['prod-concordat', '{}', '5000', 60],
     ['prod-concordat', '{ api: { shutdownDelaySeconds: 90 } }', '90000', 94],

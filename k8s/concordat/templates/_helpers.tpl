@@ -106,6 +106,9 @@ HTTP_HOST: 0.0.0.0
 SHUTDOWN_DELAY_MS: '{{ mul .Values.api.shutdownDelaySeconds 1000 }}'
 NATS_URL: {{ include "concordat.natsUrl" . }}
 NATS_NKEY_FILE: /swarm/nats.nk
+{{- with .Values.nats.jetstreamDomain }}
+NATS_JETSTREAM_DOMAIN: {{ . | quote }}
+{{- end }}
 # The broker may start later than they do: its image has to be fetched first.
 NATS_WAIT_MS: '300000'
 {{- if not (hasPrefix "nats://" .Values.nats.externalUrl) }}

@@ -78,6 +78,9 @@ spec:
             - --swarm={{ .Values.swarm }}
             - --nodes={{ .Values.members.founders }}
             - --nats-store=/data
+            {{- with .Values.nats.jetstreamDomain }}
+            - --jetstream-domain={{ . }}
+            {{- end }}
             {{- range $servers }}
             - --nats-server={{ . }}
             {{- end }}

@@ -22,6 +22,10 @@ export interface BusTls {
 export interface NatsBusOptions {
   /** `nats://host:port`, or several. User and password inside are used when `credentials` is missing. */
   readonly url: string | readonly string[];
+  /** Try the servers in the order of `url` instead of a random one. */
+  readonly inOrder?: boolean;
+  /** JetStream domain of the streams. Default: that of the connected server. */
+  readonly jetStreamDomain?: string;
   /** Name of this client at the broker. */
   readonly name: string;
   readonly credentials?: BusCredentials;
@@ -109,6 +113,7 @@ export function connectionOptions(options: NatsBusOptions, backoff: Backoff): Co
   const [tls, inboxPrefix] = [tlsOf(options), inboxPrefixOf(options)];
   return {
     servers: serverList(options.url),
+    noRandomize: options.inOrder === true,
     name: options.name,
     ...authentication(options.credentials ?? credentialsInUrl(options.url)),
     ...(tls === undefined ? {} : { tls: { ...tls } }),

@@ -10,6 +10,11 @@ export type BusHandler = (bytes: Uint8Array, subject: string) => void;
 export interface SubscribeOptions {
   /** Members of one queue group share the messages: each message goes to one of them. */
   readonly queue?: string;
+  /**
+   * The process works without this subscription, so a refusal does not make it unready. Every subject that a broker configuration of 0.2.0
+   * does not permit must be optional.
+   */
+  readonly optional?: boolean;
 }
 
 /** A running subscription. It outlives reconnects. */

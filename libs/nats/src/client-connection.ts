@@ -1,8 +1,8 @@
-import { type ConnectionOptions, type NatsConnection } from 'nats';
+import { type NatsConnection } from 'nats';
 import { NatsConnectionImpl } from 'nats/lib/nats-base-client/nats';
 import { setTransportFactory } from 'nats/lib/nats-base-client/transport';
 import { HostAddresses } from './host-addresses';
-import { LeanTransport } from './lean-transport';
+import { LeanTransport, type TransportOptions } from './lean-transport';
 
 const addresses = new HostAddresses();
 
@@ -11,7 +11,7 @@ const addresses = new HostAddresses();
  * it covers, at each reconnect. `resolve: false` would be no help: a broker with a certificate would not be told which name it is called by. No option
  * takes another way, so it is put where the client puts its own.
  */
-export function connectClient(options: ConnectionOptions): Promise<NatsConnection> {
+export function connectClient(options: TransportOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new LeanTransport(), dnsResolveFn: (host) => addresses.of(host) });
   return NatsConnectionImpl.connect(options);
 }

@@ -76,9 +76,14 @@ export class DurableStream {
   ) {}
 
   /** Makes the stream, or takes the one of that name. Rejects while the broker keeps none, with the reason. */
-  static async open(bus: Pick<NatsBus, 'connection'>, options: DurableStreamOptions): Promise<DurableStream> {
+  static async open(
+    bus: Pick<NatsBus, 'connection' | 'jetStreamDomain'>,
+    options: DurableStreamOptions,
+  ): Promise<DurableStream> {
     const { name, subjects, ageMaxMs, bytesMax } = options;
-    const manager = await bus.connection.jetstreamManager();
+    // The client changes the options that it is given.
+    const inDomain = (): { domain?: string } => (bus.jetStreamDomain ? { domain: bus.jetStreamDomain } : {});
+    const manager = await bus.connection.jetstreamManager(inDomain());
     const config: Config = { name, subjects: [...subjects], max_age: nanos(ageMaxMs), max_bytes: bytesMax };
     let info: StreamInfo | undefined;
     try {
@@ -90,7 +95,7 @@ export class DurableStream {
     // A single nats-server 2.9 takes an update to more replicas, and refuses to load that stream at its next start.
     else if (info.cluster?.name === undefined) await manager.streams.update(name, config);
     else await withReplicas(info.config.num_replicas, (more) => manager.streams.update(name, { ...config, ...more }));
-    const stream = new DurableStream(name, bus.connection, bus.connection.jetstream(), manager);
+    const stream = new DurableStream(name, bus.connection, bus.connection.jetstream(inDomain()), manager);
     // What is there need not be on the disk yet, and whoever finds it does not write it again.
     const place = info?.state.last_seq ?? 0;
     const last = place === 0 ? undefined : await stream.get({ seq: place });

@@ -1,11 +1,77 @@
-import { deferred } from 'nats';
+import { type SecureContextOptions } from 'node:tls';
+import { type ConnectionOptions, deferred, ErrorCode, NatsError } from 'nats';
+import { hostPort } from 'nats/lib/nats-base-client/servers';
 import { NodeTransport } from 'nats/lib/src/node_transport';
+import { acceptedHosts } from './broker-identity';
+import { openBrokerSocket } from './broker-socket';
+
+/** The client's options, which it passes on to the transport unchanged. */
+export interface TransportOptions extends ConnectionOptions {
+  /** The servers that the user configured, where `servers` holds others. */
+  readonly namedServers?: readonly string[];
+}
+
+/** A server as the client passes it. For a configured name, `hostname` is the resolved address and `tlsName` the name. */
+interface DialedServer {
+  readonly hostname: string;
+  readonly port: number;
+  readonly tlsName: string;
+  readonly gossiped?: boolean;
+}
+
+/** The transport gives up just before the client does, whose own error says only "TIMEOUT". */
+const SHARE_OF_TIMEOUT = 0.95;
+const CLIENT_TIMEOUT_MS = 20_000;
+
+function hostsOf({ hostname, tlsName, gossiped }: DialedServer, options: TransportOptions): readonly string[] {
+  const named = [options.namedServers ?? options.servers ?? []].flat().map((server) => hostPort(server).hostname);
+  return acceptedHosts(gossiped === true || tlsName === '' ? hostname : tlsName, named);
+}
 
 /**
- * The client's transport with less work for each read and write: nats.js 2.29 is compiled for runtimes without async generators, and
- * makes a promise for each write that nobody awaits.
+ * The client's transport with its own connection setup (see openBrokerSocket), and with less work for each read and write: nats.js 2.29
+ * is compiled for runtimes without async generators, and makes a promise for each write that nobody awaits.
  */
 export class LeanTransport extends NodeTransport {
+  private attempt: AbortController | undefined;
+
+  override async connect(server: DialedServer, options: TransportOptions): Promise<void> {
+    this.options = options;
+    const { tls: isTlsRequired, timeout = CLIENT_TIMEOUT_MS } = options;
+    const attempt = new AbortController();
+    this.attempt = attempt;
+    const hint = isTlsRequired ? '' : ' (a server with handshake_first needs a tls:// address)';
+    const late = (): void => attempt.abort(new Error(`TIMEOUT: no greeting within ${timeout} ms${hint}`));
+    const timer = setTimeout(late, timeout * SHARE_OF_TIMEOUT);
+    try {
+      const tls = isTlsRequired ? ((await this.loadClientCerts()) as SecureContextOptions) : undefined;
+      const target = { address: server.hostname, port: server.port, hosts: hostsOf(server, options), tls };
+      const { socket, received } = await openBrokerSocket(target, attempt.signal);
+      this.socket = socket;
+      this.yields.push(received);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error;
+      throw NatsError.errorForCode(ErrorCode.ConnectionRefused, error as Error);
+    } finally {
+      clearTimeout(timer);
+      this.attempt = undefined;
+    }
+    this.connected = true;
+    this.setupHandlers();
+    this.socket.resume();
+  }
+
+  /** Also ends an attempt to connect, which would otherwise leave an open socket behind. */
+  override close(error?: Error): Promise<void> {
+    this.attempt?.abort(error ?? new Error('the connection was closed'));
+    return super.close(error);
+  }
+
+  /** The client's own method first waits for a write, which never completes if the server has stopped reading. */
+  override disconnect(): void {
+    void this.close();
+  }
+
   override async *iterate(): AsyncIterableIterator<Uint8Array> {
     for (;;) {
       for (let chunk = this.yields.shift(); chunk !== undefined; chunk = this.yields.shift()) yield chunk;

@@ -6,8 +6,8 @@ import {
   type MsgHdrs,
   type NatsConnection,
   type Status,
-  type Subscription,
 } from 'nats';
+import { hostPort } from 'nats/lib/nats-base-client/servers';
 import { Backoff } from './backoff';
 import {
   type Bus,
@@ -21,27 +21,33 @@ import {
   type SubscribeOptions,
 } from './bus';
 import { BusClosedError, BusRequestError, BusUnavailableError, PayloadTooLargeError } from './bus-errors';
-import { type NatsBusOptions } from './bus-options';
+import { connectionOptions, type NatsBusOptions, serverList } from './bus-options';
+import { connectClient } from './client-connection';
+import { knownServers, reconnectTo } from './client-internals';
 import { faultOf, statusText } from './client-status';
 import { settledWithin, withDeadline } from './deadline';
 import { HandlerGuard } from './handler-guard';
 import { OutboundBudget } from './outbound-budget';
 import { replyOf, requestFailure } from './request-outcome';
 import { assertPublishable, assertSubscribable } from './subject';
+import { SubscriptionKeeper } from './subscription-keeper';
 
 const OUTBOUND_BYTES_MAX = 64 * 1024 * 1024;
 const FLUSH_TIMEOUT_MS = 5_000;
 
 /** The Bus over one NATS connection. Made by connectBus. */
 export class NatsBus implements Bus {
+  /** All subscriptions of this connection, and which of them the broker refuses. */
+  readonly subscriptions: SubscriptionKeeper;
+  /** `host:port` of the first configured server. */
+  readonly ownServer: string;
+  private readonly named: readonly string[];
   private state: BusState = 'connected';
   private payloadBytesMax: number;
   private closing: Promise<void> | undefined;
   private readonly guard: HandlerGuard;
   private readonly budget: OutboundBudget;
   private readonly flushTimeoutMs: number;
-  /** Subscriptions that the broker refused: the client drops them, and permissions may be repaired. */
-  private readonly refused = new Set<() => void>();
   /** Addresses that were tried since the wait grew last. */
   private readonly tried = new Set<string>();
   private readonly counts = {
@@ -60,6 +66,9 @@ export class NatsBus implements Bus {
     private readonly options: NatsBusOptions,
     private readonly backoff: Backoff,
   ) {
+    this.subscriptions = new SubscriptionKeeper(connection);
+    this.named = serverList(options.url).map((server) => hostPort(server).listen);
+    this.ownServer = this.named[0] ?? connection.getServer();
     this.guard = new HandlerGuard(options);
     this.flushTimeoutMs = options.flushTimeoutMs ?? FLUSH_TIMEOUT_MS;
     this.budget = new OutboundBudget(options.outboundBytesMax ?? OUTBOUND_BYTES_MAX, () => connection.flush());
@@ -71,6 +80,33 @@ export class NatsBus implements Bus {
 
   get maxPayloadBytes(): number {
     return this.payloadBytesMax;
+  }
+
+  /** See NatsBusOptions. */
+  get jetStreamDomain(): string | undefined {
+    return this.options.jetStreamDomain;
+  }
+
+  /** `host:port` of the server that the bus is connected to, or is trying. */
+  get server(): string {
+    return this.connection.getServer();
+  }
+
+  /** The configured servers in their order, then those that the cluster advertises. */
+  servers(): readonly string[] {
+    return [...new Set([...this.named, ...knownServers(this.connection)])];
+  }
+
+  /** Reconnects to one of `servers()`. Subscriptions are kept; messages in flight may be lost. */
+  switchTo(server: string): void {
+    if (this.state === 'connected' && this.closing === undefined) reconnectTo(this.connection, server);
+  }
+
+  /** Opens a separate connection to one of `servers()`, with the same credentials. It does not reconnect, and the caller closes it. */
+  connectProbe(server: string): Promise<NatsConnection> {
+    const options = connectionOptions(this.options, this.backoff);
+    const only = { servers: [server], namedServers: this.named, ignoreClusterUpdates: true, reconnect: false };
+    return connectClient({ ...options, ...only, name: 'concordat route probe' });
   }
 
   status(): BusState {
@@ -100,23 +136,9 @@ export class NatsBus implements Bus {
 
   subscribe(subject: string, handler: BusHandler, options: SubscribeOptions = {}): BusSubscription {
     assertSubscribable(subject);
-    let live: Subscription | undefined;
-    const open = (): void => {
-      live = this.connection.subscribe(subject, {
-        ...options,
-        callback: (error, message) => {
-          if (error === null) this.deliver(handler, message);
-          else this.refused.add(open);
-        },
-      });
-    };
     if (this.state === 'closed' || this.closing !== undefined) throw new BusClosedError('the bus is closed');
-    open();
-    const unsubscribe = (): void => {
-      this.refused.delete(open);
-      if (live?.isClosed() === false) live.unsubscribe();
-    };
-    return { subject, unsubscribe };
+    const kept = this.subscriptions.add(subject, options, (message) => this.deliver(handler, message));
+    return { subject, unsubscribe: () => kept.unsubscribe() };
   }
 
   async request(subject: string, bytes: Uint8Array, { timeoutMs, headers }: RequestOptions): Promise<BusReply> {
@@ -148,6 +170,7 @@ export class NatsBus implements Bus {
   }
 
   private async drainAndClose(): Promise<void> {
+    this.subscriptions.suspend();
     // Without a connection the client's drain() waits for one, and then stays open.
     if (this.state === 'connected') await settledWithin(this.connection.drain(), this.flushTimeoutMs);
     await this.connection.close();
@@ -208,6 +231,7 @@ export class NatsBus implements Bus {
     // The client repeats itself when a reconnect fails half-way.
     if (this.state !== 'connected') return;
     this.state = 'disconnected';
+    this.subscriptions.onDisconnected();
     this.tell({ kind: 'disconnected', server });
   }
 
@@ -219,15 +243,14 @@ export class NatsBus implements Bus {
     this.backoff.reset();
     this.budget.reset();
     this.payloadBytesMax = this.connection.info?.max_payload ?? this.payloadBytesMax;
-    const refused = [...this.refused];
-    this.refused.clear();
-    if (!this.connection.isDraining()) for (const open of refused) open();
+    this.subscriptions.onReconnected();
     this.tell({ kind: 'connected', server, reconnected: true });
   }
 
   private onClosed(cause: Error | undefined): void {
     if (this.state === 'closed') return;
     this.state = 'closed';
+    this.subscriptions.suspend();
     this.tell(cause === undefined ? { kind: 'closed' } : { kind: 'closed', cause });
   }
 

@@ -318,9 +318,9 @@ describe('a broker that goes or refuses', () => {
 
   it('does not wait for a broker that is away before it closes', async () => {
     const never = new Promise<never>(() => undefined);
-    const service = { isStopped: false, stopped: never, addEndpoint: () => undefined, stop: () => never };
-    const connection = { services: { add: () => Promise.resolve(service) } };
-    const bus = { status: () => 'disconnected', connection } as unknown as NatsBus;
+    const connection = { closed: () => never, isClosed: () => false };
+    const subscriptions = { add: () => ({ drain: () => never }) };
+    const bus = { status: () => 'disconnected', connection, subscriptions } as unknown as NatsBus;
     const logger = { error: () => undefined };
     const strategy = new NatsServiceStrategy({ bus, swarm: 's1', node: 'n1', version: '1.2.3', ready: true, logger });
     await new Promise((done) => strategy.listen(done));
@@ -328,15 +328,15 @@ describe('a broker that goes or refuses', () => {
     await strategy.close();
   });
 
-  it('logs that the broker ended a service', async () => {
+  it('reports a refused subject, and answers on the others', async () => {
     const user = (permissions: string): string => `{ user: m, password: secret, permissions: ${permissions} }`;
     const denying = await ServiceSwarm.start({
       config: `authorization { users: [${user('{ subscribe: { deny: "bft.s1.api.health" } }')}, { user: any }] }
         no_auth_user: any`,
     });
-    const { logged } = await denying.member(named('a'), { user: 'm' });
-    await eventually('the log', () => logged.length === 1);
-    expect(logged[0]).toMatch(/bft\.s1\.api\.health.* \| the broker ended a service/);
+    const { bus } = await denying.member(named('a'), { user: 'm' });
+    expect(bus.subscriptions.problem()).toBe("the broker's permissions refuse the subscription to bft.s1.api.health");
+    expect((await denying.ask('$SRV.PING.concordat')).body).toMatchObject({ name: 'concordat' });
     expect((await denying.ask('bft.s1.api.health.n1')).body).toBe('a');
     await denying.close();
   });

@@ -19,6 +19,8 @@ const CLOSE_TIMEOUT_MS = 5_000;
 export interface VerbExtras {
   /** The handler takes a Uint8Array, not JSON. */
   readonly raw?: boolean;
+  /** The service is ready even if the broker refuses this verb's subjects. */
+  readonly optional?: boolean;
   /** Requests of this verb that may be worked on at the same time. */
   readonly inFlightMax?: number;
   /** Largest request of this verb. */
@@ -61,11 +63,17 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
   private member: ServiceLifecycle | undefined;
   private shared: ServiceLifecycle | undefined;
   private ready: boolean;
+  private isConfirmed = false;
   private changing: Promise<void> = Promise.resolve();
 
   constructor(private readonly options: NatsServiceOptions) {
     super();
     this.ready = options.ready ?? false;
+  }
+
+  /** Whether requests for any ready member are subscribed to, and the broker has had its turn to refuse. */
+  get isServing(): boolean {
+    return this.isConfirmed;
   }
 
   /** Called by Nest, once all handlers are known. */
@@ -116,9 +124,8 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
     // nats.js 2.29 gives every endpoint a queue group. One that only this member is in answers as if there were none.
     const own = { ...config, name: `${name}-member`, description: `member ${node} of ${swarm}`, queue: node };
     const any = { ...config, name, description: `ready members of ${swarm}`, queue: READY_QUEUE };
-    const onLost = (error: Error): void => this.options.logger.error({ err: error }, 'the broker ended a service');
-    this.member = new ServiceLifecycle(bus.connection, own, subjects(node), onLost);
-    this.shared = new ServiceLifecycle(bus.connection, any, subjects(), onLost);
+    this.member = new ServiceLifecycle(bus, own, subjects(node));
+    this.shared = new ServiceLifecycle(bus, any, subjects());
     await this.member.start();
     await this.applyReady();
   }
@@ -126,9 +133,12 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
   /** One change at a time; the last one asked for stands. */
   private applyReady(): Promise<void> {
     const apply = async (): Promise<void> => {
-      await (this.ready ? this.shared?.start() : this.stop(this.shared));
-      // Not connected: the client registers what there is when it is.
+      const { ready } = this;
+      if (!ready) this.isConfirmed = false;
+      await (ready ? this.shared?.start() : this.stop(this.shared));
+      // Not connected: the bus subscribes when it is.
       if (this.options.bus.status() === 'connected') await this.options.bus.flush().catch(() => undefined);
+      this.isConfirmed = ready;
     };
     this.changing = this.changing.then(apply, apply);
     return this.changing;
@@ -149,6 +159,7 @@ export class NatsServiceStrategy extends Server implements CustomTransportStrate
       verb: pattern,
       handler,
       raw: extras.raw ?? false,
+      optional: extras.optional ?? false,
       inFlightMax: extras.inFlightMax ?? this.options.inFlightMax ?? 256,
       payloadBytesMax: extras.payloadBytesMax ?? this.options.payloadBytesMax ?? bus.maxPayloadBytes,
       replyBytesMax: () => bus.maxPayloadBytes,

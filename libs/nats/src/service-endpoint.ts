@@ -17,6 +17,8 @@ export interface EndpointOptions {
   readonly handler: MessageHandler<unknown, ServiceContext>;
   /** The handler takes the payload's bytes, not JSON. */
   readonly raw: boolean;
+  /** See SubscribeOptions. */
+  readonly optional: boolean;
   /** Requests that may be worked on at the same time. */
   readonly inFlightMax: number;
   readonly payloadBytesMax: number;

@@ -4,6 +4,7 @@ import { type SettingProblem } from './settings';
 /** Settings that say how a service reaches its broker. */
 type BrokerSettings = Partial<Readonly<Record<'NATS_URL' | (typeof SETTINGS)[keyof BrokerFiles], string>>> & {
   readonly NATS_WAIT_MS?: number;
+  readonly NATS_JETSTREAM_DOMAIN?: string;
 };
 
 const SETTINGS = {
@@ -17,12 +18,14 @@ const SETTINGS = {
 export function openBroker(
   settings: BrokerSettings,
   problems: SettingProblem[],
-): Pick<NatsBusOptions, 'url' | 'credentials' | 'tls' | 'waitOnFirstConnectMs'> {
+): Pick<NatsBusOptions, 'url' | 'credentials' | 'tls' | 'waitOnFirstConnectMs' | 'inOrder' | 'jetStreamDomain'> {
   const { NATS_URL: url = '', NATS_WAIT_MS: waitOnFirstConnectMs = 0 } = settings;
   try {
     return {
       url,
       waitOnFirstConnectMs,
+      inOrder: true,
+      ...(settings.NATS_JETSTREAM_DOMAIN ? { jetStreamDomain: settings.NATS_JETSTREAM_DOMAIN } : {}),
       ...brokerAccess({
         nkeyFile: settings.NATS_NKEY_FILE,
         caFile: settings.NATS_TLS_CA_FILE,

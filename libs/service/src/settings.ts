@@ -68,7 +68,7 @@ const isHost = (text: string): boolean => isIP(text) !== 0 || /^[A-Za-z0-9._-]+$
 
 /** Where a service finds its broker, and where it listens itself. */
 export const ADDRESS_SETTINGS = {
-  /** The broker: `nats://[user:password@]host:port`, or several with commas. `tls://` requires TLS. */
+  /** The broker: `nats://[user:password@]host:port`, or several with commas, of which the process prefers the first. `tls://` requires TLS. */
   NATS_URL: brokerSetting,
   /** Seed of the nkey, or `.creds` file, with which the process authenticates to the broker. */
   NATS_NKEY_FILE: z.string().default(''),
@@ -78,6 +78,11 @@ export const ADDRESS_SETTINGS = {
   NATS_TLS_CERT_FILE: z.string().default(''),
   /** Private key of that certificate, in PEM. */
   NATS_TLS_KEY_FILE: z.string().default(''),
+  /** JetStream domain that holds the streams, for example behind a leaf node. Unset: that of the connected server. */
+  NATS_JETSTREAM_DOMAIN: z
+    .string()
+    .regex(/^[\w-]*$/, 'must be a JetStream domain: letters, digits, _ and -')
+    .default(''),
   /** How long a starting process waits for the broker before it exits. */
   NATS_WAIT_MS: integerSetting(0, 3_600_000).default(10_000),
   /** Address on which the process serves HTTP. */

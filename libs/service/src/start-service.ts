@@ -1,10 +1,17 @@
 import { type Server } from 'node:http';
 import { constants, setPriority } from 'node:os';
 import { type Service } from '@concordat/api';
-import { type BusStatus, connectBus, connectNatsService, type NatsBus, NatsServiceStrategy } from '@concordat/nats';
+import {
+  type BusStatus,
+  connectBus,
+  connectNatsService,
+  followReadyMembers,
+  type NatsBus,
+  NatsServiceStrategy,
+} from '@concordat/nats';
 import { type InvariantError } from '@concordat/protocol';
 import { type Door, openDoor } from './access/door';
-import { ApiModule, type ApiParts, leastRolesOf } from './api/api.module';
+import { ApiModule, type ApiParts, leastRolesOf, withBrokerProblem } from './api/api.module';
 import { busLog } from './bus-log';
 import { openBroker } from './broker-settings';
 import { createHttpApp, type HttpAppOptions } from './http-app';
@@ -42,6 +49,7 @@ export interface ServiceOptions<S extends Service> {
     readonly NATS_TLS_CA_FILE: string;
     readonly NATS_TLS_CERT_FILE: string;
     readonly NATS_TLS_KEY_FILE: string;
+    readonly NATS_JETSTREAM_DOMAIN: string;
     readonly NATS_WAIT_MS: number;
     readonly HTTP_HOST: string;
     readonly HTTP_PORT: number;
@@ -107,15 +115,18 @@ export async function startService<S extends Service>(
       onFatal,
     });
     opened.push(() => bus.close());
+    bus.subscriptions.addInbox();
+    opened.push(followReadyMembers(bus, swarm, logger));
     const work = await options.create(bus);
     gapListeners.push(() => work.missed?.());
     let isLeaving = false;
     const unready = (): readonly string[] => [
       ...(isLeaving ? ['it is about to stop'] : []),
       ...(bus.status() === 'connected' ? [] : ['it does not reach the broker']),
+      ...[bus.subscriptions.problem() ?? []].flat(),
     ];
     const app = await createHttpApp({
-      module: ApiModule.of(service, work, unready),
+      module: ApiModule.of(service, { ...work, handlers: withBrokerProblem(work.handlers, bus) }, unready),
       readBody: options.readBody,
       door,
       // A message of the largest kind in base64url.

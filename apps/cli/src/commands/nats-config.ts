@@ -3,7 +3,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { genesisOption } from '../discovery/parts';
 import { EXIT, usageError, type ExitCode } from '../errors';
 import { readGenesisFile } from '../genesis-file';
-import { hostName, names } from '../options';
+import { hostName, names, subjectToken } from '../options';
 import { brokerConfig } from '../provision/broker-config';
 import { Files } from '../provision/files';
 import { type BrokerRole, type Identity } from '../provision/identities';
@@ -23,6 +23,7 @@ interface NatsConfigOptions {
   readonly natsServer: readonly string[];
   readonly server?: string;
   readonly natsStore: string;
+  readonly jetstreamDomain?: string;
   readonly out?: string;
 }
 
@@ -40,19 +41,24 @@ export function registerNatsConfig(program: Command, session: Session): void {
     .option('--nats-server <name...>', 'host names of all servers of the cluster', names(hostName), ['nats-0'])
     .option('--server <name>', 'the one that this is for (default: the first)', hostName)
     .option('--nats-store <dir>', 'where it keeps its streams', 'jetstream')
+    .option(
+      '--jetstream-domain <name>',
+      'JetStream domain of the servers; processes name it in NATS_JETSTREAM_DOMAIN',
+      subjectToken,
+    )
     .option('--out <file>', 'write it here instead of to standard output')
     .action(session.action((options: NatsConfigOptions) => write(options, session)));
 }
 
 function write(options: NatsConfigOptions, session: Session): ExitCode {
-  const { system, natsServer: servers, natsStore: store, out } = options;
+  const { system, natsServer: servers, natsStore: store, jetstreamDomain, out } = options;
   const genesis = readGenesisFile(options.genesis);
   const { server = servers[0] ?? '' } = options;
   if (!servers.includes(server)) throw usageError(`--server ${server} is none of --nats-server.`);
   const identities = identitiesIn(options);
   const missing = genesis.table.members.find(({ nodeId }) => !identities.some(({ name }) => name === nodeId));
   if (missing !== undefined) throw usageError(`--member ${missing.nodeId}=... is missing: the genesis names it.`);
-  const text = brokerConfig({ genesis, identities, system, server, servers, store });
+  const text = brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain });
   if (out === undefined) {
     session.surroundings.out(text);
     return EXIT.done;

@@ -11,6 +11,7 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { checkBrokerIdentity } from '@concordat/nats';
 import { configureGuard, GUARD_SETTINGS, openBroker, type SettingProblem } from '@concordat/service';
 import { EXIT } from '../errors';
 import { run, temporaryFolder } from '../testing/captured';
@@ -32,6 +33,16 @@ describe('concordat provision', () => {
   afterAll(temporary.remove);
   const provision = (name: string, ...more: string[]) =>
     run(['provision', '--out', join(temporary.path, name), '--nodes', '1', ...more, '--json']);
+
+  it("issues certificates of which only a server's identifies the broker", async () => {
+    await provision('shared-host', '--nats-server', 'broker', '--host', '10.0.0.7');
+    const passesAt = (host: string) => (name: string) => {
+      const certificate = new X509Certificate(readFileSync(join(temporary.path, 'shared-host', name, 'tls.pem')));
+      return checkBrokerIdentity([host], certificate.toLegacyObject()) === undefined;
+    };
+    for (const host of ['10.0.0.7', '127.0.0.1', 'localhost'])
+      expect(['broker', 'node-0', 'validator'].filter(passesAt(host))).toEqual(['broker']);
+  });
 
   it('gives each identity what it needs and nothing of others, for its owner only', async () => {
     const { exitCode, err } = await provision('all', '--nats-server', 'broker', '--host', '10.0.0.7');

@@ -25,6 +25,11 @@ export function registerProvision(program: Command, session: Session): void {
       'where each of them keeps its streams (default: beside its configuration)',
       'jetstream',
     )
+    .option(
+      '--jetstream-domain <name>',
+      'JetStream domain of the servers; processes name it in NATS_JETSTREAM_DOMAIN',
+      subjectToken,
+    )
     .option('--host <name...>', 'further names or addresses in all certificates', names(hostName), [])
     .option('--join <id...>', 'nodes that the genesis does not name, and that are to join', names(subjectToken), [])
     .option('--client <id...>', 'clients, each with an nkey of its own', names(subjectToken), ['client'])

@@ -1,8 +1,11 @@
 import {
   BusConnectError,
+  type BusReply,
   BusRequestError,
   connectBus,
   InvalidSubjectError,
+  moveToReadyMember,
+  type NatsBus,
   PayloadTooLargeError,
 } from '@concordat/nats';
 import { type Command } from 'commander';
@@ -34,7 +37,7 @@ async function request(subject: string, payload: string, options: ReqOptions, se
   try {
     const bus = await connectBus({ ...broker, name: 'concordat-cli' });
     try {
-      const reply = await bus.request(subject, new TextEncoder().encode(payload), { timeoutMs: options.timeoutMs });
+      const reply = await ask(bus, subject, new TextEncoder().encode(payload), options.timeoutMs);
       session.surroundings.out(`${session.output.displayed(new TextDecoder().decode(reply.bytes))}\n`);
       if (reply.error === undefined) return EXIT.done;
       throw new CliError(
@@ -47,6 +50,18 @@ async function request(subject: string, payload: string, options: ReqOptions, se
     }
   } catch (thrown) {
     throw explained(thrown);
+  }
+}
+
+/** Asks once more through another server if this one reaches no member. "No responders" means that the request was not delivered. */
+async function ask(bus: NatsBus, subject: string, payload: Uint8Array, timeoutMs: number): Promise<BusReply> {
+  try {
+    return await bus.request(subject, payload, { timeoutMs });
+  } catch (thrown) {
+    const swarm = /^bft\.([\w-]{1,63})\.api\./.exec(subject)?.[1];
+    const isUndelivered = thrown instanceof BusRequestError && thrown.code === 'no_responders';
+    if (!isUndelivered || swarm === undefined || !(await moveToReadyMember(bus, swarm))) throw thrown;
+    return bus.request(subject, payload, { timeoutMs });
   }
 }
 

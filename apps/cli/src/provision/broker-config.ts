@@ -1,7 +1,8 @@
+import { isIPv6 } from 'node:net';
 import { BROKER_PAYLOAD_BYTES, type Genesis, wireLimits } from '@concordat/protocol';
 import { type Identity } from './identities';
 import { permissionsOf } from './permissions';
-import { decisionAccount, securityAccount, servicesOf, STREAMS_INFO } from './stream-accounts';
+import { decisionAccount, inDomain, securityAccount, servicesOf, STREAMS_INFO } from './stream-accounts';
 
 /** What a configuration is made of. */
 export interface BrokerConfigOptions {
@@ -15,6 +16,8 @@ export interface BrokerConfigOptions {
   readonly servers: readonly string[];
   /** Folder of JetStream, as the server sees it. */
   readonly store: string;
+  /** JetStream domain of the servers. */
+  readonly jetstreamDomain?: string | undefined;
 }
 
 const MEBIBYTE = 1024 * 1024;
@@ -30,8 +33,8 @@ const STORE_BYTES_MAX = 8 * 1024 * MEBIBYTE;
 const list = (subjects: readonly string[], indent: string): string =>
   `[\n${subjects.map((subject) => `${indent}  ${JSON.stringify(subject)}`).join('\n')}\n${indent}]`;
 
-function userText(swarm: string, identity: Identity): string {
-  const { publish, subscribe } = permissionsOf(swarm, identity);
+function userText(swarm: string, identity: Identity, domain: string | undefined): string {
+  const { publish, subscribe } = permissionsOf(swarm, identity, domain);
   return `      # ${identity.name}: ${identity.role}
       {
         nkey: ${identity.nkey}
@@ -63,9 +66,15 @@ function streamAccountsText(swarm: string): string {
     .join('\n');
 }
 
-const importsText = (swarm: string): string =>
+/** The server translates a domain's subjects only in accounts that have JetStream, so the swarm's account imports them under both names. */
+const importsText = (swarm: string, domain: string | undefined): string =>
   servicesIn(swarm)
-    .map(([account, subject]) => `      { service: { account: ${account}, subject: ${JSON.stringify(subject)} } }`)
+    .flatMap(([account, subject]) => {
+      const service = `service: { account: ${account}, subject: ${JSON.stringify(subject)} }`;
+      const alias = inDomain(subject, domain);
+      return alias === undefined ? [service] : [service, `${service}, to: ${JSON.stringify(alias)}`];
+    })
+    .map((entry) => `      { ${entry} }`)
     .join('\n');
 
 const clusterText = ({ genesis, servers }: BrokerConfigOptions): string => `
@@ -83,7 +92,7 @@ cluster {
     timeout: 5
   }
   routes: [
-${servers.map((name) => `    "nats-route://${name}:6222"`).join('\n')}
+${servers.map((name) => `    "nats-route://${isIPv6(name) ? `[${name}]` : name}:6222"`).join('\n')}
   ]
 }
 `;
@@ -92,7 +101,7 @@ ${servers.map((name) => `    "nats-route://${name}:6222"`).join('\n')}
  * Configuration of one nats-server, 2.9 or newer: who may say and hear what. Files in it lie beside it: the server is started in its folder. Holds no secret.
  */
 export function brokerConfig(options: BrokerConfigOptions): string {
-  const { genesis, identities, system, server, servers, store } = options;
+  const { genesis, identities, system, server, servers, store, jetstreamDomain } = options;
   const { swarm, table } = genesis;
   return `# Made by concordat for the swarm ${swarm}. Changes are lost when it is made again.
 server_name: ${JSON.stringify(server)}
@@ -112,7 +121,7 @@ tls {
 }
 
 jetstream {
-  store_dir: ${JSON.stringify(store)}
+  store_dir: ${JSON.stringify(store)}${jetstreamDomain === undefined ? '' : `\n  domain: ${JSON.stringify(jetstreamDomain)}`}
   max_memory_store: ${64 * MEBIBYTE}
   max_file_store: ${STORE_BYTES_MAX}
 }
@@ -126,10 +135,10 @@ accounts {
 ${streamAccountsText(swarm)}
   SWARM {
     imports: [
-${importsText(swarm)}
+${importsText(swarm, jetstreamDomain)}
     ]
     users: [
-${identities.map((identity) => userText(swarm, identity)).join('\n')}
+${identities.map((identity) => userText(swarm, identity, jetstreamDomain)).join('\n')}
     ]
   }
 }

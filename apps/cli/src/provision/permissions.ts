@@ -2,7 +2,7 @@ import { verbsOf } from '@concordat/api';
 import { inboxOf, READY_QUEUE } from '@concordat/nats';
 import { type EventKind, subjectsOf } from '@concordat/protocol';
 import { type Identity } from './identities';
-import { decisionAccount, keeping, securityAccount, tending } from './stream-accounts';
+import { decisionAccount, inDomain, keeping, securityAccount, tending } from './stream-accounts';
 
 /** What the broker lets somebody do: all else is refused. `<subject> <queue>`: only as one of that queue group. */
 export interface Permissions {
@@ -50,7 +50,7 @@ function dutiesOf(swarm: string, { name, role }: Pick<Identity, 'name' | 'role'>
  * What the broker lets one identity do. Whoever answers may publish to every inbox, and nowhere else: with NATS' own `allow_responses` it could
  * be made to publish wherever a request names for its answer.
  */
-export function permissionsOf(swarm: string, identity: Identity): Permissions {
+export function permissionsOf(swarm: string, identity: Identity, jetStreamDomain?: string): Permissions {
   const { name, role, nkey } = identity;
   const { publish, subscribe } = dutiesOf(swarm, identity);
   const subjects = subjectsOf(swarm);
@@ -60,7 +60,12 @@ export function permissionsOf(swarm: string, identity: Identity): Permissions {
   ]);
   const asked = `${subjects.all.slice(0, -2)}.api.>`;
   return {
-    publish: [...publish, asked, ...(answered.length > 0 ? ['_INBOX.>'] : [])],
+    publish: [
+      ...publish,
+      ...publish.flatMap((subject) => inDomain(subject, jetStreamDomain) ?? []),
+      asked,
+      ...(answered.length > 0 ? ['_INBOX.>'] : []),
+    ],
     subscribe: [...subscribe, ...answered, ...(answered.length > 0 ? ['$SRV.>'] : []), `${inboxOf(nkey)}.>`],
   };
 }

@@ -20,6 +20,8 @@ export interface ProvisionOptions extends Founding {
   readonly natsServer: readonly string[];
   /** Folder of JetStream, as each of them sees it. */
   readonly natsStore: string;
+  /** JetStream domain of the servers. */
+  readonly jetstreamDomain?: string;
   /** Further names in all certificates. */
   readonly host: readonly string[];
   /** Nodes that are to join later. */
@@ -42,7 +44,7 @@ const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
 
 /** Makes the identities of a swarm that are not there yet, and never replaces a key. Rejects with a CliError. */
 export async function provision(options: ProvisionOptions): Promise<Provisioned> {
-  const { out, natsServer: servers, natsStore: store, host } = options;
+  const { out, natsServer: servers, natsStore: store, host, jetstreamDomain } = options;
   const files = new Files();
   const genesis = foundSwarm(files, out, options);
   const { swarm, table } = genesis;
@@ -69,7 +71,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
   for (const server of servers)
     files.keep(
       join(out, server, 'nats-server.conf'),
-      brokerConfig({ genesis, identities, system, server, servers, store }),
+      brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
     );
   return { genesis, identities: [...identities.map(({ name }) => name), ...servers], written: files.written };
 }

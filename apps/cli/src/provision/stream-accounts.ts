@@ -13,6 +13,7 @@ export interface StreamAccount {
 
 /** Says whether there are streams at all: clients ask first. */
 export const STREAMS_INFO = '$JS.API.INFO';
+const API = '$JS.API.';
 const KEEPING = ['INFO', 'CREATE', 'UPDATE', 'MSG.GET'];
 const TIDYING = ['PURGE', 'DELETE'];
 
@@ -40,6 +41,10 @@ export const tending = (account: StreamAccount): readonly string[] => [
   ...keeping(account),
   ...requests(account, TIDYING),
 ];
+
+/** A subject of the JetStream API as clients address it in a domain; undefined for any other subject, or without a domain. */
+export const inDomain = (subject: string, domain: string | undefined): string | undefined =>
+  domain !== undefined && subject.startsWith(API) ? `$JS.${domain}.API.${subject.slice(API.length)}` : undefined;
 
 /** What others may send into such an account, by the names that it has there. */
 export const servicesOf = (account: StreamAccount): readonly string[] => [

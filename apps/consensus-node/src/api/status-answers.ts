@@ -12,7 +12,7 @@ import {
 import { type Connectivity, type Link, type MemberView } from '@concordat/gateway';
 import { type DecisionStatistics } from '@concordat/storage';
 import { type MemberPort } from '../member/member-port';
-import { ownView, whyIdle } from '../member/unready';
+import { brokerProblemOf, ownView, whyIdle } from '../member/unready';
 
 type ClusterStatus = AnswerOf<'get_cluster_status'>;
 
@@ -38,8 +38,10 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
   const swarm = member.swarm();
   const leader = committee.member(state.leader)?.nodeId ?? '';
   const own = committee.table.members.find((each) => each.nodeId === nodeId);
+  const brokerProblem = brokerProblemOf(member);
   return {
-    status: swarm.health,
+    status: brokerProblem !== undefined && swarm.health === 'healthy' ? 'degraded' : swarm.health,
+    broker_problem: brokerProblem ?? null,
     node_id: nodeId,
     current_view: state.view,
     current_phase: state.phase,

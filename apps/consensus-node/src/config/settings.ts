@@ -127,6 +127,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   NATS_TLS_CA_FILE: '',
   NATS_TLS_CERT_FILE: '',
   NATS_TLS_KEY_FILE: '',
+  NATS_JETSTREAM_DOMAIN: '',
   NATS_WAIT_MS: '10000',
   HTTP_HOST: '127.0.0.1',
   HTTP_PORT: '8002',

@@ -80,6 +80,9 @@ export class ConsensusMember implements MemberPort {
   readonly live: MemberPort['live'];
   readonly relay: MemberPort['relay'];
   readonly traces: MemberPort['traces'] & MemberOptions['traces'];
+  readonly subscriptions: MemberPort['subscriptions'];
+  /** When another member last listed waiting envelopes in its heartbeat, by the monotonic clock. */
+  workReportedMs = -Infinity;
   willStop = false;
   isLeaving = false;
   private readonly events: MemberEvents;
@@ -122,6 +125,7 @@ export class ConsensusMember implements MemberPort {
     this.network = new BusNetwork(bus, genesis.swarm, nodeId, () => traffic.unsendable++, pack);
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, () => systemClock.monotonicMs());
     this.traces = options.traces;
+    this.subscriptions = options.subscriptions;
     this.phases = new PhaseClock(metrics, () => systemClock.monotonicMs());
     this.retention = new Retention(folder.decisions, settings.local.RETAIN_SEQUENCES, options.onHalted);
     const now = (): Millis => this.now();
@@ -333,6 +337,7 @@ export class ConsensusMember implements MemberPort {
       replayGuard: this.replays.guard,
       onHeard: (message) => {
         for (const envelope of envelopesIn(message)) this.proposals.note(envelope);
+        if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();
         this.events.onHeard(message);
       },
       onSaid: (message) => this.events.onSaid(message),

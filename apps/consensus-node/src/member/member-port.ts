@@ -47,6 +47,14 @@ export interface ViewCounts {
   readonly failedSinceDecision: number;
 }
 
+/** A member's subscriptions at the broker. */
+export interface SubscriptionState {
+  /** Describes the required subscriptions that the broker refuses; undefined if there are none. */
+  problem(): string | undefined;
+  /** Whether the broker has answered the subscriptions to requests for any ready member. */
+  isServing(): boolean;
+}
+
 /** What the API needs of the member that it speaks for. */
 export interface MemberPort {
   readonly nodeId: NodeId;
@@ -115,6 +123,8 @@ export interface MemberPort {
   readonly control: Pick<Control, 'obey'>;
   /** None where nobody wants traces. */
   readonly traces?: Pick<ProposalTraces, 'answered'> | undefined;
+  /** The state of its subscriptions at the broker. */
+  readonly subscriptions: SubscriptionState;
   /** It was told to stop, and goes on for those who do not know yet. */
   readonly willStop: boolean;
   /** It is about to stop: it takes no more proposals, and answers those that it has. */
@@ -129,6 +139,7 @@ export interface MemberOptions {
   readonly settings: NodeSettings;
   readonly folder: DataFolder;
   readonly bus: Bus;
+  readonly subscriptions: SubscriptionState;
   readonly metrics: NodeMetrics;
   readonly logger: MemberLogger;
   /** None where nobody wants traces. */

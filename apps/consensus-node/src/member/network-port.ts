@@ -1,5 +1,5 @@
 import { deflate } from '@concordat/crypto';
-import { type Bus, BusClosedError, PayloadTooLargeError } from '@concordat/nats';
+import { type Bus, BusClosedError, isRouteProbe, PayloadTooLargeError } from '@concordat/nats';
 import {
   type Committee,
   encodeMessage,
@@ -81,7 +81,7 @@ export class BusNetwork implements NetworkPort {
           subject.endsWith(`.${RELAYED}`) ? '' : (subject.split('.')[senderToken] ?? ''),
         );
         // The broker returns what this member sent.
-        if (via === this.self) return;
+        if (via === this.self || isRouteProbe(bytes)) return;
         // A view would keep the socket's whole chunk in memory for as long as it waits.
         receive(bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes), via);
       };

@@ -9,7 +9,7 @@ import { unreadyBecause } from './unready';
 /** Whose gauges are taken. */
 export interface SampledMember extends Pick<
   MemberPort,
-  'nodeId' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now'
+  'nodeId' | 'subscriptions' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'self' | 'now'
 > {
   /** Messages and envelopes that wait for their step. */
   readonly waiting: number;

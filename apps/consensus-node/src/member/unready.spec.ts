@@ -8,6 +8,16 @@ describe('why a member does not take part', () => {
     ['others do not hear it', { missing: { 0: [1], 2: [1] } }, ['it exchanges messages with no quorum']],
     ['it lies', { proven: [1] }, ['a proof speaks against it']],
     ['it is about to stop', { isLeaving: true }, ['it is about to stop']],
+    [
+      'the broker refuses a subscription',
+      { subscriptions: { problem: () => 'refused', isServing: () => true } },
+      ['refused'],
+    ],
+    [
+      'the broker may still refuse a subscription',
+      { subscriptions: { problem: () => undefined, isServing: () => false } },
+      ['the broker has not confirmed its subscriptions yet'],
+    ],
     ['it was told to stop', { willStop: true }, ['it is about to stop']],
   ])('%s', (_, picture, reasons) => {
     expect(unreadyBecause(Object.assign(new FakeMember(), picture))).toEqual(reasons);

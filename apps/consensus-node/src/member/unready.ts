@@ -2,6 +2,8 @@ import { type Committee } from '@concordat/protocol';
 import { clockInWords, type MemberState, type MemberView, type SwarmView } from '@concordat/gateway';
 import { type MemberPort } from './member-port';
 
+type Member = Pick<MemberPort, 'nodeId' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee' | 'subscriptions'>;
+
 /** What keeps a member from taking part, by its state. */
 const WHY: Readonly<Record<MemberState, (view: MemberView) => string | undefined>> = {
   healthy: () => undefined,
@@ -29,9 +31,7 @@ export const ownView = ({ members }: SwarmView, nodeId: string): MemberView | un
  * asked for another view alone is ready: it votes again as soon as the others need it to. So is one with a wrong clock where the
  * right ones make no quorum: nobody would be left to ask.
  */
-export function unreadyBecause(
-  member: Pick<MemberPort, 'nodeId' | 'willStop' | 'isLeaving' | 'state' | 'swarm' | 'committee'>,
-): readonly string[] {
+export function absentBecause(member: Omit<Member, 'subscriptions'>): readonly string[] {
   const swarm = member.swarm();
   const own = ownView(swarm, member.nodeId);
   const inTime = swarm.members.filter(({ state }) => state !== 'wrong-clock').map((view) => view.member);
@@ -44,3 +44,14 @@ export function unreadyBecause(
   ];
   return reasons.filter((reason) => reason !== undefined);
 }
+
+/** Why a member lacks subscriptions that it needs. It subscribes to shared requests only once it takes part, and the broker may refuse then. */
+export function brokerProblemOf(member: Member): string | undefined {
+  const { subscriptions } = member;
+  const isSubscribing = !subscriptions.isServing() && absentBecause(member).length === 0;
+  return subscriptions.problem() ?? (isSubscribing ? 'the broker has not confirmed its subscriptions yet' : undefined);
+}
+
+/** Why a member is not ready; nothing when it takes part and has all the subscriptions that it needs. */
+export const unreadyBecause = (member: Member): readonly string[] =>
+  [...absentBecause(member), brokerProblemOf(member)].filter((reason) => reason !== undefined);

@@ -24,8 +24,9 @@ import { type NodeSettings, settleSettings } from '../config/swarm-settings';
 import { readSwarm, type SwarmIdentity } from '../identity/read-swarm';
 import { DecisionStream } from '../live/decision-stream';
 import { serveLive } from '../live/serve-live';
+import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
-import { unreadyBecause } from '../member/unready';
+import { absentBecause } from '../member/unready';
 import { openProposalTraces } from '../telemetry/proposal-traces';
 import { drain } from './drain';
 import { openFolder } from './open-folder';
@@ -72,14 +73,17 @@ function configure(env: Environment): Configured {
   return { settings, identity, door, broker, operator };
 }
 
-/** Sweeps waiting callers and follows the member's readiness, once per heartbeat of an idle member. */
+/**
+ * Sweeps waiting callers, and takes requests for any ready member while this one takes part; once per heartbeat of an idle member. A refused
+ * subscription does not end that: without the shared subscriptions the member could not tell when the broker accepts them all.
+ */
 function beat(member: ConsensusMember, strategy: NatsServiceStrategy, everyMs: number): () => void {
-  let ready = false;
+  let takesPart = false;
   const timer = setInterval(() => {
     member.sweep();
-    if ((unreadyBecause(member).length === 0) === ready) return;
-    ready = !ready;
-    void strategy.setReady(ready);
+    if ((absentBecause(member).length === 0) === takesPart) return;
+    takesPart = !takesPart;
+    void strategy.setReady(takesPart);
   }, everyMs);
   return () => clearInterval(timer);
 }
@@ -127,6 +131,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
     opened.push(() => folder.close());
     const bus = await connect(configured, logger, options);
     opened.push(() => bus.close());
+    bus.subscriptions.addInbox();
     const metrics = createMetrics(undefined, { eventLoopSampleMs: local.EVENT_LOOP_SAMPLE_MS });
     metrics.certificates.follow(local);
     const onHalted = ({ code, message, cause }: HaltReason): void => {
@@ -139,8 +144,6 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
     const onFatal = (error: InvariantError): void => options.onFatal(error.message, error);
     const traces = await openProposalTraces(identity, local);
     if (traces !== undefined) opened.push(() => traces.sink.stop());
-    const parts = { identity, settings, folder, bus, metrics, logger, onHalted };
-    const member = await ConsensusMember.open({ ...parts, traces: traces?.proposals });
     const { version } = options;
     const strategy = new NatsServiceStrategy({
       bus,
@@ -151,6 +154,9 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
       onFatal,
       closeTimeoutMs: CLOSE_TIMEOUT_MS,
     });
+    const subscriptions = { problem: () => bus.subscriptions.problem(), isServing: () => strategy.isServing };
+    const parts = { identity, settings, folder, bus, subscriptions, metrics, logger, onHalted };
+    const member = await ConsensusMember.open({ ...parts, traces: traces?.proposals });
     const page = pageSource({ ...identity, settings: local, ask: askFor(member, bus), bundleFolder: __dirname });
     const app = await createHttpApp({ member, metrics, door, ...(operator && { operator }), logger, onFatal, page });
     const requests = new OpenRequests(app);
@@ -164,6 +170,7 @@ export async function startNode(options: StartOptions): Promise<RunningNode> {
     if (local.DECISION_STREAM_BYTES > 0) opened.push(keepDecisions(bus, member, local.DECISION_STREAM_BYTES, logger));
     await app.listen(local.HTTP_PORT, local.HTTP_HOST);
     opened.push(beat(member, strategy, heartbeatMaxMs(settings.replica)));
+    opened.push(watchServers(member, bus, settings.replica, logger));
     const { DRAIN_TIMEOUT_MS: drainMs } = local;
     opened.push(() => drain({ member, strategy, requests, endWatching, logger }, drainMs));
     const url = (await app.getUrl()).replace('[::1]', '127.0.0.1');

@@ -123,6 +123,7 @@ export class FakeMember implements MemberPort {
   readonly gateway: Gateway;
   readonly lookup: ProposalLookup;
   readonly expectedMs = 42;
+  subscriptions: MemberPort['subscriptions'] = { problem: () => undefined, isServing: () => true };
   willStop = false;
   isLeaving = false;
   readonly membership = new Membership({

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { named, text, texts, yesNo } from '../answer-fields';
+import { added, named, text, texts, yesNo } from '../answer-fields';
 import { SERVICES, topic } from '../operation';
 
 /** Supervisors have no token, and nor has a caller who does not know yet what there is. */
@@ -38,7 +38,15 @@ export const GUARD = topic('This process', ['validator', 'security-monitor', 'me
     since: '0.1.0',
     ...open,
     http: 'GET /health',
-    answer: named('Health', z.looseObject({ status: text.describe('`deaf`: it does not reach the broker.') })),
+    answer: named(
+      'Health',
+      z.looseObject({
+        status: text.describe(
+          '`deaf`: it does not reach the broker, or the broker refuses a subscription that it needs.',
+        ),
+        broker_problem: added('0.3.0', text, 'The refused subscriptions, if there are any.'),
+      }),
+    ),
     statuses: [200, 503],
   },
 });

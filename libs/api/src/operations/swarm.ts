@@ -42,6 +42,7 @@ const health = z.object({
   out_of_reach: texts.describe('Members with which this one exchanges no messages.'),
   votes: yesNo.describe('False where the table does not name it with its key, or isolates it.'),
   reputation_score: ratio.nullable().describe('Null for a node that is no member.'),
+  broker_problem: added('0.3.0', text.nullable(), 'Why the member lacks subscriptions that it needs; else null.'),
   total_decisions: whole,
   consensus_history_size: whole.describe('Decisions that this member can tell of.'),
   protocol: whole.describe('The newest protocol that its software knows.'),

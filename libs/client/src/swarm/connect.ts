@@ -6,7 +6,7 @@ import {
   signatureSuite,
   verifierPrimitives,
 } from '@concordat/crypto';
-import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus } from '@concordat/nats';
+import { brokerAccess, brokerAddresses, type BrokerFiles, connectBus, moveToReadyMember } from '@concordat/nats';
 import { type Genesis, genesisFromJson, swarmId } from '@concordat/protocol';
 import { WebSocket } from 'ws';
 import { checkedPin, type EpochPin } from '../epoch-pin';
@@ -92,15 +92,17 @@ async function linkOf(
   const broker = brokerAddresses(urls.join());
   if ('fault' in broker) throw new TypeError(`servers: each ${broker.fault}`);
   const ignore = (): undefined => undefined;
+  const bus = await connectBus({
+    ...brokerAccess(brokerFiles),
+    url: broker.url,
+    name: `client of ${swarm}`,
+    onStatus: ignore,
+    onError: ignore,
+  });
   return new NatsLink(
-    await connectBus({
-      ...brokerAccess(brokerFiles),
-      url: broker.url,
-      name: `client of ${swarm}`,
-      onStatus: ignore,
-      onError: ignore,
-    }),
+    bus,
     swarm,
     genesis?.table.members.map(({ nodeId }) => nodeId),
+    () => moveToReadyMember(bus, swarm),
   );
 }

@@ -13,6 +13,7 @@ type Question = Readonly<Record<string, unknown>>;
 
 /** Refusals of a member that cannot help now, where another one may. */
 const ASK_ANOTHER: ReadonlySet<number> = new Set([429, 503]);
+const SEARCH_PAUSE_MS = 1_000;
 
 /** The bus's error as this library's. A refusal is an answer, and stays as it is. */
 function asLinkFailure(thrown: unknown): unknown {
@@ -35,12 +36,16 @@ export class NatsLink implements SwarmLink {
   private current = 0;
   /** Clients that lose their broker together do not all go on at the same member. */
   private readonly first: number;
+  private search: Promise<unknown> | undefined;
+  private searchedMs = -Infinity;
 
   constructor(
     private readonly bus: Pick<Bus, 'request' | 'close'>,
     private readonly swarm: string,
     /** Names of members, as far as they are known. */
     private readonly members: readonly string[] = [],
+    /** Moves the bus to another server if the present one does not reach the members. Never rejects. */
+    private readonly findServer: () => Promise<unknown> = () => Promise.resolve(),
   ) {
     this.first = Math.floor(Math.random() * members.length);
   }
@@ -86,11 +91,40 @@ export class NatsLink implements SwarmLink {
     return this.bus.close();
   }
 
+  /** One search at a time, and at most one a second. */
+  private searchServer(): void {
+    if (this.search !== undefined || performance.now() - this.searchedMs < SEARCH_PAUSE_MS) return;
+    this.search = this.findServer().then(() => {
+      this.search = undefined;
+      this.searchedMs = performance.now();
+    });
+  }
+
   private leave(tried: number): void {
     if (this.current === tried) this.current = (tried + 1) % (this.members.length + 1);
   }
 
   private async send(
+    verb: ClientVerb,
+    question: Question,
+    options: Omit<LinkOptions, 'signal'>,
+    current: number,
+  ): Promise<unknown> {
+    const deadlineMs = performance.now() + options.timeoutMs;
+    try {
+      return await this.request(verb, question, options, current);
+    } catch (thrown) {
+      if ((thrown as Error).name !== 'BusRequestError') throw thrown;
+      this.searchServer();
+      // "No responders" arrives at once: a caller would use up its attempts before the bus has switched.
+      const leftMs = Math.floor(deadlineMs - performance.now());
+      if (this.search !== undefined && leftMs > 0)
+        await unlessAborted(this.search, AbortSignal.timeout(leftMs)).catch(() => undefined);
+      throw thrown;
+    }
+  }
+
+  private async request(
     asked: ClientVerb,
     question: Question,
     { onSend, ...options }: Omit<AskingOptions, 'signal'>,

@@ -7,6 +7,7 @@ import {
   type ServedBy,
   type Service,
 } from '@concordat/api';
+import { type NatsBus } from '@concordat/nats';
 import { type DynamicModule, Module } from '@nestjs/common';
 import { byMethod, type LeastRoleOf } from '../access/caller-check';
 import { pageHandlers } from '../page/page-handlers';
@@ -73,6 +74,22 @@ export const healthHandler = (health: () => ServiceHealth): Handlers<'get_guard_
     return answer;
   },
 });
+
+/** Makes a guard's health `deaf` while the broker refuses a subscription that the guard needs, and adds the reason. */
+export function withBrokerProblem<H extends object>(handlers: H, bus: Pick<NatsBus, 'subscriptions'>): H {
+  const { get_guard_health: own } = handlers as Partial<Handlers<'get_guard_health'>>;
+  if (own === undefined) return handlers;
+  const checked: Handlers<'get_guard_health'> = {
+    get_guard_health: async (request, call) => {
+      const health = await own(request, call);
+      const problem = bus.subscriptions.problem();
+      if (problem === undefined) return health;
+      call.http?.reply.status(503);
+      return { ...health, status: health.status === 'healthy' ? 'deaf' : health.status, broker_problem: problem };
+    },
+  };
+  return { ...handlers, ...checked };
+}
 
 /** A service's API over REST and NATS, as the table of operations has it. */
 @Module({})

@@ -34,10 +34,18 @@ function routeMethod(http: string, operation: Served): Method {
   };
 }
 
+/** Broker configurations list each verb. One that these releases wrote permits no later verb, and must keep working. */
+const RELEASES_WITH_REQUIRED_VERBS: readonly string[] = ['0.1.0', '0.2.0'];
+
+/** Whether a process is ready without the verb that these operations share. */
+export const isOptionalVerb = (sharing: readonly Pick<NamedOperation, 'since'>[]): boolean =>
+  !sharing.some(({ since }) => RELEASES_WITH_REQUIRED_VERBS.includes(since));
+
 function verbMethod(verb: string, first: Served, sharing: readonly Served[]): Method {
   const read = natsReader(first, sharing[1]);
+  const extras = { raw: first.raw !== undefined, inFlightMax: first.inFlightMax, optional: isOptionalVerb(sharing) };
   return {
-    decorators: [MessagePattern(verb, NATS_SERVICE, { raw: first.raw !== undefined, inFlightMax: first.inFlightMax })],
+    decorators: [MessagePattern(verb, NATS_SERVICE, extras)],
     parameters: [Payload(), Ctx()],
     value: (payload: unknown, context: ServiceContext) => {
       const header: Call['header'] = (name) => context.header(name);

@@ -1,5 +1,5 @@
 import { type Openers } from '@concordat/crypto';
-import { type Bus } from '@concordat/nats';
+import { type Bus, isRouteProbe } from '@concordat/nats';
 import {
   decodeTransportFrame,
   epochOfMessage,
@@ -84,6 +84,7 @@ export class MemberTraffic {
   }
 
   private receive(view: Uint8Array, to: string | undefined): void {
+    if (isRouteProbe(view)) return;
     const { follower, openedAtOnce = NOTHING, onFrame, onOpened } = this.options;
     const { epochs } = follower;
     const heardMs = performance.now();

@@ -17,6 +17,7 @@ const ALIASES = {
   host: 'libs/replica-host/src',
   gateway: 'libs/gateway/src',
   crypto: 'libs/crypto/src',
+  nats: 'libs/nats/src',
   service: 'libs/service/src',
   client: 'libs/client/src',
   threshold: 'libs/threshold/src',

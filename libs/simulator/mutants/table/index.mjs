@@ -4,6 +4,7 @@ import { AGREEMENT } from './agreement.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
 import { BALLOT_LOG } from './ballot-log.mjs';
 import { BALLOTS } from './ballots.mjs';
+import { BROKER } from './broker.mjs';
 import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
@@ -76,6 +77,7 @@ export const MUTANTS = [
   ...TICKET_EXECUTORS,
   ...CALLS,
   ...WRITE_OUTCOMES,
+  ...BROKER,
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,

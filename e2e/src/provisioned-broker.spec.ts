@@ -1,0 +1,47 @@
+import { copyFileSync } from 'node:fs';
+import { brokerAccess, connectBus, DurableStream } from '@concordat/nats';
+import { openBroker } from '@concordat/service';
+import { Provisioned, SWARM } from './testing/provisioned';
+
+describe('a provisioned broker with a JetStream domain', () => {
+  let broker: Provisioned;
+  beforeAll(async () => {
+    broker = await Provisioned.start(1, ['--jetstream-domain', 'hub']);
+  });
+  afterAll(() => broker.stop());
+
+  async function keep(domain: string): Promise<number> {
+    const settings = { ...broker.settings('node-0'), NATS_JETSTREAM_DOMAIN: domain };
+    const bus = await connectBus({ ...openBroker(settings, []), name: 'node-0' });
+    try {
+      const subject = `bft.${SWARM}.event.decisions`;
+      const options = { name: `decisions_${SWARM}`, subjects: [subject], ageMaxMs: 3_600_000, bytesMax: 1 << 20 };
+      const stream = await DurableStream.open(bus, options);
+      await stream.append(subject, `in ${domain}`, Uint8Array.of(domain.length));
+      return (await stream.last(subject))?.[0] ?? -1;
+    } finally {
+      await bus.close();
+    }
+  }
+
+  it.each(['hub', ''])('keeps the stream of a member whose NATS_JETSTREAM_DOMAIN is "%s"', async (domain) => {
+    expect(await keep(domain)).toBe(domain.length);
+  });
+
+  it('keeps nothing for a member that names another domain', async () => {
+    await expect(keep('elsewhere')).rejects.toThrow('$JS.elsewhere.API');
+  });
+
+  it("is not impersonated with a member's certificate, which lists the same address", async () => {
+    await broker.stopBroker();
+    for (const name of ['tls.pem', 'tls-key.pem'])
+      copyFileSync(broker.file('node-0', name), broker.file('broker', name));
+    await broker.restartBroker();
+    const access = brokerAccess({
+      nkeyFile: broker.file('client', 'nats.nk'),
+      caFile: broker.file('client', 'ca.pem'),
+    });
+    const connecting = connectBus({ ...access, url: broker.natsUrl, name: 'client' }).then((bus) => bus.close());
+    await expect(connecting).rejects.toThrow('belongs to a member or guard');
+  });
+});

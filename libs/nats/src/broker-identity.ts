@@ -1,0 +1,46 @@
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+
+const CLIENT_AUTHENTICATION = '1.3.6.1.5.5.7.3.2';
+
+/**
+ * The hosts of which the certificate of the server at `host` must list one. `namedHosts` are those that the user configured.
+ * A cluster advertises its servers by IP address, while their certificates usually list names. As in other NATS clients, an advertised
+ * address may therefore present a certificate for a configured name.
+ */
+export function acceptedHosts(host: string, namedHosts: readonly string[]): readonly string[] {
+  if (isIP(host) === 0 || namedHosts.includes(host)) return [host];
+  return [host, ...namedHosts.filter((named) => isIP(named) === 0)];
+}
+
+function isValidFor(host: string, certificate: PeerCertificate): boolean {
+  if (isIP(host) === 0) return checkServerIdentity(host, certificate) === undefined;
+  return new X509Certificate(certificate.raw).checkIP(host) !== undefined;
+}
+
+/**
+ * Whether `concordat provision` issued the certificate to a member or a guard. All its certificates share `localhost`, 127.0.0.1 and every
+ * `--host`, so a name does not identify the broker. Only those of the broker's servers also allow client authentication.
+ */
+function isOfMemberOrGuard(certificate: PeerCertificate): boolean {
+  const { issuer, serialNumber } = new X509Certificate(certificate.raw);
+  const isProvisioned =
+    /^CN=Concordat [\w-]+$/.test(issuer) &&
+    /^01[0-9A-F]{30}$/.test(serialNumber) &&
+    isValidFor('localhost', certificate);
+  return isProvisioned && certificate.ext_key_usage?.includes(CLIENT_AUTHENTICATION) !== true;
+}
+
+/** Returns an error unless the certificate, whose chain is already verified, identifies a broker at one of `hosts`. */
+export function checkBrokerIdentity(hosts: readonly string[], certificate: PeerCertificate): Error | undefined {
+  const listed = certificate.subjectaltname ?? 'no host';
+  if (!hosts.some((host) => isValidFor(host, certificate)))
+    return new Error(
+      `the server's certificate is not valid for ${hosts.join(' or ')}: it lists ${listed}. ` +
+        'Connect by one of these, or add the address to the certificate (concordat provision --host)',
+    );
+  if (isOfMemberOrGuard(certificate))
+    return new Error(`the server's certificate belongs to a member or guard, not to the broker: it lists ${listed}`);
+  return undefined;
+}

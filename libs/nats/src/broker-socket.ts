@@ -1,0 +1,116 @@
+import { once } from 'node:events';
+import { createConnection, isIP, type Socket } from 'node:net';
+import { connect as connectTls, type SecureContextOptions } from 'node:tls';
+import { checkBrokerIdentity } from './broker-identity';
+
+/** One server to connect to. */
+export interface SocketTarget {
+  readonly address: string;
+  readonly port: number;
+  /** Its certificate must be valid for one of these. */
+  readonly hosts: readonly string[];
+  /** Undefined: TLS is used only if the server offers it. */
+  readonly tls: SecureContextOptions | undefined;
+}
+
+/** A connection on which the server has sent its INFO. The socket is paused. */
+export interface GreetedSocket {
+  readonly socket: Socket;
+  /** Everything that was read from it, the INFO line first. */
+  readonly received: Buffer;
+}
+
+/** Wait for a plaintext INFO, in addition to two round trips, before the server is assumed to expect TLS first. */
+const GREETING_WAIT_MS = 200;
+const GREETING_BYTES_MAX = 1024 * 1024;
+const LINE_END = '\r\n';
+/** What OpenSSL reports when it reads an INFO line in place of a handshake. */
+const NOT_TLS = /wrong version number|packet length too long|record layer failure/i;
+
+/** Reads until a line is complete. Resolves with undefined if not one byte arrives within `waitMs`. */
+function readGreeting(socket: Socket): Promise<Buffer>;
+function readGreeting(socket: Socket, waitMs: number | undefined): Promise<Buffer | undefined>;
+function readGreeting(socket: Socket, waitMs?: number): Promise<Buffer | undefined> {
+  return new Promise((resolve, reject) => {
+    let received = Buffer.alloc(0);
+    const finish = (outcome: Buffer | Error | undefined): void => {
+      clearTimeout(timer);
+      socket.pause().off('data', onData).off('error', finish).off('close', onClose);
+      if (outcome === undefined || Buffer.isBuffer(outcome)) resolve(outcome);
+      else reject(outcome);
+    };
+    const onData = (chunk: Buffer): void => {
+      clearTimeout(timer);
+      received = Buffer.concat([received, chunk]);
+      if (received.includes(LINE_END)) finish(received);
+      else if (received.length > GREETING_BYTES_MAX) finish(new Error('the server is not a NATS server'));
+    };
+    const onClose = (): void => finish(new Error('the server closed the connection without a greeting'));
+    const timer = waitMs === undefined ? undefined : setTimeout(() => finish(undefined), waitMs);
+    socket.on('data', onData).on('error', finish).on('close', onClose);
+  });
+}
+
+function offersTls(line: Buffer): boolean {
+  const json = /^INFO\s+(\{.*\})\s*$/i.exec(line.toString())?.[1];
+  if (json === undefined) throw new Error('the server is not a NATS server');
+  const info = JSON.parse(json) as { readonly tls_required?: boolean; readonly tls_available?: boolean };
+  return info.tls_required === true || info.tls_available === true;
+}
+
+/** Destroys the socket when the attempt is aborted. Errors are reported to the step that is waiting. */
+function abortable<S extends Socket>(socket: S, signal: AbortSignal): S {
+  signal.addEventListener('abort', () => socket.destroy(signal.reason as Error), { once: true });
+  return socket.on('error', () => undefined);
+}
+
+async function handshake(plain: Socket, { hosts, tls }: SocketTarget, signal: AbortSignal): Promise<Socket> {
+  const servername = hosts.find((host) => isIP(host) === 0);
+  const secure = connectTls({
+    ...tls,
+    socket: plain,
+    rejectUnauthorized: true,
+    ...(servername === undefined ? {} : { servername }),
+    // Without a server name, Node.js would compare the certificate with "localhost".
+    checkServerIdentity: (_, certificate) => checkBrokerIdentity(hosts, certificate),
+  });
+  await once(abortable(secure, signal), 'secureConnect', { signal });
+  return secure;
+}
+
+async function open(target: SocketTarget, signal: AbortSignal, mayBeTlsFirst: boolean): Promise<GreetedSocket> {
+  signal.throwIfAborted();
+  const startMs = performance.now();
+  const plain = abortable(createConnection({ host: target.address, port: target.port, noDelay: true }), signal);
+  try {
+    await once(plain, 'connect');
+    const waitMs = GREETING_WAIT_MS + 2 * (performance.now() - startMs);
+    const received = await readGreeting(plain, mayBeTlsFirst ? waitMs : undefined);
+    if (received === undefined) {
+      const socket = await handshake(plain, target, signal);
+      return { socket, received: await readGreeting(socket) };
+    }
+    const line = received.subarray(0, received.indexOf(LINE_END) + LINE_END.length);
+    // Plaintext after the INFO line must not be taken for data that arrived over TLS.
+    if (offersTls(line)) return { socket: await handshake(plain, target, signal), received: line };
+    if (target.tls !== undefined) throw new Error('TLS is required, but the server does not offer it');
+    return { socket: plain, received };
+  } catch (error) {
+    plain.destroy();
+    throw signal.aborted ? signal.reason : error;
+  }
+}
+
+/**
+ * Connects to a NATS server, reads its INFO, and sets up TLS. A server with `handshake_first` sends nothing before the handshake, so
+ * where TLS is required a silent server gets the handshake first. Nothing is ever sent in plaintext in that case.
+ */
+export async function openBrokerSocket(target: SocketTarget, signal: AbortSignal): Promise<GreetedSocket> {
+  try {
+    return await open(target, signal, target.tls !== undefined);
+  } catch (error) {
+    if (!NOT_TLS.test(String(error))) throw error;
+    // The server was only slow to send its INFO.
+    return open(target, signal, false);
+  }
+}

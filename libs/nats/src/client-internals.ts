@@ -1,0 +1,45 @@
+import { type Deferred, type NatsConnection, type Subscription } from 'nats';
+import { type ProtocolHandler } from 'nats/lib/nats-base-client/protocol';
+
+// What the bus needs from nats.js beyond its public API. The version is pinned, and the tests use each of these against a real server.
+
+const protocolOf = (connection: NatsConnection): ProtocolHandler =>
+  (connection as NatsConnection & { readonly protocol: ProtocolHandler }).protocol;
+
+/** Calls `listener` with the text of each `-ERR`, synchronously and in the order of the stream. Status events arrive later and lack the text. */
+export function onServerError(connection: NatsConnection, listener: (text: string) => void): void {
+  const protocol = protocolOf(connection);
+  const processError = protocol.processError.bind(protocol);
+  protocol.processError = (bytes) => {
+    listener(Buffer.from(bytes).toString());
+    processError(bytes);
+  };
+}
+
+/** Sends a PING and calls `listener` synchronously at its PONG. It is never called if the connection is lost first. */
+export function afterRoundTrip(connection: NatsConnection, listener: () => void): void {
+  const pong = { resolve: listener, reject: () => undefined };
+  void protocolOf(connection).flush(pong as unknown as Deferred<void>);
+}
+
+/** The subscription on which the client receives all replies. The client would otherwise create it at the first request. */
+export function openInbox(connection: NatsConnection): Subscription {
+  const protocol = protocolOf(connection);
+  (protocol as unknown as { initMux(): void }).initMux();
+  return protocol.subscriptions.getMux() as Subscription;
+}
+
+/** `host:port` of the configured servers and of those that the cluster advertises, in the order in which the client will try them. */
+export const knownServers = (connection: NatsConnection): string[] =>
+  protocolOf(connection)
+    .servers.getServers()
+    .map(({ listen }) => listen);
+
+/** Drops the connection and reconnects, to `server` first. If that fails, the client goes on with its other servers. */
+export function reconnectTo(connection: NatsConnection, server: string): void {
+  const protocol = protocolOf(connection);
+  const pool = protocol.servers.getServers();
+  const index = pool.findIndex(({ listen }) => listen === server);
+  if (index >= 0) pool.unshift(...pool.splice(index, 1));
+  void protocol.reconnect();
+}

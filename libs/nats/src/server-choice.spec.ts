@@ -1,0 +1,105 @@
+import { CALM_MS, GUESSES_MAX, ServerChoice, type Trouble } from './server-choice';
+
+/** A stretch of time in which nothing changes but the process's server. */
+interface Phase {
+  readonly ms: number;
+  /** The trouble on each server; none where it is missing. */
+  readonly trouble?: Readonly<Record<string, Trouble>>;
+  readonly scores: Readonly<Record<string, number>>;
+  readonly isUnexplained?: boolean;
+}
+
+const STEP_MS = 250;
+const HOUR_MS = 3_600_000;
+const everywhere = (trouble: Trouble): Record<string, Trouble> => ({ a: trouble, b: trouble, c: trouble });
+const EQUAL = { a: 3, b: 3, c: 3 };
+
+/** Runs a process whose own server is `a`, and returns its switches and the number of its surveys. */
+function run(phases: readonly Phase[], random = 0.5, start = 'a') {
+  const choice = new ServerChoice({ own: 'a', patienceMs: 1_000, guessAfterMs: 3_000, random: () => random });
+  const switches: { atMs: number; to: string }[] = [];
+  let current = start;
+  let nowMs = 0;
+  let surveys = 0;
+  for (const { ms, trouble, scores, isUnexplained = false } of phases) {
+    for (const endMs = nowMs + ms; nowMs < endMs; nowMs += STEP_MS) {
+      const survey = choice.observe(nowMs, current, trouble?.[current]);
+      if (survey === undefined) continue;
+      surveys += 1;
+      const to = choice.conclude(nowMs, current, survey, { scores: new Map(Object.entries(scores)), isUnexplained });
+      if (to !== undefined) switches.push({ atMs: nowMs, to });
+      current = to ?? current;
+    }
+  }
+  return { switches, surveys, route: switches.map(({ to }) => to).join('') };
+}
+
+const CUT_OFF: Phase = { ms: 60_000, trouble: { a: 'cut-off' }, scores: { a: 1, b: 2, c: 3 } };
+
+it.each<[string, readonly Phase[], string]>([
+  ['stays without trouble', [{ ms: HOUR_MS, scores: { a: 1, b: 3 } }], ''],
+  [
+    'stays through a short trouble',
+    [
+      { ...CUT_OFF, ms: 1_000 },
+      { ms: 60_000, scores: EQUAL },
+    ],
+    '',
+  ],
+  ['stays when a quorum is really down', [{ ms: HOUR_MS, trouble: everywhere('cut-off'), scores: EQUAL }], ''],
+  ['stays when a member only claims to wait', [{ ms: HOUR_MS, trouble: everywhere('reported'), scores: EQUAL }], ''],
+  ['stays when no other server answers', [{ ...CUT_OFF, scores: { a: 0 }, isUnexplained: true }], ''],
+  ['does not guess at a worse server', [{ ...CUT_OFF, scores: { a: 2, b: 1 }, isUnexplained: true }], ''],
+  ['takes the best server, and stays while its own is worse', [CUT_OFF], 'c'],
+  ['stays away while its own server is down', [CUT_OFF, { ms: HOUR_MS, scores: {} }], 'c'],
+  ['returns when its own server has recovered', [CUT_OFF, { ms: 10_000, scores: EQUAL }], 'ca'],
+  [
+    'prefers its own among equally good servers',
+    [CUT_OFF, { ms: 3_000, trouble: { c: 'stalled' }, scores: { a: 2, b: 2, c: 1 } }],
+    'ca',
+  ],
+])('%s', (_, phases, route) => {
+  expect(run(phases).route).toBe(route);
+});
+
+it('makes no survey on its own server without trouble', () => {
+  expect(run([{ ms: HOUR_MS, scores: EQUAL }]).surveys).toBe(0);
+});
+
+it('returns to its own server after an ordinary reconnect', () => {
+  expect(run([{ ms: 10_000, scores: EQUAL }], 0.5, 'b').route).toBe('a');
+});
+
+it.each([
+  [0, 1_000],
+  [0.99, 2_000],
+])('jitters its patience: with the random number %d it switches after %d ms', (random, atMs) => {
+  expect(run([CUT_OFF], random).switches).toEqual([{ atMs, to: 'c' }]);
+});
+
+it('finds a better server within 5 s, however long the outage has lasted', () => {
+  const outage = { ms: HOUR_MS, trouble: everywhere('cut-off'), scores: EQUAL };
+  expect(run([outage, { ...CUT_OFF, ms: 5_250 }], 0.99).route).toBe('c');
+});
+
+describe('trouble that no survey explains', () => {
+  const stall: Phase = { ms: 10_000, trouble: everywhere('stalled'), scores: EQUAL, isUnexplained: true };
+
+  it('causes a bounded number of guesses, even if a faulty member pauses it', () => {
+    const phases = Array.from({ length: 500 }, () => [stall, { ms: 1_000, scores: {} }]).flat();
+    expect(run(phases).switches).toHaveLength(GUESSES_MAX);
+  });
+
+  it('causes guesses again after a calm period', () => {
+    const long = { ...stall, ms: HOUR_MS };
+    expect(run([long, { ms: CALM_MS + 1_000, scores: {} }, long]).switches).toHaveLength(2 * GUESSES_MAX);
+  });
+
+  it('keeps the process away from its own server twice as long each time', () => {
+    const { switches } = run([{ ...stall, ms: 900_000, trouble: { a: 'stalled' } }], 0);
+    const away = switches.flatMap(({ atMs, to }, index) =>
+      to === 'a' ? [atMs - (switches[index - 1]?.atMs ?? 0)] : [],
+    );
+    expect(away).toEqual([60_000, 120_000, 240_000]);
+  });
+});

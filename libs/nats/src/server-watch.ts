@@ -1,0 +1,106 @@
+import { type NatsConnection } from 'nats';
+import { toError } from './deadline';
+import { type NatsBus } from './nats-bus';
+import { type Findings, ServerChoice, type Survey, type Trouble } from './server-choice';
+
+/** Separate connections for a survey, by `host:port`. Servers that could not be reached are missing. */
+export type Probes = ReadonlyMap<string, NatsConnection>;
+
+/** What a process tells the watch. */
+export interface ServerWatchOptions {
+  readonly bus: Pick<
+    NatsBus,
+    'connection' | 'status' | 'server' | 'ownServer' | 'servers' | 'switchTo' | 'connectProbe'
+  >;
+  /** See ServerChoiceOptions. */
+  readonly patienceMs: number;
+  readonly guessAfterMs: number;
+  /** Called four times a second, while there is more than one server. */
+  readonly trouble: () => Trouble | undefined;
+  readonly measure: (probes: Probes, current: string, survey: Survey) => Promise<Findings>;
+  readonly logger: { warn(fields: object, message: string): void; info(fields: object, message: string): void };
+}
+
+const TICK_MS = 250;
+/** Servers that one survey compares. A server can advertise any number of others. */
+export const PROBES_MAX = 8;
+
+/**
+ * Moves a bus off a server that answers pings but does not carry the swarm's messages, and back to its own server when that works again.
+ * It compares servers over separate connections, so the bus is undisturbed unless it switches.
+ */
+export class ServerWatch {
+  private readonly choice: ServerChoice;
+  private readonly timer: NodeJS.Timeout;
+  /** Kept open while trouble lasts. */
+  private readonly probes = new Map<string, NatsConnection>();
+  private isSurveying = false;
+  private isStopped = false;
+
+  /** Begins to watch. */
+  constructor(private readonly options: ServerWatchOptions) {
+    const { bus, patienceMs, guessAfterMs } = options;
+    this.choice = new ServerChoice({ own: bus.ownServer, patienceMs, guessAfterMs, random: Math.random });
+    this.timer = setInterval(() => this.tick(), TICK_MS).unref();
+  }
+
+  /** Stops watching and closes the separate connections. */
+  stop(): void {
+    this.isStopped = true;
+    clearInterval(this.timer);
+    this.closeProbes();
+  }
+
+  private tick(): void {
+    const { bus } = this.options;
+    if (bus.status() !== 'connected' || bus.servers().length < 2) return;
+    const trouble = this.options.trouble();
+    const survey = this.choice.observe(performance.now(), bus.server, trouble);
+    if (this.isSurveying) return;
+    if (survey === undefined) {
+      if (trouble === undefined) this.closeProbes();
+      return;
+    }
+    this.isSurveying = true;
+    void this.survey(survey).finally(() => (this.isSurveying = false));
+  }
+
+  private async survey(survey: Survey): Promise<void> {
+    const { bus, measure, logger } = this.options;
+    const from = bus.server;
+    // While the own server is down, the others need not be disturbed.
+    const isWorthwhile = !survey.isReturn || (await this.openProbe(bus.ownServer));
+    const servers = isWorthwhile ? [...new Set([from, ...bus.servers()])].slice(0, PROBES_MAX) : [];
+    await Promise.all(servers.map((server) => this.openProbe(server)));
+    const probes = new Map([...this.probes].filter(([server]) => servers.includes(server)));
+    // The present server takes no further connection, or none at all.
+    if (isWorthwhile && !probes.has(from)) probes.set(from, bus.connection);
+    const findings = await measure(probes, from, survey).catch((thrown: unknown): Findings => {
+      logger.warn({ err: toError(thrown) }, 'comparing the NATS servers failed');
+      return { scores: new Map(), isUnexplained: false };
+    });
+    if (this.isStopped || bus.status() !== 'connected' || bus.server !== from) return;
+    this.choice.observe(performance.now(), from, this.options.trouble());
+    const to = this.choice.conclude(performance.now(), from, survey, findings);
+    if (to === undefined) return;
+    const fields = { from, to, scores: Object.fromEntries(findings.scores) };
+    if (survey.isReturn) logger.info(fields, 'returning to the first NATS server');
+    else logger.warn({ ...fields, reason: survey.trouble }, 'switching to another NATS server');
+    bus.switchTo(to);
+  }
+
+  /** False if the server cannot be reached. */
+  private async openProbe(server: string): Promise<boolean> {
+    if (this.probes.get(server)?.isClosed() === false) return true;
+    this.probes.delete(server);
+    const probe = await this.options.bus.connectProbe(server).catch(() => undefined);
+    if (probe !== undefined) this.probes.set(server, probe);
+    if (this.isStopped) this.closeProbes();
+    return this.probes.has(server);
+  }
+
+  private closeProbes(): void {
+    for (const probe of this.probes.values()) void probe.close();
+    this.probes.clear();
+  }
+}

@@ -1,0 +1,44 @@
+import { patch, test } from './build.mjs';
+
+/** Connections to the broker. */
+export const BROKER = [
+  {
+    name: 'broker-address-verified-as-localhost',
+    section: '13.5',
+    rule: "A broker's certificate is compared with the name or address that the user configured.",
+    patches: [
+      patch(
+        'nats/broker-socket',
+        'checkServerIdentity: (_, certificate) => checkBrokerIdentity(hosts, certificate),',
+        "checkServerIdentity: (_, certificate) => checkBrokerIdentity([...hosts, 'localhost'], certificate),",
+      ),
+    ],
+    killers: [
+      test(
+        'nats/client-connection',
+        'is verified as the host that the user named: an address, with a certificate for localhost',
+      ),
+    ],
+  },
+  {
+    name: 'broker-plaintext-after-greeting',
+    section: '13.5',
+    rule: 'Only the INFO line is taken from a connection before its TLS handshake.',
+    patches: [patch('nats/broker-socket', 'received: line }', 'received }')],
+    killers: [test('nats/client-connection', 'discards plaintext that follows the greeting')],
+  },
+  {
+    name: 'member-certificate-passes-as-broker',
+    section: '13.5',
+    rule: "A provisioned certificate of a member or guard is never accepted as the broker's.",
+    patches: [patch('nats/broker-identity', 'if (isOfMemberOrGuard(certificate))', 'if (false)')],
+    killers: [test('cli/commands/provision', "issues certificates of which only a server's identifies the broker")],
+  },
+  {
+    name: 'server-guesses-unbounded',
+    section: '13.5',
+    rule: 'A member switches servers without evidence only a bounded number of times.',
+    patches: [patch('nats/server-choice', ' && this.guesses < GUESSES_MAX', '')],
+    killers: [test('nats/server-choice', 'causes a bounded number of guesses, even if a faulty member pauses it')],
+  },
+];
