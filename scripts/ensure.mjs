@@ -391,7 +391,7 @@ function debianPostgres(prefix) {
  * PostgreSQL's server programs: the system's, or those of Debian or conda-forge, fetched into the folder `prefix` of this repository.
  * `libraries` is for LD_LIBRARY_PATH. Throws a SetupError when there are none to be had.
  *
- * @returns {{ bin: string, prefix?: string, libraries?: string }}
+ * @returns {{ bin: string, prefix?: string, libraries?: string, condaPackage?: string }}
  */
 export function ensurePostgres() {
   const onPath = findOnPath('initdb');
@@ -404,8 +404,9 @@ export function ensurePostgres() {
   }
   const unpacked = debianPostgres(prefix);
   if (unpacked) return { bin: unpacked, prefix, libraries: librariesIn(prefix) };
-  const folder = ensureFromConda('postgres-conda', ['postgresql=17']);
-  if (folder) return { bin: join(folder, 'bin'), prefix: folder };
+  const condaPackage = 'postgresql=17';
+  const folder = ensureFromConda('postgres-conda', [condaPackage]);
+  if (folder) return { bin: join(folder, 'bin'), prefix: folder, condaPackage };
   throw new SetupError('There is no PostgreSQL here: install its server so that `initdb` is on the PATH.');
 }
 

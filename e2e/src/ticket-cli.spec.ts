@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { connect, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
 import { createKeyFile, nativeHash, readKeyFile } from '@concordat/crypto';
 import { clientId } from '@concordat/protocol';
+import { busyness } from './testing/busyness';
 import { CLI } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { type Ended, runs, Shell } from './testing/shell';
@@ -95,6 +96,20 @@ describe('concordat ticket run', () => {
     const b = await ticketOf('turns', 'b');
     expect(b).toMatchObject({ state: 'failed', reason: 'exit code 3' });
     expect(readFileSync(at('turns'), 'utf8')).toBe(`${fence}\n${b?.fence ?? 0}\n`);
+  });
+
+  it('waits for a healthy run of the same ticket, also one that outlasts --unsure-after', async () => {
+    await setPolicy('long', { settle_ms: Math.round(3_000 * busyness()) });
+    const script = `echo runs; until [ -e '${at('may-end')}' ]; do sleep 0.1; done`;
+    const first = run('long', ['--once', 'a'], script);
+    await first.says(/runs/);
+    await operator.tickets.wait((await ticketOf('long', 'a'))!, { until: ['unsure'] });
+    const second = run('long', ['--once', 'a'], script);
+    await second.says(/waiting for its end/).finally(() => writeFileSync(at('may-end'), ''));
+    expect(await Promise.all([first.finish(), second.finish()])).toMatchObject([
+      { exitCode: 0 },
+      { exitCode: 0, out: '' },
+    ]);
   });
 
   it('has no effect with a command that is not found, and asks anew with --again', async () => {

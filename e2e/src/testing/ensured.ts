@@ -29,6 +29,8 @@ export interface PostgresPrograms {
   readonly prefix?: string;
   /** For LD_LIBRARY_PATH. */
   readonly libraries?: string;
+  /** Set if they are conda-forge's. */
+  readonly condaPackage?: string;
 }
 
 /** Finds or fetches PostgreSQL. Throws when there is none to be had. */

@@ -13,10 +13,13 @@ const USER = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
 
 /** Copies fetched programs into `folder` if the server's user cannot reach them, as below root's home. */
 function reachable(programs: PostgresPrograms, folder: string): PostgresPrograms {
-  const { bin, prefix, libraries = '' } = programs;
+  const { bin, prefix, libraries = '', condaPackage } = programs;
   if (prefix === undefined || spawnSync('test', ['-x', join(bin, 'initdb')], { ...USER }).status === 0) return programs;
   const copy = join(folder, 'programs');
-  execFileSync('cp', ['-R', prefix, copy]);
+  const create = ['create', '--yes', '--prefix', copy, '--override-channels', '--channel', 'conda-forge'];
+  // The programs of conda-forge have their folder compiled in, so they are installed again.
+  if (condaPackage === undefined) execFileSync('cp', ['-R', prefix, copy]);
+  else execFileSync('micromamba', [...create, condaPackage]);
   execFileSync('chmod', ['-R', 'a+rX', copy]);
   return { bin: bin.replace(prefix, copy), libraries: libraries.replaceAll(prefix, copy) };
 }

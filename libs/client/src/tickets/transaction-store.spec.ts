@@ -73,6 +73,41 @@ describe('a table at READ COMMITTED', () => {
   });
 });
 
+describe('a table whose transactions share one connection', () => {
+  it.each(['merges', 'refuses'])('keeps overlapping calls apart if the database %s a second BEGIN', async (manner) => {
+    let committed = new Map<string, string>();
+    let open: Map<string, string> | undefined;
+    const connection = { rows: (): Map<string, string> => open ?? committed };
+    const store = transactionStore<typeof connection>({
+      id: manner,
+      async transaction(work) {
+        if (open !== undefined && manner === 'refuses')
+          throw new Error('cannot start a transaction within a transaction');
+        open ??= new Map(committed);
+        try {
+          const result = await work(connection);
+          committed = connection.rows();
+          return result;
+        } finally {
+          open = undefined;
+        }
+      },
+      get: ({ rows }, key) => rows().get(key),
+      put: ({ rows }, key, value) => rows().set(key, value),
+    });
+    const pay = (ticket: string): Promise<unknown> =>
+      store.once({ ticket }, async ({ rows }) => {
+        rows().set(`paid-${ticket}`, '90');
+        await new Promise(setImmediate);
+        if (ticket === 'b') throw new Error('declined');
+        return DONE;
+      });
+    const ends = await Promise.all(['a', 'b', 'c'].map((ticket) => pay(ticket).catch(String)));
+    expect(ends).toEqual([DONE, 'Error: declined', DONE]);
+    expect([...committed.keys()].filter((key) => key.startsWith('paid')).sort()).toEqual(['paid-a', 'paid-c']);
+  });
+});
+
 describe('a guarded call whose transaction is rolled back', () => {
   let scene: TicketScene;
   let ticket: Ticket;

@@ -1,4 +1,5 @@
 import { SwarmError } from '../swarm/errors';
+import { keptApart } from './shared-connection';
 import { type Ended, STALE_FENCE, type StoredLeave, type TicketStore } from './ticket-store';
 import { Turns } from './turns';
 
@@ -6,7 +7,7 @@ import { Turns } from './turns';
 export interface TicketTable<Transaction> {
   /** Names the database. A copy that runs beside it needs another one. */
   readonly id: string;
-  /** Commits when `work` resolves and rolls back when it rejects, at any isolation level. Calls that overlap must not share a connection. */
+  /** Commits when `work` resolves and rolls back when it rejects, at any isolation level. Calls that share a connection must give `work` the same object. */
   transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
   get(transaction: Transaction, key: string): Promise<string | null | undefined> | string | null | undefined;
   /** Inserts or updates the row, which stays locked until the transaction ends. */
@@ -113,7 +114,15 @@ const storeIn = <Transaction>(table: TicketTable<Transaction>, marksBegun: boole
 
 /** Keeps a ticket in the same transaction as its effect: that happens exactly once, or not at all, and the executor always knows which. */
 export const transactionStore = <Transaction>(table: TicketTable<Transaction>): TicketStore<Transaction> =>
-  storeIn(table, false);
+  storeIn<Transaction>(
+    {
+      id: table.id,
+      transaction: keptApart<Transaction>(table.id, (work) => table.transaction(work)),
+      get: (transaction, key) => table.get(transaction, key),
+      put: (transaction, key, value) => table.put(transaction, key, value),
+    },
+    false,
+  );
 
 /** The store in a table `concordat_tickets`, whose row ID_KEY has the store's id. */
 export function readyStore<Transaction>(table: TicketTable<Transaction>): TicketStore<Transaction> {

@@ -25,6 +25,15 @@ export const TICKET_EXECUTORS = [
     killers: [test('client/tickets/transaction-store', 'refuses a lower fence that overlaps a higher one')],
   },
   {
+    name: 'table-store-merges-transactions',
+    section: '15',
+    rule: 'Two calls never use one connection at the same time.',
+    patches: [patch('client/tickets/shared-connection', 'this.holders.set(connection, call)', 'held.add(connection)')],
+    killers: [
+      test('client/tickets/transaction-store', 'keeps overlapping calls apart if the database merges a second BEGIN'),
+    ],
+  },
+  {
     name: 'guarded-never-retries',
     section: '15',
     rule: 'A rollback that a retry cures does not use up the approval.',
@@ -83,6 +92,6 @@ export const TICKET_EXECUTORS = [
     section: '15',
     rule: '`ticket run` does not report a command that still runs as unsure.',
     patches: [patch('cli/ticket/run-once', ' && !this.isRunningElsewhere', '')],
-    killers: [test('cli/ticket/run-once', 'waits for a command that runs on after its ticket has become unsure')],
+    killers: [test('cli/ticket/run-once', 'a run waits for a command that runs on after its ticket has become unsure')],
   },
 ];
