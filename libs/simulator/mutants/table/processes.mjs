@@ -7,7 +7,9 @@ export const PROCESSES = [
     section: '15',
     rule: 'A command that dies of a real-time signal has failed.',
     patches: [patch('cli/lock/command-process', '(status ?? 0) & SIGNAL_BITS', '0')],
-    killers: [test('cli/ticket/run-command', 'when it is killed by a signal without a name')],
+    killers: [
+      test('cli/ticket/run-command', 'leaves its exit code in the ticket when it is killed by a signal without a name'),
+    ],
   },
   {
     name: 'orphan-without-variable-outlives-lock',
@@ -35,6 +37,6 @@ export const PROCESSES = [
     section: '6',
     rule: "On macOS a reserved number is used only after the drive's cache is flushed.",
     patches: [patch('storage/level', "process.platform !== 'darwin'", "process.platform !== 'aix'")],
-    killers: [test('storage/platforms', 'a reserved number counts only after')],
+    killers: [test('storage/platforms', "a reserved number counts only after the drive's cache is flushed")],
   },
 ];
