@@ -27,7 +27,7 @@ function originalBytes(file: 'cmdline' | 'environ'): Buffer[] | undefined {
 }
 
 /** npx is a Node.js program too: it has replaced invalid bytes before this process starts. */
-const isStartedByNpx = (env: Environment): boolean => /^"?concordat"?$/.test(env['npm_lifecycle_script'] ?? '');
+const isStartedByNpx = (env: Environment): boolean => /^["']?concordat["']?$/.test(env['npm_lifecycle_script'] ?? '');
 
 /** Throws a CliError for an argument that is not valid UTF-8. The message does not repeat the argument, which may be a secret. */
 export function checkArgumentBytes(args: readonly string[], env: Environment, read = originalBytes): void {
