@@ -62,9 +62,9 @@ class _Attempts:
         self._interval, self._changed = interval, changed
         self.started_at, self.is_running = -math.inf, False
 
-    def start(self, attempt: Callable[[], object]) -> None:
+    def start(self, attempt: Callable[[], object], interval: float | None = None) -> None:
         """The caller holds the condition's lock."""
-        if not self.is_running and time.monotonic() - self.started_at >= self._interval:
+        if not self.is_running and time.monotonic() - self.started_at >= (interval or self._interval):
             threading.Thread(target=self._run, args=(attempt,), daemon=True).start()
             self.started_at, self.is_running = time.monotonic(), True
 
@@ -152,7 +152,8 @@ class EpochConfirmer:
         age = self._confirmed_at.age
         if age < RENEW_SECONDS:
             return True
-        self._start()
+        # An executed request suggests that a quorum is back, so an attempt that failed is repeated sooner.
+        self._by_nonce.start(self._confirm_by_nonce, LOOK_SECONDS if own else RETRY_SECONDS)
         is_slow = self._by_nonce.is_running and time.monotonic() - self._by_nonce.started_at >= FALLBACK_SECONDS
         # A certificate takes a quorum too, so a liar gains nothing by pretending that it cannot sign a nonce.
         if self._failure or is_slow:

@@ -53,8 +53,8 @@ class Attempts {
     private readonly onEnd: () => void,
   ) {}
 
-  start(attempt: () => Promise<unknown>): void {
-    if (this.isRunning || performance.now() - this.startMs < this.intervalMs) return;
+  start(attempt: () => Promise<unknown>, intervalMs = this.intervalMs): void {
+    if (this.isRunning || performance.now() - this.startMs < intervalMs) return;
     this.isRunning = true;
     this.startMs = performance.now();
     const end = (): void => {
@@ -81,7 +81,7 @@ export class EpochConfirmer {
   constructor(private readonly parts: ConfirmerParts) {}
 
   /** Asks for a confirmation in the background. Nothing is ordered for it. */
-  start(): void {
+  start(intervalMs = RETRY_MS.nonce): void {
     this.byNonce.start(async () => {
       const askedAt = now();
       try {
@@ -91,7 +91,7 @@ export class EpochConfirmer {
       } catch (cause) {
         this.failed = { endMs: performance.now(), cause };
       }
-    });
+    }, intervalMs);
   }
 
   /** False while a request should wait for `prepare`. */
@@ -150,7 +150,8 @@ export class EpochConfirmer {
   private renew(own?: OwnEnvelope): boolean {
     const age = ageMs(this.confirmedAt);
     if (age < RENEW_MS) return true;
-    this.start();
+    // An executed request suggests that a quorum is back, so an attempt that failed is repeated sooner.
+    this.start(own === undefined ? RETRY_MS.nonce : RETRY_MS.certificate);
     const isSlow = this.byNonce.isRunning && performance.now() - this.byNonce.startMs >= FALLBACK_MS;
     if (this.failed !== undefined || isSlow) this.fallBack(own);
     return age < CONFIRMATION_MS;
