@@ -40,6 +40,16 @@ export const STATE_WAITING = [
     ],
   ),
   mutant(
+    'ttl-starts-again',
+    'A member continues the ttl of a lease after a restart.',
+    [
+      'node/state/member-state',
+      'this.clock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored)',
+      'this.clock = new LeaseClock(ports.identity.nodeId)',
+    ],
+    ['node/state/member-state', 'continues a ttl after a crash, without the downtime'],
+  ),
+  mutant(
     'saved-time-unchecked',
     'A member takes saved times only from an intact file of its own swarm.',
     ['storage/lease-times', '`${FORMAT} ${this.swarmId}`', 'FORMAT'],
