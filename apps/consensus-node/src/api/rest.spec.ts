@@ -277,6 +277,7 @@ describe('the REST interface', () => {
       reputation_score: 1,
       total_decisions: 0,
       protocol: PROTOCOL_VERSION,
+      broker_problem: null,
       not_voting_because: null,
       clock: member.now(),
       time: member.now(),
