@@ -1,8 +1,9 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
+import { type Genesis } from '@concordat/protocol';
 import { EXIT } from './errors';
 import { HttpApi } from './http-api';
-import { fetchLog } from './log/fetch-log';
+import { fetchLog, witnessedHead } from './log/fetch-log';
 import { wholeAnswer } from './testing/whole-answer';
 
 let server: Server;
@@ -62,4 +63,14 @@ describe('a command that asks one server', () => {
     for (let times = 0; times < 5; times++) call.mockResolvedValueOnce(page as never);
     await expect(fetchLog(api)).rejects.toThrow('does not advance');
   });
+});
+
+it('one witness that fails does not keep f + 1 others from agreeing', async () => {
+  const failing = await apiOf((request) => request.destroy());
+  const honest = new HttpApi(failing.server);
+  const head = { log: 'logger', size: 3, root: 'r' };
+  jest.spyOn(honest, 'call').mockResolvedValue({ log_heads: [head] } as never);
+  const genesis = { table: { f: 1 } } as Genesis;
+  expect(await witnessedHead([failing, honest, honest], 'logger', genesis)).toEqual(head);
+  await expect(witnessedHead([failing, honest], 'logger', genesis)).rejects.toMatchObject({ code: 'UNREACHABLE' });
 });

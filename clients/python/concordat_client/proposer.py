@@ -97,6 +97,8 @@ class Proposer:
     def _check(self, request: Request, timeout: float) -> None:
         """What no correct member takes is refused here: the refusal of a member would prove nothing."""
         lifetime, size_max = self._genesis["request_lifetime_max_ms"] / 1000, self._genesis["batch_bytes_max"]
+        if timeout <= 0:
+            raise SwarmError(400, "INVALID_FIELD", f"timeout must be above 0, not {timeout}: its deadline is over")
         if timeout > lifetime:
             raise SwarmError(400, "INVALID_FIELD", f"timeout sets a deadline more than {lifetime:g} s ahead")
         if OVERHEAD_BYTES + 8 + len(request.content) > size_max:

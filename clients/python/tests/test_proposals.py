@@ -127,7 +127,8 @@ class SignedProposals(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "timeout", self.swarm.decide, 1, timeout=1e30)
         self.assertRaisesRegex(SwarmError, "value has 70002 bytes", self.swarm.decide, "x" * 70000)
         self.assertRaisesRegex(SwarmError, "^MALFORMED_ENVELOPE: metadata", self.swarm.decide, 1, metadata=[])
-        self.assertRaisesRegex(SwarmError, "^INVALID_FIELD: timeout", self.swarm.decide, 1, timeout=1e6)
+        for timeout in -1, 1e6:
+            self.assertRaisesRegex(SwarmError, "^INVALID_FIELD: timeout", self.swarm.decide, 1, timeout=timeout)
         self.assertRaisesRegex(ValueError, "genesis", Swarm(self.member.url, key=self.key).decide, 1)
         self.assertRaisesRegex(TypeError, "content of the file", Swarm, self.member.url, genesis="genesis.json")
         self.assertEqual(self.member.calls, [])

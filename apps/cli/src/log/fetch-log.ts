@@ -60,13 +60,15 @@ export async function witnessedHead(
 ): Promise<ToldHead | undefined> {
   const needed = table.f + 1;
   if (members.length < needed) throw usageError(`name ${needed} members with --witness: up to ${table.f} may lie.`);
-  const told = await Promise.all(
+  const answers = await Promise.allSettled(
     members.map(async (member) => {
       const { log_heads: all } = await member.call('list_log_heads');
       return all.find((head) => head.log === log);
     }),
   );
+  const told = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
   const agreed = agreedHead(told, needed);
   if (agreed !== undefined) return agreed.head;
+  for (const answer of answers) if (answer.status === 'rejected') throw answer.reason;
   throw new CliError(EXIT.no, 'NO_AGREEMENT', `no ${needed} of these members tell of one head: try again.`);
 }

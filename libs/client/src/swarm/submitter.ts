@@ -63,6 +63,7 @@ export class Submitter {
   /** Until a member has taken it, or executed it, or its time is over. */
   async submit(envelope: Envelope, terms: Terms): Promise<Submitted> {
     const { table, f } = this.proofs.epochs.newest;
+    if (terms.timeoutMs <= 0) throw invalidField(`timeoutMs must be above 0, not ${terms.timeoutMs}`);
     // Refused here, since a member could keep the envelope until its deadline is near enough.
     if (terms.timeoutMs > table.requestLifetimeMaxMs)
       throw invalidField(`timeoutMs sets a deadline more than ${table.requestLifetimeMaxMs} ms ahead`);
