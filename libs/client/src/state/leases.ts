@@ -10,6 +10,9 @@ const RENEWALS = 3;
 /** How long a client that closes waits for its leases to be revoked. Those that are not end by themselves. */
 const CLOSE_MS = 2_000;
 
+/** Only requests with the same timeout share an envelope: without steps, a burst of slow grants would be repeated one by one. */
+const inSteps = (ms: number): number => (ms < 1_000 ? ms : ms - (ms % 1_000));
+
 interface Kept {
   readonly id: number;
   readonly ttlMs: number;
@@ -35,7 +38,7 @@ export class Leases {
   /** Never resolves with a lease that is lost already. */
   async grant(ttlMs: number, options: CallOptions): Promise<HeldLease> {
     const patience = patienceOf(options);
-    for (let { timeoutMs } = patience; timeoutMs > 0; timeoutMs = leftMs(patience)) {
+    for (let { timeoutMs } = patience; timeoutMs > 0; timeoutMs = inSteps(leftMs(patience))) {
       const askedMs = performance.now();
       const { lease: id } = await order(this.channel, { op: 'grant', ttl_ms: ttlMs }, { ...options, timeoutMs });
       // Nothing hangs on a lease that is dropped here, and it ends by itself.

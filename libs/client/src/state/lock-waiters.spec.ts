@@ -153,6 +153,19 @@ describe('waiters of a lock', () => {
     expect(await failure).toEqual([expect.objectContaining({ code: 'LOCK_TIMEOUT' }), expect.closeTo(26_000, -3.5)]);
   });
 
+  it('ask again for a first lease that an overloaded swarm did not grant in time', async () => {
+    link.all((asked) =>
+      requestsIn(asked.question).some((request) => 'ttl_ms' in request && request.ttl_ms === 9_000)
+        ? asked.silence()
+        : asked.honest(),
+    );
+    const slow = state.lock('a', { ttlMs: 9_000, timeoutMs: 1_000 });
+    await settled(state.lock('b'));
+    await pass(3_000);
+    link.all(undefined);
+    expect((await settled(slow)).name).toBe('a');
+  });
+
   it('fail where the swarm has never answered', async () => {
     link.all(silent);
     await expect(settled(state.lock('a', { timeoutMs: 1_000 }))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });

@@ -52,6 +52,8 @@ async function within<T>(ms: number, reason: () => Error, work: (signal: AbortSi
 export class Locks {
   private readonly queues = new Map<string, LockQueue>();
   private readonly joining = new Map<string, { readonly window: SendWindow; calls: number }>();
+  /** First leases that members have granted. */
+  private grants = 0;
 
   constructor(
     private readonly channel: Channel,
@@ -74,13 +76,12 @@ export class Locks {
 
   /** A waiter has held nothing, so after losing its lease it can safely queue again with a new one. */
   private async hold(wanted: Wanted): Promise<HeldLock> {
-    const { request, ttlMs, timeoutMs, signal, deadline } = wanted;
-    // The first grant is not repeated: a wrong address is an error.
-    let lease = await this.leases.grant(ttlMs, { timeoutMs, signal });
+    const { request, signal } = wanted;
+    let lease = await this.firstLease(wanted);
     for (let isFirst = true; ; isFirst = false) {
       try {
         // A free lock is taken however short the wait is.
-        const fence = await this.fenceOf(wanted, lease, isFirst ? undefined : deadline);
+        const fence = await this.fenceOf(wanted, lease, isFirst ? undefined : wanted.deadline);
         lease.signal.throwIfAborted();
         return heldLock(request.name, fence, lease);
       } catch (thrown) {
@@ -93,9 +94,26 @@ export class Locks {
       }
       // This stops the renewals. `replace` repeats the revocation until members confirm it.
       lease.revoke().catch(() => undefined);
-      const lost = lease.id;
-      lease = await underAny([signal, deadline, this.closing], (waiting) => this.replace(wanted, lost, waiting));
+      lease = await this.replace(wanted, lease.id);
     }
+  }
+
+  /** A failure is final, since the address may be wrong, unless other calls got leases meanwhile: then the swarm is only overloaded. */
+  private async firstLease(wanted: Wanted): Promise<HeldLease> {
+    const { request, ttlMs, timeoutMs, signal } = wanted;
+    const { grants } = this;
+    try {
+      const lease = await this.leases.grant(ttlMs, { timeoutMs, signal });
+      this.grants++;
+      return lease;
+    } catch (thrown) {
+      if (this.grants === grants || !request.queue || !isTransient(thrown)) throw thrown;
+      return this.replace(wanted, undefined);
+    }
+  }
+
+  private replace(wanted: Wanted, lost: number | undefined): Promise<HeldLease> {
+    return underAny([wanted.signal, wanted.deadline, this.closing], (signal) => this.grantAgain(wanted, lost, signal));
   }
 
   private fenceOf(wanted: Wanted, lease: HeldLease, joinDeadline: AbortSignal | undefined): Promise<number> {
@@ -116,8 +134,12 @@ export class Locks {
   }
 
   /** Retries until members are back. The lost lease is revoked first: it may still stand in the queue, and would block it for a ttl. */
-  private async replace({ ttlMs, timeoutMs }: Wanted, lost: number, signal: AbortSignal): Promise<HeldLease> {
-    let isRevoked = false;
+  private async grantAgain(
+    { ttlMs, timeoutMs }: Wanted,
+    lost: number | undefined,
+    signal: AbortSignal,
+  ): Promise<HeldLease> {
+    let isRevoked = lost === undefined;
     for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most)) {
       await pause(pauseMs, signal);
       try {
