@@ -8,7 +8,7 @@ import { until } from './testing/until';
 
 const RESUME_MS = 10_000;
 const VOTES = ['consensus.*', 'direct.*.*'].flatMap((way) =>
-  ['prepare', 'commit', 'vote'].map((kind) => `bft.*.${way}.${kind}`),
+  ['prepare', 'commit', 'vote'].map((kind) => `bft.e2e.${way}.${kind}`),
 );
 
 /** Subjects that a server drops: between itself and the other servers, and to and from its own clients. */
