@@ -190,7 +190,10 @@ describe('the ready-made PostgreSQL store', () => {
         const lane = async (): Promise<void> => {
           for (let next; (next = queue.shift()) !== undefined;) {
             const { code, result } = await executor.execute(next);
-            if (code === 'GONE') return void interrupted++;
+            if (code === 'GONE') {
+              interrupted++;
+              return;
+            }
             if (result === next.invoice) open.delete(next);
             else errors.push(`${language}: ${code ?? String(result)}`);
             if (--left === 0) void pause(randomInt(50)).then(() => executor.kill());

@@ -109,7 +109,9 @@ const storeIn = <Transaction>(table: TicketTable<Transaction>, marksBegun: boole
   rollsBack: true,
   once: (leave, work, signal) =>
     tickets.run(`${table.id}/${leave.ticket}`, () => new TicketRows(table, leave, marksBegun).once(work), signal),
-  check: async () => void (await table.transaction((transaction) => textAt(table, transaction, ID_KEY))),
+  async check() {
+    await table.transaction((transaction) => textAt(table, transaction, ID_KEY));
+  },
 });
 
 /** Keeps a ticket in the same transaction as its effect: that happens exactly once, or not at all, and the executor always knows which. */

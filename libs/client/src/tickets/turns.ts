@@ -7,7 +7,9 @@ export class Turns<Key> {
   /** `signal` ends only the wait for earlier calls: a call that has no need to wait runs in any case. */
   async run<T>(key: Key, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const earlier = this.tails.get(key);
-    const release = (): void => void (this.tails.get(key) === tail && this.tails.delete(key));
+    const release = (): void => {
+      if (this.tails.get(key) === tail) this.tails.delete(key);
+    };
     const turn = earlier === undefined ? Promise.resolve() : unlessAborted(earlier, signal);
     // Released before the caller goes on, so that its next call finds nothing to wait for.
     const call = turn.then(() => work().finally(release));
