@@ -77,7 +77,7 @@ export class DurableStream {
 
   /** Makes the stream, or takes the one of that name. Rejects while the broker keeps none, with the reason. */
   static async open(
-    bus: Pick<NatsBus, 'connection' | 'jetStreamDomain'>,
+    bus: Pick<NatsBus, 'connection'> & Partial<Pick<NatsBus, 'jetStreamDomain'>>,
     options: DurableStreamOptions,
   ): Promise<DurableStream> {
     const { name, subjects, ageMaxMs, bytesMax } = options;

@@ -1,5 +1,9 @@
 import { FakeMember } from '../testing/fake-member';
+import { type SubscriptionState } from './member-port';
 import { unreadyBecause } from './unready';
+
+const REFUSED: SubscriptionState = { problem: () => 'refused', isServing: () => true };
+const UNCONFIRMED: SubscriptionState = { problem: () => undefined, isServing: () => false };
 
 describe('why a member does not take part', () => {
   it.each([
@@ -8,14 +12,10 @@ describe('why a member does not take part', () => {
     ['others do not hear it', { missing: { 0: [1], 2: [1] } }, ['it exchanges messages with no quorum']],
     ['it lies', { proven: [1] }, ['a proof speaks against it']],
     ['it is about to stop', { isLeaving: true }, ['it is about to stop']],
-    [
-      'the broker refuses a subscription',
-      { subscriptions: { problem: () => 'refused', isServing: () => true } },
-      ['refused'],
-    ],
+    ['the broker refuses a subscription', { subscriptions: REFUSED }, ['refused']],
     [
       'the broker may still refuse a subscription',
-      { subscriptions: { problem: () => undefined, isServing: () => false } },
+      { subscriptions: UNCONFIRMED },
       ['the broker has not confirmed its subscriptions yet'],
     ],
     ['it was told to stop', { willStop: true }, ['it is about to stop']],

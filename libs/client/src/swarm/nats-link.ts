@@ -107,7 +107,7 @@ export class NatsLink implements SwarmLink {
   private async send(
     verb: ClientVerb,
     question: Question,
-    options: Omit<LinkOptions, 'signal'>,
+    options: Omit<AskingOptions, 'signal'>,
     current: number,
   ): Promise<unknown> {
     const deadlineMs = performance.now() + options.timeoutMs;
