@@ -6,6 +6,8 @@ import { type Readable, type Writable } from 'node:stream';
 /** A copy that a parent such as npm forwards arrives within this time after the group's signal, and counts as the same signal. */
 const SAME_SIGNAL_MS = 100;
 const ANSWER_MS_MAX = 2_000;
+/** On a busy machine this process may handle its own copy that long after the report. An older report is of a signal to the shell alone. */
+const REPORT_AGE_MS_MAX = 5_000;
 
 /** Prints the number of each signal, and answers each empty line with one. `read` also fails when a signal interrupts it. */
 const scriptFor = (numbers: readonly number[]): string =>
@@ -20,6 +22,8 @@ while :; do got=; if read -r line; then echo; elif [ -z "$got" ]; then exit; fi;
 export class GroupProbe {
   private shell: ChildProcessByStdio<Writable, Readable, null> | undefined;
   private readonly lastSeenMs = new Map<number, number>();
+  /** Reports that no signal of this process has been matched with yet. */
+  private readonly unmatched = new Set<number>();
   /** One for each question that the shell has not answered yet, oldest first. */
   private readonly waiting: (() => void)[] = [];
 
@@ -35,14 +39,14 @@ export class GroupProbe {
     shell.stdin.on('error', () => undefined);
     createInterface({ input: shell.stdout }).on('line', (line) => {
       if (line === '') this.waiting.shift()?.();
-      else this.lastSeenMs.set(Number(line), performance.now());
+      else this.record(Number(line));
     });
     shell.once('exit', (_, signal) => {
       if (this.shell !== shell) return;
       this.shell = undefined;
       // The signal came before the shell had set its traps.
       if (signal !== null && this.signals.includes(signal)) {
-        this.lastSeenMs.set(constants.signals[signal], performance.now());
+        this.record(constants.signals[signal]);
         this.start();
       }
       for (const answer of this.waiting.splice(0)) answer();
@@ -53,7 +57,7 @@ export class GroupProbe {
   async wasSentToGroup(signal: NodeJS.Signals): Promise<boolean | undefined> {
     const { shell } = this;
     if (shell === undefined) return undefined;
-    const sinceMs = performance.now() - SAME_SIGNAL_MS;
+    const arrivedMs = performance.now();
     // Ctrl-Z stops the shell too.
     shell.kill('SIGCONT');
     await new Promise<void>((resolve) => {
@@ -61,7 +65,14 @@ export class GroupProbe {
       setTimeout(resolve, ANSWER_MS_MAX).unref();
       shell.stdin.write('\n');
     });
-    return (this.lastSeenMs.get(constants.signals[signal]) ?? -Infinity) >= sinceMs;
+    const number = constants.signals[signal];
+    const ageMsMax = this.unmatched.delete(number) ? REPORT_AGE_MS_MAX : SAME_SIGNAL_MS;
+    return (this.lastSeenMs.get(number) ?? -Infinity) >= arrivedMs - ageMsMax;
+  }
+
+  private record(number: number): void {
+    this.lastSeenMs.set(number, performance.now());
+    this.unmatched.add(number);
   }
 
   /** Ends the shell. It also ends by itself when this process dies, because its input closes. */
