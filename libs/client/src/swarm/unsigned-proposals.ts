@@ -34,7 +34,8 @@ const malformed = (): Error =>
 
 /** Gives each certificate the envelope that the answer has only once. Its fields keep the order that verifiers of 0.1.0 ask for. */
 function withEnvelopes(results: Results): Results {
-  if (!Array.isArray(results) || !results.every(isJsonObject)) throw malformed();
+  const told: unknown = results;
+  if (!Array.isArray(told) || !told.every(isJsonObject)) throw malformed();
   let whole: DecisionCertificate | undefined;
   return results.map((result) => {
     if (!('certificate' in result)) return result;

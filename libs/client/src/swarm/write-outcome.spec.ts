@@ -110,7 +110,7 @@ describe('a signed proposal', () => {
 describe.each<[string, (client: SwarmClient) => Promise<unknown>]>([
   ['proposal', (client) => client.propose(1)],
   ['put', (client) => client.state.put('a', '1')],
-  ['ballot', (client) => client.call('open_ballot', { question: 'q', voters: [] } as never)],
+  ['ballot', (client) => client.call('open_ballot', { question: 'q', voters: [] })],
 ])('an unsigned %s', (_, write) => {
   const DONE = answers(200, { proposal_id: 'id', revision: 1 });
   const run = (...members: Conduct[]): Promise<unknown> => settled(write(new SwarmClient({ link: over(...members) })));
