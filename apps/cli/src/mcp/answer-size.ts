@@ -4,11 +4,8 @@
  */
 export const ANSWER_BYTES_MAX = 24_000;
 
-/** An answer up to this size is sent twice, as text and as structured content. Pages of lists and parts of long texts stay below it. */
-export const PAGE_BYTES_MAX = ANSWER_BYTES_MAX / 2;
-
-/** Room for the fields around a ticket, a list or a part: a message, the next step and a cursor. */
-export const WRAPPER_BYTES = 2_000;
+/** For a ticket, a list or a part. The rest is for the fields around it: a message, the next step and a cursor. */
+export const CONTENT_BYTES_MAX = ANSWER_BYTES_MAX - 2_000;
 
 /** The bytes of a value's JSON. Some tokenizers first normalize text, which turns one character into as many as 18. */
 export function sizeOf(value: unknown): number {

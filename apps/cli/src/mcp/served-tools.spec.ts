@@ -6,19 +6,18 @@ import { type Answer } from './tool';
 
 type Server = (name: string, given: object) => Promise<Answer>;
 
-const HOST_TOKENS_MAX = 25_000;
 /** Three bytes, which a tokenizer that normalizes turns into 33. */
 const LIGATURE = '\ufdfa';
 
-/** Checks the size of every answer, at one token for each byte of both its forms. */
+/** Checks that every answer has both forms, and at most 24,000 bytes in each. */
 function serverOf(swarm: SwarmClient): Server {
   const tools = servedTools({ use: (work) => work(swarm) }, 5000);
   return async (name, given) => {
     const tool = tools.find((each) => each.name === name)!;
     const { content, structuredContent } = await tool.call(given, new AbortController().signal);
     const { text } = content[0]!;
-    const seen = `${text}${JSON.stringify(structuredContent ?? '')}`;
-    expect(Buffer.byteLength(seen.normalize('NFKC'))).toBeLessThan(HOST_TOKENS_MAX);
+    expect(JSON.stringify(structuredContent) === text).toBe(true);
+    expect(Buffer.byteLength(text.normalize('NFKC'))).toBeLessThanOrEqual(24_000);
     return JSON.parse(text) as Answer;
   };
 }
@@ -92,6 +91,10 @@ describe('the tools as a host sees them', () => {
     ['state_put', { key: 'k', value: 'v', idempotency_key: 'k', if_revision: 'latest' }, 'if_revision'],
     ['state_put', { key: 'k', value: 'v', idempotency_key: 'k', if_revison: 1 }, 'if_revison'],
     ['decide', { idempotency_key: 'k' }, 'value'],
+    ['decide', { value: '[draft] notes', value_is_json: true, idempotency_key: 'k' }, 'value'],
+    ['decide', { value: '[0.10000000000000000001]', value_is_json: true, idempotency_key: 'k' }, 'value'],
+    ['ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: '{"a":0.10000000000000000001}' }, 'arguments'],
+    ['ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: '{"to":"a","to":"b"}' }, 'arguments'],
   ])('refuse what has no clear meaning: %s %j', async (name, given, field) => {
     expect(await call(name, given)).toMatchObject({
       error: 'INVALID_FIELD',
@@ -100,17 +103,26 @@ describe('the tools as a host sees them', () => {
   });
 
   it.each([
-    ['{"a": [1]}', { a: [1] }],
-    [{ a: 1 }, { a: 1 }],
-    [42, 42],
-    [null, null],
-    ['42', '42'],
-    ['[draft] notes', '[draft] notes'],
-    ['[9007199254740993]', '[9007199254740993]'],
-  ])('decide %j as %j', async (value, decided) => {
+    [{ value: '{"a": [1]}' }, '{"a": [1]}'],
+    [{ value: '42', value_is_json: null }, '42'],
+    [{ value: { a: 1 } }, { a: 1 }],
+    [{ value: 42 }, 42],
+    [{ value: null }, null],
+    [{ value: '{"a": [1]}', value_is_json: true }, { a: [1] }],
+    [{ value: '42', value_is_json: 'true' }, 42],
+    [{ value: { a: 1 }, value_is_json: true }, { a: 1 }],
+  ])('decide %j as %j', async (given, decided) => {
     const decide = jest.spyOn(agent, 'decide').mockResolvedValue({ proposalId: 'p', sequence: 1 } as Decision);
-    await call('decide', { value, idempotency_key: 'k' });
+    await call('decide', { ...given, idempotency_key: 'k' });
     expect(decide.mock.calls.map(([proposed]) => proposed)).toEqual([decided]);
+  });
+
+  it('return a value and a list whole while they fit one answer', async () => {
+    const value = '7'.repeat(23_900);
+    await agent.state.put('k', value);
+    expect(await call('state_get', { key: 'k' })).toHaveProperty('value', value);
+    for (const key of ['a', 'b', 'c']) await ask(key, { text: '7'.repeat(6000) });
+    expect((await call('ticket_list', {}))['tickets']).toHaveLength(3);
   });
 
   it('list large tickets in pages that lose none', async () => {

@@ -1,5 +1,4 @@
 import { type SwarmSource } from '../state/lasting-connection';
-import { PAGE_BYTES_MAX, sizeOf } from './answer-size';
 import { stateTools } from './state-tools';
 import { ticketTools } from './ticket-tools';
 import { type Answer, faultOf } from './tool';
@@ -8,7 +7,7 @@ import { inputReader, type InputSchema, inputSchemaOf } from './tool-input';
 /** The result of `tools/call`. */
 export type ToolResult = {
   readonly content: { readonly type: 'text'; readonly text: string }[];
-  readonly structuredContent?: Answer;
+  readonly structuredContent: Answer;
   readonly isError?: true;
 };
 
@@ -22,10 +21,10 @@ export interface ServedTool {
   call(given: unknown, signal: AbortSignal): Promise<ToolResult>;
 }
 
-/** Every client reads the text. A host may count both forms, so a large answer has only the text. */
+/** Programs read either form. A host gives the model only one of them, so the size limit applies to each. */
 const resultOf = (answer: Answer): ToolResult => ({
   content: [{ type: 'text', text: JSON.stringify(answer) }],
-  ...(sizeOf(answer) <= PAGE_BYTES_MAX && { structuredContent: answer }),
+  structuredContent: answer,
 });
 
 /** All tools. They can be listed without a swarm; each call borrows a client from `source`. */

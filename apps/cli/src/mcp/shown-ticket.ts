@@ -1,6 +1,6 @@
 import { type Ticket } from '@concordat/client';
 import { dropOldest } from '@concordat/protocol';
-import { ANSWER_BYTES_MAX, fittingPart, PAGE_BYTES_MAX, sizeOf, WRAPPER_BYTES } from './answer-size';
+import { CONTENT_BYTES_MAX, fittingPart, sizeOf } from './answer-size';
 import type { Answer } from './tool';
 
 const READINGS_MAX = 1024;
@@ -19,7 +19,7 @@ function wholeTicket(ticket: Ticket): Answer {
 }
 
 /** True if no answer has room for the whole ticket. */
-export const isTooLarge = (ticket: Ticket): boolean => sizeOf(wholeTicket(ticket)) > ANSWER_BYTES_MAX - WRAPPER_BYTES;
+export const isTooLarge = (ticket: Ticket): boolean => sizeOf(wholeTicket(ticket)) > CONTENT_BYTES_MAX;
 
 /** The whole ticket, or a summary of one that is too large. A summary has no text of the requester: a part could be taken for all of it. */
 export function shownTicket(ticket: Ticket): Answer {
@@ -40,11 +40,11 @@ export function shownTicket(ticket: Ticket): Answer {
 /** The first tickets of a list that fit one page, and at least one. */
 export function fittingTickets(tickets: readonly Ticket[]): readonly Answer[] {
   const page: Answer[] = [];
-  let bytes = WRAPPER_BYTES;
+  let bytes = 0;
   for (const ticket of tickets) {
     const shown = shownTicket(ticket);
     bytes += sizeOf(shown) + 1;
-    if (page.length > 0 && bytes > PAGE_BYTES_MAX) break;
+    if (page.length > 0 && bytes > CONTENT_BYTES_MAX) break;
     page.push(shown);
   }
   return page;
@@ -57,7 +57,7 @@ export class TicketReader {
   /** The part of the ticket's JSON text that begins at `offset`. */
   part(ticket: Ticket, offset: number): Answer {
     const text = JSON.stringify(wholeTicket(ticket));
-    const part = fittingPart(text, offset, PAGE_BYTES_MAX - WRAPPER_BYTES);
+    const part = fittingPart(text, offset, CONTENT_BYTES_MAX);
     const end = offset + part.length;
     const isLast = end >= text.length;
     const { shownThrough = 0, isWhole = false } = this.readings.get(nameOf(ticket)) ?? {};

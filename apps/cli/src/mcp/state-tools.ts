@@ -1,12 +1,11 @@
 import { type Claim, StateError, type SwarmState } from '@concordat/client';
-import { isExactJson } from '@concordat/protocol';
 import { BOUNDS, canonicalArguments } from '@concordat/shared-state';
 import { z } from 'zod';
 import { messageOf } from '../errors';
-import { ANSWER_BYTES_MAX, fittingPart, PAGE_BYTES_MAX, sizeOf, WRAPPER_BYTES } from './answer-size';
+import { ANSWER_BYTES_MAX, CONTENT_BYTES_MAX, fittingPart, sizeOf } from './answer-size';
 import { Markers } from './markers';
 import { type Answer, idempotencyKey, type Tool, tool, ToolError } from './tool';
-import { structureIn } from './tool-input';
+import { exactJsonIn } from './tool-input';
 
 const CLAIM_MS = 10 * 60 * 1000;
 /** Below the life of a marker, which has to outlast its claim. */
@@ -85,7 +84,7 @@ const claimTools = (markersOf: MarkersOf): Tool[] => [
 function valueAnswer(key: string, value: string | null, revision: number, offset: number): Answer {
   const whole = { key, value, revision };
   if (value === null || (offset === 0 && sizeOf(whole) <= ANSWER_BYTES_MAX)) return whole;
-  const part = fittingPart(value, offset, PAGE_BYTES_MAX - WRAPPER_BYTES - sizeOf(key));
+  const part = fittingPart(value, offset, CONTENT_BYTES_MAX - sizeOf(key));
   const end = offset + part.length;
   return { key, value_part: part, revision, length: value.length, next_offset: end < value.length ? end : null };
 }
@@ -149,11 +148,14 @@ function valueText(value: unknown): string {
   }
 }
 
-/** The schema has no type for "any JSON", so hosts send objects and arrays as text. A text that parsing would change stays text. */
-function meantValue(given: unknown): unknown {
-  if (typeof given !== 'string') return given;
-  const structure = structureIn(given);
-  return structure !== undefined && isExactJson(given) ? structure : given;
+/** Throws a StateError for a text that is not JSON, or that parsing would change. */
+function parsedValue(text: string): unknown {
+  const value = exactJsonIn(text);
+  if (value !== undefined) return value;
+  throw new StateError(
+    'INVALID_FIELD',
+    'value: with value_is_json it must be valid JSON, without repeated names or numbers that would be rounded',
+  );
 }
 
 /** A proposal cannot share a transaction with its marker. So the marker comes first, and only the call that has set it proposes. */
@@ -163,11 +165,13 @@ const decideTool = (markersOf: MarkersOf): Tool =>
     description:
       "Puts a value into the swarm's log, in one order for all agents, and gives its place there. It is a record that others can check, and no leave to act.",
     input: z.strictObject({
-      value: z.unknown().describe('A text. The JSON text of an object or array is recorded as that object or array.'),
+      // Listed as a string, because schemas have no portable type for "any JSON".
+      value: z.unknown().describe('A text. For an object, array or number, give its JSON text and set value_is_json.'),
+      value_is_json: z.boolean().default(false).describe('Record the JSON value that the text holds, not the text.'),
       idempotency_key: idempotencyKey('release-1.4-notes'),
     }),
-    async run({ value: given, idempotency_key: key }, patience, swarm) {
-      const value = meantValue(given);
+    async run({ value: given, value_is_json: isJson, idempotency_key: key }, patience, swarm) {
+      const value = isJson && typeof given === 'string' ? parsedValue(given) : given;
       const markers = markersOf(swarm.state);
       const timeoutMs = Math.max(patience.timeoutMs, PROPOSAL_MS_MIN);
       const marker = await markers.mark<Proposed | null>(

@@ -1,4 +1,4 @@
-import { isShallowJson, JSON_DEPTH_MAX } from '@concordat/protocol';
+import { isExactJson, isShallowJson } from '@concordat/protocol';
 import { z } from 'zod';
 import { ToolError } from './tool';
 
@@ -52,11 +52,10 @@ export function inputSchemaOf(input: z.ZodObject): InputSchema {
   };
 }
 
-/** The object or array that a text holds as JSON; undefined for any other text. */
-export function structureIn(text: string): object | undefined {
+/** The value that a text holds as JSON. Undefined for any other text, and where parsing would round a number or drop a repeated name. */
+export function exactJsonIn(text: string): unknown {
   try {
-    if (!/^\s*[[{]/.test(text) || !isShallowJson(Buffer.from(text), JSON_DEPTH_MAX)) return undefined;
-    return JSON.parse(text) as object;
+    return isShallowJson(Buffer.from(text)) && isExactJson(text) ? JSON.parse(text) : undefined;
   } catch {
     return undefined;
   }
@@ -68,7 +67,7 @@ function converted(value: unknown, type: unknown): unknown {
   if (typeof value !== 'string') return value;
   if (type === 'integer' && /^-?\d+(\.0+)?$/.test(value)) return Number(value);
   if (type === 'boolean' && /^(true|false)$/i.test(value)) return value.toLowerCase() === 'true';
-  return (type === 'object' ? structureIn(value) : undefined) ?? value;
+  return (type === 'object' ? exactJsonIn(value) : undefined) ?? value;
 }
 
 /** Some providers make the model fill in every argument. Null, and an empty or zero value that the field cannot take, then mean "not given". */
