@@ -242,4 +242,12 @@ describe('a rules file', () => {
     ];
     expect(unguardedTools(parseRules({ rules }, 'rules.json'))).toEqual(tools);
   });
+
+  it('name the other command tools also where a rule guards every command of Bash', () => {
+    const rules = [
+      { tool: 'Bash', ticket: { kind: 'run' } },
+      { tool: '.*', pass: true },
+    ];
+    expect(unguardedTools(parseRules({ rules }, 'rules.json'))).toEqual(['PowerShell', 'Monitor']);
+  });
 });

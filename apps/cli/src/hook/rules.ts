@@ -82,10 +82,13 @@ const COMMAND_TOOLS = ['Bash', 'PowerShell', 'Monitor'];
 /** The tools with which an agent can run a command that a rule guards for Bash only: no rule before a `pass` rule has the same pattern for them. */
 export function unguardedTools(rules: readonly Rule[]): readonly string[] {
   const patternOf = ({ input }: Rule): string | undefined => input['command']?.source;
-  const guards = rules.filter((each) => each.pass === undefined && each.tool.test('Bash') && patternOf(each));
+  const takesAnyInput = ({ input }: Rule): boolean => Object.keys(input).length === 0;
+  const guards = rules.filter(
+    (each) => each.pass === undefined && each.tool.test('Bash') && (takesAnyInput(each) || patternOf(each)),
+  );
+  const covers = (each: Rule, guard: Rule): boolean =>
+    takesAnyInput(each) || (!takesAnyInput(guard) && patternOf(each) === patternOf(guard));
   const escapes = (tool: string, guard: Rule): boolean =>
-    rules.find(
-      (each) => each.tool.test(tool) && (Object.keys(each.input).length === 0 || patternOf(each) === patternOf(guard)),
-    )?.pass === true;
+    rules.find((each) => each.tool.test(tool) && covers(each, guard))?.pass === true;
   return COMMAND_TOOLS.filter((tool) => tool !== 'Bash' && guards.some((guard) => escapes(tool, guard)));
 }
