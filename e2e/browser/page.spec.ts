@@ -34,6 +34,25 @@ const DRAWN_IN_ORDER = `(() => {
   return drawn;
 })()`;
 
+/** For each place where the page shows these characters, their indexes in the order in which they are drawn from left to right. */
+const drawnOrder = (text: string): string => `(() => {
+  const characters = [];
+  const nodes = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (nodes.nextNode())
+    for (let offset = 0; offset < nodes.currentNode.length; offset++) characters.push([nodes.currentNode, offset]);
+  const leftOf = ([node, offset]) => {
+    const range = new Range();
+    range.setStart(node, offset);
+    range.setEnd(node, offset + 1);
+    return range.getBoundingClientRect().left;
+  };
+  const all = characters.map(([node, offset]) => node.data[offset]).join('');
+  return [...all.matchAll(${JSON.stringify(text)})].map(({ index, 0: found }) => {
+    const lefts = characters.slice(index, index + found.length).map(leftOf);
+    return [...lefts.keys()].sort((a, b) => lefts[a] - lefts[b]);
+  });
+})()`;
+
 interface Violations {
   readonly violations: readonly { readonly id: string; readonly nodes: readonly { readonly html: string }[] }[];
 }
@@ -275,6 +294,9 @@ describe('the live page of a local swarm', () => {
     });
     const agent = await connect({ servers, genesis });
     await agent.tickets.ask({ kind: 'wire', key: hebrew, purpose: arabic, arguments: { first: hebrew, next: arabic } });
+    // Two Hebrew letters, two Arabic digits, and three Arabic letters.
+    const payee = '\u05d3\u05df \u0661\u0662 \u0639\u0645\u0631';
+    await agent.tickets.ask({ kind: 'wire', key: 'payee', purpose: payee, arguments: { payee } });
     await client.state.put(`!${hebrew}`, arabic);
     const page = await looker.open(`${servers}/?view=tickets`);
     /** For each "9000 10" on the page, whether 9000 is drawn first. */
@@ -285,6 +307,9 @@ describe('the live page of a local swarm', () => {
       expect(drawn).not.toContain(false);
     };
     await expectSignedOrder(5);
+    await page.getByText(payee).first().waitFor();
+    const readable = [1, 0, 2, 3, 4, 5, 8, 7, 6];
+    expect(await page.evaluate(drawnOrder(payee))).toEqual([readable, readable]);
     await press(page, 'Shared state');
     await page.getByRole('rowheader', { name: '9000' }).waitFor();
     await expectSignedOrder(2);

@@ -1,6 +1,7 @@
 import type { PageAnswer } from '../model/answers';
 import { visibleJson } from '../model/state-words';
 import { agoText, durationText, grouped } from '../model/words';
+import { Readable } from './parts';
 
 const SHOWN = 7;
 /** What members decide about themselves; its value is for machines. */
@@ -35,7 +36,9 @@ export function Decisions({
             <li key={decision.proposal_id}>
               <button type="button" onClick={() => onOpen(decision.proposal_id)}>
                 {OWN_WORDS[decision.category] === undefined ? (
-                  <code>{visibleJson(decision.value)}</code>
+                  <code>
+                    <Readable text={visibleJson(decision.value)} />
+                  </code>
                 ) : (
                   <span>{OWN_WORDS[decision.category]}</span>
                 )}

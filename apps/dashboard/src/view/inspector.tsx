@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { ask } from '../feed/requests';
 import { visible, visibleJson } from '../model/state-words';
 import { Sign } from './glyph';
+import { Readable } from './parts';
 
 type Verdict = Awaited<ReturnType<typeof check>>;
 
@@ -30,7 +31,9 @@ function Proof({ decision, verdict, tookMs }: Verdict) {
           : `It does not hold: ${visible(verdict.reason)}`}
       </p>
       <h3>Value</h3>
-      <pre tabIndex={0}>{visibleJson(valueText ?? JSON.stringify(decision?.decided_value ?? null, null, 2))}</pre>
+      <pre tabIndex={0}>
+        <Readable text={visibleJson(valueText ?? JSON.stringify(decision?.decided_value ?? null, null, 2))} />
+      </pre>
       {verdict.holds && (
         <dl>
           <dt>Signed by</dt>

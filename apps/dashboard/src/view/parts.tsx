@@ -1,19 +1,27 @@
+import { runsOf, tooltipText } from '../model/letter-runs';
 import { type Share, visible } from '../model/state-words';
+
+/** Text that `visible` has escaped. Each word of right-to-left letters is drawn in its own direction, and all else stays in signed order. */
+export const Readable = ({ text }: { readonly text: string }) => (
+  <>{runsOf(text).map((run) => (run.isRightToLeft ? <bdi dir="rtl">{run.text}</bdi> : run.text))}</>
+);
 
 /** Text that anybody may have written; of a long one the beginning. */
 export function Given({ text }: { readonly text: string }) {
   const shown = visible(text);
-  // No style reaches a tooltip, so these two controls override its direction.
-  const title = `\u202d${shown}\u202c`;
   return (
-    <code class="given" title={title}>
-      {shown}
+    <code class="given" title={tooltipText(shown)}>
+      <Readable text={shown} />
     </code>
   );
 }
 
 /** The same in full. */
-export const Whole = ({ text }: { readonly text: string }) => <span class="whole">{visible(text)}</span>;
+export const Whole = ({ text }: { readonly text: string }) => (
+  <span class="whole">
+    <Readable text={visible(text)} />
+  </span>
+);
 
 interface PagerProps<Place> {
   /** What is listed, for those who hear the page. */

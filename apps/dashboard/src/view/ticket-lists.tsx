@@ -4,7 +4,7 @@ import { argumentsText, type ShownDeed, shownDeed } from '../model/shown-deed';
 import { visible } from '../model/state-words';
 import { awaitedText, leftText, mayVote, partyText, ruleText } from '../model/ticket-words';
 import { agoText, grouped } from '../model/words';
-import { Whole } from './parts';
+import { Readable, Whole } from './parts';
 
 function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
   return (
@@ -31,7 +31,9 @@ export function DeedFacts({ deed }: { readonly deed: ShownDeed }) {
         {deed.arguments === undefined ? (
           <span class="quiet">The requester has kept them out of the log.</span>
         ) : (
-          <pre class="whole">{argumentsText(deed.arguments)}</pre>
+          <pre class="whole">
+            <Readable text={argumentsText(deed.arguments)} />
+          </pre>
         )}
       </Fact>
       <Fact name="Cost">at most {grouped(deed.costMax)}</Fact>
@@ -68,7 +70,9 @@ function Facts({ ticket, ownId, now, children }: ItemProps<Ticket> & { readonly 
           <ul>
             {votes.map(({ voter, name, approve, reason }) => (
               <li key={voter}>
-                <span title={voter}>{partyText(voter, name, ownId)}</span>{' '}
+                <span title={voter}>
+                  <Readable text={partyText(voter, name, ownId)} />
+                </span>{' '}
                 <strong class={approve ? 'approves' : 'rejects'}>{approve ? 'approves' : 'rejects'}</strong>
                 <span class="quiet">
                   <Whole text={reason} />
@@ -99,7 +103,9 @@ export function AskedItem(props: ItemProps<AskedTicket> & { readonly onVote: (ti
       </header>
       <Facts {...props}>
         <Fact name="Waits for">
-          <span class="whole">{awaitedText(ticket, ownId)}</span>
+          <span class="whole">
+            <Readable text={awaitedText(ticket, ownId)} />
+          </span>
           <span class="facts">
             The policy {visible(ticket.policy)} needs {ruleText(ticket.rule)}.
           </span>
