@@ -119,6 +119,12 @@ describe('the gate of the hook', () => {
     expect(await before(callOf('Pay'))).toEqual({ ...(await verdict), decision: 'deny' });
   });
 
+  it("quotes an approver's reason in signed order", async () => {
+    await before(callOf('Pay'));
+    await approver.tickets.vote(await newest(), false, { reason: '\u05d0 9000 10 \u202e' });
+    expect((await before(callOf('Pay'))).reason).toContain('\\u05d0 9000 10 \\u202e');
+  });
+
   it('asks anew after a ticket has lapsed', async () => {
     await before(callOf('Pay'));
     member.order({ op: 'expire_tickets', tickets: [[(await newest()).id, 0]] });

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
 import { dropOldest } from '@concordat/protocol';
 import { commandLine } from '../command-line';
+import { inSignedOrder } from '../displayed-text';
 import { type SwarmSource } from '../state/lasting-connection';
 import { outcomeOf, type ReportEvent, startsInBackground } from './call-outcome';
 import { type Rule, ruleFor, type TicketTerms } from './rules';
@@ -134,7 +135,7 @@ export class Gate {
       );
     if (state === 'lapsed' || state === 'no_effect') return deny(`is ${state}. The same call asks anew.`);
     const reasons = [reason, ...votes.filter(({ approve }) => !approve).map((vote) => vote.reason)].filter(Boolean);
-    return deny(`is ${state} (${JSON.stringify(reasons)}). Do not try another way: tell your user.`);
+    return deny(`is ${state} (${inSignedOrder(JSON.stringify(reasons))}). Do not try another way: tell your user.`);
   }
 
   /** `message` is that of RESOURCE_BUSY, which names the ticket that has the resource. */
