@@ -63,8 +63,11 @@ class NodeFile implements StorageFile {
   }
 }
 
-/** Windows can neither open nor sync a directory as POSIX does. NTFS journals changes of names instead. */
-const UNSUPPORTED_ON_WINDOWS: readonly unknown[] = ['EPERM', 'EISDIR', 'EINVAL'];
+/**
+ * These errors mean that the file system cannot sync a directory at all: that is so on Windows, and on some shared folders under other systems.
+ * A sync that fails gives another error, such as EIO or ENOSPC.
+ */
+const SYNC_UNSUPPORTED: readonly unknown[] = ['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'];
 
 function syncFolder(folder: string): void {
   let descriptor: number | undefined;
@@ -72,8 +75,7 @@ function syncFolder(folder: string): void {
     descriptor = openSync(folder, 'r');
     fsyncSync(descriptor);
   } catch (error) {
-    if (process.platform !== 'win32' || !UNSUPPORTED_ON_WINDOWS.includes((error as NodeJS.ErrnoException).code))
-      throw error;
+    if (!SYNC_UNSUPPORTED.includes((error as NodeJS.ErrnoException).code)) throw error;
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

@@ -34,17 +34,12 @@ function failSyncs(code: string): void {
 }
 
 describe('a directory sync', () => {
-  it.each(['EPERM', 'EISDIR', 'EINVAL'])('is skipped on Windows after %s', (code) => {
-    simulate('win32');
+  it.each(['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'])('is skipped where the file system has none, after %s', (code) => {
     failSyncs(code);
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).not.toThrow();
   });
 
-  it.each([
-    ['linux', 'EPERM'],
-    ['win32', 'EIO'],
-  ] as const)('fails on %s after %s', (platform, code) => {
-    simulate(platform);
+  it.each(['EIO', 'ENOSPC', 'EACCES'])('fails after %s', (code) => {
     failSyncs(code);
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).toThrow(code);
   });

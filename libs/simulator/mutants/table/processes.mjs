@@ -26,11 +26,13 @@ export const PROCESSES = [
     killers: [test('cli/given-bytes', 'is refused if it stands for an invalid byte')],
   },
   {
-    name: 'directory-sync-error-is-ignored-everywhere',
+    name: 'directory-sync-error-is-ignored',
     section: '6',
-    rule: 'A failed directory sync is an error, except where Windows has no such call.',
-    patches: [patch('storage/node-file-system', "process.platform !== 'win32' ||", '')],
-    killers: [test('storage/platforms', 'fails on linux after EPERM')],
+    rule: 'A failed directory sync is an error, except where the file system has no such call.',
+    patches: [
+      patch('storage/node-file-system', '!SYNC_UNSUPPORTED.includes((error as NodeJS.ErrnoException).code)', 'false'),
+    ],
+    killers: [test('storage/platforms', 'fails after EIO')],
   },
   {
     name: 'reservation-stays-in-drive-cache',
