@@ -1,5 +1,6 @@
 import 'reflect-metadata';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { OUTCOMES } from '@concordat/protocol';
 import { attestedBytes, isAttested, type Question, type StateRequest } from '@concordat/shared-state';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, type StateAnswer, StateCalls, stateEnvelope } from '../testing/state-calls';
@@ -58,6 +59,16 @@ describe("a client's envelope", () => {
   it('is left to another member by one that has forgotten its results', async () => {
     jest.spyOn(calls.member.sharing, 'execute').mockReturnValue([]);
     expect(await submit(PUT)).toMatchObject(refused(503, 'BEHIND'));
+  });
+
+  it('is refused with POOL_FULL only if the client table filled up while it waited', async () => {
+    const { member } = calls;
+    member.outcomeOf = () => OUTCOMES.refused;
+    jest.spyOn(member.sharing, 'execute').mockReturnValue([]);
+    expect(await submit(PUT)).toMatchObject({ body: { error: { code: 'NOT_EXECUTED' } } });
+    const state = member.state.bind(member);
+    member.state = () => ({ ...state(), clients: member.committee.table.clientsMax });
+    expect(await submit(PUT)).toMatchObject(refused(429, 'POOL_FULL'));
   });
 
   it('of a reader may only read', async () => {
