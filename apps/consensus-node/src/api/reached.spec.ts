@@ -64,6 +64,12 @@ describe('a cursor that the swarm has not reached', () => {
     expect(await ask(`decisions?after=${after}`)).toMatchObject({ status });
   });
 
+  it('is not judged by old heartbeats that the broker is still delivering', async () => {
+    hear([1, 1, 1]);
+    calls.member.drainBacklog = () => new Promise(() => undefined);
+    expect(await ask('decisions?after=1000000')).toMatchObject({ status: 200 });
+  });
+
   it('is not judged by heartbeats from before the request', async () => {
     expect(await ask('decisions?after=2')).toMatchObject({ status: 200, body: { cursor: 2, executed: 1 } });
   });

@@ -14,7 +14,10 @@ const CURSOR_GRACE_MS = 300;
 const LOOK_MS = 50;
 
 /** What judging a cursor needs of a member. */
-type CursorWitness = Pick<MemberPort, 'state' | 'swarm' | 'committee' | 'self' | 'monotonicMs' | 'isLeaving'>;
+type CursorWitness = Pick<
+  MemberPort,
+  'state' | 'swarm' | 'committee' | 'self' | 'monotonicMs' | 'isLeaving' | 'drainBacklog'
+>;
 
 /**
  * Waits until this member has a revision, and resolves with false if it still lags after `waitMs`. Rejects with FUTURE_REVISION if a read that
@@ -59,9 +62,17 @@ function isFutureCursor(member: CursorWitness, cursor: number, sinceMs: number):
  * false if this member cannot tell within VERDICT_MS. It orders nothing, since that would itself advance the sequence.
  */
 export async function checkCursor(member: CursorWitness, cursor: number): Promise<boolean> {
+  if (member.state().executed >= cursor) return true;
   const startMs = member.monotonicMs();
+  // A member that was paused or has a slow link receives old heartbeats, so only those behind its backlog count.
+  let sinceMs = Infinity;
+  member.drainBacklog().then(
+    () => (sinceMs = member.monotonicMs() + CURSOR_GRACE_MS),
+    // Without its broker this member cannot tell.
+    () => undefined,
+  );
   for (;;) {
-    const isFuture = isFutureCursor(member, cursor, startMs + CURSOR_GRACE_MS);
+    const isFuture = isFutureCursor(member, cursor, sinceMs);
     if (isFuture === false) return true;
     if (isFuture === true) {
       const { executed } = member.state();

@@ -266,6 +266,10 @@ export class ConsensusMember implements MemberPort {
     return systemClock.monotonicMs();
   }
 
+  drainBacklog(): Promise<void> {
+    return this.options.bus.flush();
+  }
+
   state(): ReplicaState {
     return this.host.runtime.replica.state();
   }

@@ -125,6 +125,8 @@ export interface MemberPort {
   readonly traces?: Pick<ProposalTraces, 'answered'> | undefined;
   /** The state of its subscriptions at the broker. */
   readonly subscriptions: SubscriptionState;
+  /** Resolves once everything that the broker had queued for this member has arrived. Rejects if the broker does not answer. */
+  drainBacklog(): Promise<void>;
   /** It was told to stop, and goes on for those who do not know yet. */
   readonly willStop: boolean;
   /** It is about to stop: it takes no more proposals, and answers those that it has. */

@@ -124,6 +124,7 @@ export class FakeMember implements MemberPort {
   readonly lookup: ProposalLookup;
   readonly expectedMs = 42;
   subscriptions: MemberPort['subscriptions'] = { problem: () => undefined, isServing: () => true };
+  drainBacklog: MemberPort['drainBacklog'] = () => Promise.resolve();
   willStop = false;
   isLeaving = false;
   readonly membership = new Membership({

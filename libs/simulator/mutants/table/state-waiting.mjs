@@ -83,4 +83,10 @@ export const STATE_WAITING = [
     ['node/api/reached', '!committee.isQuorum(committee.isVoter(self) ? [self, ...below] : below)', 'false'],
     ['node/api/reached', 'is judged correctly when no quorum is heard'],
   ),
+  mutant(
+    'future-cursor-from-backlog',
+    'Heartbeats in the backlog of a member do not count against a cursor.',
+    ['node/api/reached', 'let sinceMs = Infinity;', 'let sinceMs = startMs;'],
+    ['node/api/reached', 'is not judged by old heartbeats that the broker is still delivering'],
+  ),
 ];
