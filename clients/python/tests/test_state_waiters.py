@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import threading
 import unittest
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
@@ -134,6 +135,35 @@ class Waiters(unittest.TestCase):
         self.swarm.close()
         self.assertIsInstance(turn.exception(), SwarmError)
         until(lambda: not self.member.leases)
+
+    def before_next_grant(self, action: Callable[[], object]) -> None:
+        def answer(call: Call) -> Any:
+            if call.path.endswith("/grant"):
+                self.member.answer = self.member.respond
+                action()
+            return self.member.respond(call)
+
+        self.member.answer = answer
+
+    def test_closing_the_client_while_a_waiter_queues_again_takes_no_lock(self) -> None:
+        self.start()
+        turn = self.pool.submit(self.take_turn)
+        until(lambda: len(self.member.queue) == 2)
+        self.before_next_grant(self.swarm.close)
+        with self.member.changed:
+            self.member.execute("revoke", {"lease": self.member.queue[1]})
+        self.assertRaisesRegex(StateError, "^LEASE_ENDED", turn.result)
+        self.assertEqual(self.member.leases, set())
+
+    def test_a_first_lease_is_asked_for_again_if_the_swarm_has_granted_others_meanwhile(self) -> None:
+        def overloaded() -> None:
+            self.swarm.state.lease(600)
+            raise ConnectionError
+
+        self.start()
+        self.first.release()
+        self.before_next_grant(overloaded)
+        self.assertGreater(self.take_turn(), self.first.lease)
 
 
 class FutureRevisions(unittest.TestCase):

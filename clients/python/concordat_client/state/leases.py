@@ -95,6 +95,8 @@ class Leases:
         self._changed = threading.Condition()
         self._kept: dict[int, tuple[float, Lost]] = {}
         self._is_renewing = False
+        # Leases that members have granted to this client.
+        self.grants = 0
 
     def grant(self, ttl: float, timeout: float) -> Lease:
         check_seconds("ttl", ttl, TTL_SECONDS_MIN, TTL_SECONDS_MAX)
@@ -105,6 +107,7 @@ class Leases:
         if lost.is_set():
             raise refusal("LEASE_ENDED", f"lease {number} took longer to grant than its ttl of {ttl} s")
         with self._changed:
+            self.grants += 1
             self._kept[number] = ttl, lost
             self._changed.notify()
             if not self._is_renewing:

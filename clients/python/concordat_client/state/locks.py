@@ -18,6 +18,8 @@ from .waiters import Waiter
 
 # How long a caller that gives up during an outage tries to revoke its lease, which ends by itself anyway.
 LEAVE_SECONDS = 2.0
+# The pause before a waiter queues again doubles up to this.
+RETRY_PAUSE_SECONDS_MAX = 1.0
 
 
 class Held:
@@ -53,6 +55,8 @@ def acquire(
     deadline, closings = time.monotonic() + wait, session.closings
     lease: Lease | None = None
     is_retry = False
+    pause = ROUND_PAUSE_SECONDS
+    grants = session.leases.grants
     while True:
         # A free lock is taken however short the wait is.
         seconds = min(timeout, max(deadline - time.monotonic(), ROUND_PAUSE_SECONDS)) if is_retry else timeout
@@ -62,6 +66,8 @@ def acquire(
                 lease.revoke(timeout=min(seconds, PATIENCE_SECONDS_MAX))
                 lease = None
             lease = session.leases.grant(ttl, seconds)
+            if session.closings != closings:
+                raise refusal("LEASE_ENDED", f"the client was closed while it waited for {name}")
             fence = _fence_of(session, {**request, "lease": lease.id}, lease, deadline, seconds)
             if fence is not None and not lease.lost.is_set():
                 return Held(name, fence, lease)
@@ -69,22 +75,25 @@ def acquire(
                 raise refusal("LEASE_ENDED", f"lease {lease.id} was lost while it waited for {name}")
             break
         except BaseException as failed:
-            if wait == 0 or session.closings != closings or not _may_pass(failed, is_retry, lease is not None):
+            has_granted = session.leases.grants != grants
+            if wait == 0 or session.closings != closings or not _may_pass(failed, is_retry, has_granted):
                 if lease is not None:
                     lease.abandon()
                 raise
         is_retry = True
-        if time.monotonic() + ROUND_PAUSE_SECONDS >= deadline:
+        left = deadline - time.monotonic()
+        if left <= ROUND_PAUSE_SECONDS:
             break
-        time.sleep(ROUND_PAUSE_SECONDS)
+        time.sleep(min(pause, left - ROUND_PAUSE_SECONDS))
+        pause = min(2 * pause, RETRY_PAUSE_SECONDS_MAX)
     if lease is not None:
         with contextlib.suppress(SwarmError, Refused):
             lease.revoke(timeout=min(ttl, LEAVE_SECONDS if is_retry else TIMEOUT_SECONDS))
     raise StateError(408, "LOCK_TIMEOUT", f"{name} was not free within {wait} s")
 
 
-def _may_pass(failed: BaseException, is_retry: bool, has_lease: bool) -> bool:
-    """Whether an outage or an overload can have caused it. Before the first grant it may be a wrong address."""
+def _may_pass(failed: BaseException, is_retry: bool, has_granted: bool) -> bool:
+    """Whether an outage or an overload can have caused it. Until members grant a lease, the address may be wrong."""
     code = failed.code if isinstance(failed, SwarmError) else None
     if code == "LEASE_ENDED":
         return True
@@ -92,7 +101,7 @@ def _may_pass(failed: BaseException, is_retry: bool, has_lease: bool) -> bool:
         # Just after an outage, the leases from before it still count against the limits.
         return is_retry
     is_transient = code in ("UNKNOWN_OUTCOME", "ENVELOPE_FULL") or isinstance(failed, UnprovenError)
-    return (is_retry or has_lease) and (is_transient or (isinstance(failed, SwarmError) and failed.passes))
+    return (is_retry or has_granted) and (is_transient or (isinstance(failed, SwarmError) and failed.passes))
 
 
 def _fence_of(session: Session, request: Json, lease: Lease, deadline: float, timeout: float) -> int | None:

@@ -144,6 +144,20 @@ describe('waiters of a lock', () => {
     expect((await settled(waiting)).signal.aborted).toBe(false);
   });
 
+  it('back off while the state has room for a new lease but not for its place in the queue', async () => {
+    await settled(link.client().state.lock('a'));
+    void state.lock('a', { value: 'v'.repeat(1_000) }).catch(() => undefined);
+    await pass(100);
+    link.operate({ op: 'set_limits', bytes: link.state.usage.bytes - 500 });
+    link.expire(waitingLease());
+    await pass(10_000);
+    const joins = link.asked.flatMap(({ question }) => requestsIn(question)).filter(({ op }) => op === 'acquire');
+    expect(joins.length).toBeLessThan(20);
+    link.operate({ op: 'set_limits', bytes: 1_000_000 });
+    await pass(2_000);
+    expect(link.state.lock('a').waiting).toBe(1);
+  });
+
   it('give up at their own deadline during an outage', async () => {
     await settled(link.client().state.lock('a'));
     const failure = state.lock('a', { waitMs: 25_000 }).catch((thrown: unknown) => [thrown, performance.now()]);

@@ -78,7 +78,8 @@ export class Locks {
   private async hold(wanted: Wanted): Promise<HeldLock> {
     const { request, signal } = wanted;
     let lease = await this.firstLease(wanted);
-    for (let isFirst = true; ; isFirst = false) {
+    for (let retries = 0; ; retries++) {
+      const isFirst = retries === 0;
       try {
         // A free lock is taken however short the wait is.
         const fence = await this.fenceOf(wanted, lease, isFirst ? undefined : wanted.deadline);
@@ -94,7 +95,7 @@ export class Locks {
       }
       // This stops the renewals. `replace` repeats the revocation until members confirm it.
       lease.revoke().catch(() => undefined);
-      lease = await this.replace(wanted, lease.id);
+      lease = await this.replace(wanted, lease.id, retries);
     }
   }
 
@@ -108,12 +109,14 @@ export class Locks {
       return lease;
     } catch (thrown) {
       if (this.grants === grants || !request.queue || !isTransient(thrown)) throw thrown;
-      return this.replace(wanted, undefined);
+      return this.replace(wanted, undefined, 0);
     }
   }
 
-  private replace(wanted: Wanted, lost: number | undefined): Promise<HeldLease> {
-    return underAny([wanted.signal, wanted.deadline, this.closing], (signal) => this.grantAgain(wanted, lost, signal));
+  private replace(wanted: Wanted, lost: number | undefined, retries: number): Promise<HeldLease> {
+    return underAny([wanted.signal, wanted.deadline, this.closing], (signal) =>
+      this.grantAgain(wanted, lost, retries, signal),
+    );
   }
 
   private fenceOf(wanted: Wanted, lease: HeldLease, joinDeadline: AbortSignal | undefined): Promise<number> {
@@ -137,11 +140,12 @@ export class Locks {
   private async grantAgain(
     { ttlMs, timeoutMs }: Wanted,
     lost: number | undefined,
+    retries: number,
     signal: AbortSignal,
   ): Promise<HeldLease> {
     let isRevoked = lost === undefined;
-    for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most)) {
-      await pause(pauseMs, signal);
+    for (let failures = retries; ; failures++) {
+      await pause(Math.min(PAUSE_MS.first * 2 ** failures, PAUSE_MS.most), signal);
       try {
         if (!isRevoked)
           await order(this.channel, { op: 'revoke', lease: lost }, { timeoutMs, signal }).catch((thrown: unknown) => {
