@@ -6,7 +6,7 @@ import { CliError, EXIT, type ExitCode, messageOf, systemCode } from '../errors'
 import { type Surroundings } from '../output';
 import { cellText } from '../table';
 import { type CommandProcess, spawnProcess } from './command-process';
-import { type Kinship } from './family';
+import { Family, type Kinship } from './family';
 import { SignalForwarder } from './forwarding';
 import { withIgnoredSignals } from './ignored-signals';
 import { processTable, terminalPlace } from './process-table';
@@ -22,6 +22,7 @@ const DEFAULT_PATH = '/usr/bin:/bin';
 /** A command that was started. */
 export interface RunningCommand {
   readonly pid: number;
+  readonly family: Family;
   /** `wasInterrupted`: a signal has ended the command early. */
   readonly exit: Promise<{ readonly exitCode: ExitCode; readonly wasInterrupted: boolean }>;
   readonly stopForwarding: () => void;
@@ -102,9 +103,11 @@ export async function startCommand(
     forwarder.stop();
     throw notStarted(words[0] ?? '', thrown);
   });
-  forwarder.forwardTo(command);
+  const family = new Family(kinship, command.pid);
+  forwarder.forwardTo(command, family);
   return {
     pid: command.pid,
+    family,
     exit: command.ended.then((end) => ({ exitCode: end.exitCode, wasInterrupted: forwarder.hasInterrupted(end) })),
     stopForwarding: () => forwarder.stop(),
   };

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { descriptorTarget } from './descriptors';
-import { hasVariable, type Process, processTable } from './process-table';
+import { hasVariable, type Process, processTable, startTimeOf } from './process-table';
 
 const STEP_MS = 25;
 /** A process may start another one between a look at the table and its own end. */
@@ -31,6 +31,8 @@ export interface Kinship {
 /** A command and all that it started. A process group alone would not do: the command shares its caller's, and children may leave theirs. */
 export class Family {
   private known: ReadonlySet<number>;
+  /** The start times of the members that `remember` saw, by process id. */
+  private remembered: ReadonlyMap<number, string | undefined> = new Map();
 
   constructor(
     private readonly kinship: Kinship,
@@ -42,16 +44,14 @@ export class Family {
 
   /** Those that run now. */
   members(): number[] {
-    const table = processTable();
-    if (table === undefined) return [...this.known].filter((pid) => send(pid, 0));
-    const heads = table.filter(
-      (each) =>
-        this.known.has(each.pid) || each.group === this.root || this.isMarked(each) || this.isOrphan(each, table),
-    );
-    const found = new Set(heads.map(({ pid }) => pid));
-    for (const member of found) for (const { pid, parent } of table) if (parent === member) found.add(pid);
-    this.known = found;
-    return [...found];
+    const found = this.find();
+    this.known = new Set(found);
+    return found;
+  }
+
+  /** Call it before a signal that may end the command. A child without marks cannot be found once its parent has ended. */
+  remember(): void {
+    this.remembered = new Map(this.find().map((pid) => [pid, startTimeOf(pid)]));
   }
 
   /** Asks all to end, and kills those that still run at `killAtMs` of `machineMs`. False when none ran. */
@@ -61,6 +61,23 @@ export class Family {
       await pause(Math.max(0, Math.min(STEP_MS, killAtMs() - machineMs())));
     for (let round = 0; round < KILL_ROUNDS_MAX && this.tell('SIGKILL'); round++) await pause(1);
     return true;
+  }
+
+  private find(): number[] {
+    const table = processTable();
+    if (table === undefined) return [...this.known].filter((pid) => send(pid, 0));
+    const heads = table.filter(
+      (each) => this.isKnown(each) || each.group === this.root || this.isMarked(each) || this.isOrphan(each, table),
+    );
+    const found = new Set(heads.map(({ pid }) => pid));
+    for (const member of found) for (const { pid, parent } of table) if (parent === member) found.add(pid);
+    return [...found];
+  }
+
+  /** The command may run on for long after a signal, and another process may get a remembered id. */
+  private isKnown({ pid }: Process): boolean {
+    const startTime = this.remembered.get(pid);
+    return this.known.has(pid) || (startTime !== undefined && startTime === startTimeOf(pid));
   }
 
   private isMarked({ pid }: Process): boolean {

@@ -1,5 +1,5 @@
 import { type CommandProcess, type ProcessEnd } from './command-process';
-import { send } from './family';
+import { type Family, send } from './family';
 import { GroupProbe } from './group-probe';
 import { processTable, terminalPlace } from './process-table';
 import { FATAL_SIGNALS, inheritance, noteSignal } from './wrapper-process';
@@ -19,6 +19,7 @@ export class SignalForwarder {
   /** Signals that arrived while the command was starting. */
   private readonly early = new Set<NodeJS.Signals>();
   private pid: number | undefined;
+  private family: Family | undefined;
   private hasEnded = false;
 
   /** Listens from now on. Create it before the command starts. */
@@ -27,8 +28,9 @@ export class SignalForwarder {
   }
 
   /** The probe starts after the command, so every signal that it reports has reached the command too. */
-  forwardTo({ pid, ended }: CommandProcess): void {
+  forwardTo({ pid, ended }: CommandProcess, family: Family): void {
     this.pid = pid;
+    this.family = family;
     void ended.then(() => (this.hasEnded = true));
     this.probe.start();
     for (const signal of this.early) send(pid, signal);
@@ -56,6 +58,7 @@ export class SignalForwarder {
     const isForGroup =
       (await this.probe.wasSentToGroup(signal)) ?? (OF_TERMINAL.includes(signal) && terminalPlace() === 'foreground');
     if (this.hasEnded) return;
+    if (!isForGroup && FATAL_SIGNALS.includes(signal)) this.family?.remember();
     if (!isForGroup) send(pid, signal);
     // A command that leads a group of its own has missed the group's signal.
     else if (processTable()?.some((each) => each.pid === pid && each.group === pid) === true) send(-pid, signal);

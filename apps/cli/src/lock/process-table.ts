@@ -36,6 +36,12 @@ export function waitStatusOf(pid: number): number | undefined {
   return isAlive(fields[0] ?? '') ? undefined : Number(fields[WAIT_STATUS_FIELD] ?? 0);
 }
 
+/** Field 22. */
+const START_TIME_FIELD = 19;
+
+/** When a process started, which tells it from a later one with the same id. Undefined if it has ended, and on systems other than Linux. */
+export const startTimeOf = (pid: number): string | undefined => statFields(pid)[START_TIME_FIELD];
+
 /** Small images have no `ps`. */
 function fromProc(): Process[] {
   const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);

@@ -2,7 +2,7 @@ import { CliError, EXIT, type ExitCode } from '../errors';
 import { type Surroundings } from '../output';
 import { cellText } from '../table';
 import { newKinship, startCommand } from './child';
-import { Family, machineMs } from './family';
+import { machineMs } from './family';
 import { type Order, type Warden } from './warden';
 
 /** A lock that is held. */
@@ -59,7 +59,7 @@ export async function runHeld(
   const told = { FENCE: String(hold.fence), CONCORDAT_LOCK: hold.name, CONCORDAT_LEASE: String(hold.lease) };
   warden.tell({ ...kinship, ...deadlines(hold) });
   const stopTelling = keepTelling(hold, warden);
-  const { pid, exit, stopForwarding } = await startCommand(words, { ...inherited, ...told }, kinship).catch(
+  const { pid, family, exit, stopForwarding } = await startCommand(words, { ...inherited, ...told }, kinship).catch(
     (thrown: unknown) => {
       stopTelling();
       throw thrown;
@@ -68,7 +68,7 @@ export async function runHeld(
   warden.tell({ pid });
   const endFamily = (): Promise<boolean> => {
     const latestMs = machineMs() + deadlines(hold).graceMs;
-    return new Family(kinship, pid).end(() => Math.min(latestMs, deadlines(hold).killAtMs));
+    return family.end(() => Math.min(latestMs, deadlines(hold).killAtMs));
   };
   try {
     // A warden may be killed, or have found nothing to end while this process was stopped before the command began.

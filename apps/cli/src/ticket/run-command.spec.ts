@@ -1,8 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TicketState } from '@concordat/client';
+import { newKinship } from '../lock/child';
+import { send } from '../lock/family';
 import { processTable } from '../lock/process-table';
 import { temporaryFolder } from '../testing/captured';
+import { eventually } from '../testing/eventually';
 import { ticketOf } from '../testing/tickets';
 import { Effect, exitCodeIn } from './run-command';
 
@@ -18,6 +21,21 @@ describe('the command of a ticket', () => {
   it('finds the ticket and its fence', async () => {
     await run(['sh', '-c', 'echo $CONCORDAT_TICKET $FENCE > "$0"', at('told')]);
     expect(readFileSync(at('told'), 'utf8')).toBe('7 9\n');
+  });
+
+  it('does not leave a child without marks behind when a forwarded signal ends it', async () => {
+    // As from Python's subprocess or from sudo, the child inherits neither variables nor descriptors.
+    const script = `require('fs').closeSync(${newKinship().markDescriptor ?? NaN});
+      const { pid } = require('child_process').spawn('/bin/sleep', ['600'], { env: {}, stdio: 'ignore' });
+      require('fs').writeFileSync(process.argv[1], String(pid));`;
+    const ended = run([process.execPath, '-e', script, at('unmarked')]).catch(String);
+    const written = (): number => (existsSync(at('unmarked')) ? Number(readFileSync(at('unmarked'), 'utf8')) : 0);
+    const child = await eventually('the child runs', () => written() || undefined);
+    process.listeners('SIGTERM').at(-1)?.('SIGTERM');
+    expect(await ended).toContain('exit code 143');
+    const hasSurvived = processTable()?.some(({ pid }) => pid === child);
+    send(child, 'SIGKILL');
+    expect(hasSurvived).toBe(false);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { EffectError, type Ticket } from '@concordat/client';
 import { CliError, EXIT, type ExitCode } from '../errors';
 import { newKinship, startCommand } from '../lock/child';
-import { Family, machineMs } from '../lock/family';
+import { machineMs } from '../lock/family';
 import { type Surroundings } from '../output';
 
 /** From SIGTERM to SIGKILL, for what a command leaves behind. */
@@ -40,14 +40,13 @@ export class Effect {
   }
 
   private async spawn(words: readonly string[], { id, fence }: Ticket): Promise<ExitCode> {
-    const kinship = newKinship();
     const env = { ...this.inherited, CONCORDAT_TICKET: String(id), FENCE: String(fence) };
-    const { pid, exit, stopForwarding } = await startCommand(words, env, kinship);
+    const { family, exit, stopForwarding } = await startCommand(words, env, newKinship());
     try {
       const { exitCode, wasInterrupted } = await exit;
       const killAtMs = machineMs() + GRACE_MS;
       // The end of the ticket frees the resource: children of a command that was cut short must not work on beside the next one.
-      if (wasInterrupted) await new Family(kinship, pid).end(() => killAtMs);
+      if (wasInterrupted) await family.end(() => killAtMs);
       return exitCode;
     } finally {
       stopForwarding();

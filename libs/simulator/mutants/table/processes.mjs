@@ -19,6 +19,15 @@ export const PROCESSES = [
     killers: [test('cli/lock/warden', 'finds an orphan without the variable by the descriptor that it inherited')],
   },
   {
+    name: 'unmarked-child-outlives-signal',
+    section: '14',
+    rule: 'A child without marks ends before the lock is freed, also if a forwarded signal has ended its parent.',
+    patches: [patch('cli/lock/forwarding', 'this.family?.remember()', 'this.family?.toString()')],
+    killers: [
+      test('cli/ticket/run-command', 'does not leave a child without marks behind when a forwarded signal ends it'),
+    ],
+  },
+  {
     name: 'invalid-argument-bytes-are-replaced',
     section: '14',
     rule: 'An argument that is not UTF-8 is refused, so that two keys never become one.',
