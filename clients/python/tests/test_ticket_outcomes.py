@@ -128,6 +128,10 @@ class Rollbacks(Executor):
         with down, self.assertRaisesRegex(StateError, "^STORE_FAILED"):
             pay(5, PAYMENT, timeout=0.05)
 
+    def test_an_effect_that_hides_the_rollback_is_unsure(self) -> None:
+        self.use(transaction_store(Table()))
+        self.assert_ends("UNSURE", lambda _, context: context.transaction.clear())
+
     def test_a_deferred_constraint_means_no_effect(self) -> None:
         self.use(transaction_store(Table((False, DatabaseError("23503")))))
         self.assert_ends("NO_EFFECT", lambda *_: 1)

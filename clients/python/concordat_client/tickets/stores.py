@@ -9,6 +9,7 @@ from typing import Any, Literal, NamedTuple, Protocol, TypedDict, cast
 
 from ..encoding import sha256
 from .answers import End, Ticket
+from .shared_connection import kept_apart
 from .waiting import Calls
 
 # The row with a ready-made store's id.
@@ -110,7 +111,7 @@ class TicketTable(Protocol):
         """Names the database. A copy that runs beside it needs another one."""
 
     def transaction(self) -> AbstractContextManager[Any]:
-        """Commits after its block, and rolls back on an error. Calls that overlap must not share a connection."""
+        """Commits after its block, and rolls back on an error. Calls that share a connection get it or its cursor."""
 
     def get(self, transaction: Any, key: str, /) -> str | None: ...
 
@@ -163,9 +164,12 @@ class _TicketRows:
         table = self._table
         if self._marks_begun:
             table.put(transaction, self._key, BEGUN)
+        # A table that buffers its writes does not show this row. Then a rollback cannot be detected.
+        own_row = self._key if self._marks_begun else f"lock-{self._leave.ticket}"
+        before = table.get(transaction, own_row)
         text = json.dumps(STALE_FENCE if self._is_stale(transaction) else work(transaction))
-        # If the effect rolled the transaction back and went on, only a part of its writes may have happened.
-        if self._marks_begun and table.get(transaction, self._key) != BEGUN:
+        # If the transaction was rolled back and the effect went on, only a part of its writes may have happened.
+        if table.get(transaction, own_row) != before:
             text = BEGUN
         table.put(transaction, self._key, text)
         return text
@@ -200,6 +204,23 @@ class TransactionStore:
             self._table.get(transaction, ID_KEY)
 
 
+class _UserTable:
+    """A user's table, made safe for a connection that threads share."""
+
+    def __init__(self, table: TicketTable) -> None:
+        self.id = table.id
+        self._table = table
+
+    def transaction(self) -> AbstractContextManager[Any]:
+        return kept_apart(self.id, self._table.transaction)
+
+    def get(self, transaction: Any, key: str) -> str | None:
+        return self._table.get(transaction, key)
+
+    def put(self, transaction: Any, key: str, value: str) -> object:
+        return self._table.put(transaction, key, value)
+
+
 def transaction_store(table: TicketTable) -> TicketStore:
     """Keeps a ticket in its effect's transaction: that happens once or not at all, and the store knows which."""
-    return TransactionStore(table, marks_begun=False)
+    return TransactionStore(_UserTable(table), marks_begun=False)

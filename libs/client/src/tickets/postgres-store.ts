@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
+import { SwarmError } from '../swarm/errors';
 import type { TicketStore } from './ticket-store';
 import { ID_KEY, readyStore } from './transaction-store';
 import { Turns } from './turns';
 
 /** What the store needs of a `Pool` or a connected `Client` of the package `pg`. */
 export interface PostgresConnection {
-  query(text: string, values?: string[]): Promise<{ readonly rows: readonly unknown[] }>;
+  query(text: string, values?: string[]): Promise<{ readonly rows: readonly unknown[]; readonly command?: string }>;
 }
 
 interface Client extends PostgresConnection {
@@ -31,6 +32,15 @@ const UPSERT =
 /** A connection has one transaction at a time, whichever store uses it. */
 const connections = new Turns<PostgresConnection>();
 
+/** The pools and clients that have this module's listener. */
+const listenedTo = new WeakSet<Client>();
+
+/** `pg` emits `error` when an idle connection breaks, and without a listener that ends the process. The next query reports an outage that lasts. */
+function surviveIdleErrors(source: Client): void {
+  if (!listenedTo.has(source)) source.on?.('error', () => undefined);
+  listenedTo.add(source);
+}
+
 const isPool = (source: PostgresConnection): source is Pool => 'totalCount' in source;
 
 async function inTransaction<T>(
@@ -46,7 +56,9 @@ async function inTransaction<T>(
   try {
     await client.query(begin);
     const result = await work(client);
-    await client.query('COMMIT');
+    // The COMMIT of a failed transaction reports no error. A statement that the effect did not await can fail that late.
+    const { command } = await client.query('COMMIT');
+    if (command === 'ROLLBACK') throw new SwarmError('the transaction was rolled back: one of its statements failed');
     return result;
   } catch (thrown) {
     await client.query('ROLLBACK').catch(onError);
@@ -100,6 +112,7 @@ export async function postgresStore<Source extends PostgresConnection>(
 ): Promise<TicketStore<Pick<Source, 'query'>>> {
   if (typeof (source as Partial<Source> | null | undefined)?.query !== 'function')
     throw new TypeError('postgresStore takes a Pool or a connected Client of the package pg');
+  surviveIdleErrors(source);
   const id = await transact(source, BEGIN_SETUP, setUp);
   return readyStore<PostgresConnection>({ id, get, put, transaction: (work) => transact(source, BEGIN, work) });
 }

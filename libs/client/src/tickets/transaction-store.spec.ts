@@ -191,6 +191,13 @@ describe('a guarded call whose transaction is rolled back', () => {
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
+  it('is unsure if the effect hides the rollback and returns', async () => {
+    effect.mockImplementation((_, { transaction }) => transaction.writes.clear());
+    await expect(pay()).rejects.toMatchObject({ code: 'UNSURE', ticket: { state: 'unsure' } });
+    await expect(pay()).rejects.toMatchObject({ code: 'UNSURE' });
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
   it('commits without a result that is too long for the column, and says so', async () => {
     const { put } = database.table('bank');
     table = { ...table, put: (...row) => (row[2].length > 255 ? Promise.reject(coded('22001')) : put(...row)) };

@@ -87,9 +87,13 @@ class TicketRows<Transaction> {
   private async run(transaction: Transaction, work: Work<Transaction>): Promise<Ended | 'begun'> {
     const { table, key, marksBegun } = this;
     if (marksBegun) await table.put(transaction, key, BEGUN);
+    // A table that buffers its writes does not show this row. Then a rollback cannot be detected.
+    const ownRow = marksBegun ? key : `lock-${this.leave.ticket}`;
+    const readOwnRow = async (): Promise<string> => String(await table.get(transaction, ownRow));
+    const before = await readOwnRow();
     const ended = (await this.isStale(transaction)) ? STALE_FENCE : await work(transaction);
-    // If the effect rolled the transaction back and went on, only a part of its writes may have happened.
-    const kept = marksBegun && (await this.read(transaction)) !== 'begun' ? 'begun' : ended;
+    // If the transaction was rolled back and the effect went on, only a part of its writes may have happened.
+    const kept = (await readOwnRow()) === before ? ended : 'begun';
     await table.put(transaction, key, JSON.stringify(kept));
     return kept;
   }

@@ -34,6 +34,20 @@ export const TICKET_EXECUTORS = [
     ],
   },
   {
+    name: 'table-store-misses-rollback',
+    section: '15',
+    rule: 'A ticket is not done if its transaction was rolled back during the effect.',
+    patches: [patch('client/tickets/transaction-store', "=== before ? ended : 'begun'", '=== before ? ended : ended')],
+    killers: [test('client/tickets/transaction-store', 'is unsure if the effect hides the rollback and returns')],
+  },
+  {
+    name: 'postgres-store-believes-any-commit',
+    section: '15',
+    rule: 'A COMMIT that rolled back is not a success.',
+    patches: [patch('client/tickets/postgres-store', "command === 'ROLLBACK'", 'false')],
+    killers: [test('client/tickets/postgres-store', 'does not take a COMMIT that rolled back for a success')],
+  },
+  {
     name: 'guarded-never-retries',
     section: '15',
     rule: 'A rollback that a retry cures does not use up the approval.',
