@@ -103,7 +103,7 @@ export class SignedChannel implements Channel {
     this.swarmId = swarmId(trust.primitives.hash, trust.genesis);
     this.members = new Members(link, closed, () => proofs.epochs.newest);
     const orderRead = (): Promise<unknown> => this.execute(SMALLEST_READ, patienceOf({ timeoutMs: HARMLESS_MS }));
-    const survey = new EpochSurvey(link, trust, proofs, closed);
+    const survey = new EpochSurvey(link, trust, proofs, closed, () => this.confirmer.wake());
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
     this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
   }

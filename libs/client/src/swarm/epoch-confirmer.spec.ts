@@ -166,6 +166,17 @@ describe('a client of honest members', () => {
     expect(lease.signal.aborted).toBe(false);
   });
 
+  it('sends its first writes in the order of the calls while the confirmation is slow', async () => {
+    surveyAll(async ({ question, honest }) => {
+      await new Promise((resolve) => setTimeout(resolve, question['nonce'] === undefined ? 10 : 500));
+      return honest();
+    });
+    const first = client.state.put('a', 'first');
+    await jest.advanceTimersByTimeAsync(20);
+    await settled(Promise.all([first, client.state.put('a', 'second')]));
+    expect(await read()).toBe('second');
+  });
+
   it('reports a refused token before it sends a write', async () => {
     surveyAll(() => refuse(401));
     await expect(settled(client.state.put('a', '2'))).rejects.toMatchObject({ name: 'RefusedRequest', status: 401 });

@@ -128,6 +128,11 @@ export class EpochConfirmer {
     await this.until({ ...patience, timeoutMs: patience.timeoutMs / 2 }, () => this.renew() || isJustSurveyed());
   }
 
+  /** Has all waiting calls check their condition now, so that no later call overtakes them. */
+  wake(): void {
+    for (const waiter of [...this.waiters]) waiter();
+  }
+
   private get hasContact(): boolean {
     return this.parts.survey.hasAnswer || this.confirmedAt !== undefined;
   }
@@ -169,10 +174,6 @@ export class EpochConfirmer {
     // A quorum of an epoch before the pinned one may be a thief.
     if (this.parts.proofs.pinFault !== undefined) return;
     if (ageMs(askedAt) < ageMs(this.confirmedAt)) this.confirmedAt = askedAt;
-  }
-
-  private wake(): void {
-    for (const waiter of [...this.waiters]) waiter();
   }
 
   /** Resolves with false when the time is over before the condition holds. */

@@ -53,6 +53,8 @@ export class EpochSurvey {
     private readonly trust: Trust,
     private readonly proofs: Proofs,
     closed: AbortSignal,
+    /** Called after each valid chain of epochs. */
+    private readonly onAnswer: () => void,
   ) {
     this.swarmId = swarmId(trust.primitives.hash, trust.genesis);
     this.options = { timeoutMs: TRY_MS, signal: closed };
@@ -87,6 +89,7 @@ export class EpochSurvey {
     for (let after = this.proofs.epochs.newest.epoch; ; after = this.proofs.epochs.newest.epoch) {
       this.proofs.learn(await call(address, 'list_epochs', { after }, this.options));
       this.hasAnswer = true;
+      this.onAnswer();
       if (this.proofs.epochs.newest.epoch === after) return;
     }
   }
