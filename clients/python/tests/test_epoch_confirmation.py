@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import pickle
+import threading
 import time
 from collections.abc import Callable
 from typing import Any
@@ -9,8 +10,9 @@ from unittest import mock
 from concordat_client import EpochPin, Key, Refused, Swarm, SwarmError, UnprovenError, verify_decision, verify_key
 from concordat_client.encoding import base64url, unhex
 from concordat_client.envelope import client_name, read_envelope
-from concordat_client.epochs import Epoch
-from concordat_client.state.epoch_confirmer import CONFIRMATION_SECONDS, Moment
+from concordat_client.epochs import Epoch, Epochs
+from concordat_client.scope import CLOSED, Closed
+from concordat_client.state.epoch_confirmer import CONFIRMATION_SECONDS, EpochConfirmer, Moment
 
 from .fakes import EPOCH, GENESIS, KEYS, Call, Member, certificate_of, confirmation, golden
 from .state_fakes import RIGHT, ROOT, SIGNERS, checkpoint, proof_of, results
@@ -91,6 +93,13 @@ class RetiredKeys(TwoMembers):
         with mock.patch.object(self.first, "about_epochs", side_effect=SwarmError(401, "UNAUTHENTICATED", "")):
             self.assertRaisesRegex(SwarmError, "^UNAUTHENTICATED", self.swarm(self.first).state.put, "a", "1")
         self.assertEqual(self.first.calls, [])
+
+    def test_a_closed_watch_does_not_wait_for_a_confirmation(self) -> None:
+        survey = mock.Mock(confirm_by_nonce=lambda: Refused("no quorum"))
+        confirmer = EpochConfirmer(survey, mock.Mock(epochs=Epochs(GENESIS)), mock.Mock())
+        closed = threading.Event()
+        self.addCleanup(CLOSED.reset, CLOSED.set(closed))
+        self.assertRaises(Closed, confirmer.believe, closed.set, time.monotonic() + 1)
 
     def test_a_pinned_client_does_not_believe_a_quorum_of_older_keys(self) -> None:
         alone = pickle.loads(pickle.dumps(self.swarm(self.first, pin=EpochPin(1))))

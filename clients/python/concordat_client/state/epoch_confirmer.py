@@ -15,6 +15,7 @@ from typing import NamedTuple, TypeVar
 
 from ..errors import Refused, SwarmError
 from ..proofs import Proofs
+from ..scope import raise_if_closed
 from .epoch_survey import ANSWER_SECONDS, EpochSurvey, is_denial
 from .errors import UnprovenError
 
@@ -185,6 +186,7 @@ class EpochConfirmer:
         """False when the time is over before the condition holds."""
         with self._changed:
             while not condition():
+                raise_if_closed()
                 left = deadline - time.monotonic()
                 if left <= 0:
                     return False
