@@ -39,7 +39,7 @@ def until(condition: Callable[[], object]) -> None:
 GENESIS = {**golden("genesis"), "batch_requests_max": 1000, "batch_bytes_max": 2**20, "nonce_window": 4096}
 KEYS = [Key() for _ in GENESIS["members"]]
 for member, key in zip(GENESIS["members"], KEYS):
-    member["public_key"] = base64url(key.public)
+    member.update(public_key=base64url(key.public), protocol=2)
 EPOCH = Epochs(GENESIS).numbered(0)
 
 

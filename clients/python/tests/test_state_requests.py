@@ -55,11 +55,20 @@ class SignedRequests(TwoMembers):
                 self.assertEqual(self.first.calls[-1].envelope, self.second.calls[-1].envelope)
 
     def test_with_a_liar_alone_the_outcome_is_unknown(self) -> None:
-        for name, self.first.answer in LIES.items():
-            self.first.calls.clear()
+        for name, lie in LIES.items():
+            # A new member: the last request of the previous client may still arrive.
+            liar = Member(self)
+            liar.answer = lie
             with self.subTest(name), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
-                self.swarm(self.first).state.put("a", "1", timeout=0.15)
-            self.assertLessEqual(len({call.envelope for call in self.first.calls}), 1)
+                self.swarm(liar).state.put("a", "1", timeout=0.15)
+            self.assertLessEqual(len({call.envelope for call in liar.calls if call.envelope}), 1)
+
+    def test_a_swarm_of_protocol_1_gets_no_write_so_its_refusal_stands(self) -> None:
+        genesis = {**GENESIS, "members": [{**member, "protocol": 1} for member in GENESIS["members"]]}
+        self.first.answer = mock.Mock(side_effect=SwarmError(400, "NOT_SUPPORTED", "it takes protocol 2"))
+        state = self.swarm(self.first, genesis=genesis).state
+        self.assertRaisesRegex(SwarmError, "^NOT_SUPPORTED", state.put, "a", "1")
+        self.assertEqual([call for call in self.first.calls if b'"op":"put"' in call.envelope], [])
 
     def test_a_forged_read_is_unproven(self) -> None:
         self.first.answer = LIES["one signer twice"]

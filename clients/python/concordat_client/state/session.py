@@ -25,7 +25,7 @@ from .errors import check_reached
 from .key_proof import check_newest, proven_key
 from .leases import Leases
 from .requests import check_seconds
-from .signed import SignedRequests
+from .signed import SMALLEST_READ, SignedRequests
 from .turns import PATIENCE_SECONDS, ROUND_PAUSE_SECONDS, FalseProof, Turns
 from .unsigned import UnsignedRequests
 from .waiters import Hint, Waiters
@@ -35,8 +35,7 @@ T = TypeVar("T")
 POLL_SECONDS = 2.0
 # After its wait, a member has at least so long to gather signatures.
 ANSWER_SECONDS_MIN = 0.5
-# Ordered only for its certificate, which confirms the epoch.
-SMALLEST_READ = {"op": "get", "key": "~epoch"}
+# For the read whose certificate confirms the epoch.
 SMALLEST_READ_SECONDS = 10.0
 
 

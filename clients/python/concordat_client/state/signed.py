@@ -29,6 +29,9 @@ LIFETIME_SECONDS_MIN = 5.0
 REQUEST_HEAD_BYTES = 17
 # A member has no result for an envelope, and may never have one.
 WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
+# Ordered only for its certificate, or to see that members serve the shared state.
+SMALLEST_READ = {"op": "get", "key": "~epoch"}
+SHARED_STATE_PROTOCOL = 2
 
 
 class _Call:
@@ -71,6 +74,9 @@ class SignedRequests:
         data = self._encoded(request)
         deadline = time.monotonic() + timeout
         self._confirmer.prepare(timeout)
+        if request["op"] not in READS and self._proofs.epochs.known.protocol < SHARED_STATE_PROTOCOL:
+            # A write that members refuse is in doubt. A read shows first whether the swarm has been upgraded.
+            self.run(SMALLEST_READ, deadline - time.monotonic(), patience)
         timeout = deadline - time.monotonic()
         call = _Call(request["op"], data, self._lifetime(timeout))
         self._sign_anew(call)

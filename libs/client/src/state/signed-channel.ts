@@ -3,6 +3,7 @@ import {
   clientId,
   type Digest,
   type Envelope,
+  hasSharedState,
   type Millis,
   type Request,
   STATE_REQUEST_BYTES_MAX,
@@ -71,7 +72,7 @@ interface Lane {
 const HARMLESS_MS = 10_000;
 /** Requests that are signed anew share an envelope if they have the same time left, counted in such steps. */
 const LEFT_STEP_MS = 100;
-/** Ordered only for its certificate. */
+/** Ordered only for its certificate, or to see that members serve the shared state. */
 const SMALLEST_READ = { op: 'get', key: '~epoch' } as const;
 /** Renewals within one `request_lifetime_max_ms`, at least: members forget a key that is silent for longer. */
 const RENEWALS_PER_LIFETIME = 3;
@@ -130,6 +131,8 @@ export class SignedChannel implements Channel {
     if (!this.confirmer.isPrepared) await this.confirmer.prepare(patience);
     const isReading = isRead(operation);
     if (isReading) reads.add(value);
+    // A write that members refuse is in doubt. A read shows first whether the swarm has been upgraded to a protocol with a shared state.
+    else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.execute(SMALLEST_READ, patience);
     for (let terms = { ...patience, wait: true }; ;) {
       const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms);
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;

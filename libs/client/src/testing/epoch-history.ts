@@ -53,9 +53,9 @@ export class EpochHistory {
   readonly tables: readonly EpochTable[];
   private readonly privateKeys = new Map<string, KeyPair['privateKey']>();
 
-  constructor(seed = 'a') {
+  constructor(seed = 'a', protocol = 1) {
     const first = createEpochTable({
-      protocol: 1,
+      protocol,
       checkpointInterval: 8,
       members: [0, 1, 2, 3].map((index) => ({ nodeId: nodeId(`n${String(index)}`), publicKey: this.newKey() })),
     });
@@ -70,7 +70,7 @@ export class EpochHistory {
       reputation: 700_000,
       isolated: false,
       capabilities: ['plan'],
-      protocol: 1,
+      protocol,
     };
     grown.push([...(grown[1] ?? []), joined]);
     grown.push((grown[2] ?? []).map((member, index) => ({ ...member, isolated: index === 3 })));

@@ -60,7 +60,7 @@ export type Conduct = (asked: Asked) => Promise<unknown>;
 const suite = signatureSuite('ed25519');
 const MEMBERS = 4;
 /** Keys of all members through four epochs. */
-export const HISTORY = new EpochHistory();
+export const HISTORY = new EpochHistory('a', 2);
 /** Only the state knows this operator: the genesis names none. */
 export const OPERATOR = suite.generate();
 
