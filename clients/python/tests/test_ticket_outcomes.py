@@ -132,6 +132,17 @@ class Rollbacks(Executor):
         self.use(transaction_store(Table()))
         self.assert_ends("UNSURE", lambda _, context: context.transaction.clear())
 
+    def test_a_run_is_rolled_back_if_a_call_that_the_lock_did_not_stop_has_committed(self) -> None:
+        table = Table()
+
+        def work(writes: dict[str, str]) -> Ended:
+            writes["paid"] = "again"
+            table.rows["ticket-t"] = '{"outcome": "done", "cost": 1}'
+            return Ended(outcome="done", cost=2)
+
+        ended = transaction_store(table).once(StoredLeave("t"), work)
+        self.assertEqual((ended, "paid" in table.rows), ({"outcome": "done", "cost": 1}, False))
+
     def test_a_deferred_constraint_means_no_effect(self) -> None:
         self.use(transaction_store(Table((False, DatabaseError("23503")))))
         self.assert_ends("NO_EFFECT", lambda *_: 1)

@@ -127,7 +127,8 @@ class _TicketRows:
         self._leave = leave
         self._marks_begun = marks_begun
         self._key = f"ticket-{leave.ticket}"
-        self._is_locking = False
+        # Whether an error may mean that another call has committed this ticket.
+        self._may_have_lost = False
 
     def once(self, work: Callable[[Any], Ended]) -> Ended | None:
         table = self._table
@@ -138,7 +139,7 @@ class _TicketRows:
                 if known is None:
                     known = self._run(transaction, work)
         except Exception:
-            if not self._is_locking:
+            if not self._may_have_lost:
                 raise
             # The lock fails after another call's commit if `put` only inserts, or if the transaction has a snapshot.
             with table.transaction() as transaction:
@@ -154,11 +155,11 @@ class _TicketRows:
         read, at which some databases take their snapshot.
         """
         ticket, fence = self._leave
-        self._is_locking = True
+        self._may_have_lost = True
         self._table.put(transaction, f"lock-{ticket}", "1")
         if fence:
             self._table.put(transaction, f"lock-{fence.resource}", str(fence.value))
-        self._is_locking = False
+        self._may_have_lost = False
 
     def _run(self, transaction: Any, work: Callable[[Any], Ended]) -> str:
         table = self._table
@@ -168,6 +169,10 @@ class _TicketRows:
         own_row = self._key if self._marks_begun else f"lock-{self._leave.ticket}"
         before = table.get(transaction, own_row)
         text = json.dumps(STALE_FENCE if self._is_stale(transaction) else work(transaction))
+        if not self._marks_begun and table.get(transaction, self._key) is not None:
+            # The lock stops neither an executor of 0.2.0 nor any call on a table without a primary key.
+            self._may_have_lost = True
+            raise RuntimeError("another call has committed this ticket meanwhile: this run is rolled back")
         # If the transaction was rolled back and the effect went on, only a part of its writes may have happened.
         if table.get(transaction, own_row) != before:
             text = BEGUN

@@ -31,6 +31,15 @@ describe('a table at READ COMMITTED', () => {
     expect(await overlap({ ticket: 't' }, { ticket: 't' })).toEqual([DONE, DONE]);
   });
 
+  it('rolls back if a call that the lock did not stop has committed meanwhile', async () => {
+    const ended = await transactionStore(database.table('one')).once({ ticket: 't' }, ({ writes }) => {
+      writes.set('paid', 'again');
+      database.rows.set('ticket-t', JSON.stringify(DONE));
+      return Promise.resolve({ ...DONE, cost: 2 });
+    });
+    expect([ended, database.rows.has('paid')]).toEqual([DONE, false]);
+  });
+
   it('refuses a lower fence that overlaps a higher one', async () => {
     const fenced = (value: number): StoredLeave => ({ ticket: `t-${value}`, fence: { resource: 'web', value } });
     expect(await overlap(fenced(9), fenced(8))).toEqual([DONE, STALE_FENCE]);

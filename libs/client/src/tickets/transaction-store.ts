@@ -40,7 +40,8 @@ async function textAt<Transaction>(
 /** One call of `once`. The Python client writes the same rows in the same order. */
 class TicketRows<Transaction> {
   private readonly key: string;
-  private isLocking = false;
+  /** Whether an error may mean that another call has committed this ticket. */
+  private mayHaveLost = false;
 
   /** `marksBegun`: writes a ticket's row twice, which a user's `put` need not support. */
   constructor(
@@ -59,7 +60,7 @@ class TicketRows<Transaction> {
         return (await this.read(transaction)) ?? this.run(transaction, work);
       });
     } catch (thrown) {
-      if (!this.isLocking) throw thrown;
+      if (!this.mayHaveLost) throw thrown;
       // The lock fails after another call's commit if `put` only inserts, or if the transaction has a snapshot.
       const known = await table.transaction((transaction) => this.read(transaction));
       if (known === undefined) throw thrown;
@@ -73,10 +74,10 @@ class TicketRows<Transaction> {
    */
   private async lock(transaction: Transaction): Promise<void> {
     const { ticket, fence } = this.leave;
-    this.isLocking = true;
+    this.mayHaveLost = true;
     await this.table.put(transaction, `lock-${ticket}`, '1');
     if (fence !== undefined) await this.table.put(transaction, `lock-${fence.resource}`, String(fence.value));
-    this.isLocking = false;
+    this.mayHaveLost = false;
   }
 
   private async read(transaction: Transaction): Promise<Ended | 'begun' | undefined> {
@@ -92,6 +93,11 @@ class TicketRows<Transaction> {
     const readOwnRow = async (): Promise<string> => String(await table.get(transaction, ownRow));
     const before = await readOwnRow();
     const ended = (await this.isStale(transaction)) ? STALE_FENCE : await work(transaction);
+    if (!marksBegun && (await this.read(transaction)) !== undefined) {
+      // The lock stops neither an executor of 0.2.0 nor any call on a table without a primary key.
+      this.mayHaveLost = true;
+      throw new SwarmError('another call has committed this ticket meanwhile: this run is rolled back');
+    }
     // If the transaction was rolled back and the effect went on, only a part of its writes may have happened.
     const kept = (await readOwnRow()) === before ? ended : 'begun';
     await table.put(transaction, key, JSON.stringify(kept));

@@ -48,6 +48,18 @@ export const TICKET_EXECUTORS = [
     killers: [test('client/tickets/postgres-store', 'does not take a COMMIT that rolled back for a success')],
   },
   {
+    name: 'table-store-commits-after-other-call',
+    section: '15',
+    rule: 'A run is rolled back if another call has committed its ticket meanwhile.',
+    patches: [patch('client/tickets/transaction-store', '!marksBegun && (await', 'false && (await')],
+    killers: [
+      test(
+        'client/tickets/transaction-store',
+        'rolls back if a call that the lock did not stop has committed meanwhile',
+      ),
+    ],
+  },
+  {
     name: 'guarded-never-retries',
     section: '15',
     rule: 'A rollback that a retry cures does not use up the approval.',
