@@ -43,7 +43,9 @@ class Cluster {
     const servers = await Promise.all(ports.map((_, index) => ReloadableServer.start(configOf(index, {}))));
     const urls = servers.map(({ url }) => url);
     const natsUrls = [0, 0, 1, 2].map((own) => [...urls.slice(own), ...urls.slice(0, own)].join());
-    const stop = async (): Promise<void> => void (await Promise.all(servers.map((server) => server.stop())));
+    const stop = async (): Promise<void> => {
+      await Promise.all(servers.map((server) => server.stop()));
+    };
     return new Cluster(await Swarm.start({ engine, natsUrls, broker: { url: urls.join(), stop } }), servers, configOf);
   }
 

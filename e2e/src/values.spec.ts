@@ -136,7 +136,8 @@ describe('a value', () => {
   it('is ordered as it was written on the command line, and proven so', async () => {
     const [server, file] = [['--server', swarm.member(0).url], join(swarm.folder, 'all.json')];
     const shown = await run(process.execPath, [CLI, 'propose', ALL, ...server, '--cert', file]);
-    expect(shown.stdout).toContain(ALL);
+    // Invisible characters are shown as the JSON escapes that mean the same.
+    expect(shown.stdout).toContain(ALL.replace('\u2028', '\\u2028').replace('\ufeff', '\\ufeff'));
     const proof = await concordat('verify', file, '--genesis', join(swarm.folder, 'genesis.json'));
     expect(proof).toMatchObject({ exitCode: 0, body: { value_text: ALL } });
     const id = String(proof.body['proposal_id']);

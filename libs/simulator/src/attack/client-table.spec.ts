@@ -89,7 +89,10 @@ describe.each<[EngineName, number]>([
     const swarm = new SweptSwarm(engine, protocol);
     swarm.burst(CLIENTS_MAX);
     swarm.pass(KEPT_MS - 300);
-    expect(swarm.request('new')).toMatchObject({ code: 'pool_full', reason: expect.stringContaining('client table') });
+    expect(swarm.request('new')).toMatchObject({
+      code: 'pool_full',
+      reason: expect.stringContaining('client table') as string,
+    });
     expect([swarm.clients, swarm.ticks]).toEqual([CLIENTS_MAX, 0]);
     swarm.pass(4_000);
     // The record of the one gateway that swept.
