@@ -1,7 +1,7 @@
 /** Every code of an error, with its status and what it means. Over NATS the status stands in `Nats-Service-Error-Code`. */
 export const ERRORS = {
   BAD_REQUEST: [400, 'The path or the length of the body cannot be read.'],
-  FUTURE_CURSOR: [400, 'The swarm has not reached that cursor; `details.executed` is its last one.'],
+  FUTURE_CURSOR: [400, 'The swarm or the log has not reached that cursor; see `details.executed` or `details.size`.'],
   FUTURE_REVISION: [400, 'The swarm has not reached that revision; `details.revision` is its current one.'],
   INAUTHENTIC_REQUEST: [400, "The envelope's signature does not hold."],
   INVALID_FIELD: [400, 'A field is missing, unknown or wrong; `details` names it.'],

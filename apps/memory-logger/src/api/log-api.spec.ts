@@ -40,3 +40,20 @@ it('never signs two heads of one size, though the power fails before an entry is
   }
   expect(new Set(roots.filter((root) => root !== undefined)).size).toBeLessThanOrEqual(1);
 });
+
+it('answers an empty page at the end of the log, and FUTURE_CURSOR beyond it', async () => {
+  const files = await open();
+  files.append({ kind: 'gap', from: 4, through: 4 }, 0, false);
+  await files.flush();
+  const api = new LogApi({ identity, files, damage: undefined } as unknown as LoggerPort);
+  const atEnd = { from: files.durableSize, limit: 10, kept: false };
+  const beyond = { ...atEnd, from: atEnd.from + 1 };
+  const refusal = { status: 400, code: 'FUTURE_CURSOR', details: { size: atEnd.from } };
+  try {
+    expect(await api.entries(atEnd)).toMatchObject({ entries: [], next: null });
+    await expect(api.entries(beyond)).rejects.toMatchObject(refusal);
+    await expect(api.export(beyond)).rejects.toMatchObject(refusal);
+  } finally {
+    await files.archive.close();
+  }
+});

@@ -149,6 +149,12 @@ export class LogApi {
 
   private async page(from: number, limit: number): Promise<LogPage> {
     if (from < this.oldest) throw unknown('from', `entry ${from}`);
+    const size = this.files.durableSize;
+    if (from > size)
+      throw new ApiError(400, 'FUTURE_CURSOR', `from is ${from}, but the log has only ${size} entries`, {
+        cursor: from,
+        size,
+      });
     const { swarmId, nodeId } = this.logger.identity;
     const texts = await this.files.read(from, limit, PAGE_BYTES_MAX);
     const end = from + texts.length;

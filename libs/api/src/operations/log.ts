@@ -97,7 +97,7 @@ export const LOG = topic('The log', ['memory-logger'], {
     request: ofPage,
     example: { limit: 20 },
     answer: named('LogPage', z.union([page, kept])),
-    errors,
+    errors: [...errors, 'FUTURE_CURSOR'],
   },
   export_log: {
     summary: 'A page of entries, by default the oldest, with what it is checked with.',
@@ -108,7 +108,7 @@ export const LOG = topic('The log', ['memory-logger'], {
     request: ofPage,
     example: { from: 0 },
     answer: named('LogExport', page.extend({ entries: z.array(unchecked(entry)), ...signedHead, receipts })),
-    errors,
+    errors: [...errors, 'FUTURE_CURSOR'],
   },
   prove_log_entry: {
     summary: 'Proves that an entry stands in the log of a size, by default the last witnessed.',
