@@ -83,7 +83,12 @@ describe('clocks that people set', () => {
     expect(seen['node_statuses']).toContainEqual(
       expect.objectContaining({ node_id: 'node-3', state: 'wrong-clock', not_voting_because: why }),
     );
-    expect(await swarm.member(3).get('/readyz')).toEqual({ status: 503, body: { ready: false, reasons: [why] } });
+    // Each member compares the clocks on its own schedule.
+    const readiness = await until('the member itself knows', 20_000, async () => {
+      const answer = await swarm.member(3).get('/readyz');
+      return answer.status === 200 ? undefined : answer;
+    });
+    expect(readiness).toEqual({ status: 503, body: { ready: false, reasons: [why] } });
     expect(await swarm.member(3).decide('handed in there all the same')).toMatchObject({ status: 'decided' });
     swarm.member(1).freeze();
     await until('nobody promises decisions', 20_000, async () =>

@@ -6,7 +6,7 @@ const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 
 describe.each([
   ['pbft', 3],
-  ['hotstuff', 2],
+  ['hotstuff', 3],
 ] as const)('schedules with tickets, with %s', (engine, count) => {
   it('break no rule, and take tickets to their effect beside liars', () => {
     const { tickets, failures } = runSweep(1, count, engine, undefined, { tickets: true });
