@@ -9,15 +9,8 @@ import {
   type RequestOf,
   routeOf,
 } from '@concordat/api';
-import {
-  httpExchange,
-  isInDoubt,
-  isWrite,
-  localFetch,
-  NotSentError,
-  parseTold,
-  RefusedRequest,
-} from '@concordat/client';
+import { localFetch, NotSentError, parseTold, RefusedRequest } from '@concordat/client';
+import { httpExchange, isInDoubt, isWrite } from '@concordat/client/internal';
 import { z } from 'zod';
 import { commandLine } from './command-line';
 import { CliError, EXIT, type ExitCode, messageOf, systemCode, usageError } from './errors';

@@ -1,5 +1,6 @@
 import { type LogEvent, ticketEvent, ticketNoteIn } from '@concordat/audit-log';
-import { askMembers, clientOnBus, EpochFollower, type SwarmClient, type VerifierPrimitives } from '@concordat/client';
+import { askMembers, EpochFollower, type SwarmClient, type VerifierPrimitives } from '@concordat/client';
+import { clientOnBus } from '@concordat/client/internal';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
 import { subjectsOf } from '@concordat/protocol';

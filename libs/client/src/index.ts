@@ -136,11 +136,8 @@ export {
   type EpochTable,
   type Genesis,
 } from '@concordat/protocol';
-export { clientOnBus } from './swarm/bus-client';
 export { connect, type ConnectOptions } from './swarm/connect';
 export { type FetchAnswer, localFetch } from './swarm/local-fetch';
-export { exchange as httpExchange } from './swarm/http-exchange';
-export { isInDoubt, isWrite } from './swarm/write-outcome';
 export { memberAddress } from './swarm/member-address';
 export {
   NotDecidedError,
