@@ -3,6 +3,15 @@
 export { cliMain, guardMain, mcpBundle, memberMain, packageRoot } from './bundles';
 export { ChangeRequester, type ChangeSettings, type RequestedChange } from './change-requester';
 export { commandLine, shellWord } from './command-line';
+export {
+  CONTEXT_FILE,
+  CONTEXT_PATHS,
+  contextText,
+  contextToJson,
+  readContextFile,
+  writeContextFile,
+  type SwarmContext,
+} from './context-file';
 export { checkDecision, checkDecisionText, epochsIn, fetchChain, primitivesOf } from './decision-check';
 export { inSignedOrder, withoutControls } from './displayed-text';
 export { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError, type ExitCode } from './errors';
