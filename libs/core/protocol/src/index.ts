@@ -89,9 +89,12 @@ export {
   checkEpochTable,
   ENGINES,
   EpochTableError,
+  GUARD_ROLE_CODES,
+  GUARDS_MAX,
   LEADER_ELECTIONS,
   MEMBERS_MAX,
   needsBlsKeys,
+  OPERATORS_MAX,
   PROTOCOL_MAX,
   REPUTATION_ONE,
   SIGNATURE_SCHEMES,
@@ -102,8 +105,17 @@ export {
   type LeaderElection,
   type Member,
   type SignatureScheme,
+  type TableGuard,
 } from './epochs/epoch-table';
-export { hasFastPath, hasSharedState, PROTOCOL_VERSION, protocolOf, unknownRules } from './protocol-version';
+export { namedOperators, operatorThresholdOf, type NamedKey } from './epochs/operators';
+export {
+  hasFastPath,
+  hasOperatorThreshold,
+  hasSharedState,
+  PROTOCOL_VERSION,
+  protocolOf,
+  unknownRules,
+} from './protocol-version';
 export { decodeEpochTable, encodeEpochTable, epochTableHash } from './epochs/epoch-table-codec';
 export { epochTableFromJson, epochTableToJson } from './epochs/epoch-table-json';
 export { Committee, memberIndexIn } from './epochs/committee';

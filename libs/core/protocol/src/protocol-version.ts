@@ -5,7 +5,7 @@ import type { EpochTable } from './epochs/epoch-table';
  * release that changes how anything is validated, executed or signed must increase this number. It must apply the
  * change only in epochs that use the new version.
  */
-export const PROTOCOL_VERSION = 2;
+export const PROTOCOL_VERSION = 3;
 
 /** Returns the protocol of an epoch: the newest that all its members support. */
 export const protocolOf = ({ members }: Pick<EpochTable, 'members'>): number =>
@@ -31,3 +31,8 @@ export function unknownRules(table: Pick<EpochTable, 'epoch' | 'members'>): stri
  * cannot decode requests for the shared state.
  */
 export const hasSharedState = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 2;
+
+/**
+ * Returns true if an epoch supports an operator threshold, pending changes, and guards in the member table (Spec §16).
+ */
+export const hasOperatorThreshold = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;

@@ -6,6 +6,8 @@ import {
   checkEpochTable,
   ENGINES,
   EpochTableError,
+  GUARD_ROLE_CODES,
+  GUARDS_MAX,
   LEADER_ELECTIONS,
   MEMBERS_MAX,
   needsBlsKeys,
@@ -13,14 +15,23 @@ import {
   SIGNATURE_SCHEMES,
   type EpochTable,
   type Member,
+  type TableGuard,
 } from './epoch-table';
+import { operatorFieldsOf, type OperatorFields } from './operators';
 import { purposeDigest, type Hash } from '../hash';
 import type { Digest, Epoch, NodeId, Sequence } from '../ids';
 import { LayoutError, Reader, Writer } from '../wire';
 
 const KEY_BYTES_MAX = 600;
-/** The bits of the byte that encodes the boolean settings. */
-const FLAGS = { weightedVoting: 1, thresholdKey: 2 } as const;
+/** The bits of the flag byte. The bit `operatorFields` says that the fields of protocol 3 follow the operators' keys. */
+const FLAGS = { weightedVoting: 1, thresholdKey: 2, operatorFields: 4 } as const;
+
+const hasOperatorFields = (table: OperatorFields): boolean => Object.keys(operatorFieldsOf(table)).length > 0;
+
+const flagsOf = (table: EpochTable): number =>
+  (table.weightedVoting ? FLAGS.weightedVoting : 0) |
+  (table.thresholdKey ? FLAGS.thresholdKey : 0) |
+  (hasOperatorFields(table) ? FLAGS.operatorFields : 0);
 
 /** One byte per member stores the isolation flag in bit 0, and the member's protocol minus 1 in the higher bits. */
 const ISOLATED = 1;
@@ -35,7 +46,7 @@ export function encodeEpochTable(table: EpochTable): Uint8Array {
     .u8(SIGNATURE_SCHEMES[table.signatureScheme])
     .u8(CERTIFICATE_FORMS[table.certificateForm])
     .u8(LEADER_ELECTIONS[table.leaderElection])
-    .u8((table.weightedVoting ? FLAGS.weightedVoting : 0) | (table.thresholdKey ? FLAGS.thresholdKey : 0))
+    .u8(flagsOf(table))
     .u16(table.f)
     .u32(table.checkpointInterval)
     .u32(table.windowSize)
@@ -59,7 +70,17 @@ export function encodeEpochTable(table: EpochTable): Uint8Array {
   }
   writer.u16(table.operators.length);
   for (const key of table.operators) writer.short(key);
+  if (hasOperatorFields(table)) writeOperatorFields(writer, table);
   return writer.bytes();
+}
+
+function writeOperatorFields(writer: Writer, table: EpochTable): void {
+  const { operatorThreshold = 1, operatorNames = [], guards = [] } = table;
+  writer.u16(operatorThreshold).u16(operatorNames.length);
+  for (const name of operatorNames) writer.text(name);
+  writer.u16(guards.length);
+  for (const { nodeId, role, publicKey, until } of guards)
+    writer.text(nodeId).u8(GUARD_ROLE_CODES[role]).short(publicKey).u64(until);
 }
 
 /** Returns the hash of a member table. Members include it in every statement that they sign. */
@@ -69,7 +90,7 @@ export const epochTableHash = (hash: Hash, table: EpochTable): Digest =>
 /** Decodes and validates the output of `encodeEpochTable`. Throws a LayoutError on invalid input. */
 export function decodeEpochTable(bytes: Uint8Array): EpochTable {
   const reader = new Reader(bytes);
-  const settings = {
+  const { operatorFields, ...settings } = {
     epoch: reader.u64() as Epoch,
     baseSequence: reader.u64() as Sequence,
     engine: nameOf(ENGINES, reader.u8(), 'engine'),
@@ -91,6 +112,7 @@ export function decodeEpochTable(bytes: Uint8Array): EpochTable {
     ...settings,
     members: readMembers(reader, needsBlsKeys(settings)),
     operators: readOperators(reader),
+    ...(operatorFields ? readOperatorFields(reader) : {}),
   };
   reader.end();
   try {
@@ -102,10 +124,14 @@ export function decodeEpochTable(bytes: Uint8Array): EpochTable {
   return table;
 }
 
-function readFlags(value: number): Pick<EpochTable, keyof typeof FLAGS> {
-  if (value > (FLAGS.weightedVoting | FLAGS.thresholdKey))
+function readFlags(value: number): Record<keyof typeof FLAGS, boolean> {
+  if (value > (FLAGS.weightedVoting | FLAGS.thresholdKey | FLAGS.operatorFields))
     throw new LayoutError(`flags ${String(value)} are not known`);
-  return { weightedVoting: (value & FLAGS.weightedVoting) !== 0, thresholdKey: (value & FLAGS.thresholdKey) !== 0 };
+  return {
+    weightedVoting: (value & FLAGS.weightedVoting) !== 0,
+    thresholdKey: (value & FLAGS.thresholdKey) !== 0,
+    operatorFields: (value & FLAGS.operatorFields) !== 0,
+  };
 }
 
 const readBlsKey = (reader: Reader): Required<Pick<Member, 'bls'>> => ({
@@ -138,6 +164,25 @@ function readMembers(reader: Reader, withBlsKeys: boolean): Member[] {
 function readOperators(reader: Reader): Uint8Array[] {
   const count = reader.count(OPERATORS_MAX, 2 + 32);
   return Array.from({ length: count }, () => reader.short(KEY_BYTES_MAX).slice());
+}
+
+const readGuard = (reader: Reader): TableGuard => ({
+  nodeId: reader.text(),
+  role: nameOf(GUARD_ROLE_CODES, reader.u8(), 'guard role'),
+  publicKey: reader.short(KEY_BYTES_MAX).slice(),
+  until: reader.u64(),
+});
+
+function readOperatorFields(reader: Reader): OperatorFields {
+  const fields = operatorFieldsOf({
+    operatorThreshold: reader.u16(),
+    operatorNames: Array.from({ length: reader.count(OPERATORS_MAX, 2) }, () => reader.text()),
+    guards: Array.from({ length: reader.count(GUARDS_MAX, 2 + 1 + 2 + 32 + 8) }, () => readGuard(reader)),
+  });
+  // Each member table has exactly one encoding.
+  if (!hasOperatorFields(fields))
+    throw new LayoutError('the operator fields must be omitted if all have their defaults');
+  return fields;
 }
 
 function nameOf<N extends string>(codes: Readonly<Record<N, number>>, code: number, what: string): N {

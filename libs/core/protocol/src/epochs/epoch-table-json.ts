@@ -5,6 +5,8 @@ import {
   checkEpochTable,
   ENGINES,
   EpochTableError,
+  GUARD_ROLE_CODES,
+  GUARDS_MAX,
   LEADER_ELECTIONS,
   MEMBERS_MAX,
   OPERATORS_MAX,
@@ -16,7 +18,9 @@ import {
   type LeaderElection,
   type Member,
   type SignatureScheme,
+  type TableGuard,
 } from './epoch-table';
+import { operatorFieldsOf, type OperatorFields } from './operators';
 import type { Epoch, NodeId, Sequence } from '../ids';
 import { unknownRules } from '../protocol-version';
 
@@ -52,7 +56,9 @@ const MEMBER_KEYS = [
   'bls_key',
   'bls_possession',
 ];
-const TABLE_KEYS = ['epoch', 'base_sequence', ...SETTING_KEYS, 'members', 'operators'];
+/** The JSON field names of the operators and the guards. */
+export const OPERATOR_KEYS = ['operators', 'operator_threshold', 'operator_names', 'guards'];
+const TABLE_KEYS = ['epoch', 'base_sequence', ...SETTING_KEYS, 'members', ...OPERATOR_KEYS];
 
 /** Converts a member table's settings to JSON. */
 export const settingsToJson = (table: EpochTable): Record<string, unknown> => ({
@@ -86,8 +92,23 @@ export const memberToJson = (member: Member): Record<string, unknown> => ({
     : { bls_key: toBase64Url(member.bls.publicKey), bls_possession: toBase64Url(member.bls.possession) }),
 });
 
-/** Converts the operators' keys to base64url strings. */
-export const operatorsToJson = ({ operators }: EpochTable): string[] => operators.map(toBase64Url);
+const guardToJson = ({ nodeId, role, publicKey, until }: TableGuard): Record<string, unknown> => ({
+  node_id: nodeId,
+  role,
+  public_key: toBase64Url(publicKey),
+  until,
+});
+
+/** Converts the operators and the guards to JSON fields. A field of protocol 3 is omitted if it has its default. */
+export function operatorsToJson(table: EpochTable): Record<string, unknown> {
+  const { operatorThreshold, operatorNames, guards } = operatorFieldsOf(table);
+  return {
+    operators: table.operators.map(toBase64Url),
+    ...(operatorThreshold === undefined ? {} : { operator_threshold: operatorThreshold }),
+    ...(operatorNames === undefined ? {} : { operator_names: operatorNames }),
+    ...(guards === undefined ? {} : { guards: guards.map(guardToJson) }),
+  };
+}
 
 /**
  * Converts a member table to JSON (Spec §2.4), with snake_case field names and binary values in base64url. Each table
@@ -98,7 +119,7 @@ export const epochTableToJson = (table: EpochTable): Record<string, unknown> => 
   base_sequence: table.baseSequence,
   ...settingsToJson(table),
   members: table.members.map((member) => ({ ...memberToJson(member), isolated: member.isolated })),
-  operators: operatorsToJson(table),
+  ...operatorsToJson(table),
 });
 
 /**
@@ -117,7 +138,7 @@ export function epochTableFromJson(value: unknown): EpochTable {
       if (typeof isolated !== 'boolean') throw new EpochTableError(`${path}.isolated`, 'must be true or false');
       return { ...memberFromJson(rest, path), isolated };
     }),
-    operators: operatorsFromJson(fields),
+    ...operatorsFromJson(fields),
   };
   if (!Number.isSafeInteger(table.epoch) || table.epoch < 0)
     throw new EpochTableError('epoch', 'must be a non-negative integer');
@@ -173,11 +194,11 @@ function textsAt(fields: Fields, key: string, max: number, path = key): string[]
   return [...list];
 }
 
-function oneOf<T extends string>(fields: Fields, key: string, allowed: readonly T[]): T {
-  const value = textAt(fields, key);
+function oneOf<T extends string>(fields: Fields, key: string, allowed: readonly T[], path = key): T {
+  const value = textAt(fields, key, path);
   const found = allowed.find((candidate) => candidate === value);
   if (found === undefined)
-    throw new EpochTableError(key, `must be one of ${allowed.join(', ')}, not ${value.slice(0, 80)}`);
+    throw new EpochTableError(path, `must be one of ${allowed.join(', ')}, not ${value.slice(0, 80)}`);
   return found;
 }
 
@@ -252,6 +273,31 @@ function reputationAt(fields: Fields, path: string): number {
   return reputation;
 }
 
-/** Reads the operators' keys. */
-export const operatorsFromJson = (fields: Fields): Uint8Array[] =>
-  textsAt(fields, 'operators', OPERATORS_MAX).map((text, index) => keyFromText(text, `operators[${String(index)}]`));
+function guardFromJson(value: unknown, index: number): TableGuard {
+  const path = `guards[${String(index)}]`;
+  const fields = knownFields(value, path, ['node_id', 'role', 'public_key', 'until']);
+  return {
+    nodeId: textAt(fields, 'node_id', `${path}.node_id`),
+    role: oneOf(fields, 'role', Object.keys(GUARD_ROLE_CODES) as TableGuard['role'][], `${path}.role`),
+    publicKey: keyFromText(textAt(fields, 'public_key', `${path}.public_key`), `${path}.public_key`),
+    until: numberAt(fields, 'until', `${path}.until`),
+  };
+}
+
+/** Parses the output of `operatorsToJson`. Defaults must be omitted, so that each member table has only one JSON form. */
+export function operatorsFromJson(fields: Fields): Pick<EpochTable, 'operators'> & OperatorFields {
+  const has = (key: string): boolean => fields[key] !== undefined;
+  if (fields['operator_threshold'] === 1)
+    throw new EpochTableError('operator_threshold', 'must be at least 2, or absent');
+  for (const key of ['operator_names', 'guards'])
+    if (Array.isArray(fields[key]) && fields[key].length === 0)
+      throw new EpochTableError(key, 'must have an item, or be absent');
+  return {
+    operators: textsAt(fields, 'operators', OPERATORS_MAX).map((text, index) =>
+      keyFromText(text, `operators[${String(index)}]`),
+    ),
+    ...(has('operator_threshold') ? { operatorThreshold: numberAt(fields, 'operator_threshold') } : {}),
+    ...(has('operator_names') ? { operatorNames: textsAt(fields, 'operator_names', OPERATORS_MAX) } : {}),
+    ...(has('guards') ? { guards: listAt(fields, 'guards', GUARDS_MAX).map(guardFromJson) } : {}),
+  };
+}

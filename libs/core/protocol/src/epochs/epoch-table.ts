@@ -74,6 +74,18 @@ export interface Member {
   readonly bls?: BlsKey;
 }
 
+/** The roles of the guards that sign messages, with their wire codes. */
+export const GUARD_ROLE_CODES = { 'security-monitor': 1, 'memory-logger': 2, orchestrator: 3 } as const;
+
+/** A guard that the member table lists. It needs no signed appointment (Spec §12.1). */
+export interface TableGuard {
+  readonly nodeId: string;
+  readonly role: keyof typeof GUARD_ROLE_CODES;
+  readonly publicKey: Uint8Array;
+  /** The end of the appointment, in milliseconds since 1970. */
+  readonly until: number;
+}
+
 /**
  * The member table: the members, keys and settings of one epoch (Spec §2.4). Members' signatures cover its hash, and
  * only a decided membership change can replace it.
@@ -95,6 +107,12 @@ export interface EpochTable {
   readonly members: readonly Member[];
   /** The public keys that may change the member table (Spec §7.3). They use the members' signature scheme. */
   readonly operators: readonly Uint8Array[];
+  /** The number of operators that must approve a change. Absent means 1. A higher value needs protocol 3. */
+  readonly operatorThreshold?: number;
+  /** One name for each operator, or none at all (see `namedOperators`). Needs protocol 3. */
+  readonly operatorNames?: readonly string[];
+  /** The guards that the operators have appointed. Absent means none. Needs protocol 3. */
+  readonly guards?: readonly TableGuard[];
   /** The number of sequences between checkpoints (K in the specification). */
   readonly checkpointInterval: number;
   /**
@@ -148,6 +166,8 @@ export const SWARM_KEY_MEMBERS_MAX = 128;
 const SWARM_KEY_BATCH_BYTES_MIN = 16 * 1024;
 /** The maximum number of operator keys in a member table. */
 export const OPERATORS_MAX = 64;
+/** The maximum number of guards in a member table: one of each role for each operator. */
+export const GUARDS_MAX = 3 * OPERATORS_MAX;
 /** The maximum number of capabilities per member. */
 export const CAPABILITIES_MAX = 16;
 /** The maximum length in characters of the reason for a reputation change. */
@@ -187,6 +207,40 @@ function checkBlsKeys(table: EpochTable): void {
   }
 }
 
+function checkDistinctIds(field: string, ids: readonly string[]): void {
+  if (!ids.every(isId)) throw new EpochTableError(field, 'each name must be [A-Za-z0-9_-]{1,63}');
+  const repeated = ids.find((id, index) => ids.indexOf(id) !== index);
+  if (repeated !== undefined) throw new EpochTableError(field, `${repeated} appears twice`);
+}
+
+/** Validates the fields that protocol 3 adds: the operator threshold, the operators' names and the guards. */
+function checkOperatorFields(table: EpochTable): void {
+  const { operators, operatorThreshold = 1, operatorNames = [], guards = [] } = table;
+  within('operator_threshold', operatorThreshold, 1, Math.max(1, operators.length));
+  if (operatorNames.length > 0)
+    within('operator_names length', operatorNames.length, operators.length, operators.length);
+  checkDistinctIds('operator_names', operatorNames);
+  within('guards length', guards.length, 0, GUARDS_MAX);
+  checkDistinctIds(
+    'guards',
+    guards.map(({ nodeId }) => nodeId),
+  );
+  for (const [index, { publicKey, until }] of guards.entries()) {
+    checkKey(table.signatureScheme, `guards[${String(index)}].public_key`, publicKey);
+    within(`guards[${String(index)}].until`, until, 0, Number.MAX_SAFE_INTEGER);
+  }
+  if (new Set(guards.map(({ publicKey }) => publicKey.join())).size < guards.length)
+    throw new EpochTableError('guards', 'a key appears twice');
+  const used = {
+    operator_threshold: operatorThreshold > 1,
+    operator_names: operatorNames.length > 0,
+    guards: guards.length > 0,
+  };
+  for (const [field, isUsed] of Object.entries(used))
+    if (isUsed && table.members.some(({ protocol }) => protocol < 3))
+      throw new EpochTableError(field, 'needs protocol 3 or newer');
+}
+
 /** Validates a member table. Throws an EpochTableError that names the invalid field. */
 export function checkEpochTable(table: EpochTable): void {
   const n = table.members.length;
@@ -220,6 +274,7 @@ export function checkEpochTable(table: EpochTable): void {
     checkKey(table.signatureScheme, `operators[${String(index)}]`, key);
   if (new Set(table.operators.map((key) => key.join())).size < table.operators.length)
     throw new EpochTableError('operators', 'a key appears twice');
+  checkOperatorFields(table);
   try {
     quorumByWeight(
       table.members.map((member) => member.weight),

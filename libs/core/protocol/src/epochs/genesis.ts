@@ -16,6 +16,7 @@ import {
   listAt,
   memberFromJson,
   memberToJson,
+  OPERATOR_KEYS,
   operatorsFromJson,
   operatorsToJson,
   SETTING_KEYS,
@@ -136,10 +137,10 @@ export const genesisToJson = ({ swarm, random, table, local }: Genesis): Record<
   ...(local === true ? { local } : {}),
   ...settingsToJson(table),
   members: table.members.map(memberToJson),
-  operators: operatorsToJson(table),
+  ...operatorsToJson(table),
 });
 
-const GENESIS_KEYS = ['format', 'swarm', 'random', 'local', ...SETTING_KEYS, 'members', 'operators'];
+const GENESIS_KEYS = ['format', 'swarm', 'random', 'local', ...SETTING_KEYS, 'members', ...OPERATOR_KEYS];
 
 /**
  * Parses and validates the JSON value of a `genesis.json` file. Throws an EpochTableError that names the invalid field.
@@ -161,7 +162,7 @@ export function genesisFromJson(value: unknown): Genesis {
       ...memberFromJson(member, `members[${String(index)}]`),
       isolated: false,
     })),
-    operators: operatorsFromJson(fields),
+    ...operatorsFromJson(fields),
   };
   checkReadTable(table);
   return { swarm, random: random as Digest, table, ...(local === true ? { local } : {}) };
