@@ -21,6 +21,10 @@ const LISTED = [
   },
   { files: [protocol('genesis-hotstuff'), client('decision-hotstuff')], said: /:8, sequence 9 of epoch 0: "c"$/ },
   { files: FAST, said: /:8, sequence 33 of epoch 1: "c"$/ },
+  {
+    files: [protocol('genesis'), client('decision-operators'), client('epochs-operators')],
+    said: /:8, sequence 161 of epoch 5: "c"$/,
+  },
 ];
 const SUMMED = [
   { files: [protocol('genesis-aggregate'), client('decision-aggregate')], said: /:8, sequence 1 of epoch 0: "c"$/ },

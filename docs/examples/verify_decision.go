@@ -128,6 +128,39 @@ type table struct {
 	ClientsMax            int `json:"clients_max"`
 	Members               []member
 	Operators             []string
+	OperatorThreshold     int      `json:"operator_threshold"`
+	OperatorNames         []string `json:"operator_names"`
+	Guards                []guard
+}
+
+type guard struct {
+	NodeID    string `json:"node_id"`
+	PublicKey string `json:"public_key"`
+	Role      string
+	Until     uint64
+}
+
+var guardRoles = map[string]int{"security-monitor": 1, "memory-logger": 2, "orchestrator": 3}
+
+// operatorFields returns the bytes of the fields that protocol 3 adds, or nil if all of them have their defaults (2.4).
+func (t table) operatorFields() []byte {
+	threshold := t.OperatorThreshold
+	if threshold == 0 {
+		threshold = 1
+	}
+	if threshold == 1 && len(t.OperatorNames) == 0 && len(t.Guards) == 0 {
+		return nil
+	}
+	data := join(number(2, threshold), number(2, len(t.OperatorNames)))
+	for _, name := range t.OperatorNames {
+		data = join(data, text(name))
+	}
+	data = join(data, number(2, len(t.Guards)))
+	for _, g := range t.Guards {
+		must(guardRoles[g.Role] != 0, "%q is not the role of a guard", g.Role)
+		data = join(data, text(g.NodeID), number(1, guardRoles[g.Role]), short(unbase64(g.PublicKey)), number(8, g.Until))
+	}
+	return data
 }
 
 // code encodes a field's first allowed name as 1, and its second as 2.
@@ -145,9 +178,11 @@ func bit(is bool) int {
 
 // bytes returns the canonical bytes of a member table (2.4).
 func (t table) bytes() []byte {
+	operatorFields := t.operatorFields()
+	flags := bit(t.WeightedVoting) + 2*bit(t.ThresholdKey) + 4*bit(operatorFields != nil)
 	data := join(number(8, t.Epoch), number(8, t.BaseSequence), code(t.Engine, "pbft", "hotstuff"),
 		code(t.SignatureScheme, "ed25519", "rsa-pss-2048"), code(t.CertificateForm, "signature-list", "bls-aggregate"),
-		code(t.LeaderElection, "round-robin", "reputation"), number(1, bit(t.WeightedVoting)+2*bit(t.ThresholdKey)),
+		code(t.LeaderElection, "round-robin", "reputation"), number(1, flags),
 		number(2, t.F), number(4, t.CheckpointInterval), number(4, t.WindowSize), number(4, t.BatchRequestsMax),
 		number(4, t.BatchBytesMax), number(8, t.LogTimeBoundMs), number(8, t.RequestLifetimeMaxMs), number(4, t.NonceWindow),
 		number(4, t.ClientsMax), number(2, len(t.Members)))
@@ -168,7 +203,7 @@ func (t table) bytes() []byte {
 	for _, key := range t.Operators {
 		data = join(data, short(unbase64(key)))
 	}
-	return data
+	return join(data, operatorFields)
 }
 
 type epoch struct {
@@ -184,7 +219,7 @@ func newEpoch(t table, swarmID []byte) epoch {
 			protocol = m.protocol()
 		}
 	}
-	must(protocol == 1 || protocol == 2, "epoch %d follows a protocol that this example does not know (7.10)", t.Epoch)
+	must(protocol >= 1 && protocol <= 3, "epoch %d follows a protocol that this example does not know (7.10)", t.Epoch)
 	return epoch{t, swarmID, hash("epoch-table", t.bytes()), protocol}
 }
 

@@ -46,11 +46,17 @@ def epoch_table(t, key, one):
         who = text(m["node_id"]) + short(key(m["public_key"])) + u32(m["weight"]) + u32(reputation)
         bls = key(m["bls_key"]) + key(m["bls_possession"]) if "bls_key" in m else b""
         return who + u8(m.get("isolated", False) + 2 * (m.get("protocol", 1) - 1)) + each(u8, text, m["capabilities"]) + bls
+    def guard(g):
+        role = {"security-monitor": 1, "memory-logger": 2, "orchestrator": 3}[g["role"]]
+        return text(g["node_id"]) + u8(role) + short(key(g["public_key"])) + u64(g["until"])
+    operator_fields = b""
+    if t.keys() & {"operator_threshold", "operator_names", "guards"}:
+        operator_fields = u16(t.get("operator_threshold", 1)) + each(u16, text, t.get("operator_names", [])) + each(u16, guard, t.get("guards", []))
     codes = [{"pbft": 1, "hotstuff": 2}[t["engine"]], {"ed25519": 1, "rsa-pss-2048": 2}[t["signature_scheme"]],
              {"signature-list": 1, "bls-aggregate": 2}[t["certificate_form"]], {"round-robin": 1, "reputation": 2}[t["leader_election"]]]
-    head = u64(t.get("epoch", 0)) + u64(t.get("base_sequence", 0)) + b"".join(map(u8, codes)) + u8(t["weighted_voting"] + 2 * t.get("threshold_key", False))
+    head = u64(t.get("epoch", 0)) + u64(t.get("base_sequence", 0)) + b"".join(map(u8, codes)) + u8(t["weighted_voting"] + 2 * t.get("threshold_key", False) + 4 * bool(operator_fields))
     settings = b"".join(size(t[name]) for name, size in sizes.items())
-    return head + settings + each(u16, member, t["members"]) + each(u16, lambda k: short(key(k)), t["operators"])
+    return head + settings + each(u16, member, t["members"]) + each(u16, lambda k: short(key(k)), t["operators"]) + operator_fields
 
 TABLE = epoch_table(genesis, b64, 1)
 TABLE_HASH = H("epoch-table", TABLE)
@@ -222,8 +228,8 @@ def proven_batch_digest(f):
     assert merkle_root(H("envelope", b64(f["envelope"])), b["index"] + 1, b["count"] + 1, b["path"]) == d
     return d
 
-def decision(f):
-    epochs(golden["epochs"]["fields"])
+def decision(f, chain="epochs"):
+    epochs(golden[chain]["fields"])
     t, table_hash = later[f["epoch"]]
     d, index = proven_batch_digest(f), {m["node_id"]: i for i, m in enumerate(t["members"])}
     assert f["table_hash"] == table_hash.hex() and f["swarm_id"] == SWARM_ID.hex() and f["sequence"] > t.get("base_sequence", 0)
@@ -351,7 +357,9 @@ def expected(name, f, g):
         return {}, ballot.check_record(f, genesis, TABLE_HASH, SWARM_ID, H)
     if name == "ballot-open":
         return {}, ballot.check_open_record(f, TABLE_HASH, SWARM_ID, H)
-    if name == "epochs-fast":
+    if name == "decision-operators":
+        return decision(f, "epochs-operators")
+    if name in ("epochs-fast", "epochs-operators"):
         return epochs(f)
     if name == "decision-fast":
         return decision_of_fast_path(f)

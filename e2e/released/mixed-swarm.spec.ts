@@ -114,7 +114,8 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
       await restart(member);
     }
     for (const { url } of protocol < PROTOCOL_VERSION ? swarm.members : []) {
-      expect((await swarm.member(0).decide('before'))['certificate']).not.toHaveProperty('prepares');
+      if (protocol === 1)
+        expect((await swarm.member(0).decide('before'))['certificate']).not.toHaveProperty('prepares');
       const told = await concordat('upgrade', '--server', url, '--genesis', join(swarm.folder, 'genesis.json'));
       expect(told).toMatchObject({ exitCode: 0, body: { status: 'effective' } });
     }

@@ -11,7 +11,7 @@ from .ed25519 import signed_by
 from .encoding import H, short, text, u8, u16, u32, u64, unbase64, unhex
 from .errors import must, well_formed
 
-PROTOCOL = 2
+PROTOCOL = 3
 KINDS = {"prePrepare": 1, "prepare": 2, "commit": 3, "checkpoint": 4, "vote": 16}
 CHOICES = {
     "engine": ["pbft", "hotstuff"],
@@ -30,13 +30,28 @@ NUMBERS = {
     "nonce_window": u32,
     "clients_max": u32,
 }
+GUARD_ROLES = ["security-monitor", "memory-logger", "orchestrator"]
+
+
+def _operator_fields(table: Json) -> bytes:
+    """Returns the bytes of the fields that protocol 3 adds. There are none if all these fields have their defaults."""
+    threshold = table.get("operator_threshold", 1)
+    names, guards = table.get("operator_names", []), table.get("guards", [])
+    if (threshold, names, guards) == (1, [], []):
+        return b""
+    data = u16(threshold) + u16(len(names)) + b"".join(map(text, names)) + u16(len(guards))
+    for guard in guards:
+        data += text(guard["node_id"]) + u8(GUARD_ROLES.index(guard["role"]) + 1)
+        data += short(unbase64(guard["public_key"])) + u64(guard["until"])
+    return data
 
 
 def table_bytes(table: Json) -> bytes:
     """Returns the canonical bytes of a member table (specification 2.4). The genesis is the member table of epoch 0."""
     data = u64(table.get("epoch", 0)) + u64(table.get("base_sequence", 0))
     data += b"".join(u8(names.index(table[key]) + 1) for key, names in CHOICES.items())
-    data += u8(table["weighted_voting"] + 2 * table.get("threshold_key", False))
+    operator_fields = _operator_fields(table)
+    data += u8(table["weighted_voting"] + 2 * table.get("threshold_key", False) + 4 * bool(operator_fields))
     data += b"".join(size(table[key]) for key, size in NUMBERS.items()) + u16(len(table["members"]))
     has_bls_keys = table["certificate_form"] == "bls-aggregate" or table.get("threshold_key", False)
     for member in table["members"]:
@@ -48,7 +63,8 @@ def table_bytes(table: Json) -> bytes:
             key, possession = unbase64(member["bls_key"]), unbase64(member["bls_possession"])
             must((len(key), len(possession)) == (48, 96), "a BLS key or proof of possession has the wrong length")
             data += key + possession
-    return data + u16(len(table["operators"])) + b"".join(short(unbase64(key)) for key in table["operators"])
+    data += u16(len(table["operators"])) + b"".join(short(unbase64(key)) for key in table["operators"])
+    return data + operator_fields
 
 
 class Epoch:

@@ -66,6 +66,15 @@ class GoldenFiles(unittest.TestCase):
         older = {key.replace("commits", "prepares"): value for key, value in golden("decision").items()}
         self.assertRaisesRegex(VerificationError, "no fast path", verify_decision, genesis, older)
 
+    def test_the_chain_proves_the_operator_threshold_the_names_and_the_guards(self) -> None:
+        genesis, certificate = golden("genesis"), golden("decision-operators")
+        self.assertEqual(verify_decision(genesis, certificate, golden("epochs-operators")), b'"c"')
+        for field, forged in ("operator_threshold", 1), ("operator_names", ["a", "b", "c"]), ("guards", []):
+            chain = golden("epochs-operators")
+            chain["changes"][-1]["table"][field] = forged
+            with self.assertRaisesRegex(VerificationError, "a different member table"):
+                verify_decision(genesis, certificate, chain)
+
     def test_a_ballot_holds_and_with_any_field_changed_does_not(self) -> None:
         for name, status in ("ballot", "chosen"), ("ballot-open", "approved"):
             self.assertEqual(verify_ballot(golden("genesis"), golden(name))["outcome"]["status"], status)

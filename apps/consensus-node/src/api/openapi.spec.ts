@@ -188,7 +188,12 @@ describe("what a member's document says", () => {
     await change('POST /api/v1/cluster/release', { kind: 'release', nonce: 3, ...stays });
     const rotated = proven(member.swarmId, 'n3', suite.generate());
     await change('POST /api/v1/cluster/rotate', { kind: 'rotate', nonce: 4, ...rotated });
-    await change('POST /api/v1/cluster/upgrade', { kind: 'upgrade', nonce: 5, ...stays, protocol: 3 });
+    await change('POST /api/v1/cluster/upgrade', {
+      kind: 'upgrade',
+      nonce: 5,
+      ...stays,
+      protocol: PROTOCOL_VERSION + 1,
+    });
     const score = { ...stays, behavior_score: 0.5, reason: 'late' };
     await change('POST /api/v1/reputation/update', { kind: 'reputation', nonce: 6, ...score });
     await change('POST /api/v1/cluster/leave', { kind: 'leave', nonce: 7, ...leaves, f: 0 });

@@ -107,7 +107,7 @@ export {
   type SignatureScheme,
   type TableGuard,
 } from './epochs/epoch-table';
-export { namedOperators, operatorThresholdOf, type NamedKey } from './epochs/operators';
+export { namedOperators, operatorFieldsOf, operatorThresholdOf, type NamedKey } from './epochs/operators';
 export {
   hasFastPath,
   hasOperatorThreshold,

@@ -60,6 +60,10 @@ describe('the verifier in a browser', () => {
     ['a chain of epochs', [epochs, genesis]],
     ['a decision of a later epoch', [golden('sdk/client', 'decision-epoch-1.json'), genesis, epochs]],
     [
+      'a decision of protocol 3',
+      [golden('sdk/client', 'decision-operators.json'), genesis, golden('sdk/client', 'epochs-operators.json')],
+    ],
+    [
       'a decision of the linear engine',
       [golden('sdk/client', 'decision-hotstuff.json'), golden('core/protocol', 'genesis-hotstuff.json')],
     ],

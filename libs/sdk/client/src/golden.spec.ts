@@ -113,6 +113,24 @@ function signedBy(
   };
 }
 
+/** Adds an epoch that n0, n1 and n2 certify, and returns their signatures. */
+function beginEpoch(known: Epochs, next: EpochTable): Signature[] {
+  const end = next.baseSequence;
+  const content = {
+    stateDigest: '32'.repeat(32) as Digest,
+    boundary: end,
+    nextTableHash: epochTableHash(portableHash, next),
+  };
+  const digest = checkpointDigest(portableHash, end, content);
+  const statement = { kind: 'checkpoint', epoch: known.newest.epoch, view: view(0), sequence: end, digest } as const;
+  const signed = signedBy(known.newest, statement, [0, 1, 2]);
+  known.add({ table: next, certificate: { sequence: end, content, signatures: signed.votes } });
+  return signed.explained;
+}
+
+const publicKeyOf = (name: string): Uint8Array =>
+  nacl.sign.keyPair.fromSeed(portableHash(asciiBytes(`concordat golden key of ${name}`))).publicKey;
+
 const first = new Committee(genesis.table, portableHash);
 const firstSlot = { view: view(6), sequence: sequence(9), digest: batch.digest };
 const firstCommits = signedBy(first, { kind: 'commit', epoch: epoch(0), ...firstSlot }, [0, 2, 3]);
@@ -128,24 +146,8 @@ const table: EpochTable = {
   })),
 };
 const second = new Committee(table, portableHash);
-const content = {
-  stateDigest: '32'.repeat(32) as Digest,
-  boundary: END,
-  nextTableHash: epochTableHash(portableHash, table),
-};
-const checkpoint = signedBy(
-  first,
-  {
-    kind: 'checkpoint',
-    epoch: epoch(0),
-    view: view(0),
-    sequence: END,
-    digest: checkpointDigest(portableHash, END, content),
-  },
-  [0, 1, 2],
-);
 const epochs = new Epochs(portableHash, genesis.table);
-epochs.add({ table, certificate: { sequence: END, content, signatures: checkpoint.votes } });
+const checkpoint = beginEpoch(epochs, table);
 
 const slot = { view: view(2), sequence: sequence(33), digest: batch.digest };
 const commits = signedBy(second, { kind: 'commit', epoch: epoch(1), ...slot }, [0, 1, 2, 3]);
@@ -155,28 +157,48 @@ const fastTable: EpochTable = {
   ...table,
   leaderElection: 'reputation',
   members: [1_000_000, 0, 500_000, 1_000_000, 1_000_000, 340_000].map((reputation, index) => {
-    const { publicKey } = nacl.sign.keyPair.fromSeed(portableHash(asciiBytes(`concordat golden key of n${index}`)));
+    const publicKey = publicKeyOf(`n${index}`);
     const nodeId = `n${index}` as NodeId;
     return { nodeId, publicKey, weight: 1, reputation, isolated: index === 3, protocol: 2, capabilities: [] };
   }),
 };
 const fast = new Committee(fastTable, portableHash);
-const upgrade = { ...content, nextTableHash: fast.hash };
-const upgraded = signedBy(
-  first,
-  {
-    kind: 'checkpoint',
-    epoch: epoch(0),
-    view: view(0),
-    sequence: END,
-    digest: checkpointDigest(portableHash, END, upgrade),
-  },
-  [0, 1, 2],
-);
 const fastEpochs = new Epochs(portableHash, genesis.table);
-fastEpochs.add({ table: fastTable, certificate: { sequence: END, content: upgrade, signatures: upgraded.votes } });
+const upgraded = beginEpoch(fastEpochs, fastTable);
 const fastSlot = { ...slot, view: view(19) };
 const firstVotes = fast.voters.map((voter) => signedBy(fast, firstVoteOf(fast, fastSlot, voter), [voter]));
+
+/** Alternative epochs with protocol 3: without its optional fields, with each of them alone, and with all of them. */
+const operatorNames = ['north', 'south', 'west'];
+const guards = (['orchestrator', 'security-monitor', 'memory-logger'] as const).map((role, index) => ({
+  nodeId: `guard-${index}`,
+  role,
+  publicKey: publicKeyOf(role),
+  until: 1_900_000_000_000 + index,
+}));
+const operatorEpochs = new Epochs(portableHash, genesis.table);
+const operatorCheckpoints = [
+  {},
+  { operatorThreshold: 3 },
+  { operatorNames },
+  { guards },
+  { operatorThreshold: 2, operatorNames, guards },
+].flatMap((fields, index) =>
+  beginEpoch(operatorEpochs, {
+    ...genesis.table,
+    epoch: epoch(index + 1),
+    baseSequence: sequence(END * (index + 1)),
+    members: genesis.table.members.map((member) => ({ ...member, protocol: 3 })),
+    operators: operatorNames.map(publicKeyOf),
+    ...fields,
+  }),
+);
+const operatorSlot = { ...slot, sequence: sequence(161) };
+const operatorCommits = signedBy(
+  operatorEpochs.newest,
+  { kind: 'commit', epoch: epoch(5), ...operatorSlot },
+  [0, 1, 3],
+);
 
 /** The genesis of a similar swarm that uses HotStuff and has only one epoch. */
 const linear = genesisFromJson(
@@ -325,7 +347,7 @@ const goldens: Readonly<Record<string, unknown>> = {
       'Epoch 0 ended with sequence 32; n3 is isolated in epoch 1. `fields` is what a member answers and a verifier reads.',
     fields: epochChainToJson(epochs, SWARM_ID, epoch(0), 1),
     table_hashes: [second.hash],
-    signatures: checkpoint.explained,
+    signatures: checkpoint,
   },
   'decision-epoch-1.json': {
     name: 'decision certificate of epoch 1',
@@ -340,7 +362,7 @@ const goldens: Readonly<Record<string, unknown>> = {
       'Another end of epoch 0 than in epochs.json: n4 and n5 join, n3 is isolated, and members lead by reputation.',
     fields: epochChainToJson(fastEpochs, SWARM_ID, epoch(0), 1),
     table_hashes: [fast.hash],
-    signatures: upgraded.explained,
+    signatures: upgraded,
   },
   'decision-fast.json': {
     name: 'decision certificate of the fast path',
@@ -351,6 +373,26 @@ const goldens: Readonly<Record<string, unknown>> = {
       certificate: { ...fastSlot, signatures: firstVotes.flatMap((one) => one.votes), unanimous: true },
     }),
     signatures: firstVotes.flatMap((one) => one.explained),
+  },
+  'epochs-operators.json': {
+    name: 'chain of epochs with protocol 3',
+    description:
+      'Epoch 1 has none of the optional fields. Epoch 2 has an operator threshold, epoch 3 names of operators, epoch 4 guards, and epoch 5 all three.',
+    fields: epochChainToJson(operatorEpochs, SWARM_ID, epoch(0), 5),
+    table_hashes: operatorEpochs.all.slice(1).map(({ hash }) => hash),
+    signatures: operatorCheckpoints,
+  },
+  'decision-operators.json': {
+    name: 'decision certificate of protocol 3',
+    description:
+      "The client's second request in batch.json, decided at sequence 161 in epoch 5 of epochs-operators.json.",
+    fields: buildDecisionCertificate({
+      ...{ hash: portableHash, committee: operatorEpochs.newest, swarmId: SWARM_ID, batch },
+      envelopeIndex: 1,
+      requestIndex: 1,
+      certificate: { ...operatorSlot, signatures: operatorCommits.votes },
+    }),
+    signatures: operatorCommits.explained,
   },
   'swarm-key.json': {
     name: 'key of the swarm in epoch 1',
@@ -426,6 +468,14 @@ describe('golden files', () => {
       reason: expect.stringContaining('is invalid') as string,
     });
     expect(verdictOn({ prepares, commits: prepares })).toMatchObject({ holds: false });
+  });
+
+  it('the certificate of protocol 3 holds, and fails if the chain names another operator threshold', () => {
+    const text = JSON.stringify(fieldsOf('epochs-operators.json'));
+    const verdictWith = (chainText: string) =>
+      verifyDecision(fieldsOf('decision-operators.json'), genesis, primitives, { chain: JSON.parse(chainText) });
+    expect(verdictWith(text)).toMatchObject({ holds: true, epoch: 5 });
+    expect(verdictWith(text.replace('"operator_threshold":2', '"operator_threshold":3')).holds).toBe(false);
   });
 
   it('the certificate of the linear engine holds, and fails without one of its blocks', () => {

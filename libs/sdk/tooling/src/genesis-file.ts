@@ -6,6 +6,7 @@ import {
   EpochTableError,
   genesisFromJson,
   genesisToJson,
+  operatorFieldsOf,
   PROTOCOL_VERSION,
   toHex,
   type CertificateForm,
@@ -14,6 +15,7 @@ import {
   type LeaderElection,
   type MemberOptions,
   type SignatureScheme,
+  type TableGuard,
 } from '@concordat/protocol';
 import { messageOf, systemCode, usageError } from './errors';
 import { readJson } from './input-file';
@@ -33,6 +35,10 @@ export function createGenesis(options: {
   readonly f?: number;
   /** Public keys of the operators, who may change the member table. */
   readonly operators?: readonly Uint8Array[];
+  /** The number of operators that must approve a change. Defaults to 1. */
+  readonly operatorThreshold?: number;
+  readonly operatorNames?: readonly string[];
+  readonly guards?: readonly TableGuard[];
   readonly leaderElection?: LeaderElection;
   readonly weightedVoting?: boolean;
   readonly engine?: EngineName;
@@ -54,6 +60,7 @@ export function createGenesis(options: {
       protocol: options.protocol ?? PROTOCOL_VERSION,
       members,
       operators,
+      ...operatorFieldsOf(options),
       signatureScheme: scheme,
       leaderElection,
       weightedVoting,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { weightsByReputation } from '@concordat/consensus';
 import { readKeyFile, signatureSuite } from '@concordat/crypto';
-import { genesisFromJson, toBase64Url, type Genesis } from '@concordat/protocol';
+import { genesisFromJson, PROTOCOL_VERSION, toBase64Url, type Genesis } from '@concordat/protocol';
 import { EXIT } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
@@ -86,9 +86,10 @@ describe('concordat genesis', () => {
 
   it('founds a swarm with the newest protocol, or with an older one that is asked for', async () => {
     const founded = (...more: string[]) => run(['genesis', ...memberArgs(4), ...more]);
-    expect(parsed((await founded()).out).table.members[0]?.protocol).toBe(2);
+    expect(parsed((await founded()).out).table.members[0]?.protocol).toBe(PROTOCOL_VERSION);
+    expect(parsed((await founded('--protocol-version', '2')).out).table.members[0]?.protocol).toBe(2);
     expect((await founded('--protocol-version', '1')).out).toMatch(/^(?!.*"protocol")\{.*"members"/s);
-    expect(await founded('--protocol-version', '3')).toMatchObject({ exitCode: EXIT.usage });
+    expect(await founded('--protocol-version', String(PROTOCOL_VERSION + 1))).toMatchObject({ exitCode: EXIT.usage });
   });
 
   it('weighs members by their reputations when no weights are given', async () => {
