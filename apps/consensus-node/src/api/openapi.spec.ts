@@ -14,6 +14,7 @@ import {
   utf8Text,
   ZERO_DIGEST,
   type Operation as Change,
+  PROTOCOL_VERSION,
 } from '@concordat/protocol';
 import { createMetrics } from '@concordat/telemetry';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
