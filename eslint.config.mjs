@@ -179,7 +179,7 @@ const CONSTANT_MESSAGE = {
  */
 const TIME_STAMPS = [
   'apps/consensus-node/src/clocks/system-clock.ts',
-  'libs/platform/service/src/guard-settings.ts',
+  'libs/platform/service/src/guard/guard-standing.ts',
   'libs/platform/service/src/page/page-answers.ts',
   'libs/sdk/client/src/swarm/{epoch-confirmer,signed-access,swarm-client,swarm-time}.ts',
   'libs/sdk/client/src/{state/signed-channel,testing/state-link,tickets/with-ticket}.ts',

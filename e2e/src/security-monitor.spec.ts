@@ -64,7 +64,7 @@ describe('a security monitor', () => {
     const { operators } = swarm.genesis.table;
     const verify = suite.verify.bind(suite);
     const id = swarmId(nativeHash, swarm.genesis);
-    const reader = new NoteReader({ swarmId: id, operators: () => operators, verify, now: Date.now });
+    const reader = new NoteReader({ swarmId: id, table: () => ({ operators }), verify, now: Date.now });
     bus.subscribe(subjects.threat(NAME, 'report'), (bytes) => {
       const heard = reader.read('threat', JSON.parse(Buffer.from(bytes).toString()));
       if (isNoteRefusal(heard)) throw new Error(heard.refused);

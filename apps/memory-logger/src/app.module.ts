@@ -35,9 +35,9 @@ import { createLoggerMetrics, type LoggerMetrics } from './metrics';
       readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),
       after: { module: AuditLogModule, provider: AUDIT_LOG },
     }),
-    MetricsModule.forRoot(({ identity, settings }: LoggerConfig, bus) => {
+    MetricsModule.forRoot(({ settings }: LoggerConfig, bus) => {
       const metrics = createLoggerMetrics();
-      metrics.standing.follow(bus, identity.appointment, settings);
+      metrics.standing.follow(bus, settings);
       return metrics;
     }),
   ],
@@ -55,6 +55,8 @@ import { createLoggerMetrics, type LoggerMetrics } from './metrics';
         onFatal: OnFatal,
       ) => {
         metrics.damaged.set(log instanceof LogDamage ? 1 : 0);
+        // A damaged logger does not follow the member table, so it knows only its signed appointment.
+        metrics.standing.setAppointmentEnd(identity.appointment?.value.until ?? NaN);
         return log instanceof LogDamage
           ? new DamagedLogger(identity, log.message, bus, logger)
           : new MemoryLogger({ identity, settings, bus, metrics, logger, onFatal, files: log });

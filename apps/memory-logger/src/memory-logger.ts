@@ -3,8 +3,8 @@ import { askMembers, EpochFollower, type SwarmClient, type VerifierPrimitives } 
 import { clientOnBus } from '@concordat/client/internal';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
-import { DAY_MS, subjectsOf } from '@concordat/protocol';
-import { type GuardIdentity, type ServiceLogger } from '@concordat/service';
+import { DAY_MS, subjectsOf, type Epochs } from '@concordat/protocol';
+import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, StorageFailure } from '@concordat/storage';
 import { type LoggerPort } from './api/log-api';
 import { type LoggerSettings } from './config';
@@ -57,6 +57,7 @@ export class MemoryLogger implements LoggerPort {
   private readonly primitives: VerifierPrimitives;
   private readonly ask: ReturnType<typeof askMembers>;
   private readonly follower: EpochFollower;
+  readonly standing: GuardStanding;
   /** Used only to have a quorum confirm the current epoch. */
   private readonly client: SwarmClient;
   private readonly journal: Journal;
@@ -90,6 +91,12 @@ export class MemoryLogger implements LoggerPort {
       onEpoch: () => logger.info({ epoch: this.follower.epochs.newest.epoch }, 'a new epoch has started'),
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
     });
+    this.standing = new GuardStanding({
+      identity,
+      role: 'memory-logger',
+      table: () => this.follower.epochs.newest.table,
+      logger,
+    });
     this.journal = new Journal({
       files,
       now: () => Math.max(Date.now(), this.logTime),
@@ -121,6 +128,10 @@ export class MemoryLogger implements LoggerPort {
 
   get isConnected(): boolean {
     return this.options.bus.status() === 'connected';
+  }
+
+  get epochs(): Epochs {
+    return this.follower.epochs;
   }
 
   get copyMissing(): string | undefined {
@@ -157,6 +168,9 @@ export class MemoryLogger implements LoggerPort {
       position,
     );
     this.feed = feed;
+    // Learn the current member table first. The genesis may accept notes that the current table rejects.
+    await this.follower.catchUp();
+    this.standing.check();
     bus.subscribe(subjects.allThreats, (bytes, subject) => threats.onMessage(bytes, subject));
     bus.subscribe(subjects.event('decided'), () => this.wake('decisions'));
     this.repeat('heads', () => this.witnessHeads(), { restMs: this.options.settings.HEAD_INTERVAL_MS });
@@ -312,6 +326,7 @@ export class MemoryLogger implements LoggerPort {
     const unwitnessed = new Unwitnessed();
     metrics.sampleBeforeScrape(() => {
       const witnessed = this.witnessed?.size ?? 0;
+      metrics.standing.setAppointmentEnd(this.standing.until);
       metrics.size.set(this.files.durableSize);
       metrics.bytes.set(this.files.bytes);
       metrics.witnessed.set(witnessed);

@@ -36,9 +36,9 @@ import { WebSocketProxy } from './web-socket-proxy';
       readBody: readJson,
       after: { module: SavedStateModule, provider: SavedState },
     }),
-    MetricsModule.forRoot(({ identity, settings }: OrchestratorConfig, bus) => {
+    MetricsModule.forRoot(({ settings }: OrchestratorConfig, bus) => {
       const metrics = createOrchestratorMetrics();
-      metrics.standing.follow(bus, identity.appointment, settings);
+      metrics.standing.follow(bus, settings);
       return metrics;
     }),
   ],

@@ -5,7 +5,7 @@ import { encodeEvidence, evidenceId, evaluateForIsolation } from '@concordat/evi
 import { NoteReader, NoteWriter, type ProtectionLevel, type Response } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
 import { type Committee, errorMessage, fromBase64Url, subjectsOf, toBase64Url } from '@concordat/protocol';
-import { type GuardIdentity, type ServiceHealth, type ServiceLogger } from '@concordat/service';
+import { type GuardIdentity, type ServiceHealth, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { z } from 'zod';
 import { type OrchestratorMetrics } from './metrics';
 import { type ChangeOutcome, MemberChanges } from './respond/change-members';
@@ -51,6 +51,7 @@ const utf8 = new TextEncoder();
  */
 export class Orchestrator {
   private readonly follower: EpochFollower;
+  private readonly standing: GuardStanding;
   private readonly ask: Ask;
   private readonly notes: NoteWriter;
   private readonly reports: Reports;
@@ -85,9 +86,15 @@ export class Orchestrator {
       onEpoch: () => logger.info({ epoch: this.committee.epoch }, 'a new epoch has started'),
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
     });
+    this.standing = new GuardStanding({
+      identity,
+      role: 'orchestrator',
+      table: () => this.follower.epochs.newest.table,
+      logger,
+    });
+    options.metrics.sampleBeforeScrape(() => options.metrics.standing.setAppointmentEnd(this.standing.until));
     this.notes = new NoteWriter(swarmId, signer, Date.now, appointment);
-    const operators = (): readonly Uint8Array[] => this.committee.table.operators;
-    const reader = new NoteReader({ swarmId, operators, verify, now: Date.now });
+    const reader = new NoteReader({ swarmId, table: () => this.committee.table, verify, now: Date.now });
     const isMember = (name: string): boolean => this.committee.indexOf(name) !== undefined;
     this.reports = new Reports({ notes: reader, isMember, monotonicMs });
     this.members = new Members(this.ask, this.notes, committee);
@@ -130,17 +137,19 @@ export class Orchestrator {
 
   health(): ServiceHealth {
     const status = this.options.bus.status() === 'connected' ? 'healthy' : 'deaf';
-    return { status, protection_level: this.level };
+    return this.standing.addTo({ status, protection_level: this.level });
   }
 
   /** Subscribes to threat reports and starts the periodic checks of the swarm. */
   async start(): Promise<void> {
     const { bus, identity } = this.options;
+    // Learn the current member table first. The genesis may accept notes that the current table rejects.
+    await this.follower.catchUp();
+    this.standing.check();
     bus.subscribe(subjectsOf(identity.genesis.swarm).allThreats, (bytes, subject) => {
       if (subject.endsWith('.evidence')) this.onEvidence(new Uint8Array(bytes));
       else if (subject.endsWith('.report')) this.onReport(bytes);
     });
-    await this.follower.catchUp();
     this.every(SCAN_EVERY_MS, () => this.scan());
     this.every(STATUS_EVERY_MS, () => this.publishStatus());
     this.auditSoon();

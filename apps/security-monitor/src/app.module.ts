@@ -25,9 +25,9 @@ import { SecurityMonitor } from './security-monitor';
   imports: [
     LoggerModule,
     GuardModule.forRoot({ service: 'security-monitor', readBody: readJson }),
-    MetricsModule.forRoot(({ identity, settings }: MonitorConfig, bus) => {
+    MetricsModule.forRoot(({ settings }: MonitorConfig, bus) => {
       const metrics = createMonitorMetrics();
-      metrics.standing.follow(bus, identity.appointment, settings);
+      metrics.standing.follow(bus, settings);
       return metrics;
     }),
   ],

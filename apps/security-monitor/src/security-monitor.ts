@@ -10,6 +10,7 @@ import {
   MemberTraffic,
   type ServiceHealth,
   type ServiceLogger,
+  GuardStanding,
 } from '@concordat/service';
 import { type DetectionSettings, isSignersFault, type MemberScore, ThreatWatch } from '@concordat/threat-detection';
 import { type MonitorMetrics } from './metrics';
@@ -42,6 +43,7 @@ const [utf8, text] = [new TextEncoder(), new TextDecoder()];
  */
 export class SecurityMonitor {
   private readonly follower: EpochFollower;
+  private readonly standing: GuardStanding;
   private readonly messageVerifiers: MessageVerifiers;
   private readonly traffic: MemberTraffic;
   private readonly watch: ThreatWatch;
@@ -71,13 +73,19 @@ export class SecurityMonitor {
       },
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
     });
+    this.standing = new GuardStanding({
+      identity,
+      role: 'security-monitor',
+      table: () => this.follower.epochs.newest.table,
+      logger,
+    });
     this.messageVerifiers = new MessageVerifiers(this.epochs, swarmId);
     this.watch = new ThreatWatch(this.epochs, detection);
     this.protection = new Protection(level);
     this.notes = new NoteWriter(swarmId, signer, Date.now, appointment);
     this.reader = new NoteReader({
       swarmId,
-      operators: () => this.epochs.newest.table.operators,
+      table: () => this.epochs.newest.table,
       verify: primitives.verifySignature,
       now: Date.now,
     });
@@ -99,11 +107,13 @@ export class SecurityMonitor {
   async start(): Promise<void> {
     const { bus, identity } = this.options;
     this.traffic.listen(bus);
+    // Learn the current member table first. The genesis may accept notes that the current table rejects.
+    await this.follower.catchUp();
+    this.standing.check();
     bus.subscribe(subjectsOf(identity.genesis.swarm).allThreats, (bytes, subject) => {
       if (subject.endsWith('.evidence')) this.onEvidence(new Uint8Array(bytes));
       else if (subject.endsWith('.response')) this.onResponse(bytes);
     });
-    await this.follower.catchUp();
     this.timer = setInterval(() => this.evaluate(), EVALUATE_EVERY_MS);
   }
 
@@ -119,7 +129,8 @@ export class SecurityMonitor {
 
   health(): ServiceHealth {
     const { epoch, n } = this.epochs.newest;
-    return { status: this.isConnected ? 'healthy' : 'deaf', epoch, members: n, protection_level: this.level };
+    const status = this.isConnected ? 'healthy' : 'deaf';
+    return this.standing.addTo({ status, epoch, members: n, protection_level: this.level });
   }
 
   /** Returns the currently active threats. */
@@ -208,6 +219,7 @@ export class SecurityMonitor {
   }
 
   private sample(): void {
+    this.options.metrics.standing.setAppointmentEnd(this.standing.until);
     const { metrics } = this.options;
     metrics.messages.reset();
     metrics.messages.inc(this.validMessages);

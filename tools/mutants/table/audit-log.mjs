@@ -46,7 +46,7 @@ export const AUDIT_LOG = [
     name: 'anybody-has-a-log',
     section: '12',
     rule: "A logger requires an operator's appointment.",
-    patches: [patch('audit-log/head', 'validateAppointment(appointment, basis, timeMs) ??', 'undefined ??')],
+    patches: [patch('audit-log/head', 'validateAppointment(appointment, basis, timeMs)', 'undefined')],
     killers: [test('modules/log-heads/log-heads', 'a log of a logger that nobody appointed')],
   },
   {

@@ -29,9 +29,9 @@ export async function fetchLog(api: HttpApi): Promise<LogFile> {
       from = next;
       continue;
     }
-    const { swarm_id, head, appointment, receipts } = last;
+    const { swarm_id, head, appointment, epochs, receipts } = last;
     if (head === null) throw new CliError(EXIT.no, 'EMPTY_LOG', `${api.server} has logged nothing yet.`);
-    const header = JSON.stringify({ format: LOG_FORMAT, swarm_id, head, appointment, receipts });
+    const header = JSON.stringify({ format: LOG_FORMAT, swarm_id, head, appointment, epochs, receipts });
     const read = readLogText(`${[header, ...lines].join('\n')}\n`);
     if ('header' in read) return read;
     throw noLog(api, read.reason);

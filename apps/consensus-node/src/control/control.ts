@@ -47,10 +47,9 @@ export class Control {
     this.clients = new ClientLimit(settings.local.CLIENT_RATE_MIN, monotonicMs);
     this.timeoutJitter = new TimeoutJitter(() => randomInt(RANDOM_STEPS) / RANDOM_STEPS, monotonicMs);
     this.isolation = new IsolationClock(monotonicMs);
-    const operators = (): readonly Uint8Array[] => member.committee.table.operators;
     this.handler = new ControlHandler({
       nodeId,
-      notes: new NoteReader({ swarmId, operators, verify, now: () => systemClock.now() }),
+      notes: new NoteReader({ swarmId, table: () => member.committee.table, verify, now: () => systemClock.now() }),
       committee,
       view: () => member.state().view,
       giveUp: (view) => host().giveUp(view),

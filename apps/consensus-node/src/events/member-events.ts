@@ -41,11 +41,10 @@ export class MemberEvents {
   constructor(private readonly options: MemberEventsOptions) {
     const { identity, committee, clock } = options;
     const { swarmId, nodeId, genesis } = identity;
-    const operators = (): readonly Uint8Array[] => committee().table.operators;
     const suite = signatureSuite(genesis.table.signatureScheme);
     const notes = new NoteReader({
       swarmId,
-      operators,
+      table: () => committee().table,
       verify: (...signed) => suite.verify(...signed),
       now: () => clock.now(),
     });

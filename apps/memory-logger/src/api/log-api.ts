@@ -2,16 +2,21 @@ import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { type LogEntry, type LogHead, signHead } from '@concordat/audit-log';
 import { ENTRY_PROOF_FORMAT, LOG_FORMAT } from '@concordat/client';
 import { type Signed } from '@concordat/guards';
-import { toHex } from '@concordat/protocol';
-import { type GuardIdentity, type HandlersOf, healthHandler } from '@concordat/service';
+import { toHex, type Epochs } from '@concordat/protocol';
+import { type GuardIdentity, type HandlersOf, healthHandler, type GuardStanding } from '@concordat/service';
 import { type AuditLogFiles } from '@concordat/storage';
 import { type WitnessedHead } from '../log/head-witness';
+import { credentialsOf } from './credentials';
 
 /** The parts of the memory logger that the API handlers use. */
 export interface LoggerPort {
   readonly identity: GuardIdentity;
   /** The log's files. Undefined if the log was found damaged at startup. */
   readonly files: AuditLogFiles | undefined;
+  /** Absent if the log was found damaged at startup. */
+  readonly standing?: GuardStanding;
+  /** The verified epochs. Absent if the log was found damaged at startup. */
+  readonly epochs?: Epochs;
   readonly damage: string | undefined;
   readonly witnessed: WitnessedHead | undefined;
   readonly sequence: number;
@@ -30,7 +35,7 @@ type LogPage = Extract<AnswerOf<'list_log_entries'>, { entries: unknown }>;
 export function loggerHandlers(logger: LoggerPort): HandlersOf<'memory-logger'> {
   const log = new LogApi(logger);
   return {
-    ...healthHandler(() => log.status()),
+    ...healthHandler(() => logger.standing?.addTo(log.status()) ?? log.status()),
     get_log_status: () => log.status(),
     list_log_entries: (request) => log.entries(request),
     export_log: (request) => log.export(request),
@@ -78,16 +83,14 @@ export class LogApi {
 
   /**
    * Returns a page of entries with everything that is needed to verify the page offline: a signed log head, the
-   * logger's appointment by an operator, and the receipts for pruned entries.
+   * logger's appointment, and the receipts for pruned entries. Only the last page has the epoch chain.
    */
   async export({ from, limit }: InputOf<'export_log'>): Promise<AnswerOf<'export_log'>> {
-    const { identity } = this.logger;
-    const { appointment } = identity;
     const page = await this.page(from ?? this.oldest, limit);
     return {
       ...page,
       head: this.headAt(page.from + page.entries.length),
-      appointment,
+      ...credentialsOf(this.logger.identity, page.next === null ? this.logger.epochs : undefined),
       receipts: this.files.archive.receipts.slice(-RECEIPTS_MAX),
     };
   }
@@ -99,13 +102,12 @@ export class LogApi {
     this.checkDurable('size', size);
     const { tree } = this.files.chain;
     const path = this.within('size', () => tree.path(index, size)).map(toHex);
-    const { appointment } = this.logger.identity;
     return {
       format: ENTRY_PROOF_FORMAT,
       entry: JSON.parse(text) as LogEntry,
       path,
       head: this.headAt(size),
-      appointment,
+      ...credentialsOf(this.logger.identity, this.logger.epochs),
     };
   }
 

@@ -50,8 +50,12 @@ export class ThreatFeed {
 
   constructor(private readonly options: ThreatFeedOptions) {
     const { basis, follower, now, monotonicMs } = options;
-    const operators = (): readonly Uint8Array[] => follower.epochs.newest.table.operators;
-    this.reader = new NoteReader({ swarmId: basis.swarmId, verify: basis.verify, operators, now });
+    this.reader = new NoteReader({
+      swarmId: basis.swarmId,
+      verify: basis.verify,
+      table: () => follower.epochs.newest.table,
+      now,
+    });
     this.rateLimit = new SenderRateLimit(monotonicMs);
   }
 

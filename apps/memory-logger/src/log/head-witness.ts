@@ -80,7 +80,11 @@ export class HeadWitness {
     const head: LogHead = { log: nodeId, size, root: toHex(tree.root(size)) };
     const proof = from === 0 ? [] : tree.consistency(from, size).map(toHex);
     try {
-      await ask('cluster.witness', { head: signHead(swarmId, head, signer), appointment, proof });
+      await ask('cluster.witness', {
+        head: signHead(swarmId, head, signer),
+        ...(appointment && { appointment }),
+        proof,
+      });
     } finally {
       // Ask all members for the recorded head, whether the submission succeeded or failed. A success reported by one
       // member cannot be trusted. A rejection may mean that the members have already recorded a later head.

@@ -15,6 +15,10 @@ import {
   type Shaped,
   type Signed,
   type SignedAppointment,
+  listedAppointment,
+  recordWith,
+  type GuardAuthority,
+  type Shape,
 } from '@concordat/guards';
 import {
   canonicalJson,
@@ -43,15 +47,17 @@ export const signedHead = signedShape(headShape);
 
 /** The maximum number of hashes in a consistency proof: two per tree level. */
 const PROOF_MAX = 128;
-const growthShape = record({
+const growthFields = {
   head: signedHead,
-  appointment: signedAppointment,
   /**
    * The proof that this head extends the last head that the members recorded for this log. It is empty for the first
    * head.
    */
   proof: listOf(hex, PROOF_MAX),
-});
+};
+const growthShape = recordWith(growthFields, { appointment: signedAppointment });
+/** Before protocol 3, the appointment is required. The order of the fields determines which error is reported. */
+const appointedGrowthShape = record({ head: signedHead, appointment: signedAppointment, proof: growthFields.proof });
 /**
  * The payload of a `log_head` request, which asks the members to record the current size and root of an audit log (Spec
  * §12.6).
@@ -65,9 +71,10 @@ export const signHead = (swarmId: Digest, head: LogHead, signer: KeySigner): Sig
 export const encodeGrowth = (growth: LogGrowth): Uint8Array => utf8Bytes(canonicalJson(growth));
 
 /** Validates a JSON value as a `log_head` request. Returns an error message if it is invalid. */
-export function growthIn(json: unknown): LogGrowth | string {
+export function growthIn(json: unknown, needsAppointment = false): LogGrowth | string {
+  const shape: Shape<LogGrowth> = needsAppointment ? appointedGrowthShape : growthShape;
   try {
-    return growthShape(json, '');
+    return shape(json, '');
   } catch (error) {
     if (error instanceof ShapeError) return error.message;
     throw error;
@@ -75,25 +82,25 @@ export function growthIn(json: unknown): LogGrowth | string {
 }
 
 /** Parses an encoded `log_head` request, accepting only canonical JSON. Returns an error message if it is invalid. */
-export function readGrowth(value: Uint8Array): LogGrowth | string {
+export function readGrowth(value: Uint8Array, needsAppointment = false): LogGrowth | string {
   let json: unknown;
   try {
     json = JSON.parse(utf8Text(value));
   } catch {
     return 'the request must be JSON text in UTF-8';
   }
-  const growth = growthIn(json);
+  const growth = growthIn(json, needsAppointment);
   return typeof growth === 'string' || equalBytes(encodeGrowth(growth), value)
     ? growth
     : 'the request must be canonical JSON';
 }
 
 /** The inputs that are needed to verify a head. */
-export interface HeadBasis {
+export interface HeadBasis extends GuardAuthority {
   readonly hash: Hash;
   readonly swarmId: Digest;
-  /** The operator keys of the current member table. */
-  readonly operators: readonly Uint8Array[];
+  /** True from protocol 3 on. */
+  readonly hasTableGuards?: boolean;
   readonly verify: KeyVerifier;
 }
 
@@ -120,16 +127,20 @@ export function validateGrowth(
  */
 export function validateHead(
   head: Signed<LogHead>,
-  appointment: SignedAppointment,
+  appointment: SignedAppointment | undefined,
   basis: HeadBasis,
   timeMs: number,
 ): string | undefined {
-  const { role, public_key: key, node_id: nodeId } = appointment.value;
+  const listed = listedAppointment(basis, head.key, timeMs);
+  const guard = listed ?? appointment?.value;
+  if (guard === undefined)
+    return `the member table has no current appointment for the key that signed the head of ${head.value.log}`;
+  const { role, public_key: key, node_id: nodeId } = guard;
   if (role !== 'memory-logger') return `a guard with the role ${role} may not write a log`;
   if (key !== head.key) return 'the appointment is for a different key';
   if (nodeId !== head.value.log) return `the appointment is for a different log: ${nodeId}`;
   return (
-    validateAppointment(appointment, basis, timeMs) ??
+    (listed ? undefined : appointment && validateAppointment(appointment, basis, timeMs)) ??
     (isSignedByItsKey('log-head', basis.swarmId, head, basis.verify) ? undefined : "the head's signature is invalid")
   );
 }

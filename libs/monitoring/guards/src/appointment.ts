@@ -1,4 +1,4 @@
-import { toBase64Url, type Digest } from '@concordat/protocol';
+import { toBase64Url, type Digest, operatorThresholdOf, type EpochTable } from '@concordat/protocol';
 import { base64Url, id, integer, oneOf, record, type Shaped } from './shape';
 import { isSignedByItsKey, signedShape, signValue, type KeyVerifier, type KeySigner, type Signed } from './signed';
 
@@ -48,16 +48,33 @@ export const appoint = (
     operator,
   );
 
+/** The fields of a member table that determine which keys may act as guards or operators. */
+export type GuardAuthority = Pick<EpochTable, 'operators' | 'operatorThreshold' | 'guards'>;
+
+/** Returns the appointment that the member table lists for a base64url key, unless it has expired at `nowMs`. */
+export function listedAppointment(
+  { guards = [] }: GuardAuthority,
+  key: string,
+  nowMs: number,
+): Appointment | undefined {
+  const guard = guards.find(({ publicKey }) => toBase64Url(publicKey) === key);
+  if (guard === undefined || nowMs > guard.until) return undefined;
+  return { format: APPOINTMENT_FORMAT, node_id: guard.nodeId, role: guard.role, public_key: key, until: guard.until };
+}
+
 /**
- * Verifies an appointment at the time `nowMs`, and returns an error message if it is invalid. `operators` contains the
- * operator keys of the current member table.
+ * Verifies a signed appointment against the current member table at the time `nowMs`, and returns an error message if
+ * it is invalid.
  */
 export function validateAppointment(
   appointment: SignedAppointment,
-  basis: { readonly swarmId: Digest; readonly operators: readonly Uint8Array[]; readonly verify: KeyVerifier },
+  basis: GuardAuthority & { readonly swarmId: Digest; readonly verify: KeyVerifier },
   nowMs: number,
 ): string | undefined {
   const { key, value } = appointment;
+  const threshold = operatorThresholdOf(basis);
+  if (threshold > 1)
+    return `one operator signed the appointment of ${value.node_id}, but the operator threshold is ${String(threshold)}`;
   if (!basis.operators.some((operator) => toBase64Url(operator) === key))
     return 'the appointment is not signed by an operator of this swarm';
   if (nowMs > value.until) return `the appointment of ${value.node_id} has expired`;

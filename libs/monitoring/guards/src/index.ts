@@ -2,7 +2,10 @@ export {
   appoint,
   validateAppointment,
   GUARD_ROLES,
+  listedAppointment,
   signedAppointment,
+  type Appointment,
+  type GuardAuthority,
   type GuardRole,
   type SignedAppointment,
 } from './appointment';
@@ -28,6 +31,7 @@ export {
   listOf,
   oneOf,
   record,
+  recordWith,
   ShapeError,
   text,
   variants,

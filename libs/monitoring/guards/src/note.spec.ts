@@ -1,5 +1,5 @@
 import { asciiBytes, digest, equalBytes, portableHash } from '@concordat/protocol';
-import { appoint, type GuardRole } from './appointment';
+import { appoint, type GuardRole, type GuardAuthority } from './appointment';
 import { type MemberCommand } from './command';
 import { isNoteRefusal, NOTE_AGE_MAX_MS, type NoteKind, NoteReader, NoteWriter, type SignedNote } from './note';
 import { type KeyVerifier, type KeySigner } from './signed';
@@ -20,7 +20,7 @@ const appointed = (role: GuardRole, until = NOW + 1, by = operator, publicKey = 
   appoint(swarmId, { nodeId: 'g', role, publicKey, until }, by);
 const writer = (role: GuardRole, at = NOW) => new NoteWriter(swarmId, guard, () => at, appointed(role));
 const reader = (of = swarmId) =>
-  new NoteReader({ swarmId: of, operators: () => [operator.publicKey], verify, now: () => NOW });
+  new NoteReader({ swarmId: of, table: () => ({ operators: [operator.publicKey] }), verify, now: () => NOW });
 
 const leave: MemberCommand = { kind: 'view-change', epoch: 0, view: 3 };
 const threat: Threat = {
@@ -81,7 +81,12 @@ describe('a note', () => {
   it('counts after a clock was set back that its writer and its reader share, though the writer began anew', () => {
     let now = NOW + 3_600_000;
     const writes = () => new NoteWriter(swarmId, guard, () => now, appointed('orchestrator', NOW + 7_200_000));
-    const reads = new NoteReader({ swarmId, operators: () => [operator.publicKey], verify, now: () => now });
+    const reads = new NoteReader({
+      swarmId,
+      table: () => ({ operators: [operator.publicKey] }),
+      verify,
+      now: () => now,
+    });
     expect(outcome('command', writes().write('command', leave), reads)).toBe('heard g');
     now = NOW;
     expect(outcome('command', writes().write('command', leave), reads)).toBe('heard g');
@@ -134,5 +139,37 @@ describe('a note', () => {
     expect(named({ ...threat, certainty: 'sure' })).toBe('value.content.certainty must be one of proven, suspected');
     const { members: _, ...rest } = threat;
     expect(named(rest)).toBe('value.content.members is missing');
+  });
+});
+
+describe('with an operator threshold of 2', () => {
+  const listed = { nodeId: 'listed', role: 'orchestrator', publicKey: guard.publicKey, until: NOW } as const;
+  const readerOf = (guards: NonNullable<GuardAuthority['guards']>): NoteReader => {
+    const table = { operators: [operator.publicKey, signer('second').publicKey], operatorThreshold: 2, guards };
+    return new NoteReader({ swarmId, table: () => table, verify, now: () => NOW });
+  };
+  const bare = (key: KeySigner): SignedNote => new NoteWriter(swarmId, key, () => NOW).write('command', leave);
+
+  it("one operator's note is rejected", () => {
+    expect(outcome('command', bare(operator), readerOf([]))).toMatch('the operator threshold is 2');
+  });
+
+  it("one operator's appointment is rejected", () => {
+    const note = writer('orchestrator').write('command', leave);
+    expect(outcome('command', note, readerOf([]))).toMatch('the operator threshold is 2');
+  });
+
+  it('a listed guard is accepted with or without its old appointment, and is no operator', () => {
+    for (const note of [bare(guard), writer('orchestrator').write('command', leave)])
+      expect(readerOf([listed]).read('command', note)).toMatchObject({ sender: 'listed', isOperator: false });
+  });
+
+  it('a listed guard is rejected after its term', () => {
+    expect(outcome('command', bare(guard), readerOf([{ ...listed, until: NOW - 1 }]))).toMatch('not signed by');
+  });
+
+  it('an appointment does not change the role of a listed guard', () => {
+    const note = writer('orchestrator').write('command', leave);
+    expect(outcome('command', note, readerOf([{ ...listed, role: 'memory-logger' }]))).toMatch('may not send');
   });
 });

@@ -1,5 +1,12 @@
-import { toBase64Url, type Digest, dropOldest } from '@concordat/protocol';
-import { validateAppointment, signedAppointment, type GuardRole, type SignedAppointment } from './appointment';
+import { toBase64Url, type Digest, dropOldest, operatorThresholdOf } from '@concordat/protocol';
+import {
+  validateAppointment,
+  signedAppointment,
+  type GuardRole,
+  type SignedAppointment,
+  listedAppointment,
+  type GuardAuthority,
+} from './appointment';
 import { memberCommandShape, operatorCommandShape } from './command';
 import { responseShape } from './response';
 import { anyObject, integer, record, ShapeError, type Shape, type Shaped } from './shape';
@@ -22,7 +29,8 @@ export type NoteKind = keyof typeof CONTENTS;
 export type NoteContent<K extends NoteKind> = Shaped<(typeof CONTENTS)[K]>;
 
 /**
- * The guard roles that may send each kind of note. Operators, whose keys are in the member table, may send every kind.
+ * The guard roles that may send each kind of note. An operator may send every kind, but only while the operator
+ * threshold is 1.
  */
 const SPEAKERS: Readonly<Record<NoteKind, readonly GuardRole[]>> = {
   threat: ['security-monitor', 'memory-logger'],
@@ -47,7 +55,7 @@ interface Note<K extends NoteKind> {
 
 /** A signed note, as it is sent in JSON. */
 export type SignedNote<K extends NoteKind = NoteKind> = Signed<Note<K>> & {
-  /** The guard's appointment; absent in an operator's note. */
+  /** The guard's signed appointment. An operator has none, and a guard that the member table lists needs none. */
   readonly appointment?: SignedAppointment;
 };
 
@@ -59,6 +67,8 @@ export interface VerifiedNote<K extends NoteKind> {
   readonly sender: string;
   readonly isOperator: boolean;
 }
+
+type Sender = Pick<VerifiedNote<NoteKind>, 'sender' | 'isOperator'>;
 
 /** The reason why a note was rejected. */
 export interface NoteRefusal {
@@ -103,8 +113,8 @@ export class NoteWriter {
 /** The swarm data and functions that are needed to verify notes. */
 export interface NoteBasis {
   readonly swarmId: Digest;
-  /** Returns the operator keys of the current member table. */
-  readonly operators: () => readonly Uint8Array[];
+  /** Returns the current member table. */
+  readonly table: () => GuardAuthority;
   readonly verify: KeyVerifier;
   readonly now: () => number;
 }
@@ -129,7 +139,7 @@ export class NoteReader {
   }
 
   private verify<K extends NoteKind>(kind: K, note: SignedNote<K>): VerifiedNote<K> | NoteRefusal {
-    const { value, key, appointment } = note;
+    const { value, key } = note;
     const { basis } = this;
     const now = basis.now();
     if (Math.abs(now - value.at) > NOTE_AGE_MAX_MS)
@@ -139,26 +149,27 @@ export class NoteReader {
     if (!isNewerThan(this.lastOf.get(key) ?? -1, value.at, now))
       return { refused: 'the note is a replay, or arrived out of order' };
     const sender = this.senderOf(kind, note, now);
-    if (typeof sender !== 'string') return sender;
+    if (isNoteRefusal(sender)) return sender;
     if (!isSignedByItsKey('note', basis.swarmId, { value, key, signature: note.signature }, basis.verify))
       return { refused: "the note's signature is invalid" };
     this.remember(key, value.at);
-    return { at: value.at, content: value.content, sender, isOperator: appointment === undefined };
+    return { at: value.at, content: value.content, ...sender };
   }
 
-  private senderOf(kind: NoteKind, { key, appointment }: SignedNote, now: number): string | NoteRefusal {
-    const { basis } = this;
-    const operators = basis.operators();
-    if (appointment === undefined)
-      return operators.some((operator) => toBase64Url(operator) === key)
-        ? key
-        : { refused: 'the note is not signed by an operator of this swarm or by an appointed guard' };
-    const { role, public_key: publicKey, node_id: nodeId } = appointment.value;
+  private senderOf(kind: NoteKind, { key, appointment }: SignedNote, now: number): Sender | NoteRefusal {
+    const { swarmId, verify } = this.basis;
+    const table = this.basis.table();
+    const listed = listedAppointment(table, key, now);
+    const guard = listed ?? appointment?.value;
+    if (guard === undefined) return operatorSender(table, key);
+    const { role, public_key: publicKey, node_id: nodeId } = guard;
     if (publicKey !== key) return { refused: 'the appointment is for a different key' };
     if (!SPEAKERS[kind].includes(role))
       return { refused: `a guard with the role '${role}' may not send this kind of note` };
-    const problem = validateAppointment(appointment, { ...basis, operators }, now);
-    return problem === undefined ? nodeId : { refused: problem };
+    const problem = listed
+      ? undefined
+      : appointment && validateAppointment(appointment, { ...table, swarmId, verify }, now);
+    return problem === undefined ? { sender: nodeId, isOperator: false } : { refused: problem };
   }
 
   private remember(key: string, at: number): void {
@@ -166,6 +177,15 @@ export class NoteReader {
     this.lastOf.set(key, at);
     dropOldest(this.lastOf, SPEAKERS_MAX);
   }
+}
+
+function operatorSender(table: GuardAuthority, key: string): Sender | NoteRefusal {
+  if (!table.operators.some((operator) => toBase64Url(operator) === key))
+    return { refused: 'the note is not signed by an operator of this swarm or by an appointed guard' };
+  const threshold = operatorThresholdOf(table);
+  if (threshold > 1)
+    return { refused: `one operator signed the note, but the operator threshold is ${String(threshold)}` };
+  return { sender: key, isOperator: true };
 }
 
 const signedNote =

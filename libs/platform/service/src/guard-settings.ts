@@ -1,14 +1,15 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, existsSync } from 'node:fs';
 import { fileJson, JsonFileError, KeyFileError, nativeHash, readKeyFile, signatureSuite } from '@concordat/crypto';
 import {
-  validateAppointment,
   type KeyVerifier,
   type KeySigner,
   ShapeError,
   signedAppointment,
   type SignedAppointment,
+  isSignedByItsKey,
+  listedAppointment,
 } from '@concordat/guards';
-import { type Digest, type Genesis, swarmId, toBase64Url } from '@concordat/protocol';
+import { type Digest, type Genesis, swarmId, toBase64Url, isId } from '@concordat/protocol';
 import { z } from 'zod';
 import { readGenesis } from './genesis-setting';
 import { ADDRESS_SETTINGS, type Environment, readSettings, type SettingProblem, SettingsError } from './settings';
@@ -19,8 +20,16 @@ export const GUARD_SETTINGS = {
   GENESIS_FILE: z.string(),
   /** File with the guard's private key. Only its owner may have read permission. */
   KEY_FILE: z.string(),
-  /** File with the appointment that an operator signed for the guard's key. It contains the guard's name. */
-  APPOINTMENT_FILE: z.string(),
+  /**
+   * File with the appointment that an operator signed for the guard's key. A guard that the member table lists needs
+   * none.
+   */
+  APPOINTMENT_FILE: z.string().default(''),
+  /** The guard's name, if neither an appointment file nor the genesis names the guard. If unset, its role is used. */
+  NODE_ID: z
+    .string()
+    .refine((text) => text === '' || isId(text), 'must match [A-Za-z0-9_-]{1,63}')
+    .default(''),
   ...ADDRESS_SETTINGS,
 };
 
@@ -30,7 +39,8 @@ export interface GuardIdentity {
   readonly swarmId: Digest;
   readonly genesis: Genesis;
   readonly signer: KeySigner;
-  readonly appointment: SignedAppointment;
+  /** Undefined if the guard relies on the member table alone. */
+  readonly appointment: SignedAppointment | undefined;
 }
 
 type Schemas = Readonly<Record<string, z.ZodType>> & typeof GUARD_SETTINGS;
@@ -44,19 +54,26 @@ export function configureGuard<S extends Schemas>(
 ) {
   const { settings, problems: found } = readSettings(schemas, defaults, env);
   const problems = [...found];
-  const { GENESIS_FILE, KEY_FILE, APPOINTMENT_FILE } = settings as { readonly [K in keyof Schemas]?: string };
+  const {
+    GENESIS_FILE,
+    KEY_FILE,
+    APPOINTMENT_FILE = '',
+    NODE_ID = '',
+  } = settings as { readonly [K in keyof Schemas]?: string };
   const genesis = GENESIS_FILE === undefined ? undefined : readGenesis(GENESIS_FILE, problems);
-  if (genesis === undefined || KEY_FILE === undefined || APPOINTMENT_FILE === undefined)
-    throw new SettingsError(problems);
+  if (genesis === undefined || KEY_FILE === undefined) throw new SettingsError(problems);
   const signer = readSigner(KEY_FILE, genesis, problems);
-  const appointment = readAppointment(APPOINTMENT_FILE, problems);
+  const listed = signer && listedAppointment(genesis.table, toBase64Url(signer.publicKey), 0);
+  // The container image and the chart set APPOINTMENT_FILE for every guard.
+  const hasNoFile = APPOINTMENT_FILE === '' || (listed !== undefined && !existsSync(APPOINTMENT_FILE));
+  const appointment = hasNoFile ? undefined : readAppointment(APPOINTMENT_FILE, problems);
   if (signer !== undefined && appointment !== undefined) {
     const fault = appointmentError(appointment, { signer, genesis, role });
     if (fault !== undefined) problems.push({ key: 'APPOINTMENT_FILE', message: `${fault} (${APPOINTMENT_FILE})` });
   }
-  if (signer === undefined || appointment === undefined || problems.length > 0) throw new SettingsError(problems);
+  if (signer === undefined || problems.length > 0) throw new SettingsError(problems);
   const identity: GuardIdentity = {
-    nodeId: appointment.value.node_id,
+    nodeId: (appointment?.value ?? listed)?.node_id ?? (NODE_ID || role),
     swarmId: swarmId(nativeHash, genesis),
     genesis,
     signer,
@@ -94,6 +111,10 @@ function whyNoAppointment(error: unknown): string {
   return error instanceof JsonFileError ? error.message : `cannot be read: ${String(error)}`;
 }
 
+/**
+ * Checks only what does not depend on the current member table. Operators may have changed since the genesis, and the
+ * table may have renewed the guard. `GuardStanding` checks the rest while the guard runs.
+ */
 function appointmentError(
   appointment: SignedAppointment,
   { signer, genesis, role }: { readonly signer: KeySigner; readonly genesis: Genesis; readonly role: string },
@@ -104,9 +125,6 @@ function appointmentError(
   const { table } = genesis;
   const suite = signatureSuite(table.signatureScheme);
   const verify: KeyVerifier = (key, bytes, signature) => suite.verify(key, bytes, signature);
-  return validateAppointment(
-    appointment,
-    { swarmId: swarmId(nativeHash, genesis), operators: table.operators, verify },
-    Date.now(),
-  );
+  const isSigned = isSignedByItsKey('appointment', swarmId(nativeHash, genesis), appointment, verify);
+  return isSigned ? undefined : "the appointment's signature is invalid, or is for another swarm";
 }

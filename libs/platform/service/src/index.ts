@@ -46,3 +46,4 @@ export {
 } from './settings';
 export { onWebSockets } from './web-sockets';
 export { webSocketCaller } from './access/web-socket-caller';
+export { GuardStanding } from './guard/guard-standing';

@@ -14,14 +14,12 @@ export function createGuardMetrics(meters: Meters) {
     "Expiry time of this guard's appointment, in seconds since 1970.",
   );
   return {
-    follow(
-      connection: MeteredBus,
-      appointment: { readonly value: { readonly until: number } },
-      files: CertificateFiles,
-    ): void {
+    follow(connection: MeteredBus, files: CertificateFiles): void {
       bus.follow(connection);
       certificates.follow(files);
-      end.set(appointment.value.until / 1_000);
+    },
+    setAppointmentEnd(untilMs: number): void {
+      end.set(untilMs / 1_000);
     },
   };
 }

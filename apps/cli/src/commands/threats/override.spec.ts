@@ -25,7 +25,7 @@ describe('overrides', () => {
     genesis = readGenesisFile(file('genesis.json'));
     reader = new NoteReader({
       swarmId: swarmId(nativeHash, genesis),
-      operators: () => genesis.table.operators,
+      table: () => genesis.table,
       verify: (key, bytes, signature) => suite.verify(key, bytes, signature),
       now: Date.now,
     });

@@ -52,7 +52,7 @@ export class LogHeads implements LogHeadsView {
   private readonly byLog: Map<string, WitnessedHead>;
 
   /**
-   * `basis` contains the epoch's operators, who appoint the loggers. `known` are the heads carried over from the
+   * `basis` contains the epoch's operators and guards. `known` are the heads carried over from the
    * previous epoch.
    */
   constructor(
@@ -106,7 +106,7 @@ export class LogHeads implements LogHeadsView {
     // Only gateways may submit log heads, because a gateway verifies a head before submitting it. If clients could
     // submit heads, any client could make all members waste time on invalid signatures.
     if (signer.kind !== 'gateway') return refuse('only gateways may submit log heads');
-    const growth = readGrowth(value);
+    const growth = readGrowth(value, this.basis.hasTableGuards !== true);
     if (typeof growth === 'string') return refuse(growth);
     const { head, appointment, proof } = growth;
     const last = this.byLog.get(head.value.log);

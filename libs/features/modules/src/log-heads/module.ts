@@ -1,9 +1,13 @@
 import type { Module, ModuleContext } from '@concordat/consensus';
+import { hasOperatorThreshold } from '@concordat/protocol';
 import { outcomeOf } from '../outcome';
 import { LogHeads, type LogHeadsView, type WitnessedHead } from './log-heads';
 
 const logHeadsOf = ({ hash, swarmId, committee, verify }: ModuleContext, known: readonly WitnessedHead[]): LogHeads =>
-  new LogHeads({ hash, swarmId, operators: committee.table.operators, verify }, known);
+  new LogHeads(
+    { ...committee.table, hasTableGuards: hasOperatorThreshold(committee.table), hash, swarmId, verify },
+    known,
+  );
 
 /** The latest head of each audit log (Spec §12.6). */
 export const logHeadsModule: Module<LogHeadsView, never> = {

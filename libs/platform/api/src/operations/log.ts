@@ -1,7 +1,7 @@
 import type { KeptEntry, LogEntry, LogHead, PruningReceipt } from '@concordat/audit-log';
 import type { Signed, SignedAppointment } from '@concordat/guards';
 import { z } from 'zod';
-import { digest, named, specified, text, texts, unchecked, whole, openEnum, yesNo } from '../answer-fields';
+import { digest, named, specified, text, texts, unchecked, whole, openEnum, yesNo, added } from '../answer-fields';
 import { NOT_ORDERED } from '../errors';
 import { topic } from '../operation';
 import { fields, flag, integer, limit } from '../request-fields';
@@ -76,6 +76,11 @@ const receipts = z.array(unchecked(specified<Signed<PruningReceipt>>('12.6')));
 const signedHead = {
   head: unchecked(specified<Signed<LogHead>>('12.6').nullable()),
   appointment: unchecked(specified<SignedAppointment>('12.1')),
+  epochs: added(
+    '0.3.0',
+    z.unknown(),
+    'The epoch chain up to a member table that appoints the logger, if the genesis does not.',
+  ),
 };
 const page = z.object({
   format: text,

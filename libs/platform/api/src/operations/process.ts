@@ -58,9 +58,15 @@ export const GUARD = topic('This process', ['validator', 'security-monitor', 'me
       'Health',
       z.looseObject({
         status: text.describe(
-          '`deaf` means that the guard cannot reach the broker, or that the broker rejects a required subscription.',
+          '`deaf` means that the guard cannot reach the broker, or that the broker rejects a required subscription. `unappointed` means that members reject the messages of the guard.',
         ),
         broker_problem: added('0.3.0', text, 'The subscriptions that the broker rejected, if any.'),
+        appointment: added(
+          '0.3.0',
+          z.unknown(),
+          "The guard's signed appointment, if it has one (specification, 12.1).",
+        ),
+        appointment_problem: added('0.3.0', text, 'The reason why the guard is not appointed, if any.'),
       }),
     ),
     statuses: [200, 503],

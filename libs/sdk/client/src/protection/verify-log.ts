@@ -1,7 +1,6 @@
 import {
   baseOf,
   FIRST,
-  validateHead,
   validateReceipts,
   readEntry,
   signedHead,
@@ -17,13 +16,12 @@ import {
   isSignedByItsKey,
   listOf,
   oneOf,
-  record,
   ShapeError,
   signedAppointment,
   anyObject,
   type Signed,
-  type SignedAppointment,
   type Shaped,
+  recordWith,
 } from '@concordat/guards';
 import {
   canonicalJson,
@@ -35,10 +33,12 @@ import {
   verifyMerklePath,
   type Genesis,
 } from '@concordat/protocol';
+import { type AcrossEpochs } from '../epochs/epoch-chain';
 import { parseExactly } from '../json/exact-json';
 import { CertificateError } from '../json/json-fields';
 import { must, verdictOf, type DecisionRefusal } from '../verdict';
 import type { VerifierPrimitives } from '../verifier';
+import { checkHead } from './verify-head';
 
 /** The `format` field of an exported audit log. */
 export const LOG_FORMAT = 'concordat.log.v1';
@@ -46,25 +46,33 @@ export const LOG_FORMAT = 'concordat.log.v1';
 export const ENTRY_PROOF_FORMAT = 'concordat.log-entry.v1';
 
 const RECEIPTS_MAX = 100_000;
-const headerShape = record({
-  format: oneOf([LOG_FORMAT]),
-  swarm_id: hex,
-  /** The signed log head that covers all entries in the file. */
-  head: signedHead,
-  appointment: signedAppointment,
-  /**
-   * The logger's signed statements about entries that it has pruned, oldest first. The last statement determines the
-   * log's first remaining entry.
-   */
-  receipts: listOf(signedReceipt, RECEIPTS_MAX),
-});
-const proofShape = record({
-  format: oneOf([ENTRY_PROOF_FORMAT]),
-  entry: anyObject,
-  path: listOf(hex, 64),
-  head: signedHead,
-  appointment: signedAppointment,
-});
+/** The epoch chain up to a member table that appoints the logger, if the genesis does not. */
+const chainField = { epochs: anyObject };
+const headerShape = recordWith(
+  {
+    format: oneOf([LOG_FORMAT]),
+    swarm_id: hex,
+    /** The signed log head that covers all entries in the file. */
+    head: signedHead,
+    appointment: signedAppointment,
+    /**
+     * The logger's signed statements about entries that it has pruned, oldest first. The last statement determines the
+     * log's first remaining entry.
+     */
+    receipts: listOf(signedReceipt, RECEIPTS_MAX),
+  },
+  chainField,
+);
+const proofShape = recordWith(
+  {
+    format: oneOf([ENTRY_PROOF_FORMAT]),
+    entry: anyObject,
+    path: listOf(hex, 64),
+    head: signedHead,
+    appointment: signedAppointment,
+  },
+  chainField,
+);
 
 /** An exported audit log: its signed header, and the JSON text of each entry. */
 export interface LogFile {
@@ -131,16 +139,20 @@ function entryIn(text: string, index: number): string {
  * Verifies an exported audit log offline against the genesis. Pass log heads (size and Merkle root) that you obtained
  * earlier as `heads`. Verification then fails if any entry that those heads cover has changed (Spec §12.6). An invalid
  * log returns `holds: false`.
+ *
+ * Pass the current epoch chain in `across`. Without it, the verifier cannot know that the operator who signed the
+ * logger's appointment was removed, or that the operator threshold was raised.
  */
 export const verifyLogFile = (
   { header, entries }: LogFile,
   genesis: Genesis,
   primitives: VerifierPrimitives,
   heads: KnownHeads = [],
+  across: AcrossEpochs = {},
 ): LogProof | DecisionRefusal =>
   verdictOf(() => {
-    const { head, appointment, receipts } = header;
-    checkHead(head, appointment, genesis, primitives);
+    const { head, receipts } = header;
+    checkHead(header, genesis, primitives, across);
     must(header.swarm_id === swarmId(primitives.hash, genesis), 'swarm_id does not match the genesis');
     const base = checkReceipts(receipts, head, genesis, primitives);
     const verdict = verifyLog(primitives.hash, entries, [...heads, head.value], base);
@@ -159,10 +171,12 @@ export const verifyEntry = (
   genesis: Genesis,
   primitives: VerifierPrimitives,
   heads: KnownHeads = [],
+  across: AcrossEpochs = {},
 ): EntryProof | DecisionRefusal =>
   shaped(() => {
-    const { entry, path, head, appointment } = proofShape(proof, '');
-    checkHead(head, appointment, genesis, primitives);
+    const parsed = proofShape(proof, '');
+    const { entry, path, head } = parsed;
+    checkHead(parsed, genesis, primitives, across);
     const { log, size, root } = head.value;
     const known = heads.find((each) => each.size === size);
     must(known === undefined || known.root === root, "the proof's log head differs from the known head of that size");
@@ -180,18 +194,6 @@ export const verifyEntry = (
     must(isIncluded, 'the Merkle proof in path does not show the entry at its index in the log');
     return { holds: true, log, size, root, entry: read };
   });
-
-function checkHead(
-  head: Signed<LogHead>,
-  appointment: SignedAppointment,
-  genesis: Genesis,
-  { hash, verifySignature: verify }: VerifierPrimitives,
-): void {
-  const basis = { hash, swarmId: swarmId(hash, genesis), operators: genesis.table.operators, verify };
-  // Pass time 0 to ignore expiry: an old log remains valid after its logger's appointment has ended.
-  const error = validateHead(head, appointment, basis, 0);
-  must(error === undefined, `head: ${error ?? ''}`);
-}
 
 function checkReceipts(
   receipts: readonly Signed<PruningReceipt>[],

@@ -86,7 +86,7 @@ export class AttackObserver {
     const suite = signatureSuite(genesis.table.signatureScheme);
     this.notes = new NoteReader({
       swarmId,
-      operators: () => swarm.committee.table.operators,
+      table: () => swarm.committee.table,
       verify: (key, bytes, signature) => suite.verify(key, bytes, signature),
       now: () => Date.now(),
     });
