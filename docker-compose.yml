@@ -79,10 +79,11 @@ services:
     security_opt: [no-new-privileges:true]
     read_only: true
     network_mode: none
+    environment: [OPERATORS, OPERATOR_THRESHOLD]
     entrypoint: [sh, -euc]
     command:
       - |
-        node /concordat/app/main.cjs provision --out /identities --nodes ${MEMBERS:-4} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
+        node /concordat/app/main.cjs provision --out /identities --nodes ${MEMBERS:-4} $${OPERATORS:+--operators $$OPERATORS} $${OPERATOR_THRESHOLD:+--operator-threshold $$OPERATOR_THRESHOLD} --swarm ${SWARM:-local} --host ${ADDRESS:-127.0.0.1} ${HOST_NAME:-localhost}
         chown -R 10001:10001 /identities/*
     volumes:
       - authority:/identities/authority

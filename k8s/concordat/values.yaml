@@ -21,6 +21,10 @@ identities:
   provision: true
   # Secrets are named <prefix>-<identity>. If empty, the prefix is the release's full name, such as prod-concordat.
   secretPrefix: ''
+  # The number of operator keys that the Job generates, and the number of operators that must approve a change. A
+  # threshold of 0 means a majority. After installation, change both with `concordat operator`.
+  operators: 1
+  operatorThreshold: 0
   # Additional options for `concordat provision`, such as ['--protocol', 'hotstuff']. They apply only when the genesis
   # is created.
   options: []

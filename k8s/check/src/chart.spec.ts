@@ -72,6 +72,16 @@ describe('the chart', () => {
     expect([pod.env['SHUTDOWN_DELAY_MS'], pod.graceSeconds]).toEqual([delay, graceSeconds]);
   });
 
+  it('founds the swarm with several operators, and refuses a threshold that they cannot reach', () => {
+    const { objects, notes } = renderChart([join(VALUES, 'everything.yaml')]);
+    const job = podTemplates(objects).find(({ owner }) => owner.endsWith('-provision'));
+    expect(job?.spec.initContainers?.[0]?.args).toEqual(
+      expect.arrayContaining(['--operators=3', '--operator-threshold=2']),
+    );
+    expect(notes).toContain('operator-2.json');
+    expect(() => podOf('provision', '{ identities: { operatorThreshold: 2 } }')).toThrow('identities.operators is 1');
+  });
+
   it('is what `helm lint` wants', () => {
     expect(spawnSync(process.env['HELM_BIN'] ?? '', ['lint', '--strict', CHART], { encoding: 'utf8' }).status).toBe(0);
   });

@@ -1,6 +1,10 @@
 {{- if .Values.identities.provision }}
 {{- $name := printf "%s-provision" (include "concordat.name" .) }}
 {{- $api := include "concordat.name" . }}
+{{- $operators := int (default 1 .Values.identities.operators) }}
+{{- if gt (int .Values.identities.operatorThreshold) $operators }}
+{{- fail (printf "identities.operatorThreshold is %d, but identities.operators is %d: lower the threshold, or add operators" (int .Values.identities.operatorThreshold) $operators) }}
+{{- end }}
 {{- $servers := list }}
 {{- if not .Values.nats.externalUrl }}
 {{- range $index := until (int .Values.nats.servers) }}
@@ -77,6 +81,10 @@ spec:
             - --out=/swarm/identities
             - --swarm={{ .Values.swarm }}
             - --nodes={{ .Values.members.founders }}
+            - --operators={{ $operators }}
+            {{- with .Values.identities.operatorThreshold }}
+            - --operator-threshold={{ . }}
+            {{- end }}
             - --nats-store=/data
             {{- with .Values.nats.jetstreamDomain }}
             - --jetstream-domain={{ . }}

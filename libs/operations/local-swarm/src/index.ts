@@ -5,7 +5,15 @@ export { controlPath, isUp } from './control/control-socket';
 export { ControlClient, ControlServer, type Detours } from './control/control';
 export { requestStop } from './control/stop-request';
 export { readAddresses, removeAddresses, writeAddresses, type Addresses } from './folder/address-file';
-export { appointmentText, appointWith, guardCredentials } from './folder/guard-credentials';
+export {
+  appointmentText,
+  appointWith,
+  guardCredentials,
+  TABLE_TERM_END,
+  tableGuardIn,
+} from './folder/guard-credentials';
+export { checkOperatorForm, foundingThreshold, type OperatorForm } from './folder/operator-form';
+export { createOperatorKeys, numberedKeyFiles } from './folder/operator-keys';
 export { DEFAULT_SWARM, openSwarmState, type SwarmState } from './folder/state-folder';
 export { checkForm, PROFILES, settingsOf, type SwarmForm } from './folder/swarm-form';
 export { DEFAULT_GUARDS_PORT, GUARDS, LocalGuards, type GuardName } from './local-guards';

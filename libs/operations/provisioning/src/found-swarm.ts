@@ -1,15 +1,23 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
-import { checkForm, settingsOf, type SwarmForm } from '@concordat/local-swarm';
+import { GUARD_ROLES } from '@concordat/guards';
+import {
+  checkForm,
+  checkOperatorForm,
+  createOperatorKeys,
+  foundingThreshold,
+  settingsOf,
+  tableGuardIn,
+  type OperatorForm,
+  type SwarmForm,
+} from '@concordat/local-swarm';
 import { equalBytes, type Genesis, isId, needsBlsKeys, type SignatureScheme, swarmId } from '@concordat/protocol';
 import {
   createGenesis,
   createMemberKeys,
   genesisText,
   keyFileOf,
-  makeKey,
-  OPERATOR_KEY,
   readGenesisFile,
   readMemberKey,
   usageError,
@@ -17,7 +25,7 @@ import {
 import { type Files } from './files';
 
 /** The settings of a new swarm. */
-export interface Founding extends SwarmForm {
+export interface Founding extends SwarmForm, OperatorForm {
   /** The number of members. Defaults to the number in an existing genesis, or to four. */
   readonly nodes?: number;
   readonly swarm: string;
@@ -54,7 +62,7 @@ function genesisIn(out: string): Genesis | undefined {
 }
 
 /**
- * Returns the genesis of the swarm in `out`. If there is none, creates the members' keys, the operator's key and the
+ * Returns the genesis of the swarm in `out`. If there is none, creates the members' keys, the operators' keys and the
  * genesis. The genesis is written last, so keys without a genesis come from an interrupted run and are reused. Throws a
  * CliError on failure.
  */
@@ -65,16 +73,20 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
     checkFounding(out, there, founding);
     return there;
   }
+  const operatorThreshold = foundingThreshold(founding);
   const nodes = founding.nodes ?? DEFAULT_NODES;
   const settings = settingsOf(founding, nodes, f);
   const members = createMemberKeys(out, nodes, scheme, needsBlsKeys(settings));
   for (const { nodeId } of members) files.note(keyFileOf(out, nodeId));
-  const operatorFile = join(out, 'operator', OPERATOR_KEY);
   files.folder(join(out, 'operator'));
-  const operator = existsSync(operatorFile) ? readMemberKey(operatorFile) : makeKey(operatorFile, scheme);
-  files.note(operatorFile);
+  const operatorKeys = createOperatorKeys(join(out, 'operator'), founding.operators ?? 1, scheme);
+  for (const { file } of operatorKeys) files.note(file);
+  const operators = operatorKeys.map(({ publicKey }) => publicKey);
+  // With a threshold, one operator's signature cannot appoint a guard.
+  const guards = operatorThreshold > 1 ? GUARD_ROLES.map((role) => tableGuardIn(join(out, role), role, scheme)) : [];
+  for (const { role } of guards) files.note(keyFileOf(out, role));
   const genesis = createGenesis({
-    ...{ swarm, members, scheme, operators: [operator.publicKey], ...settings },
+    ...{ swarm, members, scheme, operators, operatorThreshold, guards, ...settings },
     ...(f === undefined ? {} : { f }),
   });
   const genesisFile = join(out, 'operator', 'genesis.json');
@@ -90,6 +102,7 @@ function checkFounding(out: string, { swarm, table }: Genesis, founding: Foundin
   if (nodes !== table.members.length)
     throw usageError(`${out} contains a swarm of ${table.members.length} members, but --nodes is ${nodes}: ${way}.`);
   checkForm(out, founding, table, way);
+  checkOperatorForm(out, founding, table);
   for (const { nodeId, publicKey } of table.members) {
     const file = keyFileOf(out, nodeId);
     if (!existsSync(file))

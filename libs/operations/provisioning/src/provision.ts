@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GUARD_ROLES } from '@concordat/guards';
 import { guardCredentials } from '@concordat/local-swarm';
-import { type Genesis } from '@concordat/protocol';
+import { operatorThresholdOf, type Genesis } from '@concordat/protocol';
 import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@concordat/tooling';
 import type { Subject } from './authority';
 import { brokerConfig } from './broker-config';
@@ -56,7 +56,13 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
     makeKey(keyFileOf(out, name), table.signatureScheme);
     files.note(keyFileOf(out, name));
   }
-  for (const role of GUARD_ROLES) appointGuard(files, out, genesis, role);
+  for (const role of GUARD_ROLES) {
+    if (operatorThresholdOf(table) === 1) appointGuard(files, out, genesis, role);
+    else if (!existsSync(keyFileOf(out, role)))
+      throw usageError(
+        `${keyFileOf(out, role)} is missing: restore the file, or create a key with \`concordat key\` and have the operators run \`concordat appoint\`.`,
+      );
+  }
   const hosts = [...LOCAL_HOSTS, ...host];
   const subjects: readonly Subject[] = [
     ...identities

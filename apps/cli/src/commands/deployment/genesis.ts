@@ -1,6 +1,14 @@
 import { weightsByReputation } from '@concordat/consensus';
 import { nativeHash } from '@concordat/crypto';
-import { settingsOf, type SwarmForm } from '@concordat/local-swarm';
+import { GUARD_ROLES } from '@concordat/guards';
+import {
+  foundingThreshold,
+  numberedKeyFiles,
+  settingsOf,
+  TABLE_TERM_END,
+  type OperatorForm,
+  type SwarmForm,
+} from '@concordat/local-swarm';
 import {
   fromBase64Url,
   faultsTolerated,
@@ -14,6 +22,7 @@ import {
   type LeaderElection,
   type MemberOptions,
   type SignatureScheme,
+  type TableGuard,
 } from '@concordat/protocol';
 import {
   createGenesis,
@@ -29,9 +38,10 @@ import {
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
+import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
 
-interface GenesisOptions extends SwarmForm {
+interface GenesisOptions extends SwarmForm, OperatorForm {
   readonly swarm: string;
   readonly nodes?: number;
   readonly member: readonly MemberOptions[];
@@ -39,6 +49,7 @@ interface GenesisOptions extends SwarmForm {
   readonly f?: number;
   readonly operator: readonly Uint8Array[];
   readonly operatorKeyOut?: string;
+  readonly guard: readonly TableGuard[];
   readonly scheme: SignatureScheme;
   readonly leaderElection: LeaderElection;
   readonly weightedVoting?: boolean;
@@ -53,7 +64,7 @@ interface GenesisOptions extends SwarmForm {
  * `--keys` directory.
  */
 export function registerGenesis(program: Command, session: Session): void {
-  swarmFormOptions(program.command('genesis'))
+  operatorFormOptions(swarmFormOptions(program.command('genesis')))
     .description("Create a genesis: the public file that lists a swarm's first members, operators and settings.")
     .option('--swarm <id>', 'name of the swarm', subjectToken, 'local')
     .option('--nodes <n>', 'generate this many members, named node-0, node-1, ...; requires --keys', integer(1, 1024))
@@ -70,7 +81,16 @@ export function registerGenesis(program: Command, session: Session): void {
       operatorArgument,
       [],
     )
-    .option('--operator-key-out <file>', 'generate an operator key, and write the private key to this file')
+    .option(
+      '--operator-key-out <file>',
+      'generate an operator key, and write the private key to this file; with --operators, the other files are numbered, as in operator-2.json',
+    )
+    .option(
+      '--guard <role=key>',
+      "a guard's role and public key; the guard then needs no appointment; repeatable",
+      guardArgument,
+      [],
+    )
     .option(
       '--f <n>',
       'number of Byzantine members to tolerate (default: the maximum for this number of members)',
@@ -103,11 +123,14 @@ export function registerGenesis(program: Command, session: Session): void {
 }
 
 function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
-  const { out, operatorKeyOut, operator, scheme } = options;
+  const { out, operator, guard: guards, scheme } = options;
+  const keyFiles = operatorFilesOf(options);
+  const operatorThreshold = foundingThreshold(options, operator.length + keyFiles.length);
   const settings = settingsOf(options, countOf(options), options.f);
   const members = withChoices(membersOf(options, needsBlsKeys(settings)), options);
-  const made = operatorKeyOut === undefined ? [] : [makeKey(operatorKeyOut, scheme).publicKey];
-  const genesis = createGenesis({ ...options, ...settings, members, operators: [...operator, ...made] });
+  const operators = [...operator, ...keyFiles.map((file) => makeKey(file, scheme).publicKey)];
+  const genesis = createGenesis({ ...options, ...settings, members, operators, operatorThreshold, guards });
+  warnOfThresholdOne(session.output, options, genesis.table);
   if (out === undefined) {
     session.surroundings.out(genesisText(genesis));
     return EXIT.done;
@@ -122,9 +145,22 @@ function makeGenesis(options: GenesisOptions, session: Session): ExitCode {
       ['swarm', `${genesis.swarm} (${id})`],
       ['members', members.length],
       ['faults tolerated', f],
+      [
+        'operators',
+        operators.length > 1
+          ? `${operators.length}, of which ${operatorThreshold} must approve a change`
+          : operators.length,
+      ],
     ]),
   );
   return EXIT.done;
+}
+
+/** Returns the files for the operator keys that the command generates. */
+function operatorFilesOf({ operators, operatorKeyOut }: GenesisOptions): readonly string[] {
+  if (operatorKeyOut !== undefined) return numberedKeyFiles(operatorKeyOut, operators ?? 1);
+  if (operators === undefined) return [];
+  throw usageError('--operators generates private keys: specify the first file with --operator-key-out.');
 }
 
 function countOf({ nodes, member }: GenesisOptions): number {
@@ -142,9 +178,24 @@ function membersOf({ nodes, keys, member, scheme }: GenesisOptions, withBlsKeys:
   return createMemberKeys(keys, nodes, scheme, withBlsKeys);
 }
 
-function operatorArgument(text: string, earlier: readonly Uint8Array[]): readonly Uint8Array[] {
+const operatorArgument = (text: string, earlier: readonly Uint8Array[]): readonly Uint8Array[] => [
+  ...earlier,
+  publicKeyOf(text),
+];
+
+function guardArgument(text: string, earlier: readonly TableGuard[]): readonly TableGuard[] {
+  const role = GUARD_ROLES.find((name) => text.startsWith(`${name}=`));
+  if (role === undefined)
+    throw new InvalidArgumentError(`It must be <role>=<public key>, with one of the roles ${GUARD_ROLES.join(', ')}.`);
+  return [
+    ...earlier,
+    { nodeId: role, role, publicKey: publicKeyOf(text.slice(role.length + 1)), until: TABLE_TERM_END },
+  ];
+}
+
+function publicKeyOf(text: string): Uint8Array {
   try {
-    return [...earlier, fromBase64Url(text)];
+    return fromBase64Url(text);
   } catch {
     throw new InvalidArgumentError('The public key must be base64url.');
   }

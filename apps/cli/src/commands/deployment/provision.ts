@@ -5,6 +5,7 @@ import { EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { hostName, integer, names, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
+import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
 
 const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
@@ -14,7 +15,7 @@ const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
  * the machine where it runs.
  */
 export function registerProvision(program: Command, session: Session): void {
-  swarmFormOptions(program.command('provision'))
+  operatorFormOptions(swarmFormOptions(program.command('provision')))
     .description(
       'Generate the keys, TLS certificates and broker permissions for a whole swarm, with one directory for each identity.',
     )
@@ -48,6 +49,7 @@ export function registerProvision(program: Command, session: Session): void {
 
 async function run(options: ProvisionOptions, session: Session): Promise<ExitCode> {
   const { genesis, identities, written } = await provision(options);
+  if (options.operators !== undefined) warnOfThresholdOne(session.output, options, genesis.table);
   const id = swarmId(nativeHash, genesis);
   const value = { out: options.out, swarm: genesis.swarm, swarm_id: id, identities, written };
   session.output.result(value, () =>

@@ -14,6 +14,7 @@ import { type Command, Option } from 'commander';
 import { accessOf } from '../../discovery/broker';
 import { checkWorkingDirectoryBytes } from '../../arguments/input-encoding';
 import { integer, natsUrl, subjectToken } from '../../arguments/options';
+import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
 import { rememberSwarm } from '../../discovery/known-swarms';
 import { DEFAULTS, SWARMS_FOLDER } from '../../discovery/parts';
@@ -28,7 +29,7 @@ const DEFAULT_PORT = Number(new URL(DEFAULTS.member).port);
 
 /** Registers `concordat up`, which runs a local swarm until Ctrl-C, SIGTERM or `concordat down`. */
 export function registerUp(program: Command, session: Session, system?: SupervisorSystem): void {
-  swarmFormOptions(program.command('up'))
+  operatorFormOptions(swarmFormOptions(program.command('up')))
     .description(
       'Start a swarm on this machine: a nats-server, the members and the guards, each as a separate process. Runs until Ctrl-C or `concordat down`, and keeps its data for the next start.',
     )
@@ -72,7 +73,10 @@ function up({ data, ...options }: UpOptions, session: Session, system?: Supervis
     token: () => tokenOf(session),
     brokerAccess: () => accessOf({}, session),
     onStarting: () => rememberSwarm(folder, env),
-    onReady: (ready) => output.result(readyValue(ready), () => describeReady(ready)),
+    onReady: (ready) => {
+      if (ready.state.created) warnOfThresholdOne(output, options, ready.state.genesis.table);
+      output.result(readyValue(ready), () => describeReady(ready));
+    },
   };
   return new Supervisor({ ...options, folder }, host, system).run();
 }

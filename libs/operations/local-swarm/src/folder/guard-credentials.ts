@@ -8,13 +8,26 @@ import {
   type GuardRole,
   type SignedAppointment,
 } from '@concordat/guards';
-import { DAY_MS, equalBytes, fromBase64Url, swarmId, type Genesis } from '@concordat/protocol';
+import {
+  DAY_MS,
+  equalBytes,
+  fromBase64Url,
+  swarmId,
+  type Genesis,
+  type SignatureScheme,
+  type TableGuard,
+} from '@concordat/protocol';
 import { makeKey, readMemberKey, replaceFile } from '@concordat/tooling';
 
 /** The duration of a guard's appointment in a local swarm. */
 const TERM_MS = 365 * DAY_MS;
 /** An appointment that expires within this time is renewed. */
 const LEFT_MIN_MS = 30 * DAY_MS;
+/**
+ * The end of the term of a guard in the member table. Such a guard can be dismissed, so it need not expire, and
+ * renewing its term would need the approval of several operators.
+ */
+export const TABLE_TERM_END = Date.UTC(9999, 0);
 
 /** The guard to appoint. `until` is the expiry time in milliseconds since 1970. */
 export interface Appointee {
@@ -57,8 +70,7 @@ export function guardCredentials(options: {
 }): GuardCredentials {
   const { folder, role, nodeId = role, genesis, operatorKeyFile, nowMs } = options;
   const credentials = { keyFile: join(folder, 'key.json'), appointmentFile: join(folder, 'appointment.json') };
-  mkdirSync(dirname(credentials.keyFile), { recursive: true, mode: 0o700 });
-  const { publicKey } = guardKey(credentials.keyFile, genesis);
+  const { publicKey } = guardKey(credentials.keyFile, genesis.table.signatureScheme);
   if (!isValidUntil(credentials.appointmentFile, { genesis, role, nodeId, publicKey }, nowMs + LEFT_MIN_MS)) {
     const appointee = { nodeId, role, publicKey, until: nowMs + TERM_MS };
     const appointment = appointWith(readMemberKey(operatorKeyFile), genesis, appointee);
@@ -67,8 +79,17 @@ export function guardCredentials(options: {
   return credentials;
 }
 
+/** Returns the member table's entry for the guard whose key is in `folder`. Creates the key if necessary. */
+export const tableGuardIn = (folder: string, role: GuardRole, scheme: SignatureScheme): TableGuard => ({
+  nodeId: role,
+  role,
+  publicKey: guardKey(join(folder, 'key.json'), scheme).publicKey,
+  until: TABLE_TERM_END,
+});
+
 /** Reads a guard's key, or creates one. A damaged key can safely be replaced, because a guard has no vote history. */
-function guardKey(file: string, { table }: Genesis): Pick<StoredKey, 'publicKey'> {
+function guardKey(file: string, scheme: SignatureScheme): Pick<StoredKey, 'publicKey'> {
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   if (existsSync(file)) {
     try {
       return readKeyFile(file);
@@ -77,7 +98,7 @@ function guardKey(file: string, { table }: Genesis): Pick<StoredKey, 'publicKey'
       renameSync(file, `${file}.damaged`);
     }
   }
-  return makeKey(file, table.signatureScheme);
+  return makeKey(file, scheme);
 }
 
 /** Returns true if the file contains an appointment for this key and role that is still valid at `untilMs`. */

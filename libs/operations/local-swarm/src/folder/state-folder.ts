@@ -1,21 +1,22 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { KeyFileError, readKeyFile, type StoredKey } from '@concordat/crypto';
+import { GUARD_ROLES } from '@concordat/guards';
 import { equalBytes, isId, needsBlsKeys, type Genesis } from '@concordat/protocol';
 import {
   createGenesis,
   createMemberKeys,
   keyFileOf,
-  makeKey,
   messageOf,
   OPERATOR_KEY,
   readGenesisFile,
-  readMemberKey,
   systemCode,
   usageError,
   writeGenesisFile,
 } from '@concordat/tooling';
 import { keepCopy, restoreGenesis } from './genesis-copy';
+import { tableGuardIn } from './guard-credentials';
+import { checkOperatorForm, foundingThreshold, type OperatorForm } from './operator-form';
+import { createOperatorKeys, publicKeyIn } from './operator-keys';
 import { checkForm, settingsOf, type SwarmForm } from './swarm-form';
 
 /** The file paths of one member of a local swarm. */
@@ -58,7 +59,7 @@ export function openSwarmState(options: {
   /** The number of members. Defaults to the number in an existing genesis, or to DEFAULT_NODES. */
   readonly nodes?: number;
   /** Protocol options. An omitted option takes its value from an existing genesis, or its default. */
-  readonly form?: SwarmForm;
+  readonly form?: SwarmForm & OperatorForm;
 }): SwarmState {
   const { folder, swarm, nodes, form = {} } = options;
   const genesisFile = join(folder, 'genesis.json');
@@ -75,6 +76,7 @@ export function openSwarmState(options: {
     throw usageError(`${folder} contains a swarm of ${count} members, but --nodes is ${nodes}: ${way}.`);
   }
   checkForm(folder, form, genesis.table, way);
+  checkOperatorForm(folder, form, genesis.table);
   return {
     genesis,
     genesisFile,
@@ -102,7 +104,7 @@ export function operatorSetting({ genesis, genesisFile }: Pick<SwarmState, 'gene
 
 /** Returns true if the file is readable and contains the given key. */
 const containsKey = (keyFile: string, publicKey: Uint8Array): boolean => {
-  const found = keyIn(keyFile);
+  const found = publicKeyIn(keyFile);
   return found !== undefined && equalBytes(found, publicKey);
 };
 
@@ -113,8 +115,9 @@ const containsKey = (keyFile: string, publicKey: Uint8Array): boolean => {
 function createState(
   folder: string,
   genesisFile: string,
-  { swarm, nodes, form }: { readonly swarm: string; readonly nodes: number; readonly form: SwarmForm },
+  { swarm, nodes, form }: { readonly swarm: string; readonly nodes: number; readonly form: SwarmForm & OperatorForm },
 ): void {
+  const operatorThreshold = foundingThreshold(form);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
   } catch (thrown) {
@@ -124,18 +127,26 @@ function createState(
   }
   const settings = settingsOf(form, nodes);
   const members = createMemberKeys(folder, nodes, 'ed25519', needsBlsKeys(settings));
-  const operators = [operatorKey(folder).publicKey];
+  const operators = createOperatorKeys(folder, form.operators ?? 1, 'ed25519').map(({ publicKey }) => publicKey);
+  const guards =
+    operatorThreshold > 1 ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519')) : [];
   writeGenesisFile(
     genesisFile,
-    createGenesis({ swarm, members, operators, scheme: 'ed25519', local: true, ...settings }),
+    createGenesis({
+      swarm,
+      members,
+      operators,
+      operatorThreshold,
+      guards,
+      scheme: 'ed25519',
+      local: true,
+      ...settings,
+    }),
   );
 }
 
-/** Creates the operator's key, or reuses the key from an interrupted run. */
-function operatorKey(folder: string): StoredKey {
-  const file = join(folder, OPERATOR_KEY);
-  return existsSync(file) ? readMemberKey(file) : makeKey(file, 'ed25519');
-}
+/** Returns the directory of a guard of the local swarm in `folder`. */
+export const guardFolderIn = (folder: string, name: string): string => join(folder, 'guards', name);
 
 /**
  * Returns the file paths of a member of a local swarm. Never throws: the member itself reports a bad key or directory
@@ -149,23 +160,10 @@ export function memberPathsIn(folder: string, { table }: Pick<Genesis, 'table'>,
     nodeId: node,
     keyFile,
     nextKeyFile: join(own, 'next-key.json'),
-    joined: named === undefined || (keyIn(keyFile) !== undefined && !containsKey(keyFile, named)),
+    joined: named === undefined || (publicKeyIn(keyFile) !== undefined && !containsKey(keyFile, named)),
     dataDir: join(own, 'data'),
     logFile: join(own, 'member.log'),
   };
-}
-
-/**
- * Returns the public key from a key file, or undefined if the file is unreadable. The process that needs the key
- * reports that error.
- */
-function keyIn(file: string): Uint8Array | undefined {
-  try {
-    return readKeyFile(file).publicKey;
-  } catch (thrown) {
-    if (thrown instanceof KeyFileError) return undefined;
-    throw thrown;
-  }
 }
 
 /**

@@ -1,6 +1,7 @@
 import { type NatsBusOptions } from '@concordat/nats';
 import { type Reporter } from '@concordat/tooling';
 import { type LivePageHandlerOptions } from '../control/live-page-handler';
+import { type OperatorForm } from '../folder/operator-form';
 import { type SwarmState } from '../folder/state-folder';
 import { type SwarmForm } from '../folder/swarm-form';
 import { type RunningGuard } from '../local-guards';
@@ -9,7 +10,7 @@ import { type FirstDecision } from '../members/first-decision';
 import { type Missing } from '../members/missing';
 
 /** The swarm that a supervisor runs. */
-export interface SupervisorOptions extends SwarmForm {
+export interface SupervisorOptions extends SwarmForm, OperatorForm {
   /** The data directory. A new swarm is created if it contains none. */
   readonly folder: string;
   /** The name of the swarm. */

@@ -1,0 +1,90 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { signatureSuite } from '@concordat/crypto';
+import { GUARD_ROLES } from '@concordat/guards';
+import { genesisFromJson, operatorThresholdOf, toBase64Url, type EpochTable } from '@concordat/protocol';
+import { EXIT, keyFileOf, readGenesisFile, readMemberKey } from '@concordat/tooling';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { run } from '../testing/captured';
+
+const temporary = temporaryFolder();
+afterAll(temporary.remove);
+
+const newKey = (): string => toBase64Url(signatureSuite('ed25519').generate().publicKey);
+const keyIn = (file: string): string => toBase64Url(readMemberKey(file).publicKey);
+const tableOf = (text: string): EpochTable => genesisFromJson(JSON.parse(text)).table;
+
+describe('the operators of `concordat genesis`', () => {
+  const genesis = (...more: string[]) => run(['genesis', '--member', `m=${newKey()}`, ...more]);
+  const three = [1, 2, 3].map(() => `--operator=${newKey()}`);
+
+  it.each([
+    [[], 1, true],
+    [['--protocol-version=2'], 1, true],
+    [['--operator-threshold=1'], 1, false],
+    [['--operator-threshold=3'], 3, false],
+  ])('that are named, with %j, have the threshold %i (warning: %s)', async (options, threshold, warns) => {
+    const { out, err } = await genesis(...three, ...options);
+    expect(operatorThresholdOf(tableOf(out))).toBe(threshold);
+    expect(err.includes('each of the 3 operators can change the swarm alone')).toBe(warns);
+  });
+
+  it('that are generated have numbered files, and need a majority', async () => {
+    const { out } = await genesis('--operators=64', '--operator-key-out', join(temporary.path, 'admin.key'));
+    const { operators, operatorThreshold } = tableOf(out);
+    expect(operatorThreshold).toBe(33);
+    expect(toBase64Url(operators[63]!)).toBe(keyIn(join(temporary.path, 'admin-64.key')));
+  });
+
+  it('need not appoint a guard that the genesis lists', async () => {
+    const { out } = await genesis(...three, '--operator-threshold=2', `--guard=memory-logger=${newKey()}`);
+    expect(tableOf(out).guards).toMatchObject([{ nodeId: 'memory-logger', role: 'memory-logger' }]);
+  });
+
+  it.each([
+    ['--operators=2', '--operator-key-out'],
+    ['--guard=validator=AQ', 'one of the roles'],
+  ])('cannot be made with %s', async (option, message) => {
+    expect(await genesis(option)).toMatchObject({
+      exitCode: EXIT.usage,
+      err: expect.stringContaining(message) as string,
+    });
+  });
+});
+
+describe('the operators of `concordat provision`', () => {
+  const provision = (out: string, ...more: string[]) =>
+    run(['provision', '--out', out, '--nodes=1', '--json', ...more]);
+
+  it('are in the genesis with their threshold and the guards, and a later run needs none of their keys', async () => {
+    const out = join(temporary.path, 'three');
+    expect(await provision(out, '--operators=3', '--operator-threshold=2')).toMatchObject({ exitCode: 0, err: '' });
+    const { table } = readGenesisFile(join(out, 'node-0', 'genesis.json'));
+    const files = ['operator.json', 'operator-2.json', 'operator-3.json'].map((name) => join(out, 'operator', name));
+    expect(table.operators.map(toBase64Url)).toEqual(files.map(keyIn));
+    expect(table.operatorThreshold).toBe(2);
+    expect(table.guards?.map(({ publicKey }) => toBase64Url(publicKey))).toEqual(
+      GUARD_ROLES.map((role) => keyIn(keyFileOf(out, role))),
+    );
+    expect(readdirSync(join(out, 'orchestrator'))).not.toContain('appointment.json');
+    for (const file of files) rmSync(file);
+    expect((await provision(out)).exitCode).toBe(EXIT.done);
+    expect(files.filter((file) => existsSync(file))).toEqual([]);
+    expect((await provision(out, '--operator-threshold=3')).err).toContain('with --operator-threshold 2, not 3');
+    rmSync(keyFileOf(out, 'orchestrator'));
+    expect((await provision(out)).err).toContain('key.json is missing');
+  });
+
+  it.each([
+    [['--operator-threshold=2'], 'the number of operators is 1'],
+    [['--operators=3', '--operator-threshold=2', '--protocol-version=2'], 'needs protocol 3'],
+    [['--operators=65'], '64'],
+  ])('are refused with %j before any key is written', async (options, message) => {
+    const out = join(temporary.path, 'refused');
+    expect(await provision(out, ...options)).toMatchObject({
+      exitCode: EXIT.usage,
+      err: expect.stringContaining(message) as string,
+    });
+    expect(existsSync(out)).toBe(false);
+  });
+});

@@ -1,0 +1,49 @@
+import { operatorThresholdOf, PROTOCOL_VERSION, type EpochTable } from '@concordat/protocol';
+import { usageError } from '@concordat/tooling';
+
+/** The operators of a new swarm, as `up`, `genesis` and `provision` take them. */
+export interface OperatorForm {
+  /** The number of operator keys to generate. */
+  readonly operators?: number;
+  readonly operatorThreshold?: number;
+  readonly protocolVersion?: number;
+}
+
+const THRESHOLD_PROTOCOL = 3;
+
+/** Returns true if the protocol of a new swarm has an operator threshold, and guards in the member table. */
+export const supportsThreshold = ({ protocolVersion = PROTOCOL_VERSION }: OperatorForm): boolean =>
+  protocolVersion >= THRESHOLD_PROTOCOL;
+
+/**
+ * Returns the operator threshold of a new swarm with `count` operators. The default is a majority with `--operators`.
+ * Without that option it is 1, as in the releases that had no threshold. Throws a CliError if the swarm cannot have the
+ * requested threshold.
+ */
+export function foundingThreshold(form: OperatorForm, count = form.operators ?? 1): number {
+  const { operatorThreshold: threshold, operators, protocolVersion } = form;
+  if (threshold === undefined)
+    return operators !== undefined && supportsThreshold(form) ? Math.floor(count / 2) + 1 : 1;
+  if (threshold > count)
+    throw usageError(
+      `--operator-threshold is ${threshold}, but the number of operators is ${count}: lower the threshold, or add operators with --operators.`,
+    );
+  if (threshold > 1 && !supportsThreshold(form))
+    throw usageError(
+      `--operator-threshold ${threshold} needs protocol ${THRESHOLD_PROTOCOL}, but --protocol-version is ${String(protocolVersion)}: omit one of the two options.`,
+    );
+  return threshold;
+}
+
+/** Throws a CliError if an existing genesis has other operators than requested. Omitted options are not checked. */
+export function checkOperatorForm(folder: string, form: OperatorForm, table: EpochTable): void {
+  const rows = [
+    ['--operators', form.operators, table.operators.length],
+    ['--operator-threshold', form.operatorThreshold, operatorThresholdOf(table)],
+  ] as const;
+  for (const [option, requested, founded] of rows)
+    if (requested !== undefined && requested !== founded)
+      throw usageError(
+        `${folder} contains a swarm that was created with ${option} ${founded}, not ${requested}: omit the option, and change the running swarm with \`concordat operator\`.`,
+      );
+}
