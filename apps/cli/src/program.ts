@@ -2,6 +2,7 @@ import { VERSION } from '@concordat/api';
 import { CliError, EXIT, messageOf, type ExitCode } from '@concordat/tooling';
 import { Command, CommanderError } from 'commander';
 import { loadCommandsFor } from './commands/command-table';
+import { contextOption } from './contexts/selection';
 import { addSwarmDiscovery } from './discovery/swarm-option';
 import { checkArgumentBytes, requireValidPaths } from './arguments/input-encoding';
 import { addHelp, HELP_LAYOUT } from './help/help';
@@ -40,6 +41,7 @@ export function createProgram(session: Session, commands: readonly Register[]): 
     )
     .version(session.output.json ? JSON.stringify({ version: VERSION }) : VERSION, '--version', 'print the version')
     .option('--json', 'print results as JSON on standard output, and errors as JSON on standard error')
+    .addOption(contextOption())
     .helpOption('-h, --help', 'show this help')
     .configureHelp(HELP_LAYOUT)
     .exitOverride()

@@ -12,7 +12,7 @@ export interface ServerOptions {
   readonly server?: string;
 }
 
-/** The context of one CLI run: environment, output, target swarm and exit code. */
+/** The state of one CLI run: environment, output, target swarm and exit code. */
 export class Session {
   /** Exit code of the command that ran. */
   exitCode: ExitCode = EXIT.done;
@@ -32,13 +32,13 @@ export class Session {
   }
 
   /**
-   * Returns the normalized value of an environment setting, or undefined if it is not set. Throws a CliError if the
+   * Returns the normalized value of an environment setting, or else the context's value. Throws a CliError if the
    * value is invalid.
    */
   setting(name: string): string | undefined {
     const { text, error } = normalizeSetting(name, this.env[name]);
     if (error !== undefined) throw usageError(`${name} ${error}.`);
-    return text || undefined;
+    return text || this.target.setting(name);
   }
 
   /** Wraps a command's action, so that its return value becomes the exit code. */
@@ -66,10 +66,12 @@ export function tokenOf(session: Pick<Session, 'setting'>): string | undefined {
 }
 
 /**
- * Returns the address from `--server` or CONCORDAT_URL, or otherwise that of a member of the local swarm. Throws a
- * CliError if there is no member or CONCORDAT_URL is invalid.
+ * Returns the address from `--server` or CONCORDAT_URL, or otherwise that of a member of the selected swarm. Throws
+ * a CliError if there is no member or CONCORDAT_URL is invalid.
  */
 export function memberUrlOf({ server }: ServerOptions, session: Session): string {
+  // A context's target has taken both into account, and has checked the member's swarm.
+  if (session.target.context !== undefined) return session.target.address('member');
   if (server !== undefined) return server;
   const set = session.target.isNamed ? undefined : session.setting('CONCORDAT_URL');
   if (set === undefined) return session.target.address('member');

@@ -8,6 +8,7 @@ import { BROKER } from './broker.mjs';
 import { CALLS } from './calls.mjs';
 import { CATCH_UP } from './catch-up.mjs';
 import { CLIENT_TABLE } from './client-table.mjs';
+import { CONTEXTS } from './contexts.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
@@ -83,6 +84,7 @@ export const MUTANTS = [
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,
+  ...CONTEXTS,
   ...PROCESSES,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,

@@ -17,10 +17,10 @@ function parsePin(text: string): EpochPin | undefined {
 }
 
 /** Creates the `--pin-epoch` option, which sets the oldest epoch whose signatures are accepted. */
-export const pinOption = (): Option =>
+export const pinOption = (defaultText = SETTING): Option =>
   new Option(
     '--pin-epoch <epoch[:hash]>',
-    `reject signatures from epochs before this one (default: ${SETTING})`,
+    `reject signatures from epochs before this one (default: ${defaultText})`,
   ).argParser((text) => {
     const pin = parsePin(text);
     if (pin === undefined) throw new InvalidArgumentError(`It ${FORM}.`);

@@ -62,6 +62,15 @@ export function natsUrl(text: string): string {
   return broker.url;
 }
 
+/** Normalizes an address. Returns an invalid one unchanged, because only a command that uses it must fail. */
+export function normalizedOrGiven(url: string, parse = httpUrl): string {
+  try {
+    return parse(url);
+  } catch {
+    return url;
+  }
+}
+
 /** Interprets a command-line value. Valid JSON is kept exactly as written; any other text becomes a string. */
 export function jsonOrText(text: string): unknown {
   try {

@@ -32,6 +32,7 @@ export const COMMAND_MODULES: readonly CommandModule[] = [
   { names: ['ballot'], load: async () => (await import('./coordination/ballot')).registerBallot },
   { names: ['key'], load: async () => (await import('./deployment/key')).registerKey },
   { names: ['appoint'], load: async () => (await import('./deployment/appoint')).registerAppoint },
+  { names: ['context'], load: async () => (await import('./deployment/context')).registerContext },
   { names: ['secrets'], load: async () => (await import('./deployment/secrets')).registerSecrets },
   {
     names: ['join', 'leave', 'rotate', 'reputation', 'isolate', 'release'],
@@ -70,8 +71,10 @@ const registerNames =
 
 /** Loads the command that a command line runs or shows the help of. Of the others, only the names are registered. */
 export function loadCommandsFor(args: readonly string[]): Promise<Register[]> {
-  // No option of the program itself takes a value, so the first word is the command.
-  const [first, second] = args.filter((argument) => !argument.startsWith('-'));
+  // Of the program's own options, only `--context` takes a value. The first other word is the command.
+  const [first, second] = args.filter(
+    (argument, index) => !argument.startsWith('-') && args[index - 1] !== '--context',
+  );
   const name = (first === 'help' ? second : first) ?? '';
   return Promise.all(
     COMMAND_MODULES.map(async ({ names, load }) =>

@@ -6,11 +6,24 @@ import { httpExchange, quickFetch } from '@concordat/client/internal';
 
 const TIMEOUT_MS = 1_000;
 
+/** The optional settings of a probe. */
+export interface ProbeOptions {
+  readonly ca?: string | undefined;
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
 /** Returns one field of a member's response, or undefined if the request fails. */
-async function probe(url: string, operation: string, field: string, token?: string): Promise<unknown> {
-  const sent = { call: httpCall(routeOf(operation), {}), timeoutMs: TIMEOUT_MS, token: token || undefined };
+async function probe(
+  url: string,
+  operation: string,
+  field: string,
+  token?: string,
+  { ca, ...limits }: ProbeOptions = {},
+): Promise<unknown> {
+  const sent = { call: httpCall(routeOf(operation), {}), timeoutMs: TIMEOUT_MS, token: token || undefined, ...limits };
   try {
-    const { status, text } = await httpExchange(quickFetch(), url, sent);
+    const { status, text } = await httpExchange(quickFetch(ca), url, sent);
     return status === 200 ? (JSON.parse(text) as Readonly<Record<string, unknown>>)[field] : undefined;
   } catch {
     return undefined;
@@ -18,11 +31,11 @@ async function probe(url: string, operation: string, field: string, token?: stri
 }
 
 /** Returns the swarm id that the member at `url` reports, or undefined if the request fails. */
-export async function swarmIdAt(url: string, token?: string): Promise<string | undefined> {
-  const id = await probe(url, 'get_cluster_status', 'swarm_id', token);
+export async function swarmIdAt(url: string, token?: string, options?: ProbeOptions): Promise<string | undefined> {
+  const id = await probe(url, 'get_cluster_status', 'swarm_id', token, options);
   return typeof id === 'string' ? id : undefined;
 }
 
 /** Returns true if the member at `url` reports that it is ready. */
-export const isReadyAt = async (url: string, token?: string): Promise<boolean> =>
-  (await probe(url, 'get_readiness', 'ready', token)) === true;
+export const isReadyAt = async (url: string, token?: string, options?: ProbeOptions): Promise<boolean> =>
+  (await probe(url, 'get_readiness', 'ready', token, options)) === true;

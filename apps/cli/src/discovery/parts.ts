@@ -39,7 +39,11 @@ export class PartOption extends Option {
     /** The environment variable that sets the same value. */
     readonly setting?: string,
   ) {
-    const sources = [setting ?? [], 'from the local swarm', DEFAULTS[part]].flat();
+    const sources = [
+      setting ?? [],
+      part === 'folder' ? 'from the local swarm' : 'from the context or the local swarm',
+      DEFAULTS[part],
+    ].flat();
     super(flags, `${what} (default: ${sources.join(', then ')})`);
     if (isService(part)) this.argParser(part === 'broker' ? natsUrl : httpUrl);
   }

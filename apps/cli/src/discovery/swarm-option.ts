@@ -3,9 +3,10 @@ import { join, relative } from 'node:path';
 import { normalizeText } from '@concordat/service/given';
 import { UNNAMED_GENESIS } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { httpUrl } from '../arguments/options';
+import { normalizedOrGiven } from '../arguments/options';
 import { type Session, tokenOf } from '../session';
 import { selectorOf } from './choose-swarm';
+import { contextChooser, rejectContext, relaxOperatorKey } from './context-option';
 import { swarmIdAt } from './member-probe';
 import { findSwarm, type NamedAddress, notLocal, sourcesOf, type SwarmQuery } from './find-swarm';
 import { identityIn, type KnownSwarm, knownSwarms } from './known-swarms';
@@ -30,34 +31,30 @@ const checkedFile = (command: Command): string | undefined =>
     ? (command.processedArgs[0] as string | undefined)
     : textOf(command, 'file');
 
-function normalized(url: string): string {
-  try {
-    return httpUrl(url);
-  } catch {
-    return url;
-  }
-}
-
 /**
  * Returns the swarm address from the environment, in the same way for every command. CONCORDAT_URL takes precedence
  * over NATS_URL, because a member identifies a swarm more precisely than a broker.
  */
 export function addressesInEnvironment({ env }: Pick<Session, 'env'>): NamedAddress[] {
   const member = normalizeText(env['CONCORDAT_URL'] ?? '');
-  if (member !== '') return [{ source: 'CONCORDAT_URL', url: normalized(member), isMember: true }];
+  if (member !== '') return [{ source: 'CONCORDAT_URL', url: normalizedOrGiven(member), isMember: true }];
   const broker = normalizeText(env['NATS_URL'] ?? '');
   return broker === '' ? [] : [{ source: 'NATS_URL', url: broker, isMember: false }];
 }
 
-function addressesOf(command: Command, options: readonly PartOption[], session: Session): NamedAddress[] {
+function addressesInOptions(command: Command, options: readonly PartOption[]): NamedAddress[] {
   const witnesses = (command.getOptionValue('witness') ?? []) as readonly string[];
-  const inOptions = [
+  return [
     ...options.flatMap((option) => {
       const url = isService(option.part) ? textOf(command, option.attributeName()) : undefined;
       return url === undefined ? [] : { source: `--${option.name()}`, url, isMember: option.part === 'member' };
     }),
     ...witnesses.map((url) => ({ source: '--witness', url, isMember: true })),
   ];
+}
+
+function addressesOf(command: Command, options: readonly PartOption[], session: Session): NamedAddress[] {
+  const inOptions = addressesInOptions(command, options);
   return inOptions.length > 0 ? inOptions : addressesInEnvironment(session);
 }
 
@@ -118,7 +115,7 @@ async function namingOf(
 /**
  * Finds the swarm, fills in the path options that the user omitted, and stores the swarm's addresses in the session.
  */
-async function resolveSwarm(command: Command, options: readonly PartOption[], session: Session): Promise<void> {
+async function resolveLocalSwarm(command: Command, options: readonly PartOption[], session: Session): Promise<void> {
   const query = queryOf(command, options, session);
   const known = await knownSwarms(session.env);
   const swarm = await findSwarm(query, known);
@@ -154,6 +151,27 @@ const partOptionsOf = (command: Command): PartOption[] =>
     .filter((option) => option instanceof PartOption)
     .sort((a, b) => PARTS.indexOf(a.part) - PARTS.indexOf(b.part));
 
+/** Returns a function that points a parsed command at the selected context, or otherwise at a local swarm. */
+function swarmResolver(command: Command, session: Session): () => Promise<void> {
+  const options = partOptionsOf(command);
+  const optionOf = (wanted: Part): PartOption | undefined => options.find(({ part }) => part === wanted);
+  const valueOf = (part: Part): string | undefined => textOf(command, optionOf(part)?.attributeName() ?? '');
+  const chooseContext = contextChooser(command, session, valueOf('folder'));
+  return async () => {
+    const context = await chooseContext();
+    const query = {
+      addresses: addressesInOptions(command, options),
+      genesis: textOf(command, 'genesis'),
+      member: valueOf('member'),
+      needsMember: optionOf('member') !== undefined && (checkedFile(command) ?? valueOf('broker')) === undefined,
+    };
+    if (context !== undefined && optionOf('folder') !== undefined)
+      command.setOptionValue('swarm', await context.localFolder(query));
+    else if (await context?.apply(command, query)) return;
+    await resolveLocalSwarm(command, options, session);
+  };
+}
+
 const deferred = new WeakSet<Command>();
 
 /**
@@ -162,14 +180,16 @@ const deferred = new WeakSet<Command>();
  */
 export function deferSwarm(command: Command, session: Session): () => Promise<void> {
   deferred.add(command);
-  return () => resolveSwarm(command, partOptionsOf(command), session);
+  let resolve: (() => Promise<void>) | undefined;
+  return () => (resolve ??= swarmResolver(command, session))();
 }
 
 /** Adds `--swarm` and automatic swarm discovery to this command and all its subcommands that have a PartOption. */
 export function addSwarmDiscovery(command: Command, session: Session): void {
   const options = partOptionsOf(command);
   if (options.length > 0) command.addOption(swarmOption());
-  if (options.length > 0 && !deferred.has(command))
-    command.hook('preAction', () => resolveSwarm(command, options, session));
+  if (options.length > 0 && !deferred.has(command)) command.hook('preAction', () => swarmResolver(command, session)());
+  if (options.length > 0) relaxOperatorKey(command);
+  else rejectContext(command);
   for (const below of command.commands) addSwarmDiscovery(below, session);
 }

@@ -1,4 +1,5 @@
 import { CliError, commandLine, EXIT, usageError } from '@concordat/tooling';
+import type { NamedContext } from '../contexts/context-store';
 import { ownerOf, selectorOf, urlsOf } from './choose-swarm';
 import { type KnownSwarm } from './known-swarms';
 import { isReadyAt, swarmIdAt } from './member-probe';
@@ -26,17 +27,26 @@ export interface Choice {
   readonly again?: readonly string[];
 }
 
+/** What a command needs to call a member or a guard over HTTP. */
+export interface Credentials {
+  readonly token?: string | undefined;
+  /** The only certificate authorities to trust, as PEM text. */
+  readonly ca?: string | undefined;
+}
+
 /**
  * The swarm that a command uses. A missing address causes an error only when the command requests it, because many
  * commands work offline.
  */
 export class Target {
+  /** The context that describes the swarm, if one applies. */
+  readonly context: NamedContext | undefined = undefined;
   private readonly chosen = new Map<Service, readonly string[]>();
 
   constructor(private readonly choice: Choice = {}) {}
 
   /**
-   * True if `--swarm` or `--data` selected the swarm. These options take precedence over addresses in the environment.
+   * True if `--swarm`, `--data` or `--context` selected the swarm. They override addresses in the environment.
    */
   get isNamed(): boolean {
     return this.choice.isNamed === true;
@@ -46,6 +56,16 @@ export class Target {
   get readyFolder(): string | undefined {
     const { swarm } = this.choice;
     return swarm?.state === 'running' && swarm.addresses?.ready === true ? swarm.folder : undefined;
+  }
+
+  /** Returns the swarm's value for an environment variable that is not set. Only a context has such values. */
+  setting(_name: string): string | undefined {
+    return undefined;
+  }
+
+  /** Returns the credentials for these addresses. `token` is the token from the environment. */
+  credentialsFor(_urls: readonly string[], token: string | undefined): Credentials {
+    return { token };
   }
 
   /** Formats a command for the same swarm that the user can paste. */

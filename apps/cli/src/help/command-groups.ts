@@ -1,4 +1,5 @@
 import { UNGROUPED, type CommandGroups, type CommandHelp } from './command-help';
+import { CONTEXT_HELP } from './context-help';
 import { MEMBERSHIP_HELP } from './membership-help';
 import { AUDIT_HELP, DEPLOYMENT_HELP, THREAT_HELP } from './operations-help';
 import { STATE_HELP } from './state-help';
@@ -136,7 +137,7 @@ export const COMMAND_GROUPS: CommandGroups = {
       examples: { 'Download the server if necessary, and print its path.': 'concordat fetch-broker' },
     },
   },
-  'Prepare a deployment': DEPLOYMENT_HELP,
+  'Prepare a deployment': { ...DEPLOYMENT_HELP, context: CONTEXT_HELP },
   'Change the members': MEMBERSHIP_HELP,
   'Respond to threats': THREAT_HELP,
   'Test and measure': {

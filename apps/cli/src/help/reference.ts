@@ -140,7 +140,7 @@ export async function commandReference(): Promise<string> {
     ),
     '`lock`, `ticket run` and `ticket wait` have additional exit codes, which their sections list.',
     '## Common options',
-    'Every command accepts `--help` and these options:',
+    'Every command accepts `--help` and these options, except that `--context` is only for commands that use an existing swarm. A [context](operating/contexts.md) also supplies the defaults for keys and other credentials.',
     ...table(['Option', 'Description'], optionRows(program)),
     'Many commands share the following options. The section of each command lists those that it accepts.',
     ...table(

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createKeyFile, KeyFileError, type StoredKey } from '@concordat/crypto';
 import { type SignatureScheme } from '@concordat/protocol';
-import { normalizeText } from '@concordat/service/given';
 import { messageOf, OPERATOR_KEY, readMemberKey, systemCode, usageError } from '@concordat/tooling';
+import { configFolder } from '../config-folder';
 import { type Session } from '../session';
 
 /** The environment variable that is equivalent to `--key`. */
@@ -25,11 +25,10 @@ const NAME_ONE = `specify a key file with --key or ${KEY_SETTING}`;
  * because permissions refer to this key and it must not be lost.
  */
 function ownKeyFile({ env }: Settings, scheme: SignatureScheme): string {
-  const folders = [normalizeText(env['XDG_CONFIG_HOME'] ?? ''), join(normalizeText(env['HOME'] ?? ''), '.config')];
-  const folder = folders.find((each) => isAbsolute(each));
+  const folder = configFolder(env);
   if (folder === undefined)
     throw usageError(`HOME is not set, so there is no default location for your key: ${NAME_ONE}.`);
-  return join(folder, 'concordat', `client-${scheme}.json`);
+  return join(folder, `client-${scheme}.json`);
 }
 
 function makeOwnKey(file: string, scheme: SignatureScheme): void {

@@ -70,7 +70,7 @@ export const operatorOptions = (command: Command): Command => reachOptions(opera
 
 /**
  * Chooses the servers to connect to. Flags take precedence over the environment, and CONCORDAT_URL over NATS_URL. For a
- * local swarm all members are listed, so that a lock survives the failure of one member.
+ * local swarm or a context all members are listed, so that a lock survives the failure of one member.
  */
 export async function reachOf(
   options: StateOptions,
@@ -81,12 +81,13 @@ export async function reachOf(
   const pin = pinOf(options, session);
   const isSet = (name: string): boolean => !target.isNamed && session.setting(name) !== undefined;
   const isMemberNamed = options.server !== undefined || isSet('CONCORDAT_URL');
-  if (options.nats !== undefined || (!isMemberNamed && isSet('NATS_URL')))
+  const hasOnlyBroker = target.context?.servers.length === 0 && target.context.nats !== undefined;
+  if (options.nats !== undefined || hasOnlyBroker || (!isMemberNamed && isSet('NATS_URL')))
     return { servers: (await findBroker(options, session)).url, brokerFiles: brokerFilesOf(options, session), pin };
-  const token = tokenOf(session);
   const server = memberUrlOf(options, session);
   const servers = [...new Set([server, ...(isMemberNamed ? [] : target.urlsOf('member'))])];
-  return { servers, pin, ...(token === undefined ? {} : { token }) };
+  const { token, ca } = target.credentialsFor(servers, tokenOf(session));
+  return { servers, pin, ca, ...(token === undefined ? {} : { token }) };
 }
 
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {

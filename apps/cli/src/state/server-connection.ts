@@ -81,7 +81,9 @@ class Locator {
 
   sameClientOptions(): readonly string[] {
     const { server } = this.command.opts<StateOptions>();
-    const files = ['--key', resolve(this.keyFile ?? ''), '--genesis', resolve(this.genesisFile ?? '')];
+    const { context } = this.session.target;
+    const swarm = context === undefined ? ['--genesis', resolve(this.genesisFile ?? '')] : ['--context', context.file];
+    const files = ['--key', resolve(this.keyFile ?? ''), ...swarm];
     return server === undefined ? files : [...files, '--server', server];
   }
 }

@@ -6,6 +6,7 @@ import { operatorThresholdOf, type Genesis } from '@concordat/protocol';
 import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@concordat/tooling';
 import type { Subject } from './authority';
 import { brokerConfig } from './broker-config';
+import { writeContexts } from './contexts';
 import { Files } from './files';
 import { foldersIn, type Founding, foundSwarm } from './found-swarm';
 import { identitiesOf } from './identities';
@@ -77,6 +78,7 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       join(out, server, 'nats-server.conf'),
       brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
     );
+  writeContexts(files, out, genesis, { members, clients, servers });
   return { genesis, identities: [...identities.map(({ name }) => name), ...servers], written: files.written };
 }
 

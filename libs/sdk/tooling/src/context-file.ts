@@ -4,7 +4,7 @@ import { messageOf, systemCode, usageError } from './errors';
 import { readJson } from './input-file';
 import { replaceFile } from './whole-file';
 
-const FORMAT = 'concordat-context/1';
+const FORMAT = 'concordat.context.v1';
 const CONTEXT_BYTES_MAX = 1024 * 1024;
 
 /** The name of the context file in an identity's directory. */
@@ -38,9 +38,16 @@ export interface SwarmContext {
 
 /** The fields of a context that are paths. */
 export const CONTEXT_PATHS = [
-  ...(['genesis', 'ca', 'tokenFile', 'key', 'operatorKey'] as const),
-  ...(['nkey', 'natsCa', 'natsCert', 'natsKey'] as const),
-];
+  'genesis',
+  'ca',
+  'tokenFile',
+  'key',
+  'operatorKey',
+  'nkey',
+  'natsCa',
+  'natsCert',
+  'natsKey',
+] as const;
 const FIELDS = ['swarmId', 'servers', 'orchestrator', 'memoryLogger', 'nats', 'pinEpoch', ...CONTEXT_PATHS] as const;
 
 const jsonName = (field: string): string => field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -10,7 +10,7 @@ import {
   routeOf,
 } from '@concordat/api';
 import { localFetch, NotSentError, parseResponse, RefusedRequest } from '@concordat/client';
-import { errorIn, httpExchange, isInDoubt, isSuccess, isWrite } from '@concordat/client/internal';
+import { errorIn, httpExchange, isInDoubt, isSuccess, isWrite, quickFetch } from '@concordat/client/internal';
 import type { z } from 'zod';
 import { commandLine } from './command-line';
 import { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError } from './errors';
@@ -30,6 +30,13 @@ export type ChangeState = Flat<AnswerOf<'add_member' | 'remove_member' | 'update
 interface CallOptions {
   readonly timeoutMs?: number;
   readonly headers?: Readonly<Record<string, string>>;
+}
+
+interface ServerAccess {
+  /** The only certificate authorities to trust, as PEM text. */
+  readonly ca?: string | undefined;
+  /** The context that supplied the address. Error messages mention it. */
+  readonly context?: string | undefined;
 }
 
 /** Creates the error for a write that reached the server, but whose outcome is unknown. */
@@ -54,6 +61,7 @@ export class HttpApi {
     readonly server: string,
     /** The bearer token, for services that require authentication. */
     private readonly token?: string,
+    private readonly access: ServerAccess = {},
   ) {}
 
   /** Calls an API operation. The response is checked against the operation's schema, but no signatures are verified. */
@@ -61,7 +69,8 @@ export class HttpApi {
     const [route, fields] = [routeOf(name), { ...request }];
     const { timeoutMs = responseTimeoutMs(route, fields), headers } = options ?? {};
     const sent = { call: httpCall(route, fields, usageError), timeoutMs, headers, token: this.token || undefined };
-    const { status, text } = await httpExchange(localFetch, this.server, sent).catch((thrown: unknown) => {
+    const send = this.access.ca === undefined ? localFetch : quickFetch(this.access.ca);
+    const { status, text } = await httpExchange(send, this.server, sent).catch((thrown: unknown) => {
       throw isWrite(route) && isInDoubt(thrown)
         ? unknownOutcome(messageOf(thrown))
         : this.unreachable(thrown, timeoutMs);
@@ -102,7 +111,12 @@ export class HttpApi {
     if (!(thrown instanceof NotSentError))
       return new CliError(EXIT.unreachable, 'UNREACHABLE', `no response from ${messageOf(thrown)}.`, { cause: thrown });
     const reason = systemCode(cause) ?? messageOf(cause ?? thrown);
-    const message = `cannot connect to ${this.server} (${reason}): start a swarm with \`${commandLine('up')}\`, or select another server with ${this.option}.`;
+    const { context } = this.access;
+    const advice =
+      context === undefined
+        ? `start a swarm with \`${commandLine('up')}\`, or select another server with ${this.option}`
+        : `check that the server runs, and check the address and the CA in \`${commandLine('context', 'show', context)}\``;
+    const message = `cannot connect to ${this.server} (${reason}): ${advice}.`;
     return new CliError(EXIT.unreachable, 'UNREACHABLE', message, { cause: thrown });
   }
 }

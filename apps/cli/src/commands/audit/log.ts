@@ -6,7 +6,7 @@ import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@
 import {
   CliError,
   EXIT,
-  HttpApi,
+  type HttpApi,
   messageOf,
   primitivesOf,
   readGenesisFile,
@@ -24,7 +24,8 @@ import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../.
 import { fetchLog, LOG_BYTES_MAX, witnessedHead } from '../../log/fetch-log';
 import { newestDistinct, newestOf } from '../../log/newest-entries';
 import { httpUrl, integer } from '../../arguments/options';
-import { type Session, tokenOf } from '../../session';
+import { apiAt } from '../../member-api';
+import { type Session } from '../../session';
 
 interface LogOptions {
   readonly server?: string;
@@ -83,7 +84,7 @@ export function registerLog(program: Command, session: Session): void {
 }
 
 const loggerOf = ({ server }: LogOptions, session: Session): HttpApi =>
-  new HttpApi(server ?? session.target.address('memory-logger'), tokenOf(session));
+  apiAt(server ?? session.target.address('memory-logger'), session);
 
 interface TailOptions extends LogOptions {
   readonly limit: number;
@@ -110,7 +111,14 @@ async function tail({ limit, all, ...options }: TailOptions, session: Session): 
   return EXIT.done;
 }
 
-async function verify(file: string | undefined, options: LogOptions, session: Session): Promise<ExitCode> {
+/** Takes the context's members as witnesses, if the user names none and the context has f + 1 of them. */
+function withContextWitnesses(options: LogOptions, { target: { context } }: Session): LogOptions {
+  if (context === undefined || context.servers.length <= readGenesisFile(options.genesis).table.f) return options;
+  return { witness: context.servers, ...options };
+}
+
+async function verify(file: string | undefined, given: LogOptions, session: Session): Promise<ExitCode> {
+  const options = file === undefined ? withContextWitnesses(given, session) : given;
   const log = file === undefined ? await fetchLog(loggerOf(options, session)) : readLog(file);
   return printVerdict(await verifyLog(log, options, session), options, session);
 }
@@ -181,7 +189,7 @@ async function prove(index: string, options: LogOptions, session: Session): Prom
 
 /** Creates one API client per distinct URL, so that a member that is listed twice counts once. */
 const apisOf = (urls: readonly string[], session: Session): HttpApi[] =>
-  [...new Set(urls)].map((url) => new HttpApi(url, tokenOf(session)));
+  [...new Set(urls)].map((url) => apiAt(url, session));
 
 /** Verifies a log against the genesis, and against the log head that the `--witness` members report. */
 async function verifyLog(log: LogFile, { genesis: path, witness }: LogOptions, session: Session): Promise<Verdict> {

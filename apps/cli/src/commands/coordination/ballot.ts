@@ -22,6 +22,7 @@ import { exitCodeFor, type VerificationData, verifyFetchingMissing } from '../..
 import { integer, maxEpochAgeOption, proposalIdText } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
+import { KEY_SETTING } from '../../state/client-key';
 import { registerBallotOpen } from './ballot-open';
 import { describeBallot, describeBallots, describeResult } from './ballot-text';
 
@@ -31,7 +32,7 @@ interface WaitOptions extends ServerOptions {
 }
 
 interface CastOptions extends WaitOptions {
-  readonly key: string;
+  readonly key?: string;
   readonly open?: boolean;
   readonly reason?: string;
 }
@@ -77,7 +78,10 @@ export function registerBallot(program: Command, session: Session): void {
   )
     .argument('<id>', 'ballot id', proposalIdText)
     .argument('<choice>', "one of the ballot's choices")
-    .requiredOption('--key <file>', "private key file of one of the ballot's voters")
+    .option(
+      '--key <file>',
+      "private key file of one of the ballot's voters (default: CONCORDAT_KEY_FILE, or the context's key)",
+    )
     .option('--open', 'confirm that your vote may be public; required in an open ballot')
     .option('--reason <text>', 'reason for your vote (open ballots only)')
     .action(session.action((id: string, choice: string, options: CastOptions) => cast(id, choice, options, session)));
@@ -125,9 +129,11 @@ async function cast(
   { key, timeoutMs, open = false, reason = '', ...options }: CastOptions,
   session: Session,
 ): Promise<ExitCode> {
+  const keyFile = key ?? session.setting(KEY_SETTING);
+  if (keyFile === undefined) throw usageError("no signing key: pass a voter's key with --key.");
   const voting = {
     genesis: readGenesisFile(options.genesis),
-    key: readMemberKey(key),
+    key: readMemberKey(keyFile),
     choice,
     reason,
     mayBeSeen: open,

@@ -58,8 +58,8 @@ describe('concordat provision', () => {
       'security-monitor': guard,
       'memory-logger': guard,
       validator: [...COMMON, ...SERVER].sort(),
-      operator: [...COMMON, 'nats-system.nk', 'operator.json'].sort(),
-      client: COMMON,
+      operator: [...COMMON, 'context.json', 'nats-system.nk', 'operator.json'].sort(),
+      client: [...COMMON, 'context.json'].sort(),
       broker: ['ca.pem', 'nats-server.conf', ...SERVER],
       authority: ['ca-key.pem', 'ca.pem'],
     });

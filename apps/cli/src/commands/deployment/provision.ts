@@ -1,7 +1,8 @@
+import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
 import { SIGNATURE_SCHEMES, swarmId } from '@concordat/protocol';
 import { provision, type ProvisionOptions } from '@concordat/provisioning';
-import { EXIT, renderFields, type ExitCode } from '@concordat/tooling';
+import { commandLine, CONTEXT_FILE, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { hostName, integer, names, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -51,13 +52,15 @@ async function run(options: ProvisionOptions, session: Session): Promise<ExitCod
   const { genesis, identities, written } = await provision(options);
   if (options.operators !== undefined) warnOfThresholdOne(session.output, options, genesis.table);
   const id = swarmId(nativeHash, genesis);
-  const value = { out: options.out, swarm: genesis.swarm, swarm_id: id, identities, written };
+  const context = join(options.out, 'operator', CONTEXT_FILE);
+  const value = { out: options.out, swarm: genesis.swarm, swarm_id: id, identities, written, context };
   session.output.result(value, () =>
     renderFields([
       ['identities', identities],
       ['in', options.out],
       ['swarm', `${genesis.swarm} (${id})`],
       ['written', written.length === 0 ? 'nothing: all files already exist' : `${written.length} files`],
+      ['to use it', commandLine('context', 'add', genesis.swarm, '--from', context, '--use')],
     ]),
   );
   return EXIT.done;

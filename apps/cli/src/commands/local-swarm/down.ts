@@ -1,6 +1,7 @@
 import { isUp, removeAddresses, requestStop, untilMembersAreGone } from '@concordat/local-swarm';
 import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { acceptContext, contextChooser } from '../../discovery/context-option';
 import { findSwarm, notLocal } from '../../discovery/find-swarm';
 import { type KnownSwarm, knownSwarms, swarmIn } from '../../discovery/known-swarms';
 import { type Part } from '../../discovery/parts';
@@ -19,16 +20,19 @@ interface DownOptions {
  * directory. It sends no signals. Exits with 0 also if the swarm is not running.
  */
 export function registerDown(program: Command, session: Session): void {
-  program
-    .command('down')
+  acceptContext(program.command('down'))
     .description("Stop a local swarm, and wait until it has stopped. The swarm's data is kept.")
     .addOption(swarmOption())
     .option('--data <dir>', "the swarm's data directory")
     .option('--timeout-ms <ms>', 'maximum time to wait, in milliseconds', integer(1, 3_600_000), 60_000)
-    .action(session.action((options: DownOptions) => down(options, session)));
+    .action(session.action((options: DownOptions, command: Command) => down(options, command, session)));
 }
 
-async function down({ swarm: selector, data, timeoutMs }: DownOptions, { env, output }: Session): Promise<ExitCode> {
+async function down(options: DownOptions, command: Command, session: Session): Promise<ExitCode> {
+  const { env, output } = session;
+  const { data, timeoutMs } = options;
+  const context = await contextChooser(command, session, data)();
+  const selector = options.swarm ?? (await context?.localFolder({ addresses: [] }));
   const explicitParts = new Map<Part, string>(data === undefined ? [] : [['folder', data]]);
   const addresses = addressesInEnvironment({ env });
   const swarm = await findSwarm({ selector, given: explicitParts, addresses }, await knownSwarms(env));

@@ -7,8 +7,8 @@ import { genesisOption, PartOption } from '../../discovery/parts';
 import { subjectToken } from '../../arguments/options';
 import { OperatorSigner } from '../../protect/operator-signer';
 import { OrchestratorApi } from '../../protect/orchestrator-api';
-import { apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session, tokenOf } from '../../session';
+import { apiAt, apiOf } from '../../member-api';
+import { serverOption, type ServerOptions, type Session } from '../../session';
 import { newestProof, proofIn } from '../audit/evidence';
 
 interface OverrideOptions extends ServerOptions {
@@ -36,7 +36,7 @@ function explained(detail: string): string {
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
   const note = await write(new OperatorSigner(options.genesis, options.operatorKey));
   const url = options.orchestrator ?? session.target.address('orchestrator');
-  const outcome = await new OrchestratorApi(url, tokenOf(session)).call('override_protection', note);
+  const outcome = await apiAt(url, session, OrchestratorApi).call('override_protection', note);
   const detail = explained(outcome.detail);
   session.output.result({ ...outcome, detail }, () => detail);
   return outcome.done ? EXIT.done : EXIT.no;

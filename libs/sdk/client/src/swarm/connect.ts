@@ -42,6 +42,11 @@ export interface ConnectOptions {
   /** The bearer token, if the members require one. */
   readonly token?: string;
   /**
+   * The certificate authorities of HTTPS members, as PEM text. The client then trusts no others, and uses no proxy.
+   * Default: the authorities that Node.js trusts.
+   */
+  readonly ca?: string | undefined;
+  /**
    * For a broker that requires authentication or TLS: the paths of your nkey file and of the broker's CA certificate.
    */
   readonly brokerFiles?: BrokerFiles;
@@ -71,17 +76,19 @@ export async function connect(options: ConnectOptions): Promise<SwarmClient> {
   return new SwarmClient({ link, confirmsAtOnce: true, ...(trust === undefined ? {} : { trust }) });
 }
 
-const openSocket: OpenSocket = (url, protocols) =>
-  new WebSocket(url, protocols, { maxPayload: ANSWER_BYTES_MAX }) as unknown as SocketLike;
+const socketOpener =
+  (ca: string | undefined): OpenSocket =>
+  (url, protocols) =>
+    new WebSocket(url, protocols, { maxPayload: ANSWER_BYTES_MAX, ca }) as unknown as SocketLike;
 
 async function linkOf(
-  { servers, token, brokerFiles = {}, swarm: named }: ConnectOptions,
+  { servers, token, ca, brokerFiles = {}, swarm: named }: ConnectOptions,
   genesis: Genesis | undefined,
 ): Promise<SwarmLink> {
   const swarm = genesis?.swarm ?? named;
   const urls = typeof servers === 'string' ? [servers] : servers;
   if (urls.length === 0) throw new TypeError('servers: at least one is needed');
-  if (!urls.some(isBrokerUrl)) return new HttpLink(urls, openSocket, token, quickFetch());
+  if (!urls.some(isBrokerUrl)) return new HttpLink(urls, socketOpener(ca), token, quickFetch(ca));
   if (!urls.every(isBrokerUrl))
     throw new TypeError('servers: pass either HTTP addresses of members or broker addresses, not both');
   if (swarm === undefined) throw new TypeError("swarm: connecting over NATS requires the swarm's name or its genesis");

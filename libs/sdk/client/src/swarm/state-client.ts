@@ -31,7 +31,7 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
     return undefined;
   const suite = signatureSuite(genesis.table.signatureScheme);
   const trust = trustOf(genesis, { hash: nativeHash, verifySignature: suite.verify.bind(suite) }, options);
-  const link = new HttpLink(urls, noSocket, options.token, quickFetch());
+  const link = new HttpLink(urls, noSocket, options.token, quickFetch(options.ca));
   const closed = new AbortController();
   const { state, tickets, confirmer } = createSignedAccess(link, trust, closed.signal);
   confirmer.start();

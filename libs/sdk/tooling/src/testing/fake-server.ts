@@ -23,6 +23,8 @@ export type Routes = Readonly<Record<string, (request: FakeRequest) => FakeAnswe
 /** An HTTP server that imitates a member, with correct or deliberately wrong responses. */
 export class FakeServer {
   readonly requests: FakeRequest[] = [];
+  /** The Authorization header of each request. */
+  readonly authorizations: (string | undefined)[] = [];
 
   private constructor(private readonly server: Server) {}
 
@@ -37,6 +39,7 @@ export class FakeServer {
         const parsed = text === '' ? undefined : (JSON.parse(text) as unknown);
         const request = { method, url, body: parsed, ...(typeof signature === 'string' ? { signature } : {}) };
         fake.requests.push(request);
+        fake.authorizations.push(incoming.headers.authorization);
         const call = `${method} ${url.split('?')[0] ?? ''}`;
         const route = routes[call];
         const { status = 200, body } = route?.(request) ?? {

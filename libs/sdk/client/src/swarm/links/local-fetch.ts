@@ -106,13 +106,23 @@ export const localFetch: FetchAnswer = async (url, init) => {
   return new Response((await answer.text()) || null, { status: answer.status });
 };
 
+const agentsByCa = new Map<string, HttpAgent>();
+
+/** Returns the agent that trusts only these certificate authorities. The global `fetch` has no option for them. */
+function agentTrusting(ca: string): HttpAgent {
+  const agent = agentsByCa.get(ca) ?? new (https().Agent)({ ca, keepAlive: true, timeout: IDLE_MS });
+  agentsByCa.set(ca, agent);
+  return agent;
+}
+
 /**
  * Returns a `localFetch` equivalent that uses much less CPU. It falls back to `localFetch` if a proxy, TLS or a custom
- * dispatcher is involved.
+ * dispatcher is involved. With `ca`, it connects to HTTPS servers directly, and trusts only those authorities.
  */
-export function quickFetch(): FetchText {
+export function quickFetch(ca?: string): FetchText {
   const byProxy = fetchesByProxy();
   return async (url, init) => {
+    if (ca !== undefined && url.startsWith('https:')) return askDirectly(agentTrusting(ca), url, init);
     if (byProxy || !url.startsWith('http:') || hasOwnDispatcher()) return localFetch(url, init);
     keptAlive ??= new HttpAgent({ keepAlive: true, timeout: IDLE_MS });
     return askDirectly(keptAlive, url, init);

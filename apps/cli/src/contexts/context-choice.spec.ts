@@ -1,0 +1,251 @@
+import { mkdirSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { EXIT, type SwarmContext } from '@concordat/tooling';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { type Command } from 'commander';
+import { brokerFilesOf } from '../arguments/broker-options';
+import { loadAllCommands, loadCommandsFor } from '../commands/command-table';
+import { brokerOf } from '../discovery/broker';
+import { DEFAULTS, isService, PartOption } from '../discovery/parts';
+import { deferSwarm } from '../discovery/swarm-option';
+import { apiAt } from '../member-api';
+import { Output } from '../output/output';
+import { createProgram } from '../program';
+import { type Register, Session } from '../session';
+import { reachOf, type StateOptions } from '../state/connection';
+import { CapturedSurroundings, run } from '../testing/captured';
+import { contextSwarm, type ContextSwarm } from '../testing/context-swarm';
+import { ContextStore } from './context-store';
+
+type Env = Readonly<Record<string, string>>;
+
+const top = temporaryFolder();
+const home = realpathSync(top.path);
+const env = { HOME: home, TMPDIR: home, CONCORDAT_URL: '' };
+const store = new ContextStore(env);
+const before = { cwd: process.cwd(), defaults: { ...DEFAULTS } };
+let swarms: Readonly<Record<'prod' | 'test' | 'local', ContextSwarm>>;
+
+beforeAll(async () => {
+  mkdirSync(join(home, 'empty'));
+  swarms = {
+    prod: await contextSwarm(home, 'prod'),
+    test: await contextSwarm(home, 'test'),
+    local: await contextSwarm(join(home, 'project/.concordat'), 'local'),
+  };
+  const { url } = swarms.local.server;
+  Object.assign(DEFAULTS, { member: url, orchestrator: url, 'memory-logger': url, broker: swarms.local.context.nats });
+});
+beforeEach(() => {
+  process.chdir(join(home, 'empty'));
+  for (const [name, { context, server }] of Object.entries(swarms)) {
+    store.save(name, context);
+    server.requests.length = 0;
+    server.authorizations.length = 0;
+  }
+  store.use(undefined);
+});
+afterAll(async () => {
+  process.chdir(before.cwd);
+  Object.assign(DEFAULTS, before.defaults);
+  await Promise.all(Object.values(swarms).map(({ server }) => server.close()));
+  top.remove();
+});
+
+const changeProd = (fields: Partial<SwarmContext>): void => store.save('prod', { ...swarms.prod.context, ...fields });
+
+/** Splits a line such as `CONCORDAT_URL={test.servers} status`, and fills in the fields of the contexts. */
+function parse(line: string): [args: string[], env: Env] {
+  const filled = (word: string): string =>
+    word.replace(/\{(\w+)\.(\w+)\}/, (_, name: keyof typeof swarms, field: keyof SwarmContext | 'file') =>
+      String({ ...swarms[name].context, file: swarms[name].file }[field]),
+    );
+  const words = line.split(' ').map(filled);
+  const variables = words.filter((word) => /^[A-Z_]+=/.test(word)).map((word) => word.split('=') as [string, string]);
+  return [words.slice(variables.length), { ...env, ...Object.fromEntries(variables) }];
+}
+
+/** Returns the swarms that received a request, each with the token that it received. */
+const contacted = (): string[] =>
+  Object.entries(swarms).flatMap(([name, { server }]) =>
+    [...new Set(server.authorizations)].map((header = 'no token') => `${name}: ${header.replace('Bearer ', '')}`),
+  );
+
+/** Creates the program with actions that do nothing. */
+function inert(registers: readonly Register[], variables: Env): { program: Command; session: Session } {
+  const surroundings = new CapturedSurroundings(variables);
+  const session = new Session(surroundings, new Output(surroundings, false));
+  jest.spyOn(session, 'action').mockReturnValue(() => Promise.resolve());
+  return { program: createProgram(session, registers), session };
+}
+
+/** Runs a line up to its action. */
+async function resolved(line: string): Promise<{ command: Command; session: Session }> {
+  const [args, variables] = parse(line);
+  const { program, session } = inert(await loadCommandsFor(args), variables);
+  let command = program;
+  await program.hook('postAction', (_, ran) => void (command = ran)).parseAsync(args, { from: 'user' });
+  return { command, session };
+}
+
+describe('with the current context prod', () => {
+  beforeEach(() => store.use('prod'));
+
+  it.each([
+    ['status', 'prod: token-of-prod'],
+    ['status --server {prod.servers}/', 'prod: token-of-prod'],
+    ['CONCORDAT_URL={prod.servers} status', 'prod: token-of-prod'],
+    ['CONCORDAT_TOKEN=mine status', 'prod: mine'],
+    ['CONCORDAT_CONTEXT=test status', 'test: token-of-test'],
+    ['CONCORDAT_CONTEXT={test.file} status', 'test: token-of-test'],
+    ['CONCORDAT_CONTEXT=prod status --context test', 'test: token-of-test'],
+    ['CONCORDAT_URL={prod.servers} --context test status', 'test: token-of-test'],
+  ])('%s reaches %s', async (line, expected) => {
+    expect(await run(...parse(line))).toMatchObject({ exitCode: EXIT.done, err: '' });
+    expect(contacted()).toEqual([expected]);
+  });
+
+  it.each([
+    'status --server {test.servers}',
+    'CONCORDAT_URL={test.servers} status',
+    'CONCORDAT_CONTEXT=prod log tail --server {test.memoryLogger}',
+    'epochs --genesis {test.genesis} --server {test.servers}',
+  ])('%s says that it does not use the context', async (line) => {
+    expect((await run(...parse(line))).err).toContain('so the context and its credentials are not used');
+    expect(contacted()).toEqual(['test: no token']);
+  });
+
+  it.each([
+    ['status --context prod --server {test.servers}', '--server names an address that is not in the context prod'],
+    ['log verify --context prod --witness {test.servers}', '--witness names an address'],
+    ['req a --context prod --nats {prod.nats},{test.nats}', '--nats names an address'],
+    ['epochs --context prod --genesis {test.genesis}', '--genesis names a genesis'],
+    ['CONCORDAT_CONTEXT=prod CONCORDAT_URL={test.servers} status', 'remove CONCORDAT_URL or CONCORDAT_CONTEXT'],
+    ['CONCORDAT_CONTEXT=prod CONCORDAT_URL={prod.servers} NATS_URL={test.nats} req a', 'NATS_URL names an address'],
+    ['status --context prod --swarm local', 'either --context or --swarm'],
+    ['status --context ', 'It must be a name'],
+    ['CONCORDAT_CONTEXT=prd status', 'there is no context prd: choose local or prod or test'],
+    ['CONCORDAT_CONTEXT=prod.json status', 'prod.json cannot be read (ENOENT)'],
+    ['key new.json --context prod', '`key` uses no context'],
+  ])('%s is rejected', async (line, message) => {
+    const { exitCode, err } = await run(...parse(line));
+    expect(err).toContain(message);
+    expect([exitCode, contacted()]).toEqual([EXIT.usage, []]);
+  });
+
+  it('gives no credentials to an address that a command finds by itself', async () => {
+    const { session } = await resolved('log tail');
+    await apiAt(swarms.test.server.url, session).call('get_cluster_status');
+    expect(contacted()).toEqual(['test: no token']);
+  });
+
+  it('presents the nkey only to the broker of the context', async () => {
+    const nkeyOf = async (line: string): Promise<unknown> => brokerFilesOf({}, (await resolved(line)).session).nkeyFile;
+    expect(await nkeyOf('req a')).toBe(swarms.prod.context.nkey);
+    expect(await nkeyOf('req a --nats {test.nats}')).toBeUndefined();
+    expect(await nkeyOf('NATS_URL={test.nats} req a')).toBeUndefined();
+  });
+
+  it('uses no default address for a service that the context lacks', async () => {
+    changeProd({ memoryLogger: undefined });
+    expect((await run(...parse('log tail'))).err).toContain('the context prod has no memory-logger address');
+    expect(contacted()).toEqual([]);
+  });
+
+  it('rejects a genesis that was replaced', async () => {
+    changeProd({ genesis: swarms.test.context.genesis });
+    await expect(resolved('state id')).rejects.toMatchObject({ code: 'OTHER_SWARM' });
+  });
+
+  it.each(['decide 1', 'decide 1 --server {test.servers}'])(
+    '%s proposes nothing to a member of another swarm',
+    async (line) => {
+      changeProd({ servers: [swarms.test.server.url] });
+      expect((await run(...parse(line))).err).toContain('is a member of another swarm');
+      expect(swarms.test.server.requests.map(({ method }) => method)).toEqual(['GET']);
+    },
+  );
+
+  it('uses the broker and the pin of a context without members', async () => {
+    changeProd({ servers: [], nkey: undefined, pinEpoch: '3' });
+    const { command, session } = await resolved('state get color');
+    const reach = await reachOf(command.opts<StateOptions>(), session, brokerOf);
+    expect(reach).toMatchObject({ servers: swarms.prod.context.nats, pin: { epoch: 3 } });
+  });
+
+  it.each([
+    ['state id', 'prod'],
+    ['CONCORDAT_KEY_FILE={test.key} state id', 'test'],
+  ] as const)('%s signs with the key of %s', async (line, name) => {
+    expect((await run(...parse(`${line} --json`))).out).toContain(swarms[name].context.key);
+  });
+
+  it.each([
+    ['leave --node-id n', 'prod'],
+    ['appoint --role orchestrator --until 2099-01-01 --out a.json', 'prod'],
+    ['ticket revoke 1 --as-operator', 'prod'],
+    ['leave --node-id n --operator-key {test.operatorKey}', 'test'],
+    ['leave --node-id n --member-key key.json', undefined],
+    ['ticket revoke 1', undefined],
+  ] as const)('%s gets the operator key of %s', async (line, name) => {
+    const { command } = await resolved(line);
+    expect(command.getOptionValue('operatorKey')).toBe(name && swarms[name].context.operatorKey);
+  });
+
+  it('keeps a running server with its swarm', async () => {
+    const { command, session } = await resolved('mcp');
+    const resolve = deferSwarm(command, session);
+    await resolve();
+    store.use('test');
+    changeProd(swarms.test.context);
+    await resolve();
+    expect(session.target.address('member')).toBe(swarms.prod.server.url);
+  });
+
+  it('supplies every address and genesis of every command', async () => {
+    const { program, session } = inert(await loadAllCommands(), env);
+    const below = (command: Command): Command[] => [command, ...command.commands.flatMap(below)];
+    const { servers, nats, orchestrator, memoryLogger, genesis } = swarms.prod.context;
+    const expected = { member: servers[0], broker: nats, orchestrator, 'memory-logger': memoryLogger, genesis };
+    const seen = new Set<string>();
+    for (const command of below(program)) {
+      const parts = command.options.filter((option) => option instanceof PartOption).map(({ part }) => part);
+      if (parts.length === 0 || parts.includes('folder')) continue;
+      await deferSwarm(command, session)();
+      for (const part of parts) {
+        expect(expected).toHaveProperty(
+          [part],
+          isService(part) ? session.target.address(part) : command.getOptionValue(part),
+        );
+        seen.add(part);
+      }
+    }
+    expect(seen).toEqual(new Set(Object.keys(expected)));
+  });
+
+  describe('in a directory with a local swarm', () => {
+    beforeEach(() => process.chdir(join(home, 'project')));
+
+    it('asks which swarm is meant', async () => {
+      expect((await run(...parse('decide 1'))).err).toContain('choose with --context prod or --swarm local');
+      expect(contacted()).toEqual([]);
+    });
+
+    it.each([
+      ['CONCORDAT_CONTEXT=prod state id', 'prod'],
+      ['CONCORDAT_CONTEXT=prod state id --swarm local', undefined],
+    ])('%s uses the context %s', async (line, name) => {
+      expect((await resolved(line)).session.target.context?.name).toBe(name);
+    });
+
+    it.each(['down', 'replace-node --node-id n'])('%s does not fall back to the local swarm', async (line) => {
+      expect((await run(...parse(line))).err).toContain('selects the context prod: choose a local swarm');
+    });
+
+    it('accepts a context of that swarm', async () => {
+      store.use('local');
+      expect(await run(...parse('status'))).toMatchObject({ exitCode: EXIT.done, err: '' });
+      expect((await run(...parse('down'))).out).toContain('Swarm local is not running');
+    });
+  });
+});

@@ -1,0 +1,146 @@
+import { nativeHash } from '@concordat/crypto';
+import { swarmId } from '@concordat/protocol';
+import { normalizeText } from '@concordat/service/given';
+import { CliError, EXIT, readBytes, readGenesisFile, shellWord, usageError } from '@concordat/tooling';
+import { type Command } from 'commander';
+import { httpUrl, natsUrl, normalizedOrGiven } from '../arguments/options';
+import { selectorOf } from '../discovery/choose-swarm';
+import { type NamedAddress } from '../discovery/find-swarm';
+import { identityIn, knownSwarms } from '../discovery/known-swarms';
+import { type Session, tokenOf } from '../session';
+import { ContextStore, type NamedContext } from './context-store';
+import { ContextTarget, lists } from './context-target';
+import { type Selection } from './selection';
+
+/** What a command's options say about its swarm. */
+export interface ContextQuery {
+  readonly addresses: readonly NamedAddress[];
+  readonly genesis?: string | undefined;
+  /** The member that `--server` names. */
+  readonly member?: string | undefined;
+  /** True if the command will contact a member over HTTP. */
+  readonly needsMember?: boolean;
+}
+
+/** Returns the id of the swarm that a genesis file defines. Throws a CliError if the file is unusable. */
+export function swarmIdIn(genesis: string): string {
+  // For a missing file, `readGenesisFile` would advise the user to select a local swarm.
+  readBytes(genesis, 'genesis');
+  return swarmId(nativeHash, readGenesisFile(genesis));
+}
+
+/**
+ * Decides whether the selected context applies to a command line. A context applies as a whole or not at all, so its
+ * credentials are never combined with an address from elsewhere. Every method rejects with a CliError on a conflict.
+ */
+export class ContextChoice {
+  /** The context is read once, so that a running server stays with its swarm. */
+  private readonly context: NamedContext;
+  private hasApplied = false;
+
+  constructor(
+    private readonly selection: Selection,
+    private readonly session: Session,
+  ) {
+    this.context = new ContextStore(session.env).read(selection.name);
+  }
+
+  /** Points the session and the command's options at the context's swarm. Returns false if it does not apply. */
+  async apply(command: Command, query: ContextQuery): Promise<boolean> {
+    const { context, session } = this;
+    if (!this.hasApplied && !this.fits(query)) return false;
+    const isIdentified = query.genesis !== undefined || [...query.addresses, ...this.variables()].length > 0;
+    if (!this.hasApplied && !isIdentified) await this.checkLocalSwarms();
+    this.hasApplied = true;
+    const genesis = query.genesis ?? context.genesis;
+    if (swarmIdIn(genesis) !== context.swarmId)
+      throw new CliError(
+        EXIT.usage,
+        'OTHER_SWARM',
+        `${genesis} now defines another swarm than that of the context ${context.name} (${context.swarmId}): restore the genesis, or create the context again.`,
+      );
+    command.setOptionValue('genesis', genesis);
+    if (takesOperatorKey(command)) command.setOptionValue('operatorKey', context.operatorKey);
+    const member = query.member ?? this.variables().find(({ isMember }) => isMember)?.url;
+    const again = ['--context', context.name, ...(query.member === undefined ? [] : ['--server', query.member])];
+    session.target = new ContextTarget(context, { isNamed: this.selection.source === '--context', again }, member);
+    if (query.needsMember === true) await session.target.chooseMember(tokenOf(session));
+    return true;
+  }
+
+  /**
+   * Returns the directory of the context's swarm, for a command that works only on a local swarm. Returns undefined if
+   * the context does not apply.
+   */
+  async localFolder(query: ContextQuery): Promise<string | undefined> {
+    if (!this.fits(query)) return undefined;
+    const { name, swarmId: id } = this.context;
+    const [swarm, copy] = (await knownSwarms(this.session.env)).filter((each) => each.id === id);
+    if (swarm !== undefined && copy === undefined) return swarm.folder;
+    throw new CliError(
+      EXIT.usage,
+      'NO_SWARM',
+      `this command needs a swarm that \`up\` runs on this machine, but \`${this.selection.source}\` selects the context ${name}: choose a local swarm with --swarm or --data.`,
+    );
+  }
+
+  /**
+   * Returns false if a source of higher precedence names something outside the context. Options rank above variables,
+   * and variables above the current context. A conflict between sources of equal rank is an error.
+   */
+  private fits({ addresses, genesis }: ContextQuery): boolean {
+    const { context, selection } = this;
+    const unlisted = (all: readonly NamedAddress[]): string | undefined =>
+      all.find(({ url }) => !lists(context, url))?.source;
+    const isOtherGenesis = genesis !== undefined && identityIn(genesis)?.id !== context.swarmId;
+    const option = isOtherGenesis ? '--genesis' : unlisted(addresses);
+    const source = option ?? unlisted(this.variables());
+    if (source === undefined) return true;
+    // The address is not printed, because it may contain a password.
+    const conflict = `${source} names ${isOtherGenesis ? 'a genesis' : 'an address'} that is not in the context ${context.name}`;
+    if (selection.source === (option === undefined ? 'CONCORDAT_CONTEXT' : '--context'))
+      throw usageError(`${conflict}: remove ${source} or ${selection.source}, or change the context.`);
+    this.notify('context_not_used', `${conflict}, so the context and its credentials are not used`);
+    return false;
+  }
+
+  /** Returns the addresses in the environment. Like `--swarm`, `--context` overrides them. */
+  private variables(): NamedAddress[] {
+    if (this.selection.source === '--context') return [];
+    return Object.entries({ CONCORDAT_URL: httpUrl, NATS_URL: natsUrl }).flatMap(([source, parse]) => {
+      const text = normalizeText(this.session.env[source] ?? '');
+      return text === '' ? [] : { source, url: normalizedOrGiven(text, parse), isMember: parse === httpUrl };
+    });
+  }
+
+  /** The user may have chosen the current context weeks ago, and now mean the swarm of the working directory. */
+  private async checkLocalSwarms(): Promise<void> {
+    if (this.selection.source !== 'concordat context use') return;
+    const { name, swarmId: id } = this.context;
+    const known = await knownSwarms(this.session.env);
+    const here = known.filter(({ isHere }) => isHere);
+    if (here.some((swarm) => swarm.id === id)) return;
+    const choices = here.map((swarm) => `--swarm ${shellWord(selectorOf(swarm))}`).join(' or ');
+    if (here.length > 0)
+      throw new CliError(
+        EXIT.usage,
+        'SEVERAL_SWARMS',
+        `the current context is ${name}, but this directory has a local swarm: choose with --context ${name} or ${choices}, or set CONCORDAT_CONTEXT.`,
+      );
+    const running = known.find((swarm) => swarm.state === 'running' && swarm.id !== id);
+    if (running !== undefined)
+      this.notify('context_used', `using the current context ${name}, not the local swarm ${running.name}`);
+  }
+
+  private notify(event: string, message: string): void {
+    this.session.output.event({ event, context: this.context.name, message }, `concordat: ${message}.`);
+  }
+}
+
+/** Returns true if the command signs as an operator, and the user has named no key for that. */
+function takesOperatorKey(command: Command): boolean {
+  const has = (flag: string): boolean => command.options.some(({ long }) => long === flag);
+  const { operatorKey, memberKey = [], asOperator } = command.opts<Readonly<Record<string, unknown>>>();
+  const signsAsClient = has('--as-operator') && asOperator !== true;
+  return has('--operator-key') && operatorKey === undefined && [memberKey].flat().length === 0 && !signsAsClient;
+}

@@ -1,0 +1,92 @@
+import { CliError, commandLine, EXIT, usageError } from '@concordat/tooling';
+import { type Service } from '../discovery/parts';
+import { type Choice, type Credentials, Target } from '../discovery/target';
+import { readAuthorities, readToken } from './context-credentials';
+import { type NamedContext } from './context-store';
+import { type RankedMember, RANKING_TIMEOUT_MS, rankMembers } from './member-ranking';
+
+/** The option of `concordat context add` that sets a service's address. */
+const OPTION_OF: Readonly<Record<Service, string>> = {
+  member: '--server',
+  broker: '--nats',
+  orchestrator: '--orchestrator',
+  'memory-logger': '--memory-logger',
+};
+
+/** Returns true if the context has this normalized address, or each address of a comma-separated list. */
+export function lists({ servers, orchestrator, memoryLogger, nats }: NamedContext, address: string): boolean {
+  const own = [...servers, orchestrator, memoryLogger, ...(nats?.split(',') ?? [])];
+  return own.includes(address) || address.split(',').every((each) => own.includes(each));
+}
+
+/** The swarm of a context. It never falls back to a default address or to a local swarm. */
+export class ContextTarget extends Target {
+  private ranked: readonly RankedMember[] | undefined;
+
+  /** `member` is the one member that the user asked for, if any. */
+  constructor(
+    override readonly context: NamedContext,
+    choice: Pick<Choice, 'isNamed' | 'again'>,
+    private readonly member?: string,
+  ) {
+    super(choice);
+  }
+
+  override setting(name: string): string | undefined {
+    const { key, pinEpoch, nkey, natsCa, natsCert, natsKey } = this.context;
+    return {
+      CONCORDAT_KEY_FILE: key,
+      CONCORDAT_PIN_EPOCH: pinEpoch,
+      NATS_NKEY_FILE: nkey,
+      NATS_TLS_CA_FILE: natsCa,
+      NATS_TLS_CERT_FILE: natsCert,
+      NATS_TLS_KEY_FILE: natsKey,
+    }[name];
+  }
+
+  override credentialsFor(urls: readonly string[], token: string | undefined): Credentials {
+    if (!urls.every((url) => lists(this.context, url))) return { token };
+    const { tokenFile, ca } = this.context;
+    return { token: token ?? (tokenFile && readToken(tokenFile)), ca: ca && readAuthorities(ca) };
+  }
+
+  override async chooseMember(token: string | undefined): Promise<void> {
+    const urls = this.urlsOf('member');
+    this.ranked = await rankMembers(urls, this.context.swarmId, this.credentialsFor(urls, token));
+  }
+
+  override address(service: Service): string {
+    const { name } = this.context;
+    if (service === 'member') this.checkBestMember();
+    const [url] = this.urlsOf(service);
+    if (url !== undefined) return url;
+    const add = commandLine('context', 'add', 'NAME', '--from', name, OPTION_OF[service], 'URL');
+    throw usageError(`the context ${name} has no ${service} address: create one that has it with \`${add}\`.`);
+  }
+
+  override urlsOf(service: Service): readonly string[] {
+    const { servers, orchestrator, memoryLogger, nats } = this.context;
+    if (service !== 'member')
+      return [{ orchestrator, 'memory-logger': memoryLogger, broker: nats }[service] ?? []].flat();
+    const usable = this.ranked?.filter(({ result }) => result !== 'foreign').map(({ url }) => url);
+    return usable ?? (this.member === undefined ? servers : [this.member]);
+  }
+
+  /** Some requests are not signed for one swarm, so the member of another swarm would execute them. */
+  private checkBestMember(): void {
+    const { name } = this.context;
+    const [best] = this.ranked ?? [];
+    if (best?.result === 'foreign')
+      throw new CliError(
+        EXIT.usage,
+        'OTHER_SWARM',
+        `${best.url} is a member of another swarm than that of the context ${name}: correct the context's addresses or its genesis.`,
+      );
+    if (best?.result === 'silent')
+      throw new CliError(
+        EXIT.unreachable,
+        'TIMEOUT',
+        `${this.urlsOf('member').join(', ')} did not respond within ${RANKING_TIMEOUT_MS / 1000} s.`,
+      );
+  }
+}
