@@ -35,6 +35,8 @@ export class Deduplication {
   constructor(
     private readonly window: number,
     private readonly clientsMax: number,
+    /** The signers that get an entry even if the table is full. */
+    private readonly reserved: ReadonlySet<string> = new Set(),
   ) {
     this.bigWindow = BigInt(window);
   }
@@ -57,7 +59,8 @@ export class Deduplication {
    * gateway, because each member has only one gateway.
    */
   hasRoomFor(signerKey: string): boolean {
-    return signerKey.startsWith('g:') || this.clients.has(signerKey) || this.clients.size < this.clientsMax;
+    const hasRoom = signerKey.startsWith('g:') || this.clients.has(signerKey) || this.clients.size < this.clientsMax;
+    return hasRoom || this.reserved.has(signerKey);
   }
 
   /** Marks a fresh nonce as executed. The signer's entry is kept at least until the log time `forgetAfter`. */

@@ -13,6 +13,9 @@ import {
   purposeDigest,
   purposeHash,
   Reader,
+  refuse,
+  reservedClientKeys,
+  signerKey as signerKeyOf,
   Writer,
   ZERO_DIGEST,
   type Batch,
@@ -30,10 +33,11 @@ import {
   type Request,
   type Sequence,
   type StateTree,
+  type TableAccess,
 } from '@concordat/protocol';
 import { Deduplication, type NonceVerdict } from './deduplication';
 import type { KeyVerifier } from './membership/authorities';
-import { Membership } from './membership/membership';
+import { Membership, type ChangeResult } from './membership/membership';
 import type { Module, ModuleContext } from './modules/module';
 import { ModuleStates } from './modules/module-states';
 import { ResultCollector, type BatchResults } from './modules/results';
@@ -90,6 +94,17 @@ export class Ledger {
   private encodedBytes = 0;
   private readonly hash: Hash;
   private readonly table: EpochTable;
+  /** The changes of the member table that a module has applied during the current request. */
+  private readonly moduleChanges: ChangeResult[] = [];
+  private readonly tableAccess: TableAccess = {
+    newest: () => this.membership.newest,
+    check: (change) => this.membership.check(this.sequence, change),
+    apply: (change) => {
+      const result = this.membership.apply(this.sequence, change);
+      this.moduleChanges.push(result);
+      return result.accepted ? this.membership.newest : refuse(result.reason);
+    },
+  };
 
   /** Creates the genesis state. Use `restore` to load a later state. */
   constructor(private readonly options: LedgerOptions) {
@@ -289,7 +304,7 @@ export class Ledger {
 
   private contextOf(committee: Committee): ModuleContext {
     const { hash, swarmId, epochs, executionVerifier } = this.options;
-    return { hash, swarmId, committee, epochs, verify: executionVerifier.verify };
+    return { hash, swarmId, committee, epochs, verify: executionVerifier.verify, tableAccess: this.tableAccess };
   }
 
   private membershipOf(committee: Committee): Membership {
@@ -302,7 +317,10 @@ export class Ledger {
   }
 
   private emptyDeduplication(): Deduplication {
-    return new Deduplication(this.table.nonceWindow, this.table.clientsMax);
+    const reserved = reservedClientKeys(this.table).map((publicKey) =>
+      signerKeyOf(this.hash, { kind: 'client', publicKey }),
+    );
+    return new Deduplication(this.table.nonceWindow, this.table.clientsMax, new Set(reserved));
   }
 
   private executeEnvelope(envelope: Envelope, gathered: Gathered): void {
@@ -327,6 +345,9 @@ export class Ledger {
     const ordered = { request, envelope, index, sequence, time };
     const { outcome, result } = claimant.machine.execute(ordered);
     if (result !== undefined) gathered.results.add(claimant.module, ordered, result);
+    if (this.moduleChanges.length > 0)
+      for (const change of this.moduleChanges.splice(0))
+        gathered.changes.push({ ...change, request: gathered.outcomes.length });
     return OUTCOMES[outcome];
   }
 

@@ -22,6 +22,7 @@ export type HashPurpose =
   | 'outcomes'
   | 'history'
   | 'member-key'
+  | 'change'
   | 'state'
   | 'state-page'
   | 'state-answer'

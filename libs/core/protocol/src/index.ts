@@ -107,7 +107,14 @@ export {
   type SignatureScheme,
   type TableGuard,
 } from './epochs/epoch-table';
-export { namedOperators, operatorFieldsOf, operatorThresholdOf, type NamedKey } from './epochs/operators';
+export {
+  namedOperators,
+  operatorFieldsOf,
+  operatorThresholdOf,
+  reservedClientKeys,
+  type NamedKey,
+  type OperatorFields,
+} from './epochs/operators';
 export {
   hasFastPath,
   hasOperatorThreshold,
@@ -343,6 +350,17 @@ export {
   provenKey,
   type Approval,
 } from './system/system-request';
+export {
+  isMemberChange,
+  tableChangeRefusal,
+  type AppointChange,
+  type DismissChange,
+  type MemberChange,
+  type OperatorsChange,
+  type TableAccess,
+  type TableChange,
+  type TableStep,
+} from './system/table-change';
 export { dropOldest } from './bounded';
 export { merged } from './merged';
 export { DAY_MS } from './durations';

@@ -9,7 +9,9 @@ import {
   type Digest,
   type Envelope,
   type Hash,
+  type TableAccess,
 } from '@concordat/protocol';
+import { Signers } from './changes/signers';
 import type { Caller } from './namespaces';
 import type { Delegation } from './requests';
 import { fail, type Failure } from './results';
@@ -20,6 +22,8 @@ export interface Basis {
   readonly swarmId: Digest;
   readonly committee: Committee;
   readonly verify: (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => boolean;
+  /** Absent if the state runs without an engine. The member table is then fixed. */
+  readonly tableAccess?: TableAccess;
 }
 
 const DELEGATION_DOMAIN = asciiBytes('concordat/1 delegate\n');
@@ -43,11 +47,17 @@ const WITHOUT_KEY: Caller = { id: '', isOperator: false };
  * a delegation from another client (Spec §14.3).
  */
 export class Callers {
-  private readonly operators: ReadonlySet<string>;
+  private cached: Signers | undefined;
   private readonly verified = new Map<string, string>();
 
-  constructor(private readonly basis: Basis) {
-    this.operators = new Set(basis.committee.table.operators.map((key) => clientId(basis.hash, key)));
+  constructor(private readonly basis: Basis) {}
+
+  /** The operators and members, including the changes that are decided so far. */
+  get signers(): Signers {
+    const { hash, committee, tableAccess } = this.basis;
+    const table = tableAccess?.newest() ?? committee.table;
+    if (this.cached?.table !== table) this.cached = new Signers(hash, committee, table);
+    return this.cached;
   }
 
   of({ signer, signerKey }: Pick<Envelope, 'signer' | 'signerKey'>, as: Delegation | undefined): Caller | Failure {
@@ -56,7 +66,7 @@ export class Callers {
     const own = signerKey.slice(2);
     const id = as === undefined ? own : this.delegator(own, as);
     if (id === undefined) return fail('NOT_PERMITTED', 'as: the signature does not hold for this client');
-    return { id, isOperator: this.operators.has(id) };
+    return { id, isOperator: this.signers.operatorIds.has(id) };
   }
 
   private delegator(delegate: string, as: Delegation): string | undefined {

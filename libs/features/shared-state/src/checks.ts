@@ -31,6 +31,8 @@ export const prefix: Check = (value) =>
 export const key: Check = (value) => prefix(value) ?? must(value !== '', 'text of one character at least');
 export const count = integer(0);
 export const clientIdText = matching(/^[\w-]{43}$/, 'a client id');
+export const base64Url = matching(/^[\w-]{1,1024}$/, 'base64url text');
+export const hexDigest = matching(/^[0-9a-f]{64}$/, '64 hexadecimal digits');
 export const oneOf =
   (choices: readonly string[]): Check =>
   (value) =>

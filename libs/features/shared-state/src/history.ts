@@ -5,9 +5,10 @@ import { ANSWER_ITEM_BYTES, type Change } from './results';
 import type { Store } from './store';
 
 /** The kinds of changes. A kind's index in this list is its code in the stored format. */
-const KINDS = ['put', 'delete', 'acquired', 'released', 'ticket', 'terms'] as const;
+const KINDS = ['put', 'delete', 'acquired', 'released', 'ticket', 'terms', 'applied'] as const;
+type Kind = (typeof KINDS)[number];
 /** The categories of changes that a client can watch. */
-export const WATCHED = ['keys', 'locks', 'tickets'] as const;
+export const WATCHED = ['keys', 'locks', 'tickets', 'changes'] as const;
 const WATCHED_AS = {
   put: 'keys',
   delete: 'keys',
@@ -15,6 +16,7 @@ const WATCHED_AS = {
   released: 'locks',
   ticket: 'tickets',
   terms: 'tickets',
+  applied: 'changes',
 } as const;
 /**
  * The size in bytes up to which changes are stored together in one tree entry. A separate entry for each change would
@@ -55,9 +57,10 @@ export interface Scan {
 export const encodeHolder = (lease: number, value: Uint8Array): Uint8Array =>
   new Writer(8 + value.length).u64(lease).raw(value).bytes();
 
-function decodeChange(kind: Change['kind'], revision: number, key: string, body: Uint8Array): Change {
+function decodeChange(kind: Kind, revision: number, key: string, body: Uint8Array): Change {
   if (kind === 'put') return { kind, ...decodeEntry(key, body) };
   if (kind === 'delete') return { kind, key, revision };
+  if (kind === 'applied') return { kind: 'terms', key, revision, value: utf8Text(body) };
   if (kind === 'ticket' || kind === 'terms') return { kind, key, revision, value: utf8Text(body) };
   return { kind, key, revision, lease: new Reader(body).u64(), value: utf8Text(body.subarray(8)) };
 }
@@ -79,9 +82,9 @@ export class History {
 
   /**
    * Records a change at the current revision. `body` is the entry for a put, the holder for a lock, or the JSON of a
-   * ticket, policy, budget or halt.
+   * ticket, policy, budget, halt or applied change.
    */
-  record(kind: Change['kind'], name: Uint8Array, body: Uint8Array = NOTHING): void {
+  record(kind: Kind, name: Uint8Array, body: Uint8Array = NOTHING): void {
     const { revision } = this.store;
     const change = new Writer(15 + name.length + body.length)
       .u64(revision)

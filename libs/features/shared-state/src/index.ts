@@ -59,3 +59,16 @@ export {
   type TicketVote,
 } from './tickets/types';
 export { confirmationBytes, isConfirmed } from './epoch-confirmation';
+export { changeId, signApproval, type SigningKey, signWithdrawal, type SwarmIdentity } from './changes/signing';
+export {
+  type AppliedChange,
+  CHANGE_BOUNDS,
+  type ChangeApproval,
+  type ChangeDraft,
+  type ChangeProgress,
+  type ChangeSigner,
+  type ChangeWithdrawal,
+  type OperatorChange,
+  type PendingChange,
+  type StateChange,
+} from './changes/types';

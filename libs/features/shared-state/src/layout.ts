@@ -3,6 +3,10 @@ import type { Entry } from './results';
 
 /** The key spaces of the tree. The first byte of a storage key identifies the type of its entry (Spec §14.2). */
 export const SPACES = {
+  appliedChange: 0x41,
+  cancelledApproval: 0x43,
+  haltCooldown: 0x48,
+  pendingChange: 0x50,
   attachment: 0x61,
   budget: 0x62,
   dropping: 0x64,

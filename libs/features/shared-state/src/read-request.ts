@@ -1,5 +1,8 @@
 import { canonicalJson, utf8Text } from '@concordat/protocol';
+import { changeShapes } from './changes/shapes';
+import type { ChangeOperation } from './changes/types';
 import {
+  base64Url,
   clientIdText,
   count,
   flag,
@@ -7,7 +10,6 @@ import {
   isObject,
   key,
   list,
-  matching,
   must,
   object,
   oneOf,
@@ -23,7 +25,6 @@ import { RELATIONS, type OperationName, type StateRequest } from './requests';
 import { fail, type Failure } from './results';
 import { TICKET_SHAPES } from './tickets/shapes';
 
-const base64Url = matching(/^[\w-]{1,1024}$/, 'base64url text');
 const [lease, value] = [integer(1), text(BOUNDS.valueBytes)];
 
 const COMPARED = { value, revision: count, created: count, version: count, lease: count };
@@ -59,7 +60,7 @@ const branch: Check = (input) => {
 const writers = list(BOUNDS.writers, clientIdText);
 const limits = Object.fromEntries(LIMIT_NAMES.map((name) => [name, count]));
 
-const SHAPES: Readonly<Record<OperationName, Shape>> = {
+const SHAPES: Readonly<Record<Exclude<OperationName, ChangeOperation['op']>, Shape>> = {
   get: [{ key }],
   list: [{ prefix }, { after: key, limit: integer(1, BOUNDS.keysAtOnce), keys_only: flag }],
   put: [
@@ -90,14 +91,17 @@ const SHAPES: Readonly<Record<OperationName, Shape>> = {
   ...TICKET_SHAPES,
 };
 
-const request = operation(SHAPES, { as: object({ key: base64Url, signature: base64Url }) });
+const delegation = { as: object({ key: base64Url, signature: base64Url }) };
+/** Protocol 2 has no pending changes. Its error for an unknown operation lists the known ones, and members sign it. */
+const ofProtocol2 = operation(SHAPES, delegation);
+const ofProtocol3 = operation({ ...SHAPES, ...changeShapes(SHAPES) }, delegation);
 
 /**
  * Validates a JSON value as a request. Returns a failure that names the first invalid field, or undefined if the
- * request is valid.
+ * request is valid. `hasChanges` is false in an epoch of protocol 2.
  */
-export function validateRequest(json: unknown): Failure | undefined {
-  const wrong = request(json);
+export function validateRequest(json: unknown, hasChanges = true): Failure | undefined {
+  const wrong = (hasChanges ? ofProtocol3 : ofProtocol2)(json);
   if (wrong === undefined) return undefined;
   return fail('INVALID_FIELD', wrong.startsWith('.') ? wrong.slice(1) : `request${wrong}`);
 }
@@ -106,12 +110,12 @@ export function validateRequest(json: unknown): Failure | undefined {
  * Parses and validates an encoded request. Only canonical JSON is accepted, so that two parsers cannot interpret the
  * same bytes differently.
  */
-export function readStateRequest(bytes: Uint8Array): StateRequest | Failure {
+export function readStateRequest(bytes: Uint8Array, hasChanges = true): StateRequest | Failure {
   try {
     const written = utf8Text(bytes);
     const json: unknown = JSON.parse(written);
     // Validate the shape first, so that `canonicalJson` never recurses into a deeply nested value.
-    const failure = validateRequest(json);
+    const failure = validateRequest(json, hasChanges);
     if (failure !== undefined || canonicalJson(json) === written) return failure ?? (json as StateRequest);
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;

@@ -1,4 +1,5 @@
 import { canonicalJson, utf8Bytes } from '@concordat/protocol';
+import type { ChangeOperation } from './changes/types';
 import type { Renewal } from './expiry';
 import type { Limits } from './limits';
 import { TICKET_READS, type TicketOperation } from './tickets/requests';
@@ -106,7 +107,8 @@ export type StateOperation =
   | { readonly op: 'expire'; readonly leases: readonly Renewal[] }
   /** A no-op that only occupies a position in the log. */
   | { readonly op: 'tick' }
-  | TicketOperation;
+  | TicketOperation
+  | ChangeOperation;
 
 export type OperationName = StateOperation['op'];
 
@@ -122,7 +124,15 @@ export interface Delegation {
 /** The payload of a request in the category `state`. */
 export type StateRequest = StateOperation & { readonly as?: Delegation };
 
-const READS: ReadonlySet<OperationName> = new Set(['get', 'list', 'get_lock', 'tick', ...TICKET_READS]);
+const READS: ReadonlySet<OperationName> = new Set([
+  'get',
+  'list',
+  'get_lock',
+  'tick',
+  'get_change',
+  'list_changes',
+  ...TICKET_READS,
+]);
 
 /** Returns true for operations that never change the state. */
 export const isRead = ({ op }: StateOperation): boolean => READS.has(op);

@@ -1,3 +1,4 @@
+import type { ChangeOutcomes } from './changes/types';
 import type { Limits } from './limits';
 import type { OperationName } from './requests';
 import type { TicketOutcomes } from './tickets/requests';
@@ -65,7 +66,7 @@ export type Change =
   /**
    * A ticket changed (`ticket`), or a policy, budget or halt changed (`terms`). `key` is `<kind>/<id>` for a ticket,
    * and otherwise `~policy/<name>`, `~budget/<name>` or `~halt/<scope>/<name>`. `value` is the item's JSON, or `null`
-   * for a halt that has ended.
+   * for a halt that has ended. A watch of `changes` reports each applied change as `terms` with the key `~change/<id>`.
    */
   | { readonly kind: 'ticket' | 'terms'; readonly key: string; readonly revision: number; readonly value: string };
 
@@ -76,7 +77,11 @@ export type Change =
 export type StepResult = { readonly entry: Entry | null } | { readonly deleted: number } | Record<string, never>;
 
 /** The result fields of each operation. Every result also contains the revision. */
-export interface Outcomes extends Record<Exclude<OperationName, keyof TicketOutcomes>, object>, TicketOutcomes {
+export interface Outcomes
+  extends
+    Record<Exclude<OperationName, keyof TicketOutcomes | keyof ChangeOutcomes>, object>,
+    TicketOutcomes,
+    ChangeOutcomes {
   get: { readonly entry: Entry | null };
   list: { readonly entries: readonly Entry[]; readonly more: boolean };
   delete: { readonly deleted: number };
@@ -99,16 +104,20 @@ export interface Outcomes extends Record<Exclude<OperationName, keyof TicketOutc
 export const FAILURES = {
   INVALID_FIELD: 400,
   NOT_PERMITTED: 403,
+  THRESHOLD_REQUIRED: 403,
   LEASE_ENDED: 404,
   NO_POLICY: 404,
   UNKNOWN_TICKET: 404,
+  ALREADY_APPLIED: 409,
   ARGUMENTS_DIFFER: 409,
+  CHANGE_REFUSED: 409,
   CONFLICT: 409,
   HALTED: 409,
   HAS_VOTED: 409,
   KEY_REUSED: 409,
   OVER_BUDGET: 409,
   RESOURCE_BUSY: 409,
+  STALE_APPROVAL: 409,
   WRONG_STATE: 409,
   ANSWER_TOO_LARGE: 413,
   /** Earlier requests in the same envelope or batch exhausted the work limit. The client should retry. */

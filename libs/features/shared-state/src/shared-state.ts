@@ -1,7 +1,12 @@
 import type { Version } from '@concordat/page-tree';
-import { utf8Text, type Envelope, type Reader, type Writer } from '@concordat/protocol';
+import { hasOperatorThreshold, utf8Text, type Envelope, type Reader, type Writer } from '@concordat/protocol';
 import { answerBytes, WorkLimit } from './work-limit';
 import { Callers, type Basis } from './callers';
+import { ChangeHandler, type ChangeView } from './changes/change-handler';
+import { ChangeEffects } from './changes/effects';
+import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
+import type { Signers } from './changes/signers';
+import type { OperatorRequest } from './changes/subject';
 import { History, type Changes, type Scan, type WatchQuestion } from './history';
 import { Keys } from './keys';
 import { SPACES } from './layout';
@@ -36,6 +41,7 @@ export interface StateView {
   readonly leases: ReadonlyMap<number, Lease>;
   readonly namespaces: readonly Namespace[];
   readonly tickets: TicketView;
+  readonly operatorChanges: ChangeView;
   get(key: string): Entry | null;
   list(question: Omit<List, 'op'>): Outcomes['list'];
   lock(name: string): LockState;
@@ -62,6 +68,8 @@ type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
  */
 export class SharedState implements StateView {
   readonly tickets: TicketHandler;
+  readonly operatorChanges: ChangeHandler;
+  private readonly loneOperators: LoneOperators;
   private readonly store: Store;
   private readonly history: History;
   private readonly leaseTable: Leases;
@@ -86,6 +94,15 @@ export class SharedState implements StateView {
     this.locks = new Locks(parts);
     this.tickets = new TicketHandler(parts, basis);
     this.callers = new Callers(basis);
+    const { halts } = this.tickets;
+    const signers = (): Signers => this.callers.signers;
+    const effects = new ChangeEffects({
+      halts,
+      table: () => this.basis.tableAccess,
+      execute: (request, time) => this.runApproved(request, time),
+    });
+    this.operatorChanges = new ChangeHandler({ ...parts, basis, signers, effects });
+    this.loneOperators = new LoneOperators(store, halts, signers);
   }
 
   /**
@@ -157,8 +174,9 @@ export class SharedState implements StateView {
   /** Returns a function that executes the encoded requests of one envelope, one per call. `time` is the log time. */
   executorOf(envelope: Signed, time: number): (value: Uint8Array) => Result {
     const workLimit = new WorkLimit('envelope');
+    const hasChanges = hasOperatorThreshold(this.basis.committee.table);
     return (value) => {
-      const request = readStateRequest(value);
+      const request = readStateRequest(value, hasChanges);
       const outcome = isFailure(request)
         ? request
         : this.executeWithin([workLimit, this.batchLimit], envelope, request, time);
@@ -214,12 +232,22 @@ export class SharedState implements StateView {
   private execute(envelope: Signed, request: StateRequest, time: number): object {
     const caller = this.callers.of(envelope, request.as);
     if (isFailure(caller)) return caller;
-    if (request.op !== 'expire' && request.op !== 'expire_tickets') return this.run(caller, request, time);
+    if (request.op !== 'expire' && request.op !== 'expire_tickets')
+      return caller.isOperator && this.callers.signers.threshold > 1
+        ? this.loneOperators.execute(caller, request, time, (limited) => this.run(limited, request, time))
+        : this.run(caller, request, time);
     const { signer } = envelope;
     if (signer.kind !== 'gateway') return fail('NOT_PERMITTED', 'only members call leases expired');
     return request.op === 'expire'
       ? this.expire(signer.nodeId, request.leases)
       : this.tickets.expire(signer.nodeId, request.tickets, time);
+  }
+
+  private runApproved(request: OperatorRequest, time: number): object {
+    const halt = request.op === 'resume' ? this.tickets.halts.get(request) : undefined;
+    const outcome = this.run(THE_OPERATORS, request, time);
+    if (halt !== undefined && !isFailure(outcome)) this.loneOperators.onResumed(halt.by, time);
+    return outcome;
   }
 
   private run(
@@ -261,6 +289,11 @@ export class SharedState implements StateView {
         return forOperators(caller) ?? this.spaces.set(request.prefix, request.writers) ?? {};
       case 'tick':
         return {};
+      case 'approve_change':
+      case 'withdraw_change':
+      case 'get_change':
+      case 'list_changes':
+        return this.operatorChanges.run(request, time);
       default:
         return this.tickets.run(caller, request, time);
     }

@@ -38,7 +38,7 @@ export function answerBytes(value: unknown): number {
  *
  * Lease renewals and expiry votes are exempt. A member puts the requests of many callers into one envelope, so one
  * caller could otherwise use up the limit and prevent another caller's lease from being renewed or from expiring.
- * Ticket expiry votes and halts are also exempt.
+ * Ticket expiry votes, halts, and approvals and withdrawals of changes are also exempt.
  */
 export class WorkLimit {
   private readonly reads = { bytes: 0, steps: 0 };
@@ -66,6 +66,7 @@ export class WorkLimit {
   private spentOn(request: StateOperation): { bytes: number; steps: number } | undefined {
     if (request.op === 'renew' || request.op === 'expire') return undefined;
     if (request.op === 'expire_tickets' || request.op === 'halt') return undefined;
+    if (request.op === 'approve_change' || request.op === 'withdraw_change') return undefined;
     return isRead(request) ? this.reads : this.writes;
   }
 }

@@ -36,6 +36,10 @@ export const ERRORS = {
     403,
     'The caller does not own the key, lock or lease, or the policy does not list the caller, or the operation requires an operator key.',
   ],
+  THRESHOLD_REQUIRED: [
+    403,
+    'One operator may not do this alone. Enough operators must approve the request as a change.',
+  ],
   UNAUTHORISED: [403, 'Required signatures are missing, or the signers are not authorized to make this request.'],
   UNKNOWN_VOTER: [403, 'The sender of the relayed consensus vote is not in the current member table.'],
   LEASE_ENDED: [404, 'The lease has ended or never existed.'],
@@ -56,10 +60,11 @@ export const ERRORS = {
   UNKNOWN_TICKET: [404, "The ticket does not exist, or it ended and was deleted after its policy's retention time."],
   METHOD_NOT_ALLOWED: [405, 'The route does not accept this HTTP method.'],
   REQUEST_TIMEOUT: [408, 'The complete request was not received within 30 s.'],
+  ALREADY_APPLIED: [409, 'The change was applied after this approval was prepared, so the approval is not needed.'],
   ARGUMENTS_DIFFER: [409, 'The ticket was issued for a different kind, resource, arguments or cost.'],
   BALLOT_NOT_TALLIED: [409, 'The ballot has no result yet.'],
   BALLOT_REFUSED: [409, 'The request violates the rules of the ballot.'],
-  CHANGE_REFUSED: [409, 'The change violates the membership rules.'],
+  CHANGE_REFUSED: [409, 'The change violates the membership rules, or resumes a halt that does not exist.'],
   CONFLICT: [
     409,
     'The key does not have the expected revision (see `details.entry`), or the lock exists with a different number of permits.',
@@ -88,6 +93,7 @@ export const ERRORS = {
     'The resource allows only one ticket at a time, and another ticket for it is in state `started` or `unsure`.',
   ],
   VOTE_REFUSED: [409, 'The relayed consensus vote is too late or too early. `details.reason` gives the reason.'],
+  STALE_APPROVAL: [409, 'The approval has expired, was withdrawn, or is older than another change of the same item.'],
   WRONG_STATE: [409, "The ticket's current state does not allow this operation. See `details.ticket`."],
   COMPACTED: [
     410,

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import type { Operation, Server } from './operation';
 import { BALLOTS } from './operations/ballots';
+import { CHANGES } from './operations/changes';
 import { DEMO } from './operations/demo';
 import { EVIDENCE, FORWARDED, VALIDATION } from './operations/evidence';
 import { LOG, WITNESSES } from './operations/log';
@@ -23,6 +24,7 @@ export const OPERATIONS = {
   ...EPOCHS,
   ...EPOCH_CONFIRMATION,
   ...MEMBERS,
+  ...CHANGES,
   ...SWARM_KEY,
   ...BALLOTS,
   ...EVIDENCE,

@@ -51,4 +51,16 @@ export type {
   TicketWaitOptions,
   TicketWatchOptions,
 } from './tickets/types';
+export type {
+  AppliedChange,
+  ChangeApproval,
+  ChangeDraft,
+  ChangeProgress,
+  ChangeSigner,
+  ChangeWithdrawal,
+  OperatorChange,
+  PendingChange,
+} from '@concordat/shared-state';
+export type { ApprovalOutcome } from './changes/approvals';
+export type { ApprovalOptions, ChangeList, SwarmChanges, WatchedChange } from './changes/swarm-changes';
 export * from './deprecated/client';

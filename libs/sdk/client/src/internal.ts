@@ -5,3 +5,4 @@ export { errorIn, exchange as httpExchange, isSuccess } from './swarm/links/http
 export { isInDoubt, isWrite } from './swarm/write-outcome';
 export { quickFetch } from './swarm/links/local-fetch';
 export { createStateClient, type StateClient } from './swarm/state-client';
+export { pendingMessage } from './changes/approvals';

@@ -1,5 +1,7 @@
 import {
+  equalBytes,
   LayoutError,
+  operatorThresholdOf,
   refuse,
   toBase64Url,
   type Approval,
@@ -73,6 +75,21 @@ export class Authorities {
       if (member !== undefined && this.verify(publicKey, bytes, signature)) consenting.push(member);
     }
     return this.committee.isQuorum(consenting) ? MEMBERS : undefined;
+  }
+
+  /**
+   * Returns a refusal if the authority is an operator that may not act alone. `newest` includes the decided changes, so
+   * that a removal or a higher threshold counts before its epoch starts.
+   */
+  loneOperatorRefusal(authority: Authority, newest: EpochTable): Refusal | undefined {
+    const key = this.committee.table.operators[authority - 1];
+    if (key === undefined) return undefined;
+    if (!newest.operators.some((operator) => equalBytes(operator, key))) return refuse('the operator has been removed');
+    const threshold = operatorThresholdOf(newest);
+    if (threshold === 1) return undefined;
+    return refuse(
+      `${String(threshold)} operators must approve this change: each of them runs the matching \`concordat\` command`,
+    );
   }
 
   /**

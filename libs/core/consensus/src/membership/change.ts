@@ -12,20 +12,25 @@ import {
   REPUTATION_ONE,
   wireLimits,
   type EpochTable,
-  type JoinOperation,
   type Member,
   type NodeId,
   type Operation,
   type Refusal,
-  type RotateOperation,
+  type TableStep,
 } from '@concordat/protocol';
+import { withGuard, withOperators } from './operator-changes';
 import { millionths, reputationAfter, weightsByReputation } from './weights';
+
+type Join = Extract<TableStep, { kind: 'join' }>;
+type Rotate = Extract<TableStep, { kind: 'rotate' }>;
+/** A change that brings a new member key into the table. */
+export type NewKeyChange = Join | Rotate;
 
 /**
  * Applies an operation to a member table. Returns the new table, or the reason why the rules forbid the change (Spec
  * §7.4). The caller verifies the approvals, new keys and evidence.
  */
-export function changedTable(table: EpochTable, operation: Operation): EpochTable | Refusal {
+export function changedTable(table: EpochTable, operation: TableStep | Operation): EpochTable | Refusal {
   const changed = applied(table, operation);
   if (isRefusal(changed)) return changed;
   try {
@@ -44,7 +49,9 @@ export function changedTable(table: EpochTable, operation: Operation): EpochTabl
   return changed;
 }
 
-function applied(table: EpochTable, operation: Operation): EpochTable | Refusal {
+function applied(table: EpochTable, operation: TableStep): EpochTable | Refusal {
+  if (operation.kind === 'operators') return withOperators(table, operation);
+  if (operation.kind === 'appoint' || operation.kind === 'dismiss') return withGuard(table, operation);
   const member = table.members.find(({ nodeId }) => nodeId === operation.node_id);
   if (operation.kind === 'join') {
     if (member !== undefined) return refuse(`${operation.node_id} is already a member`);
@@ -85,7 +92,7 @@ function applied(table: EpochTable, operation: Operation): EpochTable | Refusal 
   }
 }
 
-const joined = (table: EpochTable, operation: JoinOperation): Member => ({
+const joined = (table: EpochTable, operation: Join): Member => ({
   nodeId: operation.node_id as NodeId,
   publicKey: fromBase64Url(operation.public_key),
   weight: 1,
@@ -98,7 +105,7 @@ const joined = (table: EpochTable, operation: JoinOperation): Member => ({
 });
 
 /** Returns a refusal if the new key already belongs to an operator or a member. */
-function keyRefusal(table: EpochTable, operation: JoinOperation | RotateOperation): Refusal | undefined {
+function keyRefusal(table: EpochTable, operation: NewKeyChange): Refusal | undefined {
   const key = fromBase64Url(operation.public_key);
   if (table.operators.some((operator) => equalBytes(operator, key))) return refuse('the key belongs to an operator');
   const owner = table.members.find(({ publicKey }) => equalBytes(publicKey, key));
@@ -110,7 +117,7 @@ function keyRefusal(table: EpochTable, operation: JoinOperation | RotateOperatio
  * because the BLS key is derived from the signing key. The member could no longer use the old BLS key, but a thief of
  * the old signing key could.
  */
-function keepsBlsKey({ bls }: Member, operation: RotateOperation): boolean {
+function keepsBlsKey({ bls }: Member, operation: Rotate): boolean {
   const next = blsKeyOf(operation).bls;
   return bls !== undefined && (next === undefined || equalBytes(next.publicKey, bls.publicKey));
 }

@@ -4,7 +4,8 @@ import { LayoutError, purposeDigest, type Digest, type Hash, type Reader, type W
 export const KNOWN_KEYS_MAX = 65_536;
 
 /**
- * The hashes of all signing keys that have ever been in a member table. A key that was removed may never be added again
+ * The hashes of all members' keys that have ever been in a member table, and of all removed operators' keys.
+ * A key that was removed may never be added again
  * (Spec §7.4): its owner may have lost the vote log for that key, or the key may have been stolen.
  */
 export class KnownKeys {
@@ -12,9 +13,9 @@ export class KnownKeys {
 
   constructor(private readonly hash: Hash) {}
 
-  /** True when no further key can be added. */
-  get isFull(): boolean {
-    return this.hashes.size >= KNOWN_KEYS_MAX;
+  /** Returns true if `count` more keys can be added. */
+  hasRoomFor(count: number): boolean {
+    return this.hashes.size + count <= KNOWN_KEYS_MAX;
   }
 
   has(key: Uint8Array): boolean {

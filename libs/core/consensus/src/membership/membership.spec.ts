@@ -23,7 +23,8 @@ import {
 } from '@concordat/protocol/testing';
 import { membershipOf, restored, tableOf, verdictOf, writtenBy } from '../testing/membership';
 import { KNOWN_KEYS_MAX } from './known-keys';
-import { JOIN_PROOF_AGE_MAX, type ChangeResult, type Membership } from './membership';
+import { JOIN_PROOF_AGE_MAX } from './change-rules';
+import { type ChangeResult, type Membership } from './membership';
 
 const run = (membership: Membership, sequence: number, operation: Operation, ...names: string[]): ChangeResult =>
   membership.execute(sequence as Sequence, approvedBy(operation, ...(names.length === 0 ? ['root'] : names)));

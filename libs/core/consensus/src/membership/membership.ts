@@ -1,48 +1,27 @@
-import type { Accused } from '@concordat/evidence';
 import {
-  blsKeyOf,
   Committee,
   decodeEpochTable,
   encodeEpochTable,
   equalBytes,
-  fromBase64Url,
+  hasOperatorThreshold,
   invariant,
   isRefusal,
-  joinProofBytes,
   LayoutError,
   operationBytes,
   parseSystemRequest,
   refuse,
-  type BlsKey,
-  type JoinOperation,
   type Operation,
   type Refusal,
-  type RotateOperation,
+  type TableChange,
   type Writer,
-  type Digest,
   type Epoch,
   type EpochTable,
-  type Hash,
-  type NodeId,
   type Reader,
   type Sequence,
 } from '@concordat/protocol';
-import { Authorities, type KeyVerifier } from './authorities';
-import { changedTable } from './change';
-import { KnownKeys, KNOWN_KEYS_MAX } from './known-keys';
-
-/** The dependencies of `Membership`. */
-export interface MembershipOptions {
-  readonly hash: Hash;
-  readonly swarmId: Digest;
-  /** The member table of the current epoch. */
-  readonly table: EpochTable;
-  readonly verify: KeyVerifier;
-  /** Returns true if the BLS12-381 key is well-formed and its proof of possession is valid. */
-  readonly possesses: (key: BlsKey) => boolean;
-  /** Returns true if `proof` is valid evidence against `accused`. Must return the same result on every member. */
-  readonly proves: (proof: Uint8Array, accused: Accused) => boolean;
-}
+import { Authorities } from './authorities';
+import { ChangeRules, type Changed, type MembershipOptions } from './change-rules';
+import { KnownKeys } from './known-keys';
 
 /**
  * The reason why a system request was rejected: it is malformed, lacks the required approvals, has a used nonce, or
@@ -67,11 +46,12 @@ export interface ChangeResult {
   readonly epoch: Epoch;
 }
 
-/**
- * The maximum age, in sequences, of a new key's proof of possession. The limit ensures that the proof was made
- * recently.
- */
-export const JOIN_PROOF_AGE_MAX = 100_000;
+/** The checks that take long, and so run only for a fully approved change. */
+type SlowChecks = Pick<MembershipOptions, 'possesses' | 'proves'>;
+const SKIP_SLOW_CHECKS: SlowChecks = { possesses: () => true, proves: () => true };
+
+const nodeOf = (change: TableChange | undefined): string =>
+  change !== undefined && 'node_id' in change ? change.node_id : '';
 
 const LAYOUT = 1;
 const TABLE_BYTES_MAX = 1 << 21;
@@ -102,6 +82,11 @@ export class Membership {
     return this.pending;
   }
 
+  /** The member table with all changes that are decided so far. */
+  get newest(): EpochTable {
+    return this.pending ?? this.options.table;
+  }
+
   /** The highest nonce that a quorum of the members has used. */
   get membersNonce(): number {
     return this.authorities.membersNonce;
@@ -122,22 +107,35 @@ export class Membership {
       const reason = refuse('approved neither by one operator nor by a quorum of the members');
       return this.refused(operation, 'unauthorised', reason);
     }
+    const alone = this.authorities.loneOperatorRefusal(authority, this.newest);
+    if (alone !== undefined) return this.refused(operation, 'unauthorised', alone);
     const used = this.authorities.use(authority, operation.nonce);
     if (used !== undefined) return this.refused(operation, 'nonce-used', used);
     // The nonce is consumed even if the rules reject the change. Otherwise the request could be replayed later, when
     // the rules would allow it.
-    const changed = this.validate(sequence, operation);
+    return this.apply(sequence, operation);
+  }
+
+  /** Returns the reason why `apply` would reject a change now, without the slow checks. */
+  check(sequence: Sequence, change: TableChange): Refusal | undefined {
+    const changed = this.validate(sequence, change, SKIP_SLOW_CHECKS);
+    return isRefusal(changed) ? changed : undefined;
+  }
+
+  /** Applies an authorized change at `sequence`. */
+  apply(sequence: Sequence, operation: TableChange | Operation): ChangeResult {
+    const changed = this.validate(sequence, operation, this.options);
     if (isRefusal(changed)) return this.refused(operation, 'forbidden', changed);
-    this.pending = changed;
-    if ('public_key' in operation) this.knownKeys.add(fromBase64Url(operation.public_key));
+    this.pending = changed.table;
+    for (const key of changed.keys) this.knownKeys.add(key);
     return {
       accepted: true,
       kind: operation.kind,
-      nodeId: operation.node_id,
+      nodeId: nodeOf(operation),
       reason: '',
       refusal: undefined,
       boundary: this.boundary,
-      epoch: changed.epoch,
+      epoch: changed.table.epoch,
     };
   }
 
@@ -174,16 +172,9 @@ export class Membership {
     return next;
   }
 
-  private validate(sequence: Sequence, operation: Operation): EpochTable | Refusal {
-    const { proves } = this.options;
-    const changed = changedTable(this.pending ?? this.firstPending(sequence), operation);
-    if (isRefusal(changed)) return changed;
-    const accused = changed.members.find(({ nodeId }) => nodeId === operation.node_id);
-    if (operation.kind === 'isolate' && !(accused && proves(fromBase64Url(operation.proof), accused)))
-      return refuse(`the proof is not valid evidence against ${operation.node_id}`);
-    if (operation.kind === 'join' || operation.kind === 'rotate')
-      return this.newKeyRefusal(sequence, operation) ?? changed;
-    return changed;
+  private validate(sequence: Sequence, change: TableChange, checks: SlowChecks): Changed | Refusal {
+    const rules = new ChangeRules({ ...this.options, ...checks }, this.knownKeys);
+    return rules.validate(sequence, this.pending ?? this.firstPending(sequence), change);
   }
 
   /**
@@ -199,43 +190,11 @@ export class Membership {
     return { ...table, epoch: (table.epoch + 1) as Epoch, baseSequence: boundary as Sequence };
   }
 
-  private newKeyRefusal(sequence: Sequence, operation: JoinOperation | RotateOperation): Refusal | undefined {
-    const { table, swarmId, verify, possesses } = this.options;
-    const publicKey = fromBase64Url(operation.public_key);
-    const bls = blsKeyOf(operation);
-    if (operation.epoch !== table.epoch)
-      return refuse(
-        `the key's proof is for epoch ${String(operation.epoch)}, but the current epoch is ${String(table.epoch)}`,
-      );
-    if (operation.stable_sequence > sequence)
-      return refuse(
-        `the key's proof refers to sequence ${String(operation.stable_sequence)}, which the swarm has not reached`,
-      );
-    if (operation.stable_sequence < sequence - JOIN_PROOF_AGE_MAX)
-      return refuse(`the key's proof is more than ${String(JOIN_PROOF_AGE_MAX)} sequences old`);
-    if (this.knownKeys.has(publicKey))
-      return refuse('the key has been used by a member of this swarm before: generate a new key');
-    if (this.knownKeys.isFull)
-      return refuse(`this swarm has reached its lifetime limit of ${String(KNOWN_KEYS_MAX)} member keys`);
-    const proofBytes = joinProofBytes(swarmId, {
-      epoch: table.epoch,
-      stableSequence: operation.stable_sequence as Sequence,
-      nodeId: operation.node_id as NodeId,
-      publicKey,
-      ...bls,
-    });
-    if (!verify(publicKey, proofBytes, fromBase64Url(operation.proof_of_possession)))
-      return refuse('the proof of possession is invalid');
-    if (bls.bls !== undefined && !possesses(bls.bls))
-      return refuse('the BLS key or its proof of possession is invalid');
-    return undefined;
-  }
-
-  private refused(operation: Operation | undefined, refusal: RefusalKind, { refused }: Refusal): ChangeResult {
+  private refused(operation: TableChange | undefined, refusal: RefusalKind, { refused }: Refusal): ChangeResult {
     return {
       accepted: false,
       kind: operation?.kind ?? '',
-      nodeId: operation?.node_id ?? '',
+      nodeId: nodeOf(operation),
       reason: refused,
       refusal,
       boundary: 0 as Sequence,
@@ -251,8 +210,10 @@ export class Membership {
     if (pending === undefined) return;
     if (pending.epoch !== table.epoch + 1 || pending.baseSequence <= table.baseSequence)
       throw new LayoutError('the pending table does not follow the current one');
-    const { epoch, baseSequence, f, members } = table;
-    if (!equalBytes(encodeEpochTable({ ...pending, epoch, baseSequence, f, members }), encodeEpochTable(table)))
+    const { epoch, baseSequence, f, members, operators, operatorThreshold, operatorNames, guards } = table;
+    const ofOperators = hasOperatorThreshold(table) ? { operators, operatorThreshold, operatorNames, guards } : {};
+    const reverted = { ...pending, epoch, baseSequence, f, members, ...ofOperators };
+    if (!equalBytes(encodeEpochTable(reverted), encodeEpochTable(table)))
       throw new LayoutError('the pending member table changes a setting that must be the same in all epochs');
   }
 }

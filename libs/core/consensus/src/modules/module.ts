@@ -10,6 +10,7 @@ import type {
   Reader,
   Request,
   Sequence,
+  TableAccess,
   Writer,
 } from '@concordat/protocol';
 
@@ -48,6 +49,8 @@ export interface ModuleContext {
   readonly epochs: Epochs;
   /** Returns true if the signature over the bytes is valid for the public key, in the swarm's signature scheme. */
   readonly verify: (publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array) => boolean;
+  /** Reads and changes the member table (Spec §16). Use it only in `execute` and in views. */
+  readonly tableAccess: TableAccess;
 }
 
 /**

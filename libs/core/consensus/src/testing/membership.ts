@@ -12,7 +12,8 @@ import {
   type TableOptions,
 } from '@concordat/protocol';
 import { keyOf, proofAgainst, signatureOf, SWARM_ID } from '@concordat/protocol/testing';
-import { Membership, type ChangeResult, type MembershipOptions } from '../membership/membership';
+import type { MembershipOptions } from '../membership/change-rules';
+import { Membership, type ChangeResult } from '../membership/membership';
 
 /** Returns a BLS12-381 key with a fake proof of possession that the tests' verifier accepts. */
 export const blsKeyOf = (publicKey: Uint8Array): BlsKey => ({

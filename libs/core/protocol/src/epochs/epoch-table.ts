@@ -108,11 +108,11 @@ export interface EpochTable {
   /** The public keys that may change the member table (Spec §7.3). They use the members' signature scheme. */
   readonly operators: readonly Uint8Array[];
   /** The number of operators that must approve a change. Absent means 1. A higher value needs protocol 3. */
-  readonly operatorThreshold?: number;
+  readonly operatorThreshold?: number | undefined;
   /** One name for each operator, or none at all (see `namedOperators`). Needs protocol 3. */
-  readonly operatorNames?: readonly string[];
+  readonly operatorNames?: readonly string[] | undefined;
   /** The guards that the operators have appointed. Absent means none. Needs protocol 3. */
-  readonly guards?: readonly TableGuard[];
+  readonly guards?: readonly TableGuard[] | undefined;
   /** The number of sequences between checkpoints (K in the specification). */
   readonly checkpointInterval: number;
   /**

@@ -1,4 +1,5 @@
 import { toBase64Url } from '../bytes';
+import { hasOperatorThreshold } from '../protocol-version';
 import type { EpochTable } from './epoch-table';
 
 /** The fields that protocol 3 adds to the member table (Spec §2.4). */
@@ -36,3 +37,10 @@ export const namedOperators = ({
     name: operatorNames?.[index] ?? `operator-${String(index + 1)}`,
     key: toBase64Url(key),
   }));
+
+/**
+ * Returns the keys that always have room in the client table (Spec §9.5). A party could otherwise fill that table to
+ * prevent its own removal.
+ */
+export const reservedClientKeys = (table: EpochTable): Uint8Array[] =>
+  hasOperatorThreshold(table) ? [...table.operators, ...table.members.map(({ publicKey }) => publicKey)] : [];

@@ -98,9 +98,10 @@ export type Operation =
   | UpgradeOperation;
 export type OperationKind = Operation['kind'];
 
-type Check = (value: unknown) => string | undefined;
+/** Validates one field. Returns the error text, or undefined if the value is valid. */
+export type Check = (value: unknown) => string | undefined;
 
-const integer =
+export const integer =
   (min: number, max = Number.MAX_SAFE_INTEGER): Check =>
   (value) =>
     Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
@@ -110,8 +111,8 @@ const text =
   (must: string, fits: (text: string) => boolean): Check =>
   (value) =>
     typeof value === 'string' && fits(value) ? undefined : must;
-const bytes = text('must be base64url text of at least one byte', (value) => value !== '' && isBase64Url(value));
-const id = text('must be [A-Za-z0-9_-]{1,63}', isId);
+export const bytes = text('must be base64url text of at least one byte', (value) => value !== '' && isBase64Url(value));
+export const id = text('must be [A-Za-z0-9_-]{1,63}', isId);
 const isTextList = (value: unknown): value is string[] =>
   Array.isArray(value) && value.length <= CAPABILITIES_MAX && value.every((item) => typeof item === 'string');
 

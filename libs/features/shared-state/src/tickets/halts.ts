@@ -44,8 +44,12 @@ export class Halts {
     return fail('HALTED', `${what} is halted since revision ${halt.revision}${halt.reason && `: ${halt.reason}`}`);
   }
 
+  get(name: HaltName): Halt | undefined {
+    return this.items.get(nameOf(name));
+  }
+
   has(name: HaltName): boolean {
-    return this.items.get(nameOf(name)) !== undefined;
+    return this.get(name) !== undefined;
   }
 
   /** Sets a halt. Setting the same halt again changes nothing. */

@@ -3,6 +3,7 @@ import {
   clientIdText,
   count,
   flag,
+  hexDigest as digest,
   integer,
   key,
   list,
@@ -22,7 +23,6 @@ import type { TicketOperation } from './requests';
 import { ENDS, HALT_SCOPES, RULES, TICKET_STATES } from './types';
 
 const name = matching(/^[\w.:-]{1,64}$/, '1 to 64 letters, digits or _ . : -');
-const digest = matching(/^[0-9a-f]{64}$/, '64 hexadecimal digits');
 const [ticket, cost, reason] = [integer(1), integer(0, BOUNDS.cost), text(BOUNDS.reasonBytes)];
 const timeMs = integer(BOUNDS.timeMsMin, BOUNDS.timeMsMax);
 const label: Check = (input) => text(VOTER_NAME_LENGTH_MAX)(input) ?? key(input);

@@ -66,7 +66,9 @@ export const halt = named(
     scope: openEnum(HALT_SCOPES),
     name: text.describe('The halted kind of ticket or client id. Empty if `scope` is `all`.'),
     reason: text,
-    by: text.describe("The operator who set the halt. Empty if a policy's `halt_after` set it."),
+    by: text.describe(
+      "The operator who set the halt, or `operators` if several approved it. Empty if a policy's `halt_after` set it.",
+    ),
     revision: whole,
   }),
 );

@@ -3,9 +3,11 @@ import {
   clientId,
   type Digest,
   type Envelope,
+  equalBytes,
   hasSharedState,
   type Millis,
   type Request,
+  reservedClientKeys,
   STATE_REQUEST_BYTES_MAX,
   swarmId,
   toBase64Url,
@@ -27,6 +29,7 @@ import {
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
+import { approveRequest } from '../changes/approvals';
 import { isOfNewestEpoch, type KeyProof, verifyKeyProof } from './key-proof';
 import { Envelopes, type Nonces, noncesFrom, type SubmitOptions } from '../swarm/envelopes';
 import { EpochConfirmer, now, type OwnEnvelope } from '../swarm/epoch-confirmer';
@@ -38,6 +41,7 @@ import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
 import { unlessAborted } from '../swarm/waiting';
 import { type Channel, callLimitsOf } from './channel';
+import { hedged } from './hedged';
 import { leftMs, Members, type CallLimits } from './members';
 import { invalid, StateError, unknownOutcome } from './state-error';
 import type { KeyAnswer } from './types';
@@ -93,6 +97,16 @@ const SMALLEST_READ = { op: 'get', key: '~epoch' } as const;
  * unused for longer than that time.
  */
 const RENEWALS_PER_LIFETIME = 3;
+/** The idempotent operations that operators must be able to execute while the client table is full. */
+const OF_OPERATORS: ReadonlySet<string> = new Set([
+  'approve_change',
+  'withdraw_change',
+  'get_change',
+  'list_changes',
+  'halt',
+]);
+/** How long such an operation waits before it is sent again with the operator's own key. */
+const RESERVED_AFTER_MS = 1_000;
 const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
@@ -119,6 +133,8 @@ export class SignedChannel implements Channel {
    * key, the overtaken writes could fail, because members reject a nonce that is far below the key's highest nonce.
    */
   private urgent: Lane | undefined;
+  /** The queue of an operator's or member's own key, which always has room in the client table (Spec §9.5). */
+  private reserved: Lane | undefined;
 
   constructor(private readonly parts: SignedParts) {
     const { link, trust, proofs, closed } = parts;
@@ -142,11 +158,22 @@ export class SignedChannel implements Channel {
   async execute(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
     const lane = this.laneOf(operation);
     const usual = this.usualLane();
+    if (OF_OPERATORS.has(operation.op) && usual.as !== undefined)
+      return hedged(this.executeIn(usual, operation, limits), RESERVED_AFTER_MS, () =>
+        this.executeReserved(operation, limits),
+      );
     const sinceMs = performance.now() - this.renewalMaxMs / 2;
     const isRecent = ({ usedAtMs = -Infinity }: Lane): boolean => usedAtMs > sinceMs;
     if (lane === usual || (isRecent(lane) && isRecent(usual))) return this.executeIn(lane, operation, limits);
     const first = this.executeIn(lane, operation, limits);
     return Promise.any([first, this.executeIn(usual, operation, limits)]).catch(() => first);
+  }
+
+  private executeReserved(operation: StateOperation, limits: CallLimits): Promise<AtRevision> | undefined {
+    const { proofs, trust } = this.parts;
+    if (!reservedClientKeys(proofs.epochs.newest.table).some((key) => equalBytes(key, trust.signer.publicKey)))
+      return undefined;
+    return this.executeIn((this.reserved ??= this.createLane(undefined)), operation, limits);
   }
 
   private async executeIn(lane: Lane, operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
@@ -165,6 +192,8 @@ export class SignedChannel implements Channel {
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;
       if (result !== null) lane.usedAtMs = terms.startMs;
       if (result !== null && !isFailure(result)) return result;
+      if (result?.error === 'THRESHOLD_REQUIRED')
+        return approveRequest(this, this.parts.trust, { operation, refusal: result }, limits);
       if (result !== null && result.error !== 'ENVELOPE_FULL')
         throw new StateError(result.error, plainMessage(result), result);
       const doubt = 'doubt' in outcome ? outcome.doubt : new UnreachableError('members have no result for the request');

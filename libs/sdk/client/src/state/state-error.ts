@@ -1,4 +1,5 @@
 import {
+  type ChangeProgress,
   type Entry,
   type Failure,
   validateRequest,
@@ -15,6 +16,7 @@ import { SwarmError, UnknownOutcomeError } from '../swarm/errors';
  */
 export type StateErrorCode =
   | Failure['error']
+  | 'APPROVALS_PENDING'
   | 'COMPACTED'
   | 'FUTURE_REVISION'
   | 'LOCK_TIMEOUT'
@@ -28,6 +30,7 @@ export type StateErrorCode =
 
 type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'ticket'> & {
   readonly compacted?: number;
+  readonly progress?: ChangeProgress;
   readonly cause?: unknown;
   readonly result?: unknown;
 };
@@ -48,6 +51,8 @@ export class StateError extends SwarmError {
   readonly max: number | undefined;
   /** Set for the code `COMPACTED`: the lowest revision that a watch can still use as its `after` option. */
   readonly compacted: number | undefined;
+  /** After `APPROVALS_PENDING`: the id of the pending change, its approvals, and the operators that are missing. */
+  readonly progress: ChangeProgress | undefined;
   /**
    * Set for the code `UNREPORTED`: the return value of the approved function, if the function ran in this call. The
    * property is not enumerable, so that loggers omit it.
@@ -57,10 +62,11 @@ export class StateError extends SwarmError {
   constructor(
     readonly code: StateErrorCode,
     message: string,
-    { entry, ticket, limit, max, compacted, cause, result }: Details = {},
+    { entry, ticket, limit, max, compacted, progress, cause, result }: Details = {},
   ) {
     super(message, cause === undefined ? undefined : { cause });
     this.ticket = ticket;
+    this.progress = progress;
     Object.defineProperty(this, 'result', { value: result });
     [this.entry, this.limit, this.max, this.compacted] = [entry, limit, max, compacted];
   }

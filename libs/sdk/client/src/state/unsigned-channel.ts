@@ -46,6 +46,7 @@ const VIEWS = [
   'list_policies',
   'list_budgets',
   'list_halts',
+  'list_changes',
 ] as const;
 /** Idempotent writes, which can safely be sent twice. */
 const REPEATABLE: ReadonlySet<StateOperationName> = new Set(['renew', 'revoke', 'acquire', 'ask', 'revoke_ticket']);

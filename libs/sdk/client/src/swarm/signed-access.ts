@@ -1,3 +1,4 @@
+import { SwarmChanges } from '../changes/swarm-changes';
 import { SignedChannel } from '../state/signed-channel';
 import { SwarmState } from '../state/swarm-state';
 import { SwarmTickets } from '../tickets/swarm-tickets';
@@ -16,6 +17,7 @@ export interface SignedAccess {
   readonly confirmer: EpochConfirmer;
   readonly state: SwarmState;
   readonly tickets: SwarmTickets;
+  readonly changes: SwarmChanges;
 }
 
 /** Assembles the parts of a client that has a genesis. They stop when `closed` aborts. */
@@ -31,5 +33,6 @@ export function createSignedAccess(link: SwarmLink, trust: Trust, closed: AbortS
   const channel = new SignedChannel({ link, trust, proofs, submitter, nonces, closed });
   const state = new SwarmState(channel);
   const tickets = new SwarmTickets({ channel, closed, checks: { trust, proofs } });
-  return { proofs, submitter, nonces, confirmer: channel.confirmer, state, tickets };
+  const changes = new SwarmChanges({ channel, closed, checks: { trust, proofs } });
+  return { proofs, submitter, nonces, confirmer: channel.confirmer, state, tickets, changes };
 }

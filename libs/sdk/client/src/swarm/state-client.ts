@@ -12,7 +12,7 @@ import type { SwarmClient } from './swarm-client';
 import { trustOf } from './trust-of';
 
 /** The part of a SwarmClient that serves keys, leases, locks and tickets. */
-export type StateClient = Pick<SwarmClient, 'state' | 'tickets' | 'call' | 'close'>;
+export type StateClient = Pick<SwarmClient, 'state' | 'tickets' | 'changes' | 'call' | 'close'>;
 
 const noSocket: OpenSocket = () => {
   throw new TypeError('a StateClient does not follow live events');
@@ -33,11 +33,12 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
   const trust = trustOf(genesis, { hash: nativeHash, verifySignature: suite.verify.bind(suite) }, options);
   const link = new HttpLink(urls, noSocket, options.token, quickFetch(options.ca));
   const closed = new AbortController();
-  const { state, tickets, confirmer } = createSignedAccess(link, trust, closed.signal);
+  const { state, tickets, changes, confirmer } = createSignedAccess(link, trust, closed.signal);
   confirmer.start();
   return {
     state,
     tickets,
+    changes,
     call: (name, ...rest) => call(link, name, ...rest),
     async close() {
       await state.close();

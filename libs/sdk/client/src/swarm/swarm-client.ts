@@ -14,6 +14,7 @@ import { callLimitsOf } from '../state/channel';
 import { SwarmState } from '../state/swarm-state';
 import type { CallOptions } from '../state/types';
 import { UnsignedChannel } from '../state/unsigned-channel';
+import { SwarmChanges } from '../changes/swarm-changes';
 import { SwarmTickets } from '../tickets/swarm-tickets';
 import { SwarmBallots } from './ballots';
 import { parseValueText, parseSerializedValue, proposedText } from '../json/value-texts';
@@ -104,6 +105,8 @@ export class SwarmClient {
   readonly state: SwarmState;
   /** Single-use approvals for actions (docs/tickets.md). */
   readonly tickets: SwarmTickets;
+  /** The changes that several operators must approve (docs/operating/operators.md). */
+  readonly changes: SwarmChanges;
   private readonly closed = new AbortController();
   private readonly envelopes: Envelopes<Submitted> | undefined;
   private readonly unsigned: UnsignedProposals;
@@ -123,9 +126,11 @@ export class SwarmClient {
     if (trust === undefined) {
       const channel = new UnsignedChannel(link, signal);
       [this.state, this.tickets] = [new SwarmState(channel), new SwarmTickets({ channel, closed: signal })];
+      this.changes = new SwarmChanges({ channel, closed: signal });
       return;
     }
-    const { proofs, submitter, nonces, confirmer, state, tickets } = createSignedAccess(link, trust, signal);
+    const { proofs, submitter, nonces, confirmer, state, tickets, changes } = createSignedAccess(link, trust, signal);
+    this.changes = changes;
     this.proofs = proofs;
     this.envelopes = new Envelopes(trust.signer, trust.genesis.table, nonces, (envelope, terms) =>
       submitter.submit(envelope, terms),

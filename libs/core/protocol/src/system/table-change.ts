@@ -1,0 +1,144 @@
+import { GUARD_ROLE_CODES, OPERATORS_MAX, type EpochTable, type TableGuard } from '../epochs/epoch-table';
+import type { NamedKey } from '../epochs/operators';
+import { bytes, fieldsOf, id, integer, OPERATION_KINDS, parseOperation, type Check, type Operation } from './operation';
+import { isRefusal, refuse, type Refusal } from './refusal';
+
+/** A membership operation without its nonce. */
+export type MemberChange = Operation extends infer Each
+  ? Each extends Operation
+    ? Omit<Each, 'nonce'>
+    : never
+  : never;
+
+/** Removes operators, adds operators and sets the threshold, in one step. */
+export interface OperatorsChange {
+  readonly kind: 'operators';
+  /** The public keys to remove, in base64url. */
+  readonly remove?: readonly string[];
+  readonly add?: readonly NamedKey[];
+  /** The new threshold. By default, the threshold stays the same. */
+  readonly threshold?: number;
+}
+
+/** Lists a guard in the member table, or replaces the entry that has the same node id. */
+export interface AppointChange {
+  readonly kind: 'appoint';
+  readonly node_id: string;
+  readonly role: TableGuard['role'];
+  /** The guard's public key in base64url. */
+  readonly public_key: string;
+  /** The end of the appointment, in milliseconds since 1970. */
+  readonly until: number;
+}
+
+/** Removes a guard from the member table. */
+export interface DismissChange {
+  readonly kind: 'dismiss';
+  readonly node_id: string;
+}
+
+/** One step of a change of the member table. */
+export type TableStep = MemberChange | OperatorsChange | AppointChange | DismissChange;
+
+/** Applies several steps in order: either all of them or none. */
+export interface CombinedChange {
+  readonly kind: 'together';
+  readonly changes: readonly TableStep[];
+}
+
+/** The maximum number of steps in a combined change. */
+const STEPS_MAX = 16;
+
+/** A change of the member table whose approvals are collected one at a time (Spec §16). */
+export type TableChange = TableStep | CombinedChange;
+
+/**
+ * Access to the member table for the code that collects approvals. That code decides whether a change is authorized. The
+ * engine checks all other rules.
+ */
+export interface TableAccess {
+  /** Returns the member table with all changes that are decided so far, even if their epoch has not started. */
+  newest(): EpochTable;
+  /** Returns the reason why the change would fail now. Skips the expensive checks of evidence and of BLS keys. */
+  check(change: TableChange): Refusal | undefined;
+  /** Applies the change to the table of the next epoch, and returns that table. Call it only while executing a request. */
+  apply(change: TableChange): EpochTable | Refusal;
+}
+
+/** Returns true for the changes that a quorum of members may make as well as the operators. */
+export const isMemberChange = (change: { readonly kind: unknown }): change is MemberChange =>
+  OPERATION_KINDS.some((kind) => kind === change.kind);
+
+type Checks = Readonly<Record<string, Check>>;
+
+function shapeRefusal(path: string, value: unknown, required: Checks, optional: Checks = {}): Refusal | undefined {
+  const read = fieldsOf(path, value, Object.keys(required), Object.keys(optional));
+  if (isRefusal(read)) return read;
+  for (const [field, check] of Object.entries({ ...required, ...optional })) {
+    const wrong = Object.hasOwn(read.fields, field) ? check(read.fields[field]) : undefined;
+    if (wrong !== undefined) return refuse(`${path}.${field}: ${wrong}`);
+  }
+  return undefined;
+}
+
+const listOf =
+  (items: string, isValid: (item: unknown) => boolean): Check =>
+  (value) =>
+    Array.isArray(value) && value.length > 0 && value.length <= OPERATORS_MAX && value.every(isValid)
+      ? undefined
+      : `must be a list of 1 to ${String(OPERATORS_MAX)} ${items}`;
+
+const ROLES = Object.keys(GUARD_ROLE_CODES);
+const role: Check = (value) =>
+  ROLES.some((each) => each === value) ? undefined : `must be one of ${ROLES.join(', ')}`;
+
+/** The required and the optional fields of the changes that only operators may make. */
+const SHAPES = new Map<unknown, readonly [Checks, Checks?]>([
+  [
+    'operators',
+    [
+      {},
+      {
+        remove: listOf('public keys in base64url', (key) => bytes(key) === undefined),
+        add: listOf(
+          'objects with a name and a key',
+          (each) => shapeRefusal('', each, { name: id, key: bytes }) === undefined,
+        ),
+        threshold: integer(1, OPERATORS_MAX),
+      },
+    ],
+  ],
+  ['appoint', [{ node_id: id, role, public_key: bytes, until: integer(0) }]],
+  ['dismiss', [{ node_id: id }]],
+]);
+
+function stepRefusal(value: Readonly<Record<string, unknown>>): Refusal | undefined {
+  const { kind, ...fields } = value;
+  const shape = SHAPES.get(kind);
+  if (shape !== undefined) return shapeRefusal('', fields, ...shape);
+  if (!isMemberChange({ kind })) return refuse('.kind: is not a known kind of change');
+  if ('nonce' in fields) return refuse('.nonce: must be omitted');
+  const operation = parseOperation({ ...value, nonce: 1 });
+  return isRefusal(operation) ? refuse(operation.refused.slice('operation'.length)) : undefined;
+}
+
+const steps: Check = (value) =>
+  Array.isArray(value) &&
+  value.length >= 2 &&
+  value.length <= STEPS_MAX &&
+  value.every((step) => typeof step === 'object' && step !== null)
+    ? undefined
+    : `must be a list of 2 to ${String(STEPS_MAX)} objects`;
+
+/** Validates the fields of a table change. The refusal starts with the path of the invalid field, such as `.node_id`. */
+export function tableChangeRefusal(value: Readonly<Record<string, unknown>>): Refusal | undefined {
+  const { kind, ...fields } = value;
+  if (kind !== 'together') return stepRefusal(value);
+  const malformed = shapeRefusal('', fields, { changes: steps });
+  if (malformed !== undefined) return malformed;
+  for (const [index, step] of (fields['changes'] as readonly Record<string, unknown>[]).entries()) {
+    const refusal = stepRefusal(step);
+    if (refusal !== undefined) return refuse(`.changes[${String(index)}]${refusal.refused}`);
+  }
+  return undefined;
+}

@@ -1,0 +1,49 @@
+import { isRefusal, type TableAccess } from '@concordat/protocol';
+import { fail, type Failure } from '../results';
+import type { Halts } from '../tickets/halts';
+import { requestOf, type OperatorRequest } from './subject';
+import type { OperatorChange } from './types';
+
+/** The components on which approved changes act. */
+export interface ChangeTargets {
+  readonly table: () => TableAccess | undefined;
+  readonly halts: Pick<Halts, 'get'>;
+  /** Executes a state request with operator rights. */
+  readonly execute: (request: OperatorRequest, time: number) => object;
+}
+
+const NO_TABLE = fail('CHANGE_REFUSED', 'this state machine runs without a member table that it can change');
+
+/** Checks and applies changes, regardless of their approvals (Spec §16.2). */
+export class ChangeEffects {
+  constructor(private readonly targets: ChangeTargets) {}
+
+  /**
+   * Returns a failure if an approval that names `revision` must not be collected, because the change cannot be applied
+   * now. Such an approval could otherwise take effect in a situation that its signer has not seen.
+   */
+  refusal(change: OperatorChange, revision: number): Failure | undefined {
+    if (change.kind === 'override') return undefined;
+    if (change.kind === 'state') return this.resumeRefusal(requestOf(change), revision);
+    const refusal = this.targets.table()?.check(change);
+    return refusal && fail('CHANGE_REFUSED', refusal.refused);
+  }
+
+  /** Applies a change, and returns its result or failure. */
+  apply(change: OperatorChange, time: number): object {
+    if (change.kind === 'override') return {};
+    if (change.kind === 'state') return this.targets.execute(requestOf(change), time);
+    const table = this.targets.table()?.apply(change);
+    if (table === undefined) return NO_TABLE;
+    if (isRefusal(table)) return fail('CHANGE_REFUSED', table.refused);
+    return { effective_epoch: table.epoch, first_sequence: table.baseSequence + 1 };
+  }
+
+  private resumeRefusal(request: OperatorRequest, revision: number): Failure | undefined {
+    if (request.op !== 'resume') return undefined;
+    const halt = this.targets.halts.get(request);
+    if (halt === undefined) return fail('CHANGE_REFUSED', 'there is no such halt to resume');
+    if (halt.revision <= revision) return undefined;
+    return fail('CHANGE_REFUSED', 'the halt began after the approval was prepared: read its reason, and approve again');
+  }
+}

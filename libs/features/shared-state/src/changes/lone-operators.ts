@@ -1,0 +1,62 @@
+import type { Caller } from '../namespaces';
+import type { StateOperation } from '../requests';
+import { fail, isFailure, type Failure } from '../results';
+import type { Store } from '../store';
+import type { Halts } from '../tickets/halts';
+import type { HaltName } from '../tickets/requests';
+import { Records } from './records';
+import type { Signers } from './signers';
+import { CHANGE_BOUNDS, OPERATOR_OPERATIONS } from './types';
+
+/** The caller that executes approved changes. No client has this id, so the caller owns no lease and no ticket. */
+export const THE_OPERATORS: Caller = { id: 'operators', isOperator: true };
+
+/** Restricts a single operator while the threshold is above 1. It then acts as an ordinary client that may halt (Spec §16.6). */
+export class LoneOperators {
+  /** The log time from which each operator may halt alone again, by client id. */
+  private readonly cooldowns: Records<number>;
+
+  constructor(
+    store: Store,
+    private readonly halts: Pick<Halts, 'get' | 'all'>,
+    private readonly signers: () => Signers,
+  ) {
+    this.cooldowns = new Records(store, 'haltCooldown');
+  }
+
+  /** Executes an operator's own request by calling `run` with the rights that the operator has alone. */
+  execute(operator: Caller, request: StateOperation, time: number, run: (caller: Caller) => object): object {
+    if (request.op === 'halt') return this.haltRefusal(operator.id, request, time) ?? run(operator);
+    // Resuming a halt that does not exist changes nothing.
+    if (request.op === 'resume' && this.halts.get(request) === undefined) return run(operator);
+    const outcome = run({ id: operator.id, isOperator: false });
+    const lacksRights = isFailure(outcome) && outcome.error === 'NOT_PERMITTED';
+    return lacksRights && OPERATOR_OPERATIONS.some((op) => op === request.op)
+      ? this.thresholdRequired('this request needs operator rights')
+      : outcome;
+  }
+
+  /**
+   * Starts the cooldown of the operator whose halt the operators have resumed. Other operators can still halt, so one
+   * operator cannot disable the emergency stop for the rest.
+   */
+  onResumed(haltedBy: string, time: number): void {
+    if (this.signers().operatorIds.has(haltedBy)) this.cooldowns.set(haltedBy, time + CHANGE_BOUNDS.haltCooldownMs);
+  }
+
+  private haltRefusal(id: string, name: HaltName, time: number): Failure | undefined {
+    if (this.halts.get(name) !== undefined) return undefined;
+    const leftMs = (this.cooldowns.get(id) ?? 0) - time;
+    if (leftMs > 0)
+      return this.thresholdRequired(
+        `a halt by this operator was resumed, so the operator may not halt alone for another ${Math.ceil(leftMs / 60_000)} min`,
+      );
+    const own = this.halts.all.filter(({ by, scope }) => by === id && scope !== 'all');
+    if (name.scope === 'all' || own.length < CHANGE_BOUNDS.loneHalts) return undefined;
+    return this.thresholdRequired(`one operator may halt at most ${CHANGE_BOUNDS.loneHalts} kinds and agents alone`);
+  }
+
+  private thresholdRequired(reason: string): Failure {
+    return fail('THRESHOLD_REQUIRED', `${reason}: ${this.signers().threshold} operators must approve it as a change`);
+  }
+}

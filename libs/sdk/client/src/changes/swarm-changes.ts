@@ -1,0 +1,155 @@
+import { DAY_MS, hasOperatorThreshold, type NamedKey, protocolOf } from '@concordat/protocol';
+import {
+  type AppliedChange,
+  CHANGE_BOUNDS,
+  type ChangeApproval,
+  type ChangeDraft,
+  type ChangeWithdrawal,
+  type OperatorChange,
+  type PendingChange,
+  signApproval,
+  signWithdrawal,
+} from '@concordat/shared-state';
+import { callLimitsOf, order } from '../state/channel';
+import { checkedRequest, checkRevision, invalid, StateError } from '../state/state-error';
+import type { CallOptions, WatchOptions } from '../state/types';
+import { changesAfter } from '../state/watch';
+import type { Trust } from '../swarm/trust';
+import type { TicketParts } from '../tickets/swarm-tickets';
+import { APPROVAL_LIFE_MS, type ApprovalOutcome, identityOf, submitApproval } from './approvals';
+
+/** The options of an approval. */
+export interface ApprovalOptions extends CallOptions {
+  /** How long the approval counts, in milliseconds. The default is 7 days, and the maximum is 30 days. */
+  readonly lifeMs?: number | undefined;
+}
+
+/** The operators and their pending changes. */
+export interface ChangeList {
+  /** The number of operators that must approve a change. */
+  readonly threshold: number;
+  /** The operators, including the changes whose epoch has not started yet. */
+  readonly operators: readonly NamedKey[];
+  /** The pending changes, sorted by id. */
+  readonly changes: readonly PendingChange[];
+}
+
+/** An applied change, as a watch reports it. */
+export interface WatchedChange extends AppliedChange {
+  /** The change itself, or null if it is larger than 32 KiB as JSON. */
+  readonly change: OperatorChange | null;
+}
+
+/** The members allow one day more, in case this machine's clock is ahead. */
+const LIFE_MS_MAX = CHANGE_BOUNDS.lifeMsMax - DAY_MS;
+/** An id that no change has. Reading it returns only the current revision. */
+const NO_CHANGE = '0'.repeat(64);
+
+/**
+ * The changes that several operators must approve. They need protocol 3, and all methods except `list` and `watch` need the genesis.
+ *
+ * Calls such as `tickets.setPolicy` approve their own request when necessary, and reject with `APPROVALS_PENDING` until
+ * enough operators have made the same call.
+ *
+ * @example
+ * const outcome = await swarm.changes.approve({ kind: 'leave', node_id: 'node-4' });
+ * if (outcome.status === 'pending') console.log(outcome.missing);
+ */
+export class SwarmChanges {
+  constructor(private readonly parts: TicketParts) {}
+
+  /** Lists the operators and all pending changes. */
+  async list(options: CallOptions = {}): Promise<ChangeList> {
+    await this.checkProtocol(options);
+    const changes: PendingChange[] = [];
+    for (;;) {
+      const page = await order(this.parts.channel, { op: 'list_changes', after: changes.at(-1)?.id }, options);
+      changes.push(...page.changes);
+      if (!page.more) return { threshold: page.threshold, operators: page.operators, changes };
+    }
+  }
+
+  /** Returns a change if it is pending, and the record of when it was last applied if the swarm still has that record. */
+  async get(
+    id: string,
+    options: CallOptions = {},
+  ): Promise<{
+    readonly revision: number;
+    readonly pending: PendingChange | null;
+    readonly applied: AppliedChange | null;
+  }> {
+    await this.checkProtocol(options);
+    return order(this.parts.channel, { op: 'get_change', id }, options);
+  }
+
+  /** Approves a change with the client's key, which must belong to an operator or a member. */
+  async approve(change: OperatorChange, options: ApprovalOptions = {}): Promise<ApprovalOutcome> {
+    const { trust } = this;
+    return this.submit(signApproval(identityOf(trust), await this.prepare(change, options), trust.signer), options);
+  }
+
+  /** Returns what a key that stays offline must sign to approve a change. */
+  async prepare(change: OperatorChange, options: ApprovalOptions = {}): Promise<ChangeDraft> {
+    const { lifeMs = APPROVAL_LIFE_MS } = options;
+    if (!Number.isSafeInteger(lifeMs) || lifeMs < 1 || lifeMs > LIFE_MS_MAX)
+      throw invalid('lifeMs', `must be an integer from 1 to ${LIFE_MS_MAX}`);
+    const unsigned = { op: 'approve_change', change, revision: 0, expires_at: 0, key: '-', signature: '-' };
+    const checked = checkedRequest(unsigned) as ChangeApproval;
+    const { revision } = await this.get(NO_CHANGE, options);
+    return { change: checked.change, revision, expires_at: Date.now() + lifeMs };
+  }
+
+  /** Submits an approval that any operator or member has signed. Repeating the call is safe. */
+  async submit(approval: ChangeApproval, options: CallOptions = {}): Promise<ApprovalOutcome> {
+    await this.checkProtocol(options);
+    return submitApproval(this.parts.channel, approval, callLimitsOf(options));
+  }
+
+  /**
+   * Cancels all approvals of a change that the client's key has signed, also those that were never submitted. Resolves with
+   * true if one of them was counted.
+   */
+  async withdraw(id: string, options: CallOptions = {}): Promise<boolean> {
+    const { trust } = this;
+    const { revision } = await this.get(id, options);
+    return this.submitWithdrawal(signWithdrawal(identityOf(trust).swarmId, id, revision, trust.signer), options);
+  }
+
+  /** Submits a withdrawal that any operator or member has signed. Resolves like `withdraw`. */
+  async submitWithdrawal(withdrawal: ChangeWithdrawal, options: CallOptions = {}): Promise<boolean> {
+    await this.checkProtocol(options);
+    return (await order(this.parts.channel, { ...withdrawal, op: 'withdraw_change' }, options)).withdrawn;
+  }
+
+  /** Yields the changes as they are applied. */
+  async *watch(options: Omit<WatchOptions, 'of'> = {}): AsyncGenerator<WatchedChange, void> {
+    await this.checkProtocol(options);
+    const { channel, closed } = this.parts;
+    checkRevision('after', options.after);
+    const after = options.after ?? (await order(channel, { op: 'tick' }, options)).revision;
+    for await (const change of changesAfter(channel, { of: 'changes', prefix: '', after }, [options.signal, closed]))
+      if (change.kind === 'terms') yield JSON.parse(change.value) as WatchedChange;
+  }
+
+  private get trust(): Trust {
+    const trust = this.parts.checks?.trust;
+    if (trust === undefined)
+      throw new TypeError("approving a change requires the genesis of the swarm and an operator's key");
+    return trust;
+  }
+
+  private async checkProtocol(options: CallOptions): Promise<void> {
+    const { channel, checks } = this.parts;
+    if (checks === undefined || hasOperatorThreshold(checks.proofs.epochs.newest.table)) return;
+    await channel.confirmEpoch?.(callLimitsOf(options));
+    const { table } = checks.proofs.epochs.newest;
+    if (hasOperatorThreshold(table)) return;
+    // The confirmation may be older than an upgrade. The response to a read names the current epoch.
+    await order(channel, { op: 'get', key: '~epoch' }, options);
+    if (hasOperatorThreshold(checks.proofs.epochs.newest.table)) return;
+    throw new StateError(
+      'CHANGE_REFUSED',
+      `changes by several operators require protocol 3, but this swarm uses protocol ${protocolOf(table)}: see \`concordat upgrade\``,
+    );
+  }
+}
