@@ -74,6 +74,7 @@ OPERATIONS = {
     "upgrade_member": Route("POST /api/v1/cluster/upgrade", query=["wait", "timeout_ms"], waits=True),
     "update_reputation": Route("POST /api/v1/reputation/update", query=["wait", "timeout_ms"], waits=True),
     "command_member": Route("POST /api/v1/control"),
+    "list_changes": Route("GET /api/v1/changes"),
     "get_swarm_key": Route("GET /api/v1/cluster/key"),
     "get_public_shares": Route("GET /api/v1/cluster/shares"),
     "get_checkpoint": Route("GET /api/v1/cluster/checkpoint"),
