@@ -24,6 +24,10 @@ export class DamagedLogger implements LoggerPort {
     private readonly logger: ServiceLogger,
   ) {}
 
+  get logName(): string {
+    return this.identity.nodeId;
+  }
+
   get isConnected(): boolean {
     return this.bus.status() === 'connected';
   }

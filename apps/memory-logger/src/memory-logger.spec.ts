@@ -71,7 +71,7 @@ async function begun(count: number) {
   const memoryLogger = new MemoryLogger({
     ...{
       identity,
-      settings,
+      settings: { ...settings, DATA_DIR: folder },
       bus,
       files,
       metrics: createLoggerMetrics(),

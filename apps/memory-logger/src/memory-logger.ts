@@ -1,4 +1,4 @@
-import { type LogEvent, ticketEvent, ticketNoteIn } from '@concordat/audit-log';
+import { type LogEvent, ticketEvent, ticketNoteIn, type ChainError } from '@concordat/audit-log';
 import { askMembers, EpochFollower, type SwarmClient, type VerifierPrimitives } from '@concordat/client';
 import { clientOnBus } from '@concordat/client/internal';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
@@ -18,6 +18,7 @@ import { HeadWitness, type WitnessedHead } from './log/head-witness';
 import { Journal } from './log/journal';
 import { loggedProofs } from './log/logged-proofs';
 import { findPosition, savePosition } from './log/decision-position';
+import { Restores } from './log/restores';
 import { StreamCopy } from './log/stream-copy';
 import { findRevision, rememberRevision } from './log/ticket-position';
 import { Unwitnessed } from './log/unwitnessed';
@@ -29,7 +30,7 @@ export interface MemoryLoggerOptions {
   readonly identity: GuardIdentity;
   readonly settings: Pick<
     LoggerSettings,
-    'RETENTION_DAYS' | 'CRITICAL_RETENTION_DAYS' | 'LOG_MEBIBYTES_MAX' | 'HEAD_INTERVAL_MS'
+    'DATA_DIR' | 'RETENTION_DAYS' | 'CRITICAL_RETENTION_DAYS' | 'LOG_MEBIBYTES_MAX' | 'HEAD_INTERVAL_MS'
   >;
   readonly bus: NatsBus;
   readonly files: AuditLogFiles;
@@ -61,6 +62,7 @@ export class MemoryLogger implements LoggerPort {
   /** Used only to have a quorum confirm the current epoch. */
   private readonly client: SwarmClient;
   private readonly journal: Journal;
+  private readonly restores: Restores;
   private readonly witness: HeadWitness;
   private readonly streamCopy: StreamCopy;
   private readonly alarm: Alarm;
@@ -97,9 +99,10 @@ export class MemoryLogger implements LoggerPort {
       table: () => this.follower.epochs.newest.table,
       logger,
     });
+    const now = (): number => Math.max(Date.now(), this.logTime);
     this.journal = new Journal({
       files,
-      now: () => Math.max(Date.now(), this.logTime),
+      now,
       onFlushed: (critical) => this.onFlushed(critical),
       onFailed: (error) => this.onDiskFailed(error),
     });
@@ -108,7 +111,20 @@ export class MemoryLogger implements LoggerPort {
       options.metrics.entries.inc(ticketNoteIn(event) === undefined ? event.kind : 'ticket');
     };
     this.gate = new Gate(write, () => this.hasRoom);
-    this.witness = new HeadWitness({ identity, log: files, ask: this.ask, members: () => this.members });
+    this.restores = new Restores({
+      identity,
+      files,
+      folder: options.settings.DATA_DIR,
+      table: () => this.epochs.newest.table,
+      now,
+    });
+    this.witness = new HeadWitness({
+      identity,
+      restores: this.restores,
+      log: files,
+      ask: this.ask,
+      members: () => this.members,
+    });
     this.streamCopy = new StreamCopy({ identity, bus, files, ...this.bounds() });
     this.alarm = new Alarm({ identity, bus, logger });
     this.measure();
@@ -120,6 +136,10 @@ export class MemoryLogger implements LoggerPort {
 
   get witnessed(): WitnessedHead | undefined {
     return this.witness.last;
+  }
+
+  get logName(): string {
+    return this.restores.logName;
   }
 
   get sequence(): number {
@@ -153,6 +173,7 @@ export class MemoryLogger implements LoggerPort {
       record: (event, critical) => this.record(event, critical),
       onRefused: () => this.options.metrics.refused.inc(),
     });
+    await this.restores.load();
     const position = await findPosition(this.files);
     const feed = new DecisionFeed(
       {
@@ -261,8 +282,9 @@ export class MemoryLogger implements LoggerPort {
     // or while the logger was down.
     await this.follower.catchUp();
     const fault = await this.witness.checkWitnessedHead();
-    this.contradiction = fault && `the members witnessed a different log: entry ${fault.index}, ${fault.reason}`;
+    this.contradiction = fault && (await this.recover(fault));
     if (this.contradiction === undefined) {
+      await this.restores.confirm();
       if (!this.gate.isOpen) this.gate.open();
       this.wake('decisions');
       return this.witness.propose();
@@ -270,6 +292,20 @@ export class MemoryLogger implements LoggerPort {
     this.gate.close();
     this.wake('alarm');
     return true;
+  }
+
+  /** Continues an imported log with a gap. Returns a description of any mismatch that remains. */
+  private async recover({ index, reason }: ChainError): Promise<string | undefined> {
+    const { lost } = this.witness;
+    if (!this.restores.mayRecordGap || lost.length === 0)
+      return `the members witnessed a different log: entry ${index}, ${reason}`;
+    const problem = await this.restores.recordGap(lost);
+    if (problem === undefined)
+      this.options.logger.warn(
+        { lost, log: this.logName },
+        'the imported log lacks witnessed entries, and continues with a gap',
+      );
+    return problem;
   }
 
   private async check(): Promise<boolean> {
@@ -281,7 +317,7 @@ export class MemoryLogger implements LoggerPort {
   }
 
   private async prune(): Promise<boolean> {
-    const { swarmId, nodeId, signer } = this.identity;
+    const { swarmId, signer } = this.identity;
     const { ageMaxMs, criticalAgeMaxMs, bytesMax } = this.bounds();
     const now = Date.now();
     // Use the earlier of the local clock and the members' log time, so that one wrong clock cannot cause entries to be
@@ -289,7 +325,7 @@ export class MemoryLogger implements LoggerPort {
     const agreed = Math.min(now, this.logTime);
     const retention = { before: agreed - ageMaxMs, criticalBefore: agreed - criticalAgeMaxMs, bytesMax };
     const witnessed = this.witnessed?.size ?? 0;
-    const receipt = await this.files.prune({ ...retention, witnessed }, { swarmId, log: nodeId, signer, now });
+    const receipt = await this.files.prune({ ...retention, witnessed }, { swarmId, log: this.logName, signer, now });
     if (receipt !== undefined) this.options.logger.info({ size: receipt.value.size }, 'pruned old entries');
     if (!this.hasRoom)
       this.options.logger.error(

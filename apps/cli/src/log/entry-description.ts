@@ -1,4 +1,4 @@
-import { type LogEntry, type TicketNote, ticketNoteIn } from '@concordat/audit-log';
+import { type LogEntry, type TicketNote, ticketNoteIn, lostHeadIn } from '@concordat/audit-log';
 import { z } from 'zod';
 
 /** An unverified audit log entry, as returned by a memory logger. */
@@ -72,6 +72,12 @@ export function describeEntry({ event }: UnverifiedEntry): EntryDescription {
     const { sequence, view, epoch } = decided;
     return { about: 'decision', what: `sequence ${sequence}, in view ${view} of epoch ${epoch}` };
   }
+  const lost = lostHeadIn(event);
+  if (lost !== undefined)
+    return {
+      about: 'gap',
+      what: `restored from an export that ends here; the members had witnessed ${lost.size} entries of ${lost.log}`,
+    };
   const onTickets = ticketNoteIn(event);
   if (onTickets !== undefined) return describeTicketNote(onTickets);
   const threat = threatNote.safeParse(event).data?.note.value.content;

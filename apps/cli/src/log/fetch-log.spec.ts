@@ -1,7 +1,7 @@
-import { type Genesis } from '@concordat/protocol';
 import { CliError, EXIT, HttpApi } from '@concordat/tooling';
 import { wholeAnswer } from '@concordat/tooling/testing';
-import { fetchLog, witnessedHead } from './fetch-log';
+import { fetchLog } from './fetch-log';
+import { askWitnesses } from './witnesses';
 
 /** Returns a client for which the test replaces `call`, so it contacts no server. */
 const unusedApi = (): HttpApi => new HttpApi('no address');
@@ -20,7 +20,7 @@ it('one witness that fails does not keep f + 1 others from agreeing', async () =
   const honest = unusedApi();
   const head = { log: 'logger', size: 3, root: 'r' };
   jest.spyOn(honest, 'call').mockResolvedValue({ log_heads: [head] } as never);
-  const genesis = { table: { f: 1 } } as Genesis;
-  expect(await witnessedHead([failing, honest, honest], 'logger', genesis)).toEqual(head);
-  await expect(witnessedHead([failing, honest], 'logger', genesis)).rejects.toMatchObject({ code: 'UNREACHABLE' });
+  expect((await askWitnesses([failing, honest, honest], 1))('logger')).toEqual([head]);
+  const tooFew = await askWitnesses([failing, honest], 1);
+  expect(() => tooFew('logger')).toThrow('no response');
 });

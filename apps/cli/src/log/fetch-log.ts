@@ -1,16 +1,9 @@
-import { agreedHead } from '@concordat/audit-log';
 import { LOG_FORMAT, type LogFile, readLogText } from '@concordat/client';
-import { canonicalJson, type Genesis } from '@concordat/protocol';
-import { CliError, EXIT, messageOf, usageError, type HttpApi } from '@concordat/tooling';
+import { canonicalJson } from '@concordat/protocol';
+import { CliError, EXIT, messageOf, type HttpApi } from '@concordat/tooling';
 
 /** Maximum size of an audit log. A JavaScript string cannot be much longer. */
 export const LOG_BYTES_MAX = 500 * 1024 * 1024;
-
-/** A log head, as reported by a member. */
-export interface ReportedHead {
-  readonly size: number;
-  readonly root: string;
-}
 
 /** Downloads a whole audit log from a memory logger, without verifying it. Rejects with a CliError on failure. */
 export async function fetchLog(api: HttpApi): Promise<LogFile> {
@@ -47,35 +40,4 @@ function canonicalText(entry: unknown, api: HttpApi): string {
   } catch (thrown) {
     throw noLog(api, messageOf(thrown));
   }
-}
-
-/**
- * Returns the latest log head that f + 1 of the given members report identically, so that at least one honest member
- * confirms it. Returns undefined if they have no head for this log. Rejects with a CliError if too few members agree.
- */
-export async function witnessedHead(
-  members: readonly HttpApi[],
-  log: string,
-  { table }: Genesis,
-): Promise<ReportedHead | undefined> {
-  const needed = table.f + 1;
-  if (members.length < needed)
-    throw usageError(
-      `specify at least ${needed} members with --witness, because up to ${table.f} of them may be Byzantine.`,
-    );
-  const answers = await Promise.allSettled(
-    members.map(async (member) => {
-      const { log_heads: all } = await member.call('list_log_heads');
-      return all.find((head) => head.log === log);
-    }),
-  );
-  const reported = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-  const agreed = agreedHead(reported, needed);
-  if (agreed !== undefined) return agreed.head;
-  for (const answer of answers) if (answer.status === 'rejected') throw answer.reason;
-  throw new CliError(
-    EXIT.no,
-    'NO_AGREEMENT',
-    `fewer than ${needed} of these members report the same log head: try again.`,
-  );
 }

@@ -24,7 +24,7 @@ const open = (): Promise<AuditLogFiles> =>
  * if the logger refuses the request.
  */
 async function signedRootOfTwo(files: AuditLogFiles): Promise<string | undefined> {
-  const api = new LogApi({ identity, files, damage: undefined } as unknown as LoggerPort);
+  const api = new LogApi({ identity, logName: 'logger', files, damage: undefined } as unknown as LoggerPort);
   const proof = await api.prove({ index: 0, size: 2 }).catch(() => undefined);
   return (proof as { readonly head: Signed<LogHead> } | undefined)?.head.value.root;
 }

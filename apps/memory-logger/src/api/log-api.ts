@@ -11,6 +11,8 @@ import { credentialsOf } from './credentials';
 /** The parts of the memory logger that the API handlers use. */
 export interface LoggerPort {
   readonly identity: GuardIdentity;
+  /** The name under which the members record the log. */
+  readonly logName: string;
   /** The log's files. Undefined if the log was found damaged at startup. */
   readonly files: AuditLogFiles | undefined;
   /** Absent if the log was found damaged at startup. */
@@ -54,7 +56,7 @@ export class LogApi {
     const { identity, files, damage, witnessed, sequence, isConnected, copyMissing } = this.logger;
     const size = files?.durableSize ?? 0;
     return {
-      ...{ log: identity.nodeId, swarm_id: identity.swarmId },
+      ...{ log: this.logger.logName, swarm_id: identity.swarmId },
       status: damage !== undefined ? 'damaged' : isConnected ? 'healthy' : 'deaf',
       damage: damage ?? null,
       size,
@@ -155,9 +157,11 @@ export class LogApi {
 
   /** Returns the signed head of the log at `size` entries, or null if `size` is 0. */
   private headAt(size: number): Signed<LogHead> | null {
-    const { swarmId, nodeId, signer } = this.logger.identity;
+    const { swarmId, signer } = this.logger.identity;
     const { tree } = this.files.chain;
-    return size === 0 ? null : signHead(swarmId, { log: nodeId, size, root: toHex(tree.root(size)) }, signer);
+    return size === 0
+      ? null
+      : signHead(swarmId, { log: this.logger.logName, size, root: toHex(tree.root(size)) }, signer);
   }
 
   private async page(from: number, limit: number): Promise<LogPage> {
@@ -168,11 +172,11 @@ export class LogApi {
         cursor: from,
         size,
       });
-    const { swarmId, nodeId } = this.logger.identity;
+    const { swarmId } = this.logger.identity;
     const texts = await this.files.read(from, limit, PAGE_BYTES_MAX);
     const end = from + texts.length;
     return {
-      ...{ format: LOG_FORMAT, swarm_id: swarmId, log: nodeId, from },
+      ...{ format: LOG_FORMAT, swarm_id: swarmId, log: this.logger.logName, from },
       entries: texts.map((text) => JSON.parse(text) as LogEntry),
       next: end < this.files.durableSize ? end : null,
     };

@@ -1,19 +1,21 @@
 import { type Ask } from '@concordat/client';
 import {
-  agreedHead,
   type ChainError,
   validateAgainstHeads,
   type LogChain,
   type LogHead,
   signHead,
+  agreedHeadsOf,
 } from '@concordat/audit-log';
 import { type GuardIdentity } from '@concordat/service';
 import { toHex } from '@concordat/protocol';
 import { z } from 'zod';
+import { type Restores } from './restores';
 
 /** The dependencies of a HeadWitness. */
 export interface HeadWitnessOptions {
-  readonly identity: Pick<GuardIdentity, 'nodeId' | 'swarmId' | 'signer' | 'appointment'>;
+  readonly identity: Pick<GuardIdentity, 'nodeId' | 'swarmId' | 'signer'>;
+  readonly restores: Pick<Restores, 'count' | 'logName' | 'appointment'>;
   readonly log: { readonly chain: LogChain; readonly durableSize: number };
   readonly ask: Ask;
   /** Returns the members to query, and the number f of them that may be Byzantine. */
@@ -35,7 +37,8 @@ const answerSchema = z.looseObject({ log_heads: z.array(headSchema).max(256) });
  * checks the audit log against the head that the members recorded earlier (Spec §12.6).
  */
 export class HeadWitness {
-  private known: WitnessedHead | undefined;
+  /** The last head of the logger's first log, and of each restored log. */
+  private heads: readonly WitnessedHead[] = [];
 
   constructor(private readonly options: HeadWitnessOptions) {}
 
@@ -44,7 +47,14 @@ export class HeadWitness {
    * none.
    */
   get last(): WitnessedHead | undefined {
-    return this.known;
+    return this.heads[this.options.restores.count];
+  }
+
+  /** The witnessed heads that this log cannot reach because it is an older copy. Empty for any other mismatch. */
+  get lost(): readonly WitnessedHead[] {
+    const { restores, log } = this.options;
+    const heads = this.heads.slice(restores.count);
+    return heads.length > 1 || heads.some(({ size }) => size > log.chain.size) ? heads : [];
   }
 
   /**
@@ -52,18 +62,21 @@ export class HeadWitness {
    * head, resolves with a description of the mismatch. Rejects unless f + 1 members return the same head.
    */
   async checkWitnessedHead(): Promise<ChainError | undefined> {
-    const { ask, identity, log, members } = this.options;
+    const { ask, identity, log, members, restores } = this.options;
     const { nodeIds, f } = members();
     const answers = await Promise.allSettled(nodeIds.map((node) => ask('cluster.log-heads', {}, { node })));
     const heads = answers.flatMap((answer) => {
       const read = answer.status === 'fulfilled' ? answerSchema.safeParse(answer.value) : undefined;
-      return read?.success === true ? [read.data.log_heads.find((head) => head.log === identity.nodeId)] : [];
+      return read?.success === true ? [read.data.log_heads] : [];
     });
-    const agreed = agreedHead(heads, f + 1);
+    const agreed = agreedHeadsOf(identity.nodeId, heads, f + 1);
     if (agreed === undefined)
       throw new Error(`${heads.length} members returned this log's witnessed head, but no ${f + 1} of them agree`);
-    this.known = agreed.head ?? this.known;
-    return this.known === undefined ? undefined : validateAgainstHeads(log.chain, [this.known]);
+    if (agreed.length >= this.heads.length) this.heads = agreed;
+    const successor = this.heads[restores.count + 1];
+    if (successor !== undefined)
+      return { index: log.chain.size, reason: `another copy was restored as ${successor.log}` };
+    return this.last && validateAgainstHeads(log.chain, [this.last]);
   }
 
   /**
@@ -71,14 +84,15 @@ export class HeadWitness {
    * error if the head is refused.
    */
   async propose(): Promise<boolean> {
-    const { ask, identity, log } = this.options;
-    const { nodeId, swarmId, signer, appointment } = identity;
+    const { ask, identity, log, restores } = this.options;
+    const { swarmId, signer } = identity;
     const { durableSize: size } = log;
-    const from = this.known?.size ?? 0;
+    const from = this.last?.size ?? 0;
     if (size <= from) return false;
     const { tree } = log.chain;
-    const head: LogHead = { log: nodeId, size, root: toHex(tree.root(size)) };
+    const head: LogHead = { log: restores.logName, size, root: toHex(tree.root(size)) };
     const proof = from === 0 ? [] : tree.consistency(from, size).map(toHex);
+    const { appointment } = restores;
     try {
       await ask('cluster.witness', {
         head: signHead(swarmId, head, signer),

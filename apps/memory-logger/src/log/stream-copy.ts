@@ -87,8 +87,10 @@ export class StreamCopy {
         if (typeof entry !== 'string') {
           const copy = entry.critical ? critical : all;
           const subject = this.subject(entry.critical ? 'critical' : entry.event.kind);
+          // A restored log reuses indexes, and the broker would drop those entries as duplicates.
+          const id = `${identity.nodeId}:${index}:${entry.at}`;
           // Append strictly in order, so that the last entry in the stream shows how far the copy has progressed.
-          if (index >= copy.next) await copy.stream.append(subject, `${identity.nodeId}:${index}`, utf8Bytes(text));
+          if (index >= copy.next) await copy.stream.append(subject, id, utf8Bytes(text));
         }
         this.next++;
       }

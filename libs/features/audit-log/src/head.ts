@@ -30,10 +30,11 @@ import {
   type Digest,
   type Hash,
 } from '@concordat/protocol';
+import { parseLogName } from './log-name';
 
 /** Validates a log head. */
 const headShape = record({
-  /** The log's name, which is the logger's node id. */
+  /** The log's name, which is the logger's node id until a restore (see `logName`). */
   log: id,
   /** The number of entries. */
   size: integer(1),
@@ -99,8 +100,8 @@ export function readGrowth(value: Uint8Array, needsAppointment = false): LogGrow
 export interface HeadBasis extends GuardAuthority {
   readonly hash: Hash;
   readonly swarmId: Digest;
-  /** True from protocol 3 on. */
-  readonly hasTableGuards?: boolean;
+  /** True from protocol 3 on, where an appointment also covers the restored logs of its logger. */
+  readonly isProtocol3?: boolean;
   readonly verify: KeyVerifier;
 }
 
@@ -138,7 +139,8 @@ export function validateHead(
   const { role, public_key: key, node_id: nodeId } = guard;
   if (role !== 'memory-logger') return `a guard with the role ${role} may not write a log`;
   if (key !== head.key) return 'the appointment is for a different key';
-  if (nodeId !== head.value.log) return `the appointment is for a different log: ${nodeId}`;
+  const isOwnRestored = basis.isProtocol3 === true && parseLogName(head.value.log).logger === nodeId;
+  if (nodeId !== head.value.log && !isOwnRestored) return `the appointment is for a different log: ${nodeId}`;
   return (
     (listed ? undefined : appointment && validateAppointment(appointment, basis, timeMs)) ??
     (isSignedByItsKey('log-head', basis.swarmId, head, basis.verify) ? undefined : "the head's signature is invalid")

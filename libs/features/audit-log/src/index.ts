@@ -1,4 +1,4 @@
-export { agreedHead } from './agreed-head';
+export { agreedHeadsOf } from './agreed-head';
 export { FIRST, isChainError, LogChain, readEntry, type ChainBase, type ChainError } from './chain';
 export { type LogEntry, type LogEvent } from './entry';
 export {
@@ -23,5 +23,7 @@ export {
   type KeptEntry,
   type PruningReceipt,
 } from './receipt';
+export { logName, parseLogName, RESTORES_MAX } from './log-name';
+export { lostHeadIn, restoreEvent, type RestoreGap, restoreGapIn, validateGaps } from './restore-gap';
 export { TICKET_SOURCE, ticketEvent, type TicketNote, ticketNoteIn } from './ticket-note';
 export { validateAgainstHeads, verifyLog, type KnownHeads } from './verify';

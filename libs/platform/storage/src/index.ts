@@ -1,5 +1,5 @@
 export { AuditLogFiles } from './audit-log/audit-log-files';
-export { OtherLog, restoreAuditLog } from './audit-log/restore';
+export { endImport, isImported, OtherLog, restoreAuditLog } from './audit-log/restore';
 export { readLogKey } from './audit-log/log-key';
 export { LogDamage } from './audit-log/log-segment';
 export { DataFolder } from './data-folder';

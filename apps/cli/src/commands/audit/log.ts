@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogFile, type LogProof, logText, readLogText, verifyEntry, verifyLogFile } from '@concordat/client';
+import { parseLogName } from '@concordat/audit-log';
+import { type LogFile, logText, readLogText, verifyEntry } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import { FolderInUse, LogDamage, OtherLog, readLogKey, restoreAuditLog } from '@concordat/storage';
 import {
@@ -17,19 +18,24 @@ import {
   systemCode,
   usageError,
   type ExitCode,
+  readChain,
 } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { genesisOption, PartOption } from '../../discovery/parts';
+import { checkLog, describeLog, type LogTrust } from '../../log/check-log';
 import { type EntryDescription, type UnverifiedEntry, describeEntry } from '../../log/entry-description';
-import { fetchLog, LOG_BYTES_MAX, witnessedHead } from '../../log/fetch-log';
+import { fetchLog, LOG_BYTES_MAX } from '../../log/fetch-log';
 import { newestDistinct, newestOf } from '../../log/newest-entries';
 import { httpUrl, integer } from '../../arguments/options';
 import { apiAt } from '../../member-api';
 import { type Session } from '../../session';
+import { askWitnesses, newestEpochs } from '../../log/witnesses';
 
 interface LogOptions {
   readonly server?: string;
   readonly genesis: string;
+  readonly epochs?: string;
+  readonly earlier?: string;
   readonly witness?: readonly string[];
 }
 
@@ -48,6 +54,10 @@ export function registerLog(program: Command, session: Session): void {
   const verifyingCommand = (name: string, description: string): Command =>
     command(name, description)
       .addOption(genesisOption('trusted genesis file'))
+      .option(
+        '--epochs <file>',
+        'current epoch chain, as written by `concordat epochs --out` (default: that of the witnesses)',
+      )
       .addOption(
         new Option(
           '--witness <url>',
@@ -62,6 +72,7 @@ export function registerLog(program: Command, session: Session): void {
     'verify',
     "Verify a whole audit log: an exported file, or the memory logger's log if no file is given. Exits with 1 if the log is invalid.",
   )
+    .option('--earlier <file>', 'an earlier export that you trust, whose entries must be unchanged')
     .argument('[file]', "exported log (default: the memory logger's log)")
     .action(session.action((file: string | undefined, options: LogOptions) => verify(file, options, session)));
   verifyingCommand('export', 'Download the whole audit log, verify it, and write it to a file.')
@@ -119,15 +130,17 @@ function withContextWitnesses(options: LogOptions, { target: { context } }: Sess
 
 async function verify(file: string | undefined, given: LogOptions, session: Session): Promise<ExitCode> {
   const options = file === undefined ? withContextWitnesses(given, session) : given;
+  const trust = await trustOf(options, session);
   const log = file === undefined ? await fetchLog(loggerOf(options, session)) : readLog(file);
-  return printVerdict(await verifyLog(log, options, session), options, session);
+  return printVerdict(checkLog(log, trust), session);
 }
 
 async function exportLog(file: string, options: LogOptions, session: Session): Promise<ExitCode> {
+  const trust = await trustOf(options, session);
   const log = await fetchLog(loggerOf(options, session));
-  const verdict = await verifyLog(log, options, session);
+  const verdict = checkLog(log, trust);
   if (verdict.holds) write(file, logText(log));
-  return printVerdict(verdict, options, session);
+  return printVerdict(verdict, session);
 }
 
 interface ImportOptions extends LogOptions {
@@ -137,8 +150,8 @@ interface ImportOptions extends LogOptions {
 
 async function importLog(file: string, options: ImportOptions, session: Session): Promise<ExitCode> {
   const log = readLog(file);
-  const verdict = await verifyLog(log, options, session);
-  if (!verdict.holds) return printVerdict(verdict, options, session);
+  const verdict = checkLog(log, await trustOf(options, session), true);
+  if (!verdict.holds) return printVerdict(verdict, session);
   const { data: folder, logKey = join(folder, 'log-key') } = options;
   try {
     const { header, entries: texts } = log;
@@ -149,7 +162,8 @@ async function importLog(file: string, options: ImportOptions, session: Session)
     );
     session.output.result(
       { ...verdict, added },
-      () => `${folder} now contains the log of ${verdict.log}: ${added} entries were added.`,
+      () =>
+        `${folder} now contains the log of ${verdict.log}: ${added} entries were added.\nIf the members have witnessed later entries, the logger records them as lost when it starts. Import any newer export before that.`,
     );
     return EXIT.done;
   } catch (thrown) {
@@ -161,19 +175,18 @@ async function importLog(file: string, options: ImportOptions, session: Session)
 
 async function prove(index: string, options: LogOptions, session: Session): Promise<ExitCode> {
   const entryIndex = integer(0, Number.MAX_SAFE_INTEGER)(index);
-  const genesis = readGenesisFile(options.genesis);
+  const { genesis, across, witnessed } = await trustOf(options, session);
   const proof = await loggerOf(options, session).call('prove_log_entry', { index: entryIndex });
-  const verdict = verifyEntry(proof, genesis, primitivesOf(genesis));
-  if (!verdict.holds) return printVerdict(verdict, options, session);
+  const verdict = verifyEntry(proof, genesis, primitivesOf(genesis), [], across);
+  if (!verdict.holds) return printVerdict(verdict, session);
   const { log, size, root, entry } = verdict;
-  const known = options.witness && (await witnessedHead(apisOf(options.witness, session), log, genesis));
-  if (known !== undefined && (known.size !== size || known.root !== root))
+  const known = witnessed?.(log).at(-1);
+  if (known !== undefined && (known.log !== log || known.size !== size || known.root !== root))
     return printVerdict(
       {
         holds: false,
         reason: `it does not match the log head that the members witnessed, which covers ${known.size} entries`,
       },
-      options,
       session,
     );
   session.output.result({ ...verdict, proof }, () =>
@@ -181,6 +194,9 @@ async function prove(index: string, options: LogOptions, session: Session): Prom
       ['entry', `${entryIndex} of ${size} in the log of ${log}`],
       ['root', root],
       ['witnessed', known === undefined ? 'not checked: specify members with --witness' : 'by f + 1 members'],
+      ...(parseLogName(log).restores === 0
+        ? []
+        : [['gap', 'the log was restored with a gap: see `concordat log verify`'] as const]),
       ['content', JSON.stringify(entry.event)],
     ]),
   );
@@ -191,35 +207,25 @@ async function prove(index: string, options: LogOptions, session: Session): Prom
 const apisOf = (urls: readonly string[], session: Session): HttpApi[] =>
   [...new Set(urls)].map((url) => apiAt(url, session));
 
-/** Verifies a log against the genesis, and against the log head that the `--witness` members report. */
-async function verifyLog(log: LogFile, { genesis: path, witness }: LogOptions, session: Session): Promise<Verdict> {
-  const genesis = readGenesisFile(path);
-  const verdict = verifyLogFile(log, genesis, primitivesOf(genesis));
-  if (!verdict.holds || witness === undefined) return verdict;
-  const known = await witnessedHead(apisOf(witness, session), verdict.log, genesis);
-  return verifyLogFile(log, genesis, primitivesOf(genesis), known === undefined ? [] : [known]);
+/** Collects what a log is verified against. Call it before fetching the log, which is then at least as new. */
+async function trustOf(options: LogOptions, session: Session): Promise<LogTrust> {
+  const genesis = readGenesisFile(options.genesis);
+  const members = options.witness && apisOf(options.witness, session);
+  const epochs = members && (await newestEpochs(members, genesis));
+  return {
+    genesis,
+    across: options.epochs === undefined ? { ...(epochs && { epochs }) } : { chain: readChain(options.epochs) },
+    witnessed: members && (await askWitnesses(members, epochs?.newest.f ?? genesis.table.f)),
+    earlier: options.earlier === undefined ? undefined : readLog(options.earlier).header.head.value,
+  };
 }
-type Verdict = ReturnType<typeof verifyLogFile>;
 
-function printVerdict(verdict: Verdict, { witness }: LogOptions, session: Session): ExitCode {
+function printVerdict(verdict: ReturnType<typeof checkLog>, session: Session): ExitCode {
   session.output.result(verdict, () =>
-    verdict.holds ? describe(verdict, witness) : `The log is invalid: ${verdict.reason}.`,
+    verdict.holds ? describeLog(verdict) : `The log is invalid: ${verdict.reason}.`,
   );
   return verdict.holds ? EXIT.done : EXIT.no;
 }
-
-const describe = ({ log, oldest, size, root }: LogProof, witness?: readonly string[]): string =>
-  `The log is valid.\n${renderFields([
-    ['log', log],
-    ['entries', `${oldest} to ${size - 1}`],
-    ['root', root],
-    [
-      'witnessed',
-      witness === undefined
-        ? 'not checked: specify members with --witness'
-        : 'it matches the log head that the members witnessed',
-    ],
-  ])}`;
 
 function readLog(file: string): LogFile {
   const read = readLogText(readText(file, 'log', LOG_BYTES_MAX));

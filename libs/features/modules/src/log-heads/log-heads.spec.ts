@@ -1,4 +1,4 @@
-import { encodeGrowth, LogChain, signHead, type LogEvent } from '@concordat/audit-log';
+import { encodeGrowth, LogChain, signHead, type LogEvent, RESTORES_MAX } from '@concordat/audit-log';
 import type { Ledger } from '@concordat/consensus';
 import { envelopeOf, nextEpochOf, testCommittee, testLedger, testSignature } from '@concordat/consensus/testing';
 import { appoint, type KeySigner } from '@concordat/guards';
@@ -8,7 +8,8 @@ import {
   portableHash as hash,
   toHex,
   ZERO_DIGEST,
-  type Committee,
+  Committee,
+  type EpochTable,
   type Millis,
   type Sequence,
   type Signer,
@@ -44,18 +45,32 @@ interface Asked {
   readonly by?: string;
   readonly until?: number;
   readonly key?: string;
+  /** The name in the head, if it is not that of the logger. */
+  readonly name?: string;
+  readonly hasAppointment?: boolean;
 }
 
 /** Returns the value of a request that asks the members to order the head of an audit log with `size` entries. */
 function growthOf(
   size: number,
-  { log = 'logger', past, from = 0, by = 'operator', until = UNTIL, key = log }: Asked = {},
+  {
+    log = 'logger',
+    past,
+    from = 0,
+    by = 'operator',
+    until = UNTIL,
+    key = log,
+    name = log,
+    hasAppointment = true,
+  }: Asked = {},
 ) {
   const { tree } = logOf(size, past);
   const { publicKey } = signerOf(log);
   return encodeGrowth({
-    head: signHead(ZERO_DIGEST, { log, size, root: toHex(tree.root()) }, { ...signerOf(key), publicKey }),
-    appointment: appoint(ZERO_DIGEST, { nodeId: log, role: 'memory-logger', publicKey, until }, signerOf(by)),
+    head: signHead(ZERO_DIGEST, { log: name, size, root: toHex(tree.root()) }, { ...signerOf(key), publicKey }),
+    ...(hasAppointment && {
+      appointment: appoint(ZERO_DIGEST, { nodeId: log, role: 'memory-logger', publicKey, until }, signerOf(by)),
+    }),
     proof: from === 0 ? [] : tree.consistency(from).map(toHex),
   });
 }
@@ -150,4 +165,59 @@ it('heads carry over into the next epoch', () => {
   bench.ledger = nextEpochOf(bench.ledger);
   expect(bench.heads).toEqual(heads);
   expect(bench.ask(growthOf(9, { past: 'forged' }))).toBe('invalid');
+});
+
+function benchWith(fields: Partial<EpochTable>, protocol = 3): Bench {
+  const members = committee.table.members.map((member) => ({ ...member, protocol }));
+  const bench = new Bench();
+  bench.ledger = testLedger(new Committee({ ...committee.table, members, ...fields }, hash), STANDARD_MODULES);
+  return bench;
+}
+
+it('above a threshold of 1, only a logger of the member table has a log', () => {
+  const operators = ['operator', 'second'].map((name) => signerOf(name).publicKey);
+  const guard = {
+    nodeId: 'logger',
+    role: 'memory-logger',
+    publicKey: signerOf('logger').publicKey,
+    until: UNTIL,
+  } as const;
+  const bench = benchWith({ operators, operatorThreshold: 2, guards: [guard] });
+  expect(bench.ask(growthOf(1, { hasAppointment: false }))).toBe('counts');
+  expect(bench.ask(growthOf(2, { from: 1, by: 'former operator' }))).toBe('counts');
+  expect(bench.ask(growthOf(1, { name: 'other' }))).toBe('invalid');
+  expect(bench.ask(growthOf(1, { log: 'other' }))).toBe('invalid');
+  expect(bench.ask(growthOf(1, { log: 'other', hasAppointment: false }))).toBe('invalid');
+});
+
+describe('a restored log', () => {
+  const restore = (count: number): Uint8Array => growthOf(2, { name: `logger_restored_${String(count)}` });
+  function begun(protocol = 3): Bench {
+    const bench = benchWith({}, protocol);
+    bench.ask(growthOf(4));
+    return bench;
+  }
+
+  it('leaves the last head of its predecessor unchanged forever', () => {
+    const bench = begun();
+    expect([bench.ask(restore(1)), bench.ask(growthOf(9, { from: 4 }))]).toEqual(['counts', 'invalid']);
+    expect(bench.heads).toMatchObject([{ log: 'logger', size: 4 }, { size: 2 }]);
+  });
+
+  it('takes the next number, up to the limit', () => {
+    const bench = begun();
+    expect(bench.ask(restore(2))).toBe('invalid');
+    for (let count = 1; count <= RESTORES_MAX; count++) expect(bench.ask(restore(count))).toBe('counts');
+    expect(bench.ask(restore(RESTORES_MAX + 1))).toBe('invalid');
+  });
+
+  it('cannot be started by another logger', () => {
+    expect(begun().ask(growthOf(2, { log: 'other', name: 'logger_restored_1' }))).toBe('invalid');
+  });
+
+  it('is an unrelated log in protocol 2', () => {
+    const bench = begun(2);
+    const requests = [restore(1), growthOf(2, { log: 'logger_restored_1' }), growthOf(9, { from: 4 })];
+    expect(requests.map((request) => bench.ask(request))).toEqual(['invalid', 'counts', 'counts']);
+  });
 });

@@ -1,4 +1,12 @@
-import { validateGrowth, validateHead, readGrowth, type HeadBasis, type LogHead } from '@concordat/audit-log';
+import {
+  validateGrowth,
+  validateHead,
+  readGrowth,
+  type HeadBasis,
+  type LogHead,
+  logName,
+  parseLogName,
+} from '@concordat/audit-log';
 import { refuse, type Refusal } from '@concordat/protocol';
 import {
   isId,
@@ -102,11 +110,22 @@ export class LogHeads implements LogHeadsView {
     }
   }
 
+  /** Readers find a logger's restores by counting its logs, so the logs must be consecutive, and only the last grows. */
+  private validateRestores(log: string): string | undefined {
+    if (this.basis.isProtocol3 !== true) return undefined;
+    const { logger, restores } = parseLogName(log);
+    const next = logName({ logger, restores: restores + 1 });
+    if (this.byLog.has(next)) return `the log ${log} has ended: it was restored as ${next}`;
+    if (restores === 0) return undefined;
+    const previous = logName({ logger, restores: restores - 1 });
+    return this.byLog.has(previous) ? undefined : `the log ${log} cannot begin: no head of ${previous} is witnessed`;
+  }
+
   private validate({ signer, value, time, sequence }: HeadExecution): WitnessedHead | Refusal {
     // Only gateways may submit log heads, because a gateway verifies a head before submitting it. If clients could
     // submit heads, any client could make all members waste time on invalid signatures.
     if (signer.kind !== 'gateway') return refuse('only gateways may submit log heads');
-    const growth = readGrowth(value, this.basis.hasTableGuards !== true);
+    const growth = readGrowth(value, this.basis.isProtocol3 !== true);
     if (typeof growth === 'string') return refuse(growth);
     const { head, appointment, proof } = growth;
     const last = this.byLog.get(head.value.log);
@@ -114,6 +133,7 @@ export class LogHeads implements LogHeadsView {
       return refuse(`the limit of ${String(LOGS_MAX)} audit logs is reached`);
     if (last?.size === head.value.size) return refuse('the log has no new entries since the last witnessed head');
     const error =
+      this.validateRestores(head.value.log) ??
       (last && validateGrowth(this.basis.hash, last, head.value, proof)) ??
       validateHead(head, appointment, this.basis, time);
     return error === undefined ? { ...head.value, sequence } : refuse(error);

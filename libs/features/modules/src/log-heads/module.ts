@@ -5,7 +5,7 @@ import { LogHeads, type LogHeadsView, type WitnessedHead } from './log-heads';
 
 const logHeadsOf = ({ hash, swarmId, committee, verify }: ModuleContext, known: readonly WitnessedHead[]): LogHeads =>
   new LogHeads(
-    { ...committee.table, hasTableGuards: hasOperatorThreshold(committee.table), hash, swarmId, verify },
+    { ...committee.table, isProtocol3: hasOperatorThreshold(committee.table), hash, swarmId, verify },
     known,
   );
 

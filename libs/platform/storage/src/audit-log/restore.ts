@@ -1,6 +1,6 @@
 import type { PruningReceipt } from '@concordat/audit-log';
 import type { Signed } from '@concordat/guards';
-import { equalBytes, leafHash, utf8Bytes } from '@concordat/protocol';
+import { equalBytes, leafHash, utf8Bytes, toHex } from '@concordat/protocol';
 import { AuditLogFiles, type AuditLogOptions } from './audit-log-files';
 import { LogArchive } from './log-archive';
 
@@ -19,6 +19,15 @@ export class OtherLog extends Error {
 
 /** The number of entries per flush. */
 const GROUP = 4_096;
+/** The bookmark that contains the log's root at the end of an import. */
+const IMPORTED = 'imported';
+
+/** Resolves with true if the log is exactly as an import left it, and `endImport` has not been called since. */
+export const isImported = async (files: AuditLogFiles): Promise<boolean> =>
+  (await files.bookmark(IMPORTED)) === toHex(files.chain.tree.root());
+
+/** Records that the logger has continued from an import. A later rollback to this state then counts as damage. */
+export const endImport = (files: AuditLogFiles): Promise<void> => files.setBookmark('', IMPORTED);
 
 /**
  * Restores a verified log into a directory, so that the logger can continue from it. Returns the number of entries
@@ -45,6 +54,8 @@ export async function restoreAuditLog(options: AuditLogOptions, { receipts, entr
       files.adopt(text);
       if (at % GROUP === GROUP - 1) await files.flush();
     }
+    await files.flush();
+    await files.setBookmark(toHex(tree.root()), IMPORTED);
     return added.length;
   } finally {
     await files.close();

@@ -1,4 +1,4 @@
-import { type LogHead, validateHead } from '@concordat/audit-log';
+import { type LogHead, validateHead, parseLogName } from '@concordat/audit-log';
 import { listedAppointment, type Signed, type SignedAppointment } from '@concordat/guards';
 import { type Genesis, swarmId } from '@concordat/protocol';
 import { type AcrossEpochs, provenEpochs } from '../epochs/epoch-chain';
@@ -30,11 +30,10 @@ export function checkHead(
   const { hash, verifySignature: verify } = primitives;
   const chain = across.chain ?? (across.trustedTable === undefined ? ownChain : undefined);
   const epochs = provenEpochs(genesis, primitives, { ...across, chain });
-  const listing = epochs.all.find(
-    ({ table }) => listedAppointment(table, head.key, ANY_TIME)?.node_id === head.value.log,
-  );
+  const { logger } = parseLogName(head.value.log);
+  const listing = epochs.all.find(({ table }) => listedAppointment(table, head.key, ANY_TIME)?.node_id === logger);
   const { table } = listing ?? epochs.newest;
-  const basis = { ...table, hasTableGuards: true, hash, swarmId: swarmId(hash, genesis), verify };
+  const basis = { ...table, isProtocol3: true, hash, swarmId: swarmId(hash, genesis), verify };
   const error = validateHead(head, appointment, basis, ANY_TIME);
   must(error === undefined, `head: ${error ?? ''}`);
 }

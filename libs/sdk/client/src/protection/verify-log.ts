@@ -10,6 +10,10 @@ import {
   type LogEntry,
   type LogHead,
   type PruningReceipt,
+  parseLogName,
+  restoreGapIn,
+  validateGaps,
+  type RestoreGap,
 } from '@concordat/audit-log';
 import {
   hex,
@@ -87,6 +91,13 @@ export interface LogProof {
   readonly oldest: number;
   readonly size: number;
   readonly root: string;
+  /**
+   * Present if the log was restored from an export that lacked witnessed entries: the number of such restores. The
+   * members' heads then no longer prove that the entries before the last gap are unchanged; only your `heads` do.
+   */
+  readonly restores?: number;
+  /** The gaps of those restores, oldest first, unless their entries were pruned. */
+  readonly gaps?: readonly RestoreGap[];
 }
 
 /** The content of a valid entry proof: the entry is in the log with this size and root. */
@@ -159,7 +170,11 @@ export const verifyLogFile = (
     must(verdict.holds, verdict.holds ? '' : `entry ${String(verdict.index)}: ${verdict.reason}`);
     const { log, size, root } = head.value;
     must(verdict.size === size, `the log has ${String(verdict.size)} entries, but its head covers ${String(size)}`);
-    return { holds: true, log, oldest: base.size, size, root };
+    const gaps = entries.flatMap((text) => restoreGapIn(text) ?? []);
+    const error = validateGaps(log, gaps, base.size > 0);
+    must(error === undefined, error ?? '');
+    const { restores } = parseLogName(log);
+    return { holds: true, log, oldest: base.size, size, root, ...(restores > 0 && { restores, gaps }) };
   });
 
 /**
@@ -204,7 +219,7 @@ function checkReceipts(
   const id = swarmId(hash, genesis);
   for (const receipt of receipts) {
     must(
-      receipt.key === head.key && receipt.value.log === head.value.log,
+      receipt.key === head.key && parseLogName(receipt.value.log).logger === parseLogName(head.value.log).logger,
       'receipts: a receipt belongs to another logger or log',
     );
     must(isSignedByItsKey('log-pruning', id, receipt, verifySignature), 'receipts: a signature is invalid');
