@@ -23,7 +23,7 @@ import { memberHandlers } from './api/handlers';
 import { memberHttpOptions } from './api/http-options';
 import { askFor } from './api/page-ask';
 import { ConsensusMember } from './member/consensus-member';
-import { unreadyBecause } from './member/unready';
+import { explainUnready } from './member/unready';
 import { type NodeConfig } from './start/configure';
 import { DATA_FOLDER, DataFolderModule } from './start/data-folder.module';
 import { DecisionPublisher } from './start/decision-publisher';
@@ -40,9 +40,10 @@ import { WebSockets } from './start/web-sockets';
     DataFolderModule,
     // A second process with the same data directory must fail on the lock before it connects under the member's name.
     BusModule.forRoot({ after: { module: DataFolderModule, provider: DATA_FOLDER } }),
-    MetricsModule.forRoot(({ settings: { local } }: NodeConfig) => {
+    MetricsModule.forRoot(({ settings: { local } }: NodeConfig, bus) => {
       const metrics = createMetrics(undefined, { eventLoopSampleMs: local.EVENT_LOOP_SAMPLE_MS });
-      metrics.certificates.follow(local);
+      metrics.certificates.follow(local, bus);
+      metrics.disk.follow(local.DATA_DIR);
       return metrics;
     }),
     ApiModule.forRoot({ name: 'concordat', ready: false }),
@@ -69,7 +70,7 @@ import { WebSockets } from './start/web-sockets';
       useFactory:
         (member: ConsensusMember): Unready =>
         () =>
-          unreadyBecause(member),
+          explainUnready(member),
     },
     {
       provide: STARTED_FIELDS,

@@ -38,6 +38,7 @@ import { createLoggerMetrics, type LoggerMetrics } from './metrics';
     MetricsModule.forRoot(({ settings }: LoggerConfig, bus) => {
       const metrics = createLoggerMetrics();
       metrics.standing.follow(bus, settings);
+      metrics.disk.follow(settings.DATA_DIR);
       return metrics;
     }),
   ],

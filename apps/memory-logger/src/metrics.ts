@@ -1,4 +1,4 @@
-import { createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
+import { createDiskMetrics, createGuardMetrics, createMeters, type MeterOptions } from '@concordat/telemetry';
 import { type Registry } from 'prom-client';
 
 /** The metrics of the memory logger. */
@@ -11,6 +11,7 @@ export function createLoggerMetrics(registry?: Registry, options: MeterOptions =
   return {
     ...meters,
     standing: createGuardMetrics(meters),
+    disk: createDiskMetrics(meters),
     entries: closed('audit_log_entries_total', 'Entries logged since the process started, by kind.', 'kind', [
       'decision',
       'gap',

@@ -29,7 +29,7 @@ import { ProofFolder } from './watch/proof-folder';
     MetricsModule.forRoot(({ settings }: ValidatorConfig, bus) => {
       const metrics = createValidatorMetrics();
       metrics.bus.follow(bus);
-      metrics.certificates.follow(settings);
+      metrics.certificates.follow(settings, bus);
       return metrics;
     }),
   ],

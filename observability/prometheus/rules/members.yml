@@ -83,3 +83,12 @@ groups:
           summary: '{{ $labels.node }} has {{ $value | humanizePercentage }} of its file descriptors open'
           description: 'At the limit, the process cannot open connections or files, and a member stops.'
           runbook: https://concordat.example/docs/operating/alerts.md#descriptorsrunningout
+      - alert: DiskNearlyFull
+        expr: storage_free_bytes < 0.1 * storage_size_bytes or storage_free_bytes < 256 * 1024 * 1024
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The disk of {{ $labels.node }} has {{ $value | humanize1024 }}B free'
+          description: 'The process stops when the disk of its data directory is full.'
+          runbook: https://concordat.example/docs/operating/alerts.md#disknearlyfull

@@ -56,3 +56,17 @@ tests:
         eval_time: 62m
         exp_samples:
           - { labels: '{alertname="CertificateEnding"}', value: 1 }
+
+  - name: the broker's certificate expires after 70 minutes
+    interval: 15s
+    input_series:
+      - { series: 'tls_certificate_end_timestamp_seconds{swarm="s", node="n0", use="broker"}', values: '4200x300' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 69m
+        exp_samples:
+          - { labels: '{alertname="CertificateEnding"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 71m
+        exp_samples:
+          - { labels: '{alertname="CertificateExpired"}', value: 1 }

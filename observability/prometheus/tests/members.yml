@@ -176,3 +176,19 @@ tests:
         eval_time: 8m
         exp_samples:
           - { labels: '{alertname="DescriptorsRunningOut"}', value: 1 }
+
+  - name: a large disk has 9 % free, a small one 200 MB, and a third one 11 %
+    interval: 15s
+    input_series:
+      - { series: 'storage_free_bytes{swarm="s", node="n0"}', values: '9000000000x40' }
+      - { series: 'storage_size_bytes{swarm="s", node="n0"}', values: '100000000000x40' }
+      - { series: 'storage_free_bytes{swarm="s", node="n1"}', values: '200000000x40' }
+      - { series: 'storage_size_bytes{swarm="s", node="n1"}', values: '1000000000x40' }
+      - { series: 'storage_free_bytes{swarm="s", node="n2"}', values: '11000000000x40' }
+      - { series: 'storage_size_bytes{swarm="s", node="n2"}', values: '100000000000x40' }
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="DiskNearlyFull", node="n0"}', value: 1 }
+          - { labels: '{alertname="DiskNearlyFull", node="n1"}', value: 1 }

@@ -368,6 +368,8 @@ tests:
           series: 'guard_appointment_end_timestamp_seconds{swarm="s", service="memory-logger", node="memory-logger"}',
           values: '31536000x240',
         }
+      - { series: 'storage_free_bytes{swarm="s", service="consensus-node", node="n0"}', values: '8000000000-500000x240' }
+      - { series: 'storage_size_bytes{swarm="s", service="consensus-node", node="n0"}', values: '10000000000x240' }
       - {
           series: 'tls_certificate_end_timestamp_seconds{swarm="s", service="consensus-node", node="n0", use="http"}',
           values: '31536000x240',

@@ -50,7 +50,7 @@ const now = [
   figure({
     title: 'Next TLS certificate expiry',
     description:
-      'The earliest expiry among the TLS certificates that processes present to clients and to the broker. See the alert CertificateEnding.',
+      'The earliest expiry among the TLS certificates of the processes, the broker and its authority. See the alert CertificateEnding.',
     unit: DateTimeFromNow,
     queries: [
       {
@@ -116,6 +116,20 @@ const storage = [
       'Under load, one fsync covers many votes. If fsyncs are frequent and slow, the disk limits the throughput of the swarm.',
     unit: MessagesPerSecond,
     queries: [{ expr: `rate(storage_fsync_duration_seconds_count{${NODES}}[$__rate_interval])`, legend: '{{node}}' }],
+  }),
+  lines({
+    title: 'Free disk space',
+    description:
+      'Free space on the file system of each data directory. A member stops when none is left. See the alert DiskNearlyFull.',
+    unit: BytesIEC,
+    queries: [{ expr: `storage_free_bytes{${NODES}}`, legend: '{{node}}' }],
+  }),
+  lines({
+    title: 'Disk growth',
+    description:
+      'How fast the free space has decreased in the last hour. Divide the free space by this rate to get the time left.',
+    unit: BytesPerSecondIEC,
+    queries: [{ expr: `-deriv(storage_free_bytes{${NODES}}[1h])`, legend: '{{node}}' }],
   }),
   lines({
     title: 'Decisions retained',

@@ -15,6 +15,7 @@ export const COMMAND_MODULES: readonly CommandModule[] = [
   { names: ['genesis'], load: async () => (await import('./deployment/genesis')).registerGenesis },
   { names: ['provision'], load: async () => (await import('./deployment/provision')).registerProvision },
   { names: ['nats-config'], load: async () => (await import('./deployment/nats-config')).registerNatsConfig },
+  { names: ['prune'], load: async () => (await import('./deployment/prune')).registerPrune },
   { names: ['fetch-broker'], load: async () => (await import('./local-swarm/fetch-broker')).registerFetchBroker },
   { names: ['propose', 'decide'], load: async () => (await import('./proposals/propose')).registerPropose },
   { names: ['status'], load: async () => (await import('./get-started/status')).registerStatus },

@@ -79,6 +79,10 @@ export const DEPLOYMENT_HELP: Readonly<Record<string, CommandHelp>> = {
         'concordat genesis --swarm prod --nodes 4 --keys keys --operator-key-out operator.json --out genesis.json',
     },
   },
+  prune: {
+    summary: "Free disk space in a stopped member's data",
+    examples: { 'Keep at least the last 100,000 sequences.': 'concordat prune --data-dir data --keep 100000' },
+  },
   'nats-config': {
     summary: 'Generate a NATS server configuration',
     examples: {

@@ -278,6 +278,8 @@ describe('the REST interface', () => {
       total_decisions: 0,
       protocol: PROTOCOL_VERSION,
       broker_problem: null,
+      problems: [],
+      swarm_id: member.swarmId,
       not_voting_because: null,
       clock: member.now(),
       time: member.now(),
@@ -361,6 +363,7 @@ describe('the REST interface', () => {
       executed_sequence: 0,
       stable_sequence: 0,
       oldest_waiting: null,
+      problems: [],
     });
   });
 

@@ -42,6 +42,8 @@ export function healthAnswer(member: MemberPort): AnswerOf<'get_health'> {
   return {
     status: brokerProblem !== undefined && swarm.health === 'healthy' ? 'degraded' : swarm.health,
     broker_problem: brokerProblem ?? null,
+    problems: member.problems(),
+    swarm_id: member.swarmId,
     node_id: nodeId,
     current_view: state.view,
     current_phase: state.phase,
@@ -96,6 +98,7 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
     can_tolerate_more_failures: swarm.canLoseOneMore,
     consensus_possible: swarm.consensusPossible,
     status: swarm.health,
+    problems: member.problems(),
     connectivity: connectivityAnswer(committee, swarm.connectivity),
     node_statuses: swarm.members.map(nodeStatus),
     current_leader: committee.member(state.leader)?.nodeId ?? '',

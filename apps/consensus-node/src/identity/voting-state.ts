@@ -162,7 +162,11 @@ export class VotingState {
       throw new VotingStateError(`data directory ${dataDir} belongs to another member: its ${field} is ${value}`);
     };
     if (inFolder !== undefined) {
-      if (inFolder.swarm_id !== swarmId) refuse('swarm_id', inFolder.swarm_id);
+      if (inFolder.swarm_id !== swarmId)
+        refuse(
+          'swarm_id',
+          `${inFolder.swarm_id}, but GENESIS_FILE has ${swarmId}. Start the member with the genesis of that directory, or see "Another genesis" in docs/operating/faults.md`,
+        );
       if (inFolder.node_id !== nodeId) refuse('node_id', inFolder.node_id);
       if (!keysOf(inFolder).includes(identity.public_key)) refuse('public_key', keysOf(inFolder).join(' or '));
     }

@@ -85,6 +85,7 @@ export class ConsensusMember implements MemberPort {
   readonly relay: MemberPort['relay'];
   readonly traces: MemberPort['traces'] & MemberOptions['traces'];
   readonly subscriptions: MemberPort['subscriptions'];
+  readonly problems: MemberPort['problems'];
   /** The monotonic time of the latest heartbeat in which another member reported envelopes waiting to be ordered. */
   workReportedMs = -Infinity;
   willStop = false;
@@ -133,6 +134,7 @@ export class ConsensusMember implements MemberPort {
     this.epochStopwatch = new EpochStopwatch(metrics.epochChangeSeconds, () => systemClock.monotonicMs());
     this.traces = options.traces;
     this.subscriptions = options.subscriptions;
+    this.problems = options.problems;
     this.phases = new PhaseClock(metrics, () => systemClock.monotonicMs());
     this.retention = new Retention(folder.decisions, settings.local.RETAIN_SEQUENCES, options.onHalted);
     const now = (): Millis => this.now();

@@ -25,6 +25,7 @@ import {
 } from '@concordat/gateway';
 import { type HaltReason } from '@concordat/replica-host';
 import { type DecisionRecord } from '@concordat/records';
+import { type Problem } from '@concordat/service';
 import { type DataFolder, type DecisionStatistics, type Gap } from '@concordat/storage';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type LogTimeOrigin } from '../clocks/log-time-origin';
@@ -143,6 +144,8 @@ export interface MemberPort {
   readonly traces?: Pick<ProposalTraces, 'answered'> | undefined;
   /** The state of this member's subscriptions at the broker. */
   readonly subscriptions: SubscriptionState;
+  /** Returns the conditions that an operator must correct. */
+  readonly problems: () => readonly Problem[];
   /**
    * Resolves once everything that the broker had queued for this member has arrived. Rejects if the broker does not
    * respond.
@@ -166,6 +169,7 @@ export interface MemberOptions {
   readonly folder: DataFolder;
   readonly bus: Bus;
   readonly subscriptions: SubscriptionState;
+  readonly problems: MemberPort['problems'];
   readonly metrics: NodeMetrics;
   readonly logger: MemberLogger;
   /** Records traces of proposals. Undefined if tracing is disabled. */

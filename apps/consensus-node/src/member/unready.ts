@@ -65,3 +65,14 @@ export function brokerProblemOf(member: Member): string | undefined {
  */
 export const unreadyBecause = (member: Member): readonly string[] =>
   [...absentBecause(member), brokerProblemOf(member)].filter((reason) => reason !== undefined);
+
+/**
+ * Returns the reasons of `unreadyBecause`. If the member cannot reach a quorum, they include a different genesis. Peers
+ * report their genesis without a signature, so the report must never be the only reason.
+ */
+export function explainUnready(member: Member & Pick<MemberPort, 'problems'>): readonly string[] {
+  const causes = member.swarm().reachesQuorum
+    ? []
+    : member.problems().filter(({ code }) => code === 'genesis_mismatch');
+  return [...unreadyBecause(member), ...causes.map(({ message }) => message)];
+}

@@ -1,5 +1,6 @@
 import { Cleanup, CONFIG, LOGGER, type Logger } from '@concordat/service';
 import { Module } from '@nestjs/common';
+import { withFullDiskAdvice } from '../member/disk-space';
 import { type NodeConfig } from './configure';
 import { type OpenedFolder, openFolder } from './open-folder';
 
@@ -7,7 +8,11 @@ import { type OpenedFolder, openFolder } from './open-folder';
 export const DATA_FOLDER = Symbol('data folder');
 
 async function open({ identity, settings }: NodeConfig, logger: Logger, cleanup: Cleanup): Promise<OpenedFolder> {
-  const opened = await openFolder(identity, settings.local.DATA_DIR, logger);
+  const { DATA_DIR, RETAIN_SEQUENCES } = settings.local;
+  const opened = await openFolder(identity, DATA_DIR, logger, RETAIN_SEQUENCES).catch((error: unknown) => {
+    if (error instanceof Error) error.message = withFullDiskAdvice(error.message, DATA_DIR);
+    throw error;
+  });
   cleanup.add(() => opened.folder.close());
   return opened;
 }

@@ -1,9 +1,10 @@
 import { NatsBus, NatsServiceStrategy } from '@concordat/nats';
 import { type HaltReason } from '@concordat/replica-host';
-import { Cleanup, CONFIG, LOGGER, type Logger, METRICS, ON_FATAL, type OnFatal } from '@concordat/service';
+import { Cleanup, CONFIG, LOGGER, type Logger, METRICS, ON_FATAL, type OnFatal, Problems } from '@concordat/service';
 import { type NodeMetrics } from '@concordat/telemetry';
 import { type FactoryProvider } from '@nestjs/common';
 import { ConsensusMember } from '../member/consensus-member';
+import { withFullDiskAdvice } from '../member/disk-space';
 import { openProposalTraces, ProposalTraces } from '../telemetry/proposal-traces';
 import { type NodeConfig } from './configure';
 import { DATA_FOLDER } from './data-folder.module';
@@ -24,7 +25,7 @@ export const tracesProvider: FactoryProvider<ProposalTraces | undefined> = {
 /** Provides the ConsensusMember, which has replayed its data directory and has sent nothing yet. */
 export const memberProvider: FactoryProvider<ConsensusMember> = {
   provide: ConsensusMember,
-  inject: [CONFIG, DATA_FOLDER, NatsBus, NatsServiceStrategy, METRICS, ProposalTraces, LOGGER, ON_FATAL],
+  inject: [CONFIG, DATA_FOLDER, NatsBus, NatsServiceStrategy, METRICS, ProposalTraces, LOGGER, ON_FATAL, Problems],
   useFactory: (
     { identity, settings }: NodeConfig,
     { folder, voting }: OpenedFolder,
@@ -34,15 +35,27 @@ export const memberProvider: FactoryProvider<ConsensusMember> = {
     traces: ProposalTraces | undefined,
     logger: Logger,
     onFatal: OnFatal,
+    problems: Problems,
   ) => {
     const onHalted = ({ code, message }: HaltReason): void => {
       try {
         if (code === 'unknown-vote') voting.renounce(message);
       } finally {
-        onFatal(`${code}: ${message}`);
+        onFatal(`${code}: ${withFullDiskAdvice(message, settings.local.DATA_DIR)}`);
       }
     };
     const subscriptions = { problem: () => bus.subscriptions.problem(), isServing: () => strategy.isServing };
-    return ConsensusMember.open({ identity, settings, folder, bus, subscriptions, metrics, traces, logger, onHalted });
+    return ConsensusMember.open({
+      identity,
+      settings,
+      folder,
+      bus,
+      subscriptions,
+      metrics,
+      traces,
+      logger,
+      onHalted,
+      problems: () => problems.current(),
+    });
   },
 };

@@ -1,6 +1,6 @@
 import { nativeHash } from '@concordat/crypto';
 import { systemClock } from '../clocks/system-clock';
-import { DataFolder } from '@concordat/storage';
+import { DataFolder, pruneDecisions, StorageCorruption } from '@concordat/storage';
 import { type createLogger } from '@concordat/telemetry';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { VotingState } from '../identity/voting-state';
@@ -12,6 +12,16 @@ export interface OpenedFolder {
   readonly voting: VotingState;
 }
 
+/** Applies RETAIN_SEQUENCES before the directory is opened, because opening it needs free space. */
+async function prune(dataDir: string, keep: number): Promise<void> {
+  try {
+    await pruneDecisions(dataDir, { keep });
+  } catch (error) {
+    // The directory is new or damaged. Opening it tells which, and reports the damage with its remedy.
+    if (!(error instanceof StorageCorruption)) throw error;
+  }
+}
+
 /**
  * Opens the data directory from which a member votes. Rejects with a human-readable error if the member's keys must not
  * vote from that directory.
@@ -20,10 +30,12 @@ export async function openFolder(
   identity: SwarmIdentity,
   dataDir: string,
   logger: Pick<ReturnType<typeof createLogger>, 'error'>,
+  retainedSequences = 0,
 ): Promise<OpenedFolder> {
   const { swarmId, nodeId, keys } = identity;
   const key = { publicKey: keys.key.publicKey, file: keys.keyFile };
   const voting = VotingState.check({ swarmId, nodeId, key, dataDir });
+  if (retainedSequences > 0) await prune(dataDir, retainedSequences);
   const folder = await DataFolder.open(dataDir, {
     hash: nativeHash,
     // If this signing key has been used before, its vote log must exist. Do not create an empty log in its place,

@@ -1,10 +1,12 @@
 import { heartbeatMaxMs } from '@concordat/consensus';
 import { NatsBus, NatsServiceStrategy } from '@concordat/nats';
-import { CONFIG, LOGGER, type Logger } from '@concordat/service';
+import { CONFIG, LOGGER, type Logger, Problems } from '@concordat/service';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { watchServers } from '../member/broker-trouble';
 import { ConsensusMember } from '../member/consensus-member';
+import { diskProblems } from '../member/disk-space';
+import { GenesisWatch } from '../member/genesis-watch';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
 
@@ -17,6 +19,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
   private timer: NodeJS.Timeout | undefined;
   private stopWatchingServers: (() => void) | undefined;
   private takesPart = false;
+  private readonly genesisWatch: GenesisWatch;
 
   constructor(
     @Inject(CONFIG) private readonly config: NodeConfig,
@@ -25,7 +28,12 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     private readonly bus: NatsBus,
     private readonly strategy: NatsServiceStrategy,
     private readonly http: HttpAdapterHost,
-  ) {}
+    problems: Problems,
+  ) {
+    this.genesisWatch = new GenesisWatch(member, bus);
+    problems.add(() => this.genesisWatch.problems());
+    problems.add(() => diskProblems(config.settings.local.DATA_DIR));
+  }
 
   onApplicationBootstrap(): void {
     const { replica } = this.config.settings;
@@ -50,6 +58,7 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
    */
   private check(): void {
     this.member.sweep();
+    this.genesisWatch.check();
     if ((absentBecause(this.member).length === 0) === this.takesPart) return;
     this.takesPart = !this.takesPart;
     void this.strategy.setReady(this.takesPart);

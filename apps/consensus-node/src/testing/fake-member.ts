@@ -122,6 +122,7 @@ export class FakeMember implements MemberPort {
   readonly gateway: Gateway;
   readonly lookup: ProposalLookup;
   readonly expectedMs = 42;
+  problems: MemberPort['problems'] = () => [];
   subscriptions: MemberPort['subscriptions'] = { problem: () => undefined, isServing: () => true };
   drainBacklog: MemberPort['drainBacklog'] = () => Promise.resolve();
   willStop = false;

@@ -27,11 +27,19 @@ groups:
           description: 'The network path to the broker is unstable, or the broker keeps restarting.'
           runbook: https://concordat.example/docs/operating/alerts.md#brokerreconnects
       - alert: CertificateEnding
-        expr: (tls_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: (tls_certificate_end_timestamp_seconds > time()) - time() < 14 * 86400
         for: 1h
         labels:
           severity: warning
         annotations:
           summary: 'The TLS certificate of {{ $labels.node }} for {{ $labels.use }} expires in {{ $value | humanizeDuration }}'
-          description: 'After it expires, clients that verify certificates cannot connect to the process, or the broker rejects the process.'
+          description: 'After it expires, clients that verify certificates cannot connect to the process, or the process cannot reconnect to the broker.'
           runbook: https://concordat.example/docs/operating/alerts.md#certificateending
+      - alert: CertificateExpired
+        expr: (tls_certificate_end_timestamp_seconds > 0) <= time()
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The TLS certificate of {{ $labels.node }} for {{ $labels.use }} has expired'
+          description: 'Open connections still work, but every new connection that needs the certificate fails.'
+          runbook: https://concordat.example/docs/operating/alerts.md#certificateexpired

@@ -130,6 +130,18 @@ export function recoverState(records: Iterable<LogRecord>): RecoveredVotes['stat
   return newest;
 }
 
+/**
+ * Returns the highest sequence that both a state and a stable checkpoint in a vote log cover, or 0 if there is none. A
+ * restart needs no decision up to that sequence. Throws a RecoveryError or a LayoutError for an invalid record.
+ */
+export function recoverPrunableSequence(records: readonly LogRecord[]): number {
+  const stable = records
+    .filter(({ kind }) => kind === DURABLE_KINDS.stable)
+    .map(({ payload }) => readCheckpointCertificate(new Reader(payload), ANY_LIMITS).sequence)
+    .reduce((highest: number, sequence) => Math.max(highest, sequence), 0);
+  return Math.min(stable, recoverState(records)?.sequence ?? 0);
+}
+
 function newerState(known: RecoveredVotes['state'], reader: Reader): RecoveredVotes['state'] {
   const sequence = reader.u64() as Sequence;
   return known !== undefined && sequence < known.sequence ? known : { sequence, bytes: reader.raw(reader.left) };

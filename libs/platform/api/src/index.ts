@@ -32,3 +32,4 @@ export {
   endpointsOf,
 } from './table';
 export { VERSION } from './version';
+export type { ProblemCode } from './operations/swarm';

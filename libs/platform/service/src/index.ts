@@ -47,3 +47,4 @@ export {
 export { onWebSockets } from './web-sockets';
 export { webSocketCaller } from './access/web-socket-caller';
 export { GuardStanding } from './guard/guard-standing';
+export { type Problem, Problems } from './problems/problems';

@@ -13,3 +13,4 @@ export { nodeFileSystem } from './node-file-system';
 export type { DecisionStatistics } from './statistics';
 export { VoteLog } from './vote-log/vote-log';
 export { PageStore } from './pages/page-store';
+export { pruneDecisions, type Pruned } from './prune';

@@ -1,4 +1,4 @@
-import { readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -128,6 +128,20 @@ export async function openOrRecreateLevel(
   empty(location);
   const damage = files.damage ?? 'LevelDB cannot open the database';
   return { damage, isTorn: true, level: await open(location, cacheBytes, dataFolder) };
+}
+
+/**
+ * Rejects with a FolderInUse if a process has the database open. Needs no free space, and does not change the data:
+ * with these options, LevelDB takes its lock and then always fails, before it replays its log.
+ */
+export async function assertNotInUse(location: string, dataFolder: string): Promise<void> {
+  if (!existsSync(join(location, 'LOCK'))) return;
+  const { ClassicLevel } = loadLevelBinding();
+  const level = new ClassicLevel(location, { createIfMissing: false, errorIfExists: true });
+  await level.open().catch((error: unknown) => {
+    const { cause } = error as Error;
+    if (codeOf(cause) === 'LEVEL_LOCKED') throw new FolderInUse(dataFolder, cause);
+  });
 }
 
 /**

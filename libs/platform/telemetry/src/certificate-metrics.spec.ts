@@ -24,12 +24,17 @@ describe('createCertificateMetrics', () => {
 
   it('tells when the certificate in the file ends, a renewed one too; half a file changes nothing', async () => {
     const meters = createMeters(undefined, { processMetrics: false });
-    createCertificateMetrics(meters).follow({ HTTP_TLS_CERT_FILE: file, NATS_TLS_CERT_FILE: '' });
+    createCertificateMetrics(meters).follow(
+      { HTTP_TLS_CERT_FILE: file, NATS_TLS_CERT_FILE: '' },
+      { brokerCertificates: () => [] },
+    );
     const shown = async (): Promise<string[]> =>
       (await meters.scrape()).body.split('\n').filter((line) => line.startsWith('tls_'));
     const endingAt = (seconds: number): string[] => [
       `tls_certificate_end_timestamp_seconds{use="http"} ${seconds}`,
       'tls_certificate_end_timestamp_seconds{use="nats"} 0',
+      'tls_certificate_end_timestamp_seconds{use="nats_ca"} 0',
+      'tls_certificate_end_timestamp_seconds{use="broker"} 0',
     ];
 
     await issue('2030-01-01T00:00:00Z');

@@ -1,5 +1,6 @@
 import { createBusMetrics, type MeteredBus } from './bus-metrics';
-import { type CertificateFiles, createCertificateMetrics } from './certificate-metrics';
+import { type CertificateFiles } from './certificate-expiry';
+import { type BrokerCertificates, createCertificateMetrics } from './certificate-metrics';
 import { type Meters } from './meters';
 
 /**
@@ -14,9 +15,9 @@ export function createGuardMetrics(meters: Meters) {
     "Expiry time of this guard's appointment, in seconds since 1970.",
   );
   return {
-    follow(connection: MeteredBus, files: CertificateFiles): void {
+    follow(connection: MeteredBus & BrokerCertificates, files: CertificateFiles): void {
       bus.follow(connection);
-      certificates.follow(files);
+      certificates.follow(files, connection);
     },
     setAppointmentEnd(untilMs: number): void {
       end.set(untilMs / 1_000);

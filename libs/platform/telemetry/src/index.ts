@@ -1,5 +1,12 @@
 export { createBusMetrics } from './bus-metrics';
+export {
+  CERTIFICATE_USES,
+  type CertificateFiles,
+  type CertificateUse,
+  readCertificateExpiries,
+} from './certificate-expiry';
 export { createCertificateMetrics } from './certificate-metrics';
+export { createDiskMetrics, readDiskSpace } from './disk-metrics';
 export { createGuardMetrics } from './guard-metrics';
 export { createLogger, LOG_LEVELS } from './logger';
 export { createMeters, type MeterOptions } from './meters';

@@ -59,7 +59,7 @@ describe('createMetrics', () => {
     { name: 'ballots', expected: zeros('stage', ['key_being_made', 'open', 'closed', 'tallied']) },
     { name: 'ballot_faults_total', expected: zeros('part', ['dealing', 'vote']) },
     { name: 'ballot_key_seconds', expected: ['0'] },
-    { name: 'tls_certificate_end_timestamp_seconds', expected: zeros('use', ['http', 'nats']) },
+    { name: 'tls_certificate_end_timestamp_seconds', expected: zeros('use', ['http', 'nats', 'nats_ca', 'broker']) },
     {
       name: 'state_requests_total',
       expected: zeros('result', ['ok', ...Object.keys(FAILURES)]),

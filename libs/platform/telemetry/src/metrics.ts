@@ -13,6 +13,7 @@ import {
 import { type Registry } from 'prom-client';
 import { createBusMetrics } from './bus-metrics';
 import { createCertificateMetrics } from './certificate-metrics';
+import { createDiskMetrics } from './disk-metrics';
 import { ClosedHistogram } from './histograms';
 import { createMeters, type MeterOptions } from './meters';
 import { createStateMetrics } from './state-metrics';
@@ -246,6 +247,7 @@ export function createMetrics<Detection extends string = (typeof DETECTION_KINDS
     tickets: createTicketMetrics(meters),
     bus: createBusMetrics(meters),
     certificates: createCertificateMetrics(meters),
+    disk: createDiskMetrics(meters),
     sampleBeforeScrape: meters.sampleBeforeScrape,
     scrape: meters.scrape,
   };

@@ -44,6 +44,7 @@ function describeStatus(status: AnswerOf<'get_cluster_status'>): string {
     ['proven Byzantine', status.byzantine_nodes],
     ['not voting', idle.length === 0 ? undefined : idle],
     ['links down', links.length === 0 ? undefined : links.map(({ from, to }) => `${from} to ${to}`)],
+    ...(status.problems ?? []).map(({ message }) => ['problem', message] as const),
   ]);
   const members = renderTable(
     ['node', 'state', 'role', 'reputation', 'isolated', 'decisions'],

@@ -60,7 +60,11 @@ export const GUARD = topic('This process', ['validator', 'security-monitor', 'me
         status: text.describe(
           '`deaf` means that the guard cannot reach the broker, or that the broker rejects a required subscription. `unappointed` means that members reject the messages of the guard.',
         ),
-        broker_problem: added('0.3.0', text, 'The subscriptions that the broker rejected, if any.'),
+        broker_problem: added(
+          '0.3.0',
+          text,
+          'Why the guard cannot reconnect to the broker, or the subscriptions that the broker rejected.',
+        ),
         appointment: added(
           '0.3.0',
           z.unknown(),

@@ -18,6 +18,17 @@ import { topic } from '../operation';
 import { anyText, bytes, fields, hexDigest, id, integer, limit } from '../request-fields';
 import { attestation, WAITING_MAX } from './state-fields';
 
+const PROBLEM_CODES = [
+  'genesis_mismatch',
+  'no_peer_responds',
+  'reconnect_failed',
+  'certificate_expired',
+  'certificate_expiring',
+  'disk_nearly_full',
+] as const;
+/** The kinds of problem that a process reports. */
+export type ProblemCode = (typeof PROBLEM_CODES)[number];
+
 const common = {
   status: openEnum(['healthy', 'degraded', 'partitioned']).describe('The status of the responding member.'),
   current_view: whole,
@@ -27,6 +38,11 @@ const common = {
   epoch_ends_at: whole
     .nullable()
     .describe('The last sequence of the current epoch. Null until a membership change is decided.'),
+  problems: added(
+    '0.3.0',
+    z.array(z.object({ code: openEnum(PROBLEM_CODES), message: text })),
+    'The conditions that stop the responding member or its peers from working, or soon will. They do not affect `status`.',
+  ),
 };
 const member = {
   node_id: text,
@@ -38,6 +54,7 @@ const member = {
 const health = z.object({
   ...common,
   ...member,
+  swarm_id: added('0.3.0', digest, "The hash of this member's genesis."),
   current_phase: text,
   leader_node: text,
   byzantine_nodes: texts,

@@ -1,3 +1,4 @@
+import { type X509Certificate } from 'node:crypto';
 import {
   DebugEvents,
   Events,
@@ -22,9 +23,11 @@ import {
 } from './bus';
 import { BusClosedError, BusRequestError, BusUnavailableError, PayloadTooLargeError } from './bus-errors';
 import { connectionOptions, type NatsBusOptions, serverList } from './bus-options';
+import { certificateChainOf } from '../connection/broker-certificate';
 import { connectClient } from '../connection/client-connection';
-import { knownServers, reconnectTo } from '../connection/client-internals';
+import { knownServers, onFailedReconnect, reconnectTo } from '../connection/client-internals';
 import { faultOf, statusText } from '../connection/client-status';
+import { ReconnectFailures } from '../connection/reconnect-failures';
 import { settledWithin, withDeadline } from '../deadline';
 import { HandlerRunner } from '../service/handler-runner';
 import { OutboundLimit } from './outbound-limit';
@@ -50,6 +53,8 @@ export class NatsBus implements Bus {
   private readonly flushTimeoutMs: number;
   /** The addresses that were tried since the reconnect delay last increased. */
   private readonly tried = new Set<string>();
+  private readonly failures = new ReconnectFailures();
+  private certificates: readonly X509Certificate[];
   private readonly counts = {
     sentMessages: 0,
     sentBytes: 0,
@@ -76,6 +81,8 @@ export class NatsBus implements Bus {
     this.flushTimeoutMs = options.flushTimeoutMs ?? FLUSH_TIMEOUT_MS;
     this.outboundLimit = new OutboundLimit(options.outboundBytesMax ?? OUTBOUND_BYTES_MAX, () => connection.flush());
     this.payloadBytesMax = connection.info?.max_payload ?? 0;
+    this.certificates = certificateChainOf(connection);
+    onFailedReconnect(connection, (server, cause) => this.failures.add(server, cause));
     void this.watch();
     void connection.closed().then((cause) => this.onClosed(cause instanceof Error ? cause : undefined));
     this.emitStatus({ kind: 'connected', server: connection.getServer(), reconnected: false });
@@ -110,6 +117,27 @@ export class NatsBus implements Bus {
     const options = connectionOptions(this.options, this.backoff);
     const only = { servers: [server], namedServers: this.named, ignoreClusterUpdates: true, reconnect: false };
     return connectClient({ ...options, ...only, name: 'concordat route probe' });
+  }
+
+  /** Returns why the bus cannot reconnect, with one message for each server. Empty while the bus is connected. */
+  reconnectFailures(): readonly string[] {
+    return this.failures.messages();
+  }
+
+  /** Returns the TLS certificate that the server last presented, followed by its issuers. Empty without TLS. */
+  brokerCertificates(): readonly X509Certificate[] {
+    return this.certificates;
+  }
+
+  /**
+   * Reads the server's certificate over a new connection, because an open connection does not notice a renewal. Rejects
+   * if that connection fails.
+   */
+  async refreshBrokerCertificates(): Promise<void> {
+    const { server } = this;
+    const probe = await this.connectProbe(server);
+    if (server === this.server) this.certificates = certificateChainOf(probe);
+    await probe.close();
   }
 
   status(): BusState {
@@ -248,6 +276,8 @@ export class NatsBus implements Bus {
     this.state = 'connected';
     this.counts.reconnects += 1;
     this.tried.clear();
+    this.failures.clear();
+    this.certificates = certificateChainOf(this.connection);
     this.backoff.reset();
     this.outboundLimit.reset();
     this.payloadBytesMax = this.connection.info?.max_payload ?? this.payloadBytesMax;

@@ -1,5 +1,7 @@
+import { type Socket } from 'node:net';
 import { type Deferred, type NatsConnection, type Subscription } from 'nats';
 import { type ProtocolHandler } from 'nats/lib/nats-base-client/protocol';
+import { toError } from '../deadline';
 
 // Access to nats.js internals that the bus needs. The nats.js version is pinned, and the tests exercise each function
 // against a real server.
@@ -60,3 +62,29 @@ export function reconnectTo(connection: NatsConnection, server: string): void {
   if (index >= 0) pool.unshift(...pool.splice(index, 1));
   void protocol.reconnect();
 }
+
+/**
+ * Calls `listener` after each failed attempt to reconnect to a server. The NATS client discards these errors, because it
+ * retries forever.
+ */
+export function onFailedReconnect(connection: NatsConnection, listener: (server: string, cause: Error) => void): void {
+  const protocol = protocolOf(connection);
+  const dial = protocol._doDial.bind(protocol);
+  protocol._doDial = async (server) => {
+    const { transport, lastError } = protocol;
+    try {
+      await dial(server);
+    } catch (thrown) {
+      // If the server closes the connection after its greeting, the client only throws a timeout. The cause is then the
+      // server's -ERR message, or an error of the socket such as a TLS alert.
+      const serverError = protocol.lastError === lastError ? undefined : protocol.lastError;
+      const socketError = protocol.transport === transport ? undefined : protocol.transport.closeError;
+      listener(server.listen, serverError ?? socketError ?? toError(thrown));
+      throw thrown;
+    }
+  };
+}
+
+/** Returns the connection's socket, or undefined while it has none. */
+export const socketOf = (connection: NatsConnection): Socket | undefined =>
+  (protocolOf(connection).transport as { readonly socket?: Socket }).socket;

@@ -16,12 +16,16 @@ export interface TestCertificate {
 }
 
 /** Issues a TLS certificate for host names and IP addresses, and writes it into `folder`. */
-export async function issueCertificate(folder: string, hosts: readonly string[]): Promise<TestCertificate> {
+export async function issueCertificate(
+  folder: string,
+  hosts: readonly string[],
+  notAfter = new Date('2100-01-01'),
+): Promise<TestCertificate> {
   const id = randomBytes(8).toString('hex');
   const keys = await webcrypto.subtle.generateKey(P256, true, ['sign', 'verify']);
   const names = hosts.map((value) => ({ type: isIP(value) === 0 ? ('dns' as const) : ('ip' as const), value }));
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    ...{ name: `CN=${id}`, keys, signingAlgorithm: P256, notBefore: new Date(0), notAfter: new Date('2100-01-01') },
+    ...{ name: `CN=${id}`, keys, signingAlgorithm: P256, notBefore: new Date(0), notAfter },
     extensions: [new SubjectAlternativeNameExtension(names)],
   });
   const pkcs8 = Buffer.from(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey)).toString('base64');

@@ -1,7 +1,11 @@
 import { EventEmitter } from 'node:events';
 import { connectBus, NatsBus } from '@concordat/nats';
+import { errorMessage } from '@concordat/protocol';
 import { type DynamicModule, type InjectionToken, Module, type Type } from '@nestjs/common';
 import { busLog } from '../bus-log';
+import { certificateProblems } from '../problems/certificate-watch';
+import { Problems } from '../problems/problems';
+import { problemsProvider } from '../problems/problems.provider';
 import { Cleanup } from './cleanup';
 import { LOGGER, type Logger } from './logger.module';
 import { CONFIG, ON_FATAL, type OnFatal, type ServiceConfig } from './process.module';
@@ -20,12 +24,19 @@ export interface BusOptions {
   readonly beforeConnect?: () => void;
 }
 
-/** Provides the connected NatsBus and its BusEvents. */
+/** Adds the expired certificates to the error of the first connection, because a TLS error does not name the file. */
+function withExpiredCertificates(cause: unknown, files: ServiceConfig['common']): unknown {
+  const expired = certificateProblems(files, []).filter(({ code }) => code === 'certificate_expired');
+  if (expired.length === 0) return cause;
+  return new Error([errorMessage(cause), ...expired.map(({ message }) => message)].join('; '), { cause });
+}
+
+/** Provides the connected NatsBus, its BusEvents, and the Problems. */
 @Module({})
 export class BusModule {
   static forRoot({ after, beforeConnect }: BusOptions): DynamicModule {
     const connect = async (
-      { broker, swarm, nodeId }: ServiceConfig,
+      { broker, swarm, nodeId, common }: ServiceConfig,
       logger: Logger,
       onFatal: OnFatal,
       events: BusEvents,
@@ -43,6 +54,8 @@ export class BusModule {
         },
         onError: (error, subject) => logger.error({ err: error, subject }, 'a message handler failed'),
         onFatal: (error) => onFatal(error.message),
+      }).catch((cause: unknown) => {
+        throw withExpiredCertificates(cause, common);
       });
       cleanup.add(() => bus.close());
       bus.subscriptions.addInbox();
@@ -53,8 +66,8 @@ export class BusModule {
       module: BusModule,
       global: true,
       imports: after ? [after.module] : [],
-      providers: [BusEvents, { provide: NatsBus, inject, useFactory: connect }],
-      exports: [NatsBus, BusEvents],
+      providers: [BusEvents, { provide: NatsBus, inject, useFactory: connect }, problemsProvider],
+      exports: [NatsBus, BusEvents, Problems],
     };
   }
 }

@@ -1,10 +1,11 @@
 import { type NatsBusOptions } from '@concordat/nats';
+import { type CertificateFiles } from '@concordat/telemetry';
 import { type DynamicModule, Module } from '@nestjs/common';
 import { type AccessPolicy } from '../access/access-policy';
 import { Cleanup } from './cleanup';
 
 /** The settings that the shared modules read. */
-export interface CommonSettings {
+export interface CommonSettings extends CertificateFiles {
   readonly HTTP_HOST: string;
   readonly HTTP_PORT: number;
   readonly SHUTDOWN_DELAY_MS: number;

@@ -14,6 +14,7 @@ import { StorageFailure } from '../errors';
 import type { FailureLatch } from '../failure-latch';
 import type { FileSystem } from '../file-system';
 import { BLOCK_KINDS, decodeGap, encodeGap, type Gap } from './gaps';
+import { firstUnpruned } from './prune-marks';
 import { readPart } from '../segment-files';
 import { listSegments, type SegmentName } from '../segment-names';
 
@@ -147,7 +148,8 @@ export async function repairBlocks(fileSystem: FileSystem, latch: FailureLatch, 
     names.includes(name)
       ? readPart(fileSystem, name.path, 0, Number.MAX_SAFE_INTEGER)
       : Promise.resolve(new Uint8Array(0));
-  const oldest = salvageSegment(await read(newest), newest.number).last?.oldestSegment ?? names[0]?.number ?? 1;
+  const recorded = salvageSegment(await read(newest), newest.number).last?.oldestSegment ?? names[0]?.number ?? 1;
+  const oldest = Math.max(recorded, firstUnpruned(fileSystem, latch, folder));
   const files = names.filter(({ number }) => number >= oldest);
   if (files[0]?.number !== oldest) files.unshift(blockSegmentName(folder, oldest));
   const lost: Gap[] = [];

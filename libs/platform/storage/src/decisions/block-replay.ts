@@ -5,6 +5,7 @@ import { StorageCorruption } from '../errors';
 import type { FailureLatch } from '../failure-latch';
 import type { FileSystem } from '../file-system';
 import { BLOCK_KINDS, decodeGap, type Gap } from './gaps';
+import { firstUnpruned } from './prune-marks';
 import { Segment } from '../segment';
 import { lastHeader, load, loadNewest, readFirstHeader, type Loaded } from '../segment-files';
 import { listSegments, type SegmentName } from '../segment-names';
@@ -151,8 +152,9 @@ export async function replayBlocks(
   if (lastHeader(newest)?.role === 'closing') {
     throw missing(blockSegmentName(folder, newest.name.number + newest.scan.records.length));
   }
-  const oldest = lastHeader(newest)?.oldestSegment ?? 1;
-  const first = blockSegmentName(folder, indexed?.location.segment ?? oldest);
+  const oldest = Math.max(lastHeader(newest)?.oldestSegment ?? 1, firstUnpruned(fileSystem, latch, folder));
+  // The last indexed block is below the oldest file if the store was pruned while its index lagged.
+  const first = blockSegmentName(folder, Math.max(indexed?.location.segment ?? oldest, oldest));
   // Delete the files that `dropBelow` had not yet removed when the process crashed.
   for (const { path } of names.filter(({ number }) => number < oldest)) {
     latch.run(path, 'remove', () => fileSystem.remove(path));

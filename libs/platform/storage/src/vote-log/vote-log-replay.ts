@@ -96,3 +96,23 @@ export async function replayVoteLog(
     newestSequence: greatestSequence(newest.scan.records),
   };
 }
+
+/**
+ * Returns the records that the log itself shows to be durable, without changing any file. Later records can be read, but
+ * a power loss may still remove them. Rejects with a StorageCorruption or a StorageFailure.
+ */
+export async function readDurableVotes(
+  fileSystem: FileSystem,
+  latch: FailureLatch,
+  folder: string,
+): Promise<LogRecord[]> {
+  const names = latch.run(folder, 'list', () => listSegments(fileSystem, folder, PREFIX));
+  if (names.length === 0) throw new StorageCorruption(voteSegmentName(folder, 1).path, 0, 'the file is missing');
+  const files = await Promise.all(names.map((name) => load(fileSystem, name, 0)));
+  return files.flatMap((file) => {
+    const durableBytes = lastHeader(file)?.durableOffset ?? 0;
+    const groups = file.scan.groups.filter(({ offset, length }) => offset + length <= durableBytes);
+    const count = groups.reduce((sum, { header }) => sum + header.recordCount, 0);
+    return file.scan.records.slice(0, count);
+  });
+}

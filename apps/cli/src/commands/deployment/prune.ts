@@ -1,0 +1,51 @@
+import { FolderInUse, pruneDecisions, type Pruned, StorageCorruption, StorageFailure } from '@concordat/storage';
+import { EXIT, type ExitCode, renderFields, usageError } from '@concordat/tooling';
+import { type Command } from 'commander';
+import { integer } from '../../arguments/options';
+import { type Session } from '../../session';
+
+interface PruneOptions {
+  readonly dataDir: string;
+  readonly keep: number;
+  readonly dryRun?: boolean;
+}
+
+/** Registers `concordat prune`. */
+export function registerPrune(program: Command, session: Session): void {
+  program
+    .command('prune')
+    .description(
+      "Delete a stopped member's old decisions to free disk space. Works on a full disk, and keeps the member's votes and the shared state.",
+    )
+    .requiredOption('--data-dir <dir>', "the member's data directory")
+    .requiredOption(
+      '--keep <n>',
+      'minimum number of sequences to keep up to the stable checkpoint',
+      integer(1, 2 ** 52),
+    )
+    .option('--dry-run', 'show the result without deleting anything')
+    .action(session.action((options: PruneOptions) => run(options, session)));
+}
+
+async function run({ dataDir, keep, dryRun = false }: PruneOptions, session: Session): Promise<ExitCode> {
+  const pruned = await pruneDecisions(dataDir, { keep, dryRun }).catch((error: unknown) => {
+    if (error instanceof FolderInUse) throw usageError(`${error.message}: stop the member first.`);
+    if (!(error instanceof StorageCorruption || error instanceof StorageFailure)) throw error;
+    throw usageError(`cannot prune ${dataDir}: ${error.message}. Check that --data-dir is the member's DATA_DIR.`);
+  });
+  const { files, bytes, oldestSequence, checkpoint } = pruned;
+  const value = { dry_run: dryRun, files, bytes, oldest_sequence: oldestSequence, stable_sequence: checkpoint };
+  session.output.result(value, () =>
+    renderFields([
+      [dryRun ? 'would delete' : 'deleted', describeFiles(pruned)],
+      ['oldest sequence', oldestSequence],
+      ['stable checkpoint', checkpoint],
+    ]),
+  );
+  return EXIT.done;
+}
+
+function describeFiles({ files, bytes }: Pruned): string {
+  if (files === 0) return 'nothing: every file contains a decision to keep. Lower --keep, or enlarge the disk';
+  return `${files} ${files === 1 ? 'file' : 'files'}, ${Math.round(bytes / 2 ** 20)} MiB`;
+}

@@ -1,0 +1,50 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { utf8Bytes } from '@concordat/protocol';
+import { FakeMember } from '../testing/fake-member';
+import { GenesisWatch, REQUEST_INTERVAL_MS } from './genesis-watch';
+import { explainUnready } from './unready';
+
+const OTHER = JSON.stringify({ swarm_id: 'ab'.repeat(32) });
+
+/** Returns member n1 after one round of requests, each of which gets `response`. */
+async function watched(reachable: readonly number[], response: string | undefined): Promise<FakeMember> {
+  let nowMs = 0;
+  const member = Object.assign(new FakeMember(), { reachable, monotonicMs: () => nowMs });
+  const request = () =>
+    response === undefined
+      ? Promise.reject(new Error('no responders'))
+      : Promise.resolve({ bytes: utf8Bytes(response) });
+  const watch = new GenesisWatch(member, { request, status: () => 'connected' });
+  member.problems = () => watch.problems();
+  watch.check();
+  nowMs += REQUEST_INTERVAL_MS;
+  watch.check();
+  await nextTurn();
+  return member;
+}
+
+describe('GenesisWatch', () => {
+  it('names this member if most peers report another genesis', async () => {
+    expect(explainUnready(await watched([], OTHER))[1]).toMatch(/reported by n0, n2, n3, .* first on n1$/);
+  });
+
+  it('leaves a member with a quorum ready', async () => {
+    const member = await watched([0, 2], OTHER);
+    expect(member.problems()[0]?.message).toMatch(/reported by n3, .* first on n3$/);
+    expect(explainUnready(member)).toEqual([]);
+  });
+
+  it('ignores a report about a peer whose signed heartbeats arrive', async () => {
+    expect((await watched([0, 2, 3], OTHER)).problems()).toEqual([]);
+    expect(Object.assign(await watched([], OTHER), { reachable: [0, 2, 3] }).problems()).toEqual([]);
+  });
+
+  it.each([JSON.stringify({ swarm_id: new FakeMember().swarmId }), '{}', '{"swarm_id":"x"}', 'null', '{', undefined])(
+    'reports no problem for the response %s',
+    async (response) => expect((await watched([0, 2], response)).problems()).toEqual([]),
+  );
+
+  it('reports that no peer responds', async () => {
+    expect((await watched([], undefined)).problems()).toMatchObject([{ code: 'no_peer_responds' }]);
+  });
+});
