@@ -194,6 +194,7 @@ const TIME_STAMPS = [
   'libs/sdk/tooling/src/change-requester.ts',
   'libs/operations/local-swarm/src/local-guards.ts',
   'libs/operations/provisioning/src/{authority,provision}.ts',
+  'libs/operations/provisioning/src/party/peers.ts',
   'libs/testing/lab/src/{attack/attack-observer,bench/load-clients}.ts',
   'tools/bench/validator/swarm.mjs',
   'e2e/src/testing/set-clock.cjs',

@@ -172,6 +172,14 @@ function asRoot(command, args) {
   return findOnPath('sudo') !== undefined && quietly('sudo', ['-n', command, ...args]);
 }
 
+/** Tries to install a Debian or Ubuntu package, which needs root permission. */
+function installWithApt(name) {
+  if (!findOnPath('apt-get')) return;
+  log(`installing ${name} (apt-get)`);
+  const install = ['install', '-y', '--no-install-recommends', name];
+  if (!asRoot('apt-get', install)) asRoot('apt-get', ['-q', 'update']) && asRoot('apt-get', install);
+}
+
 /**
  * Returns the path of a nats-server: `NATS_SERVER_BIN`, or the binary that `concordat fetch-broker` finds or downloads.
  * Throws a SetupError if none is available.
@@ -316,13 +324,9 @@ export function ensureChromium() {
   const find = () => CHROMIUM_NAMES.map(findOnPath).find(Boolean);
   const present = find();
   if (present) return present;
-  if (findOnPath('apt-get')) {
-    log('installing chromium-headless-shell (apt-get)');
-    const install = ['install', '-y', '--no-install-recommends', 'chromium-headless-shell'];
-    if (!asRoot('apt-get', install)) asRoot('apt-get', ['-q', 'update']) && asRoot('apt-get', install);
-    const installed = find();
-    if (installed) return installed;
-  }
+  installWithApt('chromium-headless-shell');
+  const installed = find();
+  if (installed) return installed;
   throw new SetupError(
     'Chromium was not found: install it so that it is on the PATH, or set CHROMIUM_BIN to its path.',
   );
@@ -377,6 +381,14 @@ function librariesIn(prefix) {
   const below = (folder) => (existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : []);
   const folders = [...below(join(prefix, 'usr', 'lib')), ...below(join(prefix, 'lib'))];
   return folders.filter((folder) => folder.includes('-linux-gnu')).join(delimiter);
+}
+
+/** Returns the path of systemd-analyze, and installs Debian's package if necessary. Throws a SetupError on failure. */
+export function ensureSystemdAnalyze() {
+  if (!findOnPath('systemd-analyze')) installWithApt('systemd');
+  const found = findOnPath('systemd-analyze');
+  if (found) return found;
+  throw new SetupError('systemd-analyze was not found: install systemd, or run this test on a machine that has it.');
 }
 
 /** Returns the `bin` directory of the newest Debian PostgreSQL server under `prefix`. */

@@ -23,6 +23,7 @@ const EXPECTED = {
   command: below('package', [
     ...NPM,
     'apps/cli/bin/concordat.cjs',
+    ...below('systemd', ['concordat-broker.service', 'concordat@.service']),
     ...below('dist', NOTICES),
     ...SERVICES.flatMap((app) => SERVICE_FILES.map((name) => `dist/apps/${app}/${name}.cjs`)),
     'dist/apps/cli/main.cjs',

@@ -13,11 +13,21 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-function unusedPort(): Promise<number> {
+/** Returns the first of `count` consecutive ports that `freePort` could return. */
+export async function freePortRange(count: number): Promise<number> {
+  const first = await freePort();
+  for (let port = first + 1; port < first + count; port++) {
+    if (given.has(port) || (await unusedPort(port).catch(() => undefined)) !== port) return freePortRange(count);
+    given.add(port);
+  }
+  return first;
+}
+
+function unusedPort(wanted = 0): Promise<number> {
   return new Promise((done, fail) => {
     const server = createServer();
     server.once('error', fail);
-    server.listen(0, '127.0.0.1', () => {
+    server.listen(wanted, '127.0.0.1', () => {
       const address = server.address();
       server.close(() => {
         if (address === null || typeof address === 'string') fail(new Error('no port'));

@@ -22,6 +22,7 @@ import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MODULES } from './modules.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
+import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
@@ -81,6 +82,7 @@ export const MUTANTS = [
   ...CALLS,
   ...WRITE_OUTCOMES,
   ...BROKER,
+  ...PARTIES,
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,

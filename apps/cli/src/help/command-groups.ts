@@ -2,6 +2,7 @@ import { UNGROUPED, type CommandGroups, type CommandHelp } from './command-help'
 import { CONTEXT_HELP } from './context-help';
 import { MEMBERSHIP_HELP } from './membership-help';
 import { AUDIT_HELP, DEPLOYMENT_HELP, THREAT_HELP } from './operations-help';
+import { PARTY_HELP } from './party-help';
 import { STATE_HELP } from './state-help';
 import { TICKET_HELP } from './ticket-help';
 
@@ -138,6 +139,7 @@ export const COMMAND_GROUPS: CommandGroups = {
     },
   },
   'Prepare a deployment': { ...DEPLOYMENT_HELP, context: CONTEXT_HELP },
+  'Run a swarm with other parties': PARTY_HELP,
   'Change the members': MEMBERSHIP_HELP,
   'Respond to threats': THREAT_HELP,
   'Test and measure': {

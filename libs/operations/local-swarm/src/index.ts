@@ -26,6 +26,7 @@ export { missingText, missingValue } from './members/missing';
 export { MEMBER_FLAGS, spawnFrom, type MemberSpec } from './processes/member-process';
 export { freePorts, portsOrOthers } from './processes/ports';
 export { runReaper, startReaper, type Reaper } from './processes/reaper';
+export { ServiceGroup, SERVICES, type ServiceName, type ServiceSpec } from './processes/service-group';
 export type { Ready, SupervisorHost, SupervisorOptions } from './supervisor/options';
 export { Supervisor } from './supervisor/supervisor';
 export type { SupervisorSystem } from './supervisor/system';

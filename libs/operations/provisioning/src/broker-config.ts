@@ -39,7 +39,16 @@ const STORE_BYTES_MAX = 8 * 1024 * MEBIBYTE;
 const list = (subjects: readonly string[], indent: string): string =>
   `[\n${subjects.map((subject) => `${indent}  ${JSON.stringify(subject)}`).join('\n')}\n${indent}]`;
 
-function userText(swarm: string, identity: Identity, domain: string | undefined): string {
+/** Returns a server's limits on messages and connections. */
+export const limitsText = (table: Genesis['table']): string =>
+  `max_payload: ${Math.max(BROKER_PAYLOAD_BYTES, wireLimits(table).messageBytesMax)}
+max_connections: ${CONNECTIONS_MAX}
+max_subscriptions: ${SUBSCRIPTIONS_MAX}
+max_pending: ${PENDING_BYTES_MAX}
+write_deadline: "5s"`;
+
+/** Returns one user of a server, with the permissions of its role. */
+export function userText(swarm: string, identity: Identity, domain: string | undefined): string {
   const { publish, subscribe } = permissionsOf(swarm, identity, domain);
   return `      # ${identity.name}: ${identity.role}
       {
@@ -123,11 +132,7 @@ server_name: ${JSON.stringify(server)}
 listen: "0.0.0.0:4222"
 http: "0.0.0.0:8222"
 
-max_payload: ${Math.max(BROKER_PAYLOAD_BYTES, wireLimits(table).messageBytesMax)}
-max_connections: ${CONNECTIONS_MAX}
-max_subscriptions: ${SUBSCRIPTIONS_MAX}
-max_pending: ${PENDING_BYTES_MAX}
-write_deadline: "5s"
+${limitsText(table)}
 
 tls {
   cert_file: "tls.pem"

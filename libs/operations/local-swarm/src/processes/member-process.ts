@@ -76,6 +76,8 @@ export class MemberProcess {
       /** Called after each unexpected exit to decide whether to restart the member. */
       readonly restarts: () => boolean;
       readonly policy?: RestartPolicy;
+      /** The time between SIGTERM and SIGKILL. Defaults to ten seconds. */
+      readonly stopTimeoutMs?: number | undefined;
       readonly onStart: (pid: number) => void;
       /** Called after every exit of the process, expected or not. */
       readonly onGone: (pid: number) => void;
@@ -128,7 +130,7 @@ export class MemberProcess {
     });
   }
 
-  /** Stops the process and waits until it has exited. Sends SIGTERM, and SIGKILL after ten seconds. */
+  /** Stops the process and waits until it has exited. Sends SIGTERM, and SIGKILL after `stopTimeoutMs`. */
   async stop(): Promise<void> {
     this.stopping = true;
     await this.end();
@@ -159,7 +161,7 @@ export class MemberProcess {
     this.ending = true;
     this.cancelStart();
     this.child?.kill('SIGTERM');
-    const killer = setTimeout(() => this.kill(), STOP_TIMEOUT_MS);
+    const killer = setTimeout(() => this.kill(), this.options.stopTimeoutMs ?? STOP_TIMEOUT_MS);
     await this.ended;
     clearTimeout(killer);
   }

@@ -1,0 +1,15 @@
+import { type Command } from 'commander';
+import { type Session } from '../../session';
+import { registerAccess } from './party-access';
+import { registerFounding } from './party-founding';
+
+/** Registers `concordat party` and its subcommands. */
+export function registerParty(program: Command, session: Session): void {
+  const party = program
+    .command('party')
+    .description(
+      'Run a swarm together with other organisations. Each party has one member, one operator key, its own NATS server and its own certificate authority.',
+    );
+  registerFounding(party, session);
+  registerAccess(party, session);
+}

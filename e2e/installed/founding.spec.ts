@@ -1,0 +1,175 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { ensuredSystemdAnalyze } from '../src/testing/ensured';
+import { until } from '../src/testing/until';
+import { EmptyFolder, packed } from './empty-folder';
+import { guide, Party } from './party';
+
+const RESUME_MS = 10_000;
+const START_MS = 60_000;
+const UNITS = 'node_modules/concordat/systemd';
+const [RUN = ''] = guide('3. Run');
+
+let installed: EmptyFolder;
+let founders: Party[] = [];
+let alpha: Party, beta: Party, gamma: Party, delta: Party, omega: Party;
+
+const each = <T>(parties: readonly Party[], action: (party: Party) => Promise<T>): Promise<T[]> =>
+  Promise.all(parties.map(action));
+const without = (party: Party): Party[] => founders.filter((other) => other !== party);
+
+const healthy = (parties: readonly Party[]): Promise<unknown> =>
+  until('all members are healthy', START_MS, async () => {
+    for (const party of parties) expect(await party.call('health')).toMatchObject({ status: 'healthy' });
+    return true;
+  });
+
+/** Rejects unless each party's member gets a new decision in time. */
+const decide = (parties: readonly Party[]): Promise<unknown> =>
+  each(parties, (party) =>
+    until(`a decision at ${party.name}`, RESUME_MS, async () => {
+      const { status } = await party.call('propose?wait=true', { value: party.name, timeout_ms: 2_000 });
+      return status === 'decided' || undefined;
+    }),
+  );
+
+/** Returns the party whose failure hurts most. */
+async function leader(): Promise<Party> {
+  await healthy(founders);
+  const { leader_node: name } = await alpha.call('health');
+  return founders.find((party) => party.name === name)!;
+}
+
+beforeAll(async () => {
+  installed = await new EmptyFolder().install(packed('concordat'));
+  alpha = await Party.create(installed, 'alpha');
+  beta = await Party.create(installed, 'beta');
+  gamma = await Party.create(installed, 'gamma');
+  delta = await Party.create(installed, 'delta');
+  omega = await Party.create(installed, 'omega');
+  founders = [alpha, beta, gamma, delta];
+});
+afterAll(async () => {
+  await each([...founders, omega], (party) => party.stop());
+  EmptyFolder.removeAll();
+});
+
+it('ships units that systemd accepts without a warning', async () => {
+  const units = readdirSync(installed.file(UNITS)).map((unit) => `../${UNITS}/${unit.replace('@', '@member')}`);
+  expect(units).toHaveLength(2);
+  const verified = await alpha.attempt(`${ensuredSystemdAnalyze()} verify ${units.join(' ')}`);
+  expect(verified).toEqual({ exitCode: 0, out: '', err: '' });
+});
+
+describe('four parties that follow the guide', () => {
+  it('found one swarm with three commands each', async () => {
+    const lines = ['1. Create your keys', '2. Build the genesis', '3. Run'].flatMap(guide);
+    expect(lines).toHaveLength(3);
+    const [init = '', found = ''] = lines;
+    // Sixteen guards would overload a small test machine.
+    const guards = new Map([
+      [alpha, '--guards memory-logger'],
+      [delta, ''],
+    ]);
+    await each(founders, (party) => party.init(init, guards.get(party) ?? '--no-guards'));
+    for (const party of founders) for (const other of without(party)) party.receive(other);
+    const printed = await each(founders, (party) => party.run(found));
+    expect(new Set(printed.map((out) => /swarm fingerprint\W+([\da-f-]{47})/.exec(out)![1])).size).toBe(1);
+    expect(new Set(founders.map((party) => party.read('genesis.json'))).size).toBe(1);
+    expect(new Set(founders.map((party) => party.read('ca.pem'))).size).toBe(4);
+
+    for (const party of without(gamma)) party.start(RUN);
+    // One party starts its services separately, with the commands of the systemd units.
+    for (const unit of readdirSync(installed.file(UNITS)))
+      gamma.start(/^ExecStart=(.*)/m.exec(installed.read(`${UNITS}/${unit}`))![1]!.replace('%i', 'member'));
+    await healthy(founders);
+    expect(await alpha.run('CONCORDAT_CONTEXT=./missing.json', ...guide('Use the swarm'))).toContain('decided');
+    await each([alpha, delta], (party) => until('an audit log', START_MS, () => party.run('concordat log prove 0')));
+    expect(delta.log).not.toContain('has stopped');
+  });
+
+  it('grant and revoke access on their own', async () => {
+    const [grant = '', use = '', revoke = ''] = guide('Give an agent access');
+    await beta.logs(/started member/, () => beta.run(grant));
+    await healthy(founders);
+    await beta.run(use);
+    const connection = await beta.connect(beta.file('planner/nats.nk'));
+    await beta.logs(/started member/, () => beta.run(revoke));
+    await healthy(founders);
+    expect(connection.isClosed()).toBe(true);
+    await expect(beta.connect(beta.file('planner/nats.nk'))).rejects.toThrow('Authorization Violation');
+    await expect(beta.run(use)).rejects.toThrow(/token/);
+  });
+
+  it('renew certificates on their own', async () => {
+    await beta.logs(/Server is ready/, async () => {
+      rmSync(beta.file('broker/tls-key.pem'));
+      expect(await beta.run(...guide('Renew certificates'))).toContain('broker/tls.pem');
+    });
+    await decide(founders);
+  });
+
+  it('decide while the leading party is frozen', async () => {
+    const party = await leader();
+    party.signal('SIGSTOP');
+    await decide(without(party)).finally(() => party.signal('SIGCONT'));
+  });
+
+  it('decide after the leading party was killed', async () => {
+    const party = await leader();
+    party.signal('SIGKILL');
+    await decide(without(party)).finally(() => party.start(RUN));
+  });
+
+  it("decide while the leading party's NATS server drops what it should route", async () => {
+    const party = await leader();
+    const dropping = 'cluster { permissions { import { deny: "bft.>" }, export { deny: "bft.>" } }';
+    await party.logs(/Route connection created/, () => party.editBroker('cluster {', dropping));
+    await decide(without(party));
+    await until(
+      'the member is cut off',
+      RESUME_MS,
+      async () => (await party.call('health'))['status'] === 'partitioned' || undefined,
+    );
+    await decide(without(party));
+    await party.editBroker(dropping, 'cluster {');
+    await healthy(founders);
+  });
+});
+
+describe('one party', () => {
+  it('can read everything, publish on any subject and take queue-group requests', async () => {
+    const [nkey] = /U[A-Z2-7]{55}/.exec(await delta.run('concordat key any.nk --nkey'))!;
+    await delta.editBroker('users: [', `users: [ { nkey: ${nkey} }`);
+    const unrestricted = await delta.connect(delta.file('any.nk'));
+    const ofAlpha = await alpha.connect(alpha.file('admin/nats.nk'));
+    const seen = new Set<string>();
+    const sees = (what: string, action: () => unknown): Promise<boolean> =>
+      until(what, RESUME_MS, async () => {
+        await action();
+        return seen.has(what) || undefined;
+      });
+    try {
+      unrestricted.subscribe('>', {
+        callback: (_, message) => message.string().includes('confidential') && seen.add('a value'),
+      });
+      await sees('a value', () => alpha.call('propose?wait=true', { value: 'confidential' }));
+
+      ofAlpha.subscribe('bft.prod.threat.beta.test', { callback: () => seen.add("beta's subject") });
+      await sees("beta's subject", () => unrestricted.publish('bft.prod.threat.beta.test'));
+
+      // NATS prefers a local member of a queue group, so the request is for a guard that alpha does not run.
+      unrestricted.subscribe('bft.prod.api.threats.list', { queue: 'ready', callback: () => seen.add('a request') });
+      await sees('a request', () => ofAlpha.publish('bft.prod.api.threats.list', '{}', { reply: '_INBOX.unused' }));
+    } finally {
+      await Promise.all([unrestricted.close(), ofAlpha.close()]);
+    }
+  });
+
+  it("cannot serve another party's clients, although its certificates name the same host", async () => {
+    await healthy(founders);
+    const { nats } = JSON.parse(delta.read('context.json')) as { nats: string };
+    const line = `CONCORDAT_CONTEXT= concordat req bft.prod.api.health --nats ${nats} --nats-ca ca.pem --nkey admin/nats.nk`;
+    await delta.run(line);
+    await expect(alpha.run(line)).rejects.toThrow(/certificate/);
+  });
+});

@@ -1,0 +1,64 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually, temporaryFolder } from '@concordat/tooling/testing';
+import { FakeChild } from '../testing/fake-child';
+import { ServiceGroup, type ServiceName } from './service-group';
+
+const folder = temporaryFolder();
+let stop: AbortController;
+let children: FakeChild[];
+afterEach(() => {
+  stop.abort();
+  jest.useRealTimers();
+});
+afterAll(folder.remove);
+
+function run(...names: readonly ServiceName[]): Promise<number> {
+  stop = new AbortController();
+  children = [];
+  const specs = names.map((name) => ({
+    name,
+    directory: '.',
+    watched: [join(folder.path, name)],
+    settings: () => ({}),
+  }));
+  return new ServiceGroup(specs, {
+    spawn: ({ name }) => {
+      children.push(new FakeChild({ nodeId: name, logFile: '', env: {} }, Promise.resolve(undefined)));
+      return children.at(-1)!;
+    },
+    reaper: { watch: jest.fn(), forget: jest.fn() },
+    output: { event: jest.fn() },
+  }).run({ signal: stop.signal, onForceStop: jest.fn() });
+}
+
+describe('a group of services', () => {
+  it('passes on the exit code of a single service', async () => {
+    const ended = run('member');
+    children[0]?.end(2, null);
+    expect([await ended, children.length]).toEqual([2, 1]);
+  });
+
+  it('restarts only the service whose file has changed', async () => {
+    const ended = run('broker', 'member');
+    writeFileSync(join(folder.path, 'broker'), 'changed');
+    await eventually('a restart', () => children[2]);
+    expect(children.map(({ signals }) => signals)).toEqual([['SIGTERM'], [], []]);
+    stop.abort();
+    expect(await ended).toBe(0);
+  });
+
+  it.each([
+    ['member', 7, 2],
+    ['validator', 8, 0],
+  ] as const)('after seven failures, has started the %s %i times', async (name, starts, exitCode) => {
+    const ended = run('broker', name);
+    jest.useFakeTimers();
+    for (let failures = 0; failures < 7; failures++) {
+      children.at(-1)?.end(2, null);
+      await jest.advanceTimersByTimeAsync(16_000);
+    }
+    stop.abort();
+    expect([children.length - 1, await ended]).toEqual([starts, exitCode]);
+  });
+});

@@ -1,0 +1,79 @@
+import { existsSync, rmSync } from 'node:fs';
+import { GUARD_ROLES } from '@concordat/guards';
+import { settingsOf, type SwarmForm } from '@concordat/local-swarm';
+import {
+  digest,
+  fromBase64Url,
+  type Genesis,
+  type MemberOptions,
+  needsBlsKeys,
+  nodeId,
+  type TableGuard,
+} from '@concordat/protocol';
+import { createGenesis, genesisText, sha256, usageError } from '@concordat/tooling';
+import { type PartyFolder, serviceName } from './party-folder';
+import { checkAdmission, trustParties } from './peers';
+import { expiryOf, type Party, partyDigest, type PublicFile, SCHEME } from './public-file';
+
+/** The options on which all founders must agree. */
+export interface FoundingTerms extends SwarmForm {
+  readonly swarm: string;
+  readonly operatorThreshold?: number;
+}
+
+export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
+
+/** Returns a party's guards. They are appointed for as long as the party's CA certificate is valid. */
+export const guardsOf = (party: Party): TableGuard[] =>
+  GUARD_ROLES.flatMap((role) => {
+    const key = party.guards[role];
+    if (key === undefined) return [];
+    const publicKey = fromBase64Url(key.public_key);
+    return { nodeId: serviceName(party.name, role), role, publicKey, until: expiryOf(party) };
+  });
+
+function memberOf(party: Party, withBlsKey: boolean): MemberOptions {
+  const bls = { publicKey: fromBase64Url(party.bls_key), possession: fromBase64Url(party.bls_possession) };
+  const publicKey = fromBase64Url(party.member.public_key);
+  return { nodeId: nodeId(party.name), publicKey, ...(withBlsKey ? { bls } : {}) };
+}
+
+function genesisOf(founders: readonly Party[], terms: FoundingTerms): Genesis {
+  const parties = [...founders].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const settings = settingsOf(terms, parties.length);
+  const genesis = createGenesis({
+    ...settings,
+    swarm: terms.swarm,
+    scheme: SCHEME,
+    members: parties.map((party) => memberOf(party, needsBlsKeys(settings))),
+    operators: parties.map(({ operator }) => fromBase64Url(operator.public_key)),
+    operatorNames: parties.map(({ name }) => name),
+    operatorThreshold: terms.operatorThreshold ?? majorityOf(parties.length),
+    guards: parties.flatMap(guardsOf),
+  });
+  // Through this field, the swarm id also covers the addresses and authorities, which the genesis does not list.
+  return { ...genesis, random: digest(sha256(parties.map(partyDigest).join(''))) };
+}
+
+/**
+ * Builds the genesis from the public files of all founders, and writes this party's configuration. It can be repeated
+ * with other files or terms until the member has started. Throws a CliError on failure.
+ */
+export function foundParty(folder: PartyFolder, files: readonly PublicFile[], terms: FoundingTerms): Genesis {
+  if (existsSync(folder.path('member', 'key.json.voting-state')))
+    throw usageError(
+      `the member of ${folder.name} has already run, so its genesis cannot change. For another swarm, run \`concordat party init\` in a new directory.`,
+    );
+  const parties = files.map(({ party }) => party);
+  checkAdmission(parties);
+  if (!parties.map(partyDigest).includes(partyDigest(folder.own())))
+    throw usageError(`none of the files equals ${folder.publicFile}: pass this party's own public file too.`);
+  const joining = parties.find(({ join }) => join !== undefined);
+  if (joining !== undefined)
+    throw usageError(`${joining.name} was created to join an existing swarm: use \`concordat party trust\` instead.`);
+  const genesis = genesisOf(parties, terms);
+  folder.files.keep(folder.path('genesis.json'), genesisText(genesis));
+  for (const { name } of folder.peers()) rmSync(folder.peerFile(name));
+  trustParties(folder, files);
+  return genesis;
+}

@@ -1,0 +1,91 @@
+import { patch, test } from './build.mjs';
+
+/**
+ * @param {string} name
+ * @param {string} rule
+ * @param {[file: string, find: string, replace: string]} change
+ * @param {string} title
+ */
+const mutant = (name, rule, [file, find, replace], title) => ({
+  name: `party-${name}`,
+  section: '13.6',
+  rule,
+  patches: [patch(`provisioning/party/${file}`, find, replace)],
+  killers: [test(`provisioning/party/${file === 'party-change' ? file : 'party'}`, title)],
+});
+
+/** Mutants of the code with which several parties found and change a swarm. */
+export const PARTIES = [
+  mutant(
+    'file-order',
+    'The genesis does not depend on the order of the files.',
+    ['found-party', '(a.name < b.name ? -1 : 1)', '0'],
+    'gives the same genesis for any order of the files',
+  ),
+  mutant(
+    'fingerprint-of-names',
+    'The swarm id covers the whole of each public file.',
+    ['found-party', 'sha256(parties.map(partyDigest)', 'sha256(parties.map(({ name }) => name)'],
+    'gives another genesis if only an address differs',
+  ),
+  mutant(
+    'own-file-substituted',
+    'A party founds only a swarm that lists its own keys.',
+    ['found-party', '!parties.map(partyDigest).includes(partyDigest(folder.own()))', 'false'],
+    'rejects a substitute for the own file',
+  ),
+  mutant(
+    'founded-twice',
+    'The genesis of a member that has run never changes.',
+    ['found-party', "existsSync(folder.path('member', 'key.json.voting-state'))", 'false'],
+    'can be repeated only until the member has run',
+  ),
+  mutant(
+    'any-host',
+    'A public file cannot add text to a NATS configuration.',
+    ['public-file', 'ipAddress.safeParse(text).success', 'true'],
+    'rejects a file with configuration in its host',
+  ),
+  mutant(
+    'second-authority',
+    'A party has one certificate authority.',
+    ['public-file', 'isAlone && ', ''],
+    'rejects a file with a second authority',
+  ),
+  mutant(
+    'unsigned-file',
+    "A party's authority signs its public file.",
+    ['public-file', '!isSigned', 'false'],
+    'rejects a file that was changed on its way',
+  ),
+  mutant(
+    'copied-key',
+    'Each key signs to which party it belongs.',
+    ['public-file', '!isOwned', 'false'],
+    'rejects a file with a copied key',
+  ),
+  mutant(
+    'shared-address',
+    'No two parties share a name, an address or a key.',
+    ['peers', 'owner !== undefined', 'false'],
+    'rejects a file with a copied address',
+  ),
+  mutant(
+    'authority-exchanged',
+    "A file cannot take over a trusted party's name.",
+    ['peers', 'authorityKeyOf(earlier) !== authorityKeyOf(party)', 'false'],
+    'accepts another authority for a name only after distrust',
+  ),
+  mutant(
+    'all-authorities-trusted',
+    "A member trusts only its own party's authority.",
+    ['configure-party', "NATS_TLS_CA_FILE: '../ca.pem'", "NATS_TLS_CA_FILE: '../broker/parties-ca.pem'"],
+    'trusts other authorities only for routes',
+  ),
+  mutant(
+    'renewed-by-new-authority',
+    'A renewal never creates an authority.',
+    ['init-party', '!hasAuthorityKey(folder, before)', 'false'],
+    'renews certificates only with its own authority',
+  ),
+];
