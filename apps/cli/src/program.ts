@@ -70,7 +70,9 @@ function reportFailure(thrown: unknown, output: Output): ExitCode {
     return EXIT.usage;
   }
   if (thrown instanceof CliError) {
-    output.failure(thrown);
+    const { code, message } = thrown;
+    if (thrown.exitCode === EXIT.done) output.result({ code, message }, () => message);
+    else output.failure(thrown);
     return thrown.exitCode;
   }
   output.failure({ code: 'INTERNAL', message: messageOf(thrown) });

@@ -3,6 +3,7 @@ import { CONTEXT_HELP } from './context-help';
 import { MEMBERSHIP_HELP } from './membership-help';
 import { AUDIT_HELP, DEPLOYMENT_HELP, THREAT_HELP } from './operations-help';
 import { PARTY_HELP } from './party-help';
+import { OPERATOR_HELP } from './operator-help';
 import { STATE_HELP } from './state-help';
 import { TICKET_HELP } from './ticket-help';
 
@@ -141,6 +142,7 @@ export const COMMAND_GROUPS: CommandGroups = {
   'Prepare a deployment': { ...DEPLOYMENT_HELP, context: CONTEXT_HELP },
   'Run a swarm with other parties': PARTY_HELP,
   'Change the members': MEMBERSHIP_HELP,
+  'Share control': OPERATOR_HELP,
   'Respond to threats': THREAT_HELP,
   'Test and measure': {
     attack: {

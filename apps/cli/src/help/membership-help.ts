@@ -37,6 +37,12 @@ export const MEMBERSHIP_HELP: Readonly<Record<string, CommandHelp>> = {
     summary: "Replace a member's key",
     examples: { 'Give node-1 a new key.': 'concordat rotate --node-id node-1 --key next-key.json' },
   },
+  'prove-key': {
+    summary: 'Prove possession of a new member key to the operators',
+    examples: {
+      'Write the file for `join --proof`.': 'concordat prove-key --node-id node-4 --key node-4.json --out proof.json',
+    },
+  },
   reputation: {
     summary: "Score a member's behaviour",
     examples: {

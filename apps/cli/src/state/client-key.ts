@@ -12,7 +12,7 @@ export const KEY_SETTING = 'CONCORDAT_KEY_FILE';
 /** The options that select the signing key. */
 export interface KeyOptions {
   readonly genesis: string;
-  readonly key?: string;
+  readonly key?: string | undefined;
   readonly operatorKey?: string;
 }
 

@@ -65,8 +65,15 @@ export const operatorKeyOption = (command: Command): Command =>
     `the operator's private key file (default: ${OPERATOR_KEY} next to the genesis)`,
   );
 
-/** Adds the connection options and `--operator-key`, for commands that sign as an operator. */
-export const operatorOptions = (command: Command): Command => reachOptions(operatorKeyOption(command));
+/** Adds `--out`, for commands whose request an offline operator key can approve. */
+export const offlineOption = (command: Command): Command =>
+  command.option(
+    '--out <file>',
+    'change nothing, and write a file that an offline key can sign with `concordat change sign`',
+  );
+
+/** Adds the connection options, `--operator-key` and `--out`, for commands that sign as an operator. */
+export const operatorOptions = (command: Command): Command => reachOptions(offlineOption(operatorKeyOption(command)));
 
 /**
  * Chooses the servers to connect to. Flags take precedence over the environment, and CONCORDAT_URL over NATS_URL. For a
@@ -91,6 +98,8 @@ export async function reachOf(
 }
 
 const EXIT_OF: Readonly<Record<string, ExitCode>> = {
+  ALREADY_APPLIED: EXIT.done,
+  APPROVALS_PENDING: EXIT.pending,
   INVALID_FIELD: EXIT.usage,
   UNKNOWN_TICKET: EXIT.absent,
   UNKNOWN_OUTCOME: EXIT.unreachable,
@@ -138,4 +147,24 @@ export async function withSwarm<T>(
   } finally {
     await swarm?.close();
   }
+}
+
+/** Options of the commands that have `offlineOption`. */
+export interface OfflineOptions extends StateOptions {
+  readonly out?: string;
+}
+
+/** Like `withSwarm`, for a call that makes one write. With `--out`, the write goes to a change file, and the command ends. */
+export function withWrite<T>(
+  options: OfflineOptions,
+  session: Session,
+  write: (swarm: Pick<StateClient, 'state' | 'tickets'>) => Promise<T>,
+  signer: 'client' | 'operator' = 'client',
+): Promise<T> {
+  const { out } = options;
+  if (out === undefined) return withSwarm(options, session, write, signer);
+  return withSwarm(options, session, async (swarm) => {
+    const { endWithDraft } = await import('../changes/draft');
+    return endWithDraft(swarm, await swarm.changes.of(write), { ...options, out });
+  });
 }

@@ -10,7 +10,7 @@ import { integer } from '../arguments/options';
 /** The file name that selects standard input. */
 export const STANDARD_INPUT = '-';
 
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /**
  * Returns a parser that converts a duration such as `10s` to milliseconds. The unit is required, because a bare number
@@ -19,7 +19,7 @@ const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000,
 export const duration =
   (minMs: number, maxMs: number) =>
   (text: string): number => {
-    const [, amount, unit = ''] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h)$/.exec(text === '0' ? '0s' : text) ?? [];
+    const [, amount, unit = ''] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h|d)$/.exec(text === '0' ? '0s' : text) ?? [];
     const ms = Math.round(Number(amount) * (UNITS_MS[unit] ?? NaN));
     if (ms >= minMs && ms <= maxMs) return ms;
     const range = `from ${minMs}ms to ${maxMs / 3_600_000}h`;

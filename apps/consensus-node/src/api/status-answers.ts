@@ -5,6 +5,8 @@ import {
   encodeEpochTable,
   type Member,
   type MemberIndex,
+  hasOperatorThreshold,
+  operatorThresholdOf,
   PROTOCOL_VERSION,
   REPUTATION_ONE,
   toBase64Url,
@@ -109,6 +111,9 @@ export function clusterStatusAnswer(member: MemberPort): ClusterStatus {
     epoch: state.epoch,
     epoch_ends_at: state.boundary === 0 ? null : state.boundary,
     next_epoch: nextEpoch(state),
+    ...(hasOperatorThreshold(committee.table) && {
+      operator_threshold: operatorThresholdOf(state.next ?? committee.table),
+    }),
     executed_sequence: state.executed,
     stable_sequence: state.stable,
     fast_path_share: committee.hasFastPath ? (member.fastPathShare() ?? null) : null,

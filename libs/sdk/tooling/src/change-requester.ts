@@ -16,7 +16,7 @@ import {
   swarmId,
   type Digest,
   type Genesis,
-  type Operation,
+  type MemberChange,
 } from '@concordat/protocol';
 import { CliError, usageError } from './errors';
 import { readGenesisFile } from './genesis-file';
@@ -44,11 +44,32 @@ export interface ChangeSettings {
 const CLOCK_SKEW_MAX_MS = 7 * DAY_MS;
 
 /** A membership operation from the command line, before it has a nonce. */
-export type RequestedChange = Operation extends infer Each
-  ? Each extends Operation
-    ? Omit<Each, 'nonce'>
-    : never
-  : never;
+export type RequestedChange = MemberChange;
+
+/** The fields of a `join` or `rotate` that describe the new key. */
+export type ProvenKey = ReturnType<typeof provenKey>;
+
+/**
+ * Creates the proof of possession for a new member key. A system request needs the swarm's current position in `at`. A
+ * pending change accepts the default, so its proof can be made offline.
+ */
+export function proveMemberKey(
+  genesis: Genesis,
+  node: string,
+  key: StoredKey,
+  at = { epoch: 0, stable_sequence: 0 },
+): ProvenKey {
+  const statement = {
+    epoch: epoch(at.epoch),
+    stableSequence: sequence(at.stable_sequence),
+    nodeId: nodeId(node),
+    publicKey: key.publicKey,
+    ...(needsBlsKeys(genesis.table) ? { bls: blsKeyOf(key.privateKey) } : {}),
+  };
+  return provenKey(swarmId(nativeHash, genesis), statement, (bytes) =>
+    signatureSuite(key.scheme).sign(key.privateKey, bytes),
+  );
+}
 
 /** Signs membership changes with the operator's or members' keys, and sends them to one member. */
 export class ChangeRequester {
@@ -68,16 +89,8 @@ export class ChangeRequester {
    * Creates the proof of possession for a new member key, bound to the contacted member's current epoch. Rejects with a
    * CliError on failure.
    */
-  async proven(node: string, key: StoredKey): Promise<ReturnType<typeof provenKey>> {
-    const status = await this.api.call('get_cluster_status');
-    const keyStatement = {
-      epoch: epoch(status.epoch),
-      stableSequence: sequence(status.stable_sequence),
-      nodeId: nodeId(node),
-      publicKey: key.publicKey,
-      ...(needsBlsKeys(this.genesis.table) ? { bls: blsKeyOf(key.privateKey) } : {}),
-    };
-    return provenKey(this.swarmId, keyStatement, (bytes) => signatureSuite(key.scheme).sign(key.privateKey, bytes));
+  async proven(node: string, key: StoredKey): Promise<ProvenKey> {
+    return proveMemberKey(this.genesis, node, key, await this.api.call('get_cluster_status'));
   }
 
   /** Signs and submits a change, and waits for the result. Rejects with a CliError on failure. */

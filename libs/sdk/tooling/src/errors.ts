@@ -12,6 +12,8 @@ export const EXIT = {
   unjudged: 4,
   /** The stored key or the ticket does not exist. */
   absent: 5,
+  /** The approval was recorded, but the change needs more approvals. */
+  pending: 6,
   /**
    * `lock` timed out while waiting for the lock. `lock` passes on the exit code of its command, so 75 and 76 were
    * chosen because few commands use them.
@@ -36,7 +38,7 @@ export type ExitCode = number;
 
 /**
  * An error that is shown to the user. The message is one sentence for people, and `code` identifies the error for
- * scripts.
+ * scripts. With the exit code `done`, it ends a command early, and the message is printed as the result.
  */
 export class CliError extends Error {
   override readonly name = 'CliError';

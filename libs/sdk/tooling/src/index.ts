@@ -1,7 +1,13 @@
 // What the `concordat` command shares with the libraries behind it: errors and exit codes, text, files and calls
 // to a member.
 export { cliMain, guardMain, mcpBundle, memberMain, packageRoot } from './bundles';
-export { ChangeRequester, type ChangeSettings, type RequestedChange } from './change-requester';
+export {
+  ChangeRequester,
+  proveMemberKey,
+  type ChangeSettings,
+  type ProvenKey,
+  type RequestedChange,
+} from './change-requester';
 export { commandLine, shellWord } from './command-line';
 export {
   CONTEXT_FILE,

@@ -121,7 +121,12 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     const enough = ['degraded'];
     await swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined, enough });
     const proof = await asking.proven(node, readMemberKey(memberFiles.keyFile));
-    const code = await requestChange(asking, { kind: 'join', ...proof }, session.output);
+    const code = await requestChange(
+      asking,
+      () => ({ kind: 'join', ...proof }),
+      { ...options, ...asking.settings },
+      session,
+    );
     if (code !== EXIT.done) return code;
     const [member] = swarm.members;
     await untilItVotes(new HttpApi(member?.url ?? ''), signal);

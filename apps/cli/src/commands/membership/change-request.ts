@@ -2,6 +2,7 @@ import {
   EXIT,
   OPERATOR_KEY,
   renderFields,
+  usageError,
   type ChangeRequester,
   type ChangeSettings,
   type ChangeState,
@@ -11,11 +12,12 @@ import {
 import { InvalidArgumentError, type Command } from 'commander';
 import { genesisOption } from '../../discovery/parts';
 import { integer } from '../../arguments/options';
-import { type Output } from '../../output/output';
-import { serverOption, type ServerOptions } from '../../session';
+import { approveChange, expiryOption, printApplied } from '../../changes/approve-change';
+import { offlineOption } from '../../state/connection';
+import { serverOption, type ServerOptions, type Session } from '../../session';
 
 /** The options of all commands that request a change of the member table. */
-export type ChangeRequestOptions = ServerOptions & ChangeSettings;
+export type ChangeRequestOptions = ServerOptions & ChangeSettings & { readonly out?: string; readonly proof?: string };
 
 const TIMEOUT_MS = 30_000;
 
@@ -23,11 +25,11 @@ const several = (text: string, earlier: readonly string[]): readonly string[] =>
 
 /** Adds the options that all membership commands share. */
 export const changeRequestOptions = (command: Command): Command =>
-  command
+  expiryOption(offlineOption(command))
     .option('--operator-key <file>', `the operator's private key file (default: ${OPERATOR_KEY} next to the genesis)`)
     .option(
       '--member-key <file>',
-      "sign with a member's key instead; repeat the option for a quorum of members",
+      "sign with a member's key instead; a quorum of members runs the same command, or you repeat the option",
       several,
       [],
     )
@@ -48,13 +50,39 @@ export function number(text: string): number {
   return value;
 }
 
-/** Signs and submits a change, waits for it, and prints the result. Rejects with a CliError on failure. */
+/** Returns true if the command adds one approval to a pending change, and false if its keys sign a complete system request. */
+async function addsOneApproval(
+  { api }: ChangeRequester,
+  { out, proof, memberKey }: ChangeRequestOptions,
+): Promise<boolean> {
+  const needsPending = out !== undefined || proof !== undefined;
+  if (needsPending && memberKey.length > 1)
+    throw usageError('with --out or --proof, run the command once for each --member-key.');
+  if (needsPending || memberKey.length > 1) return needsPending;
+  const { operator_threshold: threshold, total_nodes: members } = await api.call('get_cluster_status');
+  return threshold !== undefined && (memberKey.length === 1 ? members > 1 : threshold > 1);
+}
+
+/**
+ * Signs and submits a change, waits for it, and prints the result. `build` learns whether the change will be a pending one.
+ * Rejects with a CliError on failure.
+ */
 export async function requestChange(
   requester: ChangeRequester,
-  requested: RequestedChange,
-  output: Output,
+  build: (isPending: boolean) => Promise<RequestedChange> | RequestedChange,
+  options: ChangeRequestOptions,
+  session: Session,
 ): Promise<ExitCode> {
-  const { wait } = requester.settings;
+  const isPending = await addsOneApproval(requester, options);
+  const requested = await build(isPending);
+  if (isPending) {
+    // The `--key` of `join` and `rotate` is the new member's key, and must not become the key of the client.
+    const approval = { ...options, key: undefined, memberKey: options.memberKey[0] };
+    const applied = { ...(await approveChange(requested, approval, session)), node_id: requested.node_id };
+    return printApplied(applied, options, session);
+  }
+  const { output } = session;
+  const { wait } = options;
   const progress = output.progress(wait ? 'waiting for the change to take effect' : 'waiting for the decision');
   const state = await requester.change(requested).finally(() => progress.stop());
   output.result(state, () => describeChange(state));

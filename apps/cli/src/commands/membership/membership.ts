@@ -1,15 +1,24 @@
 import { toBase64Url } from '@concordat/protocol';
-import { ChangeRequester, readMemberKey, type RequestedChange } from '@concordat/tooling';
+import {
+  ChangeRequester,
+  proveMemberKey,
+  readGenesisFile,
+  readMemberKey,
+  usageError,
+  type ProvenKey,
+  type RequestedChange,
+} from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { type Session } from '../../session';
 import { newestProof, proofIn } from '../audit/evidence';
 import { changeRequestOptions, number, requestChange, type ChangeRequestOptions } from './change-request';
+import { readKeyProof } from './prove-key';
 
 /** The options of all membership commands. Each command uses only some of them. */
 interface ChangeOptions extends ChangeRequestOptions {
-  readonly key: string;
+  readonly key?: string;
   readonly nodeId: string;
   readonly capability: readonly string[];
   readonly initialReputation?: number;
@@ -22,6 +31,21 @@ interface ChangeOptions extends ChangeRequestOptions {
 const several = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text];
 const F_OPTION = ['--f <n>', 'number of faulty members to tolerate after this change', integer(0, 341)] as const;
 
+const PROOF_OPTION = ['--proof <file>', 'the file from `concordat prove-key`, in place of --key'] as const;
+
+/** Returns the new key of a `join` or `rotate`, with its proof of possession. */
+async function newKey(
+  options: Omit<ChangeOptions, 'capability'>,
+  requester: ChangeRequester,
+  isPending: boolean,
+): Promise<ProvenKey> {
+  const { key, proof, nodeId, genesis } = options;
+  if (proof !== undefined && key === undefined) return readKeyProof(proof, options);
+  if (proof !== undefined || key === undefined) throw usageError('pass exactly one of --key and --proof.');
+  const stored = readMemberKey(key);
+  return isPending ? proveMemberKey(readGenesisFile(genesis), nodeId, stored) : await requester.proven(nodeId, stored);
+}
+
 /** Registers `concordat join`, `leave`, `rotate`, `reputation`, `isolate` and `release`. */
 export function registerMembership(program: Command, session: Session): void {
   const command = (name: string, description: string): Command =>
@@ -30,24 +54,27 @@ export function registerMembership(program: Command, session: Session): void {
       'id of the member',
       subjectToken,
     );
-  const action = (run: (options: ChangeOptions, asking: ChangeRequester) => Promise<RequestedChange>) =>
+  const action = (
+    run: (options: ChangeOptions, asking: ChangeRequester, isPending: boolean) => Promise<RequestedChange>,
+  ) =>
     session.action(async (options: ChangeOptions) => {
       const asking = new ChangeRequester(apiOf(options, session), options);
-      return requestChange(asking, await run(options, asking), session.output);
+      return requestChange(asking, (isPending) => run(options, asking, isPending), options, session);
     });
 
   command(
     'join',
     'Add a node that you run yourself to the member table. The node must already have a key. For a local swarm, `concordat add-node` also creates and starts the node.',
   )
-    .requiredOption('--key <file>', "the new node's private key file, used to prove possession of the key")
+    .option(...PROOF_OPTION)
+    .option('--key <file>', "the new node's private key file, used to prove possession of the key")
     .option('--capability <name>', 'a capability of the new member; repeatable', several, [])
     .option('--initial-reputation <number>', "the new member's reputation, from 0 to 1 (default: 1)", number)
     .option(...F_OPTION)
     .action(
-      action(async ({ key, nodeId, capability, initialReputation, f }, asking) => ({
+      action(async ({ capability, initialReputation, f, ...options }, asking, isPending) => ({
         kind: 'join',
-        ...(await asking.proven(nodeId, readMemberKey(key))),
+        ...(await newKey(options, asking, isPending)),
         ...(capability.length === 0 ? {} : { capabilities: capability }),
         ...(initialReputation === undefined ? {} : { initial_reputation: initialReputation }),
         ...(f === undefined ? {} : { f }),
@@ -59,11 +86,12 @@ export function registerMembership(program: Command, session: Session): void {
       action(({ nodeId, f }) => Promise.resolve({ kind: 'leave', node_id: nodeId, ...(f === undefined ? {} : { f }) })),
     );
   command('rotate', "Replace a member's key with a new one.")
-    .requiredOption('--key <file>', 'the new private key file')
+    .option(...PROOF_OPTION)
+    .option('--key <file>', 'the new private key file')
     .action(
-      action(async ({ key, nodeId }, asking) => ({
+      action(async (options, asking, isPending) => ({
         kind: 'rotate',
-        ...(await asking.proven(nodeId, readMemberKey(key))),
+        ...(await newKey(options, asking, isPending)),
       })),
     );
   command('reputation', "Score a member's behaviour. The score makes up 30 % of the member's new reputation.")

@@ -22,7 +22,7 @@ export function registerUpgrade(program: Command, session: Session): void {
       ]);
       const recorded = members.find(({ node_id: name }) => name === node)?.protocol ?? 1;
       if (recorded < protocol)
-        return requestChange(asking, { kind: 'upgrade', node_id: node, protocol }, session.output);
+        return requestChange(asking, () => ({ kind: 'upgrade', node_id: node, protocol }), options, session);
       if (recorded > protocol)
         throw new CliError(
           EXIT.no,

@@ -7,7 +7,14 @@ import { genesisOption } from '../../discovery/parts';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../../state/client-key';
-import { keyOption, operatorOptions, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import {
+  keyOption,
+  offlineOption,
+  operatorOptions,
+  stateOptions,
+  type StateOptions,
+  withWrite,
+} from '../../state/connection';
 import { check, count } from '../../state/user-input';
 
 interface NamespaceOptions extends StateOptions {
@@ -36,7 +43,7 @@ export function registerStateAdmin(state: Command, session: Session): void {
     )
     .addOption(genesisOption('genesis file of the swarm'))
     .action(session.action((options: KeyOptions) => printId(options, session)));
-  stateOptions(state.command('revoke'))
+  stateOptions(offlineOption(state.command('revoke')))
     .description(
       "Revoke a lease immediately, which deletes its keys and releases its locks. To revoke another client's lease, pass an operator's key with --key.",
     )
@@ -72,7 +79,7 @@ function printId(options: KeyOptions, session: Session): ExitCode {
 
 async function revoke(lease: number, options: StateOptions, session: Session): Promise<ExitCode> {
   const { timeoutMs } = options;
-  const revision = await withSwarm(options, session, (swarm) => swarm.state.revoke(lease, { timeoutMs }));
+  const revision = await withWrite(options, session, (swarm) => swarm.state.revoke(lease, { timeoutMs }));
   session.output.result({ lease, revision }, () => `lease ${lease} is revoked, revision ${revision}`);
   return EXIT.done;
 }
@@ -88,7 +95,7 @@ async function setLimits(command: Command, options: StateOptions, session: Sessi
     );
   check({ op: 'set_limits', ...newLimits });
   const { timeoutMs } = options;
-  const done = await withSwarm(options, session, ({ state }) => state.setLimits(newLimits, { timeoutMs }), 'operator');
+  const done = await withWrite(options, session, ({ state }) => state.setLimits(newLimits, { timeoutMs }), 'operator');
   session.output.result(done, () => renderFields(LIMIT_NAMES.map((name) => [name, done.limits[name]])));
   return EXIT.done;
 }
@@ -99,7 +106,7 @@ async function setNamespace(prefix: string, options: NamespaceOptions, session: 
     throw usageError('pass exactly one of --writer, --closed and --open.');
   const writers = open === true ? null : (writer ?? []);
   check({ op: 'set_namespace', prefix, writers });
-  const { revision } = await withSwarm(
+  const { revision } = await withWrite(
     options,
     session,
     ({ state }) => state.setNamespace(prefix, writers, { timeoutMs }),

@@ -4,7 +4,14 @@ import { cellText, EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
-import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import {
+  offlineOption,
+  type OfflineOptions,
+  stateOptions,
+  type StateOptions,
+  withSwarm,
+  withWrite,
+} from '../../state/connection';
 import { check, count, readSaved, readValue, STANDARD_INPUT, ttl } from '../../state/user-input';
 import { TtlLeases } from '../../state/ttl-leases';
 
@@ -21,7 +28,7 @@ interface DeleteOptions extends StateOptions {
   readonly revision?: number;
 }
 
-interface TxnOptions extends StateOptions {
+interface TxnOptions extends OfflineOptions {
   readonly from?: string;
 }
 
@@ -60,7 +67,7 @@ export function registerStateWrites(state: Command, session: Session): void {
     .option('--all', 'confirm that an empty prefix deletes every key')
     .option('--revision <revision>', 'delete only if the key has this revision', count)
     .action(session.action((key: string, options: DeleteOptions) => remove(key, options, session)));
-  stateOptions(state.command('txn'))
+  stateOptions(offlineOption(state.command('txn')))
     .description(
       'Run an atomic transaction: if all comparisons in `if` are true, run the steps in `then`, otherwise those in `else`. Exits with 1 if `else` ran.',
     )
@@ -142,6 +149,7 @@ function stepText(result: StepResult): string {
 
 async function transact(json: string | undefined, options: TxnOptions, session: Session): Promise<ExitCode> {
   const txn = txnIn(await readInput('transaction', json, options.from, (file) => readSaved(file, TXN_BYTES_MAX)));
+  if (options.out !== undefined) await withWrite(options, session, ({ state }) => state.txn(txn));
   const done = await withSwarm(options, session, async (swarm) => {
     const { timeoutMs } = options;
     const answer = await swarm.state.txn(txn, { timeoutMs });

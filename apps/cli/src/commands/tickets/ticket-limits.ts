@@ -3,7 +3,14 @@ import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { type Session } from '../../session';
-import { keyOption, operatorOptions, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import {
+  keyOption,
+  operatorOptions,
+  stateOptions,
+  type StateOptions,
+  withSwarm,
+  withWrite,
+} from '../../state/connection';
 import { duration } from '../../state/user-input';
 import { checkInput, cost, partyOf } from '../../ticket/user-input';
 import { durationText, visible } from '../../ticket/text';
@@ -78,7 +85,7 @@ const budgetsText = (budgets: readonly TicketBudget[]): string =>
 async function setBudget(name: string, limit: number, options: BudgetOptions, session: Session): Promise<ExitCode> {
   const { window: windowMs, timeoutMs } = options;
   checkInput({ op: 'set_budget', name, limit });
-  const budget = await withSwarm(
+  const budget = await withWrite(
     options,
     session,
     ({ tickets }) => tickets.setBudget(name, limit, { windowMs, timeoutMs }),
@@ -115,7 +122,7 @@ function targetText(target: HaltTarget): string {
 
 async function halt(options: HaltOptions, session: Session): Promise<ExitCode> {
   const [target, { reason, timeoutMs }] = [targetOf(options, session), options];
-  const set = await withSwarm(
+  const set = await withWrite(
     options,
     session,
     ({ tickets }) => tickets.halt(target, { reason, timeoutMs }),
@@ -138,7 +145,7 @@ const haltsText = (halts: readonly Halt[]): string =>
 
 async function resume(options: HaltOptions, session: Session): Promise<ExitCode> {
   const [target, { timeoutMs }] = [targetOf(options, session), options];
-  const done = await withSwarm(
+  const done = await withWrite(
     options,
     session,
     async ({ tickets }) => ({

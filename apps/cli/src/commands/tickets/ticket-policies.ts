@@ -4,7 +4,14 @@ import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling
 import { type Command, InvalidArgumentError } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
-import { keyOption, operatorOptions, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import {
+  keyOption,
+  operatorOptions,
+  stateOptions,
+  type StateOptions,
+  withSwarm,
+  withWrite,
+} from '../../state/connection';
 import { count, readSaved, sourceName } from '../../state/user-input';
 import { checkInput, jsonOf, lifeTime, partyOf } from '../../ticket/user-input';
 import { policyText, ruleText } from '../../ticket/text';
@@ -126,7 +133,7 @@ async function set(text: string, options: SetOptions, session: Session): Promise
   const hasFlags = FLAGS.some((flag) => options[flag] !== undefined);
   const terms = hasFlags ? termsOf(text, options, session) : await readTerms(text);
   checkInput({ ...terms, version: undefined, op: 'set_policy' });
-  const policy = await withSwarm(
+  const policy = await withWrite(
     options,
     session,
     ({ tickets }) => tickets.setPolicy(terms as PolicyTerms, { timeoutMs: options.timeoutMs }),

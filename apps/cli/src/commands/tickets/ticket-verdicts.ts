@@ -2,7 +2,14 @@ import { type End, ENDS } from '@concordat/shared-state';
 import { CliError, EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { type Session } from '../../session';
-import { operatorKeyOption, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import {
+  offlineOption,
+  operatorKeyOption,
+  stateOptions,
+  type StateOptions,
+  withSwarm,
+  withWrite,
+} from '../../state/connection';
 import {
   argumentOptions,
   type ArgumentOptions,
@@ -41,7 +48,9 @@ const reasonOption = (command: Command): Command =>
   command.option('--reason <text>', 'reason, which is stored in the ticket');
 
 const endOptions = (command: Command): Command =>
-  stateOptions(operatorKeyOption(reasonOption(command).option('--as-operator', "sign with an operator's key")));
+  stateOptions(
+    operatorKeyOption(offlineOption(reasonOption(command)).option('--as-operator', "sign with an operator's key")),
+  );
 
 /** Registers `concordat ticket vote`, `revoke` and `settle`. */
 export function registerTicketVerdicts(ticket: Command, session: Session): void {
@@ -104,7 +113,7 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
 async function revoke(id: number, options: EndOptions, session: Session): Promise<ExitCode> {
   const { reason, timeoutMs } = options;
   checkInput({ op: 'revoke_ticket', ticket: id, reason });
-  const ticket = await withSwarm(
+  const ticket = await withWrite(
     options,
     session,
     ({ tickets }) => tickets.revoke(id, { reason, timeoutMs }),
@@ -118,7 +127,7 @@ async function settle(id: number, outcome: End, options: SettleOptions, session:
   const { reason, force = false, timeoutMs } = options;
   const end = { outcome, cost: options.cost, reason };
   checkInput({ op: 'finish', ticket: id, ...end });
-  const ticket = await withSwarm(
+  const ticket = await withWrite(
     options,
     session,
     async ({ tickets }) => {

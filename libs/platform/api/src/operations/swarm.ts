@@ -35,6 +35,11 @@ const common = {
   total_nodes: whole,
   byzantine_threshold: whole.describe('f, the number of Byzantine members that the swarm tolerates.'),
   epoch: whole,
+  operator_threshold: added(
+    '0.3.0',
+    whole,
+    'The number of operators that must approve a change. Absent before protocol 3.',
+  ),
   epoch_ends_at: whole
     .nullable()
     .describe('The last sequence of the current epoch. Null until a membership change is decided.'),

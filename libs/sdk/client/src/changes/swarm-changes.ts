@@ -17,6 +17,7 @@ import { changesAfter } from '../state/watch';
 import type { Trust } from '../swarm/trust';
 import type { TicketParts } from '../tickets/swarm-tickets';
 import { APPROVAL_LIFE_MS, type ApprovalOutcome, identityOf, submitApproval } from './approvals';
+import { captureWrite, type StateCall } from './capture';
 
 /** The options of an approval. */
 export interface ApprovalOptions extends CallOptions {
@@ -86,6 +87,16 @@ export class SwarmChanges {
   async approve(change: OperatorChange, options: ApprovalOptions = {}): Promise<ApprovalOutcome> {
     const { trust } = this;
     return this.submit(signApproval(identityOf(trust), await this.prepare(change, options), trust.signer), options);
+  }
+
+  /**
+   * Returns the change that a call would ask the operators to approve, without sending the call's write.
+   *
+   * @example
+   * const change = await swarm.changes.of(({ tickets }) => tickets.resume('all'));
+   */
+  of(call: StateCall): Promise<OperatorChange> {
+    return captureWrite(this.parts, call);
   }
 
   /** Returns what a key that stays offline must sign to approve a change. */

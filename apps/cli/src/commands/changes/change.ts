@@ -1,0 +1,114 @@
+import type { PendingChange } from '@concordat/client';
+import type { StateClient } from '@concordat/client/internal';
+import { CliError, EXIT, type ExitCode } from '@concordat/tooling';
+import { InvalidArgumentError, type Command } from 'commander';
+import {
+  approvalOptions,
+  approveChange,
+  printApplied,
+  withApprover,
+  type ApprovalOptions,
+} from '../../changes/approve-change';
+import { createChangeFile } from '../../changes/change-file';
+import { appliedText, fullText, pendingText } from '../../changes/change-text';
+import { type Session } from '../../session';
+import { operatorOptions, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+import { memberKeyOption, printWithdrawal, registerOffline, showFile } from './offline';
+
+const isId = (text: string): boolean => /^[0-9a-f]{64}$/.test(text);
+
+/** A prefix is not accepted, because an operator could construct a different change whose id has the same prefix. */
+function fullId(text: string): string {
+  if (!isId(text))
+    throw new InvalidArgumentError('It must be the complete id of 64 hexadecimal digits from `concordat change list`.');
+  return text;
+}
+
+const unknownChange = (id: string): CliError =>
+  new CliError(
+    EXIT.absent,
+    'UNKNOWN_CHANGE',
+    `change ${id} is not pending: it may have expired, been withdrawn, or been replaced by another change.`,
+  );
+
+/** Registers `concordat change`, which manages the changes that several operators must approve. */
+export function registerChange(program: Command, session: Session): void {
+  const change = program.command('change').description('Review and approve the changes that need several operators.');
+  stateOptions(change.command('list'))
+    .description('List the pending changes, with their approvals and the operators that are missing.')
+    .action(session.action((options: StateOptions) => list(options, session)));
+  stateOptions(change.command('show'))
+    .description('Print every field of a pending change, or of a change file. A file needs no connection to the swarm.')
+    .argument('<change>', 'id of the change, or a file that --out wrote')
+    .action(
+      session.action((text: string, options: StateOptions) =>
+        isId(text) ? show(text, options, session) : showFile(text, options, session),
+      ),
+    );
+  approvalOptions(memberKeyOption(change.command('approve')))
+    .description('Approve a pending change. Exits with 6 while more approvals are needed.')
+    .argument('<id>', 'id of the change', fullId)
+    .action(session.action((id: string, options: ApprovalOptions) => approve(id, options, session)));
+  operatorOptions(memberKeyOption(change.command('withdraw')))
+    .description('Withdraw your approval of a change. This also cancels signed files of that change.')
+    .argument('<id>', 'id of the change', fullId)
+    .action(session.action((id: string, options: ApprovalOptions) => withdraw(id, options, session)));
+  registerOffline(change, session);
+}
+
+async function list(options: StateOptions, session: Session): Promise<ExitCode> {
+  const found = await withSwarm(options, session, ({ changes }) => changes.list({ timeoutMs: options.timeoutMs }));
+  session.output.result(
+    found,
+    () => found.changes.map((each) => pendingText(each, found.operators)).join('\n\n') || 'no pending changes',
+  );
+  return EXIT.done;
+}
+
+async function show(id: string, options: StateOptions, session: Session): Promise<ExitCode> {
+  const limits = { timeoutMs: options.timeoutMs };
+  const [{ pending, applied }, { operators }] = await withSwarm(options, session, ({ changes }) =>
+    Promise.all([changes.get(id, limits), changes.list(limits)]),
+  );
+  if (pending === null && applied === null) throw unknownChange(id);
+  session.output.result({ pending, applied }, () =>
+    [
+      ...(pending === null ? [] : [pendingText(pending, operators), fullText(pending.change)]),
+      ...(applied === null ? [] : [appliedText(applied)]),
+    ].join('\n'),
+  );
+  return EXIT.done;
+}
+
+async function pendingChange({ changes }: StateClient, id: string, timeoutMs: number): Promise<PendingChange> {
+  const { pending, applied } = await changes.get(id, { timeoutMs });
+  if (pending !== null) return pending;
+  throw applied === null ? unknownChange(id) : new CliError(EXIT.done, 'ALREADY_APPLIED', `${appliedText(applied)}.`);
+}
+
+async function approve(id: string, options: ApprovalOptions, session: Session): Promise<ExitCode> {
+  const applied = await approveChange(
+    async (swarm) => (await pendingChange(swarm, id, options.timeoutMs)).change,
+    options,
+    session,
+  );
+  return printApplied(applied, options, session);
+}
+
+function withdraw(id: string, options: ApprovalOptions, session: Session): Promise<ExitCode> {
+  const { out, timeoutMs } = options;
+  return withApprover(options, session, async (swarm) => {
+    if (out === undefined)
+      return printWithdrawal(
+        swarm,
+        { id, timeoutMs, withdrawn: await swarm.changes.withdraw(id, { timeoutMs }) },
+        session,
+      );
+    const { revision } = await swarm.changes.get(id, { timeoutMs });
+    throw new CliError(
+      EXIT.done,
+      'WRITTEN',
+      createChangeFile(out, options.genesis, { op: 'withdraw_change', id, revision }),
+    );
+  });
+}

@@ -1,0 +1,155 @@
+import { StateError, type ApprovalOutcome } from '@concordat/client';
+import type { StateClient } from '@concordat/client/internal';
+import { signatureSuite } from '@concordat/crypto';
+import { namedOperators } from '@concordat/protocol';
+import {
+  changeId,
+  signApproval,
+  signWithdrawal,
+  type ChangeApproval,
+  type SigningKey,
+  type SwarmIdentity,
+} from '@concordat/shared-state';
+import { CliError, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { type Command } from 'commander';
+import { printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
+import {
+  readChangeFile,
+  swarmOf,
+  writeChangeFile,
+  type ChangeFile,
+  type UnsignedRequest,
+} from '../../changes/change-file';
+import { appliedText, fullText, summaryOf, timeText } from '../../changes/change-text';
+import { genesisOption } from '../../discovery/parts';
+import { type Session } from '../../session';
+import { operatorKeyFile, readKeyFor } from '../../state/client-key';
+import { operatorKeyOption, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
+
+type SignOptions = Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'>;
+
+/** Adds `--member-key`. */
+export const memberKeyOption = (command: Command): Command =>
+  command.option('--member-key <file>', "sign with a member's key instead; a quorum of members can change the members");
+
+/** Registers `concordat change sign` and `submit`, which let a key stay offline. */
+export function registerOffline(change: Command, session: Session): void {
+  memberKeyOption(operatorKeyOption(change.command('sign')))
+    .description(
+      'Add your signature to a file that --out wrote, and print what you signed. Needs no connection to the swarm.',
+    )
+    .argument('<file>', 'the change file')
+    .addOption(genesisOption('the trusted genesis file of the swarm'))
+    .action(session.action((file: string, options: SignOptions) => sign(file, options, session)));
+  stateOptions(change.command('submit'))
+    .description(
+      "Submit the signatures in a change file. Needs no operator's key. Exits with 6 while more approvals are needed.",
+    )
+    .argument('<file>', 'the signed change file')
+    .action(session.action((file: string, options: StateOptions) => submit(file, options, session)));
+}
+
+const idOf = (swarm: SwarmIdentity, request: UnsignedRequest): string =>
+  request.op === 'approve_change' ? changeId(swarm, request.change) : request.id;
+
+function printFile({ request, signatures }: ChangeFile, genesisFile: string, session: Session): ExitCode {
+  const genesis = readGenesisFile(genesisFile);
+  const id = idOf(swarmOf(genesisFile), request);
+  const approval = request.op === 'approve_change' ? request : undefined;
+  const fields = renderFields([
+    ['swarm', genesis.swarm],
+    [approval === undefined ? 'withdrawal of' : 'approval of', id],
+    ['summary', approval && summaryOf(approval.change, namedOperators(genesis.table))],
+    ['expires', approval && timeText(approval.expires_at)],
+    ['revision', request.revision],
+    ['signatures', signatures.length],
+  ]);
+  session.output.result({ id, request, signatures }, () =>
+    approval === undefined ? fields : `${fields}\n${fullText(approval.change)}`,
+  );
+  return EXIT.done;
+}
+
+/** Prints a change file in full. */
+export const showFile = (file: string, { genesis }: SignOptions, session: Session): ExitCode =>
+  printFile(readChangeFile(file, swarmOf(genesis)), genesis, session);
+
+function sign(file: string, options: SignOptions, session: Session): ExitCode {
+  const swarm = swarmOf(options.genesis);
+  const { request, signatures } = readChangeFile(file, swarm);
+  const scheme = readGenesisFile(options.genesis).table.signatureScheme;
+  const { publicKey, privateKey } = readKeyFor(options.memberKey ?? operatorKeyFile(options), scheme);
+  const signer: SigningKey = { publicKey, sign: (bytes) => signatureSuite(scheme).sign(privateKey, bytes) };
+  const { key, signature } =
+    request.op === 'approve_change'
+      ? signApproval(swarm, request, signer)
+      : signWithdrawal(swarm.swarmId, request.id, request.revision, signer);
+  const signed = { request, signatures: [...signatures.filter((each) => each.key !== key), { key, signature }] };
+  writeChangeFile(file, swarm, signed);
+  return printFile(signed, options.genesis, session);
+}
+
+/** Submits approvals until the change is applied. An approval that no longer counts does not stop the others. */
+async function submitAll(
+  swarm: StateClient,
+  approvals: readonly ChangeApproval[],
+  timeoutMs: number,
+  session: Session,
+): Promise<ApprovalOutcome> {
+  let outcome: ApprovalOutcome | undefined;
+  let failure: unknown;
+  for (const approval of approvals) {
+    try {
+      outcome = await swarm.changes.submit(approval, { timeoutMs });
+      if (outcome.status === 'applied') break;
+    } catch (thrown) {
+      const isOfOneKey = thrown instanceof StateError && ['STALE_APPROVAL', 'NOT_PERMITTED'].includes(thrown.code);
+      if (!isOfOneKey || approvals.length === 1) throw thrown;
+      failure = thrown;
+      session.output.event(
+        { key: approval.key, code: thrown.code },
+        `skipped the signature of ${approval.key}: ${thrown.code}`,
+      );
+    }
+  }
+  if (outcome === undefined) throw failure;
+  return outcome;
+}
+
+function submit(file: string, options: StateOptions, session: Session): Promise<ExitCode> {
+  const { timeoutMs } = options;
+  const { request, signatures } = readChangeFile(file, swarmOf(options.genesis));
+  if (signatures.length === 0) throw usageError(`${file} has no signature: run \`concordat change sign\` first.`);
+  return withSwarm(options, session, async (swarm) => {
+    if (request.op === 'withdraw_change') {
+      const counted = await Promise.all(
+        signatures.map((each) => swarm.changes.submitWithdrawal({ ...request, ...each }, { timeoutMs })),
+      );
+      return printWithdrawal(swarm, { id: request.id, timeoutMs, withdrawn: counted.includes(true) }, session);
+    }
+    const outcome = await submitAll(
+      swarm,
+      signatures.map((each) => ({ ...request, ...each })),
+      timeoutMs,
+      session,
+    );
+    return printApplied(await settle(swarm, outcome, options), {}, session);
+  });
+}
+
+/** Prints the result of a withdrawal. Throws a CliError if it came too late. */
+export async function printWithdrawal(
+  { changes }: StateClient,
+  { id, withdrawn, timeoutMs }: { readonly id: string; readonly withdrawn: boolean; readonly timeoutMs: number },
+  session: Session,
+): Promise<ExitCode> {
+  const applied = withdrawn ? null : (await changes.get(id, { timeoutMs })).applied;
+  if (applied !== null)
+    throw new CliError(EXIT.no, 'ALREADY_APPLIED', `${appliedText(applied)}. A withdrawal does not undo it.`);
+  session.output.result({ id, withdrawn }, () =>
+    withdrawn
+      ? `Your approval of change ${id} is withdrawn.`
+      : `Change ${id} had no approval from you. Files that you signed for it are now invalid.`,
+  );
+  return EXIT.done;
+}
