@@ -18,6 +18,7 @@ import { EXECUTION } from './execution.mjs';
 import { FAST_PATH } from './fast-path.mjs';
 import { HOST } from './host.mjs';
 import { LINEAR } from './linear.mjs';
+import { MAINTENANCE } from './maintenance.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MODULES } from './modules.mjs';
 import { OUTCOMES } from './outcomes.mjs';
@@ -83,6 +84,7 @@ export const MUTANTS = [
   ...WRITE_OUTCOMES,
   ...BROKER,
   ...PARTIES,
+  ...MAINTENANCE,
   ...MCP_AND_HOOK,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,

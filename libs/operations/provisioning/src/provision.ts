@@ -5,6 +5,7 @@ import { guardCredentials } from '@concordat/local-swarm';
 import { operatorThresholdOf, type Genesis } from '@concordat/protocol';
 import { genesisText, keyFileOf, makeKey, OPERATOR_KEY, usageError } from '@concordat/tooling';
 import type { Subject } from './authority';
+import { checkAuthorityReplacement } from './authority-check';
 import { brokerConfig } from './broker-config';
 import { writeContexts } from './contexts';
 import { Files } from './files';
@@ -25,6 +26,8 @@ export interface ProvisionOptions extends Founding {
   readonly host: readonly string[];
   /** Members that will join later. */
   readonly join: readonly string[];
+  /** Allows replacing the certificate authority if its key is missing or different. */
+  readonly newAuthority?: boolean;
   /** Client names. Each client gets a NATS inbox that no other client can subscribe to. */
   readonly client: readonly string[];
 }
@@ -35,6 +38,7 @@ export interface Provisioned {
   readonly identities: readonly string[];
   /** The paths of new or changed files. Empty if everything already existed. */
   readonly written: readonly string[];
+  readonly isAuthorityReplaced: boolean;
 }
 
 /** The directory of the certificate authority. It is only needed to issue more TLS certificates. */
@@ -48,6 +52,15 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
   const genesis = foundSwarm(files, out, options);
   const { swarm, table } = genesis;
   const { members, clients } = membersAndClients(options, genesis);
+  const hosts = [...LOCAL_HOSTS, ...host];
+  const subjects: readonly Subject[] = [
+    ...identitiesOf(members, clients)
+      .filter(({ role }) => role !== 'operator' && role !== 'client')
+      .map(({ name }) => ({ name, hosts, use: 'server' as const })),
+    ...servers.map((name) => ({ name, hosts, use: 'peer' as const })),
+  ];
+  // Issue the certificates first, so that a refusal leaves no incomplete identity behind.
+  const isAuthorityReplaced = await certifyAll(files, options, swarm, { subjects, readers: ['operator', ...clients] });
   const identities = identitiesOf(members, clients).map((identity) => {
     files.keep(join(out, identity.name, 'genesis.json'), genesisText(genesis));
     return { ...identity, nkey: nkeyIn(files, join(out, identity.name, 'nats.nk')) };
@@ -64,14 +77,6 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
         `${keyFileOf(out, role)} is missing: restore the file, or create a key with \`concordat key\` and have the operators run \`concordat appoint\`.`,
       );
   }
-  const hosts = [...LOCAL_HOSTS, ...host];
-  const subjects: readonly Subject[] = [
-    ...identities
-      .filter(({ role }) => role !== 'operator' && role !== 'client')
-      .map(({ name }) => ({ name, hosts, use: 'server' as const })),
-    ...servers.map((name) => ({ name, hosts, use: 'peer' as const })),
-  ];
-  await certifyAll(files, out, swarm, { subjects, readers: ['operator', ...clients] });
   const system = nkeyIn(files, join(out, 'operator', 'nats-system.nk'));
   for (const server of servers)
     files.keep(
@@ -79,7 +84,12 @@ export async function provision(options: ProvisionOptions): Promise<Provisioned>
       brokerConfig({ genesis, identities, system, server, servers, store, jetstreamDomain }),
     );
   writeContexts(files, out, genesis, { members, clients, servers });
-  return { genesis, identities: [...identities.map(({ name }) => name), ...servers], written: files.written };
+  return {
+    genesis,
+    identities: [...identities.map(({ name }) => name), ...servers],
+    written: files.written,
+    isAuthorityReplaced,
+  };
 }
 
 /**
@@ -115,14 +125,14 @@ function appointGuard(files: Files, out: string, genesis: Genesis, role: (typeof
 
 /**
  * Issues a TLS certificate for each server, and copies the authority's certificate to every identity. The authority's
- * key is only needed if something is missing, so it may be stored elsewhere.
+ * key is only needed if something is missing, so it may be stored elsewhere. Returns true if it replaced an authority.
  */
 async function certifyAll(
   files: Files,
-  out: string,
+  { out, newAuthority = false }: ProvisionOptions,
   swarm: string,
   { subjects, readers }: { readonly subjects: readonly Subject[]; readonly readers: readonly string[] },
-): Promise<void> {
+): Promise<boolean> {
   // Import lazily: the X.509 library takes half a second to load, and nothing else needs it.
   const { Authority, isCertified } = await import('./authority');
   const holders = [...subjects.map(({ name }) => name), ...readers];
@@ -131,8 +141,11 @@ async function certifyAll(
     known !== undefined &&
     holders.every((name) => textOf(join(out, name, 'ca.pem')) === known) &&
     subjects.every((subject) => isCertified(join(out, subject.name), subject, known));
-  if (isComplete) return;
+  if (isComplete && !newAuthority) return false;
+  const caFiles = [...holders, AUTHORITY].map((name) => join(out, name, 'ca.pem'));
+  const isReplaced = checkAuthorityReplacement(join(out, AUTHORITY, 'ca-key.pem'), caFiles, newAuthority);
   const authority = await Authority.open(files, join(out, AUTHORITY), swarm);
   for (const subject of subjects) await authority.certify(join(out, subject.name), subject);
   for (const name of holders) files.keep(join(out, name, 'ca.pem'), authority.pem);
+  return isReplaced;
 }

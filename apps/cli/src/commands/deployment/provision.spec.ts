@@ -122,6 +122,33 @@ describe('concordat provision', () => {
     expect(changed.sort()).toEqual(['broker/nats-server.conf', 'client/nats.nk', 'validator/tls.pem']);
   });
 
+  it.each([
+    ['missing', 'ca-key.pem is missing'],
+    ['different', 'whose key is not'],
+  ])('replaces the authority only on request if its key is %s', async (name, cause) => {
+    const folder = join(temporary.path, name);
+    await provision(name);
+    rmSync(join(folder, 'authority'), { recursive: true });
+    if (name === 'different') {
+      await provision('foreign');
+      renameSync(join(temporary.path, 'foreign', 'authority'), join(folder, 'authority'));
+    }
+    const before = contents(folder);
+    expect(await provision(name, '--join', 'node-1')).toMatchObject({
+      exitCode: EXIT.usage,
+      err: expect.stringContaining(cause) as string,
+    });
+    expect(contents(folder)).toEqual(before);
+
+    expect(JSON.parse((await provision(name, '--new-authority')).out)).toMatchObject({ authority_replaced: true });
+    expect(JSON.parse((await provision(name, '--join', 'node-1')).out)).toMatchObject({ authority_replaced: false });
+    const after = contents(folder);
+    expect(after['client/ca.pem']).not.toBe(before['client/ca.pem']);
+    const { publicKey } = new X509Certificate(after['client/ca.pem']!);
+    for (const server of ['node-0', 'node-1', 'nats-0'])
+      expect(new X509Certificate(after[`${server}/tls.pem`]!).verify(publicKey)).toBe(true);
+  });
+
   it('finishes what was interrupted before there was a genesis, in folders that are volumes', async () => {
     const folder = join(temporary.path, 'half');
     await provision('half');

@@ -45,21 +45,37 @@ export function registerProvision(program: Command, session: Session): void {
     .option('--host <name...>', 'additional host names or addresses for all TLS certificates', names(hostName), [])
     .option('--join <id...>', 'nodes that are not in the genesis and will join later', names(subjectToken), [])
     .option('--client <id...>', 'names of the clients; each gets a separate nkey', names(subjectToken), ['client'])
+    .option(
+      '--new-authority',
+      "replace the certificate authority and all TLS certificates if the authority's key is missing or different",
+    )
     .action(session.action((options: ProvisionOptions) => run(options, session)));
 }
 
 async function run(options: ProvisionOptions, session: Session): Promise<ExitCode> {
-  const { genesis, identities, written } = await provision(options);
+  const { genesis, identities, written, isAuthorityReplaced } = await provision(options);
   if (options.operators !== undefined) warnOfThresholdOne(session.output, options, genesis.table);
   const id = swarmId(nativeHash, genesis);
   const context = join(options.out, 'operator', CONTEXT_FILE);
-  const value = { out: options.out, swarm: genesis.swarm, swarm_id: id, identities, written, context };
+  const value = {
+    out: options.out,
+    swarm: genesis.swarm,
+    swarm_id: id,
+    identities,
+    written,
+    context,
+    authority_replaced: isAuthorityReplaced,
+  };
   session.output.result(value, () =>
     renderFields([
       ['identities', identities],
       ['in', options.out],
       ['swarm', `${genesis.swarm} (${id})`],
       ['written', written.length === 0 ? 'nothing: all files already exist' : `${written.length} files`],
+      [
+        'authority',
+        isAuthorityReplaced ? 'replaced: give every process and client its new files, and restart it' : undefined,
+      ],
       ['to use it', commandLine('context', 'add', genesis.swarm, '--from', context, '--use')],
     ]),
   );
