@@ -249,6 +249,24 @@ export function ensurePrometheus() {
   );
 }
 
+/**
+ * Returns the path of nginx, from the PATH or from Debian's package, which is unpacked into this repository. Throws a
+ * SetupError if it is not available.
+ *
+ * @returns {string}
+ */
+export function ensureNginx() {
+  const fetched = join(TOOLS, 'nginx', 'usr', 'sbin', 'nginx');
+  const present = findOnPath('nginx');
+  if (present) return present;
+  if (!isExecutable(fetched) && findOnPath('apt-get')) {
+    log('fetching nginx (apt-get)');
+    fromApt(join(TOOLS, 'nginx'), ['download', 'nginx']);
+  }
+  if (isExecutable(fetched)) return fetched;
+  throw new SetupError('nginx was not found: install it so that it is on the PATH.');
+}
+
 const PYTHON_PACKAGES = ['httpx', 'websockets'];
 const PYTHON = join(TOOLS, 'python');
 

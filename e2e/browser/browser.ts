@@ -10,12 +10,12 @@ const ARGUMENTS = [
   '--disable-sync',
 ];
 
-/** Starts the Chromium that run.mjs found. */
-export function startBrowser(): Promise<Browser> {
+/** Starts the Chromium that run.mjs found, with additional flags. */
+export function startBrowser(flags: readonly string[] = []): Promise<Browser> {
   const executablePath = process.env['CHROMIUM_BIN'];
   if (executablePath === undefined) throw new Error('CHROMIUM_BIN is not set: npx nx run dashboard:e2e does so');
   const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  return chromium.launch({ executablePath, headless: true, args: [...ARGUMENTS, ...asRoot] });
+  return chromium.launch({ executablePath, headless: true, args: [...ARGUMENTS, ...asRoot, ...flags] });
 }
 
 /** The viewport size and colour scheme with which a page is opened. */

@@ -20,7 +20,7 @@ describe('the live page as it is built', () => {
   it('asks for nothing from elsewhere, and has no script or style of its own in the text', () => {
     const { text = '' } = files.find(({ name }) => name === 'index.html') ?? {};
     const asked = [...text.matchAll(/(?:src|href)="([^"]*)"/g)].map(([, path]) => path);
-    expect(asked).toEqual(['/page/icon.svg', '/page/page.css', '/page/page.mjs']);
+    expect(asked).toEqual(['page/icon.svg', 'page/page.css', 'page/page.mjs']);
     expect(text).not.toMatch(/<style|style=|<script[^>]*>[^<]/);
     for (const { name, text: content } of files)
       if (name.endsWith('.css')) expect(content).not.toMatch(/url\(|@import/);

@@ -25,6 +25,9 @@ export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as 
 /** Finds or installs systemd-analyze. Throws if that fails. */
 export const ensuredSystemdAnalyze = (): string => ensured('ensureSystemdAnalyze') as string;
 
+/** Finds or installs nginx, and returns its path. Throws if that fails. */
+export const ensuredNginx = (): string => ensured('ensureNginx') as string;
+
 /** PostgreSQL's server programs. */
 export interface PostgresPrograms {
   readonly bin: string;

@@ -14,19 +14,23 @@ export interface Carried {
 }
 
 /**
- * Returns the first of the servers that responds, or undefined if none does. Any response counts, because the browser's
- * same-origin policy does not let this page read its status or body.
+ * Returns the first of the servers that responds, or undefined if none does. The probe loads the page's icon. `fetch`
+ * cannot read the status of another origin's response, and would mistake a proxy's error page for a running server.
  */
 export async function findServer(urls: readonly string[]): Promise<string | undefined> {
-  const answers = urls.map(async (url) => {
-    await fetch(`${url}/page/page.css`, {
-      mode: 'no-cors',
-      cache: 'no-store',
-      signal: AbortSignal.timeout(PROBE_TIMEOUT_MS),
+  const probe = (url: string): Promise<string> =>
+    new Promise((resolve, reject) => {
+      const icon = new Image();
+      const timer = setTimeout(() => (icon.src = ''), PROBE_TIMEOUT_MS);
+      icon.onload = () => {
+        clearTimeout(timer);
+        resolve(url);
+      };
+      // Clearing `src` aborts the request, and also ends here.
+      icon.onerror = () => reject(new Error(`${url} does not respond`));
+      icon.src = `${url}/page/icon.svg?probe=${Math.random()}`;
     });
-    return url;
-  });
-  return Promise.any(answers).catch(() => undefined);
+  return Promise.any(urls.map(probe)).catch(() => undefined);
 }
 
 /** Navigates to the live page of another server. */

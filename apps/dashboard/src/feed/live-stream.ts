@@ -22,7 +22,7 @@ export class LiveStream {
 
   /** Connects, and reconnects whenever the connection closes. Call it only once. */
   open(): void {
-    const url = new URL(`/ws/page-${crypto.getRandomValues(new Uint32Array(1))[0] ?? 0}`, location.href);
+    const url = new URL(`ws/page-${crypto.getRandomValues(new Uint32Array(1))[0] ?? 0}`, location.href);
     url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
     url.searchParams.set('events', this.events().join(','));
     const token = accessToken();

@@ -2,7 +2,9 @@ import type { AnswerOf, RequestOf, ServedBy } from '@concordat/api';
 import { httpCall, routeOf } from '@concordat/api/routes';
 
 const TIMEOUT_MS = 4_000;
-const TOKEN = 'concordat.token';
+
+/** One origin can serve several swarms under different paths, and each must receive only its own token. */
+const tokenKey = (): string => `concordat.token ${location.pathname}`;
 
 /** An error response from the server. */
 export class Refused extends Error {
@@ -17,10 +19,10 @@ export class Refused extends Error {
 }
 
 /** Returns this tab's access token, or undefined if it has none. */
-export const accessToken = (): string | undefined => sessionStorage.getItem(TOKEN) ?? undefined;
+export const accessToken = (): string | undefined => sessionStorage.getItem(tokenKey()) ?? undefined;
 
 /** Stores an access token until the tab is closed. */
-export const keepAccessToken = (token: string): void => sessionStorage.setItem(TOKEN, token);
+export const keepAccessToken = (token: string): void => sessionStorage.setItem(tokenKey(), token);
 
 /**
  * Sends a request to the server of this page. Rejects with `Refused` for an error response, and with another error if
@@ -33,7 +35,8 @@ export async function ask<N extends ServedBy<'page'>>(
 ): Promise<AnswerOf<N>> {
   const { path, body: order } = httpCall(routeOf(name), request);
   const token = accessToken();
-  const response = await fetch(path, {
+  // The URL is relative, because a reverse proxy may serve the page under a path.
+  const response = await fetch(`.${path}`, {
     signal: AbortSignal.timeout(timeoutMs ?? (order === undefined ? TIMEOUT_MS : 5 * TIMEOUT_MS)),
     headers: {
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
@@ -41,8 +44,10 @@ export async function ask<N extends ServedBy<'page'>>(
     },
     ...(order === undefined ? {} : { method: 'POST', body: JSON.stringify(order) }),
   });
-  const body = (await response.json()) as { readonly error?: { readonly code?: string; readonly message?: string } };
-  if (!response.ok)
-    throw new Refused(response.status, body.error?.message ?? `status ${response.status}`, body.error?.code);
-  return body as AnswerOf<N>;
+  if (response.ok) return (await response.json()) as AnswerOf<N>;
+  // The error page of a proxy is not JSON. It is no refusal either, because the server may have received the request.
+  const { error } = (await response.json().catch(() => {
+    throw new Error(`the server or its proxy responded with status ${response.status}`);
+  })) as { readonly error?: { readonly code?: string; readonly message?: string } };
+  throw new Refused(response.status, error?.message ?? `status ${response.status}`, error?.code);
 }

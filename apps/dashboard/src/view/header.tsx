@@ -21,7 +21,7 @@ export function Header({ state: { answer, connection, movedFrom }, view, onView 
   return (
     <header class="top">
       <span class="brand">
-        <img src="/page/icon.svg" alt="" width="26" height="26" />
+        <img src="page/icon.svg" alt="" width="26" height="26" />
         Concordat
       </span>
       {answer?.status && (

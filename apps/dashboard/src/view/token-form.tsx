@@ -1,16 +1,33 @@
-import { keepAccessToken } from '../feed/requests';
+import { useState } from 'preact/hooks';
+import { accessToken, keepAccessToken } from '../feed/requests';
+
+/** A browser refuses to send other characters in a header, so the server could never reject such a token. */
+const SENDABLE = /^[\x21-\x7e\xa1-\xff]+$/;
+const MALFORMED = 'This is not a valid token: it contains white space or a special character. Copy the token again.';
+const REJECTED =
+  'The server rejected this token. Enter the token itself, not its SHA-256 digest, or ask an operator for a new one.';
 
 /** A form for the access token that the server requires. */
 export function TokenForm() {
+  // The form appears only after a 401 response, so a stored token is one that the server rejected.
+  const [problem, setProblem] = useState(accessToken() === undefined ? undefined : REJECTED);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const token = new FormData(event.currentTarget as HTMLFormElement).get('token');
-    if (typeof token !== 'string' || token === '') return;
-    keepAccessToken(token);
+    if (typeof token !== 'string' || !SENDABLE.test(token.trim())) {
+      setProblem(MALFORMED);
+      return;
+    }
+    keepAccessToken(token.trim());
     location.reload();
   };
   return (
     <form class="card token" onSubmit={submit}>
+      {problem !== undefined && (
+        <p class="refusal" role="alert">
+          {problem}
+        </p>
+      )}
       <label>
         Access token <input name="token" type="password" autocomplete="off" required />
       </label>

@@ -58,7 +58,11 @@ export class OriginCheck {
         'this host name is not allowed: use localhost, or add the name to HTTP_NAMES',
       );
     if (isReading || origin === undefined || hostOf(origin) === asked || this.origins.includes(origin)) return;
-    throw new ApiError(403, 'FOREIGN_ORIGIN', 'this origin is not allowed: add it to CORS_ORIGINS');
+    throw new ApiError(
+      403,
+      'FOREIGN_ORIGIN',
+      'this origin is not allowed: add it to CORS_ORIGINS, or make your proxy forward the Host header',
+    );
   }
 
   private isAllowedHost(host: string): boolean {

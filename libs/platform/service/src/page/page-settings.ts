@@ -8,10 +8,10 @@ import { type PageAsk, type PageSource } from './page-source';
 
 const URLS_MAX = 100;
 
-function origins(text: string, context: z.RefinementCtx): readonly string[] {
+function baseUrls(text: string, context: z.RefinementCtx): readonly string[] {
   const found = text.split(',').flatMap((part) => {
     const url = URL.canParse(part) ? new URL(part) : undefined;
-    return url !== undefined && /^https?:$/.test(url.protocol) ? [url.origin] : [];
+    return url !== undefined && /^https?:$/.test(url.protocol) ? [url.origin + url.pathname.replace(/\/+$/, '')] : [];
   });
   if (text === '' || (found.length === text.split(',').length && found.length <= URLS_MAX)) return found;
   context.addIssue({ code: 'custom', message: `must be at most ${URLS_MAX} addresses such as http://10.0.0.2:8002` });
@@ -20,8 +20,8 @@ function origins(text: string, context: z.RefinementCtx): readonly string[] {
 
 /** The settings of a process that serves the live page. */
 export const PAGE_SETTINGS = {
-  /** Comma-separated URLs of other servers of the live page, members first, such as `http://10.0.0.2:8002`. */
-  PAGE_URLS: z.string().transform(origins),
+  /** Comma-separated URLs of other servers of the live page, members first, such as `http://10.0.0.2:8002`. A URL may have a path. */
+  PAGE_URLS: z.string().transform(baseUrls),
   /** Control socket of `concordat up`, which enables the buttons of the live page. Only for local swarms. */
   LOCAL_CONTROL: z.string(),
 };

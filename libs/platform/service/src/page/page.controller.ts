@@ -11,16 +11,16 @@ import { PAGE_SOURCE, type PageSource } from './page-source';
 export const PAGE_FILE_ROUTES: readonly string[] = ['/', '/page/:name'];
 
 /**
- * Returns the Content Security Policy: no external or inline resources, and connections only to this server and the
- * other servers of the live page.
+ * Returns the Content Security Policy: no inline resources, and requests only to this server. The exception is images
+ * from the other servers of the live page, with which the page tests whether they respond.
  */
 const policyFor = (elsewhere: readonly string[]): string =>
   [
     "default-src 'none'",
     "script-src 'self'",
     "style-src 'self'",
-    "img-src 'self'",
-    ['connect-src', "'self'", ...elsewhere].join(' '),
+    ['img-src', "'self'", ...new Set(elsewhere.map((url) => new URL(url).origin))].join(' '),
+    "connect-src 'self'",
     "base-uri 'none'",
     "form-action 'none'",
     "frame-ancestors 'none'",

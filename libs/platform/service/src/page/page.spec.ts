@@ -81,7 +81,7 @@ describe('the live page', () => {
     expect(first.headers).toMatchObject({
       'content-type': 'text/html; charset=utf-8',
       'content-security-policy': expect.stringMatching(
-        `^default-src 'none'; script-src 'self'; style-src 'self'; .*connect-src 'self' ${OTHER};`,
+        `^default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' ${OTHER}; connect-src 'self';`,
       ) as string,
     });
     expect((await app.inject('/')).body).toBe(HTML);

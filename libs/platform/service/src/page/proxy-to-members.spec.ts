@@ -57,6 +57,11 @@ describe('a guard leads watchers to members', () => {
     );
   });
 
+  it('under a path, and past a reverse proxy whose member is down', async () => {
+    const down = await listen(createServer((_, response) => response.writeHead(502).end()));
+    expect(await watch([down, `${await listen(member())}/swarm`], 'early words;')).toContain('/swarm/ws/page-1?');
+  });
+
   it('and passes on that one refuses', async () => {
     const refusing = createServer((_, response) => response.writeHead(401).end('who are you'));
     expect(await watch([await listen(refusing)], 'who are you')).toMatch(/^HTTP\/1\.1 401 .*who are you/s);

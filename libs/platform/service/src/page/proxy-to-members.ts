@@ -53,6 +53,12 @@ function proxyToMember(url: string, request: IncomingMessage, watcher: Duplex, e
     asked.on('timeout', () => asked.destroy());
     asked.on('error', () => resolve(false));
     asked.on('response', (refusal) => {
+      // These statuses come from a reverse proxy whose member is down.
+      if (refusal.statusCode === 502 || refusal.statusCode === 504) {
+        asked.destroy();
+        resolve(false);
+        return;
+      }
       watcher.write(headOf(refusal));
       refusal.pipe(watcher);
       resolve(true);
