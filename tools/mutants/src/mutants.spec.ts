@@ -11,9 +11,9 @@ const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12']
 
 /**
  * The specification sections that simulated runs rarely test: signatures, evidence, portable certificates, guards'
- * notes, stored keys and tickets.
+ * notes, stored keys, tickets and operators' changes.
  */
-const BESIDE_SCHEDULES = ['0', '8', '9', '12', '14', '15'];
+const BESIDE_SCHEDULES = ['0', '8', '9', '12', '14', '15', '16'];
 
 describe('patches', () => {
   const patch = { file: 'a.ts', find: 'one', replace: 'two' };

@@ -22,6 +22,8 @@ import { MAINTENANCE } from './maintenance.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MODULES } from './modules.mjs';
 import { OUTCOMES } from './outcomes.mjs';
+import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
+import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
@@ -96,6 +98,8 @@ export const MUTANTS = [
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...TICKET_PAGE,
+  ...OPERATOR_APPROVALS,
+  ...OPERATOR_POWERS,
   ...PAGE_TREE,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,

@@ -2,10 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ApprovalOutcome, OperatorChange } from '@concordat/client';
 import { pendingMessage, type StateClient } from '@concordat/client/internal';
 import { DAY_MS } from '@concordat/protocol';
-import { CliError, EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { EXIT, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { type Session } from '../session';
-import { operatorOptions, type OfflineOptions, withSwarm } from '../state/connection';
+import { operatorOptions, type OfflineOptions, pendingError, withSwarm } from '../state/connection';
 import { duration } from '../state/user-input';
 import { endWithDraft } from './draft';
 
@@ -71,8 +71,7 @@ async function hasStarted(swarm: StateClient, epoch: number, timeoutMs: number):
 
 /** Waits until an applied change is in effect. Throws a CliError with the exit code `pending` if it lacks approvals. */
 export async function settle(swarm: StateClient, outcome: ApprovalOutcome, options: ApprovalOptions): Promise<Applied> {
-  if (outcome.status === 'pending')
-    throw new CliError(EXIT.pending, 'APPROVALS_PENDING', `${pendingMessage(outcome)}.`);
+  if (outcome.status === 'pending') throw pendingError(pendingMessage(outcome));
   const applied: Omit<Applied, 'status'> = { id: outcome.id, revision: outcome.revision, ...outcome.result };
   const { effective_epoch: epoch } = applied;
   const isEffective =

@@ -1,0 +1,134 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type ChangeList } from '@concordat/client';
+import { concordatIn, type CommandResult } from './testing/command-line';
+import { LocalUp } from './testing/local-up';
+import { Shell } from './testing/shell';
+
+const PENDING = 6;
+let up: LocalUp;
+
+const at = (name: string): string => join(up.folder, name);
+const home = () => ({ HOME: up.folder, XDG_CONFIG_HOME: at('config') });
+const offline = (...args: string[]): Promise<CommandResult> =>
+  concordatIn(home(), ...args, '--genesis', at('genesis.json'));
+const run = (...args: string[]): Promise<CommandResult> => offline(...args, '--server', up.urlOf('node-0'));
+const as = (operator: string, ...args: string[]): Promise<CommandResult> =>
+  run(...args, '--operator-key', at(`${operator}.json`));
+const pending = async () => ((await run('change', 'list')).body as unknown as ChangeList).changes;
+const failure = (exitCode: number, text: string) => ({
+  exitCode,
+  body: { error: { message: expect.stringContaining(text) as string } },
+});
+const newKey = async (name: string) =>
+  (await concordatIn(home(), 'key', at(`${name}.json`))).body['public_key'] as string;
+
+/** Runs a command as the first and the second operator, and returns what the second sees. */
+async function byTwo(...args: string[]): Promise<CommandResult> {
+  expect(await as('operator', ...args)).toMatchObject(failure(PENDING, '1 of 2 operator approvals'));
+  return as('operator-2', ...args);
+}
+
+beforeAll(async () => {
+  up = await LocalUp.start('--no-guards', '--operators', '3', '--operator-threshold', '2');
+});
+afterAll(() => up.stop());
+
+describe('two of three operators', () => {
+  it('set a policy by running the same command', async () => {
+    const set = ['ticket', 'policy', 'set', 'pay', '--rule', '0'];
+    expect(await as('operator', ...set)).toMatchObject(failure(PENDING, 'missing: operator-2, operator-3'));
+    expect(await run('ticket', 'policy', 'list')).toMatchObject({ body: { policies: [] } });
+    expect(await as('operator-3', ...set)).toMatchObject({ exitCode: 0, body: { name: 'pay', version: 1 } });
+    expect(await as('operator-2', ...set)).toMatchObject(failure(PENDING, 'The same change was already applied'));
+    const id = (await pending())[0]?.id ?? '';
+    expect(await as('operator-2', 'change', 'withdraw', id)).toMatchObject({ body: { withdrawn: true } });
+    expect(await as('operator', 'change', 'withdraw', id)).toMatchObject(failure(1, 'does not undo it'));
+    expect(await pending()).toEqual([]);
+  });
+
+  it("read a client's change in full, as text, and approve it by its id", async () => {
+    const genesis: unknown = JSON.parse(readFileSync(at('genesis.json'), 'utf8'));
+    const swarm = await connect({ servers: up.urlOf('node-1'), genesis, keyFile: at('operator.json') });
+    try {
+      const value = `\u001b[2J\u202e${'long '.repeat(500)}end`;
+      await expect(swarm.state.put('~other/key', value)).rejects.toMatchObject({
+        code: 'APPROVALS_PENDING',
+        progress: { threshold: 2 },
+      });
+      const id = (await pending())[0]?.id ?? '';
+      const shown = await new Shell(['change', 'show', id, '--swarm', up.folder], home()).finish();
+      expect(shown.out).toContain(`"\\u001b[2J\\u202e${'long '.repeat(500)}end"`);
+      const { revision } = await swarm.changes.get(id);
+      expect(await as('operator-2', 'change', 'approve', id)).toMatchObject({ exitCode: 0 });
+      expect(await as('operator-3', 'change', 'approve', id)).toMatchObject({
+        exitCode: 0,
+        body: { code: 'ALREADY_APPLIED' },
+      });
+      expect((await swarm.state.get('~other/key')).entry?.value).toBe(value);
+      expect((await swarm.changes.watch({ after: revision }).next()).value).toMatchObject({
+        id,
+        approvers: ['operator-1', 'operator-2'],
+      });
+    } finally {
+      await swarm.close();
+    }
+  });
+
+  it('resume a halt that one of them set, who then cannot halt alone', async () => {
+    expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject({ exitCode: 0 });
+    expect(await byTwo('ticket', 'resume', '--all')).toMatchObject({ body: { resumed: true } });
+    expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject(failure(PENDING, 'nothing is halted yet'));
+  });
+
+  it('sign a file with offline keys, which counts once and cannot be edited', async () => {
+    const file = at('budget.json');
+    const sign = (operator: string) => offline('change', 'sign', file, '--operator-key', at(`${operator}.json`));
+    expect(await run('ticket', 'budget', 'set', 'all', '12345', '--out', file)).toMatchObject({ exitCode: 0 });
+    expect(await run('change', 'submit', file)).toMatchObject(failure(2, 'has no signature'));
+    await sign('operator-2');
+    expect(await run('change', 'submit', file)).toMatchObject({ exitCode: PENDING });
+    await sign('operator-3');
+    writeFileSync(at('edited.json'), readFileSync(file, 'utf8').replace('"limit": 12345', '"limit": 99999'));
+    expect(await run('change', 'submit', at('edited.json'))).toMatchObject(failure(1, 'signature is not valid'));
+    expect(await run('change', 'submit', file)).toMatchObject({ exitCode: 0, body: { budget: { limit: 12345 } } });
+    expect(await run('change', 'submit', file)).toMatchObject({ body: { code: 'ALREADY_APPLIED' } });
+  });
+
+  it('admit a member from its public proof, which a quorum of members removes one key at a time', async () => {
+    await newKey('new-member');
+    const node = ['--node-id', 'node-4'];
+    await offline('prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));
+    writeFileSync(at('lowers-f.json'), readFileSync(at('proof.json'), 'utf8').replace('{', '{"f":0,'));
+    expect(await as('operator', 'join', ...node, '--proof', at('lowers-f.json'))).toMatchObject(
+      failure(2, 'f is not known'),
+    );
+    expect(await byTwo('join', ...node, '--proof', at('proof.json'))).toMatchObject({
+      body: { status: 'effective', effective_epoch: 1 },
+    });
+    const codes: number[] = [];
+    for (const index of [0, 1, 2, 3])
+      codes.push((await run('leave', ...node, '--member-key', at(`node-${index}/key.json`))).exitCode);
+    expect(codes).toEqual([PENDING, PENDING, PENDING, 0]);
+    expect(await as('operator', 'leave', '--node-id', 'node-3')).toMatchObject(failure(1, 'must specify f'));
+  });
+
+  it('rotate and remove the third, and cannot leave the threshold unreachable', async () => {
+    expect(await byTwo('operator', 'rotate', 'operator-3', '--public-key', await newKey('next'))).toMatchObject({
+      exitCode: 0,
+    });
+    expect(await pending()).toEqual([]);
+    expect(await as('operator-3', 'operator', 'threshold', '1')).toMatchObject(
+      failure(1, 'does not belong to an operator'),
+    );
+    expect(await as('next', 'operator', 'threshold', '1')).toMatchObject({ exitCode: PENDING });
+    expect(await byTwo('operator', 'remove', 'operator-3')).toMatchObject({ exitCode: 0 });
+    expect(await as('operator', 'operator', 'remove', 'operator-2')).toMatchObject(
+      failure(1, 'a threshold of at most 1'),
+    );
+    expect((await run('operator', 'list')).body).toMatchObject({
+      threshold: 2,
+      operators: [{ name: 'operator-1' }, { name: 'operator-2' }],
+    });
+  });
+});

@@ -1,0 +1,183 @@
+import { patch, test } from './build.mjs';
+
+/** Mutants of the rules for approvals and withdrawals of changes. */
+export const OPERATOR_APPROVALS = [
+  {
+    name: 'change-one-approval-short',
+    section: '16',
+    rule: 'A change needs as many operators as the threshold.',
+    patches: [patch('shared-state/changes/signers', '>= this.threshold', '>= this.threshold - 1')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is applied with the last approval, and names the missing operators until then',
+      ),
+    ],
+  },
+  {
+    name: 'approval-counts-twice',
+    section: '16',
+    rule: 'An operator counts once.',
+    patches: [patch('shared-state/changes/change-handler', 'earlier.filter((each) => each !== own)', 'earlier')],
+    killers: [test('modules/shared-state/approvals', 'counts once for each operator')],
+  },
+  {
+    name: 'approval-unverified',
+    section: '16',
+    rule: 'An approval needs a valid signature.',
+    patches: [patch('shared-state/changes/change-handler', '!basis.verify(fromBase64Url(key), bytes, raw)', 'false')],
+    killers: [test('modules/shared-state/approvals', 'needs the signature of an operator')],
+  },
+  {
+    name: 'approval-of-any-swarm',
+    section: '16',
+    rule: 'An approval binds the swarm.',
+    patches: [patch('shared-state/changes/signing', 'digestBytes(swarmId), ', '')],
+    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+  },
+  {
+    name: 'approval-of-any-change',
+    section: '16',
+    rule: 'An approval binds the change.',
+    patches: [patch('shared-state/changes/signing', ', encodeJson(change)', '')],
+    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+  },
+  {
+    name: 'approval-of-any-revision',
+    section: '16',
+    rule: 'An approval binds its revision.',
+    patches: [patch('shared-state/changes/signing', '.u64(revision).u64(expiresAt)', '.u64(expiresAt)')],
+    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+  },
+  {
+    name: 'approval-of-any-expiry',
+    section: '16',
+    rule: 'An approval binds its expiry.',
+    patches: [patch('shared-state/changes/signing', '.u64(expiresAt)', '')],
+    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+  },
+  {
+    name: 'approval-replayed',
+    section: '16',
+    rule: 'An approval is invalid once its subject has changed.',
+    patches: [patch('shared-state/changes/change-handler', 'revision < this.closed.appliedAt(subject)', 'false')],
+    killers: [test('modules/shared-state/approvals', 'cannot be replayed after its change was applied')],
+  },
+  {
+    name: 'change-without-revision',
+    section: '16',
+    rule: 'Every applied change has a new revision.',
+    patches: [patch('shared-state/changes/change-handler', 'if (store.revision === before) store.revision++;', '')],
+    killers: [test('modules/shared-state/approvals', 'cannot be replayed after a change that wrote nothing')],
+  },
+  {
+    name: 'approval-replayed-when-forgotten',
+    section: '16',
+    rule: 'Dropping the record of a change does not revive its approvals.',
+    patches: [patch('shared-state/changes/closed-changes', 'this.oldestIfFull()?.[1].revision ?? ', '')],
+    killers: [test('modules/shared-state/approvals', 'cannot be replayed after the record of its change was dropped')],
+  },
+  {
+    name: 'approval-replayed-after-failure',
+    section: '16',
+    rule: 'The approvals of a failed change are cancelled.',
+    patches: [patch('shared-state/changes/change-handler', 'this.closed.cancel(key, id);', ';')],
+    killers: [test('modules/shared-state/approvals', 'cannot be replayed after its change failed')],
+  },
+  {
+    name: 'approval-of-future-revision',
+    section: '16',
+    rule: 'An approval may not name a future revision.',
+    patches: [patch('shared-state/changes/change-handler', 'revision > store.revision', 'false')],
+    killers: [test('modules/shared-state/approvals', 'may not name a future revision or a distant expiry')],
+  },
+  {
+    name: 'approval-never-expires',
+    section: '16',
+    rule: 'The life of an approval is limited.',
+    patches: [patch('shared-state/changes/change-handler', 'expiresAt > latest', 'false')],
+    killers: [test('modules/shared-state/approvals', 'may not name a future revision or a distant expiry')],
+  },
+  {
+    name: 'approval-outlives-later-change',
+    section: '16',
+    rule: 'A change cancels the pending changes of its subject.',
+    patches: [patch('shared-state/changes/change-handler', 'prune(time, subjects)', 'prune(time)')],
+    killers: [test('modules/shared-state/approvals', 'is cancelled by another change of the same item')],
+  },
+  {
+    name: 'expired-approval-counts',
+    section: '16',
+    rule: 'A recorded approval stops counting when it expires.',
+    patches: [patch('shared-state/changes/pending-changes', ' && time < expiresAt', '')],
+    killers: [test('modules/shared-state/approvals', 'expires')],
+  },
+  {
+    name: 'expired-approval-accepted',
+    section: '16',
+    rule: 'An expired approval is rejected.',
+    patches: [patch('shared-state/changes/change-handler', 'expiresAt <= time', 'false')],
+    killers: [test('modules/shared-state/approvals', 'expires')],
+  },
+  {
+    name: 'pending-changes-unlimited',
+    section: '16',
+    rule: 'One key has a limited number of pending changes.',
+    patches: [patch('shared-state/changes/change-handler', 'this.pending.countOf(key, time) < pendingOfOne', 'true')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is limited for each key, without blocking other keys or the last approval',
+      ),
+    ],
+  },
+  {
+    name: 'withdrawn-approval-counts',
+    section: '16',
+    rule: 'A withdrawn approval stops counting.',
+    patches: [patch('shared-state/changes/change-handler', '!keys.has(key)', 'true')],
+    killers: [
+      test('modules/shared-state/approvals', 'cancels the approval for good, but lets its signer approve again'),
+    ],
+  },
+  {
+    name: 'withdrawal-forgotten',
+    section: '16',
+    rule: 'Dropping the record of a withdrawal does not revive the approval.',
+    patches: [patch('shared-state/changes/closed-changes', ' ?? oldest)', ')')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'cancels an approval that was never submitted, also after many more withdrawals',
+      ),
+    ],
+  },
+  {
+    name: 'withdrawal-replayed',
+    section: '16',
+    rule: 'A withdrawal counts once.',
+    patches: [
+      patch('shared-state/changes/change-handler', 'if (revision < this.closed.cancelledAt(key, id))', 'if (false)'),
+    ],
+    killers: [test('modules/shared-state/approvals', 'affects only the approval of its signer, in its swarm, once')],
+  },
+  {
+    name: 'withdrawal-of-any-swarm',
+    section: '16',
+    rule: 'A withdrawal binds the swarm.',
+    patches: [patch('shared-state/changes/signing', '.digest(swarmId)', '')],
+    killers: [test('modules/shared-state/approvals', 'affects only the approval of its signer, in its swarm, once')],
+  },
+  {
+    name: 'changes-in-protocol-2',
+    section: '16',
+    rule: 'Protocol 2 has no pending changes.',
+    patches: [patch('shared-state/shared-state', 'readStateRequest(value, hasChanges)', 'readStateRequest(value)')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is an unknown operation in protocol 2, with the error text of release 0.2.0',
+      ),
+    ],
+  },
+];
