@@ -106,7 +106,7 @@ export const AGGREGATES = [
     name: 'bls-key-unproven',
     section: '7',
     rule: 'A new BLS key requires a proof of possession of its secret key.',
-    patches: [patch('consensus/membership/membership', '!possesses(bls.bls)', 'bls.bls.possession.length === 0')],
+    patches: [patch('consensus/membership/change-rules', '!possesses(bls.bls)', 'bls.bls.possession.length === 0')],
     killers: [test('consensus/membership/bls-keys', 'one without a proof that holds')],
   },
   {

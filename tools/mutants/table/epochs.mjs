@@ -148,7 +148,7 @@ export const EPOCHS = [
     rule: 'Isolating a member requires evidence.',
     patches: [
       patch(
-        'consensus/membership/membership',
+        'consensus/membership/change-rules',
         "operation.kind === 'isolate' && !(accused && proves(fromBase64Url(operation.proof), accused))",
         "operation.kind === 'isolate' && proves === undefined",
       ),
@@ -174,8 +174,8 @@ export const EPOCHS = [
     patches: [
       patch(
         'consensus/membership/membership',
-        'changedTable(this.pending ?? this.firstPending(sequence), operation)',
-        'changedTable(this.firstPending(sequence), operation)',
+        'this.pending ?? this.firstPending(sequence)',
+        'this.firstPending(sequence)',
       ),
     ],
     // With this bug, all members make the same mistake and still agree with each other. The test must therefore check
@@ -319,8 +319,8 @@ export const EPOCHS = [
     rule: 'A key that was in any earlier member table cannot be added again.',
     patches: [
       patch(
-        'consensus/membership/membership',
-        "    if (this.knownKeys.has(publicKey))\n      return refuse('the key has been used by a member of this swarm before: generate a new key');",
+        'consensus/membership/change-rules',
+        "    if (this.isKnown(publicKey))\n      return refuse('the key has been used by a member of this swarm before: generate a new key');",
         '',
       ),
     ],
