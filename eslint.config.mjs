@@ -192,6 +192,7 @@ const TIME_STAMPS = [
   'apps/dashboard/src/feed/store.ts',
   'apps/cli/src/{commands/deployment/appoint,commands/threats/override,protect/operator-signer}.ts',
   'libs/sdk/tooling/src/change-requester.ts',
+  'apps/cli/src/snapshot/found-successor.ts',
   'libs/operations/local-swarm/src/local-guards.ts',
   'libs/operations/provisioning/src/{authority,provision}.ts',
   'libs/operations/provisioning/src/party/peers.ts',

@@ -106,10 +106,20 @@ func (m member) protocol() int {
 	return m.Protocol
 }
 
+// predecessor is the part of a genesis that makes a swarm start from a snapshot (specification 7.13).
+type predecessor struct {
+	SwarmID      string `json:"swarm_id"`
+	OriginID     string `json:"origin_id"`
+	Sequence     uint64
+	StoppedAt    uint64 `json:"stopped_at"`
+	InitialState string `json:"initial_state"`
+}
+
 // table is an epoch's member table. A genesis is the member table of epoch 0, plus the swarm's name and a random value.
 type table struct {
 	Swarm, Random, Engine string
 	Local                 bool
+	Predecessor           *predecessor
 	Epoch                 uint64
 	BaseSequence          uint64 `json:"base_sequence"`
 	SignatureScheme       string `json:"signature_scheme"`
@@ -442,6 +452,9 @@ func verify(genesis table, d decision, changes []change) (value []byte, err erro
 	var end []byte
 	if genesis.Local {
 		end = []byte{1}
+	}
+	if p := genesis.Predecessor; p != nil {
+		end = join(end, []byte{2}, unhex(p.SwarmID), unhex(p.OriginID), number(8, p.Sequence), number(8, p.StoppedAt), unhex(p.InitialState))
 	}
 	swarmID := hash("genesis", text(genesis.Swarm), unhex(genesis.Random), genesis.bytes(), end)
 	must(d.Format == "concordat.decision.v1" && bytes.Equal(unhex(d.SwarmID), swarmID), "not a decision certificate of this swarm")

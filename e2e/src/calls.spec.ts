@@ -31,6 +31,7 @@ interface Outcome {
  */
 const REFUSED: Readonly<Record<string, string>> = {
   get_certified_state: 'NO_CHECKPOINT',
+  list_snapshot_records: 'SNAPSHOT_GONE',
   get_swarm_key: 'NO_SWARM_KEY',
   get_public_shares: 'NO_SWARM_KEY',
   get_checkpoint: 'NO_SWARM_KEY',

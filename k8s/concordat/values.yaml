@@ -28,6 +28,9 @@ identities:
   # Additional options for `concordat provision`, such as ['--protocol', 'hotstuff']. They apply only when the genesis
   # is created.
   options: []
+  # For a successor swarm: a volume that contains the file `predecessor.snapshot`, and that the Job and all members can
+  # mount read-only, such as { persistentVolumeClaim: { claimName: snapshot } }.
+  snapshotVolume: {}
 
 members:
   # The number of members in the genesis. It cannot change after installation; use `concordat join` and `concordat

@@ -179,6 +179,10 @@ def follow(epoch: Epoch, change: Json) -> Epoch:
 def swarm_id_of(genesis: Json) -> bytes:
     """Returns the swarm id, which every signature in the swarm covers (specification 2.5)."""
     end = b"\x01" if genesis.get("local", False) else b""
+    if "predecessor" in genesis:
+        old = genesis["predecessor"]
+        end += b"\x02" + unhex(old["swarm_id"]) + unhex(old["origin_id"])
+        end += u64(old["sequence"]) + u64(old["stopped_at"]) + unhex(old["initial_state"])
     return H("genesis", text(genesis["swarm"]) + unhex(genesis["random"]) + table_bytes(genesis) + end)
 
 

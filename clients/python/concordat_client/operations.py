@@ -66,6 +66,8 @@ OPERATIONS = {
     "relay_vote": Route("POST /api/v1/vote", idempotent=True),
     "list_epochs": Route("GET /api/v1/cluster/epochs"),
     "confirm_epoch": Route("GET /api/v1/cluster/epochs/confirm/{nonce}"),
+    "get_snapshot": Route("GET /api/v1/cluster/snapshot"),
+    "list_snapshot_records": Route("GET /api/v1/cluster/snapshot/records"),
     "add_member": Route("POST /api/v1/cluster/join", query=["wait", "timeout_ms"], waits=True),
     "remove_member": Route("POST /api/v1/cluster/leave", query=["wait", "timeout_ms"], waits=True),
     "rotate_member_key": Route("POST /api/v1/cluster/rotate", query=["wait", "timeout_ms"], waits=True),

@@ -23,6 +23,7 @@ describe('the chart', () => {
     ['seven-members.yaml', 7],
     ['external-nats.yaml', 4],
     ['own-secrets.yaml', 4],
+    ['successor.yaml', 4],
     ['everything.yaml', 10],
   ])('is right with %s', (name, founders) => {
     const { objects } = renderChart([join(VALUES, name)]);
@@ -45,6 +46,16 @@ describe('the chart', () => {
       graceSeconds: spec?.terminationGracePeriodSeconds,
     };
   }
+
+  it('gives the snapshot of a successor to the Job and to the members', () => {
+    const pods = podTemplates(renderChart([join(VALUES, 'successor.yaml')]).objects);
+    const readers = pods
+      .flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers])
+      .filter((container) => JSON.stringify(container).includes('/snapshot/predecessor.snapshot'));
+    expect(readers.map(({ name }) => name).sort()).toEqual(['member', 'provision']);
+    for (const { volumeMounts } of readers)
+      expect(volumeMounts).toContainEqual({ name: 'snapshot', mountPath: '/snapshot', readOnly: true });
+  });
 
   it('hands numbers on as they are written', () => {
     const settings = '{ DECISION_STREAM_BYTES: 1000000, POOL_BYTES_MAX: 17179869184, TRACES_RATIO: 0.25, JOIN: false }';

@@ -266,12 +266,20 @@ memory-logger: 8103
 
 {{- define "concordat.provisioning" -}}
 {{ include "concordat.container" . }}
+{{- if .Values.identities.snapshotVolume }}
+# The Job loads the whole state, as a member does.
+resources: {{- toYaml .Values.members.resources | nindent 2 }}
+{{- else }}
 resources:
   requests: { cpu: 100m, memory: 128Mi }
   limits: { memory: 512Mi }
+{{- end }}
 volumeMounts:
   - { name: swarm, mountPath: /swarm }
   - { name: tmp, mountPath: /tmp }
+  {{- if .Values.identities.snapshotVolume }}
+  - { name: snapshot, mountPath: /snapshot, readOnly: true }
+  {{- end }}
 {{- end }}
 
 {{- define "concordat.testing" -}}

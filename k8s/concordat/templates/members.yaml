@@ -89,6 +89,9 @@ spec:
             {{- $own := dict "HTTP_PORT" "8002" "KEY_FILE" "/swarm/key.json" "NEXT_KEY_FILE" "/swarm/next-key.json" }}
             {{- /* JOIN only allows a member's key to be absent from the genesis, as it is after a join or a key rotation. */}}
             {{- $_ := set $own "JOIN" "true" }}
+            {{- if .Values.identities.snapshotVolume }}
+            {{- $_ := set $own "SNAPSHOT_FILE" "/snapshot/predecessor.snapshot" }}
+            {{- end }}
             {{- include "concordat.env" (list $settings $own .Values.members.settings) | nindent 12 }}
           ports:
             - { name: http, containerPort: 8002 }
@@ -98,6 +101,9 @@ spec:
             - { name: swarm, mountPath: /swarm }
             - { name: data, mountPath: /data }
             - { name: tmp, mountPath: /tmp }
+            {{- if .Values.identities.snapshotVolume }}
+            - { name: snapshot, mountPath: /snapshot, readOnly: true }
+            {{- end }}
             {{- if .Values.api.tokens }}
             - { name: tokens, mountPath: /etc/concordat, readOnly: true }
             {{- end }}
@@ -124,6 +130,9 @@ spec:
               {{- end }}
         - name: tmp
           emptyDir: { sizeLimit: 256Mi }
+        {{- if .Values.identities.snapshotVolume }}
+        - {{ merge (dict "name" "snapshot") .Values.identities.snapshotVolume | toJson }}
+        {{- end }}
         {{- if .Values.api.tokens }}
         - name: tokens
           configMap:

@@ -86,6 +86,9 @@ spec:
             - --operator-threshold={{ . }}
             {{- end }}
             - --nats-store=/data
+            {{- if .Values.identities.snapshotVolume }}
+            - --from-snapshot=/snapshot/predecessor.snapshot
+            {{- end }}
             {{- with .Values.nats.jetstreamDomain }}
             - --jetstream-domain={{ . }}
             {{- end }}
@@ -110,4 +113,7 @@ spec:
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
         - name: tmp
           emptyDir: { sizeLimit: 64Mi }
+        {{- if .Values.identities.snapshotVolume }}
+        - {{ merge (dict "name" "snapshot") .Values.identities.snapshotVolume | toJson }}
+        {{- end }}
 {{- end }}

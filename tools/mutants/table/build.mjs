@@ -24,6 +24,7 @@ const ALIASES = {
   'agent-tools': 'libs/sdk/agent-tools/src',
   'local-swarm': 'libs/operations/local-swarm/src',
   provisioning: 'libs/operations/provisioning/src',
+  recovery: 'libs/operations/recovery/src',
   lab: 'libs/testing/lab/src',
   threshold: 'libs/features/threshold/src',
   ballots: 'libs/features/ballots/src',

@@ -365,20 +365,14 @@ export const EPOCHS = [
     name: 'successor-of-anybody',
     section: '7.11',
     rule: 'Only operators can designate a successor swarm.',
-    patches: [
-      patch(
-        'client/epochs/succession',
-        'epochs.newest.table.operators.some((operator) => equalBytes(operator, publicKey))',
-        'publicKey.length > 0',
-      ),
-    ],
+    patches: [patch('client/epochs/verify-succession', 'key === signed.key', 'key.length > 0')],
     killers: [test('client/epochs/succession', 'signed by somebody who is no operator does not hold')],
   },
   {
     name: 'successor-of-any-state',
     section: '7.11',
     rule: 'A successor begins with a state that a quorum certified.',
-    patches: [patch('client/epochs/succession', 'must(failed === undefined,', 'must(certificate !== failed,')],
+    patches: [patch('client/epochs/verify-succession', 'must(failed === undefined,', 'must(certificate !== failed,')],
     killers: [test('client/epochs/succession', 'signed by fewer than a quorum does not hold')],
   },
 ];

@@ -27,6 +27,7 @@ import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
+import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
@@ -68,6 +69,7 @@ export const MUTANTS = [
   ...SLOW_SUPPLIERS,
   ...EPOCHS,
   ...SWARM_KEY,
+  ...RECOVERY,
   ...BALLOT_LOG,
   ...BALLOTS,
   ...OUTCOMES,

@@ -125,7 +125,7 @@ export const TICKET_RULES = [
     name: 'ticket-resource-shared',
     section: '15',
     rule: 'An exclusive resource has at most one started ticket.',
-    patches: [patch('shared-state/tickets/ticket-registry', '!exclusive && !other.exclusive', '!exclusive')],
+    patches: [patch('shared-state/tickets/ticket-registry', '[this.running, this.runningExclusive]', '[this.running]')],
     killers: [test('shared-state/tickets/lifecycle', 'with a started deploy gives a pay of web: RESOURCE_BUSY')],
   },
   {

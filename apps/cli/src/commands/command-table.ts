@@ -28,6 +28,7 @@ export const COMMAND_MODULES: readonly CommandModule[] = [
   { names: ['state'], load: async () => (await import('./state/state')).registerState },
   { names: ['ticket'], load: async () => (await import('./tickets/ticket')).registerTicket },
   { names: ['verify'], load: async () => (await import('./audit/verify')).registerVerify },
+  { names: ['snapshot'], load: async () => (await import('./audit/snapshot')).registerSnapshot },
   { names: ['epochs'], load: async () => (await import('./audit/epochs')).registerEpochs },
   { names: ['evidence'], load: async () => (await import('./audit/evidence')).registerEvidence },
   { names: ['log'], load: async () => (await import('./audit/log')).registerLog },

@@ -68,7 +68,7 @@ export const MEMBERSHIP_HELP: Readonly<Record<string, CommandHelp>> = {
     examples: {
       'Sign that the swarm in new-genesis.json continues the old swarm.':
         'concordat sign-succession --genesis old-genesis.json --successor new-genesis.json \\\n' +
-        '  --operator-key operator.json --out succession.json',
+        '  --snapshot last.snapshot --operator-key operator.json --out succession.json',
     },
   },
 };

@@ -50,6 +50,25 @@ export const AUDIT_HELP: Readonly<Record<string, CommandHelp>> = {
       'Verify an evidence file offline.': 'concordat evidence --file evidence.json',
     },
   },
+  snapshot: {
+    summary: 'Back up the whole shared state, with its proof',
+    examples: { 'Save a snapshot.': 'concordat snapshot save swarm.snapshot' },
+    subcommands: {
+      [UNGROUPED]: {
+        save: {
+          summary: 'Save a snapshot, also without a quorum',
+          examples: {
+            'Save the data of one surviving member.':
+              'concordat snapshot save last.snapshot --server http://127.0.0.1:8003',
+          },
+        },
+        verify: {
+          summary: 'Verify a snapshot offline',
+          examples: { 'Verify a saved snapshot.': 'concordat snapshot verify swarm.snapshot' },
+        },
+      },
+    },
+  },
   epochs: {
     summary: 'Show and verify the history of the member table',
     examples: { 'Save the epoch chain for offline verification.': 'concordat epochs --out epochs.json' },

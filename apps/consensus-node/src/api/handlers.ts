@@ -11,6 +11,7 @@ import { LogHeadsApi } from './log-heads-api';
 import { MembershipApi } from './membership-api';
 import { NodeApi } from './node-api';
 import { RelayApi } from './relay-api';
+import { SnapshotApi } from './snapshot-api';
 import { stateHandlers } from './state-handlers';
 import { clusterStatusAnswer, healthAnswer } from './status-answers';
 import { SwarmKeyApi } from './swarm-key-api';
@@ -24,6 +25,7 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
   const swarmKey = new SwarmKeyApi(member);
   const ballots = new BallotsApi(member);
   const logs = new LogHeadsApi(member);
+  const snapshots = new SnapshotApi(member);
   const demo = new DemoRunner();
   return {
     propose: (request, { header }) => proposals.propose(request, header('traceparent')),
@@ -43,6 +45,8 @@ export function memberHandlers(member: MemberPort, operator?: LocalOperator): Ha
     },
     get_cluster_status: () => clusterStatusAnswer(member),
     get_certified_state: () => membership.certified(),
+    get_snapshot: () => snapshots.offer(),
+    list_snapshot_records: (request) => snapshots.records(request),
     list_epochs: ({ after, limit }) => epochChainToJson(member.epochs, member.swarmId, after as Epoch, limit),
     confirm_epoch: ({ nonce, epoch }) =>
       epoch === undefined

@@ -130,6 +130,11 @@ export const LOCAL = {
    */
   NEXT_KEY_FILE: path,
   /**
+   * In a successor swarm, the snapshot from which the genesis was created. If empty, `predecessor.snapshot` next to the
+   * genesis. A member needs the file until its first stable checkpoint.
+   */
+  SNAPSHOT_FILE: path,
+  /**
    * How the vote log is synced to disk. `async`: in the background. `sync`: blocking the event loop. `auto`: like
    * `sync` as long as a sync takes less than 2 ms, otherwise like `async`.
    */
@@ -202,6 +207,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   APPROVE_PROPOSALS: 'true',
   JOIN: 'false',
   NEXT_KEY_FILE: '',
+  SNAPSHOT_FILE: '',
   LOCAL_OPERATOR_KEY_FILE: '',
   GROUP_COMMIT: 'auto',
   LOG_LEVEL: 'info',

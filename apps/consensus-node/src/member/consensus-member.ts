@@ -49,6 +49,7 @@ import { buildGateway } from './build-gateway';
 import { buildSweeper } from './build-sweeper';
 import { createRuntime, type MemberRuntime, memberIndexOf } from './epoch-runtime';
 import { canHandOn, Regroup } from './hand-on';
+import { type SnapshotBase, withInitialState } from './initial-state';
 import { type MemberOptions, type MemberPort, type ViewCounts } from './member-port';
 import { BusNetwork, checkBroker, createRelay, packerOf } from './network-port';
 import { sampleMetrics } from './sample-metrics';
@@ -118,6 +119,7 @@ export class ConsensusMember implements MemberPort {
     last: DecisionRecord | undefined,
     readonly timeOrigin: LogTimeOrigin,
     savedTimes: SavedTimes,
+    private initial: SnapshotBase | undefined,
   ) {
     const { identity, settings, folder, bus, metrics, logger } = options;
     const { nodeId, swarmId, genesis } = identity;
@@ -214,14 +216,15 @@ export class ConsensusMember implements MemberPort {
   static async open(options: MemberOptions): Promise<ConsensusMember> {
     const { identity, folder, bus } = options;
     const { genesis, keys } = identity;
-    const start = await recoverFolder(folder, {
+    const recovered = await recoverFolder(folder, {
       genesis: genesis.table,
       memberIndexOf: (each) => memberIndexOf(each, keys),
     });
+    const { start, initial } = withInitialState(recovered, genesis, options.settings.local);
     checkBroker(bus, start.epochs.limits);
     const [last] = await folder.decisions.recent(1);
     const savedTimes = await SavedTimes.open(new LeaseTimesFile(folder.folder, identity.swarmId), options.logger);
-    return new ConsensusMember(options, start, last, await LogTimeOrigin.find(folder.decisions), savedTimes);
+    return new ConsensusMember(options, start, last, await LogTimeOrigin.find(folder.decisions), savedTimes, initial);
   }
 
   /** This member's index in the current member table, or OBSERVER if it is not listed. */
@@ -306,6 +309,10 @@ export class ConsensusMember implements MemberPort {
 
   stableCheckpoint(): CheckpointCertificate | undefined {
     return this.host.runtime.replica.stableCheckpoint();
+  }
+
+  snapshotBase(): SnapshotBase | undefined {
+    return this.host.runtime.replica.stableState() ?? this.initial;
   }
 
   waitingEnvelope(id: Digest): Envelope | undefined {
@@ -403,6 +410,7 @@ export class ConsensusMember implements MemberPort {
       monotonicMs: () => systemClock.monotonicMs(),
       onStable: (sequence) => {
         this.swarmKeys.onStable();
+        if (this.initial !== undefined && this.snapshotBase() !== this.initial) this.initial = undefined;
         this.retention.onStable(sequence, () => this.host.retained());
       },
       onBallots: () => this.ballots.wake(),

@@ -40,6 +40,7 @@ import { type MemberState } from '../state/member-state';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
 import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
+import { type SnapshotBase } from './initial-state';
 
 /** The number of failed views in the current epoch. */
 export interface ViewCounts {
@@ -105,6 +106,8 @@ export interface MemberPort {
   logHeads(): LogHeadsView;
   /** Returns the latest stable checkpoint in the current epoch, or undefined before the first. */
   stableCheckpoint(): CheckpointCertificate | undefined;
+  /** Returns the newest state of this member that a certificate or the genesis proves. */
+  snapshotBase(): SnapshotBase | undefined;
   /** The events for watchers of this member. */
   readonly live: LiveEvents;
   /**

@@ -331,6 +331,10 @@ export class FakeMember implements MemberPort {
   /** The latest stable checkpoint of this epoch. */
   stable: CheckpointCertificate | undefined;
 
+  snapshotBase(): ReturnType<MemberPort['snapshotBase']> {
+    return { bytes: new Uint8Array(0), pages: undefined };
+  }
+
   stableCheckpoint(): CheckpointCertificate | undefined {
     return this.stable;
   }

@@ -57,6 +57,8 @@ class Session:
         self.id = self._requests.id
         self._leases = Leases(self._requests.run, request_lifetime)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
+        predecessor = genesis.get("predecessor") if genesis else None
+        self.origin_id: str = predecessor["origin_id"] if predecessor else self.swarm_id
         self.waiters = Waiters(self)
         # Counts the calls of `close`, so that a waiter whose lease was ended by `close` does not queue again.
         self.closings = 0

@@ -54,6 +54,11 @@ class Tickets:
         """The swarm id in hexadecimal, or "" without a genesis."""
         return self._session().swarm_id
 
+    @property
+    def origin_id(self) -> str:
+        """The id under which ticket stores keep their records: `swarm_id`, or in a successor the first swarm's id."""
+        return self._session().origin_id
+
     def request(
         self,
         kind: str,

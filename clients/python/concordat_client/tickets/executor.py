@@ -365,7 +365,7 @@ def with_ticket(
             if cost is not None:
                 check_integer("cost", price)
             action = _Action(kind, resource(copied) if callable(resource) else resource, copied, salt, price)
-            access = StoreAccess(store, swarm.tickets.swarm_id, id_of(ticket), timeout, wait)
+            access = StoreAccess(store, swarm.tickets.origin_id, id_of(ticket), timeout, wait)
             return _Attempt(swarm.tickets, access, action, clock_error).run(effect)
 
         return call

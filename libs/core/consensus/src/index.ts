@@ -8,7 +8,7 @@ export type {
   StateMachine,
 } from './modules/module';
 export { resultsOf, type BatchResults, type EnvelopeResults } from './modules/results';
-export { epochToResume, sharedRootOf } from './state-layout';
+export { epochToResume, sharedRootOf, stateTreeOf } from './state-layout';
 export {
   NOTHING_RECOVERED,
   type RecoveredState,

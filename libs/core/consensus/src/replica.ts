@@ -143,6 +143,8 @@ export interface CommittedBlock {
 export interface StableState {
   readonly certificate: CheckpointCertificate;
   readonly shape: StateShape;
+  /** The encoded state, which refers to `pages`. */
+  readonly bytes: Uint8Array;
   readonly pages: Version | undefined;
 }
 

@@ -25,6 +25,7 @@ export type HashPurpose =
   | 'change'
   | 'state'
   | 'state-page'
+  | 'initial-state'
   | 'state-answer'
   | 'ticket-arguments'
   | 'ticket-result'

@@ -131,11 +131,13 @@ export {
   createEpochTable,
   genesisFromJson,
   genesisToJson,
+  originId,
   swarmId,
   type Genesis,
   type MemberOptions,
   type TableOptions,
 } from './epochs/genesis';
+export { PREDECESSOR_SNAPSHOT, type Predecessor } from './epochs/predecessor';
 export { Epochs } from './epochs/epochs';
 export { checkEpochChange, type EpochChange } from './epochs/epoch-change';
 export { noOutcomes, OUTCOME_NAMES, OUTCOMES, type Outcome, type OutcomeName } from './log/outcomes';

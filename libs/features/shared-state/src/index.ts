@@ -36,6 +36,7 @@ export {
   type StepResult,
 } from './results';
 export { SharedState, type StateView, type Usage } from './shared-state';
+export { type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
 export { TICKET_BOUNDS } from './tickets/bounds';
 export { fullestBudgets } from './tickets/fullest';

@@ -14,6 +14,7 @@ import {
 } from '@concordat/local-swarm';
 import { equalBytes, type Genesis, isId, needsBlsKeys, type SignatureScheme, swarmId } from '@concordat/protocol';
 import {
+  checkSnapshotStart,
   createGenesis,
   createMemberKeys,
   genesisText,
@@ -71,6 +72,7 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
   const there = genesisIn(out);
   if (there !== undefined) {
     checkFounding(out, there, founding);
+    checkSnapshotStart(out, founding, there, 'choose another --out');
     return there;
   }
   const operatorThreshold = foundingThreshold(founding);
@@ -88,6 +90,7 @@ export function foundSwarm(files: Files, out: string, founding: Founding): Genes
   const genesis = createGenesis({
     ...{ swarm, members, scheme, operators, operatorThreshold, guards, ...settings },
     ...(f === undefined ? {} : { f }),
+    predecessor: founding.predecessor,
   });
   const genesisFile = join(out, 'operator', 'genesis.json');
   files.make(genesisFile, () => genesisText(genesis));

@@ -100,6 +100,7 @@ export const ERRORS = {
     'Changes up to revision `details.compacted` were discarded. List again, then watch from the revision of the list.',
   ],
   DECISIONS_GONE: [410, 'The member stores only decisions from sequence `details.oldest` onward. Try another member.'],
+  SNAPSHOT_GONE: [410, 'The member no longer has a part of this snapshot. Start again, or try another member.'],
   ANSWER_TOO_LARGE: [413, 'The transaction would read more than 256 KiB. Nothing was changed.'],
   PAYLOAD_TOO_LARGE: [413, 'The request exceeds the size limit.'],
   URI_TOO_LONG: [414, 'A segment of the URL path is longer than 256 characters.'],

@@ -10,6 +10,7 @@ import { PAGE } from './operations/page';
 import { GUARD, PROCESS } from './operations/process';
 import { PROPOSALS } from './operations/proposals';
 import { PROTECTION, THREATS } from './operations/protection';
+import { SNAPSHOTS } from './operations/snapshots';
 import { STATE } from './operations/state';
 import { EPOCH_CONFIRMATION, EPOCHS, SWARM } from './operations/swarm';
 import { SWARM_KEY } from './operations/swarm-key';
@@ -23,6 +24,7 @@ export const OPERATIONS = {
   ...SWARM,
   ...EPOCHS,
   ...EPOCH_CONFIRMATION,
+  ...SNAPSHOTS,
   ...MEMBERS,
   ...CHANGES,
   ...SWARM_KEY,

@@ -131,12 +131,11 @@ export {
   certifiedState,
   signSuccession,
   SUCCESSION_FORMAT,
-  verifySuccession,
-  verifySuccessionText,
   type CertifiedState,
   type Succession,
   type SuccessionProof,
 } from './epochs/succession';
+export { verifySuccession, verifySuccessionText } from './epochs/verify-succession';
 export { parseResponse } from './json/value-texts';
 export { verifierPrimitives } from '@concordat/crypto';
 export { portablePrimitives, type PortablePrimitives } from '@concordat/crypto/portable';

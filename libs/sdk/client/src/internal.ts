@@ -6,3 +6,14 @@ export { isInDoubt, isWrite } from './swarm/write-outcome';
 export { quickFetch } from './swarm/links/local-fetch';
 export { createStateClient, type StateClient } from './swarm/state-client';
 export { pendingMessage } from './changes/approvals';
+export { provenEpochs } from './epochs/epoch-chain';
+export {
+  addSuccessionSignature,
+  draftSuccession,
+  JOINT_SUCCESSION_FORMAT,
+  type JointSuccession,
+} from './epochs/succession';
+export { examineSuccession, genesisIn, provenCheckpoint, type SuccessionStatus } from './epochs/verify-succession';
+export { Fields } from './json/json-fields';
+export { must, verdictOf } from './verdict';
+export { certificateVerifier } from './verifier';

@@ -14,6 +14,7 @@ import {
   type Genesis,
   type LeaderElection,
   type MemberOptions,
+  type Predecessor,
   type SignatureScheme,
   type TableGuard,
 } from '@concordat/protocol';
@@ -50,6 +51,8 @@ export function createGenesis(options: {
   readonly batchBytesMax?: number;
   /** Whether `concordat attack` may be used against this swarm. */
   readonly local?: boolean;
+  /** Set for a successor that starts from a snapshot. */
+  readonly predecessor?: Predecessor | undefined;
 }): Genesis {
   const { swarm, members, scheme, f, operators = [], engine = 'pbft' } = options;
   const { certificateForm = 'signature-list', thresholdKey = false } = options;
@@ -71,7 +74,13 @@ export function createGenesis(options: {
       ...(batchBytesMax === undefined ? {} : { batchBytesMax }),
     });
     const random = digest(toHex(randomBytes(32)));
-    return { swarm, random, table, ...(options.local === true ? { local: true } : {}) };
+    return {
+      swarm,
+      random,
+      table,
+      ...(options.local === true ? { local: true } : {}),
+      ...(options.predecessor && { predecessor: options.predecessor }),
+    };
   } catch (thrown) {
     if (thrown instanceof EpochTableError) throw usageError(`${thrown.message}.`, { cause: thrown });
     throw thrown;

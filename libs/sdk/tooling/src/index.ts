@@ -30,6 +30,7 @@ export { offlineEnvironment } from './offline-environment';
 export { renderTable } from './render-table';
 export type { Progress, Reporter } from './reporter';
 export { sha256 } from './sha256';
+export { checkSnapshotStart, keepSnapshot, type SnapshotStart } from './snapshot-start';
 export { cellText, oneLine, renderFields, shortened } from './table';
 export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from './user-cache';

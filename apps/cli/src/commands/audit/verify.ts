@@ -1,5 +1,6 @@
 import { type CompactProof, type DecisionProof, type DecisionVerdict, type StableProof } from '@concordat/client';
 import { JsonText } from '@concordat/protocol';
+import { isSnapshotFile } from '@concordat/recovery';
 import {
   checkDecisionText,
   readChain,
@@ -7,7 +8,6 @@ import {
   readSwarmKey,
   readText,
   renderFields,
-  usageError,
   type ExitCode,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
@@ -26,12 +26,12 @@ import { maxEpochAgeOption } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
 import { checkKeyProof, isKeyProof, printKeyProof } from '../../state/key-proof-check';
-import { checkSuccession, isSuccession } from '../../verification/succession-check';
+import { isSuccession, verifySuccessionFile } from '../../verification/succession-check';
 import { checkSignedText } from '../../verification/swarm-key-check';
 import { checkReceipt, isReceipt, printReceipt } from '../../ticket/receipt-check';
 import { printRecordVerdict } from '../coordination/ballot';
 import { printEvidenceVerdict } from './evidence';
-import { printSuccessionVerdict } from '../membership/sign-succession';
+import { checkSnapshot, printSnapshot, trustIn } from '../../snapshot/snapshot-check';
 
 interface VerifyOptions extends ServerOptions, PinOptions {
   readonly genesis: string;
@@ -48,11 +48,11 @@ export function registerVerify(program: Command, session: Session): void {
   program
     .command('verify')
     .description(
-      'Verify a signed file offline, against a trusted genesis: a decision certificate, a ticket receipt, a state proof, evidence, a ballot record or a succession.',
+      'Verify a signed file offline, against a trusted genesis: a decision certificate, a ticket receipt, a state proof, evidence, a ballot record, a snapshot or a succession.',
     )
     .argument(
       '<file>',
-      'file written by `decide --cert`, `ticket receipt`, `state get --proof`, `evidence --out FILE.json`, `ballot tally --out` or `sign-succession`',
+      'file written by `decide --cert`, `ticket receipt`, `state get --proof`, `evidence --out FILE.json`, `ballot tally --out`, `snapshot save` or `sign-succession`',
     )
     .addOption(genesisOption('trusted genesis file'))
     .option(
@@ -73,11 +73,12 @@ export function registerVerify(program: Command, session: Session): void {
 
 async function verify(file: string, options: VerifyOptions, session: Session): Promise<ExitCode> {
   const { epochs, maxEpochAge, swarmKey } = options;
-  const [text, genesis] = [readText(file, 'certificate'), readGenesisFile(options.genesis)];
   const pin = pinOf(options, session);
-  if (isSuccession(text) && pin !== undefined)
-    throw usageError('a succession cannot be verified against a pinned epoch: omit the pin.');
-  if (isSuccession(text)) return printSuccessionVerdict(checkSuccession(text, genesis, maxEpochAge), session);
+  if (isSnapshotFile(file)) {
+    return printSnapshot(checkSnapshot(file, trustIn(readGenesisFile(options.genesis), { maxEpochAge, pin })), session);
+  }
+  const [text, genesis] = [readText(file, 'certificate'), readGenesisFile(options.genesis)];
+  if (isSuccession(text)) return verifySuccessionFile(text, genesis, options, session);
   const inputs = {
     across: { maxEpochAge, pin, ...(epochs === undefined ? {} : { chain: readChain(epochs) }) },
     ...(swarmKey === undefined ? {} : { swarmKey: readSwarmKey(swarmKey) }),

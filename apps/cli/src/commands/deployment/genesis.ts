@@ -37,6 +37,7 @@ import {
 } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
+import { snapshotOptions } from '../../arguments/snapshot-options';
 import { type Session } from '../../session';
 import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
@@ -64,7 +65,7 @@ interface GenesisOptions extends SwarmForm, OperatorForm {
  * `--keys` directory.
  */
 export function registerGenesis(program: Command, session: Session): void {
-  operatorFormOptions(swarmFormOptions(program.command('genesis')))
+  operatorFormOptions(snapshotOptions(swarmFormOptions(program.command('genesis')), session))
     .description("Create a genesis: the public file that lists a swarm's first members, operators and settings.")
     .option('--swarm <id>', 'name of the swarm', subjectToken, 'local')
     .option('--nodes <n>', 'generate this many members, named node-0, node-1, ...; requires --keys', integer(1, 1024))

@@ -5,6 +5,7 @@ import { provision, type ProvisionOptions } from '@concordat/provisioning';
 import { commandLine, CONTEXT_FILE, EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { hostName, integer, names, subjectToken } from '../../arguments/options';
+import { snapshotOptions } from '../../arguments/snapshot-options';
 import { type Session } from '../../session';
 import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
@@ -16,7 +17,7 @@ const DEFAULT_SERVERS = ['nats-0', 'nats-1', 'nats-2'];
  * the machine where it runs.
  */
 export function registerProvision(program: Command, session: Session): void {
-  operatorFormOptions(swarmFormOptions(program.command('provision')))
+  operatorFormOptions(snapshotOptions(swarmFormOptions(program.command('provision')), session))
     .description(
       'Generate the keys, TLS certificates and broker permissions for a whole swarm, with one directory for each identity.',
     )

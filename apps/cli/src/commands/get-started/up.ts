@@ -14,6 +14,7 @@ import { type Command, Option } from 'commander';
 import { accessOf } from '../../discovery/broker';
 import { checkWorkingDirectoryBytes } from '../../arguments/input-encoding';
 import { integer, natsUrl, subjectToken } from '../../arguments/options';
+import { snapshotOptions } from '../../arguments/snapshot-options';
 import { operatorFormOptions, warnOfThresholdOne } from '../../arguments/operator-form-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
 import { rememberSwarm } from '../../discovery/known-swarms';
@@ -29,7 +30,7 @@ const DEFAULT_PORT = Number(new URL(DEFAULTS.member).port);
 
 /** Registers `concordat up`, which runs a local swarm until Ctrl-C, SIGTERM or `concordat down`. */
 export function registerUp(program: Command, session: Session, system?: SupervisorSystem): void {
-  operatorFormOptions(swarmFormOptions(program.command('up')))
+  operatorFormOptions(snapshotOptions(swarmFormOptions(program.command('up')), session))
     .description(
       'Start a swarm on this machine: a nats-server, the members and the guards, each as a separate process. Runs until Ctrl-C or `concordat down`, and keeps its data for the next start.',
     )

@@ -1,36 +1,61 @@
-import { writeFileSync } from 'node:fs';
-import { type CertifiedState, type DecisionRefusal, signSuccession, type SuccessionProof } from '@concordat/client';
-import { signatureSuite } from '@concordat/crypto';
+import { existsSync } from 'node:fs';
 import {
+  CertificateError,
+  type CertifiedState,
+  type EpochChainJson,
+  signSuccession,
+  type Succession,
+} from '@concordat/client';
+import {
+  addSuccessionSignature,
+  draftSuccession,
+  examineSuccession,
+  JOINT_SUCCESSION_FORMAT,
+  type JointSuccession,
+  must,
+  type SuccessionStatus,
+} from '@concordat/client/internal';
+import { nativeHash, signatureSuite } from '@concordat/crypto';
+import { type KeySigner } from '@concordat/guards';
+import { type Genesis, swarmId } from '@concordat/protocol';
+import { initialStateFor, readSnapshot, type Snapshot } from '@concordat/recovery';
+import {
+  cellText,
   CliError,
   EXIT,
   fetchChain,
+  hasFormat,
   messageOf,
   primitivesOf,
   readGenesisFile,
+  readJson,
   readMemberKey,
-  renderFields,
+  readText,
+  replaceFile,
   systemCode,
   usageError,
   type ExitCode,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
-import { genesisOption } from '../../discovery/parts';
+import { pinOf, pinOption } from '../../arguments/epoch-pin';
 import { maxEpochAgeOption } from '../../arguments/options';
+import { genesisOption } from '../../discovery/parts';
 import { apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session } from '../../session';
-import { checkSuccession } from '../../verification/succession-check';
+import { serverOption, type Session } from '../../session';
+import { checkNotInFuture } from '../../snapshot/found-successor';
+import { onSnapshot, trustIn } from '../../snapshot/snapshot-check';
+import { describeSuccession, knownChains, type KnownEpochOptions, pinsOf } from '../../verification/succession-check';
 
-interface SucceedOptions extends ServerOptions {
+interface SucceedOptions extends KnownEpochOptions {
   readonly genesis: string;
   readonly successor: string;
+  readonly snapshot?: string;
   readonly operatorKey: string;
-  readonly maxEpochAge: number;
   readonly out: string;
 }
 
 /**
- * Registers `concordat sign-succession`, with which an operator declares that a new swarm continues a swarm that has
+ * Registers `concordat sign-succession`, with which operators declare that a new swarm continues a swarm that has
  * permanently lost its quorum.
  */
 export function registerSignSuccession(program: Command, session: Session): void {
@@ -38,50 +63,106 @@ export function registerSignSuccession(program: Command, session: Session): void
     .command('sign-succession')
     .alias('succeed')
     .description(
-      "Recover after a swarm has permanently lost its quorum. The command signs a statement, with an operator's key, that a new swarm continues from the old swarm's last certified state.",
+      "Sign that a new swarm continues a swarm that has permanently lost its quorum. The old swarm's operators run this command in turn on the same file, each with their own key. It exits with 6 until their number reaches the threshold.",
     )
     .requiredOption('--successor <file>', 'genesis file of the new swarm')
     .requiredOption('--operator-key <file>', "private key file of one of the old swarm's operators")
-    .requiredOption('--out <file>', 'file to write the signed succession to; must not exist')
+    .requiredOption('--out <file>', 'succession file to create, or to add the signature to')
+    .option('--snapshot <file>', 'snapshot from which the new swarm starts; with it, no member is needed')
+    .option('--epochs <file>', "the old swarm's epoch chain, if it is newer than the snapshot")
     .addOption(genesisOption('genesis file of the old swarm'))
     .addOption(maxEpochAgeOption())
+    .addOption(pinOption())
     .addOption(serverOption())
-    .action(session.action((options: SucceedOptions) => succeed(options, session)));
+    .action(session.action((options: SucceedOptions) => succeed(options, session).catch(refuse)));
+}
+
+function refuse(thrown: unknown): never {
+  if (!(thrown instanceof CertificateError)) throw thrown;
+  throw new CliError(EXIT.no, 'SUCCESSION_REFUSED', `the succession would not be valid: ${cellText(thrown.message)}.`);
 }
 
 async function succeed(options: SucceedOptions, session: Session): Promise<ExitCode> {
   const { maxEpochAge, out } = options;
-  const [genesis, successor] = [readGenesisFile(options.genesis), readGenesisFile(options.successor)];
+  const genesis = readGenesisFile(options.genesis);
+  const successor = readGenesisFile(options.successor);
   const { scheme, publicKey, privateKey } = readMemberKey(options.operatorKey);
-  const api = apiOf(options, session);
-  const epochs = await fetchChain(api, genesis, maxEpochAge);
-  const state = { epochs, ...((await api.call('get_certified_state')) as CertifiedState) };
-  const signer = { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) };
-  const text = `${JSON.stringify(signSuccession(state, successor, primitivesOf(genesis), signer), undefined, 2)}\n`;
-  const verdict = checkSuccession(text, genesis, maxEpochAge);
-  if (!verdict.holds)
-    throw new CliError(EXIT.no, 'SUCCESSION_REFUSED', `the succession would not be valid: ${verdict.reason}.`);
+  const primitives = primitivesOf(genesis);
+  const snapshot = snapshotFor(successor, genesis, options);
+  const chains = [...(await knownChains(genesis, options, session)), ...(snapshot ? [snapshot.chain] : [])];
+  let draft = draftIn(out);
+  if (draft === undefined) {
+    const { chain, certified } = snapshot ?? (await fromMember(genesis, options, session));
+    const longest = chains.reduce((best, each) => (each.changes.length > best.changes.length ? each : best), chain);
+    draft = draftSuccession(longest, certified, successor);
+  }
+  const before = examineSuccession(draft, genesis, primitives, { maxEpochAge });
+  must(
+    before.successor_id === swarmId(nativeHash, successor),
+    `${out} names another successor, ${before.successor_id}`,
+  );
+  for (const pin of pinsOf(chains, genesis, pinOf(options, session)))
+    examineSuccession(draft, genesis, primitives, { maxEpochAge, pin });
+  const signed = sign(draft, before, { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) });
+  const status = examineSuccession(signed, genesis, primitives, { maxEpochAge });
   try {
-    writeFileSync(out, text, { flag: 'wx' });
+    replaceFile(out, `${JSON.stringify(signed, undefined, 2)}\n`, 0o644);
   } catch (thrown) {
     throw usageError(`${out} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
   }
-  return printSuccessionVerdict(verdict, session);
+  return printStatus(status, out, session);
 }
 
-/** Prints the result of verifying a succession, and returns the matching exit code. */
-export function printSuccessionVerdict(verdict: SuccessionProof | DecisionRefusal, { output }: Session): ExitCode {
-  if (!verdict.holds) {
-    output.result(verdict, () => `The succession is invalid: ${verdict.reason}.`);
-    return EXIT.no;
-  }
-  const { successor, ...fields } = verdict;
-  output.result({ ...fields, successor: successor.swarm }, () =>
-    renderFields([
-      ['swarm', `${verdict.swarm} (${verdict.swarm_id})`],
-      ['last certified', `sequence ${verdict.sequence}, state ${verdict.state_digest}`],
-      ['successor', `${successor.swarm} (${verdict.successor_id})`],
-    ]),
-  );
-  return EXIT.done;
+/** Reads the snapshot, and checks that the successor starts from it. An operator must not sign an unchecked state. */
+function snapshotFor({ predecessor }: Genesis, genesis: Genesis, options: SucceedOptions): Snapshot | undefined {
+  const { snapshot: file, successor, maxEpochAge } = options;
+  if (file === undefined && predecessor === undefined) return undefined;
+  if (file === undefined)
+    throw usageError(`the swarm of ${successor} starts from a snapshot: pass that file with --snapshot.`);
+  if (predecessor === undefined)
+    throw usageError(`the swarm of ${successor} starts with an empty state: create it with --from-snapshot ${file}.`);
+  return onSnapshot(file, () => {
+    const snapshot = readSnapshot(file, trustIn(genesis, { maxEpochAge }));
+    checkNotInFuture(predecessor.stoppedAt, snapshot);
+    initialStateFor(predecessor, snapshot);
+    return snapshot;
+  });
+}
+
+/** Returns the unverified succession that other operators have begun, or undefined if the file does not exist. */
+function draftIn(file: string): JointSuccession | undefined {
+  if (!existsSync(file)) return undefined;
+  if (hasFormat(readText(file, 'succession'), JOINT_SUCCESSION_FORMAT))
+    return readJson(file, 'succession') as JointSuccession;
+  throw usageError(`${file} exists, and is not a succession that takes more signatures: choose another --out.`);
+}
+
+async function fromMember(
+  genesis: Genesis,
+  options: SucceedOptions,
+  session: Session,
+): Promise<{ readonly chain: EpochChainJson; readonly certified: CertifiedState }> {
+  const api = apiOf(options, session);
+  const { epoch, checkpoint } = (await api.call('get_certified_state')) as CertifiedState;
+  return { chain: await fetchChain(api, genesis, options.maxEpochAge), certified: { epoch, checkpoint } };
+}
+
+/** Signs in the format with one signature where that is enough, because older releases verify only that format. */
+function sign(draft: JointSuccession, status: SuccessionStatus, operator: KeySigner): Succession | JointSuccession {
+  const { epochs, certified, signatures } = draft;
+  const { threshold, successor } = status;
+  return threshold === 1 && successor.predecessor === undefined && certified !== null && signatures.length === 0
+    ? signSuccession({ epochs, ...certified }, successor, { hash: nativeHash }, operator)
+    : addSuccessionSignature(draft, status, operator);
+}
+
+function printStatus({ unsigned, ...content }: SuccessionStatus, file: string, { output }: Session): ExitCode {
+  const lacking = content.threshold - content.signed_by.length;
+  const holds = lacking <= 0;
+  const next = holds
+    ? 'The succession is complete.'
+    : `Pass ${file} on: ${lacking} more of ${unsigned.join(', ')} must run the same command.`;
+  const value = { holds, ...content, successor: content.successor.swarm, ...(!holds && { unsigned }) };
+  output.result(value, () => `${describeSuccession(content)}\n${next}`);
+  return holds ? EXIT.done : EXIT.pending;
 }

@@ -5,6 +5,7 @@ import { type FoundingTerms, foundParty, initParty, PartyFolder, readPublicFile 
 import { CONTEXT_FILE, type ExitCode, readGenesisFile, shellWord } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
+import { snapshotOptions } from '../../arguments/snapshot-options';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
 import { type Session } from '../../session';
 import { dirOption, type DirOptions } from './dir-option';
@@ -39,7 +40,7 @@ export function registerFounding(party: Command, session: Session): void {
     .option('--no-guards', 'run no guards')
     .addOption(dirOption())
     .action(session.action((name: string, options: InitOptions) => init(name, options, session)));
-  swarmFormOptions(party.command('found'))
+  snapshotOptions(swarmFormOptions(party.command('found')), session, { isJoint: true })
     .description(
       "Build the genesis from all parties' public files, and write this party's settings, NATS configuration and context. Parties that pass the same files and options get the same genesis.",
     )

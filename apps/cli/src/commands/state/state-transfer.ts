@@ -1,15 +1,20 @@
+import { createWriteStream } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
 import { type StateClient } from '@concordat/client/internal';
-import { CliError, EXIT, usageError, type ExitCode } from '@concordat/tooling';
-import { type Command } from 'commander';
+import { CliError, EXIT, messageOf, systemCode, usageError, type ExitCode } from '@concordat/tooling';
+import { type Command, Option } from 'commander';
 import { type Session } from '../../session';
+import type { ExportedKeys } from '../../snapshot/snapshot-keys';
 import { toCliError, stateOptions, type StateOptions, withSwarm } from '../../state/connection';
-import { check, readSaved, sourceName, STANDARD_INPUT, writeOut } from '../../state/user-input';
+import { check, readSaved, sourceName, STANDARD_INPUT } from '../../state/user-input';
 import { groupsOf, type Pair, readImport } from '../../state/import-file';
 import { atOneRevision } from '../../state/listing';
 import { TtlLeases } from '../../state/ttl-leases';
 
 interface ExportOptions extends StateOptions {
   readonly out?: string;
+  readonly snapshot?: string;
+  readonly requireQuorum?: boolean;
 }
 
 interface ImportOptions extends StateOptions {
@@ -28,9 +33,15 @@ const IN_FLIGHT = 8;
 /** Registers `concordat state export` and `import`, which transfer keys as JSON lines. */
 export function registerStateTransfer(state: Command, session: Session): void {
   stateOptions(state.command('export'))
-    .description('Export the keys under a prefix as JSON lines. The export is a consistent snapshot of one revision.')
+    .description(
+      'Export the keys under a prefix as JSON lines, all at one revision. Without a quorum, the keys come from a single member: they are verified, but may be out of date.',
+    )
     .argument('[prefix]', 'key prefix; empty for all keys', '')
     .option('--out <file>', 'write to this file instead of standard output')
+    .option('--snapshot <file>', 'read the keys offline, from this file of `concordat snapshot save`')
+    .addOption(
+      new Option('--require-quorum', 'fail unless a quorum confirms that the keys are current').conflicts('snapshot'),
+    )
     .action(session.action((prefix: string, options: ExportOptions) => exportKeys(prefix, options, session)));
   stateOptions(state.command('import'))
     .description(
@@ -42,24 +53,49 @@ export function registerStateTransfer(state: Command, session: Session): void {
     .action(session.action((file: string, options: ImportOptions) => importKeys(file, options, session)));
 }
 
+/** Reads the keys through a quorum if possible, and otherwise from a snapshot. */
+async function readKeys(prefix: string, options: ExportOptions, session: Session): Promise<ExportedKeys> {
+  const { timeoutMs, snapshot, requireQuorum = false } = options;
+  const fromSnapshot = async (): Promise<ExportedKeys> =>
+    (await import('../../snapshot/snapshot-keys')).keysInSnapshot(prefix, options, session);
+  if (snapshot !== undefined) return fromSnapshot();
+  try {
+    return await withSwarm(options, session, (swarm) =>
+      atOneRevision({
+        page: (from) => swarm.state.list(prefix, { timeoutMs, ...from }),
+        changes: (after) => swarm.state.changes(prefix, after, { timeoutMs }),
+      }),
+    );
+  } catch (thrown) {
+    if (requireQuorum || !(thrown instanceof CliError) || thrown.exitCode === EXIT.usage) throw thrown;
+    return fromSnapshot().catch((cause: unknown) => {
+      const message = `${thrown.message} Reading from a single member also failed: ${messageOf(cause)}`;
+      throw new CliError(thrown.exitCode, thrown.code, message, { cause });
+    });
+  }
+}
+
 async function exportKeys(prefix: string, options: ExportOptions, session: Session): Promise<ExitCode> {
   check({ op: 'list', prefix });
-  const { out, timeoutMs } = options;
-  const { revision, entries } = await withSwarm(options, session, (swarm) =>
-    atOneRevision({
-      page: (from) => swarm.state.list(prefix, { timeoutMs, ...from }),
-      changes: (after) => swarm.state.changes(prefix, after, { timeoutMs }),
-    }),
-  );
-  const lines = entries.map(({ key, value, ...rest }) => `${JSON.stringify({ key, value, ...rest })}\n`).join('');
-  const [summary, human] = [{ exported: entries.length, revision }, `${entries.length} exported, revision ${revision}`];
-  if (out === undefined) {
-    session.surroundings.out(session.output.displayed(lines));
-    session.output.event(summary, human);
-  } else {
-    writeOut(out, lines);
-    session.output.result(summary, () => human);
+  const { out } = options;
+  const { revision, entries, warning } = await readKeys(prefix, options, session);
+  let exported = 0;
+  function* lines(): Generator<string> {
+    for (const { key, value, ...rest } of entries) {
+      exported++;
+      yield `${JSON.stringify({ key, value, ...rest })}\n`;
+    }
   }
+  if (out === undefined) for (const line of lines()) session.surroundings.out(session.output.displayed(line));
+  else
+    await pipeline(lines(), createWriteStream(out)).catch((thrown: unknown) => {
+      throw usageError(`${out} cannot be written (${systemCode(thrown) ?? messageOf(thrown)}).`, { cause: thrown });
+    });
+  if (warning !== undefined) session.output.event({ event: 'may_be_stale', message: warning }, `warning: ${warning}`);
+  const summary = { exported, revision, ...(warning !== undefined && { may_be_stale: true }) };
+  const human = `${exported} exported, revision ${revision}`;
+  if (out === undefined) session.output.event(summary, human);
+  else session.output.result(summary, () => human);
   return EXIT.done;
 }
 

@@ -29,6 +29,7 @@ import { isId, type Digest, type Epoch, type Sequence } from '../ids';
 import { BROKER_PAYLOAD_BYTES } from '../transport/broker';
 import { wireLimits } from '../limits';
 import { PROTOCOL_VERSION } from '../protocol-version';
+import { encodePredecessor, predecessorFromJson, predecessorToJson, type Predecessor } from './predecessor';
 import { faultsTolerated, quorumByCount } from './quorum';
 import { Writer } from '../wire';
 
@@ -41,6 +42,8 @@ export interface Genesis {
   readonly table: EpochTable;
   /** Set for a demonstration swarm on one machine. `concordat attack` may use the keys of such a swarm's members. */
   readonly local?: true;
+  /** Set for a successor that starts from a snapshot. */
+  readonly predecessor?: Predecessor;
 }
 
 /**
@@ -55,7 +58,12 @@ export const swarmId = (hash: Hash, genesis: Genesis): Digest =>
     // Append one byte to mark a local swarm. An encoded table determines its own length, so this byte cannot be
     // mistaken for part of a longer table.
     genesis.local === true ? Uint8Array.of(1) : new Uint8Array(0),
+    genesis.predecessor === undefined ? new Uint8Array(0) : encodePredecessor(genesis.predecessor),
   );
+
+/** Returns the id of the first swarm in a line of successions. Ticket ids and fences are unique within that line. */
+export const originId = (hash: Hash, genesis: Genesis): Digest =>
+  genesis.predecessor?.originId ?? swarmId(hash, genesis);
 
 /** A member of a new genesis. By default, it has weight 1, reputation 1 and this release's protocol. */
 export type MemberOptions = Pick<Member, 'nodeId' | 'publicKey'> & Partial<Omit<Member, 'isolated'>>;
@@ -130,17 +138,27 @@ export function createEpochTable({ protocol = PROTOCOL_VERSION, ...options }: Ta
 }
 
 /** Converts a genesis to the JSON of `genesis.json`, with snake_case field names and binary values in base64url. */
-export const genesisToJson = ({ swarm, random, table, local }: Genesis): Record<string, unknown> => ({
+export const genesisToJson = ({ swarm, random, table, local, predecessor }: Genesis): Record<string, unknown> => ({
   format: 'concordat.genesis.v1',
   swarm,
   random,
   ...(local === true ? { local } : {}),
+  ...(predecessor && { predecessor: predecessorToJson(predecessor) }),
   ...settingsToJson(table),
   members: table.members.map(memberToJson),
   ...operatorsToJson(table),
 });
 
-const GENESIS_KEYS = ['format', 'swarm', 'random', 'local', ...SETTING_KEYS, 'members', ...OPERATOR_KEYS];
+const GENESIS_KEYS = [
+  'format',
+  'swarm',
+  'random',
+  'local',
+  'predecessor',
+  ...SETTING_KEYS,
+  'members',
+  ...OPERATOR_KEYS,
+];
 
 /**
  * Parses and validates the JSON value of a `genesis.json` file. Throws an EpochTableError that names the invalid field.
@@ -152,7 +170,7 @@ export function genesisFromJson(value: unknown): Genesis {
   if (!isId(swarm)) throw new EpochTableError('swarm', 'must be [A-Za-z0-9_-]{1,63}');
   const random = textAt(fields, 'random');
   if (!/^[0-9a-f]{64}$/.test(random)) throw new EpochTableError('random', 'must be 64 lower-case hex characters');
-  const { local } = fields;
+  const { local, predecessor } = fields;
   if (local !== undefined && local !== true) throw new EpochTableError('local', 'must be true, or absent');
   const table: EpochTable = {
     epoch: 0 as Epoch,
@@ -165,7 +183,13 @@ export function genesisFromJson(value: unknown): Genesis {
     ...operatorsFromJson(fields),
   };
   checkReadTable(table);
-  return { swarm, random: random as Digest, table, ...(local === true ? { local } : {}) };
+  return {
+    swarm,
+    random: random as Digest,
+    table,
+    ...(local === true ? { local } : {}),
+    ...(predecessor !== undefined && { predecessor: predecessorFromJson(predecessor, table) }),
+  };
 }
 
 /** Returns the size in bytes of a signature in the member table's scheme. */

@@ -23,6 +23,7 @@ import { delegationBytes, type Basis } from '../callers';
 import { encodeStateRequest, type Delegation, type StateRequest } from '../requests';
 import type { Result } from '../results';
 import { SharedState } from '../shared-state';
+import { successorState } from '../successor-state';
 
 const hash = portableHash;
 export const keyOf = (name: string): Uint8Array => hash(asciiBytes(name));
@@ -101,6 +102,13 @@ export class Bench {
     const loaded = versionLoader(hash, (digest) => pages.get(digest))(version.digest);
     this.state = SharedState.read(basisOf(), new Reader(this.bytes()), loaded, this.state.revision);
     if (epoch > 0) this.state.beginEpoch(basisOf(epoch));
+  }
+
+  /** Replaces the state with that of a successor. */
+  succeed(stoppedAt: number): void {
+    const old = { pages: this.state.commit(), limits: this.state.limits };
+    const { counters, pages, revision } = successorState(hash, old, stoppedAt);
+    this.state = SharedState.read(basisOf(), new Reader(counters), pages, revision);
   }
 
   private bytes(): Uint8Array {

@@ -88,6 +88,11 @@ export class TicketBench {
     for (const bench of [this.steady, this.restarting]) bench.restart(this.epoch);
   }
 
+  /** Continues as a successor that starts now. */
+  succeed(): void {
+    for (const bench of [this.steady, this.restarting]) bench.succeed(this.time);
+  }
+
   policy(terms: Partial<PolicyTerms> = {}): Answer {
     return this.run('operator', { op: 'set_policy', ...TERMS, ...terms });
   }

@@ -19,7 +19,7 @@ function at(budget: TicketBudget, time: number): TicketBudget {
 
 /**
  * Stores the budgets, which limit the total cost of tickets (Spec §15.1). The sum of `spent` and `reserved` never
- * exceeds a budget's limit.
+ * exceeds a budget's limit, except through the tickets that a successor inherits (Spec §7.13).
  */
 export class Budgets {
   private readonly items: NamedStore<TicketBudget>;
@@ -75,7 +75,8 @@ export class Budgets {
     this.items.keep(name, { ...budget, reserved: budget.reserved + reserved, spent: budget.spent + spent });
   }
 
-  private get(name: string, time: number): TicketBudget {
+  /** Returns a budget as of `time`. The budget must exist. */
+  get(name: string, time: number): TicketBudget {
     const budget = this.items.get(name);
     invariant(budget !== undefined, 'the budget that a policy names must exist');
     return at(budget, time);

@@ -140,7 +140,8 @@ export class Lifecycle {
   finish(caller: Caller, ticket: Ticket, request: Finish, time: number): Step {
     const { outcome: state, cost = state === 'no_effect' ? 0 : ticket.cost_max, result = null, reason = '' } = request;
     const isExecutor = caller.id === ticket.executor;
-    if (ticket.executor === null) return wrongState(ticket);
+    // A ticket that a successor inherited can be `unsure` without an executor (Spec §7.13).
+    if (ticket.executor === null && ticket.state !== 'unsure') return wrongState(ticket);
     if (!isExecutor && !caller.isOperator)
       return refuse(ticket, 'NOT_PERMITTED', 'only its executor or an operator says what came of a ticket');
     if (ticket.state === state && (state === 'unsure' || ticket.cost === cost)) return { ticket };

@@ -59,7 +59,10 @@ export class TicketRegistry {
   private readonly timedById = new Map<number, Timed>();
   private readonly endedByState = new Map<TicketState, number>();
   private readonly ofRequester = new Map<string, number>();
-  private readonly running = new Map<string, Map<number, Ticket>>();
+  /** The ids of the started and unsure tickets, by resource. */
+  private readonly running = new Map<string, Set<number>>();
+  /** The exclusive ones among them. In a successor, they can share their resource with other unsure tickets. */
+  private readonly runningExclusive = new Map<string, Set<number>>();
 
   constructor(private readonly parts: TicketParts) {
     for (const [storageKey, votes] of parts.store.below(inSpace('open').bytes()))
@@ -101,12 +104,8 @@ export class TicketRegistry {
    */
   blockerOf({ resource, exclusive }: Ticket): number | undefined {
     let oldest: number | undefined;
-    for (const other of this.running.get(resource)?.values() ?? []) {
-      // Neither ticket is exclusive. No other running ticket on this resource can be exclusive either, because an
-      // exclusive ticket always runs alone.
-      if (!exclusive && !other.exclusive) return undefined;
-      oldest = Math.min(oldest ?? other.id, other.id);
-    }
+    const conflicting = exclusive ? this.running : this.runningExclusive;
+    for (const other of conflicting.get(resource) ?? []) oldest = Math.min(oldest ?? other, other);
     return oldest;
   }
 
@@ -202,7 +201,8 @@ export class TicketRegistry {
     this.openById.set(id, ticket);
     this.ofRequester.set(requester, (this.ofRequester.get(requester) ?? 0) + 1);
     if (isRunning(ticket))
-      this.running.set(resource, (this.running.get(resource) ?? new Map<number, Ticket>()).set(id, ticket));
+      for (const index of this.indexesOf(ticket))
+        index.set(resource, (index.get(resource) ?? new Set<number>()).add(id));
     if (state === 'unsure') return;
     const endsAt = ticket.settle_by ?? ticket.expires_at;
     const ttlMs = endsAt - (ticket.started_at ?? ticket.asked_at);
@@ -218,7 +218,13 @@ export class TicketRegistry {
     const left = (this.ofRequester.get(requester) ?? 0) - 1;
     if (left === 0) this.ofRequester.delete(requester);
     else this.ofRequester.set(requester, left);
-    this.running.get(resource)?.delete(id);
-    if (this.running.get(resource)?.size === 0) this.running.delete(resource);
+    for (const index of this.indexesOf(ticket)) {
+      index.get(resource)?.delete(id);
+      if (index.get(resource)?.size === 0) index.delete(resource);
+    }
+  }
+
+  private indexesOf({ exclusive }: Ticket): Map<string, Set<number>>[] {
+    return exclusive ? [this.running, this.runningExclusive] : [this.running];
   }
 }

@@ -111,7 +111,7 @@ export interface Halt {
   readonly name: string;
   /** The reason for the halt. May be empty. */
   readonly reason: string;
-  /** The client id of the operator that set the halt; empty if the policy's `halt_after` set it. */
+  /** The client id of the operator that set the halt; empty if the policy's `halt_after` or a succession set it. */
   readonly by: string;
   /**
    * The revision at which the halt was set. The tickets that the halt covers cannot start while it is active, so none
@@ -133,7 +133,7 @@ export const TICKET_STATES = [...OPEN_STATES, 'refused', 'revoked', 'lapsed', ..
  * - `asked`: waiting for votes.
  * - `granted`: approved, and not yet started.
  * - `started`: an executor is running the action.
- * - `unsure`: the action started, but its outcome is unknown.
+ * - `unsure`: the action started, but its outcome is unknown. In a successor swarm, it may not have started.
  * - `refused`: too few approvers agreed, or the budget had too little left.
  * - `revoked`: cancelled by the requester or an operator before the start.
  * - `lapsed`: expired before the start.

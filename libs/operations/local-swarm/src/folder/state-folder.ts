@@ -3,8 +3,10 @@ import { dirname, join } from 'node:path';
 import { GUARD_ROLES } from '@concordat/guards';
 import { equalBytes, isId, needsBlsKeys, type Genesis } from '@concordat/protocol';
 import {
+  checkSnapshotStart,
   createGenesis,
   createMemberKeys,
+  keepSnapshot,
   keyFileOf,
   messageOf,
   OPERATOR_KEY,
@@ -76,6 +78,7 @@ export function openSwarmState(options: {
     throw usageError(`${folder} contains a swarm of ${count} members, but --nodes is ${nodes}: ${way}.`);
   }
   checkForm(folder, form, genesis.table, way);
+  checkSnapshotStart(folder, form, genesis, way);
   checkOperatorForm(folder, form, genesis.table);
   return {
     genesis,
@@ -130,6 +133,7 @@ function createState(
   const operators = createOperatorKeys(folder, form.operators ?? 1, 'ed25519').map(({ publicKey }) => publicKey);
   const guards =
     operatorThreshold > 1 ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519')) : [];
+  keepSnapshot(folder, form);
   writeGenesisFile(
     genesisFile,
     createGenesis({
@@ -140,6 +144,7 @@ function createState(
       guards,
       scheme: 'ed25519',
       local: true,
+      predecessor: form.predecessor,
       ...settings,
     }),
   );

@@ -6,10 +6,10 @@ import {
   type EngineName,
   type EpochTable,
 } from '@concordat/protocol';
-import { usageError } from '@concordat/tooling';
+import { type SnapshotStart, usageError } from '@concordat/tooling';
 
 /** The protocol options of a new swarm, shared by `up`, `genesis` and `bench`. */
-export interface SwarmForm {
+export interface SwarmForm extends SnapshotStart {
   readonly protocol?: EngineName;
   readonly protocolVersion?: number;
   readonly certificates?: CertificateForm | 'auto';

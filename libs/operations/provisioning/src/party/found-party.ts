@@ -10,7 +10,7 @@ import {
   nodeId,
   type TableGuard,
 } from '@concordat/protocol';
-import { createGenesis, genesisText, sha256, usageError } from '@concordat/tooling';
+import { createGenesis, genesisText, keepSnapshot, sha256, usageError } from '@concordat/tooling';
 import { type PartyFolder, serviceName } from './party-folder';
 import { checkAdmission, trustParties } from './peers';
 import { expiryOf, type Party, partyDigest, type PublicFile, SCHEME } from './public-file';
@@ -50,6 +50,7 @@ function genesisOf(founders: readonly Party[], terms: FoundingTerms): Genesis {
     operatorNames: parties.map(({ name }) => name),
     operatorThreshold: terms.operatorThreshold ?? majorityOf(parties.length),
     guards: parties.flatMap(guardsOf),
+    predecessor: terms.predecessor,
   });
   // Through this field, the swarm id also covers the addresses and authorities, which the genesis does not list.
   return { ...genesis, random: digest(sha256(parties.map(partyDigest).join(''))) };
@@ -72,6 +73,7 @@ export function foundParty(folder: PartyFolder, files: readonly PublicFile[], te
   if (joining !== undefined)
     throw usageError(`${joining.name} was created to join an existing swarm: use \`concordat party trust\` instead.`);
   const genesis = genesisOf(parties, terms);
+  keepSnapshot(folder.path(), terms);
   folder.files.keep(folder.path('genesis.json'), genesisText(genesis));
   for (const { name } of folder.peers()) rmSync(folder.peerFile(name));
   trustParties(folder, files);

@@ -16,7 +16,8 @@ import {
   type Genesis,
 } from '@concordat/protocol';
 import { epochChainToJson } from './epoch-chain-format';
-import { certifiedState, signSuccession, verifySuccession, verifySuccessionText, type Succession } from './succession';
+import { certifiedState, signSuccession, type Succession } from './succession';
+import { verifySuccession, verifySuccessionText } from './verify-succession';
 import { EpochHistory } from '../testing/epoch-history';
 
 const suite = signatureSuite('ed25519');
@@ -65,6 +66,7 @@ describe('a succession', () => {
     expect(verifySuccessionText(text, old, primitives)).toEqual({
       ...{ holds: true, swarm: 'a', swarm_id: oldId, sequence: 16, state_digest: '5'.repeat(64) },
       ...{ successor_id: nextId, successor: next },
+      ...{ epoch: 0, table_hash: epochs.newest.hash, signed_by: ['operator-1'], threshold: 1 },
     });
     expect(verifySuccessionText(` ${text}`, old, primitives)).toMatchObject({ holds: true });
     expect(verifySuccessionText(text.replace('{', '{"epoch":0,'), old, primitives)).toMatchObject({ holds: false });

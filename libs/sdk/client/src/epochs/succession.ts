@@ -1,27 +1,21 @@
-import { isSignedByItsKey, signValue, type KeySigner, type Signed } from '@concordat/guards';
+import { signValue, type KeySigner, type Signed } from '@concordat/guards';
 import {
-  checkCheckpointCertificate,
-  EpochTableError,
-  equalBytes,
-  genesisFromJson,
   genesisToJson,
   swarmId,
   type CheckpointCertificate,
-  type Committee,
   type Digest,
   type Epoch,
   type Epochs,
   type Genesis,
 } from '@concordat/protocol';
-import { checkpointFromJson, checkpointToJson, type CheckpointJson } from '../decisions/checkpoint-format';
-import { provenEpochs, type AcrossEpochs } from './epoch-chain';
+import { checkpointToJson, type CheckpointJson } from '../decisions/checkpoint-format';
 import type { EpochChainJson } from './epoch-chain-format';
-import { CertificateError, Fields } from '../json/json-fields';
-import { must, verdictOf, verdictOfText, type DecisionRefusal } from '../verdict';
-import { certificateVerifier, type VerifierPrimitives } from '../verifier';
+import type { VerifierPrimitives } from '../verifier';
 
-/** The `format` field of a succession. */
+/** The `format` field of a succession with one signature. */
 export const SUCCESSION_FORMAT = 'concordat.succession.v1';
+/** The `format` field of a succession that several operators can sign. */
+export const JOINT_SUCCESSION_FORMAT = 'concordat.succession.v2';
 
 /** The newest checkpoint that a quorum certified, with the epoch whose members signed it. */
 export interface CertifiedState {
@@ -45,6 +39,13 @@ export interface Succession extends CertifiedState {
   readonly signature: string;
 }
 
+/** A succession that the operators sign in turn, until their number reaches the threshold (Spec §7.11). */
+export interface JointSuccession extends Pick<Succession, 'epochs' | 'successor'> {
+  readonly format: typeof JOINT_SUCCESSION_FORMAT;
+  readonly certified: CertifiedState | null;
+  readonly signatures: readonly Pick<Succession, 'key' | 'signature'>[];
+}
+
 /** The content of a valid succession. */
 export interface SuccessionProof {
   readonly holds: true;
@@ -57,6 +58,15 @@ export interface SuccessionProof {
   /** The id of the new swarm. `successor` is its genesis. */
   readonly successor_id: Digest;
   readonly successor: Genesis;
+  /**
+   * The last epoch in the succession's chain, whose operators signed. `table_hash` is the hash of its member table. The
+   * succession cannot prove that the swarm had no later epoch: pin the newest epoch that you know.
+   */
+  readonly epoch: number;
+  readonly table_hash: Digest;
+  /** The names of the operators that signed. `threshold` is the number that is required. */
+  readonly signed_by: readonly string[];
+  readonly threshold: number;
 }
 
 /**
@@ -71,7 +81,7 @@ export function certifiedState(epochs: Epochs, stable: CheckpointCertificate | u
 }
 
 /** Returns the value that the operator signs to name a successor. */
-const claimed = (sequence: number, stateDigest: string, successor: Digest): Signed<unknown>['value'] => ({
+export const claimed = (sequence: number, stateDigest: string, successor: Digest): Signed<unknown>['value'] => ({
   ...{ format: SUCCESSION_FORMAT, sequence },
   ...{ state_digest: stateDigest, successor },
 });
@@ -89,72 +99,37 @@ export function signSuccession(
   return { format: SUCCESSION_FORMAT, ...state, successor: genesisToJson(successor), key, signature };
 }
 
-function genesisIn(value: unknown): Genesis {
-  try {
-    return genesisFromJson(value);
-  } catch (error) {
-    if (error instanceof EpochTableError) throw new CertificateError(`successor: ${error.message}`);
-    throw error;
-  }
+/** Returns a succession without signatures. `certified` is null if the old swarm never had a stable checkpoint. */
+export const draftSuccession = (
+  epochs: EpochChainJson,
+  certified: CertifiedState | null,
+  successor: Genesis,
+): JointSuccession => ({
+  format: JOINT_SUCCESSION_FORMAT,
+  epochs,
+  certified,
+  successor: genesisToJson(successor),
+  signatures: [],
+});
+
+/** Returns the value that each operator of a joint succession signs. It names the table that lists the operators. */
+export const jointlyClaimed = (proof: Omit<SuccessionProof, 'holds' | 'signed_by'>): Signed<unknown>['value'] => ({
+  format: JOINT_SUCCESSION_FORMAT,
+  table_hash: proof.table_hash,
+  sequence: proof.sequence,
+  state_digest: proof.state_digest,
+  successor: proof.successor_id,
+});
+
+/** Adds an operator's signature. `content` is the verified content of the succession. */
+export function addSuccessionSignature(
+  succession: JointSuccession,
+  content: Omit<SuccessionProof, 'holds'>,
+  operator: KeySigner,
+): JointSuccession {
+  const { key, signature } = signValue('succession', content.swarm_id, jointlyClaimed(content), operator);
+  return {
+    ...succession,
+    signatures: [...succession.signatures.filter((each) => each.key !== key), { key, signature }],
+  };
 }
-
-function provenState(
-  fields: Fields,
-  committee: Committee | undefined,
-  swarm: Digest,
-  primitives: VerifierPrimitives,
-): CheckpointCertificate {
-  must(committee !== undefined, 'epoch is not in the epoch chain');
-  const certificate = checkpointFromJson(fields.get('checkpoint'), committee, 'checkpoint');
-  const by = certificateVerifier(committee, swarm, primitives);
-  const failed = checkCheckpointCertificate(committee, primitives.hash, certificate, by);
-  must(failed === undefined, `checkpoint: ${failed?.reason ?? ''}`);
-  return certificate;
-}
-
-/**
- * Verifies a succession offline against the old swarm's genesis. A quorum must have certified the state, and an
- * operator of the last epoch must have signed the succession. An invalid succession returns `holds: false`.
- */
-export const verifySuccession = (
-  succession: unknown,
-  genesis: Genesis,
-  primitives: VerifierPrimitives,
-  { maxEpochAge }: Pick<AcrossEpochs, 'maxEpochAge'> = {},
-): SuccessionProof | DecisionRefusal =>
-  verdictOf(() => {
-    const names = ['format', 'epochs', 'epoch', 'checkpoint', 'successor', 'key', 'signature'];
-    const fields = new Fields(succession, '', names);
-    must(fields.get('format') === SUCCESSION_FORMAT, `format must be ${SUCCESSION_FORMAT}`);
-    const swarm = swarmId(primitives.hash, genesis);
-    const bounds = maxEpochAge === undefined ? {} : { maxEpochAge };
-    const epochs = provenEpochs(genesis, primitives, { chain: fields.get('epochs'), ...bounds });
-    const { sequence, content } = provenState(fields, epochs.of(fields.count('epoch') as Epoch), swarm, primitives);
-    const successor = genesisIn(fields.get('successor'));
-    const successorId = swarmId(primitives.hash, successor);
-    must(successorId !== swarm, 'successor: must be a different swarm');
-    const [key, signature] = [fields.text('key'), fields.text('signature')];
-    const publicKey = fields.bytes('key');
-    must(
-      epochs.newest.table.operators.some((operator) => equalBytes(operator, publicKey)),
-      'key: does not belong to an operator of the last epoch',
-    );
-    const value = claimed(sequence, content.stateDigest, successorId);
-    must(
-      isSignedByItsKey('succession', swarm, { value, key, signature }, primitives.verifySignature),
-      'signature: is invalid',
-    );
-    return {
-      ...{ holds: true, swarm: genesis.swarm, swarm_id: swarm },
-      ...{ sequence, state_digest: content.stateDigest, successor_id: successorId, successor },
-    };
-  });
-
-/** Parses the JSON text of a succession file, and verifies it with {@link verifySuccession}. */
-export const verifySuccessionText = (
-  text: string,
-  genesis: Genesis,
-  primitives: VerifierPrimitives,
-  bounds: Pick<AcrossEpochs, 'maxEpochAge'> = {},
-): SuccessionProof | DecisionRefusal =>
-  verdictOfText(text, (value) => verifySuccession(value, genesis, primitives, bounds));

@@ -1,4 +1,4 @@
-import { portableHash, swarmId } from '@concordat/protocol';
+import { originId, portableHash, swarmId } from '@concordat/protocol';
 import {
   argumentsDigest,
   canonicalArguments,
@@ -93,11 +93,14 @@ function toTicketChange(change: Change): TicketChange {
 export class SwarmTickets {
   /** The swarm id in hex, or undefined without a genesis. */
   readonly swarmId: string | undefined;
+  /** The id under which ticket stores keep their records: `swarmId`, or in a successor the first swarm's id. */
+  readonly originId: string | undefined;
   private readonly channel: Channel;
 
   constructor(private readonly parts: TicketParts) {
     const trust = parts.checks?.trust;
     this.swarmId = trust && swarmId(trust.primitives.hash, trust.genesis);
+    this.originId = trust && originId(trust.primitives.hash, trust.genesis);
     this.channel = parts.channel;
   }
 

@@ -19,8 +19,8 @@ export interface StoredOutcome {
 }
 
 /**
- * The storage keys under which a store records a ticket and its resource. Each storage key includes the swarm id, and
- * contains only letters, digits and `-`.
+ * The storage keys under which a store records a ticket and its resource. Each storage key includes the swarm id (in
+ * a successor, the first swarm's id), and contains only letters, digits and `-`.
  */
 export interface StoredGrant {
   /** The ticket's key in the store. */

@@ -301,7 +301,7 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
     const action = { kind, resource: typeof resource === 'function' ? resource(copy) : resource, arguments: copy };
     const start = { ...action, salt: options.salt, store: store.id, cost };
     const id = typeof ticket === 'number' ? ticket : ticket.id;
-    const access = new StoreAccess(store, tickets.swarmId ?? '', id, options);
+    const access = new StoreAccess(store, tickets.originId ?? '', id, options);
     return new Attempt<Arguments, Result, Transaction>(tickets, config, start, access).run(id, effect);
   };
 }

@@ -81,7 +81,9 @@ export class Snapshots {
   /** Returns the newest stored state that is stable. */
   newest(): StableState | undefined {
     const newest = this.stable().at(-1);
-    return newest && { certificate: newest.certificate, shape: newest.held.tree.shape, pages: newest.held.pages };
+    if (newest === undefined) return undefined;
+    const { tree, pages } = newest.held;
+    return { certificate: newest.certificate, shape: tree.shape, bytes: tree.state, pages };
   }
 
   /** Returns the stored states at or above the sequence, in ascending order. */

@@ -1,0 +1,38 @@
+import { usageError } from '@concordat/tooling';
+import { type Command, InvalidArgumentError } from 'commander';
+import { type Session } from '../session';
+import type { SnapshotStartOptions } from '../snapshot/found-successor';
+
+function time(text: string): number {
+  const parsed = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : NaN;
+  if (Number.isNaN(parsed))
+    throw new InvalidArgumentError('It must be a time with a zone, such as 2026-03-01T14:30:00Z.');
+  return parsed;
+}
+
+/**
+ * Adds `--from-snapshot` and `--stopped-at` to a command that creates a genesis. The snapshot is verified before the
+ * command's action runs, which then finds `predecessor` among its options. Set `isJoint` if several parties must get
+ * the same genesis, so that the time cannot come from the clock.
+ */
+export const snapshotOptions = (command: Command, session: Session, { isJoint = false } = {}): Command =>
+  command
+    .option('--from-snapshot <file>', 'create a successor that starts from this file of `concordat snapshot save`')
+    .option(
+      '--stopped-at <time>',
+      `with --from-snapshot: a time after the old swarm's last decision (${isJoint ? 'the same for all parties' : 'default: now'})`,
+      time,
+    )
+    .hook('preAction', async () => {
+      const options = command.opts<SnapshotStartOptions>();
+      if (options.fromSnapshot === undefined) {
+        if (options.stoppedAt !== undefined) throw usageError('--stopped-at requires --from-snapshot.');
+        return;
+      }
+      if (isJoint && options.stoppedAt === undefined)
+        throw usageError(
+          '--from-snapshot requires --stopped-at: agree with the other parties on a time after the old swarm stopped.',
+        );
+      const { foundSuccessor } = await import('../snapshot/found-successor');
+      command.setOptionValue('predecessor', foundSuccessor(options.fromSnapshot, options, session));
+    });

@@ -1,0 +1,95 @@
+import { type AnswerOf } from '@concordat/api';
+import { must } from '@concordat/client/internal';
+import { type Genesis, genesisToJson } from '@concordat/protocol';
+import { type Snapshot, type SnapshotTrust, SnapshotVerifier, SnapshotWriter } from '@concordat/recovery';
+import { CliError, EXIT, fetchChain, type HttpApi } from '@concordat/tooling';
+import { apiOf } from '../member-api';
+import { memberUrlOf, type ServerOptions, type Session } from '../session';
+import { onSnapshot, snapshotError } from './snapshot-check';
+
+/** The time for which a member that does not respond delays the choice of a member. */
+const OFFER_TIMEOUT_MS = 5_000;
+
+/** The swarm whose snapshot is wanted, and the file to save it to, if any. */
+export interface SnapshotRequest {
+  readonly genesis: Genesis;
+  readonly trust: SnapshotTrust;
+  readonly file?: string;
+}
+
+/** Returns the member that the user named, or otherwise all known members. */
+export function membersOf(options: ServerOptions, session: Session): HttpApi[] {
+  const others = options.server === undefined ? session.target.urlsOf('member') : [];
+  return [...new Set([memberUrlOf(options, session), ...others])].map((server) => apiOf({ server }, session));
+}
+
+async function offerOf(api: HttpApi, { swarmId }: SnapshotTrust): Promise<AnswerOf<'get_snapshot'>> {
+  const offer = await api.call('get_snapshot', {}, { timeoutMs: OFFER_TIMEOUT_MS }).catch((thrown: unknown) => {
+    if (!(thrown instanceof CliError) || thrown.code !== 'NOT_FOUND') throw thrown;
+    throw new CliError(
+      EXIT.no,
+      'NOT_FOUND',
+      `${api.server} serves no snapshots: restart it with release 0.3.0 or newer.`,
+    );
+  });
+  if (offer.swarm_id === swarmId) return offer;
+  throw new CliError(
+    EXIT.no,
+    'SNAPSHOT_REFUSED',
+    `${api.server} belongs to another swarm (${offer.swarm_id}): check --genesis.`,
+  );
+}
+
+async function download(api: HttpApi, claimed: number, request: SnapshotRequest): Promise<Snapshot> {
+  const { genesis, trust, file = '' } = request;
+  // Ask again, because the first offer may have expired during a failed download from another member.
+  const { base, sequence, certified, state_bytes, swarm_id } = await offerOf(api, trust);
+  must(sequence >= claimed, `it ends with sequence ${sequence}, although the member had offered ${claimed}`);
+  const epochs = await fetchChain(api, genesis, trust.maxEpochAge);
+  const header = { swarm_id, sequence, state_bytes, certified, genesis: genesisToJson(genesis), epochs };
+  const verifier = new SnapshotVerifier(header, trust);
+  const writer = request.file === undefined ? undefined : onSnapshot(file, () => new SnapshotWriter(file));
+  try {
+    onSnapshot(file, () => writer?.begin(header));
+    for (let from = 0; !verifier.isComplete;) {
+      const page = await api.call('list_snapshot_records', { base, sequence, from });
+      const records = page.records.map((record) => Buffer.from(record, 'base64url'));
+      must(records.length > 0, 'it is truncated');
+      for (const record of records) verifier.add(record);
+      onSnapshot(file, () => writer?.append(records));
+      from += records.length;
+    }
+    const snapshot = verifier.finish();
+    onSnapshot(file, () => writer?.commit());
+    return snapshot;
+  } finally {
+    writer?.close();
+  }
+}
+
+/**
+ * Downloads and verifies the newest snapshot that one of the members can prove. One member is enough, and it need not
+ * be trusted. Rejects with a CliError if no member supplies a valid snapshot.
+ */
+export async function fetchSnapshot(
+  members: readonly HttpApi[],
+  request: SnapshotRequest,
+  { output }: Pick<Session, 'output'>,
+): Promise<Snapshot> {
+  const answers = await Promise.allSettled(
+    members.map(async (api) => ({ api, ...(await offerOf(api, request.trust)) })),
+  );
+  const offers = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+  let failure: unknown = answers.find((answer) => answer.status === 'rejected')?.reason;
+  for (const offer of offers.sort((a, b) => b.sequence - a.sequence)) {
+    try {
+      return await download(offer.api, offer.sequence, request);
+    } catch (thrown) {
+      failure = snapshotError(`of ${offer.api.server}`, thrown);
+      if (!(failure instanceof CliError) || offer === offers.at(-1)) break;
+      const { message } = failure;
+      output.event({ event: 'member_skipped', message }, `warning: ${message} Trying another member.`);
+    }
+  }
+  throw failure;
+}

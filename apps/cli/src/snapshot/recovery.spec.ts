@@ -1,0 +1,197 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { signSuccession, verifySuccession } from '@concordat/client';
+import { draftSuccession, type JointSuccession } from '@concordat/client/internal';
+import { signatureSuite } from '@concordat/crypto';
+import { toBase64Url, ZERO_DIGEST } from '@concordat/protocol';
+import { RecordedSwarm, writeSnapshot } from '@concordat/recovery/testing';
+import { genesisText, HttpApi, makeKey, primitivesOf, readGenesisFile } from '@concordat/tooling';
+import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
+import { Output } from '../output/output';
+import { type Captured, CapturedSurroundings, run } from '../testing/captured';
+import { fetchSnapshot } from './fetch-snapshot';
+
+jest.setTimeout(60_000);
+const folder = temporaryFolder();
+afterAll(folder.remove);
+let files = 0;
+const fresh = (): string => join(folder.path, String(files++));
+function fileWith(text: string): string {
+  const file = fresh();
+  writeFileSync(file, text);
+  return file;
+}
+const keyFiles = [fresh(), fresh(), fresh()];
+const keys = keyFiles.map((file) => makeKey(file, 'ed25519'));
+const text = (part: string): string => expect.stringContaining(part) as string;
+
+/** Creates the files of a lost swarm and of its successor. The first two keys belong to operators. */
+async function disaster(operatorThreshold: number) {
+  const swarm = new RecordedSwarm({
+    operators: keys.slice(0, 2).map(({ publicKey }) => publicKey),
+    operatorThreshold,
+  }).put(6);
+  const old = ['--genesis', fileWith(genesisText(swarm.genesis))];
+  const snapshot = writeSnapshot(fresh(), swarm.snapshot(4));
+  const found = (...more: string[]): Promise<Captured> =>
+    run(['genesis', '--nodes', '1', '--keys', fresh(), '--from-snapshot', snapshot, ...more]);
+  const successor = fileWith((await found()).out);
+  const out = fresh();
+  const signing = ['sign-succession', ...old, '--snapshot', snapshot, '--successor', successor, '--out', out];
+  return {
+    ...{ swarm, old, snapshot, found, out, next: readGenesisFile(successor) },
+    sign: (key: number, ...more: string[]) => run([...signing, '--operator-key', keyFiles[key]!, ...more]),
+    verify: (...more: string[]) => run(['verify', out, ...old, ...more]),
+    signed: () => JSON.parse(readFileSync(out, 'utf8')) as JointSuccession,
+    verdictOn: (succession: object) => verifySuccession(succession, swarm.genesis, primitivesOf(swarm.genesis)),
+  };
+}
+
+describe('a succession', () => {
+  it('needs the threshold of different operators', async () => {
+    const { sign, verify, signed, verdictOn } = await disaster(2);
+    expect(await sign(0)).toMatchObject({ exitCode: 6, out: text('1 more of operator-2, operator-3') });
+    expect(await sign(0)).toMatchObject({ exitCode: 6 });
+    expect(await sign(2)).toMatchObject({ exitCode: 1, err: text('does not belong to an operator') });
+    expect(await verify()).toMatchObject({ exitCode: 1, out: text('1 of 2') });
+    const [own] = signed().signatures;
+    expect(verdictOn({ ...signed(), signatures: [own, own] })).toMatchObject({ reason: text('1 of 2') });
+    expect(
+      verdictOn({ ...signed(), signatures: [own, { ...own, key: toBase64Url(keys[1]!.publicKey) }] }),
+    ).toMatchObject({ reason: 'signature: is invalid' });
+    expect(await sign(1)).toMatchObject({ exitCode: 0 });
+    expect(await verify('--pin-epoch', '0')).toMatchObject({ exitCode: 0, err: '' });
+  });
+
+  it.each([1, 2])('in the format with one signature follows a threshold of %i', async (threshold) => {
+    const { swarm, sign, signed, next, verdictOn } = await disaster(threshold);
+    await sign(0);
+    const { epochs, certified } = signed();
+    const signer = {
+      publicKey: keys[0]!.publicKey,
+      sign: signatureSuite('ed25519').prepareSigner(keys[0]!.privateKey),
+    };
+    expect(verdictOn(signSuccession({ epochs, ...certified! }, next, primitivesOf(swarm.genesis), signer)).holds).toBe(
+      threshold === 1,
+    );
+  });
+
+  it('that omits a known epoch is neither valid nor signed', async () => {
+    const { swarm, sign, verify } = await disaster(1);
+    await sign(0);
+    const epochs = ['--epochs', fileWith(JSON.stringify(swarm.endEpoch().beginEpoch().snapshot().header['epochs']))];
+    expect(await verify()).toMatchObject({ exitCode: 0, err: text('only if epoch 0') });
+    for (const known of [epochs, ['--pin-epoch', '1']]) {
+      expect(await verify(...known)).toMatchObject({ exitCode: 1, out: text('last epoch') });
+      expect(await sign(1, ...known)).toMatchObject({ exitCode: 1, err: text('last epoch') });
+    }
+    expect(await sign(1, ...epochs, '--out', fresh())).toMatchObject({
+      exitCode: 0,
+      out: text(`1:${swarm.epochs.newest.hash}`),
+    });
+  });
+
+  it('is signed only for the named successor and its state', async () => {
+    const { sign, next, out, found, signed, verdictOn } = await disaster(2);
+    const changed = (change: object) => ({ ...next, predecessor: { ...next.predecessor!, ...change } });
+    const forged = fileWith(genesisText(changed({ initialState: ZERO_DIGEST })));
+    expect(await sign(0, '--successor', forged)).toMatchObject({ exitCode: 1, err: text('does not follow') });
+    expect(existsSync(out)).toBe(false);
+    await sign(0);
+    expect(await sign(1, '--successor', fileWith((await found()).out))).toMatchObject({
+      exitCode: 1,
+      err: text('another successor'),
+    });
+    for (const field of ['swarmId', 'originId'])
+      expect(verdictOn(draftSuccession(signed().epochs, null, changed({ [field]: ZERO_DIGEST })))).toMatchObject({
+        reason: text('of a different swarm'),
+      });
+  });
+});
+
+describe('founding from a snapshot', () => {
+  it.each([
+    ['--stopped-at', '2200-01-01T00:00:00Z', 'in the future'],
+    ['--stopped-at', '2020-01-01T00:00:00Z', 'the snapshot is newer'],
+    ['--stopped-at', '2025-01-01T00:00:00', 'with a zone'],
+    ['--protocol-version', '2', 'requires protocol 3'],
+    ['--scheme', 'rsa-pss-2048', 'have ed25519 keys'],
+    ['--from-snapshot', 'absent', 'ENOENT'],
+  ])('rejects %s %s', async (option, value, reason) => {
+    expect(await (await disaster(1)).found(option, value)).toMatchObject({ exitCode: 2, err: text(reason) });
+  });
+
+  it('gives several parties the same genesis, and their members the snapshot', async () => {
+    const { snapshot } = await disaster(1);
+    const names = ['north', 'south'];
+    const at = (...path: string[]): string => join(folder.path, ...path);
+    for (const name of names) await run(['party', 'init', name, '--host', `${name}.example`, '--dir', at(name)]);
+    const founding = [
+      'party',
+      'found',
+      ...names.map((name) => at(name, `${name}.party.json`)),
+      '--swarm',
+      'next',
+      '--from-snapshot',
+      snapshot,
+    ];
+    expect(await run([...founding, '--dir', at('north')])).toMatchObject({
+      exitCode: 2,
+      err: text('requires --stopped-at'),
+    });
+    for (const name of names) {
+      expect(await run([...founding, '--dir', at(name), '--stopped-at', '2025-01-01T00:00:00Z'])).toMatchObject({
+        exitCode: 0,
+      });
+      expect(readFileSync(at(name, 'predecessor.snapshot'))).toEqual(readFileSync(snapshot));
+    }
+    const [north, south] = names.map((name) => readGenesisFile(at(name, 'genesis.json')));
+    expect([north, north?.predecessor?.sequence]).toEqual([south, 6]);
+  });
+
+  it('warns, and never reuses a swarm with another start', async () => {
+    const { swarm, snapshot } = await disaster(1);
+    const out = fresh();
+    const provision = (file: string) => run(['provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);
+    expect(await provision(snapshot)).toMatchObject({ exitCode: 0, err: text('after the snapshot can repeat') });
+    expect(await provision(snapshot)).toMatchObject({ exitCode: 0, out: text('already exist') });
+    expect(await provision(writeSnapshot(fresh(), swarm.put(1).snapshot()))).toMatchObject({
+      exitCode: 2,
+      err: text('did not start from'),
+    });
+  });
+});
+
+it('a snapshot file is verified and exported offline, against the trusted genesis', async () => {
+  const { old, snapshot } = await disaster(1);
+  const other = await disaster(1);
+  for (const command of [['verify'], ['snapshot', 'verify'], ['state', 'export', '--snapshot']]) {
+    expect(await run([...command, snapshot, ...old])).toMatchObject({ exitCode: 0, out: text('key') });
+    expect(await run([...command, other.snapshot, ...old])).toMatchObject({ exitCode: 1 });
+  }
+  expect(await run(['snapshot', 'save', keyFiles[0]!, ...old])).toMatchObject({
+    exitCode: 2,
+    err: text('not a snapshot'),
+  });
+});
+
+it('a snapshot comes from the member that can prove the most decisions', async () => {
+  const swarm = new RecordedSwarm();
+  const member = (claimed: number): Promise<FakeServer> => {
+    const { header, records } = swarm.snapshot();
+    return FakeServer.listen({
+      'GET /api/v1/cluster/snapshot': () => ({ body: JSON.stringify({ ...header, base: 0, sequence: claimed }) }),
+      'GET /api/v1/cluster/epochs': () => ({ body: header['epochs'] }),
+      'GET /api/v1/cluster/snapshot/records': () => ({ body: { records: records.map(toBase64Url) } }),
+    });
+  };
+  const members = [await member(0), await member(99), await member(swarm.put(2).ledger.executed)];
+  const surroundings = new CapturedSurroundings();
+  const request = { genesis: swarm.genesis, trust: { swarmId: swarm.id } };
+  const snapshot = await fetchSnapshot(
+    members.map(({ url }) => new HttpApi(url)),
+    request,
+    { output: new Output(surroundings, false) },
+  ).finally(() => Promise.all(members.map((each) => each.close())));
+  expect([snapshot.sequence, surroundings.errText]).toEqual([2, text('is truncated')]);
+});

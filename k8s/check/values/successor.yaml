@@ -1,0 +1,2 @@
+identities:
+  snapshotVolume: { persistentVolumeClaim: { claimName: snapshot } }

@@ -1,0 +1,94 @@
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { parseExactly } from '@concordat/client';
+import { must } from '@concordat/client/internal';
+import { asciiBytes, Writer } from '@concordat/protocol';
+import { nodeFileSystem } from '@concordat/storage';
+import { type Snapshot, SNAPSHOT_FORMAT, type SnapshotTrust, SnapshotVerifier } from './snapshot-verifier';
+
+const FIRST_LINE = asciiBytes(`${SNAPSHOT_FORMAT}\n`);
+/** The maximum size of a record. The largest record is the header, with its epoch chain. */
+const RECORD_BYTES_MAX = 256 * 1024 * 1024;
+
+/** Calls `use` with a function that reads the file's next bytes, and with one that returns whether any are left. */
+function reading<T>(file: string, use: (take: (count: number) => Buffer, hasMore: () => boolean) => T): T {
+  const descriptor = openSync(file, 'r');
+  try {
+    let left = fstatSync(descriptor).size;
+    const take = (count: number): Buffer => {
+      must(count <= RECORD_BYTES_MAX, `a record has ${count} bytes, but the limit is ${RECORD_BYTES_MAX}`);
+      const bytes = Buffer.alloc(Math.min(count, left));
+      must(readSync(descriptor, bytes) === count, 'it is truncated');
+      left -= count;
+      return bytes;
+    };
+    return use(take, () => left > 0);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Returns true if the path names a readable regular file that starts like a snapshot. Never consumes a pipe. */
+export function isSnapshotFile(file: string): boolean {
+  try {
+    return statSync(file).isFile() && reading(file, (take) => take(FIRST_LINE.length).equals(FIRST_LINE));
+  } catch {
+    return false;
+  }
+}
+
+/** Reads and verifies a snapshot file. Throws a CertificateError if it is invalid, or the file system's error. */
+export const readSnapshot = (file: string, trust: SnapshotTrust): Snapshot =>
+  reading(file, (take, hasMore) => {
+    must(take(FIRST_LINE.length).equals(FIRST_LINE), `it does not start with ${SNAPSHOT_FORMAT}`);
+    const next = (): Buffer => take(take(4).readUInt32BE());
+    const verifier = new SnapshotVerifier(parseExactly(next().toString()), trust);
+    while (hasMore()) verifier.add(next());
+    return verifier.finish();
+  });
+
+/** Writes a snapshot file that only its owner can read. An existing file stays intact until `commit`. */
+export class SnapshotWriter {
+  private readonly temporary: string;
+  private readonly descriptor: number;
+
+  constructor(private readonly file: string) {
+    this.temporary = `${file}.${randomBytes(6).toString('hex')}.tmp`;
+    this.descriptor = openSync(this.temporary, 'wx', 0o600);
+  }
+
+  begin(header: object): void {
+    writeFileSync(this.descriptor, FIRST_LINE);
+    this.append([Buffer.from(JSON.stringify(header))]);
+  }
+
+  append(records: readonly Uint8Array[]): void {
+    const writer = new Writer();
+    for (const record of records) writer.long(record);
+    writeFileSync(this.descriptor, writer.bytes());
+  }
+
+  /** Makes the file durable under its final name. */
+  commit(): void {
+    fsyncSync(this.descriptor);
+    renameSync(this.temporary, this.file);
+    nodeFileSystem.syncFolder(dirname(this.file));
+  }
+
+  /** Closes the file, and deletes it unless it was committed. */
+  close(): void {
+    closeSync(this.descriptor);
+    rmSync(this.temporary, { force: true });
+  }
+}

@@ -1,0 +1,143 @@
+import { appendFileSync, readFileSync, statSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { CertificateError } from '@concordat/client';
+import { nativeHash } from '@concordat/crypto';
+import { genesisFromJson, genesisToJson, swarmId, ZERO_DIGEST } from '@concordat/protocol';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { readSnapshot, SnapshotWriter } from './snapshot-file';
+import { type Snapshot, type SnapshotTrust } from './snapshot-verifier';
+import { initialStateFor, predecessorOf } from './successor';
+import { RecordedSwarm, type SnapshotParts, writeSnapshot } from './testing/recorded-swarm';
+
+const folder = temporaryFolder();
+const file = join(folder.path, 'a.snapshot');
+afterAll(folder.remove);
+
+const read = (parts: SnapshotParts, trust: SnapshotTrust = {}): Snapshot =>
+  readSnapshot(writeSnapshot(file, parts), trust);
+const flipped = ({ header, records }: SnapshotParts, record: number, at: number): SnapshotParts => ({
+  header,
+  records: records.with(record, records.at(record)!.with(at, records.at(record)!.at(at)! ^ 1)),
+});
+
+/** Returns a snapshot whose checkpoint lies in epoch 1, but was certified by the members of epoch 0. */
+function certifiedByRetiredKeys(): SnapshotParts {
+  const swarm = new RecordedSwarm().endEpoch();
+  const { ledger } = swarm;
+  const { header, records } = Object.assign(swarm.beginEpoch(), { ledger }).put(4).snapshot(ledger.executed);
+  return { header: { ...header, certified: { ...header['certified']!, epoch: 0 } }, records };
+}
+
+describe('a snapshot', () => {
+  it.each<[string, () => RecordedSwarm, number, number]>([
+    ['of a new swarm', () => new RecordedSwarm(), 0, 0],
+    ['before the first checkpoint', () => new RecordedSwarm().put(3), 0, 3],
+    ['with many pages', () => new RecordedSwarm().put(10, 'x'.repeat(3000)), 8, 10],
+    ['in protocol 2', () => new RecordedSwarm({ protocol: 2 }).put(6), 4, 6],
+    ['across epochs', () => new RecordedSwarm().put(5).endEpoch().beginEpoch().put(2), 4, 7],
+  ])('has the state of the members %s', (_, create, base, keys) => {
+    const swarm = create();
+    const { state, pages } = read(swarm.snapshot(base), { swarmId: swarm.id });
+    expect([state.usage.keys, pages?.digest]).toEqual([keys, swarm.ledger.pages()?.digest]);
+  });
+
+  it('forgets clients at checkpoints, as the members do', () => {
+    const swarm = new RecordedSwarm({ clientsMax: 8 }).put(11);
+    swarm.time += 3_600_000;
+    const { state } = read(swarm.put(2).snapshot());
+    expect([state.get('key-12'), state.get('key-13')?.value]).toEqual([null, 'value']);
+  });
+
+  const valid = new RecordedSwarm().put(6).snapshot(4);
+  const { header, records } = valid;
+  const minority = Object.assign(new RecordedSwarm(), { signers: 2 }).put(4);
+  it.each<[string, SnapshotParts, string, SnapshotTrust?]>([
+    ['another swarm', valid, 'it belongs to swarm', { swarmId: ZERO_DIGEST }],
+    ['a changed state', flipped(valid, 0, 64), 'does not match its certificate'],
+    ['an omitted state', { header: { ...header, state_bytes: 0 }, records: [] }, 'must not be 0'],
+    ['an oversized state', { header: { ...header, state_bytes: 2 ** 30 + 1 }, records }, 'exceeds the limit'],
+    ['a changed page', flipped(valid, -1, -1), 'a page does not belong'],
+    ['a missing page', { header, records: records.slice(0, -1) }, 'truncated'],
+    ['an additional record', { header, records: [...records, records[0]!] }, 'data follows'],
+    ['a missing decision', { header, records: records.toSpliced(1, 1) }, 'decision 5 is missing'],
+    ['a changed batch', flipped(valid, 1, -90), 'decision 5'],
+    ['a checkpoint of a minority', minority.snapshot(4), 'checkpoint: '],
+    ['a decision of a minority', minority.snapshot(), 'decision 1: '],
+    ['a checkpoint of an ended epoch', certifiedByRetiredKeys(), 'is not in epoch 0'],
+    ['a decision of an ended epoch', new RecordedSwarm().endEpoch().put(1).snapshot(), 'after the end of its epoch'],
+    [
+      'a state before the pin',
+      new RecordedSwarm().endEpoch().beginEpoch().snapshot(4),
+      'before the pinned',
+      { pin: { epoch: 1 } },
+    ],
+    ['another table than the pin', valid, 'not the pinned', { pin: { epoch: 0, tableHash: ZERO_DIGEST } }],
+  ])('is invalid with %s', (...[, parts, reason, trust]) => {
+    expect(() => read(parts, trust)).toThrow(reason);
+  });
+
+  it('is invalid wherever its file is cut off', () => {
+    for (let size = statSync(writeSnapshot(file, valid)).size - 1; size >= 0; size -= 97) {
+      truncateSync(file, size);
+      expect(() => readSnapshot(file, {})).toThrow(CertificateError);
+    }
+    appendFileSync(writeSnapshot(file, valid), Uint8Array.of(16, 0, 0, 1));
+    expect(() => readSnapshot(file, {})).toThrow('the limit is 268435456');
+  });
+
+  it('stays intact if its replacement is not completed', () => {
+    const before = readFileSync(writeSnapshot(file, valid));
+    const writer = new SnapshotWriter(file);
+    writer.begin(header);
+    writer.close();
+    expect(readFileSync(file)).toEqual(before);
+  });
+});
+
+describe('a successor', () => {
+  const first = new RecordedSwarm().put(6);
+  const saved = read(first.snapshot(4));
+  const second = new RecordedSwarm({}, saved).put(1);
+  const predecessor = second.genesis.predecessor!;
+
+  it('gets the same state from every snapshot of one sequence', () => {
+    expect(predecessorOf(read(first.snapshot()), second.time)).toEqual(predecessor);
+  });
+
+  it('has a successor itself, even before its first checkpoint', () => {
+    const third = new RecordedSwarm({}, read(second.snapshot()));
+    const { state } = read(third.snapshot());
+    expect(third.genesis.predecessor).toMatchObject({ swarmId: second.id, originId: first.id });
+    expect(state.usage.keys).toBe(6);
+    expect(state.revision).toBeGreaterThan(read(second.snapshot()).state.revision);
+  });
+
+  it('proves its initial state with its genesis', () => {
+    expect(() => read(flipped(second.snapshot(), 0, 39))).toThrow('does not match the genesis');
+  });
+
+  it('starts only from the state that its genesis names', () => {
+    expect(() => initialStateFor({ ...predecessor, sequence: 5 }, saved)).toThrow('names sequence 5');
+    expect(() => initialStateFor({ ...predecessor, initialState: ZERO_DIGEST }, saved)).toThrow('does not follow');
+  });
+
+  it('cannot start at a time before the snapshot', () => {
+    expect(() => predecessorOf(saved, first.time - 10_001)).toThrow('the snapshot is newer');
+    expect(() => predecessorOf(read(second.snapshot()), second.time)).toThrow('the snapshot is newer');
+  });
+
+  it('has an id that covers its predecessor', () => {
+    expect(genesisFromJson(genesisToJson(second.genesis))).toEqual(second.genesis);
+    for (const [field, value] of Object.entries(predecessor)) {
+      const changed = { ...predecessor, [field]: typeof value === 'number' ? 1 : ZERO_DIGEST };
+      expect(swarmId(nativeHash, { ...second.genesis, predecessor: changed })).not.toBe(second.id);
+    }
+  });
+
+  it.each([
+    ['requires protocol 3', { table: new RecordedSwarm({ protocol: 2 }).genesis.table }],
+    ['must be an integer from 0 to 8000000000000', { predecessor: { ...predecessor, stoppedAt: 8e12 + 1 } }],
+  ])('has a genesis field that %s', (reason, change) => {
+    expect(() => genesisFromJson(genesisToJson({ ...second.genesis, ...change }))).toThrow(reason);
+  });
+});

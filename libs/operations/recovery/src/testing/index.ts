@@ -1,0 +1,1 @@
+export { RecordedSwarm, writeSnapshot } from './recorded-swarm';
