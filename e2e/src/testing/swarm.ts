@@ -47,6 +47,8 @@ export interface SwarmOptions {
   readonly natsUrls?: readonly string[];
   /** The checkpoint interval in the genesis. The window size is set to twice this value. */
   readonly checkpointInterval?: number;
+  /** The capacity of the client table. */
+  readonly clientsMax?: number;
   /** Whether the members generate a swarm key. */
   readonly thresholdKey?: boolean;
   /** The protocol version in the genesis. Default: the newest. */
@@ -248,6 +250,7 @@ export class Swarm {
       members,
       signatureScheme: scheme,
       operators: [operator.publicKey],
+      ...(options.clientsMax === undefined ? {} : { clientsMax: options.clientsMax }),
       protocol: options.protocol ?? PROTOCOL_VERSION,
       ...(options.checkpointInterval === undefined ? {} : { checkpointInterval: options.checkpointInterval }),
     });

@@ -1,0 +1,28 @@
+import { connect } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
+import { Swarm } from './testing/swarm';
+
+let swarm: Swarm;
+beforeAll(async () => {
+  swarm = await Swarm.start({ clientsMax: 1 });
+});
+afterAll(() => swarm.stop());
+
+it('an operator halts and removes a member while the client table is full', async () => {
+  const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
+  const [unsigned, agent, operator] = await Promise.all([
+    connect({ servers: options.servers }),
+    connect(options),
+    connect({ ...options, privateKey: swarm.operator.privateKey }),
+  ]);
+  try {
+    await unsigned.state.put('key', 'the gateway takes the only entry');
+    await expect(agent.state.get('key', { timeoutMs: 2_000 })).rejects.toThrow();
+    await expect(operator.tickets.halt('all')).resolves.toMatchObject({ scope: 'all' });
+    await expect(operator.changes.approve({ kind: 'leave', node_id: 'node-3', f: 0 })).resolves.toMatchObject({
+      status: 'applied',
+    });
+  } finally {
+    await Promise.all([unsigned, agent, operator].map((client) => client.close()));
+  }
+});
