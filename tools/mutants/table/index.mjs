@@ -17,6 +17,7 @@ import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
 import { FAST_PATH } from './fast-path.mjs';
 import { HOST } from './host.mjs';
+import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
@@ -103,6 +104,7 @@ export const MUTANTS = [
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
   ...PAGE_TREE,
+  ...HOSTILE_OPERATORS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,
 ];

@@ -3,7 +3,7 @@ import { type AnswerOf } from '@concordat/api';
 import { type ReplicaState } from '@concordat/consensus';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { NoteReader, type KeySigner } from '@concordat/guards';
-import { type Committee, type Epochs } from '@concordat/protocol';
+import { type Committee, type Epochs, equalBytes, reservedClientKeys, type Signer } from '@concordat/protocol';
 import { type ReplicaHost } from '@concordat/replica-host';
 import { systemClock } from '../clocks/system-clock';
 import { type LocalSettings } from '../config/settings';
@@ -74,6 +74,16 @@ export class Control {
   /** Executes the command in a signed note. See ControlHandler. */
   obey(note: unknown): AnswerOf<'command_member'> {
     return this.handler.obey(note);
+  }
+
+  /**
+   * Returns whether the rate limit admits this many client requests. The keys of operators and members are exempt.
+   * Otherwise a party's orchestrator could set the lowest limit, use it up, and so prevent its own dismissal.
+   */
+  admits(requests: number, signer?: Signer): boolean {
+    if (this.clients.take(requests)) return true;
+    const { table } = this.parts.member.committee;
+    return signer?.kind === 'client' && reservedClientKeys(table).some((key) => equalBytes(key, signer.publicKey));
   }
 
   /** Updates the record of how long members have been isolated. Call this periodically. */

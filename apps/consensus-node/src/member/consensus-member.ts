@@ -200,7 +200,7 @@ export class ConsensusMember implements MemberPort {
       proposals,
       lookup,
       now,
-      admits: (requests) => this.control.clients.take(requests),
+      admits: (requests, signer) => this.control.admits(requests, signer),
       drawNonces: failStop((count: number) => folder.gatewayCounter.next(count), options.onHalted),
     });
     const { sumMs, count } = folder.decisions.statistics.durations;

@@ -230,7 +230,7 @@ export class FakeMember implements MemberPort {
       submit: (envelope, answer) => answer(this.admit(envelope)),
       executionOf: (envelope) => this.lookup.executionOf(envelope),
       state: () => this.state(),
-      admits: (requests) => this.control.clients.take(requests),
+      admits: (requests, signer) => this.control.admits(requests, signer),
     });
   }
 

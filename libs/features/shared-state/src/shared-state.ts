@@ -188,6 +188,7 @@ export class SharedState implements StateView {
   endBatch(): void {
     this.history.flush();
     this.leaseTable.endBatch();
+    this.operatorChanges.endBatch();
     this.batchLimit = new WorkLimit('batch');
   }
 

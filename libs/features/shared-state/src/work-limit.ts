@@ -38,7 +38,8 @@ export function answerBytes(value: unknown): number {
  *
  * Lease renewals and expiry votes are exempt. A member puts the requests of many callers into one envelope, so one
  * caller could otherwise use up the limit and prevent another caller's lease from being renewed or from expiring.
- * Ticket expiry votes, halts, and approvals and withdrawals of changes are also exempt.
+ * Ticket expiry votes, halts, and approvals and withdrawals of changes are also exempt. `BatchQuota` limits the latter
+ * for each signer.
  */
 export class WorkLimit {
   private readonly reads = { bytes: 0, steps: 0 };

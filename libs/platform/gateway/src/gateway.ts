@@ -75,8 +75,8 @@ export interface GatewayPorts {
    */
   readonly executionOf: (envelope: Envelope) => Promise<ExecutedEnvelope | undefined>;
   readonly state: () => Pick<ReplicaState, 'view'>;
-  /** Returns whether the rate limit admits this many more client requests now. */
-  readonly admits: (requests: number) => boolean;
+  /** Returns whether the rate limit admits this many more client requests now. `signer` has signed them, if given. */
+  readonly admits: (requests: number, signer?: Envelope['signer']) => boolean;
 }
 
 /** The limits of a gateway. */
@@ -163,7 +163,7 @@ export class Gateway {
     if (isRejection(envelope)) return envelope;
     const unfit = this.validateContent(envelope);
     if (unfit !== undefined) return unfit;
-    if (!this.ports.admits(envelope.requests.length)) return limited();
+    if (!this.ports.admits(envelope.requests.length, envelope.signer)) return limited();
     const submission = this.proposals.open(envelope);
     const rejection = await this.submitToPool(envelope);
     const ids = { firstId: proposalId(envelope, 0), lastId: proposalId(envelope, envelope.requests.length - 1) };

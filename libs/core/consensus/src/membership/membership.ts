@@ -25,7 +25,7 @@ import { KnownKeys } from './known-keys';
 
 /**
  * The reason why a system request was rejected: it is malformed, lacks the required approvals, has a used nonce, or
- * breaks the membership rules. A malformed or unauthorized request does not use up its nonce.
+ * breaks the membership rules. A request uses up its nonce only if an operator or a quorum of members has signed it.
  */
 export type RefusalKind = 'unreadable' | 'unauthorised' | 'nonce-used' | 'forbidden';
 
@@ -107,9 +107,10 @@ export class Membership {
       const reason = refuse('approved neither by one operator nor by a quorum of the members');
       return this.refused(operation, 'unauthorised', reason);
     }
+    // Consume the nonce first. A lone operator's request could otherwise be replayed once the threshold is 1.
+    const used = this.authorities.use(authority, operation.nonce);
     const alone = this.authorities.loneOperatorRefusal(authority, this.newest);
     if (alone !== undefined) return this.refused(operation, 'unauthorised', alone);
-    const used = this.authorities.use(authority, operation.nonce);
     if (used !== undefined) return this.refused(operation, 'nonce-used', used);
     // The nonce is consumed even if the rules reject the change. Otherwise the request could be replayed later, when
     // the rules would allow it.

@@ -160,7 +160,8 @@ export class OperatedLedger {
     return restored;
   }
 
-  private execute(name: string, category: 'state' | 'system', value: Uint8Array): Execution {
+  /** Executes an encoded request in a batch of its own. */
+  execute(name: string, category: 'state' | 'system', value: Uint8Array): Execution {
     const { ledger } = this;
     const signer = { kind: 'client', publicKey: keyOf(name).publicKey } as const;
     const envelope = envelopeOf(name, {

@@ -3,12 +3,13 @@ import { bytesOf, type Basis } from '../callers';
 import { encodeJson } from '../layout';
 import type { Parts } from '../parts';
 import { fail, full, isFailure, type Failure } from '../results';
+import { BatchQuota } from './batch-quota';
 import { ClosedChanges } from './closed-changes';
 import type { ChangeEffects } from './effects';
 import { PendingChanges } from './pending-changes';
 import type { Signers } from './signers';
 import { approvalBytes, changeId, withdrawalBytes } from './signing';
-import { subjectsOf } from './subject';
+import { EVERYTHING, subjectsOf } from './subject';
 import {
   CHANGE_BOUNDS,
   type ChangeApproval,
@@ -40,6 +41,7 @@ const stale = (reason: string): Failure => fail('STALE_APPROVAL', `${reason}: pr
 export class ChangeHandler implements ChangeView {
   private readonly pending: PendingChanges;
   private readonly closed: ClosedChanges;
+  private readonly quota = new BatchQuota();
 
   constructor(private readonly parts: ChangeParts) {
     this.pending = new PendingChanges(parts.store, parts.signers);
@@ -67,6 +69,11 @@ export class ChangeHandler implements ChangeView {
     }
   }
 
+  /** Must be called after each batch. */
+  endBatch(): void {
+    this.quota.reset();
+  }
+
   private approve(approval: ChangeApproval, time: number): Outcome | Failure {
     const { basis, store, signers, effects } = this.parts;
     const { change, key, revision } = approval;
@@ -75,8 +82,9 @@ export class ChangeHandler implements ChangeView {
     if (isFailure(signer)) return signer;
     if (signer.role === 'member' && !isMemberChange(change))
       return fail('NOT_PERMITTED', `only operators may approve a change of the kind '${change.kind}'`);
-    const invalid = this.replayRefusal(id, approval) ?? expiryRefusal(approval, time);
+    const invalid = this.replayRefusal(id, approval);
     if (invalid !== undefined) return invalid;
+    if (approval.expires_at <= time) return stale('the approval has expired');
 
     const earlier = this.pending.approvalsOf(id, time);
     const own = earlier.find((each) => each.key === key);
@@ -85,6 +93,9 @@ export class ChangeHandler implements ChangeView {
     const role = signers().sufficientRole(approvals);
     // Any caller can resubmit a recorded approval, so that must have no effect on a change that stays pending.
     if (role === undefined && own?.expires_at === expiresAt) return this.stillPending(id, time);
+    const steps = change.kind === 'together' ? change.changes.length : 1;
+    const excessive = this.quota.take(key, steps) ?? this.cancelIfTooDistant(id, signer, expiresAt, time);
+    if (excessive !== undefined) return excessive;
     const needsRoom = role === undefined && own === undefined;
     const refusal = effects.refusal(change, revision) ?? (needsRoom ? this.lackOfRoom(key, time) : undefined);
     if (refusal !== undefined) return this.failed(id, [signer], refusal, time);
@@ -96,6 +107,14 @@ export class ChangeHandler implements ChangeView {
     return this.stillPending(id, time);
   }
 
+  /** Rejects an approval that lives too long, and cancels it, because it would otherwise become valid as time passes. */
+  private cancelIfTooDistant(id: string, signer: ChangeSigner, expiresAt: number, time: number): Failure | undefined {
+    const latest = time + CHANGE_BOUNDS.lifeMsMax;
+    if (expiresAt <= latest) return undefined;
+    this.cancel(id, [signer], time);
+    return fail('INVALID_FIELD', `expires_at: must be at most ${latest}`);
+  }
+
   private stillPending(id: string, time: number): Outcome {
     return { status: 'pending', ...this.pending.progressOf(id, time), last_applied: this.closed.find(id) ?? null };
   }
@@ -105,6 +124,8 @@ export class ChangeHandler implements ChangeView {
     const signer = this.signerOf(withdrawal, withdrawalBytes(this.parts.basis.swarmId, id, revision));
     if (isFailure(signer)) return signer;
     if (revision < this.closed.cancelledAt(key, id)) return stale('the withdrawal has already been used');
+    const overQuota = this.quota.take(key, 1);
+    if (overQuota !== undefined) return overQuota;
     const withdrawn = this.pending.approvalsOf(id, time).some((each) => each.key === key);
     this.cancel(id, [signer], time);
     return { withdrawn };
@@ -131,6 +152,8 @@ export class ChangeHandler implements ChangeView {
       return revision < (this.closed.find(id)?.revision ?? 0)
         ? fail('ALREADY_APPLIED', `change ${id} has already been applied`)
         : stale('another change of the same item was applied after the approval was prepared');
+    if (revision < this.closed.appliedAt(EVERYTHING))
+      return stale('the threshold was lowered after the approval was prepared');
     return revision < this.closed.cancelledAt(key, id)
       ? stale('the approval was withdrawn, or its change failed')
       : undefined;
@@ -147,7 +170,8 @@ export class ChangeHandler implements ChangeView {
     { role, approvers }: { readonly role: ChangeSigner['role']; readonly approvers: readonly ChangeSigner[] },
     time: number,
   ): Outcome {
-    const { store, history, effects } = this.parts;
+    const { store, history, effects, signers } = this.parts;
+    const { threshold } = signers();
     const before = store.revision;
     const result = effects.apply(change, time);
     if (isFailure(result)) return this.failed(id, approvers, result, time);
@@ -156,6 +180,8 @@ export class ChangeHandler implements ChangeView {
     const names = approvers.slice(0, OPERATORS_MAX).map(({ name }) => name);
     const record = { id, revision: store.revision, time, role, approvers: names };
     const subjects = subjectsOf(id, change);
+    // Approvals that were too few may now suffice, and any caller could apply their change by resubmitting one.
+    if (signers().threshold < threshold) subjects.push(EVERYTHING);
     for (const subject of subjects) this.closed.recordApplied(subject, record);
     this.pending.prune(time, subjects);
     const shown = encodeJson(change).length <= CHANGE_BOUNDS.watchedBytes ? change : null;
@@ -181,10 +207,4 @@ export class ChangeHandler implements ChangeView {
         pending.approvals.filter(({ key }) => !keys.has(key)),
       );
   }
-}
-
-function expiryRefusal({ expires_at: expiresAt }: ChangeApproval, time: number): Failure | undefined {
-  if (expiresAt <= time) return stale('the approval has expired');
-  const latest = time + CHANGE_BOUNDS.lifeMsMax;
-  return expiresAt > latest ? fail('INVALID_FIELD', `expires_at: must be at most ${latest}`) : undefined;
 }

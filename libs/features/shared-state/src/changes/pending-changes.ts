@@ -4,7 +4,7 @@ import type { Store } from '../store';
 import { answerBytes } from '../work-limit';
 import { Records } from './records';
 import type { Signers } from './signers';
-import { subjectsOf } from './subject';
+import { EVERYTHING, subjectsOf } from './subject';
 import type { ChangeOutcomes, ChangeProgress, OperatorChange, PendingChange } from './types';
 
 type Approvals = ChangeProgress['approvals'];
@@ -83,7 +83,10 @@ export class PendingChanges {
   /** Deletes the changes whose approvals no longer count, and the changes with one of the given subjects. */
   prune(time: number, subjects: readonly string[] = []): void {
     for (const [id, { change }] of this.records.sorted)
-      if (subjectsOf(id, change).some((each) => subjects.includes(each)) || this.approvalsOf(id, time).length === 0)
+      if (
+        [EVERYTHING, ...subjectsOf(id, change)].some((each) => subjects.includes(each)) ||
+        this.approvalsOf(id, time).length === 0
+      )
         this.records.delete(id);
   }
 }

@@ -7,11 +7,18 @@ export type OperatorRequest = Extract<StateOperation, { op: StateChange['request
 /** Returns the request of a validated change. */
 export const requestOf = ({ request }: StateChange): OperatorRequest => request as OperatorRequest;
 
-function subjectOfRequest(request: OperatorRequest): string | undefined {
+/** The subject of a change that lowers the threshold. It cancels the earlier approvals of all changes. */
+export const EVERYTHING = '*';
+
+function subjectOfRequest(id: string, request: OperatorRequest): string | string[] {
   switch (request.op) {
     case 'put':
     case 'delete':
       return `key/${request.key}`;
+    case 'txn': {
+      const writes = [...(request.then ?? []), ...(request.else ?? [])].filter(({ op }) => op !== 'get');
+      return [id, ...writes.map(({ key }) => `key/${key}`)];
+    }
     case 'set_limits':
       return 'limits';
     case 'set_namespace':
@@ -27,18 +34,21 @@ function subjectOfRequest(request: OperatorRequest): string | undefined {
     case 'finish':
       return `ticket/${request.ticket}`;
     default:
-      return undefined;
+      return id;
   }
 }
 
-function subjectOf(id: string, change: Exclude<OperatorChange, { kind: 'together' }>): string {
+function subjectOf(id: string, change: Exclude<OperatorChange, { kind: 'together' }>): string | string[] {
   switch (change.kind) {
     case 'state':
-      return subjectOfRequest(requestOf(change)) ?? id;
+      return subjectOfRequest(id, requestOf(change));
     case 'override':
       return change.command['kind'] === 'level' ? 'protection-level' : id;
     case 'operators':
-      return change.threshold === undefined ? id : 'threshold';
+      return [
+        change.threshold === undefined ? id : 'threshold',
+        ...(change.add ?? []).map(({ name }) => `operator/${name}`),
+      ];
     case 'appoint':
     case 'dismiss':
       return `guard/${change.node_id}`;
@@ -59,4 +69,4 @@ function subjectOf(id: string, change: Exclude<OperatorChange, { kind: 'together
  * that share a subject with it. Otherwise one operator could use forgotten approvals to undo a later decision.
  */
 export const subjectsOf = (id: string, change: OperatorChange): string[] =>
-  (change.kind === 'together' ? change.changes : [change]).map((step) => subjectOf(id, step));
+  (change.kind === 'together' ? change.changes : [change]).flatMap((step) => subjectOf(id, step));

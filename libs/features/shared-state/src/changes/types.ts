@@ -8,6 +8,8 @@ export const CHANGE_BOUNDS = {
   pendingOfOne: 64,
   /** The number of withdrawn or failed changes that are remembered for each key. */
   cancelledOfOne: 64,
+  /** The approvals and withdrawals of one key that one batch executes. Each step of a combined change counts. */
+  batchStepsOfOne: 32,
   /** The number of applied changes that are remembered. */
   applied: 1024,
   /** The maximum size as JSON of a change that a watch reports in full. */

@@ -1,0 +1,101 @@
+import { approve, encodeSystemRequest, ZERO_DIGEST } from '@concordat/protocol';
+import {
+  CHANGE_BOUNDS,
+  encodeStateRequest,
+  type ChangeApproval,
+  type OperatorChange,
+  type SharedState,
+  type StateRequest,
+} from '@concordat/shared-state';
+import { clientOf, keyOf, OperatedLedger, publicOf, statusOf } from '../testing/operators';
+
+const SCORE = { kind: 'reputation', node_id: 'node-1', behavior_score: 0, reason: '' } as const;
+const write = (value: string) => ({ op: 'put', key: '~other/key', value }) as const;
+const put = (value: string): OperatorChange => ({ kind: 'state', request: write(value) });
+const threshold = (count: number) => ({ kind: 'operators', threshold: count }) as const;
+const add = (name: string, owner: string) => ({ kind: 'operators', add: [{ name, key: publicOf(owner) }] }) as const;
+const submission = (approval: ChangeApproval): StateRequest => ({ op: 'approve_change', ...approval });
+
+let swarm: OperatedLedger;
+beforeEach(() => (swarm = new OperatedLedger()));
+
+/** Executes the requests in one batch, and returns the status of each. */
+function inOneBatch(requests: readonly StateRequest[]): string[] {
+  const state = swarm.state as SharedState;
+  const signer = { kind: 'client', publicKey: keyOf('cat').publicKey } as const;
+  const envelope = { signer, signerKey: `c:${clientOf('cat')}` };
+  const results = requests.map((request) => state.executorOf(envelope, swarm.time)(encodeStateRequest(request)));
+  state.endBatch();
+  return results.map(statusOf);
+}
+
+describe('a lower threshold', () => {
+  it('does not revive a system request that one operator sent in vain', () => {
+    const operation = { ...SCORE, nonce: 1 };
+    const ann = keyOf('ann');
+    const approvals = [approve(ZERO_DIGEST, operation, ann.publicKey, (bytes) => ann.sign(bytes))];
+    const send = () => swarm.execute('stranger', 'system', encodeSystemRequest({ operation, approvals })).changes[0];
+    expect(send()?.refusal).toBe('unauthorised');
+    swarm.approve(threshold(1), 'ann', 'ben');
+    expect(send()?.refusal).toBe('nonce-used');
+  });
+
+  it('cancels the approvals from before, submitted or not', () => {
+    const submitted = swarm.sign('ann', put('one'));
+    const heldBack = swarm.sign('ann', SCORE);
+    swarm.submit(submitted);
+    swarm.approve(threshold(1), 'ben', 'cat');
+    expect([swarm.submit(submitted), swarm.submit(heldBack)]).toEqual(['STALE_APPROVAL', 'STALE_APPROVAL']);
+    expect(swarm.state.operatorChanges.list(swarm.time).changes).toEqual([]);
+    expect(swarm.approve(SCORE, 'ann')).toEqual(['applied']);
+  });
+
+  it('differs from a higher one, which keeps the approvals', () => {
+    swarm.approve(SCORE, 'ann');
+    swarm.approve(threshold(3), 'ben', 'cat');
+    expect(swarm.approve(SCORE, 'ben', 'cat')).toEqual(['pending', 'applied']);
+  });
+});
+
+describe('a forgotten approval', () => {
+  it('cannot bring back a removed operator with another key', () => {
+    swarm.approve(add('dan', 'first key'), 'ann');
+    swarm.approve(add('dan', 'second key'), 'ann', 'ben');
+    swarm.approve({ kind: 'operators', remove: [publicOf('second key')] }, 'ann', 'ben');
+    expect(swarm.approve(add('dan', 'first key'), 'cat')).toEqual(['pending']);
+  });
+
+  it.each(['then', 'else'])('cannot undo a later write from the branch %s of a transaction', (branch) => {
+    const old: OperatorChange = { kind: 'state', request: { op: 'txn', [branch]: [write('old')] } };
+    swarm.approve(old, 'ann');
+    swarm.approve(put('new'), 'ann', 'ben');
+    expect(swarm.approve(old, 'cat')).toEqual(['pending']);
+  });
+
+  it('stays invalid if it was rejected for its distant expiry', () => {
+    const distant = swarm.sign('ann', SCORE, { expires_at: 2 * CHANGE_BOUNDS.lifeMsMax });
+    expect(swarm.submit(distant)).toBe('INVALID_FIELD');
+    swarm.time += CHANGE_BOUNDS.lifeMsMax;
+    expect(swarm.submit(distant)).toBe('STALE_APPROVAL');
+  });
+});
+
+describe('the work in one batch', () => {
+  const { batchStepsOfOne } = CHANGE_BOUNDS;
+  const times = <T>(length: number, item: (index: number) => T): T[] => Array.from({ length }, (_, at) => item(at));
+
+  it('is limited for each key, by the steps of its changes', () => {
+    const flood = times(batchStepsOfOne / 2 + 1, (index) =>
+      submission(swarm.sign('cat', { kind: 'together', changes: [SCORE, { ...SCORE, reason: `${index}` }] })),
+    );
+    const statuses = inOneBatch([...flood, swarm.withdrawal('cat', SCORE), submission(swarm.sign('ann', SCORE))]);
+    expect(statuses.slice(-4)).toEqual(['pending', 'ENVELOPE_FULL', 'ENVELOPE_FULL', 'pending']);
+    expect(inOneBatch(flood.slice(-1))).toEqual(['pending']);
+  });
+
+  it('cannot be used up by replaying the signatures of another key', () => {
+    const known = [submission(swarm.sign('ann', put('one'))), swarm.withdrawal('ann', put('two'))];
+    const statuses = inOneBatch([...times(batchStepsOfOne, () => known).flat(), submission(swarm.sign('ann', SCORE))]);
+    expect(statuses.at(-1)).toBe('pending');
+  });
+});
