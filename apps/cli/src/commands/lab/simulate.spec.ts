@@ -45,6 +45,15 @@ describe('concordat simulate', () => {
     expect(err).toContain(`pass --tickets or ${flag}, not both.`);
   });
 
+  it('lets operators act with --operators, and shows what they reached', async () => {
+    const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
+    expect(exitCode).toBe(EXIT.done);
+    expect(out).toMatch(/ applied_put +│ 1 /);
+    expect((await run(['simulate', '--operators', '--tickets'])).err).toContain(
+      'pass --operators or --tickets, not both.',
+    );
+  });
+
   it('draws a fresh seed when none is named', async () => {
     const seeds = new Set<number>();
     for (let index = 0; index < 2; index++) {

@@ -16,10 +16,18 @@ interface SimulateOptions {
   readonly jobs: number;
   readonly sharedState?: true;
   readonly tickets?: true;
+  readonly operators?: true;
   readonly messages?: true;
   readonly members?: readonly number[];
 }
 
+/** The options that exclude each other. */
+const MODES = [
+  ['operators', '--operators'],
+  ['tickets', '--tickets'],
+  ['messages', '--messages'],
+  ['sharedState', '--shared-state'],
+] as const;
 const COUNT_DEFAULT = 1000;
 const COUNT_MAX = 10_000_000;
 /** The upper bound for a random first seed, which keeps seeds short enough to type. */
@@ -61,6 +69,7 @@ export function registerSimulate(program: Command, session: Session): void {
     )
     .option('--shared-state', 'add clients that use keys, leases and locks, and check their histories')
     .option('--tickets', 'add f Byzantine members, and clients that request, approve and execute tickets')
+    .option('--operators', 'add f Byzantine members, and honest and hostile operators that act under a threshold')
     .option(
       '--messages',
       'instead of simulating faults, count the messages per decision for each engine and swarm size',
@@ -72,14 +81,16 @@ export function registerSimulate(program: Command, session: Session): void {
 async function simulate(options: SimulateOptions, session: Session): Promise<ExitCode> {
   if (options.minutes !== undefined && options.count !== undefined)
     throw usageError('pass --count or --minutes, not both.');
-  if (options.messages === true && options.sharedState === true)
-    throw usageError('pass --messages or --shared-state, not both.');
-  if (options.tickets === true && (options.messages === true || options.sharedState === true))
-    throw usageError(`pass --tickets or ${options.messages === true ? '--messages' : '--shared-state'}, not both.`);
+  const [mode, other] = MODES.filter(([name]) => options[name]).map(([, flag]) => flag);
+  if (mode !== undefined && other !== undefined) throw usageError(`pass ${mode} or ${other}, not both.`);
   if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
   if (options.members !== undefined) throw usageError('--members requires --messages.');
   const engine = options.protocol;
-  const clients = { sharedState: options.sharedState === true, tickets: options.tickets === true };
+  const clients = {
+    sharedState: options.sharedState === true,
+    tickets: options.tickets === true,
+    operators: options.operators === true,
+  };
   const firstSeed = options.seed ?? randomInt(FRESH_MAX);
   const count =
     options.minutes === undefined ? (options.count ?? (options.seed === undefined ? COUNT_DEFAULT : 1)) : COUNT_MAX;

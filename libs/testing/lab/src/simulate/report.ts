@@ -6,6 +6,7 @@ import {
   whyImpossible,
   type CanaryResult,
   type Clients,
+  type OperatorsSwept,
   type ProtocolStep,
   type ScheduleResult,
   type StateSwept,
@@ -47,6 +48,8 @@ export interface SimulateReport {
   readonly shared_state?: StateSwept;
   /** Only present with --tickets. For each ticket state and each race, the number of schedules that reached it. */
   readonly tickets?: TicketsSwept;
+  /** Only present with --operators. For each case, the number of schedules that reached it. */
+  readonly operators?: OperatorsSwept;
   readonly canary: CanaryResult | null;
   /** How often each fault was injected at each protocol step. Impossible combinations are omitted. */
   readonly coverage: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -126,6 +129,7 @@ export function reportOf({
     real_signatures: swept.figures.real,
     ...(clients.sharedState === true ? { shared_state: swept.state } : {}),
     ...(clients.tickets === true ? { tickets: swept.tickets } : {}),
+    ...(clients.operators === true ? { operators: swept.operators } : {}),
     canary: canary ?? null,
     coverage: Object.fromEntries(
       faults.map((fault) => [
@@ -162,9 +166,12 @@ export function describeSimulation(report: SimulateReport): string {
     ['violations', violations.length],
   ]);
   const matrix = report.schedules > 1 ? `${coverageTable(report)}\n` : '';
-  const reach = report.tickets ? `${renderTable(['tickets', 'schedules'], Object.entries(report.tickets))}\n` : '';
+  const reach = reachTable('tickets', report.tickets) + reachTable('operators', report.operators);
   return `${matrix}${reach}${fields}${violations.map(violationText).join('')}`;
 }
+
+const reachTable = (title: string, counts: Readonly<Record<string, number>> | undefined): string =>
+  counts ? `${renderTable([title, 'schedules'], Object.entries(counts))}\n` : '';
 
 const stateText = ({ answered, unknown, holds, expired, paged, crossed }: StateSwept): string =>
   `${answered} operations answered, ${unknown} unanswered, ${holds} lock acquisitions; a lease expired in ${expired} schedules, a state was transferred in ${paged}, and an epoch ended in ${crossed}`;

@@ -3,6 +3,7 @@ import {
   cryptographyOf,
   runCanary,
   shrinkSchedule,
+  type Clients,
   type ScheduleOptions,
   type ScheduleResult,
   type SweepResult,
@@ -19,7 +20,7 @@ const MS_PER_MINUTE = 60_000;
 /** The schedules to run. */
 export interface SimulationPlan {
   readonly engine: EngineName;
-  readonly clients: { readonly sharedState: boolean; readonly tickets: boolean };
+  readonly clients: Clients;
   readonly firstSeed: number;
   readonly count: number;
   /** If set, the simulation ends after this time or at the first violation, even if schedules remain. */

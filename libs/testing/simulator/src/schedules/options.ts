@@ -3,6 +3,7 @@ import { ballotsModule } from '@concordat/modules';
 import { faultsTolerated, PROTOCOL_VERSION, type EngineName } from '@concordat/protocol';
 import { ENTRY_BYTES } from '../world/disk';
 import { faultsOf, type FaultShape } from './fault-draws';
+import { operatorHardships } from '../operators/draws';
 import { Random } from '../random';
 import { membershipOf } from './membership-draws';
 import { STRATEGIES_OF, type Fault, type Liar, type Profile, type ScheduleOptions, type Strategy } from './schedule';
@@ -43,6 +44,7 @@ export const CALM: ScheduleOptions = {
   ballots: { questions: 0, voters: 0, openMs: 0 },
   sharedState: false,
   tickets: false,
+  operators: false,
   replica: {
     ...DEFAULT_REPLICA_CONFIG,
     phaseTimeoutMs: 150,
@@ -114,6 +116,7 @@ const SHAPES: Readonly<Record<Exclude<Profile, 'epochs'>, Shape>> = {
 
 /** Derives all options of a run from its seed, except those in `overrides`. The engine is never chosen at random. */
 export function optionsOf(seed: number, overrides: Partial<ScheduleOptions> = {}): ScheduleOptions {
+  if (overrides.operators === true) return operatorOptions(seed, overrides);
   if (overrides.tickets === true) return ticketOptions(seed, overrides);
   if (overrides.sharedState !== true) return drawnOptions(seed, overrides);
   const random = new Random(seed ^ 0x57a7e).fork();
@@ -126,6 +129,14 @@ function ticketOptions(seed: number, overrides: Partial<ScheduleOptions>): Sched
   const random = new Random(seed ^ 0x71c4e7).fork();
   const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), ...overrides });
   return { ...drawn, ...ticketHardships(random, drawn), ...overrides };
+}
+
+function operatorOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {
+  if (overrides.sharedState === true || overrides.tickets === true)
+    throw new RangeError('a schedule with operators cannot have tickets or sharedState');
+  const random = new Random(seed ^ 0x09e7a).fork();
+  const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), profile: 'epochs', ...overrides });
+  return { ...operatorHardships(random, drawn), ...overrides };
 }
 
 function drawnOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {

@@ -5,6 +5,9 @@ import { Cluster, START } from '../world/cluster';
 import type { FaultCoverage } from './fault-coverage';
 import { stubScheme, type KeyScheme } from '../keys/key-scheme';
 import type { SimulatedMember } from '../world/member';
+import { OperatorLog } from '../operators/operator-log';
+import { OperatorTraffic } from '../operators/operator-traffic';
+import type { OperatorEvent } from '../operators/reach';
 import { optionsOf } from './options';
 import { quickHash } from '../keys/quick-hash';
 import { Random } from '../random';
@@ -58,6 +61,8 @@ export interface ScheduleResult {
   readonly state?: StateFigures;
   /** The ticket states and races that the run reached, if the schedule uses tickets. */
   readonly tickets?: readonly TicketEvent[];
+  /** The cases that the run reached, if the schedule has operators. */
+  readonly operators?: readonly OperatorEvent[];
   /** How often each fault hit each protocol step. */
   readonly coverage: FaultCoverage;
   /**
@@ -79,11 +84,14 @@ export function runSchedule(
   const options = optionsOf(seed, overrides);
   const stateLog = options.sharedState ? new StateLog() : undefined;
   const ticketLog = options.tickets ? new TicketLog(() => cluster.elapsedMs) : undefined;
-  const log = stateLog ?? ticketLog;
+  const operatorLog = options.operators ? new OperatorLog() : undefined;
+  const log = stateLog ?? ticketLog ?? operatorLog;
   const cluster: Cluster = new Cluster(seed, options, hash, log === undefined ? [] : [log], keyScheme);
   const state = stateLog && new StateTraffic(cluster, stateLog, new Random(seed ^ 0x57a7e), hash, keyScheme);
   const tickets = ticketLog && new TicketTraffic(cluster, ticketLog, new Random(seed ^ 0x71c4e7), hash, keyScheme);
-  const traffic = state ?? tickets;
+  const operators =
+    operatorLog && new OperatorTraffic(cluster, operatorLog, new Random(seed ^ 0x09e7a), hash, keyScheme);
+  const traffic = state ?? tickets ?? operators;
   const workload = new Workload(hash, new Random(seed ^ 0x5eed), cluster.signatures, START, options.workload);
   const nodes = cluster.members.map(({ index }) => index);
   cluster.start();
@@ -101,6 +109,7 @@ export function runSchedule(
     ...resultOf(seed, cluster),
     ...(state && { state: state.figures }),
     ...(tickets && { tickets: tickets.reached }),
+    ...(operators && { operators: operators.reached }),
   };
 }
 

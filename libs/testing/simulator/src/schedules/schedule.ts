@@ -252,10 +252,15 @@ export interface ScheduleOptions {
    * with `sharedState`.
    */
   readonly tickets: boolean;
+  /**
+   * Whether honest and hostile operators act under a threshold. This option must be set explicitly, and cannot be
+   * combined with `sharedState` or `tickets`.
+   */
+  readonly operators: boolean;
   readonly replica: ReplicaConfig;
   /**
-   * The modules that every node runs; STANDARD_MODULES if absent. The options `ballots`, `sharedState` and `tickets` need
-   * the module that executes their requests.
+   * The modules that every node runs; STANDARD_MODULES if absent. The options `ballots`, `sharedState`, `tickets` and
+   * `operators` need the module that executes their requests.
    */
   readonly modules?: readonly Module[];
   readonly liars: readonly Liar[];

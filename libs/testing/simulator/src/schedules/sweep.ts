@@ -1,6 +1,7 @@
 import type { EngineName } from '@concordat/protocol';
 import { FaultCoverage } from './fault-coverage';
 import { STUBS, type Cryptography } from '../keys/key-scheme';
+import { operatorsSweptOf, type OperatorsSwept } from '../operators/reach';
 import { runSchedule, type ScheduleResult } from './run-schedule';
 import type { Profile, ScheduleOptions } from './schedule';
 import { ticketsSweptOf, type TicketsSwept } from '../tickets/reach';
@@ -9,7 +10,7 @@ import { ticketsSweptOf, type TicketsSwept } from '../tickets/reach';
 export const REAL_INTERVAL = 200;
 
 /** The optional workloads that clients run in addition to plain proposals. */
-export type Clients = Partial<Pick<ScheduleOptions, 'sharedState' | 'tickets'>>;
+export type Clients = Partial<Pick<ScheduleOptions, 'sharedState' | 'tickets' | 'operators'>>;
 
 /** Statistics summed over many schedules. */
 export interface SweepFigures {
@@ -75,6 +76,7 @@ export interface SweepResult {
   readonly figures: SweepFigures;
   readonly state: StateSwept;
   readonly tickets: TicketsSwept;
+  readonly operators: OperatorsSwept;
   readonly profiles: Record<Profile, number>;
   readonly failures: SweepFailure[];
   /** The cell counts of a FaultCoverage. */
@@ -116,6 +118,7 @@ export const nothingSwept = (): SweepResult => ({
   figures: { ...NO_FIGURES },
   state: { ...NO_STATE },
   tickets: ticketsSweptOf(),
+  operators: operatorsSweptOf(),
   profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0 },
   failures: [],
   coverage: new FaultCoverage().counts,
@@ -192,6 +195,7 @@ function sweptOf(result: ScheduleResult, real?: Cryptography): SweepResult {
     },
     state: stateSweptOf(result),
     tickets: ticketsSweptOf(result.tickets),
+    operators: operatorsSweptOf(result.operators),
     profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0, [options.profile]: 1 },
     failures: first === undefined ? [] : [{ seed, ...first, traceHash, report }],
     coverage: coverage.counts,
@@ -219,6 +223,7 @@ export function addSwept(a: SweepResult, b: SweepResult): SweepResult {
     figures: sum({ ...a.figures }, { ...b.figures }) as unknown as SweepFigures,
     state: sum({ ...a.state }, { ...b.state }) as unknown as StateSwept,
     tickets: sum(a.tickets, b.tickets) as TicketsSwept,
+    operators: sum(a.operators, b.operators) as OperatorsSwept,
     profiles: sum(a.profiles, b.profiles),
     failures: [...a.failures, ...b.failures].sort((one, other) => one.seed - other.seed),
     coverage: coverage.counts,

@@ -34,6 +34,7 @@ import { stubScheme, type KeyScheme, type SimulatedKey } from '../keys/key-schem
 import { SimulatedMember } from './member';
 import { SimulatedNetwork } from './network';
 import { NodeKeys } from '../keys/node-keys';
+import { foundingOperatorsOf, type FoundingOperators } from '../operators/draws';
 import { Operators } from './operators';
 import { MessageVerifier } from './packet';
 import { stepOfPacket } from '../schedules/protocol-steps';
@@ -80,6 +81,8 @@ export class Cluster {
   private readonly verdict: Verdict;
   readonly keys: readonly NodeKeys[];
   readonly operator: SimulatedKey;
+  /** The operators of a schedule with the option `operators`. */
+  readonly foundingOperators: FoundingOperators | undefined;
   private readonly injector: RequestInjector;
 
   /**
@@ -102,7 +105,8 @@ export class Cluster {
     const further = new Random(seed ^ 0x0e90c);
     const draw = (): SimulatedKey => stubKey(hash, further, keyScheme);
     const operator = (this.operator = draw());
-    const table = foundingTable(hash, options, keys, operator);
+    this.foundingOperators = options.operators ? foundingOperatorsOf(further, draw) : undefined;
+    const table = foundingTable(hash, options, keys, operator, this.foundingOperators);
     this.committee = new Committee(table, hash);
     this.history = new EpochHistory(hash, table);
     const swarm: Digest = purposeDigest(hash, 'genesis', random.bytes(32));

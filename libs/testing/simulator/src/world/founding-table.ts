@@ -1,18 +1,20 @@
 import { createEpochTable, type EpochTable, type Hash } from '@concordat/protocol';
 import { nodeName } from './epoch-history';
 import type { SimulatedKey } from '../keys/key-scheme';
+import type { FoundingOperators } from '../operators/draws';
 import type { ScheduleOptions } from '../schedules/schedule';
 import { stubBlsKey } from '../keys/stub-shares';
 
 /**
  * Creates the member table of a simulated swarm's first epoch. The table has an operator if the schedule needs one for
- * membership changes or tickets.
+ * membership changes or tickets. `several` replaces that operator.
  */
 export function foundingTable(
   hash: Hash,
   options: ScheduleOptions,
   keys: readonly SimulatedKey[],
   operator?: SimulatedKey,
+  several?: FoundingOperators,
 ): EpochTable {
   const { engine, certificateForm, f, checkpointInterval, windowSize, logTimeBoundMs, membership } = options;
   const { observers, weights, leaderElection, changes } = membership;
@@ -28,6 +30,10 @@ export function foundingTable(
     weightedVoting: weights.length > 0,
     operators:
       operator !== undefined && (observers > 0 || changes.length > 0 || options.tickets) ? [operator.publicKey] : [],
+    ...(several && {
+      operators: [...several.honest, ...several.hostile].map(({ publicKey }) => publicKey),
+      operatorThreshold: several.threshold,
+    }),
     ...{ engine, certificateForm, leaderElection, f, checkpointInterval, windowSize, logTimeBoundMs },
   });
 }
