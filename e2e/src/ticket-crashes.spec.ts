@@ -158,7 +158,7 @@ describe('the tamper-evident log', () => {
   const notesThrough = (revision: number): Promise<TicketNote[]> =>
     until(`the log has revision ${String(revision)}`, 20_000, async () => {
       const notes = (await entries()).flatMap(({ event }) => ticketNoteIn(event) ?? []);
-      return notes.some((note) => note.about !== 'gap' && note.revision === revision) ? notes : undefined;
+      return notes.some((note) => 'revision' in note && note.revision === revision) ? notes : undefined;
     });
 
   it('has each of these changes once and in order, and no arguments', async () => {

@@ -3,7 +3,7 @@ import { askMembers, EpochFollower, type SwarmClient, type VerifierPrimitives } 
 import { clientOnBus } from '@concordat/client/internal';
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type NatsBus } from '@concordat/nats';
-import { DAY_MS, subjectsOf, type Epochs } from '@concordat/protocol';
+import { DAY_MS, subjectsOf, type Epochs, hasOperatorThreshold } from '@concordat/protocol';
 import { type GuardIdentity, type ServiceLogger, GuardStanding } from '@concordat/service';
 import { type AuditLogFiles, StorageFailure } from '@concordat/storage';
 import { type LoggerPort } from './api/log-api';
@@ -43,6 +43,7 @@ const MEBIBYTE = 1 << 20;
 const SCHEDULES = {
   decisions: { periodMs: 1_000, restMs: 100 },
   tickets: { periodMs: 1_000, restMs: 100 },
+  changes: { periodMs: 5_000, restMs: 500 },
   heads: { periodMs: 10_000 },
   proofs: { periodMs: 10_000 },
   copy: { periodMs: 5_000, restMs: 500 },
@@ -108,7 +109,8 @@ export class MemoryLogger implements LoggerPort {
     });
     const write = (event: LogEvent, critical: boolean): void => {
       this.journal.record(event, critical);
-      options.metrics.entries.inc(ticketNoteIn(event) === undefined ? event.kind : 'ticket');
+      const about = ticketNoteIn(event)?.about;
+      options.metrics.entries.inc(about === undefined || about.startsWith('change') ? event.kind : 'ticket');
     };
     this.gate = new Gate(write, () => this.hasRoom);
     this.restores = new Restores({
@@ -199,9 +201,11 @@ export class MemoryLogger implements LoggerPort {
       if (!this.gate.isOpen || !(await feed.pull())) return false;
       this.wake('decisions');
       this.wake('tickets');
+      this.wake('changes');
       return true;
     });
-    this.followTickets();
+    this.followHistory('tickets');
+    this.followHistory('changes');
     const search = new ProofSearch({ ask, threats, members: () => this.members.nodeIds });
     this.repeat('proofs', () => search.askNext());
     this.repeat('copy', () => this.streamCopy.copy());
@@ -228,23 +232,26 @@ export class MemoryLogger implements LoggerPort {
     return this.verifying;
   }
 
-  private followTickets(): void {
+  private followHistory(of: 'tickets' | 'changes'): void {
     const { follower, primitives, ask, files } = this;
     const feed = new TicketFeed({
-      ...{ swarmId: this.identity.swarmId, follower, primitives, ask },
+      ...{ of, swarmId: this.identity.swarmId, follower, primitives, ask },
       confirmedEpoch: () => this.client.confirmedEpoch(),
-      findPlace: () => findRevision(files),
+      findPlace: () => findRevision(files, of),
       mayRecord: () => this.gate.isOpen,
-      record: (note) => this.record(ticketEvent(note), false),
+      record: (note) => this.record(ticketEvent(note), note.about === 'change'),
       settle: async (revision) => {
+        // No change is applied before protocol 3, so those revisions must not count as a gap after an upgrade.
+        const hasNoChanges = !hasOperatorThreshold(follower.epochs.newest.table);
         await this.journal.flush();
-        await rememberRevision(files, revision);
+        await rememberRevision(files, revision, of);
+        if (hasNoChanges) await rememberRevision(files, revision, 'changes');
       },
-      onFailed: (reason) => this.options.logger.warn({ reason }, 'could not log ticket changes'),
+      onFailed: (reason) => this.options.logger.warn({ reason, of }, 'could not log changes of the shared state'),
     });
-    this.repeat('tickets', async () => {
+    this.repeat(of, async () => {
       const hasMoved = await feed.pull();
-      if (hasMoved) this.wake('tickets');
+      if (hasMoved) this.wake(of);
       return hasMoved;
     });
   }

@@ -50,6 +50,7 @@ function begun(saved: OrchestratorOptions['saved']) {
   });
   return { orchestrator, published, said };
 }
+const WITHOUT_PROGRESS = { readProgress: () => ({ epoch: 0, revision: 0 }), writeProgress: () => undefined };
 const level = (orchestrator: Orchestrator): unknown => orchestrator.health()['protection_level'];
 
 describe('the protection level that an operator chooses', () => {
@@ -70,11 +71,17 @@ describe('the protection level that an operator chooses', () => {
     expect(level(restarted)).toBe('maximum');
   });
 
+  it('is rejected after a restart while the members withhold the current epoch', async () => {
+    const saved = new SavedState(join(folder, 'behind'), () => undefined);
+    saved.writeProgress({ epoch: 1, revision: 0 });
+    await expect(begun(saved).orchestrator.override(choose('minimal'))).rejects.toMatchObject({ status: 403 });
+  });
+
   it('holds and is reported on a full disk, too, where the operator is told that it ends with a restart', async () => {
     const write = (): never => {
       throw Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
     };
-    const { orchestrator, published } = begun({ read: () => undefined, write });
+    const { orchestrator, published } = begun({ ...WITHOUT_PROGRESS, read: () => undefined, write });
     const { done, detail } = await orchestrator.override(choose('maximum'));
     expect([done, detail]).toEqual([true, expect.stringMatching(/^maximum; .* not be saved: ENOSPC/)]);
     expect([level(orchestrator), published]).toEqual(['maximum', ['bft.test.threat.o.response']]);
@@ -82,7 +89,11 @@ describe('the protection level that an operator chooses', () => {
 
   it('is told again to monitors that were away, or began later', async () => {
     jest.useFakeTimers();
-    const { orchestrator, said } = begun({ read: () => ({ level: 'maximum', at: 0 }), write: () => undefined });
+    const { orchestrator, said } = begun({
+      ...WITHOUT_PROGRESS,
+      read: () => ({ level: 'maximum', at: 0 }),
+      write: () => undefined,
+    });
     await orchestrator.start();
     await jest.advanceTimersByTimeAsync(60_000);
     orchestrator.stop();

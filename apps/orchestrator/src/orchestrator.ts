@@ -1,20 +1,30 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Ask, askMembers, EpochFollower, type SwarmSecurityStatus } from '@concordat/client';
+import { type Ask, askMembers, EpochFollower, type SwarmSecurityStatus, type SwarmClient } from '@concordat/client';
+import { AttestedPages, clientOnBus } from '@concordat/client/internal';
 import { isBlsSignature, nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { encodeEvidence, evidenceId, evaluateForIsolation } from '@concordat/evidence';
-import { NoteReader, NoteWriter, type ProtectionLevel, type Response } from '@concordat/guards';
+import { NoteReader, NoteWriter, type ProtectionLevel, type Response, type GuardAuthority } from '@concordat/guards';
 import { announce, type Bus } from '@concordat/nats';
-import { type Committee, errorMessage, fromBase64Url, subjectsOf, toBase64Url } from '@concordat/protocol';
+import {
+  type Committee,
+  errorMessage,
+  fromBase64Url,
+  subjectsOf,
+  toBase64Url,
+  hasOperatorThreshold,
+} from '@concordat/protocol';
 import { type GuardIdentity, type ServiceHealth, type ServiceLogger, GuardStanding } from '@concordat/service';
+import { changeId } from '@concordat/shared-state';
 import { z } from 'zod';
 import { type OrchestratorMetrics } from './metrics';
+import { ApprovedOverrides } from './respond/approved-overrides';
 import { type ChangeOutcome, MemberChanges } from './respond/change-members';
 import { CoolDowns } from './respond/cool-downs';
 import { POLICIES } from './respond/levels';
 import { Members } from './respond/members';
 import { Responder } from './respond/responder';
 import { Overrides } from './respond/overrides';
-import { type ChosenLevel, type SavedState } from './saved-state';
+import { type ChosenLevel, type SavedState, type Progress } from './saved-state';
 import { securityStatus } from './status/security-status';
 import { DecisionAudit } from './watch/decision-audit';
 import { GuardReports } from './watch/guard-reports';
@@ -27,7 +37,7 @@ import { ThreatRegistry } from './watch/threat-registry';
 export interface OrchestratorOptions {
   readonly identity: GuardIdentity;
   readonly bus: Bus;
-  readonly saved: Pick<SavedState, 'read' | 'write'>;
+  readonly saved: Pick<SavedState, 'read' | 'write' | 'readProgress' | 'writeProgress'>;
   /** The protection level to use until an operator sets another. */
   readonly level: ProtectionLevel;
   readonly metrics: OrchestratorMetrics;
@@ -43,6 +53,7 @@ const STATUS_EVERY_MS = 30_000;
  */
 const EVENTS_ANSWERED_MAX = 1_000;
 const proofAnswer = z.looseObject({ proof: z.string() });
+const appliedRequest = z.strictObject({ applied_revision: z.int().min(1) });
 const utf8 = new TextEncoder();
 
 /**
@@ -59,6 +70,8 @@ export class Orchestrator {
   private readonly changes: MemberChanges;
   private readonly responder: Responder;
   private readonly overrides: Overrides;
+  private readonly approved: ApprovedOverrides;
+  private readonly client: SwarmClient;
   private readonly coolDowns = new CoolDowns(() => performance.now());
   private readonly watch: SwarmWatch;
   private readonly audit: DecisionAudit;
@@ -67,6 +80,7 @@ export class Orchestrator {
   private readonly startedAt = Date.now();
   private readonly timers: NodeJS.Timeout[] = [];
   private chosen: ChosenLevel | undefined;
+  private progress: Progress;
   private isStopped = false;
 
   constructor(private readonly options: OrchestratorOptions) {
@@ -77,13 +91,15 @@ export class Orchestrator {
     const committee = (): Committee => this.committee;
     const monotonicMs = (): number => performance.now();
     this.chosen = saved.read();
+    this.progress = saved.readProgress();
+    this.client = clientOnBus(bus, genesis);
     this.ask = askMembers(bus, genesis.swarm);
     this.follower = new EpochFollower({
       genesis,
       primitives,
       ask: (after) => this.ask('cluster.epochs', { after }),
       monotonicMs,
-      onEpoch: () => logger.info({ epoch: this.committee.epoch }, 'a new epoch has started'),
+      onEpoch: () => this.onEpoch(),
       onFailed: (reason) => logger.warn({ reason }, 'could not fetch new epochs'),
     });
     this.standing = new GuardStanding({
@@ -94,7 +110,7 @@ export class Orchestrator {
     });
     options.metrics.sampleBeforeScrape(() => options.metrics.standing.setAppointmentEnd(this.standing.until));
     this.notes = new NoteWriter(swarmId, signer, Date.now, appointment);
-    const reader = new NoteReader({ swarmId, table: () => this.committee.table, verify, now: Date.now });
+    const reader = new NoteReader({ swarmId, table: () => this.authority, verify, now: Date.now });
     const isMember = (name: string): boolean => this.committee.indexOf(name) !== undefined;
     this.reports = new Reports({ notes: reader, isMember, monotonicMs });
     this.members = new Members(this.ask, this.notes, committee);
@@ -115,6 +131,16 @@ export class Orchestrator {
       now: Date.now,
       monotonicMs,
     });
+    const confirmedEpoch = (): Promise<{ readonly epoch: number }> => this.client.confirmedEpoch();
+    this.approved = new ApprovedOverrides({
+      pages: new AttestedPages({ of: 'changes', swarmId, follower: this.follower, primitives, ask, confirmedEpoch }),
+      recordOf: async (change) =>
+        (await this.client.changes.get(changeId({ hash: nativeHash, swarmId }, change))).applied,
+      executed: this.progress.revision,
+      saveExecuted: (revision) => this.saveProgress({ revision }),
+      execute: (command, record) => this.overrides.executeApproved(command, record),
+      pause,
+    });
     this.responder = new Responder({
       members,
       changes: this.changes,
@@ -129,6 +155,11 @@ export class Orchestrator {
   /** The committee of the newest known epoch. */
   private get committee(): Committee {
     return this.follower.epochs.newest;
+  }
+
+  /** After a restart, no key counts until the last known epoch is reached: an older table may accept a single operator. */
+  private get authority(): GuardAuthority {
+    return this.committee.epoch < this.progress.epoch ? { operators: [] } : this.committee.table;
   }
 
   private get level(): ProtectionLevel {
@@ -153,10 +184,14 @@ export class Orchestrator {
     this.every(SCAN_EVERY_MS, () => this.scan());
     this.every(STATUS_EVERY_MS, () => this.publishStatus());
     this.auditSoon();
+    this.every(SCAN_EVERY_MS, async () => {
+      if (hasOperatorThreshold(this.committee.table)) await this.approved.poll();
+    });
   }
 
   stop(): void {
     this.isStopped = true;
+    void this.client.close();
     for (const timer of this.timers) clearTimeout(timer);
   }
 
@@ -186,9 +221,33 @@ export class Orchestrator {
     return this.threatRegistry.recent(EVENTS_ANSWERED_MAX);
   }
 
-  /** Executes an override signed by an operator. Throws an ApiError if the override is rejected. */
-  override(note: unknown): Promise<ChangeOutcome> {
-    return this.overrides.execute(note);
+  /**
+   * Executes an override that one operator signed, or returns the outcome of one that the operators approved. Throws
+   * an ApiError if the override is rejected.
+   */
+  async override(request: unknown): Promise<ChangeOutcome> {
+    await this.follower.catchUp();
+    const applied = appliedRequest.safeParse(request).data;
+    return applied === undefined ? this.overrides.execute(request) : this.approved.outcomeAt(applied.applied_revision);
+  }
+
+  private onEpoch(): void {
+    const { epoch, table } = this.committee;
+    this.options.logger.info({ epoch }, 'a new epoch has started');
+    // Operators cannot change before protocol 3.
+    if (hasOperatorThreshold(table) && epoch > this.progress.epoch) this.saveProgress({ epoch });
+  }
+
+  private saveProgress(change: Partial<Progress>): void {
+    this.progress = { ...this.progress, ...change };
+    try {
+      this.options.saved.writeProgress(this.progress);
+    } catch (error) {
+      this.options.logger.error(
+        { reason: errorMessage(error) },
+        'could not save the progress: a restart may repeat a recent override',
+      );
+    }
   }
 
   /**

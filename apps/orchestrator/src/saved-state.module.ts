@@ -7,7 +7,7 @@ const open = ({ settings }: OrchestratorConfig, logger: Logger): SavedState =>
   new SavedState(settings.DATA_DIR, (reason) =>
     logger.error(
       { reason, level: settings.PROTECTION_LEVEL },
-      'could not read the protection level that an operator set; using the PROTECTION_LEVEL setting',
+      'could not read a file of the saved state; without a saved level, the PROTECTION_LEVEL setting applies',
     ),
   );
 

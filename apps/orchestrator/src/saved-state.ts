@@ -9,10 +9,12 @@ const shape = z.strictObject({ level: z.enum(PROTECTION_LEVELS), at: z.int() });
 /** A protection level, with the timestamp `at` of the operator's note that set it (Spec §12.2). */
 export type ChosenLevel = Readonly<z.output<typeof shape>>;
 
-/** Stores the protection level that an operator set, so that it survives restarts. */
-export class SavedState {
-  private readonly file: string;
+const progressShape = z.object({ epoch: z.int(), revision: z.int() });
+/** The newest epoch that the orchestrator has seen, and the revision of the last approved override that it executed. */
+export type Progress = Readonly<z.output<typeof progressShape>>;
 
+/** Stores the protection level that operators set, and the orchestrator's progress, so that both survive restarts. */
+export class SavedState {
   /**
    * Creates the directory, and throws the file system's error if that fails. `onDamaged` is called if the state file
    * exists but cannot be read.
@@ -22,7 +24,6 @@ export class SavedState {
     private readonly onDamaged: (reason: string) => void,
   ) {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    this.file = join(folder, 'protection.json');
   }
 
   /**
@@ -30,19 +31,38 @@ export class SavedState {
    * applies.
    */
   read(): ChosenLevel | undefined {
-    if (!existsSync(this.file)) return undefined;
-    try {
-      return shape.parse(JSON.parse(readFileSync(this.file, 'utf8')));
-    } catch (error) {
-      this.onDamaged(errorMessage(error));
-      return undefined;
-    }
+    return this.readFile('protection.json', shape);
   }
 
   /** Writes the level durably. Throws the file system's error on failure. */
   write(chosen: ChosenLevel): void {
-    writeFileSync(`${this.file}.tmp`, `${JSON.stringify(chosen)}\n`, { mode: 0o600, flush: true });
-    renameSync(`${this.file}.tmp`, this.file);
+    this.writeFile('protection.json', chosen);
+  }
+
+  readProgress(): Progress {
+    return this.readFile('progress.json', progressShape) ?? { epoch: 0, revision: 0 };
+  }
+
+  /** Writes the progress durably. Throws the file system's error on failure. */
+  writeProgress(progress: Progress): void {
+    this.writeFile('progress.json', progress);
+  }
+
+  private readFile<T>(name: string, schema: z.ZodType<T>): T | undefined {
+    const file = join(this.folder, name);
+    if (!existsSync(file)) return undefined;
+    try {
+      return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    } catch (error) {
+      this.onDamaged(`${file}: ${errorMessage(error)}`);
+      return undefined;
+    }
+  }
+
+  private writeFile(name: string, value: object): void {
+    const file = join(this.folder, name);
+    writeFileSync(`${file}.tmp`, `${JSON.stringify(value)}\n`, { mode: 0o600, flush: true });
+    renameSync(`${file}.tmp`, file);
     nodeFileSystem.syncFolder(this.folder);
   }
 }

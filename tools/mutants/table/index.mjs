@@ -2,6 +2,7 @@ import { AGENT_HOSTS } from './agent-hosts.mjs';
 import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
+import { GUARD_AUTHORITY } from './guard-authority.mjs';
 import { BALLOT_LOG } from './ballot-log.mjs';
 import { BALLOTS } from './ballots.mjs';
 import { BROKER } from './broker.mjs';
@@ -78,6 +79,7 @@ export const MUTANTS = [
   ...EVIDENCE,
   ...CONTROL,
   ...AUDIT_LOG,
+  ...GUARD_AUTHORITY,
   ...TICKET_LOG,
   ...THREATS,
   ...STATE_RULES,

@@ -48,6 +48,7 @@ export const COMMAND_MODULES: readonly CommandModule[] = [
   },
   { names: ['prove-key'], load: async () => (await import('./membership/prove-key')).registerProveKey },
   { names: ['operator'], load: async () => (await import('./changes/operator')).registerOperator },
+  { names: ['guard'], load: async () => (await import('./changes/guard')).registerGuard },
   { names: ['change'], load: async () => (await import('./changes/change')).registerChange },
   { names: ['upgrade'], load: async () => (await import('./membership/upgrade')).registerUpgrade },
   { names: ['what-if'], load: async () => (await import('./membership/what-if')).registerWhatIf },

@@ -201,7 +201,7 @@ describe('members that no `up` lists', () => {
     const id = identityIn(local.genesis)?.id;
     const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
     const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());
-    expect([found.get('override release: genesis'), found.get('override release: orchestrator')]).toEqual([
+    expect([found.get('override isolate: genesis'), found.get('override isolate: orchestrator')]).toEqual([
       local.genesis,
       undefined,
     ]);

@@ -34,6 +34,20 @@ export const OPERATOR_HELP: Readonly<Record<string, CommandHelp>> = {
       },
     },
   },
+  guard: {
+    ...help('List, renew and dismiss guards', 'See which guards are appointed.', 'guard list'),
+    subcommands: {
+      [UNGROUPED]: {
+        list: help('List the guards', 'Show names, roles, keys and expiry dates.', 'guard list'),
+        renew: help(
+          "Extend a guard's appointment",
+          'Renew the orchestrator.',
+          'guard renew orchestrator --until 2032-12-31',
+        ),
+        dismiss: help('Remove a guard', 'Dismiss the security monitor.', 'guard dismiss security-monitor'),
+      },
+    },
+  },
   change: {
     ...help('Review and approve pending changes', 'See what waits for approval.', 'change list'),
     subcommands: {

@@ -1,5 +1,7 @@
 import { type LogEntry, type TicketNote, ticketNoteIn, lostHeadIn } from '@concordat/audit-log';
+import { type OperatorChange } from '@concordat/shared-state';
 import { z } from 'zod';
+import { summaryOf } from '../changes/change-text';
 
 /** An unverified audit log entry, as returned by a memory logger. */
 export type UnverifiedEntry = Pick<LogEntry, 'index' | 'at' | 'critical'> & {
@@ -38,11 +40,26 @@ const by = (members: readonly string[]): string => (members.length === 0 ? '' : 
 /** Shortens a digest or client id to a prefix that is long enough to distinguish it on screen. */
 const short = (id: string): string => (id === '' ? 'a caller without a key' : id.slice(0, 8));
 
+function describeChange(change: object | null): string {
+  if (change === null) return 'too large to record';
+  try {
+    return summaryOf(change as OperatorChange, []);
+  } catch {
+    // The entry is unverified, so the change may have any form.
+    return JSON.stringify(change);
+  }
+}
+
 function describeTicketNote(note: TicketNote): EntryDescription {
-  if (note.about === 'gap')
+  if (note.about === 'change')
+    return {
+      about: 'change',
+      what: `${short(note.id)}, approved by the ${note.role}s ${note.approvers.join(', ')}: ${describeChange(note.change)}`,
+    };
+  if ('through' in note)
     return {
       about: 'gap',
-      what: `ticket changes in revisions ${note.from} to ${note.through} are missing, because the members had already deleted them`,
+      what: `${note.about === 'gap' ? 'ticket' : 'operator'} changes in revisions ${note.from} to ${note.through} are missing, because the members had already deleted them`,
     };
   if (note.about === 'terms')
     return { about: 'terms', what: `${note.name} ${note.terms === null ? 'has ended' : JSON.stringify(note.terms)}` };

@@ -43,6 +43,11 @@ export class Output implements Reporter {
     this.surroundings.err(`${this.json ? inSignedOrder(JSON.stringify(value)) : human}\n`);
   }
 
+  /** Prints a warning to standard error. */
+  warn(message: string): void {
+    this.event({ event: 'warning', message }, `warning: ${message}`);
+  }
+
   /** Prints the error that made the command fail. */
   failure({ code, message }: Pick<CliError, 'code' | 'message'>): void {
     this.surroundings.err(

@@ -28,6 +28,7 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { brokerUrlOf } from '../discovery/broker';
+import { needsSeveralOperators } from '../guards/current-table';
 import { type Session, tokenOf } from '../session';
 import { assess, type Sample } from './assessment';
 import { waitForMember, noMemberReachable } from './reachability';
@@ -163,6 +164,12 @@ export class Protection {
   private async raise(orchestrator: OrchestratorApi): Promise<void> {
     const { protectionLevel: level } = this.options;
     if ((await orchestrator.call('get_security_status')).protection_level === level) return;
+    if (await needsSeveralOperators({ genesis: this.genesisFile }, this.session)) {
+      this.session.output.warn(
+        `the protection level is unchanged: several operators must run \`concordat override level ${level}\`.`,
+      );
+      return;
+    }
     await orchestrator.call(
       'override_protection',
       new OperatorSigner(this.genesisFile).override({ kind: 'level', level }),

@@ -62,6 +62,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     Promise.resolve().then(() => answer((question as { after: number }).after, options?.node));
   const epochs = new Epochs(nativeHash, createEpochTable({ members, protocol }));
   const feed = new TicketFeed({
+    of: 'tickets',
     ...{ swarmId, ask, primitives: verifierPrimitives('ed25519') },
     follower: { epochs, catchUp: () => Promise.resolve() },
     confirmedEpoch: () => Promise.resolve({ epoch: swarm.epoch }),
@@ -71,8 +72,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
     settle: (revision) => Promise.resolve(void settled.push(revision)),
     onFailed: (reason) => void failures.push(reason),
   });
-  const logged = (): unknown[] =>
-    notes.map((note) => (note.about === 'gap' ? [note.from, note.through] : note.revision));
+  const logged = (): unknown[] => notes.map((note) => ('through' in note ? [note.from, note.through] : note.revision));
   return { swarm, feed, notes, logged, settled, failures };
 }
 

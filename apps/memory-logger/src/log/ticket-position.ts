@@ -4,7 +4,9 @@ import { type AuditLogFiles } from '@concordat/storage';
 import { z } from 'zod';
 import { newestFinding } from './newest-finding';
 
-const BOOKMARK = 'tickets';
+/** The part of the shared state's history that a position refers to. It is also the name of the bookmark. */
+type Source = 'tickets' | 'changes';
+
 const BEGINNING = { revision: 0, size: 0 };
 const bookmarkSchema = z.object({
   revision: z.number().int().min(0),
@@ -20,26 +22,28 @@ const bookmarkSchema = z.object({
  * Saves, in a bookmark file, the last revision that the logger has processed. The entries alone do not show this
  * revision, because most revisions change no ticket and produce no entry. Rejects with a StorageFailure.
  */
-export async function rememberRevision(files: AuditLogFiles, revision: number): Promise<void> {
+export async function rememberRevision(files: AuditLogFiles, revision: number, of: Source = 'tickets'): Promise<void> {
   const { durableSize: size, chain } = files;
   const bookmark: z.output<typeof bookmarkSchema> = { revision, size, root: toHex(chain.tree.root(size)) };
-  await files.setBookmark(JSON.stringify(bookmark), BOOKMARK);
+  await files.setBookmark(JSON.stringify(bookmark), of);
 }
 
 /** Returns the last revision that the log covers, from the bookmark or a later entry. Rejects with a StorageFailure. */
-export async function findRevision(files: AuditLogFiles): Promise<number> {
-  const { revision, size } = await remembered(files);
-  return (await newestFinding(files, size, revisionIn)) ?? revision;
+export async function findRevision(files: AuditLogFiles, of: Source = 'tickets'): Promise<number> {
+  const { revision, size } = await remembered(files, of);
+  return (await newestFinding(files, size, (text) => revisionIn(text, of))) ?? revision;
 }
 
-async function remembered(files: AuditLogFiles): Promise<typeof BEGINNING> {
-  const bookmark = bookmarkSchema.safeParse(JSON.parse((await files.bookmark(BOOKMARK)) ?? 'null')).data;
+async function remembered(files: AuditLogFiles, of: Source): Promise<typeof BEGINNING> {
+  const bookmark = bookmarkSchema.safeParse(JSON.parse((await files.bookmark(of)) ?? 'null')).data;
   return bookmark !== undefined && validateAgainstHeads(files.chain, [bookmark]) === undefined ? bookmark : BEGINNING;
 }
 
-function revisionIn(text: string): number | undefined {
+function revisionIn(text: string, of: Source): number | undefined {
   // A substring search is cheaper than parsing every entry.
   const entry = text.includes(`"speaker":"${TICKET_SOURCE}"`) ? readEntry(text) : '';
   const note = typeof entry === 'string' ? undefined : ticketNoteIn(entry.event);
-  return note?.about === 'gap' ? note.through : note?.revision;
+  const source = note?.about === 'change' || note?.about === 'change-gap' ? 'changes' : 'tickets';
+  if (note === undefined || source !== of) return undefined;
+  return 'through' in note ? note.through : note.revision;
 }

@@ -8,8 +8,12 @@ import {
   type NoteContent,
   type NoteReader,
   type Response,
+  operatorCommandShape,
+  type OperatorCommand,
+  ShapeError,
 } from '@concordat/guards';
 import { fromBase64Url, isRefusal, parseOperation, type Operation } from '@concordat/protocol';
+import { type AppliedChange } from '@concordat/shared-state';
 import { type ChosenLevel } from '../saved-state';
 import { type ChangeOutcome, type MemberChanges } from './change-members';
 import { type Members, summary } from './members';
@@ -39,34 +43,65 @@ interface Done {
   readonly warning?: string | undefined;
 }
 
+/** An approved command to members expires, so that an orchestrator that was down or is new does not act on an old one. */
+const COMMAND_AGE_MAX_MS = 60_000;
+
 /** Executes overrides signed by operators, and reports both successful and failed ones. */
 export class Overrides {
   constructor(private readonly ports: OverridePorts) {}
 
   /** Verifies and executes a signed override. Throws an ApiError if it is unauthorized, invalid or fails. */
   async execute(note: unknown): Promise<ChangeOutcome> {
-    const { notes, report, monotonicMs } = this.ports;
+    const { notes, monotonicMs } = this.ports;
     const startMs = monotonicMs();
     const verified = notes.read('override', note);
     if (isNoteRefusal(verified)) throw new ApiError(403, 'UNAUTHORISED', verified.refused);
-    const { action, members, outcome, warning } = await this.dispatch(verified);
+    const outcome = this.report(await this.dispatch(verified), verified.sender, startMs);
+    if (!outcome.done) throw new ApiError(409, 'OVERRIDE_FAILED', outcome.detail);
+    return outcome;
+  }
+
+  /** Executes the command of an applied change. The caller must have verified the record. */
+  async executeApproved(json: unknown, { time, approvers }: AppliedChange): Promise<ChangeOutcome> {
+    const startMs = this.ports.monotonicMs();
+    const command = commandIn(json);
+    if (command === undefined || command.kind === 'change')
+      return { done: false, detail: 'an approved override must be a valid command of the kind level or members' };
+    const operators = clipped(approvers.join(', '), DETAIL_MAX);
+    if (command.kind === 'level')
+      return this.report(
+        { action: 'level', members: [], ...this.setLevel({ level: command.level, at: time }) },
+        operators,
+        startMs,
+      );
+    if (this.ports.now() - time > COMMAND_AGE_MAX_MS)
+      return {
+        done: false,
+        detail: `the override was applied more than ${COMMAND_AGE_MAX_MS / 1_000} s ago: approve it again`,
+      };
+    return this.report(await this.forward(command.command), operators, startMs);
+  }
+
+  private report({ action, members, outcome, warning }: Done, operator: string, startMs: number): ChangeOutcome {
+    const { report, monotonicMs } = this.ports;
     const detail = clipped(outcome.detail, DETAIL_MAX);
     const tookMs = Math.round(monotonicMs() - startMs);
-    report({ action, members, done: outcome.done, detail, took_ms: tookMs, operator: verified.sender });
-    if (!outcome.done) throw new ApiError(409, 'OVERRIDE_FAILED', outcome.detail);
+    report({ action, members, done: outcome.done, detail, took_ms: tookMs, operator });
     return warning === undefined ? outcome : { done: true, detail: `${outcome.detail}; ${warning}` };
   }
 
+  private async forward(command: NoteContent<'command'>): Promise<Done> {
+    const members = 'node_id' in command ? [command.node_id] : [];
+    return { action: actionOf(command), members, outcome: summary(await this.ports.members.command(command)) };
+  }
+
   private async dispatch({ at, content, sender }: VerifiedNote<'override'>): Promise<Done> {
-    const { members, changes } = this.ports;
+    const { changes } = this.ports;
     switch (content.kind) {
       case 'level':
         return { action: 'level', members: [], ...this.choose({ level: content.level, at }) };
-      case 'members': {
-        const { command } = content;
-        const concerned = 'node_id' in command ? [command.node_id] : [];
-        return { action: actionOf(command), members: concerned, outcome: summary(await members.command(command)) };
-      }
+      case 'members':
+        return this.forward(content.command);
       case 'change': {
         const operation = operationOf(content.operation);
         const approval = { publicKey: fromBase64Url(sender), signature: fromBase64Url(content.approval) };
@@ -82,7 +117,7 @@ export class Overrides {
    * overrides it has received.
    */
   private choose(chosen: ChosenLevel): Pick<Done, 'outcome' | 'warning'> {
-    const { chosenLevel, setLevel, now } = this.ports;
+    const { chosenLevel, now } = this.ports;
     const last = chosenLevel();
     if (last !== undefined && !isNewerThan(last.at, chosen.at, now()))
       return {
@@ -91,12 +126,25 @@ export class Overrides {
           detail: `this override is ignored, because an override with a later timestamp has set the protection level "${last.level}"; check the operators' clocks`,
         },
       };
-    const unsaved = setLevel(chosen);
+    return this.setLevel(chosen);
+  }
+
+  private setLevel(chosen: ChosenLevel): Pick<Done, 'outcome' | 'warning'> {
+    const unsaved = this.ports.setLevel(chosen);
     const warning =
       unsaved === undefined
         ? undefined
         : `the level applies only until the next restart, because it could not be saved: ${unsaved}`;
     return { outcome: { done: true, detail: chosen.level }, warning };
+  }
+}
+
+function commandIn(json: unknown): OperatorCommand | undefined {
+  try {
+    return operatorCommandShape(json, '');
+  } catch (error) {
+    if (error instanceof ShapeError) return undefined;
+    throw error;
   }
 }
 

@@ -38,8 +38,19 @@ const ticketNoteShape = variants('about', {
    * changed in that range.
    */
   gap: { from: integer(1), through: integer(1) },
+  /** An applied change, with the names of the operators or members that approved it. `change` is null if it is large. */
+  change: {
+    revision: integer(1),
+    id: hex,
+    time: integer(0),
+    role: name,
+    approvers: parties,
+    change: orNull(anyObject),
+  },
+  /** Like `gap`, for applied changes. */
+  'change-gap': { from: integer(1), through: integer(1) },
 });
-/** A change of a ticket, policy, budget or halt, or a gap between such changes. */
+/** A change of a ticket, policy, budget or halt, a change that operators approved, or a gap between such changes. */
 export type TicketNote = Shaped<typeof ticketNoteShape>;
 
 /**

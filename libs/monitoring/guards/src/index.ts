@@ -9,7 +9,13 @@ export {
   type GuardRole,
   type SignedAppointment,
 } from './appointment';
-export { PROTECTION_LEVELS, type MemberCommand, type OperatorCommand, type ProtectionLevel } from './command';
+export {
+  operatorCommandShape,
+  PROTECTION_LEVELS,
+  type MemberCommand,
+  type OperatorCommand,
+  type ProtectionLevel,
+} from './command';
 export {
   isNoteRefusal,
   isNewerThan,

@@ -29,7 +29,7 @@ export const responseShape = recordWith(
     /** The time from the threat report, or the operator's command, until the countermeasure took effect. */
     took_ms: integer(0),
   },
-  /** The trigger of the countermeasure: the id of a threat or a proof, or an operator's public key. */
+  /** The trigger of the countermeasure: the id of a threat or a proof, an operator's public key, or the approvers' names. */
   { threat: id, proof: hex, operator: text(1_024) },
 );
 /** The report of a countermeasure that succeeded or was attempted. */

@@ -17,3 +17,4 @@ export { examineSuccession, genesisIn, provenCheckpoint, type SuccessionStatus }
 export { Fields } from './json/json-fields';
 export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
+export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';

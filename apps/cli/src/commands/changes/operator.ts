@@ -4,6 +4,7 @@ import { EXIT, renderTable, usageError, type ExitCode } from '@concordat/tooling
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { integer, subjectToken } from '../../arguments/options';
 import { approvalOptions, approveChange, printApplied, type ApprovalOptions } from '../../changes/approve-change';
+import { keepingGuards } from '../../guards/keep-guards';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 
@@ -26,6 +27,12 @@ const thresholdOption = (): Option =>
     thresholdValue,
   );
 
+const appointmentOption = (): Option =>
+  new Option(
+    '--appointment <file>',
+    'appointment file of a guard to keep, if the command does not find it; repeatable',
+  ).argParser((file: string, all: readonly string[] | undefined) => [...(all ?? []), file]);
+
 const publicKeyOption = (): Option =>
   new Option('--public-key <key>', 'the new public key, as printed by `concordat key`')
     .makeOptionMandatory()
@@ -42,6 +49,7 @@ export function registerOperator(program: Command, session: Session): void {
     .description('Manage the operators, and the number of them that must approve a change.');
   const named = (name: string, description: string, wanted: (name: string) => Wanted): Command =>
     approvalOptions(operator.command(name))
+      .addOption(appointmentOption())
       .description(description)
       .argument('<name>', "the operator's name", subjectToken)
       .action(session.action((text: string, options: OperatorOptions) => change(wanted(text), options, session)));
@@ -59,6 +67,7 @@ export function registerOperator(program: Command, session: Session): void {
   ).addOption(thresholdOption());
   named('rotate', "Replace an operator's key.", (name) => ({ remove: name, add: name })).addOption(publicKeyOption());
   approvalOptions(operator.command('threshold'))
+    .addOption(appointmentOption())
     .description('Set the number of operators that must approve a change.')
     .argument('<m>', 'the new threshold', thresholdValue)
     .action(session.action((threshold: number, options: OperatorOptions) => change({ threshold }, options, session)));
@@ -98,5 +107,6 @@ async function change(wanted: Wanted, options: OperatorOptions, session: Session
     ...(add === undefined ? {} : { add: [{ name: add, key: options.publicKey }] }),
     ...(threshold === undefined ? {} : { threshold }),
   });
-  return printApplied(await approveChange(build, options, session), options, session);
+  const withGuards = async (swarm: StateClient) => keepingGuards(await build(swarm), swarm, options, session);
+  return printApplied(await approveChange(withGuards, options, session), options, session);
 }

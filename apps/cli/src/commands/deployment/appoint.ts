@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { GUARD_ROLES, type GuardRole, type SignedAppointment } from '@concordat/guards';
 import { appointmentText, appointWith } from '@concordat/local-swarm';
-import { equalBytes, fromBase64Url } from '@concordat/protocol';
+import { equalBytes, fromBase64Url, toBase64Url } from '@concordat/protocol';
 import {
   EXIT,
   messageOf,
@@ -13,19 +13,19 @@ import {
   type ExitCode,
 } from '@concordat/tooling';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { genesisOption } from '../../discovery/parts';
+import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
 import { subjectToken } from '../../arguments/options';
+import { needsSeveralOperators } from '../../guards/current-table';
+import { checkUntil, untilOption } from '../../guards/until-option';
 import { type Session } from '../../session';
+import { operatorKeyFile } from '../../state/client-key';
 
-interface AppointOptions {
+interface AppointOptions extends ApprovalOptions {
   readonly role: GuardRole;
   readonly nodeId?: string;
   readonly publicKey?: Uint8Array;
   readonly keyFile?: string;
   readonly until: number;
-  readonly operatorKey: string;
-  readonly genesis: string;
-  readonly out: string;
 }
 
 /**
@@ -33,29 +33,35 @@ interface AppointOptions {
  * does this automatically.
  */
 export function registerAppoint(program: Command, session: Session): void {
-  program
-    .command('appoint')
+  approvalOptions(program.command('appoint'))
     .description(
-      "Authorize a key to act as a guard (a monitoring service) until a given date. The appointment is signed with an operator's key and written to a file.",
+      'Authorize a key to act as a guard (a monitoring service) until a given date. The guard enters the member table when enough operators have run the same command. With an operator threshold of 1, --out signs an appointment file instead, offline.',
     )
     .addOption(new Option('--role <role>', 'role of the guard').choices(GUARD_ROLES).makeOptionMandatory())
     .option('--node-id <id>', 'name of the guard (default: its role)', subjectToken)
     .option('--public-key <key>', "the guard's public key, as printed by `concordat key`", publicKeyArgument)
     .option('--key-file <file>', "the guard's private key file, as an alternative to --public-key")
-    .requiredOption('--until <date>', 'expiry date of the appointment, such as 2031-12-31', dateArgument)
-    .requiredOption('--operator-key <file>', "the operator's private key file")
-    .addOption(genesisOption('genesis file of the swarm for which the appointment is valid'))
-    .requiredOption('--out <file>', 'file to write the appointment to')
-    .action(session.action((options: AppointOptions) => makeAppointment(options, session)));
+    .addOption(untilOption())
+    .action(session.action((options: AppointOptions) => appoint(options, session)));
 }
 
-function makeAppointment(options: AppointOptions, session: Session): ExitCode {
+async function appoint(options: AppointOptions, session: Session): Promise<ExitCode> {
   const { role, nodeId = role, until, out } = options;
-  if (until <= Date.now()) throw usageError('--until must be in the future.');
+  checkUntil(until);
+  if (out !== undefined && !(await needsSeveralOperators(options, session))) return signFile(out, options, session);
+  const change = { kind: 'appoint', node_id: nodeId, role, public_key: toBase64Url(keyOf(options)), until } as const;
+  return printApplied(await approveChange(change, options, session), options, session);
+}
+
+function signFile(out: string, options: AppointOptions, session: Session): ExitCode {
+  const { role, nodeId = role, until } = options;
+  const keyFile = operatorKeyFile(options);
   const genesis = readGenesisFile(options.genesis);
-  const operator = readMemberKey(options.operatorKey);
+  const operator = readMemberKey(keyFile);
   if (!genesis.table.operators.some((key) => equalBytes(key, operator.publicKey)))
-    throw usageError(`${options.operatorKey} is not the key of an operator in the genesis ${options.genesis}.`);
+    throw usageError(
+      `${keyFile} is not the key of an operator in the genesis ${options.genesis}. An operator that was added later must omit --out.`,
+    );
   const appointee = { nodeId, role, publicKey: keyOf(options), until };
   write(out, appointWith(operator, genesis, appointee));
   const end = new Date(until).toISOString();
@@ -90,10 +96,4 @@ function publicKeyArgument(text: string): Uint8Array {
   } catch {
     throw new InvalidArgumentError('The public key must be base64url.');
   }
-}
-
-function dateArgument(text: string): number {
-  const ms = /^\d{4}-\d{2}-\d{2}/.test(text) ? Date.parse(text) : NaN;
-  if (Number.isNaN(ms)) throw new InvalidArgumentError('It must be a date such as 2031-12-31.');
-  return ms;
 }

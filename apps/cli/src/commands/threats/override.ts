@@ -1,19 +1,19 @@
 import { highestNonceIn } from '@concordat/consensus';
-import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote } from '@concordat/guards';
-import { toBase64Url, type Operation } from '@concordat/protocol';
-import { EXIT, type ExitCode } from '@concordat/tooling';
+import { PROTECTION_LEVELS, type ProtectionLevel, type SignedNote, type OperatorCommand } from '@concordat/guards';
+import { toBase64Url } from '@concordat/protocol';
+import { EXIT, type ExitCode, CliError, type RequestedChange } from '@concordat/tooling';
 import { Argument, type Command, type Option } from 'commander';
-import { genesisOption, PartOption } from '../../discovery/parts';
+import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
+import { PartOption } from '../../discovery/parts';
 import { subjectToken } from '../../arguments/options';
+import { needsSeveralOperators } from '../../guards/current-table';
 import { OperatorSigner } from '../../protect/operator-signer';
 import { OrchestratorApi } from '../../protect/orchestrator-api';
 import { apiAt, apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session } from '../../session';
+import { type Session } from '../../session';
 import { newestProof, proofIn } from '../audit/evidence';
 
-interface OverrideOptions extends ServerOptions {
-  readonly operatorKey?: string;
-  readonly genesis: string;
+interface OverrideOptions extends ApprovalOptions {
   readonly orchestrator?: string;
 }
 
@@ -21,7 +21,7 @@ interface OverrideOptions extends ServerOptions {
 export const orchestratorOption = (): Option =>
   new PartOption('orchestrator', '--orchestrator <url>', 'URL of the orchestrator');
 
-type Write = (signer: OperatorSigner) => SignedNote<'override'> | Promise<SignedNote<'override'>>;
+type Write = (signer: OperatorSigner) => SignedNote<'override'>;
 
 /**
  * Adds a hint to the orchestrator's rejection if the rejection reports a nonce that is later than this machine's clock
@@ -34,7 +34,7 @@ function explained(detail: string): string {
 }
 
 async function send(options: OverrideOptions, session: Session, write: Write): Promise<ExitCode> {
-  const note = await write(new OperatorSigner(options.genesis, options.operatorKey));
+  const note = write(new OperatorSigner(options.genesis, options.operatorKey));
   const url = options.orchestrator ?? session.target.address('orchestrator');
   const outcome = await apiAt(url, session, OrchestratorApi).call('override_protection', note);
   const detail = explained(outcome.detail);
@@ -42,62 +42,82 @@ async function send(options: OverrideOptions, session: Session, write: Write): P
   return outcome.done ? EXIT.done : EXIT.no;
 }
 
+const needsApprovals = async (options: OverrideOptions, session: Session): Promise<boolean> =>
+  options.out !== undefined || needsSeveralOperators(options, session);
+
+async function changeMember(change: RequestedChange, options: OverrideOptions, session: Session): Promise<ExitCode> {
+  if (await needsApprovals(options, session))
+    return printApplied(await approveChange(change, options, session), options, session);
+  return send(options, session, (signer) => signer.change({ ...change, nonce: Date.now() }));
+}
+
+async function instruct(command: OperatorCommand, options: OverrideOptions, session: Session): Promise<ExitCode> {
+  if (!(await needsApprovals(options, session))) return send(options, session, (signer) => signer.override(command));
+  const { id, revision } = await approveChange({ kind: 'override', command }, options, session);
+  const url = options.orchestrator ?? session.target.urlsOf('orchestrator')[0];
+  if (url === undefined) {
+    session.output.result({ id }, () => `change ${id} is applied. Every running orchestrator executes it within 5 s.`);
+    return EXIT.done;
+  }
+  try {
+    const outcome = await apiAt(url, session, OrchestratorApi).call('override_protection', {
+      applied_revision: revision,
+    });
+    session.output.result({ id, ...outcome }, () => outcome.detail);
+    return EXIT.done;
+  } catch (thrown) {
+    if (!(thrown instanceof CliError)) throw thrown;
+    throw new CliError(
+      thrown.exitCode,
+      thrown.code,
+      `change ${id} is applied, but the orchestrator did not confirm it: ${thrown.message}`,
+      { cause: thrown },
+    );
+  }
+}
+
 /**
- * Registers `concordat override` and its subcommands. Each sends an operator-signed note to the orchestrator, which
- * performs and reports the action.
+ * Registers `concordat override` and its subcommands. With an operator threshold of 1, each sends a signed note to the
+ * orchestrator. With a higher threshold, each approves a change.
  */
 export function registerOverride(program: Command, session: Session): void {
   const override = program
     .command('override')
     .description(
-      "Trigger an orchestrator action manually, with an operator's key. The orchestrator is the guard that normally responds to threats automatically.",
+      "Trigger an orchestrator action manually, with an operator's key; with an operator threshold, each operator runs the same command. The orchestrator is the guard that normally responds to threats automatically.",
     );
   const command = (name: string, description: string): Command =>
-    override
-      .command(name)
-      .description(description)
-      .option('--operator-key <file>', "operator's private key file (default: operator.json next to the genesis)")
-      .addOption(genesisOption('genesis file of the swarm'))
-      .addOption(orchestratorOption());
-  const operation = (kind: 'isolate' | 'release', more: object): Operation =>
-    ({ kind, nonce: Date.now(), ...more }) as Operation;
+    approvalOptions(override.command(name)).description(description).addOption(orchestratorOption());
 
   command('isolate', 'Isolate a member that is proven to be Byzantine, so that its votes no longer count.')
     .requiredOption('--node-id <id>', 'id of the member', subjectToken)
     .option('--evidence <file>', 'evidence file (default: the newest evidence that the contacted member has stored)')
-    .addOption(serverOption())
     .action(
-      session.action((options: OverrideOptions & { readonly nodeId: string; readonly evidence?: string }) =>
-        send(options, session, async (signer) => {
-          const { nodeId, evidence, genesis } = options;
-          const api = apiOf(options, session);
-          const proof = await (evidence === undefined ? newestProof(api, nodeId) : proofIn(evidence, api, genesis));
-          return signer.change(operation('isolate', { node_id: nodeId, proof: toBase64Url(proof) }));
-        }),
-      ),
+      session.action(async (options: OverrideOptions & { readonly nodeId: string; readonly evidence?: string }) => {
+        const { nodeId, evidence, genesis } = options;
+        const api = apiOf(options, session);
+        const proof = await (evidence === undefined ? newestProof(api, nodeId) : proofIn(evidence, api, genesis));
+        return changeMember({ kind: 'isolate', node_id: nodeId, proof: toBase64Url(proof) }, options, session);
+      }),
     );
   command('release', 'End the isolation of a member, so that its votes count again.')
     .requiredOption('--node-id <id>', 'id of the member', subjectToken)
     .action(
       session.action((options: OverrideOptions & { readonly nodeId: string }) =>
-        send(options, session, (signer) => signer.change(operation('release', { node_id: options.nodeId }))),
+        changeMember({ kind: 'release', node_id: options.nodeId }, options, session),
       ),
     );
-  command('view-change', 'Ask the members to replace the current leader.')
-    .addOption(serverOption())
-    .action(
-      session.action((options: OverrideOptions) =>
-        send(options, session, async (signer) => {
-          const { epoch, current_view: view } = await apiOf(options, session).call('get_cluster_status');
-          return signer.override({ kind: 'members', command: { kind: 'view-change', epoch, view } });
-        }),
-      ),
-    );
+  command('view-change', 'Ask the members to replace the current leader.').action(
+    session.action(async (options: OverrideOptions) => {
+      const { epoch, current_view: view } = await apiOf(options, session).call('get_cluster_status');
+      return instruct({ kind: 'members', command: { kind: 'view-change', epoch, view } }, options, session);
+    }),
+  );
   command('level', 'Set the protection level, which determines how the guards respond to threats.')
     .addArgument(new Argument('<level>', 'protection level').choices(PROTECTION_LEVELS))
     .action(
       session.action((level: ProtectionLevel, options: OverrideOptions) =>
-        send(options, session, (signer) => signer.override({ kind: 'level', level })),
+        instruct({ kind: 'level', level }, options, session),
       ),
     );
 }

@@ -123,7 +123,8 @@ export const PROTECTION = topic('Protection', ['orchestrator'], {
     answer: named('SecurityEvents', z.object({ events: z.array(event) })),
   },
   override_protection: {
-    summary: 'Executes an override: an orchestrator action that an operator has signed.',
+    summary:
+      'Executes an override: an orchestrator action that an operator has signed, or that enough operators have approved.',
     since: '0.1.0',
     role: 'reader',
     http: 'POST /api/v1/override',

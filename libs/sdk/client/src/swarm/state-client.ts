@@ -1,5 +1,6 @@
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import type { Genesis } from '@concordat/protocol';
+import { callLimitsOf } from '../state/channel';
 import type { ConnectOptions } from './connect';
 import { SwarmError } from './errors';
 import { HttpLink } from './links/http-link';
@@ -12,7 +13,7 @@ import type { SwarmClient } from './swarm-client';
 import { trustOf } from './trust-of';
 
 /** The part of a SwarmClient that serves keys, leases, locks and tickets. */
-export type StateClient = Pick<SwarmClient, 'state' | 'tickets' | 'changes' | 'call' | 'close'>;
+export type StateClient = Pick<SwarmClient, 'state' | 'tickets' | 'changes' | 'confirmedEpoch' | 'call' | 'close'>;
 
 const noSocket: OpenSocket = () => {
   throw new TypeError('a StateClient does not follow live events');
@@ -33,12 +34,17 @@ export function createStateClient(genesis: Genesis, options: Omit<ConnectOptions
   const trust = trustOf(genesis, { hash: nativeHash, verifySignature: suite.verify.bind(suite) }, options);
   const link = new HttpLink(urls, noSocket, options.token, quickFetch(options.ca));
   const closed = new AbortController();
-  const { state, tickets, changes, confirmer } = createSignedAccess(link, trust, closed.signal);
+  const { state, tickets, changes, confirmer, proofs } = createSignedAccess(link, trust, closed.signal);
   confirmer.start();
   return {
     state,
     tickets,
     changes,
+    async confirmedEpoch(limits = {}) {
+      await confirmer.confirmed(callLimitsOf(limits));
+      const { epoch, hash } = proofs.epochs.newest;
+      return { epoch, tableHash: hash };
+    },
     call: (name, ...rest) => call(link, name, ...rest),
     async close() {
       await state.close();

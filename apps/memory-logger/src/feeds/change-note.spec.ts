@@ -1,0 +1,19 @@
+import { ticketEvent, ticketNoteIn } from '@concordat/audit-log';
+import { changeNoteOf } from './change-note';
+
+const record = { id: 'a'.repeat(64), revision: 3, time: 1, role: 'operator', approvers: ['a', 'b'] };
+const dismiss = { kind: 'dismiss', node_id: 'g' };
+const put = { op: 'put', key: 'k' };
+
+it.each([
+  ['a change of the member table in full', dismiss, dismiss],
+  [
+    'a write without its value',
+    { kind: 'state', request: { ...put, value: 'secret' } },
+    { kind: 'state', request: put },
+  ],
+  ['the approvers of a large change', null, null],
+])('records %s', (_, change, logged) => {
+  const note = changeNoteOf({ kind: 'terms', key: '', revision: 3, value: JSON.stringify({ ...record, change }) });
+  expect(ticketNoteIn(ticketEvent(note))).toEqual({ about: 'change', ...record, change: logged });
+});

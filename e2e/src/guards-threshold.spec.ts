@@ -1,0 +1,134 @@
+import { execFile } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { createKeyFile, nativeHash, signatureSuite } from '@concordat/crypto';
+import { NoteWriter } from '@concordat/guards';
+import { swarmId, toBase64Url } from '@concordat/protocol';
+import { sequenceOf } from './testing/certificates';
+import { CLI, type CommandResult, concordatIn } from './testing/command-line';
+import { type MemberProcess, Swarm } from './testing/swarm';
+import { until } from './testing/until';
+
+jest.setTimeout(240_000);
+
+const PENDING = 6;
+const WAIT_MS = 60_000;
+
+let swarm: Swarm;
+let logger: MemberProcess;
+let orchestrator: MemberProcess;
+
+const file = (name: string): string => join(swarm.folder, name);
+const newKey = (name: string): string =>
+  `--public-key=${toBase64Url(createKeyFile(file(`${name}.json`), 'ed25519').publicKey)}`;
+const run = (...args: string[]): Promise<CommandResult> =>
+  concordatIn(
+    { CONCORDAT_URL: swarm.member(0).url, CONCORDAT_KEY_FILE: file('operator.json') },
+    ...args,
+    '--genesis',
+    file('genesis.json'),
+  );
+const runAs = (operator: string, ...args: string[]): Promise<CommandResult> =>
+  run(...args, '--operator-key', file(`${operator}.json`), '--timeout-ms', String(WAIT_MS));
+
+async function approveTwice(...args: string[]): Promise<void> {
+  expect(await runAs('second', ...args)).toMatchObject({ exitCode: PENDING });
+  expect(await runAs('operator', ...args)).toMatchObject({ exitCode: 0 });
+}
+
+const healthHas = (guard: MemberProcess, field: string, value: string): Promise<true> =>
+  until(
+    `${field} of ${guard.name} is ${value}`,
+    WAIT_MS,
+    async () => (await guard.get('/health')).body[field] === value || undefined,
+  );
+
+async function expectWitnessed(guard: MemberProcess): Promise<void> {
+  const decided = sequenceOf(await swarm.member(0).decide('value'));
+  await until(`the members witness ${guard.name}`, WAIT_MS, async () => {
+    const { witnessed } = (await guard.get('/api/v1/log/status')).body as { witnessed?: { sequence: number } };
+    return (witnessed?.sequence ?? 0) > decided || undefined;
+  });
+  const witnesses = swarm.members.flatMap(({ url }) => ['--witness', url]);
+  expect(await run('log', 'export', file('log.json'), '--server', guard.url, ...witnesses)).toMatchObject({
+    exitCode: 0,
+  });
+  expect(await run('log', 'verify', file('log.json'))).toMatchObject({ exitCode: 0 });
+}
+
+beforeAll(async () => {
+  swarm = await Swarm.start({ checkpointInterval: 8 });
+  logger = (await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '500' })).process;
+  orchestrator = (await swarm.createGuard('orchestrator')).process;
+  for (const guard of [logger, orchestrator]) guard.start();
+  for (const guard of [logger, orchestrator]) await healthHas(guard, 'status', 'healthy');
+});
+afterAll(() => swarm.stop());
+
+it('guards with appointment files survive a higher threshold', async () => {
+  expect(await runAs('operator', 'operator', 'add', 'second', newKey('second'), '--threshold', '2')).toMatchObject({
+    exitCode: 0,
+  });
+  const { guards } = (await run('guard', 'list')).body as { guards: { node_id: string }[] };
+  expect(guards.map((guard) => guard.node_id).sort()).toEqual(['memory-logger', 'orchestrator']);
+  await expectWitnessed(logger);
+});
+
+it("members and the orchestrator reject one operator's notes", async () => {
+  const { publicKey, privateKey } = swarm.operator;
+  const signer = { publicKey, sign: signatureSuite('ed25519').prepareSigner(privateKey) };
+  const notes = new NoteWriter(swarmId(nativeHash, swarm.genesis), signer, Date.now);
+  const refused = { status: 403, body: { error: { message: expect.stringContaining('threshold is 2') as unknown } } };
+  expect(await swarm.member(0).post('/api/v1/control', notes.write('command', { kind: 'reconcile' }))).toMatchObject(
+    refused,
+  );
+  expect(
+    await orchestrator.post('/api/v1/override', notes.write('override', { kind: 'level', level: 'minimal' })),
+  ).toMatchObject(refused);
+});
+
+it('an override takes two operators, and is executed once, also if the orchestrator was down', async () => {
+  await approveTwice('override', 'level', 'enhanced', '--orchestrator', orchestrator.url);
+  expect((await orchestrator.get('/health')).body['protection_level']).toBe('enhanced');
+  await orchestrator.end('SIGKILL');
+  await approveTwice('override', 'level', 'minimal');
+  orchestrator.start();
+  await healthHas(orchestrator, 'protection_level', 'minimal');
+  expect((await orchestrator.get('/api/v1/protection/events')).body['events']).toMatchObject([
+    { type: 'override', name: 'level' },
+  ]);
+});
+
+it('the audit log names the approvers', async () => {
+  const tail = [CLI, 'log', 'tail', '--limit', '100', '--server', logger.url];
+  await until('the change is logged', WAIT_MS, async () => {
+    const { stdout } = await promisify(execFile)(process.execPath, tail);
+    return /approved by the operators second, operator-1: override.*minimal/.test(stdout) || undefined;
+  });
+});
+
+it('a guard without a file is appointed, renewed and dismissed while it runs', async () => {
+  const settings = { APPOINTMENT_FILE: '', NODE_ID: 'late', HEAD_INTERVAL_MS: '500' };
+  const { process: late, identity } = await swarm.createGuard('memory-logger', settings, 'late');
+  rmSync(file('late/appointment.json'));
+  late.start();
+  await healthHas(late, 'status', 'unappointed');
+  const key = `--public-key=${toBase64Url(identity.signer.publicKey)}`;
+  await approveTwice('appoint', '--role', 'memory-logger', '--node-id', 'late', key, '--until', '2998-01-01');
+  await expectWitnessed(late);
+  await approveTwice('guard', 'renew', 'late', '--until', '2999-01-01');
+  await until('the metric shows the new end', WAIT_MS, async () => {
+    const metrics = await (await fetch(`${late.url}/metrics`)).text();
+    return metrics.includes(` ${Date.parse('2999-01-01') / 1_000}\n`) || undefined;
+  });
+  await approveTwice('guard', 'dismiss', 'late');
+  await healthHas(late, 'status', 'unappointed');
+});
+
+it("the log continues after the rotation of its appointment's signer", async () => {
+  await approveTwice('operator', 'rotate', 'operator-1', newKey('rotated'));
+  await logger.end('SIGTERM');
+  logger.start();
+  await expectWitnessed(logger);
+});
