@@ -30,6 +30,8 @@ interface Launch {
   readonly env: NodeJS.ProcessEnv;
 }
 
+const BUILT: Launch = { command: process.execPath, args: [CLI], env: process.env };
+
 /** A swarm started with `concordat up`, as a user would start it. */
 export class LocalUp {
   private constructor(
@@ -43,7 +45,7 @@ export class LocalUp {
 
   static start(...args: readonly string[]): Promise<LocalUp> {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-up-'));
-    return LocalUp.launch({ command: process.execPath, args: [CLI], env: process.env }, folder, args);
+    return LocalUp.launch(BUILT, folder, args);
   }
 
   /** Starts a swarm with the given installation of `concordat`, with its data in `folder`. */
@@ -73,9 +75,20 @@ export class LocalUp {
 
   /** Stops the swarm and deletes its data. */
   async stop(): Promise<void> {
+    await this.end();
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  /** Stops the swarm, calls `whileStopped`, and starts the swarm again with its data and no options. */
+  async restart(whileStopped: () => void): Promise<LocalUp> {
+    await this.end();
+    whileStopped();
+    return LocalUp.launch(BUILT, this.folder, []);
+  }
+
+  private async end(): Promise<void> {
     const ended = once(this.child, 'exit');
     if (this.child.kill('SIGTERM')) await ended;
-    rmSync(this.folder, { recursive: true, force: true });
   }
 }
 

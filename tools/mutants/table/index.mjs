@@ -17,6 +17,7 @@ import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
 import { FAST_PATH } from './fast-path.mjs';
+import { FOUNDING_OPERATORS } from './founding-operators.mjs';
 import { HOST } from './host.mjs';
 import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
 import { LINEAR } from './linear.mjs';
@@ -97,6 +98,7 @@ export const MUTANTS = [
   ...STATE_COMMANDS,
   ...CONTEXTS,
   ...PROCESSES,
+  ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
   ...EPOCH_CONFIRMATION,

@@ -87,23 +87,18 @@ describe('the operator of a local swarm', () => {
     expect((await ask(score, { headers: { authorization: 'operator' } })).status).toBe(200);
   });
 
-  it('has no business in a swarm that is not local, and is an operator of the genesis', () => {
+  it('has no business in a swarm that is not local, and needs a readable key', () => {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-operator-'));
     try {
       const file = join(folder, 'operator.json');
-      const { publicKey } = createKeyFile(file, 'ed25519');
-      const { genesis } = member;
-      const table = { ...genesis.table, operators: [publicKey] };
+      createKeyFile(file, 'ed25519');
       const read = (path: string, of: Parameters<typeof readLocalOperator>[1]) => {
         const problems: SettingProblem[] = [];
         return readLocalOperator(path, of, problems) === undefined ? problems[0]?.message : 'an operator';
       };
-      expect(read(file, { local: true, table })).toBe('an operator');
-      expect(read(file, { table })).toMatch(/^is allowed only for a swarm whose genesis sets `local`/);
-      expect(read(file, { local: true, table: genesis.table })).toMatch(
-        /^does not contain a key that the genesis lists as an operator/,
-      );
-      expect(read(`${file}x`, { local: true, table })).toMatch(/^cannot be used/);
+      expect(read(file, { local: true })).toBe('an operator');
+      expect(read(file, {})).toMatch(/^is allowed only for a swarm whose genesis sets `local`/);
+      expect(read(`${file}x`, { local: true })).toMatch(/^cannot be used/);
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -1,5 +1,5 @@
 import { KeyFileError, readKeyFile, signatureSuite, type StoredKey } from '@concordat/crypto';
-import { approve, type Approval, type Digest, equalBytes, type Genesis, type Operation } from '@concordat/protocol';
+import { approve, type Approval, type Digest, type Genesis, type Operation } from '@concordat/protocol';
 import { callerOf, isLocalHost, hasRole, type SettingProblem } from '@concordat/service';
 
 /** Signs changes of the member table with an operator's key. */
@@ -24,7 +24,7 @@ const LOOPBACK = /^(::1|(::ffff:)?127\.\d+\.\d+\.\d+)$/i;
 /**
  * The operator of a local swarm. A member signs membership changes with this operator's key for callers on the same
  * machine, so that a new user needs no signing tools. This grants no extra power, because such callers could read the
- * key file anyway.
+ * key file anyway. The member has only this one key, so its requests are refused if the operator threshold is above 1.
  */
 export class LocalOperator implements Approver {
   private lastNonce = 0;
@@ -63,7 +63,7 @@ export class LocalOperator implements Approver {
  */
 export function readLocalOperator(
   path: string,
-  genesis: Pick<Genesis, 'local' | 'table'>,
+  genesis: Pick<Genesis, 'local'>,
   problems: SettingProblem[],
 ): LocalOperator | undefined {
   const read = readOperatorKey(path, genesis);
@@ -73,12 +73,11 @@ export function readLocalOperator(
 }
 
 /** Returns the key, or an error message. */
-function readOperatorKey(path: string, { local, table }: Pick<Genesis, 'local' | 'table'>): StoredKey | string {
+function readOperatorKey(path: string, { local }: Pick<Genesis, 'local'>): StoredKey | string {
   if (local !== true) return 'is allowed only for a swarm whose genesis sets `local`';
   try {
-    const key = readKeyFile(path);
-    const isOperator = table.operators.some((operator) => equalBytes(operator, key.publicKey));
-    return isOperator ? key : `does not contain a key that the genesis lists as an operator: ${path}`;
+    // The genesis need not list the key, because operators change. Members check the key when they execute a request.
+    return readKeyFile(path);
   } catch (error) {
     if (!(error instanceof KeyFileError)) throw error;
     return `cannot be used: ${error.message}`;

@@ -21,7 +21,7 @@ export { describeEnd, LocalSwarm } from './local-swarm';
 export { createMemberPaths } from './members/add-member';
 export { FIRST_VALUE } from './members/first-decision';
 export { untilMembersAreGone } from './members/left-over';
-export { localRequester } from './members/member-change';
+export { LocalOperators } from './members/local-operators';
 export { missingText, missingValue } from './members/missing';
 export { MEMBER_FLAGS, spawnFrom, type MemberSpec } from './processes/member-process';
 export { freePorts, portsOrOthers } from './processes/ports';

@@ -1,9 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { equalBytes, operatorThresholdOf } from '@concordat/protocol';
 import { messageOf, OPERATOR_KEY } from '@concordat/tooling';
 import { type Broker } from './broker/broker';
-import { guardCredentials } from './folder/guard-credentials';
-import { type SwarmState } from './folder/state-folder';
+import { guardCredentials, tableGuardIn } from './folder/guard-credentials';
+import { guardFolderIn, type SwarmState } from './folder/state-folder';
 import { MemberProcess, type MemberEnd, type SpawnMember } from './processes/member-process';
 import { type Reaper } from './processes/reaper';
 
@@ -23,6 +24,8 @@ export interface LocalGuardsOptions {
   readonly httpPorts: readonly number[];
   /** Custom guard names. By default a guard is named after its role. */
   readonly names?: Partial<Readonly<Record<GuardName, string>>>;
+  /** True if the caller adds the guards to the member table, so that they need no signed appointments. */
+  readonly inMemberTable?: boolean;
   /** The environment for the guards. The settings that this class sets take precedence. */
   readonly env: NodeJS.ProcessEnv;
   /** Returns the function that spawns a guard. May throw. */
@@ -77,7 +80,7 @@ export class LocalGuards {
 
   private start(name: GuardName, httpPort: number, spawn: SpawnMember): RunningGuard {
     const { state, broker, reaper, env, restarts, onEnd, onRestart } = this.options;
-    const folder = join(dirname(state.genesisFile), 'guards', name);
+    const folder = guardFolderIn(dirname(state.genesisFile), name);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const logFile = join(folder, `${name}.log`);
     const own = {
@@ -113,13 +116,20 @@ export class LocalGuards {
    */
   private identity(name: GuardName, folder: string): NodeJS.ProcessEnv {
     if (name === 'validator') return { NODE_ID: name };
-    const { state, names = {} } = this.options;
+    const { state, names = {}, inMemberTable = false } = this.options;
     const { genesis, genesisFile } = state;
+    const nodeId = names[name] ?? name;
+    const { publicKey } = tableGuardIn(folder, name, genesis.table.signatureScheme);
+    const listed = genesis.table.guards?.find((guard) => equalBytes(guard.publicKey, publicKey));
+    const hasThreshold = operatorThresholdOf(genesis.table) > 1;
+    if (inMemberTable || hasThreshold || listed?.nodeId === nodeId)
+      return { NODE_ID: nodeId, KEY_FILE: join(folder, 'key.json'), APPOINTMENT_FILE: '' };
     const operatorKeyFile = join(dirname(genesisFile), OPERATOR_KEY);
     const { keyFile, appointmentFile } = guardCredentials({
-      folder,
+      // The member table fixes the name of a key that it lists, so another name needs another key.
+      folder: listed === undefined ? folder : join(folder, 'renamed'),
       role: name,
-      nodeId: names[name] ?? name,
+      nodeId,
       genesis,
       operatorKeyFile,
       nowMs: Date.now(),

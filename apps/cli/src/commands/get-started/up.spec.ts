@@ -93,7 +93,8 @@ describe('concordat up', () => {
     );
     const keyed = (name: string): object => ({
       KEY_FILE: join(data, 'guards', name, 'key.json'),
-      APPOINTMENT_FILE: join(data, 'guards', name, 'appointment.json'),
+      APPOINTMENT_FILE: '',
+      NODE_ID: name,
     });
     const identities = {
       orchestrator: keyed('orchestrator'),

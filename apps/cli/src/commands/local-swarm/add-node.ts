@@ -5,7 +5,7 @@ import {
   createMemberPaths,
   describeEnd,
   freePorts,
-  localRequester,
+  LocalOperators,
   LocalSwarm,
   spawnFrom,
   startReaper,
@@ -28,8 +28,7 @@ import { accessOf, brokerUrlOf } from '../../discovery/broker';
 import { folderOption, PartOption } from '../../discovery/parts';
 import { requestChange } from '../membership/change-request';
 import { subjectToken } from '../../arguments/options';
-import { apiOf } from '../../member-api';
-import { serverOption, type ServerOptions, type Session } from '../../session';
+import { memberUrlOf, serverOption, tokenOf, type ServerOptions, type Session } from '../../session';
 
 interface AddOptions extends ServerOptions {
   readonly data: string;
@@ -91,9 +90,10 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
   const genesisFile = join(data, 'genesis.json');
   const genesis = readGenesisFile(genesisFile);
   const spawn = spawnFrom(memberMain());
-  const asking = localRequester(apiOf(options, session), genesisFile);
-  // Check that the contacted member is reachable before creating any files for the new member.
-  await asking.api.call('get_cluster_status');
+  // Check the contacted member and the operators' keys before creating any files for the new member.
+  const url = memberUrlOf(options, session);
+  const { token } = session.target.credentialsFor([url], tokenOf(session));
+  const operators = await LocalOperators.of({ state: { genesis, genesisFile }, url, token });
   const natsUrl = options.nats ?? (await brokerUrlOf(session.target));
   const memberFiles = createMemberPaths({ genesis, genesisFile }, options.nodeId);
   const { nodeId: node } = memberFiles;
@@ -120,14 +120,14 @@ async function addNode(options: AddOptions, session: Session): Promise<ExitCode>
     const { signal } = lifetime;
     const enough = ['degraded'];
     await swarm.start({ timeoutMs: START_TIMEOUT_MS, signal, onHealthy: () => undefined, enough });
-    const proof = await asking.proven(node, readMemberKey(memberFiles.keyFile));
-    const code = await requestChange(
-      asking,
-      () => ({ kind: 'join', ...proof }),
-      { ...options, ...asking.settings },
-      session,
-    );
-    if (code !== EXIT.done) return code;
+    const { requester } = operators;
+    const change = { kind: 'join', ...(await requester.proven(node, readMemberKey(memberFiles.keyFile))) } as const;
+    if (operators.threshold > 1) {
+      await operators.approve(change);
+    } else {
+      const code = await requestChange(requester, () => change, { ...options, ...requester.settings }, session);
+      if (code !== EXIT.done) return code;
+    }
     const [member] = swarm.members;
     await untilItVotes(new HttpApi(member?.url ?? ''), signal);
     const ready = { event: 'ready', node_id: node, url: member?.url, pid: member?.process.pid };

@@ -17,7 +17,7 @@ import {
 } from '@concordat/tooling';
 import { keepCopy, restoreGenesis } from './genesis-copy';
 import { tableGuardIn } from './guard-credentials';
-import { checkOperatorForm, foundingThreshold, type OperatorForm } from './operator-form';
+import { checkOperatorForm, foundingThreshold, supportsThreshold, type OperatorForm } from './operator-form';
 import { createOperatorKeys, publicKeyIn } from './operator-keys';
 import { checkForm, settingsOf, type SwarmForm } from './swarm-form';
 
@@ -94,15 +94,14 @@ export function openSwarmState(options: {
 
 /**
  * Returns the setting that lets the members of a local swarm use the operator's key on behalf of callers on this
- * machine. Returns `{}` if the genesis is not marked as local. Also returns `{}` if the key file is damaged or does not
- * contain an operator's key, because a member would refuse to start with such a file.
+ * machine. Returns `{}` if the genesis is not marked as local. Also returns `{}` if the key file is missing or
+ * damaged, because a member would refuse to start with such a file.
  */
 export function operatorSetting({ genesis, genesisFile }: Pick<SwarmState, 'genesis' | 'genesisFile'>): {
   readonly LOCAL_OPERATOR_KEY_FILE?: string;
 } {
   const file = join(dirname(genesisFile), OPERATOR_KEY);
-  const isOperator = genesis.table.operators.some((operator) => containsKey(file, operator));
-  return genesis.local === true && isOperator ? { LOCAL_OPERATOR_KEY_FILE: file } : {};
+  return genesis.local === true && publicKeyIn(file) !== undefined ? { LOCAL_OPERATOR_KEY_FILE: file } : {};
 }
 
 /** Returns true if the file is readable and contains the given key. */
@@ -131,8 +130,10 @@ function createState(
   const settings = settingsOf(form, nodes);
   const members = createMemberKeys(folder, nodes, 'ed25519', needsBlsKeys(settings));
   const operators = createOperatorKeys(folder, form.operators ?? 1, 'ed25519').map(({ publicKey }) => publicKey);
-  const guards =
-    operatorThreshold > 1 ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519')) : [];
+  // Guards in the member table keep working when the operators or their threshold change later.
+  const guards = supportsThreshold(form)
+    ? GUARD_ROLES.map((role) => tableGuardIn(guardFolderIn(folder, role), role, 'ed25519'))
+    : [];
   keepSnapshot(folder, form);
   writeGenesisFile(
     genesisFile,

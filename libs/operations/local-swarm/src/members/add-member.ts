@@ -1,11 +1,12 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isId } from '@concordat/protocol';
-import { CliError, EXIT, HttpApi, localNodeId, makeKey, readMemberKey, usageError } from '@concordat/tooling';
+import { CliError, EXIT, localNodeId, makeKey, readMemberKey, usageError } from '@concordat/tooling';
 import { type MemberPaths, memberPathsIn, type SwarmState } from '../folder/state-folder';
 import { freePorts } from '../processes/ports';
 import { waitUntilHealthy } from './health-wait';
-import { effective, localRequester, untilItVotes, type ChangedSwarm } from './member-change';
+import { LocalOperators } from './local-operators';
+import { untilItVotes, type ChangedSwarm } from './member-change';
 import { statusesOf } from './member-status';
 
 const HOST = '127.0.0.1';
@@ -53,6 +54,7 @@ function nextName(folder: string): string {
 export async function addMember(wanted: string | undefined, { swarm, state, token }: ChangedSwarm): Promise<Added> {
   const voter = (await statusesOf(swarm)).find((one) => one.state === 'ready')?.member;
   if (voter === undefined) throw new CliError(EXIT.no, 'NO_QUORUM', 'no member is ready to decide on adding a member.');
+  const operators = await LocalOperators.of({ state, url: voter.url, token });
   const [port = 0] = await freePorts(1, HOST);
   const paths = createMemberPaths(state, wanted);
   const member = swarm.add(paths, port);
@@ -68,10 +70,9 @@ export async function addMember(wanted: string | undefined, { swarm, state, toke
         'NOT_HEALTHY',
         `${paths.nodeId} is not following the other members: ${laggard.reason}`,
       );
-    const requester = localRequester(new HttpApi(voter.url, token), state.genesisFile);
-    const proof = await requester.proven(paths.nodeId, readMemberKey(paths.keyFile));
+    const proof = await operators.requester.proven(paths.nodeId, readMemberKey(paths.keyFile));
     isAsked = true;
-    const { effective_epoch: epoch = 0 } = await effective(requester, { kind: 'join', ...proof });
+    const epoch = await operators.changeMember({ kind: 'join', ...proof });
     await untilItVotes(member);
     return { node_id: paths.nodeId, epoch, url: member.url, pid: member.process.pid ?? null };
   } catch (thrown) {

@@ -1,17 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import {
-  ChangeRequester,
-  CliError,
-  EXIT,
-  HttpApi,
-  messageOf,
-  type ChangeState,
-  type RequestedChange,
-} from '@concordat/tooling';
+import { CliError, EXIT, HttpApi, messageOf } from '@concordat/tooling';
 import { type SwarmState } from '../folder/state-folder';
 import { type LocalMember, type LocalSwarm } from '../local-swarm';
 
-const CHANGE_TIMEOUT_MS = 30_000;
 const VOTES_TIMEOUT_MS = 30_000;
 const STEP_MS = 100;
 
@@ -21,18 +12,6 @@ export interface ChangedSwarm {
   readonly state: SwarmState;
   /** The bearer token, if the members require one. */
   readonly token: string | undefined;
-}
-
-/** Returns a requester that signs with the operator's key of a local swarm, and waits until a change takes effect. */
-export const localRequester = (api: HttpApi, genesisFile: string): ChangeRequester =>
-  new ChangeRequester(api, { genesis: genesisFile, memberKey: [], wait: true, timeoutMs: CHANGE_TIMEOUT_MS });
-
-/** Submits a membership change and waits until it takes effect. Rejects with a CliError otherwise. */
-export async function effective(requester: ChangeRequester, requested: RequestedChange): Promise<ChangeState> {
-  const change = await requester.change(requested);
-  if (change.status === 'effective') return change;
-  const message = `the "${requested.kind}" request has the status "${change.status}", and has not taken effect: try again.`;
-  throw new CliError(EXIT.no, 'NOT_EFFECTIVE', message);
 }
 
 /** Waits until a member is ready to vote. Rejects with a CliError on timeout. */

@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CliError, EXIT, HttpApi, makeKey, readMemberKey, usageError } from '@concordat/tooling';
-import { effective, localRequester, untilItVotes, type ChangedSwarm } from './member-change';
+import { CliError, EXIT, makeKey, readMemberKey, usageError } from '@concordat/tooling';
+import { LocalOperators } from './local-operators';
+import { untilItVotes, type ChangedSwarm } from './member-change';
 import { statusesOf } from './member-status';
 
 /** The name prefix of the directories that contain a replaced member's old files. */
@@ -37,7 +38,8 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
   const other = statuses.find((one) => one !== own && one.state === 'ready');
   if (other === undefined)
     throw new CliError(EXIT.no, 'NO_QUORUM', `no other member is ready to decide on a new key for ${nodeId}.`);
-  const requester = localRequester(new HttpApi(other.member.url, token), state.genesisFile);
+  const operators = await LocalOperators.of({ state, url: other.member.url, token });
+  const { requester } = operators;
   const oldFiles = freeFolder(dirname(paths.keyFile));
   // The member follows the log without voting until the other members have approved its new key.
   await own.member.process.restart({}, () => {
@@ -47,10 +49,10 @@ export async function replaceMember(nodeId: string, { swarm, state, token }: Cha
   const proof = await requester.proven(nodeId, readMemberKey(paths.keyFile));
   const { node_statuses: nodes } = await requester.api.call('get_cluster_status');
   const isMember = nodes.some((node) => node.node_id === nodeId);
-  let change = await effective(requester, { kind: isMember ? 'rotate' : 'join', ...proof });
-  if (own.isIsolated) change = await effective(requester, { kind: 'release', node_id: nodeId });
+  let epoch = await operators.changeMember({ kind: isMember ? 'rotate' : 'join', ...proof });
+  if (own.isIsolated) epoch = await operators.changeMember({ kind: 'release', node_id: nodeId });
   await untilItVotes(own.member);
-  return { node_id: nodeId, epoch: change.effective_epoch ?? 0, old_files: oldFiles };
+  return { node_id: nodeId, epoch, old_files: oldFiles };
 }
 
 /** Returns the first unused `old-<n>` directory name. */

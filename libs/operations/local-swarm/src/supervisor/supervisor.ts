@@ -19,10 +19,11 @@ import { attackFrom, LivePageHandler } from '../control/live-page-handler';
 import { removeAddresses, writeAddresses } from '../folder/address-file';
 import { openSwarmState, type SwarmState } from '../folder/state-folder';
 import { memberEnvironment } from '../folder/swarm-form';
-import { GUARDS, LocalGuards } from '../local-guards';
+import { GUARDS, LocalGuards, type LocalGuardsOptions } from '../local-guards';
 import { LocalSwarm, type LocalMember } from '../local-swarm';
 import { addMember } from '../members/add-member';
 import { decideFirst, type FirstDecision } from '../members/first-decision';
+import { GuardListing } from '../members/guard-listing';
 import { memberPorts } from '../members/left-over';
 import { untilQuorum } from '../members/member-status';
 import { MemberWatch } from '../members/member-watch';
@@ -166,7 +167,16 @@ export class Supervisor {
       if (signal.aborted) return EXIT.no;
       throw thrown;
     }
-    if (this.options.guards) this.guards = await this.startGuards(state, httpPorts, this.broker, this.reaper);
+    if (this.options.guards) {
+      const listing = this.createGuardListing(state, started.asked);
+      await listing.update();
+      this.guards = await this.startGuards(state, httpPorts, {
+        broker: this.broker,
+        reaper: this.reaper,
+        inMemberTable: listing.isSupported,
+      });
+      void listing.run(signal);
+    }
     this.openControl(state, this.swarm, this.broker, this.reaper);
     this.publish(state, true);
     const { members } = this.swarm;
@@ -266,18 +276,30 @@ export class Supervisor {
     });
   }
 
+  private createGuardListing(state: SwarmState, asked: LocalMember): GuardListing {
+    const takesPart = ({ nodeId }: LocalMember): boolean => this.watch?.takesPart(nodeId) === true;
+    return new GuardListing({
+      state,
+      token: this.host.token(),
+      url: () => (this.swarm?.members.find(takesPart) ?? asked).url,
+      onFailed: (name, reason) =>
+        this.host.output.event(
+          { event: 'guard_unlisted', name, reason },
+          `the ${name} cannot be added to the member table: ${reason}`,
+        ),
+    });
+  }
+
   /** Starts the guards. A guard that fails is reported, but does not stop the swarm. */
   private async startGuards(
     state: SwarmState,
     memberPorts: readonly number[],
-    broker: Broker,
-    reaper: Reaper,
+    parts: Pick<LocalGuardsOptions, 'broker' | 'reaper' | 'inMemberTable'>,
   ): Promise<LocalGuards> {
     const { output, env } = this.host;
     return new LocalGuards({
       state,
-      broker,
-      reaper,
+      ...parts,
       httpPorts: await portsOrOthers(this.options.guardsPort, GUARDS.length, HOST),
       env: { ...env, ...this.pageSettings(state, memberPorts) },
       spawn: this.system.spawnGuard,

@@ -1,0 +1,80 @@
+import { existsSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { GUARD_ROLES } from '@concordat/guards';
+import { concordat } from './testing/command-line';
+import { LocalUp } from './testing/local-up';
+import { exitCodesWith, newKeyOption, PENDING, untilGuardIsHealthy } from './testing/operator-commands';
+
+const STEP_MS = 240_000;
+
+describe('a local swarm with three operators and a threshold of 2', () => {
+  let up: LocalUp;
+  beforeAll(async () => {
+    up = await LocalUp.start('--operators', '3', '--operator-threshold', '2');
+  }, STEP_MS);
+  afterAll(() => up.stop());
+
+  const file = (name: string): string => join(up.folder, name);
+  const run = (...args: string[]) => concordat(...args, '--swarm', up.folder);
+  const guardsAreHealthy = () => Promise.all(GUARD_ROLES.map((role) => untilGuardIsHealthy(up.urlOf(role))));
+
+  it(
+    'has a key file for each operator, and guards that work',
+    async () => {
+      const keys = readdirSync(up.folder).filter((name) => name.startsWith('operator'));
+      expect(keys.sort()).toEqual(['operator-2.json', 'operator-3.json', 'operator.json']);
+      await guardsAreHealthy();
+    },
+    STEP_MS,
+  );
+
+  it('refuses the change that a member signs for a caller on this machine', async () => {
+    const response = await fetch(`${up.urlOf('node-0')}/api/v1/reputation/update`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ node_id: 'node-1', behavior_score: 0, reason: 'alone' }),
+    });
+    expect([response.ok, await response.text()]).toEqual([false, expect.stringContaining('2 operators must approve')]);
+  });
+
+  it(
+    'adds a member after an operator was rotated, but not with too few current keys',
+    async () => {
+      const rotate = ['operator', 'rotate', 'operator-1', await newKeyOption(file('new.json')), '--swarm', up.folder];
+      expect(await exitCodesWith([file('operator-2.json'), file('operator-3.json')], ...rotate)).toEqual([PENDING, 0]);
+      renameSync(file('operator-3.json'), file('offline.json'));
+      expect(JSON.stringify(await run('add-node', '--detach'))).toContain('the keys of 1 of the current operators');
+      expect(existsSync(file('node-4'))).toBe(false);
+      renameSync(file('new.json'), file('operator-new.json'));
+      expect(await run('add-node', '--detach')).toMatchObject({ exitCode: 0, body: { node_id: 'node-4' } });
+    },
+    STEP_MS,
+  );
+
+  it(
+    'restarts, and replaces the damaged keys of a guard and of a member',
+    async () => {
+      up = await up.restart(() => {
+        for (const owner of ['guards/security-monitor', 'node-1']) writeFileSync(file(`${owner}/key.json`), '{');
+      });
+      expect(await run('replace-node', '--node-id', 'node-1')).toMatchObject({
+        exitCode: 0,
+        body: { node_id: 'node-1' },
+      });
+      await guardsAreHealthy();
+      expect((await run('change', 'list')).body).toMatchObject({ changes: [] });
+    },
+    STEP_MS,
+  );
+
+  it(
+    'detects an attack with the new key of its monitor, and responds',
+    async () => {
+      expect(await run('attack', 'malformed', '--duration', '60', '--until-answered')).toMatchObject({
+        exitCode: 0,
+        body: { detected: { by: 'security-monitor' }, answered: { by: 'orchestrator' } },
+      });
+    },
+    STEP_MS,
+  );
+});

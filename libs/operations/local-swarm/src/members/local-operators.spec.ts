@@ -1,0 +1,40 @@
+import { copyFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { openSwarmState } from '../folder/state-folder';
+import { isNewGuard } from './guard-listing';
+import { LocalOperators } from './local-operators';
+
+describe('the operators of a local swarm', () => {
+  const temporary = temporaryFolder();
+  afterAll(temporary.remove);
+
+  function scene(name: string) {
+    const folder = join(temporary.path, name);
+    const state = openSwarmState({ folder, swarm: 'local', nodes: 1, form: { operators: 3 } });
+    const access = { state, url: 'http://127.0.0.1:1', token: undefined };
+    return { access, table: state.genesis.table, file: (base: string) => join(folder, base) };
+  }
+
+  it('sign with the key of a current operator', () => {
+    const { access, table, file } = scene('removed');
+    renameSync(file('operator-3.json'), file('operator-west.json'));
+    const later = { ...table, operators: table.operators.slice(2), operatorThreshold: 1 };
+    expect(new LocalOperators(access, later).requester.settings.operatorKey).toBe(file('operator-west.json'));
+  });
+
+  it('do not begin a change with too few keys, and count a copied key once', () => {
+    const { access, table, file } = scene('few');
+    writeFileSync(file('operator-3.json'), '{');
+    expect(new LocalOperators(access, table).threshold).toBe(2);
+    rmSync(file('operator-2.json'));
+    copyFileSync(file('operator.json'), file('operator-2.json'));
+    expect(() => new LocalOperators(access, table)).toThrow('the keys of 1 of the current operators');
+  });
+
+  it('do not appoint a dismissed guard again', () => {
+    const [dismissed, other] = scene('guards').table.guards!;
+    const tables = [{}, { guards: [dismissed!] }, {}];
+    expect([isNewGuard(dismissed!, tables), isNewGuard(other!, tables)]).toEqual([false, true]);
+  });
+});
