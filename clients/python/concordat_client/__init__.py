@@ -5,6 +5,20 @@ Start with `Swarm`. The `verify_*` functions verify certificates, proofs and rec
 
 from .answers import Batch, Certificate, Decision, Outcome, Status, Why
 from .ballots import BallotProof, verify_ballot
+from .changes.answers import (
+    AppliedChange,
+    AppliedOutcome,
+    ChangeApproval,
+    ChangeDraft,
+    ChangeList,
+    ChangeProgress,
+    FoundChange,
+    PendingChange,
+    PendingOutcome,
+    WatchedChange,
+)
+from .changes.approvals import sign_approval, sign_withdrawal
+from .changes.client import Changes
 from .decisions import verify_decision
 from .ed25519 import Key
 from .envelope import CATEGORIES, PRIORITIES
@@ -34,11 +48,18 @@ __all__ = [
     "CATEGORIES",
     "OPERATIONS",
     "PRIORITIES",
+    "AppliedChange",
+    "AppliedOutcome",
     "BallotProof",
     "Batch",
     "Budget",
     "Certificate",
     "Change",
+    "ChangeApproval",
+    "ChangeDraft",
+    "ChangeList",
+    "ChangeProgress",
+    "Changes",
     "Claim",
     "Decision",
     "Deleted",
@@ -47,6 +68,7 @@ __all__ = [
     "Entry",
     "EpochPin",
     "Found",
+    "FoundChange",
     "Halt",
     "Held",
     "JsonText",
@@ -55,6 +77,8 @@ __all__ = [
     "Listed",
     "LockState",
     "Outcome",
+    "PendingChange",
+    "PendingOutcome",
     "Policy",
     "State",
     "StateError",
@@ -75,12 +99,15 @@ __all__ = [
     "Transacted",
     "UnprovenError",
     "VerificationError",
+    "WatchedChange",
     "Why",
     "action_digest",
     "file_store",
     "postgres_store",
     "read",
     "read_key",
+    "sign_approval",
+    "sign_withdrawal",
     "sqlite_store",
     "transaction_store",
     "verify_ballot",

@@ -147,6 +147,15 @@ class Batcher:
                 )
             return first_nonce
 
+    def take_nonce(self) -> int:
+        """Returns a nonce for a request that is signed with the same key, but sent separately."""
+        with self._changed:
+            # Another process may have used the key since this one started. Skipping ahead is safe only if no request
+            # is in flight, because that request's nonce would leave the window.
+            nonce = self._next_nonce if self._callers else max(self._next_nonce, time.time_ns() // 1000)
+            self._next_nonce = nonce + 1
+            return nonce
+
     def _is_due(self, submission: Submission) -> bool:
         """Returns whether the envelope should be sent now.
 

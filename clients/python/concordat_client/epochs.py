@@ -84,6 +84,11 @@ class Epoch:
         must(name in self.names, f"{name} is not a member")
         return unbase64(self.table["members"][self.names.index(name)]["public_key"])
 
+    def is_reserved(self, public_key: bytes) -> bool:
+        """Returns whether a key always has room in the client table (specification 9.5)."""
+        keys = [*self.table["operators"], *(member["public_key"] for member in self.table["members"])]
+        return self.protocol >= 3 and public_key in map(unbase64, keys)
+
     def check_quorum(self, kind: str, view: int, sequence: int, digest: bytes, signatures: list[Json]) -> None:
         """Verifies that a quorum has signed this statement (specification 0.5)."""
         self.check_signers(signatures, lambda index: self.statement(kind, index, view, sequence, digest))

@@ -51,6 +51,9 @@ class Proposer:
         self._asks_certificate_from = time.monotonic()
         self._checked_token: str | None = None
 
+    def take_nonce(self) -> int:
+        return self._batcher.take_nonce()
+
     def propose(self, value: object, timeout: float, fields: Json) -> str:
         proposal, receipt = self._submit_value(value, timeout, fields, wait=False)
         return self._id(proposal) if receipt else self._look_up(proposal)["proposal_id"]

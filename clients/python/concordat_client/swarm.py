@@ -13,6 +13,7 @@ from typing import Any, cast
 
 from .addresses import address, bare_token
 from .answers import Batch, Decision, Json, Status, Why
+from .changes.client import Changes
 from .ed25519 import Key
 from .epochs import EpochPin, checked_pin
 from .errors import SwarmError, VerificationError, must, well_formed
@@ -105,7 +106,8 @@ class Swarm:
         proofs = Proofs(self._members, genesis, self._pin)
         with well_formed("the genesis"):
             self._proposer = Proposer(self._members, proofs, genesis, key) if genesis and key else None
-            self._session = Session(self._members, proofs, genesis, key)
+            take_nonce = self._proposer.take_nonce if self._proposer else None
+            self._session = Session(self._members, proofs, genesis, key, take_nonce)
         self._genesis, self._key, self._proofs = genesis, key, proofs
 
     @property
@@ -117,6 +119,11 @@ class Swarm:
     def tickets(self) -> Tickets:
         """Single-use approvals for actions."""
         return Tickets(lambda: self._session)
+
+    @property
+    def changes(self) -> Changes:
+        """The changes that several operators must approve."""
+        return Changes(lambda: self._session)
 
     @property
     def servers(self) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ..changes.answers import ChangeProgress
 from ..errors import SwarmError, VerificationError
 from ..tickets.answers import Ticket
 from .answers import Entry
@@ -13,16 +14,20 @@ FAILURES = {
     "FUTURE_REVISION": 400,
     "INVALID_FIELD": 400,
     "NOT_PERMITTED": 403,
+    "THRESHOLD_REQUIRED": 403,
     "LEASE_ENDED": 404,
     "NO_POLICY": 404,
     "UNKNOWN_TICKET": 404,
+    "ALREADY_APPLIED": 409,
     "ARGUMENTS_DIFFER": 409,
+    "CHANGE_REFUSED": 409,
     "CONFLICT": 409,
     "HALTED": 409,
     "HAS_VOTED": 409,
     "KEY_REUSED": 409,
     "OVER_BUDGET": 409,
     "RESOURCE_BUSY": 409,
+    "STALE_APPROVAL": 409,
     "WRONG_STATE": 409,
     "COMPACTED": 410,
     "ANSWER_TOO_LARGE": 413,
@@ -31,13 +36,14 @@ FAILURES = {
 
 
 class StateError(SwarmError):
-    """A call of `swarm.state`, `swarm.tickets` or a `with_ticket` function failed. `code` gives the reason.
+    """A call of `swarm.state`, `swarm.tickets`, `swarm.changes` or a `with_ticket` function failed.
 
     Attributes:
         entry: After CONFLICT, the key's current entry.
         limit: After STATE_FULL, the name of the limit.
         max: After STATE_FULL, the value of the limit.
         ticket: After a call about a ticket, the ticket's current state.
+        progress: After APPROVALS_PENDING, the change's id, its approvals, and the operators that are missing.
         result: After UNREPORTED, the value that the effect returned in this call.
     """
 
@@ -48,6 +54,7 @@ class StateError(SwarmError):
         self.ticket: Ticket | None = fields.get("ticket")
         self.limit: str | None = fields.get("limit")
         self.max: int | None = fields.get("max")
+        self.progress: ChangeProgress | None = fields.get("progress")
         self.result: Any = None
 
     @property

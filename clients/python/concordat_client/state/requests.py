@@ -19,7 +19,7 @@ TICKET_READS = (
     "list_budgets",
     "list_halts",
 )
-READS = ("get", "list", "get_lock", *TICKET_READS)
+READS = ("get", "list", "get_lock", "get_change", "list_changes", *TICKET_READS)
 KEY_BYTES_MAX, KEYS_AT_ONCE_MAX = 512, 1000
 TIMEOUT_SECONDS = 30.0
 

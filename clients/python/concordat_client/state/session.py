@@ -42,14 +42,22 @@ SMALLEST_READ_SECONDS = 10.0
 class Session:
     """A client's session. A new session is created in a forked child, and when the client's genesis or key changes."""
 
-    def __init__(self, members: Members, proofs: Proofs, genesis: Json | None, key: Key | None) -> None:
+    def __init__(
+        self,
+        members: Members,
+        proofs: Proofs,
+        genesis: Json | None,
+        key: Key | None,
+        take_nonce: Callable[[], int] | None,
+    ) -> None:
         self._members, self._proofs, self._has_genesis, self._has_key = members, proofs, bool(genesis), bool(key)
+        self._identity = (genesis, key) if genesis and key else None
         self._turns = turns = Turns(members, genesis["f"] if genesis else 0)
         self._confirmer: EpochConfirmer = EpochConfirmer(
             EpochSurvey(members, proofs), proofs, lambda: self._requests.run(SMALLEST_READ, SMALLEST_READ_SECONDS)
         )
         self._requests = (
-            SignedRequests(members, proofs, self._confirmer, turns, genesis, key)
+            SignedRequests(members, proofs, self._confirmer, turns, genesis, key, take_nonce)
             if genesis
             else UnsignedRequests(members, turns)
         )
@@ -69,6 +77,18 @@ class Session:
     def leases(self) -> Leases:
         self._check_key()
         return self._leases
+
+    @property
+    def identity(self) -> tuple[Json, Key]:
+        """The genesis and the key with which the client approves changes."""
+        if self._identity is None:
+            raise ValueError("approving a change requires `genesis` and an operator's `key`")
+        return self._identity
+
+    @property
+    def protocol(self) -> int | None:
+        """The protocol of the latest verified epoch, or None without a genesis."""
+        return self._proofs.epochs.known.protocol if self._has_genesis else None
 
     def until_closed(self, items: Iterator[T]) -> Iterator[T]:
         """Yields the items of a watch until the client is closed."""

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Callable
 from typing import Any
 
 from ..answers import Json
 from ..batching import OVERHEAD_BYTES
+from ..changes.approvals import approve_request
 from ..deadlines import renewed_deadline
 from ..ed25519 import Key
 from ..encoding import H, base64url
@@ -35,12 +37,16 @@ WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
 # the shared state.
 SMALLEST_READ = {"op": "get", "key": "~epoch"}
 SHARED_STATE_PROTOCOL = 2
+# The idempotent operations that operators must be able to execute while members admit no other clients.
+OF_OPERATORS = ("approve_change", "withdraw_change", "get_change", "list_changes", "halt")
 
 
 class _Call:
     """One request, sent in a separate envelope."""
 
-    def __init__(self, op: str, data: bytes, lifetime: float) -> None:
+    def __init__(self, request: Json, data: bytes, lifetime: float, key: Key) -> None:
+        op = request["op"]
+        self.request, self.key = request, key
         self.is_read, self.priority = op in READS, "high" if op == "renew" else "normal"
         self.data, self.lifetime = data, lifetime
         self.may_be_accepted = False
@@ -52,13 +58,21 @@ class SignedRequests:
     """Sends signed state requests.
 
     Each session signs with a new temporary key on behalf of `key`. Processes that share `key` therefore cannot use
-    each other's nonces.
+    each other's nonces. Only an operator's call that finds no room uses `key` itself, with a nonce from `take_nonce`.
     """
 
     def __init__(
-        self, members: Members, proofs: Proofs, confirmer: EpochConfirmer, turns: Turns, genesis: Json, key: Key | None
+        self,
+        members: Members,
+        proofs: Proofs,
+        confirmer: EpochConfirmer,
+        turns: Turns,
+        genesis: Json,
+        key: Key | None,
+        take_nonce: Callable[[], int] | None,
     ) -> None:
         self._confirmer = confirmer
+        self._key, self._take_nonce = key, take_nonce
         self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
         self._as = {"as": delegation(key, self._swarm_id, self._session_key)} if key else {}
@@ -74,6 +88,10 @@ class SignedRequests:
         while result.get("error") == "ENVELOPE_FULL" and time.monotonic() + 2 * ROUND_PAUSE_SECONDS < deadline:
             time.sleep(ROUND_PAUSE_SECONDS)
             result = self._result_of(request, deadline - time.monotonic(), member_timeout)
+        # The client approves only after f + 1 members have signed the refusal, and only the caller's own request.
+        if result.get("error") == "THRESHOLD_REQUIRED" and self._key:
+            left = deadline - time.monotonic()
+            return approve_request(lambda approval: self.run(approval, left), self._genesis, self._key, request, result)
         if "error" in result:
             raise refusal(result["error"], plain_message(result["error"], result["message"]), result)
         return result
@@ -87,7 +105,7 @@ class SignedRequests:
             # cannot verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
             self.run(SMALLEST_READ, deadline - time.monotonic(), member_timeout)
         timeout = deadline - time.monotonic()
-        call = _Call(request["op"], data, self._lifetime(timeout))
+        call = _Call(request, data, self._lifetime(timeout), self._session_key)
         self._sign_with_new_nonce(call)
         try:
             result = self._turns.take(lambda server, seconds: self._ask(call, server, seconds), timeout, member_timeout)
@@ -115,23 +133,28 @@ class SignedRequests:
         return min(max(timeout, LIFETIME_SECONDS_MIN), reach / 2)
 
     def _sign_with_new_nonce(self, call: _Call) -> None:
-        with self._lock:
-            call.nonce = self._last_nonce = self._last_nonce + 1
+        if self._take_nonce and call.key is self._key:
+            call.nonce = self._take_nonce()
+        else:
+            with self._lock:
+                call.nonce = self._last_nonce = self._last_nonce + 1
         call.signed_at = time.monotonic()
         self._sign(call, int((time.time() + call.lifetime) * 1000))
 
     def _sign(self, call: _Call, expires_at_ms: int) -> None:
         request = create_state_request(call.data, expires_at_ms, call.priority)
         call.expires_at_ms = expires_at_ms
-        call.envelope = sign_envelope(self._session_key, self._swarm_id, call.nonce, [request])
+        call.envelope = sign_envelope(call.key, self._swarm_id, call.nonce, [request])
 
     def _ask(self, call: _Call, server: str, seconds: float) -> Any:
-        """Sends the call to one member. A write always keeps its nonce, because a new nonce could execute it twice."""
+        """Sends the call to one member. A write that must not be executed twice always keeps its nonce."""
         if call.is_read and time.monotonic() > call.signed_at + call.lifetime:
             self._sign_with_new_nonce(call)
         try:
             return self._submit(call, server, seconds)
         except SwarmError as failed:
+            if failed.status == 429:
+                self._use_reserved_key(call)
             if call.is_read and failed.code in WITHOUT_RESULT:
                 self._sign_with_new_nonce(call)
                 raise SwarmError(503, failed.code, failed.message) from None
@@ -139,6 +162,14 @@ class SignedRequests:
         times = call.expires_at_ms, call.signed_at, call.lifetime
         self._sign(call, renewed_deadline(self._members, self._proofs, self._genesis, refused, *times))
         return self._submit(call, server, seconds)
+
+    def _use_reserved_key(self, call: _Call) -> None:
+        """Signs an operator's idempotent call with the operator's own key, which members always admit."""
+        key = self._key
+        is_eligible = call.request["op"] in OF_OPERATORS or call.request is SMALLEST_READ
+        if is_eligible and key and call.key is not key and self._proofs.epochs.known.is_reserved(key.public):
+            call.key, call.data = key, canonical(call.request)
+            self._sign_with_new_nonce(call)
 
     def _submit(self, call: _Call, server: str, seconds: float) -> Any:
         name, fields = "submit_state_reads" if call.is_read else "submit_state", {"envelope": base64url(call.envelope)}
@@ -150,7 +181,7 @@ class SignedRequests:
             call.may_be_accepted = was_accepted or not isinstance(failed, NotSent)
             raise
         question = {"envelope": H("envelope", call.envelope).hex()}
-        own = OwnEnvelope(f"{client_name(self._session_key.public)}:{call.nonce}", call.envelope, call.created_at)
+        own = OwnEnvelope(f"{client_name(call.key.public)}:{call.nonce}", call.envelope, call.created_at)
         self._confirmer.verify(
             lambda: check_attested(self._proofs.epochs, response, question, response["results"]), deadline, own
         )

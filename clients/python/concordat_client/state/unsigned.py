@@ -46,7 +46,7 @@ class UnsignedRequests:
         op, fields = request["op"], {name: field for name, field in request.items() if name != "op"}
         if op == "get_lock":
             return self._lock(fields["name"], timeout)
-        if op in TICKET_READS:
+        if op in (*TICKET_READS, "list_changes"):
             return self._view(op, fields, timeout)
         if op in TICKET_WRITES:
             return self._ticket_write(op, fields, timeout)

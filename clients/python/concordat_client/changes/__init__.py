@@ -1,0 +1,1 @@
+"""The changes that several operators must approve (specification 16)."""
