@@ -31,6 +31,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     'state.list': (question) => state.list(parsed(OPERATIONS.list_keys.request, question)),
     'state.locks': (question) => views.locks(parsed(OPERATIONS.list_locks.request, question)),
     'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question)),
+    'state.changes': (question) => views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
     'state.submit': (question) => attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write'),
     'tickets.list': (question) => tickets.list(parsed(OPERATIONS.list_tickets.request, question)),
     'tickets.policy': (question) => tickets.policy(parsed(OPERATIONS.get_policy.request, question)),

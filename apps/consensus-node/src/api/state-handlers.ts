@@ -4,7 +4,6 @@ import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
 import { type NodeApi } from './node-api';
 import { StateApi } from './state-api';
-import { checkProtocol } from './state-refusals';
 import { StateViews } from './state-views';
 import { TicketsApi } from './tickets-api';
 
@@ -51,10 +50,6 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     list_budgets: () => tickets.here(({ budgets }) => ({ budgets: budgets.all(member.now()) })),
     list_halts: () => tickets.here(({ halts }) => ({ halts: halts.all })),
 
-    list_changes: ({ after }) => {
-      checkProtocol(member);
-      const { revision, operatorChanges } = member.shared.view;
-      return { revision, ...operatorChanges.list(member.now(), after) };
-    },
+    list_changes: (question) => views.pendingChanges(question),
   };
 }

@@ -7,7 +7,12 @@ type Lock = AnswerOf<'explain_lock'>['lock'];
 
 /** Reports locks, leases and usage from this member's local state, for display. All methods throw ApiErrors. */
 export class StateViews {
-  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee'>) {}
+  constructor(private readonly member: Pick<MemberPort, 'shared' | 'committee' | 'now'>) {}
+
+  pendingChanges({ after }: InputOf<'list_changes'>): AnswerOf<'list_changes'> {
+    const { revision, operatorChanges } = this.view;
+    return { revision, ...operatorChanges.list(this.member.now(), after) };
+  }
 
   usage(): AnswerOf<'get_state_usage'> {
     const { revision, usage, limits, namespaces } = this.view;

@@ -3,6 +3,7 @@ export const VIEWS = [
   { name: 'swarm', title: 'Overview' },
   { name: 'state', title: 'Shared state' },
   { name: 'tickets', title: 'Tickets' },
+  { name: 'operators', title: 'Operators' },
 ] as const;
 /** One of VIEWS. */
 export type View = (typeof VIEWS)[number]['name'];

@@ -17,4 +17,6 @@ export type AskedTicket = TicketsAnswer['asked']['tickets'][number];
 export type Ticket = TicketsAnswer['unsure']['tickets'][number];
 export type Budget = TicketsAnswer['budgets'][number];
 export type Halt = TicketsAnswer['halts'][number];
+export type ChangesAnswer = AnswerOf<'get_page_changes'>;
+export type PendingChange = ChangesAnswer['changes'][number];
 export type WhyAnswer = AnswerOf<'explain_proposal'>;

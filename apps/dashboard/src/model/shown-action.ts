@@ -47,7 +47,7 @@ const LINES_MAX = 30;
  * Formats the complete arguments as JSON. Line breaks inside strings are shown as escapes, so a requester cannot use
  * them to fake additional fields.
  */
-export function argumentsText(value: unknown): string {
+export function argumentsText(value: unknown, linesMax = LINES_MAX): string {
   const lines = JSON.stringify(value, null, 2).split('\n');
-  return (lines.length > LINES_MAX ? [JSON.stringify(value)] : lines).map(visible).join('\n');
+  return (lines.length > linesMax ? [JSON.stringify(value)] : lines).map(visible).join('\n');
 }

@@ -36,7 +36,9 @@ export function bytesText(bytes: number): string {
 export function timeText(ms: number): string {
   if (ms < 10_000) return `${Math.floor(ms / 100) / 10} s`;
   if (ms < 120_000) return `${Math.floor(ms / 1_000)} s`;
-  return ms < 7_200_000 ? `${Math.floor(ms / 60_000)} min` : `${Math.floor(ms / 3_600_000)} h`;
+  if (ms < 7_200_000) return `${Math.floor(ms / 60_000)} min`;
+  const hours = Math.floor(ms / 3_600_000);
+  return hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
 const OWNER_CHARACTERS = 10;

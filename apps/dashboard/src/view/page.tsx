@@ -15,6 +15,7 @@ import { Inspector } from './inspector';
 import { type Order, TryIt } from './local';
 import { Members } from './members';
 import { AuditLog } from './audit-log';
+import { Operators } from './operators';
 import { Ring } from './ring';
 import { RoundList } from './rounds';
 import { SecurityEvents, ThreatsNow } from './security';
@@ -148,9 +149,13 @@ export function Page({ state }: { readonly state: PageState }) {
         ) : (
           <div class="state">
             <Situation state={state} />
-            {state.answer !== undefined &&
-              state.connection !== 'locked' &&
-              (view === 'state' ? <SharedState /> : <Tickets now={state.now} />)}
+            {state.answer !== undefined && state.connection !== 'locked' && (
+              <>
+                {view === 'state' && <SharedState />}
+                {view === 'tickets' && <Tickets now={state.now} />}
+                {view === 'operators' && <Operators now={state.now} />}
+              </>
+            )}
           </div>
         )}
       </main>

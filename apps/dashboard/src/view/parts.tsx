@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { runsOf, tooltipText } from '../model/letter-runs';
 import { type Share, visible } from '../model/state-text';
 
@@ -25,6 +26,16 @@ export const Whole = ({ text }: { readonly text: string }) => (
     <Readable text={visible(text)} />
   </span>
 );
+
+/** One term of a description list, with its value. */
+export function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
+  return (
+    <>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </>
+  );
+}
 
 interface PagerProps<Place> {
   /** The name of the list, for screen readers. */

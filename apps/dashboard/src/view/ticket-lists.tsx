@@ -4,16 +4,7 @@ import { argumentsText, type ShownAction, shownAction } from '../model/shown-act
 import { visible } from '../model/state-text';
 import { awaitedText, leftText, mayVote, partyText, ruleText } from '../model/ticket-text';
 import { agoText, grouped } from '../model/format';
-import { Readable, Whole } from './parts';
-
-function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }) {
-  return (
-    <>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
-    </>
-  );
-}
+import { Fact, Readable, Whole } from './parts';
 
 /** Shows everything that a vote covers, in full. */
 export function ActionFacts({ action }: { readonly action: ShownAction }) {

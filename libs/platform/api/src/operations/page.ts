@@ -4,6 +4,7 @@ import { text, texts, whole, openEnum, yesNo } from '../answer-fields';
 import { NOT_KNOWN } from '../errors';
 import { topic } from '../operation';
 import { fields, id } from '../request-fields';
+import { CHANGES } from './changes';
 import { LOG, WITNESSES } from './log';
 import { PROPOSALS } from './proposals';
 import { PROTECTION, THREATS } from './protection';
@@ -120,6 +121,15 @@ export const PAGE = topic('The live page', ['page'], {
       halts: z.array(halt),
     }),
     errors: ['NOT_SUPPORTED', 'NO_POLICY', 'NO_MEMBER'],
+  },
+  get_page_changes: {
+    summary: 'Returns the operators, their threshold, and one result page of the pending changes.',
+    since: '0.3.0',
+    role: 'reader',
+    http: 'GET /api/v1/page/changes',
+    request: CHANGES.list_changes.request,
+    answer: CHANGES.list_changes.answer,
+    errors: ['NOT_SUPPORTED', 'NO_MEMBER'],
   },
   submit_page_vote: {
     summary: 'Submits ticket votes that were signed in the browser. Works like `submit_state`.',

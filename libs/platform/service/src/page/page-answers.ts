@@ -18,6 +18,7 @@ type PassedOn =
   | 'get_policy'
   | 'list_budgets'
   | 'list_halts'
+  | 'list_changes'
   | 'submit_state';
 
 const LISTED_DECISIONS = 24;

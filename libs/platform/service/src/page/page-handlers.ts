@@ -39,6 +39,7 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),
     get_page_state: (request) => pageState(answers, request),
     get_page_tickets: (request) => pageTickets(answers, request),
+    get_page_changes: (request) => answers.ofMembers('list_changes', request),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {
       const { control } = source;

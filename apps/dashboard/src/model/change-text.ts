@@ -1,0 +1,46 @@
+import type { PendingChange } from './answers';
+import { listed } from './format';
+
+const TITLES = new Map([
+  ['join', 'Add a member'],
+  ['leave', 'Remove a member'],
+  ['rotate', "Replace a member's key"],
+  ['isolate', 'Isolate a member'],
+  ['release', "End a member's isolation"],
+  ['reputation', "Change a member's reputation"],
+  ['upgrade', "Record a member's protocol"],
+  ['operators', 'Change the operators or their threshold'],
+  ['appoint', 'Appoint a guard'],
+  ['dismiss', 'Dismiss a guard'],
+  ['together', 'Make several changes of the member table at once'],
+  ['state', 'Change the shared state'],
+  ['override', 'Override the orchestrator'],
+]);
+
+/** Returns the heading of a change. It contains no text that the change's author chose. */
+export const changeTitle = ({ kind }: { readonly kind: string }): string => TITLES.get(kind) ?? 'Change';
+
+/** Says how many of the swarm's operators must approve a change. */
+export function thresholdText(threshold: number, operators: number): string {
+  if (operators === 0) return 'This swarm has no operators.';
+  if (operators === 1) return 'The threshold is 1: the only operator acts alone.';
+  return threshold === 1
+    ? `The threshold is 1: each of the ${operators} operators can act alone.`
+    : `A change needs the approval of ${threshold} of the ${operators} operators.`;
+}
+
+/** Says whose approval a change still needs. Operators and members are never counted together. */
+export function missingText({
+  threshold,
+  approvals,
+  missing,
+}: Pick<PendingChange, 'threshold' | 'approvals' | 'missing'>): string {
+  const namesOf = (wanted: string): string[] => missing.filter(({ role }) => role === wanted).map(({ name }) => name);
+  const operators = namesOf('operator');
+  const members = namesOf('member');
+  const needed = threshold - approvals.filter(({ role }) => role === 'operator').length;
+  const ofOperators = `${needed < operators.length ? `${needed} of ` : ''}${listed(operators, Infinity)}`;
+  const ofMembers = `a quorum of members (missing: ${listed(members, Infinity)})`;
+  if (members.length === 0) return ofOperators;
+  return operators.length === 0 ? ofMembers : `${ofOperators}, or ${ofMembers}`;
+}

@@ -1,0 +1,145 @@
+import { useState } from 'preact/hooks';
+import { ask } from '../feed/requests';
+import { usePolled } from '../feed/use-polled';
+import type { ChangesAnswer, PendingChange } from '../model/answers';
+import { changeTitle, missingText, thresholdText } from '../model/change-text';
+import { argumentsText } from '../model/shown-action';
+import { visible } from '../model/state-text';
+import { leftText } from '../model/ticket-text';
+import { Fact, Pager, Readable, Whole } from './parts';
+
+/** The id of the last change on each earlier page. */
+type Position = readonly string[];
+
+/** A longer change is shown without line breaks. The limit leaves room for a policy, or for the replacement of a party. */
+const LINES_MAX = 200;
+const FIRST_PAGE: Position = [];
+
+function askChanges(position: Position): Promise<ChangesAnswer> {
+  const after = position.at(-1);
+  return ask('get_page_changes', after === undefined ? {} : { after });
+}
+
+function ChangeItem({ pending, now }: { readonly pending: PendingChange; readonly now: number }) {
+  const { id, change, approvals } = pending;
+  return (
+    <li class="ticket">
+      <h3>{changeTitle(change)}</h3>
+      <dl class="action-facts">
+        <Fact name="Id">
+          <code class="whole">{visible(id)}</code>
+        </Fact>
+        <Fact name="Change">
+          <pre class="whole">
+            <Readable text={argumentsText(change, LINES_MAX)} />
+          </pre>
+        </Fact>
+        <Fact name="Approvals">
+          <ul>
+            {approvals.map(({ key, name, role, expires_at: expiresAt }) => (
+              <li key={key}>
+                {role === 'member' && 'member '}
+                {visible(name)} <span class="facts">{leftText(expiresAt, now)}</span>
+              </li>
+            ))}
+          </ul>
+        </Fact>
+        <Fact name="Waiting for">
+          <Whole text={missingText(pending)} />
+        </Fact>
+      </dl>
+    </li>
+  );
+}
+
+interface PendingProps {
+  readonly answer: ChangesAnswer;
+  readonly place: Position;
+  readonly onPlace: (place: Position) => void;
+  readonly now: number;
+}
+
+function Pending({ answer: { changes, more }, place, onPlace, now }: PendingProps) {
+  const last = changes.at(-1);
+  return (
+    <section class="card" aria-label="Pending changes">
+      <h2>Pending changes</h2>
+      {last === undefined ? (
+        <p class="quiet">No change {place.length > 0 && 'on this page '}is waiting for approval.</p>
+      ) : (
+        <ul>
+          {changes.map((pending) => (
+            <ChangeItem key={pending.id} {...{ pending, now }} />
+          ))}
+        </ul>
+      )}
+      <Pager
+        what="pending changes"
+        page={place.length + 1}
+        previous={place.length === 0 ? undefined : place.slice(0, -1)}
+        next={more && last !== undefined ? [...place, last.id] : undefined}
+        onPlace={onPlace}
+      />
+      <p class="hint">
+        This data comes from one member and is not verified. Read a change with <code>concordat change show ID</code>{' '}
+        before you approve it with <code>concordat change approve ID</code>.
+      </p>
+    </section>
+  );
+}
+
+function OperatorList({ answer: { operators, threshold } }: { readonly answer: ChangesAnswer }) {
+  return (
+    <section class="card" aria-label="Operators">
+      <h2>Operators</h2>
+      <p>{thresholdText(threshold, operators.length)}</p>
+      <ul>
+        {operators.map(({ name, key }) => (
+          <li key={key} class="ticket">
+            <h3 class="whole">{visible(name)}</h3>
+            <code class="whole">{visible(key)}</code>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function NoThreshold() {
+  return (
+    <section class="card">
+      <h2>Each operator of this swarm acts alone</h2>
+      <p>
+        An operator threshold and pending changes need protocol 3, but this swarm uses an older protocol. An operator
+        can upgrade it with <code>concordat upgrade</code>.
+      </p>
+    </section>
+  );
+}
+
+/** The view of the operators, their threshold, and the changes that wait for their approval. */
+export function Operators({ now }: { readonly now: number }) {
+  const [place, setPlace] = useState(FIRST_PAGE);
+  const { last, refusal } = usePolled(askChanges, place);
+  if (refusal?.code === 'NOT_SUPPORTED') return <NoThreshold />;
+  return (
+    <>
+      {refusal && (
+        <p class="refusal" role="alert">
+          The pending changes cannot be read: {visible(refusal.message)}.
+        </p>
+      )}
+      {last === undefined && refusal === undefined && <p class="quiet">Loading the pending changes…</p>}
+      {last && (
+        <div class="cards">
+          <div class="column">
+            <Pending {...last} onPlace={setPlace} now={now} />
+          </div>
+          <div class="column">
+            <OperatorList answer={last.answer} />
+          </div>
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,73 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, type OperatorChange, type SwarmClient } from '@concordat/client';
+import { type Browser } from 'playwright-core';
+import { LocalUp } from '../src/testing/local-up';
+import { untilGuardIsHealthy } from '../src/testing/operator-commands';
+import { PageOpener, startBrowser } from './browser';
+
+const PICTURES = process.env['PICTURES_DIR'];
+
+const put = (key: string, value: string): OperatorChange => ({ kind: 'state', request: { op: 'put', key, value } });
+
+describe('the operators on the live page', () => {
+  let up: LocalUp;
+  let browser: Browser;
+  let first: SwarmClient;
+  let second: SwarmClient;
+
+  beforeAll(async () => {
+    [up, browser] = await Promise.all([LocalUp.start('--nodes', '1', '--operators', '3'), startBrowser()]);
+    const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
+    const operator = (name: string) =>
+      connect({ servers: up.urlOf('node-0'), genesis, keyFile: join(up.folder, name) });
+    first = await operator('operator.json');
+    second = await operator('operator-2.json');
+  });
+  afterAll(async () => {
+    await Promise.all([first.close(), second.close(), browser.close()]);
+    await up.stop();
+  });
+
+  it('see a pending change in full and as text, until it is applied', async () => {
+    const opener = new PageOpener(browser);
+    const page = await opener.open(up.urlOf('node-0'));
+    await page.getByRole('button', { name: 'Operators' }).click();
+    await page.getByText('A change needs the approval of 2 of the 3 operators.').waitFor();
+    const names = page.getByRole('region', { name: 'Operators' }).getByRole('heading', { level: 3 });
+    expect(await names.allInnerTexts()).toEqual(['operator-1', 'operator-2', 'operator-3']);
+
+    const long = 'W'.repeat(300);
+    const change = put('motto', `<img src=x onerror=alert(1)>\u202e\n${long}`);
+    const { id } = await first.changes.approve(change);
+    const pending = page.getByRole('region', { name: 'Pending changes' });
+    await pending.getByText(id).waitFor();
+    if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, 'page-operators.png') });
+    const text = await pending.innerText();
+    expect(text).toContain(`"<img src=x onerror=alert(1)>\\u{202e}\\n${long}"`);
+    expect(text).toMatch(/Approvals\s+operator-1\s+[67] d.* left\s+Waiting for\s+1 of operator-2 and operator-3/);
+    expect(await pending.locator('img').count()).toBe(0);
+
+    await page.setViewportSize({ width: 360, height: 740 });
+    expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
+    await page.evaluate(readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8'));
+    expect(await page.evaluate('axe.run().then(({ violations }) => violations)')).toEqual([]);
+
+    await second.changes.approve(change);
+    await pending.getByText('No change is waiting for approval.').waitFor();
+    expect(opener.errors).toEqual([]);
+    await page.close();
+  });
+
+  it('turn to the next page of changes, also at the orchestrator', async () => {
+    for (let index = 0; !(await first.call('list_changes', {})).more; index++)
+      await first.changes.approve(put(`large/${index}`, 'word '.repeat(6_000)));
+    const { changes } = await first.changes.list();
+    await untilGuardIsHealthy(up.urlOf('orchestrator'));
+    const page = await new PageOpener(browser).open(`${up.urlOf('orchestrator')}/?view=operators`);
+    await page.getByText(changes[0]!.id).waitFor();
+    await page.getByRole('button', { name: 'Next pending changes' }).click();
+    await page.getByText(changes.at(-1)!.id).waitFor();
+    expect(await page.getByText(changes[0]!.id).count()).toBe(0);
+  });
+});
