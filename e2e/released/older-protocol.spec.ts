@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { connect } from '@concordat/client';
+import { GUARD_ROLES } from '@concordat/guards';
+import { concordat } from '../src/testing/command-line';
+import { LocalUp } from '../src/testing/local-up';
+import { untilGuardIsHealthy } from '../src/testing/operator-commands';
+import { until } from '../src/testing/until';
+import { BUILDS } from './builds';
+
+interface Chain {
+  readonly changes: readonly { readonly table: { readonly guards?: readonly unknown[] } }[];
+}
+
+describe.each(BUILDS.filter(({ protocol }) => protocol === 2))('`up --protocol-version 2`', ({ version, folder }) => {
+  let up: LocalUp;
+  beforeAll(async () => {
+    up = await LocalUp.start('--protocol-version', '2', '--nodes', '1', '--operators', '2');
+  });
+  afterAll(() => up.stop());
+
+  it(`founds a swarm that the client of ${version} verifies`, async () => {
+    const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
+    const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
+    const client = await released.connect({ servers: up.urlOf('node-0'), genesis });
+    try {
+      expect((await client.decide('verified')).value).toBe('verified');
+      const atLeast = await client.state.put('key', 'proven');
+      expect(await client.state.get('key', { read: 'proven', atLeast })).toMatchObject({ entry: { value: 'proven' } });
+    } finally {
+      await client.close();
+    }
+    expect(up.events).toContainEqual(expect.objectContaining({ code: 'OPERATOR_THRESHOLD_ONE' }));
+  });
+
+  it('keeps its guards when it is upgraded and raises its threshold', async () => {
+    for (const command of [['upgrade'], ['operator', 'threshold', '2']])
+      expect(await concordat(...command, '--swarm', up.folder)).toMatchObject({ exitCode: 0 });
+    await until('the member table lists the guards', 30_000, async () => {
+      const { changes } = (await (await fetch(`${up.urlOf('node-0')}/api/v1/cluster/epochs`)).json()) as Chain;
+      return changes.at(-1)?.table.guards?.length === GUARD_ROLES.length ? true : undefined;
+    });
+    for (const role of GUARD_ROLES) await untilGuardIsHealthy(up.urlOf(role));
+  });
+});
