@@ -32,6 +32,7 @@ import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
+import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
@@ -109,6 +110,7 @@ export const MUTANTS = [
   ...OPERATOR_POWERS,
   ...PAGE_TREE,
   ...HOSTILE_OPERATORS,
+  ...SIMULATED_OPERATORS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,
 ];
