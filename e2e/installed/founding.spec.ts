@@ -1,4 +1,4 @@
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { ensuredSystemdAnalyze } from '../src/testing/ensured';
 import { until } from '../src/testing/until';
 import { EmptyFolder, packed } from './empty-folder';
@@ -6,6 +6,7 @@ import { guide, Party } from './party';
 
 const RESUME_MS = 10_000;
 const START_MS = 60_000;
+const PENDING = 6;
 const UNITS = 'node_modules/concordat/systemd';
 const [RUN = ''] = guide('3. Run');
 
@@ -172,4 +173,88 @@ describe('one party', () => {
     await delta.run(line);
     await expect(alpha.run(line)).rejects.toThrow(/certificate/);
   });
+
+  it("cannot change members, operators, policies or others' keys with any key that it holds", async () => {
+    const { client_id: id } = JSON.parse(await alpha.run('concordat key agent.json --json')) as { client_id: string };
+    await alpha.run(`concordat state put '~${id}/plan' mine --key agent.json`);
+    await delta.run('concordat key next.json');
+    const attempts: readonly (readonly [line: string, error: RegExp])[] = [
+      ['party remove alpha --f 0', /APPROVALS_PENDING/],
+      ['leave --node-id alpha --f 0', /APPROVALS_PENDING/],
+      ['leave --node-id alpha --f 0 --member-key member/key.json', /APPROVALS_PENDING/],
+      ['leave --node-id alpha --f 0 --operator-key orchestrator/key.json', /NOT_PERMITTED/],
+      ['rotate --node-id alpha --key next.json', /APPROVALS_PENDING/],
+      ['operator threshold 1', /APPROVALS_PENDING/],
+      ['operator threshold 1 --operator-key member/key.json', /NOT_PERMITTED/],
+      ['ticket policy set pay --approver next.json', /APPROVALS_PENDING/],
+      [`state put '~${id}/plan' taken --key operator.json`, /APPROVALS_PENDING/],
+      [`state put '~${id}/plan' taken --key member/key.json`, /NOT_PERMITTED/],
+    ];
+    for (const [line, error] of attempts) expect((await delta.attempt(`concordat ${line} --json`)).err).toMatch(error);
+    expect(await alpha.call('cluster/status')).toMatchObject({ epoch: 0, next_epoch: null, operator_threshold: 3 });
+    expect(await alpha.run(`concordat state get '~${id}/plan'`)).toContain('mine');
+    expect(await alpha.run('concordat ticket policy list')).not.toContain('pay');
+  });
+});
+
+describe('the other three parties', () => {
+  it('replace that party by a fifth', async () => {
+    const three = without(delta);
+    const [init = '', trust = '', run = ''] = guide('Start the new party');
+    omega.receive(alpha, 'genesis.json');
+    await omega.init(init, '--guards memory-logger');
+    for (const party of three) {
+      omega.receive(party);
+      party.receive(omega);
+    }
+    await omega.run(trust);
+    omega.start(run);
+    for (const line of guide('Change the routes'))
+      await each(three, (party) => party.logs(/Server is ready/, () => party.run(line)));
+    await decide(three);
+    await until('only the three are connected', START_MS, async () => {
+      for (const party of three) expect(await party.call('cluster/status')).toMatchObject({ healthy_nodes: 3 });
+      return true;
+    });
+    await expect(alpha.run('concordat party add omega')).rejects.toThrow('needs 4 votes');
+
+    const [replace = ''] = guide('Change the member table');
+    expect(await alpha.attempt(replace)).toMatchObject({ exitCode: PENDING });
+    renameSync(beta.file('operator.json'), beta.file('offline.json'));
+    await beta.run(`${replace} --out change.json`, 'concordat change sign change.json --operator-key offline.json');
+    expect(await beta.attempt('concordat change submit change.json')).toMatchObject({ exitCode: PENDING });
+    await gamma.run(replace);
+
+    await healthy([...three, omega]);
+    const status = await omega.call('cluster/status');
+    expect(status).toMatchObject({ epoch: 1, total_nodes: 4, byzantine_threshold: 1, operator_threshold: 3 });
+    const operators = await omega.run('concordat operator list');
+    expect(operators).toContain('omega');
+    expect(operators).not.toContain('delta');
+    await until("omega's audit log", START_MS, () => omega.run('concordat log prove 0'));
+  });
+
+  it("reject the old party's certificates, nkeys and operator key", async () => {
+    for (const party of without(delta)) {
+      await party.logs(/TLS route handshake error.*certificate/, () => undefined);
+      await expect(party.connect(delta.file('member/nats.nk'))).rejects.toThrow('Authorization Violation');
+    }
+    expect(await delta.call('health')).toMatchObject({ status: 'partitioned', epoch: 0 });
+    const line = 'concordat operator threshold 4';
+    expect(await omega.attempt(line)).toMatchObject({ exitCode: PENDING });
+    expect((await omega.attempt(`${line} --operator-key ../delta/operator.json --json`)).err).toContain(
+      'NOT_PERMITTED',
+    );
+  });
+
+  it('tolerate a faulty party again', async () => {
+    alpha.signal('SIGKILL');
+    await decide([beta, gamma, omega]);
+  });
+});
+
+it('runs a member with the settings in its environment', async () => {
+  alpha.start('concordat run broker');
+  alpha.start(`sh -ac 'cd member && . ./settings.env && exec concordat run member --from-env'`);
+  await healthy([alpha]);
 });

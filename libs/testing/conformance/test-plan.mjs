@@ -13,6 +13,7 @@ const QUICK_END_TO_END = ['interface', 'clients', 'orchestrator', 'released-data
  */
 export const LONG_UNITS = [
   'apps/cli/src/commands/lab/simulate.spec.ts',
+  'libs/operations/provisioning/src/party/party.spec.ts',
   'libs/testing/conformance/src/architecture/boundaries.spec.ts',
   'libs/testing/lab/src/simulate/sweepers.spec.ts',
   'libs/testing/simulator/src/attack/behind-after-restart.spec.ts',

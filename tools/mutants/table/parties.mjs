@@ -88,4 +88,22 @@ export const PARTIES = [
     ['init-party', '!hasAuthorityKey(folder, before)', 'false'],
     'renews certificates only with its own authority',
   ),
+  mutant(
+    'guards-stay',
+    "A party's guards leave with it.",
+    ['party-change', 'nodeId === serviceName(name, role)', 'false'],
+    'replaces a party',
+  ),
+  mutant(
+    'minority-threshold',
+    'Adding a party keeps the threshold a majority.',
+    ['party-change', 'majorityOf(table.operators.length + 1)', '1'],
+    'keeps the threshold a majority',
+  ),
+  mutant(
+    'change-without-quorum',
+    'The healthy members are a quorum after a change of parties.',
+    ['party-change', 'votes < needed', 'false'],
+    'needs a quorum without the new party',
+  ),
 ];

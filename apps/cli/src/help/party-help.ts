@@ -49,6 +49,18 @@ export const PARTY_HELP: Readonly<Record<string, CommandHelp>> = {
           summary: "Disconnect another party's NATS server",
           examples: { 'Stop exchanging messages with delta.': 'concordat party distrust delta' },
         },
+        replace: {
+          summary: 'Replace a party in the member table',
+          examples: { 'Approve that omega replaces delta.': 'concordat party replace delta omega' },
+        },
+        add: {
+          summary: 'Add a party to the member table',
+          examples: { 'Approve that omega joins.': 'concordat party add omega' },
+        },
+        remove: {
+          summary: 'Remove a party from the member table',
+          examples: { 'Approve that delta leaves.': 'concordat party remove delta' },
+        },
       },
     },
   },

@@ -37,5 +37,6 @@ export { handoverOf, lateRefusal } from './handover';
 export { followsPlan, planNewView } from './pbft/view-change-rules';
 export { Membership } from './membership/membership';
 export { highestNonceIn } from './membership/authorities';
+export { changedTable } from './membership/change';
 export { faultMargin, whatIf, type FaultMargin } from './membership/fault-margin';
 export { weightsByReputation } from './membership/weights';

@@ -10,6 +10,7 @@ export { provision, type ProvisionOptions } from './provision';
 export { grantAccess, revokeAccess } from './party/clients';
 export { foundParty, type FoundingTerms } from './party/found-party';
 export { initParty, renewParty } from './party/init-party';
+export { checkQuorum, partyChange, tableAfter, type PartyChange } from './party/party-change';
 export { addressOf, PartyFolder } from './party/party-folder';
 export { partyServices } from './party/party-services';
 export { distrustParty, trustParties } from './party/peers';

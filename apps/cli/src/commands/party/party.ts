@@ -1,6 +1,7 @@
 import { type Command } from 'commander';
 import { type Session } from '../../session';
 import { registerAccess } from './party-access';
+import { registerChanges } from './party-changes';
 import { registerFounding } from './party-founding';
 
 /** Registers `concordat party` and its subcommands. */
@@ -12,4 +13,5 @@ export function registerParty(program: Command, session: Session): void {
     );
   registerFounding(party, session);
   registerAccess(party, session);
+  registerChanges(party, session);
 }

@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { OPERATORS_MAX } from '@concordat/protocol';
+import { checkQuorum, type PartyChange, partyChange, PartyFolder, tableAfter } from '@concordat/provisioning';
+import { epochsIn, type ExitCode, fetchChain } from '@concordat/tooling';
+import { type Command } from 'commander';
+import { integer } from '../../arguments/options';
+import { type ApprovalOptions, approvalOptions, approveChange, printApplied } from '../../changes/approve-change';
+import { apiOf } from '../../member-api';
+import { type Session } from '../../session';
+import { dirOption, type DirOptions } from './dir-option';
+
+interface ChangeOptions extends ApprovalOptions, DirOptions, PartyChange {
+  readonly force?: boolean;
+}
+
+/** Registers `concordat party replace`, `add` and `remove`, each of which approves one change of the member table. */
+export function registerChanges(party: Command, session: Session): void {
+  const command = (name: string, description: string): Command =>
+    approvalOptions(party.command(name))
+      .description(`${description} Each operator runs the same command; it exits with 6 until enough have done so.`)
+      .option('--f <n>', 'number of faulty members to tolerate after this change', integer(0, 341))
+      .option(
+        '--operator-threshold <m>',
+        'number of parties that must approve later changes',
+        integer(1, OPERATORS_MAX),
+      )
+      .option('--force', 'approve even if the healthy members would not be a quorum afterwards')
+      .addOption(dirOption());
+
+  command('replace', "Exchange one party's member, operator key and guards for those of a new party, in one step.")
+    .argument('<old>', 'name of the party that leaves')
+    .argument('<new>', 'name of the new party, after `concordat party trust`')
+    .action(
+      session.action((removed: string, added: string, options: ChangeOptions) =>
+        approve({ ...options, removed, added }, session),
+      ),
+    );
+  command('add', "Add a party's member, operator key and guards, and keep the threshold at least a majority.")
+    .argument('<name>', 'name of the new party, after `concordat party trust`')
+    .action(session.action((added: string, options: ChangeOptions) => approve({ ...options, added }, session)));
+  command('remove', "Remove a party's member, operator key and guards.")
+    .argument('<name>', 'name of the party that leaves')
+    .action(session.action((removed: string, options: ChangeOptions) => approve({ ...options, removed }, session)));
+}
+
+async function approve(options: ChangeOptions, session: Session): Promise<ExitCode> {
+  const folder = PartyFolder.open(options.dir);
+  const genesis = folder.genesis();
+  const api = apiOf(options, session);
+  const { table } = epochsIn(await fetchChain(api, genesis), genesis).newest;
+  const change = partyChange(folder, table, options);
+  const changed = tableAfter(table, change);
+  if (options.force !== true) {
+    const { node_statuses: nodes } = await api.call('get_cluster_status');
+    checkQuorum(
+      changed,
+      nodes.filter(({ state }) => state === 'healthy').map(({ node_id }) => node_id),
+    );
+  }
+  const { removed } = options;
+  if (removed !== undefined && existsSync(folder.peerFile(removed))) {
+    const message = `${removed} can read and send messages until you run \`concordat party distrust ${removed}\``;
+    session.output.event({ event: 'warning', message }, `warning: ${message}.`);
+  }
+  return printApplied(await approveChange(change, options, session), options, session);
+}

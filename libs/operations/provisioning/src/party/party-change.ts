@@ -1,0 +1,132 @@
+import { changedTable } from '@concordat/consensus';
+import { nativeHash } from '@concordat/crypto';
+import {
+  type EpochTable,
+  isRefusal,
+  namedOperators,
+  needsBlsKeys,
+  operatorThresholdOf,
+  quorumByWeight,
+  swarmId,
+  type TableChange,
+  type TableStep,
+  toBase64Url,
+} from '@concordat/protocol';
+import { CliError, EXIT, usageError } from '@concordat/tooling';
+import { guardsOf, majorityOf } from './found-party';
+import { type PartyFolder, serviceName } from './party-folder';
+import { type Party } from './public-file';
+
+/** A party to add, a party to remove, or both. */
+export interface PartyChange {
+  readonly added?: string;
+  readonly removed?: string;
+  readonly f?: number;
+  readonly operatorThreshold?: number;
+}
+
+type JoiningParty = Party & { readonly join: NonNullable<Party['join']> };
+
+function joiningParty(folder: PartyFolder, name: string): JoiningParty {
+  const party = folder.peers().find((peer) => peer.name === name);
+  if (party === undefined)
+    throw usageError(`${name} is not a trusted party: run \`concordat party trust\` with its public file first.`);
+  if (party.join?.swarm_id !== swarmId(nativeHash, folder.genesis()))
+    throw usageError(
+      `${name} was not created to join this swarm: it must run \`concordat party init --join genesis.json\` in a new directory.`,
+    );
+  return { ...party, join: party.join };
+}
+
+const joinSteps = (table: EpochTable, party: JoiningParty, faults: Pick<PartyChange, 'f'>): TableStep[] => [
+  {
+    kind: 'join',
+    node_id: party.name,
+    public_key: party.member.public_key,
+    epoch: 0,
+    stable_sequence: 0,
+    proof_of_possession: party.join.proof,
+    ...(needsBlsKeys(table) ? { bls_key: party.bls_key, bls_possession: party.bls_possession } : {}),
+    ...faults,
+  },
+  ...guardsOf(party).map(({ nodeId, role, publicKey, until }): TableStep => ({
+    kind: 'appoint',
+    node_id: nodeId,
+    role,
+    public_key: toBase64Url(publicKey),
+    until,
+  })),
+];
+
+const leaveSteps = (
+  { members, guards = [] }: EpochTable,
+  name: string,
+  faults: Pick<PartyChange, 'f'>,
+): TableStep[] => [
+  ...members
+    .filter(({ nodeId }) => nodeId === name)
+    .map((): TableStep => ({ kind: 'leave', node_id: name, ...faults })),
+  ...guards
+    .filter(({ nodeId, role }) => nodeId === serviceName(name, role))
+    .map(({ nodeId }): TableStep => ({ kind: 'dismiss', node_id: nodeId })),
+];
+
+function operatorKeyOf(table: EpochTable, name: string): string {
+  const operators = namedOperators(table);
+  const found = operators.find((operator) => operator.name === name);
+  if (found !== undefined) return found.key;
+  const names = operators.map((operator) => operator.name).join(', ');
+  throw usageError(`${name} is not an operator of this swarm, or was already removed: the operators are ${names}.`);
+}
+
+/**
+ * Returns one atomic change for the member, the operator key and the guards of each named party. The keys to remove
+ * come from the member table, because a party may have rotated those in its public file. Throws a CliError on failure.
+ */
+export function partyChange(folder: PartyFolder, table: EpochTable, change: PartyChange): TableChange {
+  const { added, removed } = change;
+  if (added === removed) throw usageError('the new party needs another name than the party that it replaces.');
+  const party = added === undefined ? undefined : joiningParty(folder, added);
+  // In a replacement, the join could otherwise raise f, and the leave would then have to lower it.
+  const f = change.f ?? (added !== undefined && removed !== undefined ? table.f : undefined);
+  const faults = f === undefined ? {} : { f };
+  const least = removed === undefined ? majorityOf(table.operators.length + 1) : 1;
+  const operators: TableStep = {
+    kind: 'operators',
+    ...(removed === undefined ? {} : { remove: [operatorKeyOf(table, removed)] }),
+    ...(party === undefined ? {} : { add: [{ name: party.name, key: party.operator.public_key }] }),
+    threshold: change.operatorThreshold ?? Math.max(least, operatorThresholdOf(table)),
+  };
+  const [join, ...appointments] = party === undefined ? [] : joinSteps(table, party, faults);
+  const changes = [
+    ...(join === undefined ? [] : [join]),
+    ...(removed === undefined ? [] : leaveSteps(table, removed, faults)),
+    ...appointments,
+    operators,
+  ];
+  return changes.length > 1 ? { kind: 'together', changes } : operators;
+}
+
+/** Returns the member table after a change. Throws a CliError if the members would reject the change. */
+export function tableAfter(table: EpochTable, change: TableChange): EpochTable {
+  if (change.kind === 'together') return change.changes.reduce(tableAfter, table);
+  const changed = changedTable(table, change);
+  if (isRefusal(changed)) throw usageError(`the change is not possible: ${changed.refused}.`);
+  return changed;
+}
+
+/** Throws a CliError unless the healthy members are a quorum of the table. A swarm without a quorum cannot undo a change. */
+export function checkQuorum({ members, f }: EpochTable, healthy: readonly string[]): void {
+  const needed = quorumByWeight(
+    members.map(({ weight }) => weight),
+    f,
+  );
+  const voters = members.filter(({ nodeId, isolated }) => healthy.includes(nodeId) && !isolated);
+  const votes = voters.reduce((sum, { weight }) => sum + weight, 0);
+  if (votes < needed)
+    throw new CliError(
+      EXIT.no,
+      'NO_QUORUM',
+      `after this change a decision needs ${needed} votes, but the healthy members that stay (${voters.map(({ nodeId }) => nodeId).join(', ')}) have ${votes}: wait until more members are healthy, or pass --force if you know that the missing members will vote.`,
+    );
+}
