@@ -86,6 +86,10 @@ describe('two of three operators', () => {
     const sign = (operator: string) => offline('change', 'sign', file, '--operator-key', at(`${operator}.json`));
     expect(await run('ticket', 'budget', 'set', 'all', '12345', '--out', file)).toMatchObject({ exitCode: 0 });
     expect(await run('change', 'submit', file)).toMatchObject(failure(2, 'has no signature'));
+    writeFileSync(at('distant.json'), readFileSync(file, 'utf8').replace('"expires_at": ', '"expires_at": 1'));
+    expect(await offline('change', 'sign', at('distant.json'))).toMatchObject(
+      failure(2, 'not within the next 31 days'),
+    );
     await sign('operator-2');
     expect(await run('change', 'submit', file)).toMatchObject({ exitCode: PENDING });
     await sign('operator-3');

@@ -3,6 +3,7 @@ import type { StateClient } from '@concordat/client/internal';
 import { signatureSuite } from '@concordat/crypto';
 import { namedOperators } from '@concordat/protocol';
 import {
+  CHANGE_BOUNDS,
   changeId,
   signApproval,
   signWithdrawal,
@@ -74,9 +75,19 @@ function printFile({ request, signatures }: ChangeFile, genesisFile: string, ses
 export const showFile = (file: string, { genesis }: SignOptions, session: Session): ExitCode =>
   printFile(readChangeFile(file, swarmOf(genesis)), genesis, session);
 
+/** Members reject an approval whose expiry is too distant, but its holder could wait until they accept it. */
+function checkExpiry(file: string, expiresAt: number): void {
+  const leftMs = expiresAt - Date.now();
+  if (leftMs > 0 && leftMs <= CHANGE_BOUNDS.lifeMsMax) return;
+  throw usageError(
+    `${file} expires at ${timeText(expiresAt)}, which is not within the next 31 days: check this machine's clock, or prepare the file again.`,
+  );
+}
+
 function sign(file: string, options: SignOptions, session: Session): ExitCode {
   const swarm = swarmOf(options.genesis);
   const { request, signatures } = readChangeFile(file, swarm);
+  if (request.op === 'approve_change') checkExpiry(file, request.expires_at);
   const scheme = readGenesisFile(options.genesis).table.signatureScheme;
   const { publicKey, privateKey } = readKeyFor(options.memberKey ?? operatorKeyFile(options), scheme);
   const signer: SigningKey = { publicKey, sign: (bytes) => signatureSuite(scheme).sign(privateKey, bytes) };
