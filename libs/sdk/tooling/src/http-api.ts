@@ -15,6 +15,8 @@ import type { z } from 'zod';
 import { commandLine } from './command-line';
 import { CliError, EXIT, exitCodeOfStatus, messageOf, systemCode, usageError } from './errors';
 
+const RENEWAL_ADVICE = "renew the certificate in the server's HTTP_TLS_CERT_FILE, or that of its authority";
+
 /** Flattens a union into one object type. A field that only some variants have becomes optional. */
 type Flat<T> = { readonly [K in keyof T & string]: T[K] } & {
   readonly [K in T extends unknown ? keyof T : never]?: T extends unknown ? (K extends keyof T ? T[K] : never) : never;
@@ -116,7 +118,7 @@ export class HttpApi {
       context === undefined
         ? `start a swarm with \`${commandLine('up')}\`, or select another server with ${this.option}`
         : `check that the server runs, and check the address and the CA in \`${commandLine('context', 'show', context)}\``;
-    const message = `cannot connect to ${this.server} (${reason}): ${advice}.`;
+    const message = `cannot connect to ${this.server} (${reason}): ${reason === 'CERT_HAS_EXPIRED' ? RENEWAL_ADVICE : advice}.`;
     return new CliError(EXIT.unreachable, 'UNREACHABLE', message, { cause: thrown });
   }
 }

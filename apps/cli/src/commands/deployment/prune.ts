@@ -31,7 +31,8 @@ async function run({ dataDir, keep, dryRun = false }: PruneOptions, session: Ses
   const pruned = await pruneDecisions(dataDir, { keep, dryRun }).catch((error: unknown) => {
     if (error instanceof FolderInUse) throw usageError(`${error.message}: stop the member first.`);
     if (!(error instanceof StorageCorruption || error instanceof StorageFailure)) throw error;
-    throw usageError(`cannot prune ${dataDir}: ${error.message}. Check that --data-dir is the member's DATA_DIR.`);
+    const cause = error instanceof StorageCorruption ? `${error.path}: ${error.reason}` : error.message;
+    throw usageError(`cannot prune ${dataDir}: ${cause}. Check that --data-dir is the member's DATA_DIR.`);
   });
   const { files, bytes, oldestSequence, checkpoint } = pruned;
   const value = { dry_run: dryRun, files, bytes, oldest_sequence: oldestSequence, stable_sequence: checkpoint };
