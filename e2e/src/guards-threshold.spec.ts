@@ -100,6 +100,11 @@ it('an override takes two operators, and is executed once, also if the orchestra
   ]);
 });
 
+it('a release goes to the members, who check it against the member table', async () => {
+  const { body } = await runAs('second', 'override', 'release', '--node-id', 'node-3');
+  expect(body).toMatchObject({ error: { code: 'CHANGE_REFUSED' } });
+});
+
 it('the audit log names the approvers', async () => {
   const tail = [CLI, 'log', 'tail', '--limit', '100', '--server', logger.url];
   await until('the change is logged', WAIT_MS, async () => {

@@ -156,7 +156,7 @@ it('nothing is written to an older copy of a log, though members come back later
   swarm.head = { log: 'logger', size: 5, root: 'c'.repeat(64) };
   await jest.advanceTimersByTimeAsync(30_000);
   await turns();
-  expect(memoryLogger.damage).toMatch('a known log head shows that it had 5 entries');
+  expect(memoryLogger.damage ?? 'no damage').toMatch('a known log head shows that it had 5 entries');
   await memoryLogger.stop();
   const size = files.durableSize;
   await files.close();

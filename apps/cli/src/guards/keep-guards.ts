@@ -73,11 +73,11 @@ export async function keepingGuards(
   const known = [...valid.map(({ value }) => value), ...(newest.table.guards ?? [])];
   const missing = GUARD_ROLES.filter((role) => !known.some((guard) => guard.role === role));
   if (missing.length > 0)
-    session.output.warn(
+    session.output.warning(
       `found no appointment for: ${missing.join(', ')}. If such a guard runs, appoint it again with \`concordat appoint\`.`,
     );
   if (steps.length === 0) return change;
-  session.output.warn(
+  session.output.warning(
     `this change ends signed appointments, so it also records these guards in the member table: ${steps.map((step) => step.node_id).join(', ')}.`,
   );
   return { kind: 'together', changes: [...steps, change] };

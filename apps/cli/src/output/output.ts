@@ -44,7 +44,7 @@ export class Output implements Reporter {
   }
 
   /** Prints a warning to standard error. */
-  warn(message: string): void {
+  warning(message: string): void {
     this.event({ event: 'warning', message }, `warning: ${message}`);
   }
 

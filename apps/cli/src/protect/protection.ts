@@ -165,7 +165,7 @@ export class Protection {
     const { protectionLevel: level } = this.options;
     if ((await orchestrator.call('get_security_status')).protection_level === level) return;
     if (await needsSeveralOperators({ genesis: this.genesisFile }, this.session)) {
-      this.session.output.warn(
+      this.session.output.warning(
         `the protection level is unchanged: several operators must run \`concordat override level ${level}\`.`,
       );
       return;

@@ -19,7 +19,9 @@ function swarmWith(history: readonly WatchedChange[], compacted = 0) {
     members: { command: () => Promise.resolve([{ node: 'n0', body: {}, refused: undefined }]) },
     chosenLevel: () => ({ level: 'minimal', at: NOW + 20_000 }),
     setLevel: () => undefined,
-    report: ({ action, operator, done }) => void (done && actions.push(`${action} by ${operator!}`)),
+    report: ({ action, operator, done }) => {
+      if (done) actions.push(`${action} by ${operator!}`);
+    },
     now: () => NOW,
     monotonicMs: () => 0,
   };

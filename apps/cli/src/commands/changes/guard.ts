@@ -69,7 +69,7 @@ async function renew(name: string, options: RenewOptions, session: Session): Pro
 async function dismiss(name: string, options: ApprovalOptions, session: Session): Promise<ExitCode> {
   const applied = await approveChange({ kind: 'dismiss', node_id: name }, options, session);
   if (!(await needsSeveralOperators(options, session)))
-    session.output.warn(
+    session.output.warning(
       `if ${name} also has an appointment file, that file stays valid until you rotate its signer's key or raise the threshold.`,
     );
   return printApplied(applied, options, session);
