@@ -191,6 +191,8 @@ const TIME_STAMPS = [
   'apps/memory-logger/src/{memory-logger,log/alarm}.ts',
   'apps/dashboard/src/feed/store.ts',
   'apps/cli/src/{guards/keep-guards,guards/until-option,commands/threats/override,protect/operator-signer}.ts',
+  'apps/cli/src/commands/changes/offline.ts',
+  'libs/sdk/client/src/changes/{approvals,swarm-changes}.ts',
   'libs/sdk/tooling/src/change-requester.ts',
   'apps/cli/src/snapshot/found-successor.ts',
   'libs/operations/local-swarm/src/local-guards.ts',

@@ -11,9 +11,9 @@ const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12']
 
 /**
  * The specification sections that simulated runs rarely test: signatures, evidence, portable certificates, guards'
- * notes, stored keys, tickets and operators' changes.
+ * notes, snapshot files and successions, the API and the broker, stored keys, tickets and operators' changes.
  */
-const BESIDE_SCHEDULES = ['0', '8', '9', '12', '14', '15', '16'];
+const BESIDE_SCHEDULES = ['0', '7.11', '7.12', '7.13', '8', '9', '12', '13', '14', '15', '16'];
 
 describe('patches', () => {
   const patch = { file: 'a.ts', find: 'one', replace: 'two' };
@@ -47,7 +47,9 @@ describe('mutants', () => {
   });
 
   it('of engines, membership and catching up are killed by the simulator in most cases, not only by the test beside the rule', () => {
-    const scheduled = MUTANTS.filter(({ section }) => !BESIDE_SCHEDULES.includes(section.split('.')[0] ?? ''));
+    const scheduled = MUTANTS.filter(
+      ({ section }) => !BESIDE_SCHEDULES.some((each) => `${section}.`.startsWith(`${each}.`)),
+    );
     const simulated = scheduled.filter(({ killers }) =>
       killers.some((killer) => killer.kind === 'seeds' || /simulator|attack/.test(killer.file)),
     );

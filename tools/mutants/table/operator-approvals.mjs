@@ -95,7 +95,7 @@ export const OPERATOR_APPROVALS = [
     name: 'approval-never-expires',
     section: '16',
     rule: 'The life of an approval is limited.',
-    patches: [patch('shared-state/changes/change-handler', 'expiresAt > latest', 'false')],
+    patches: [patch('shared-state/changes/change-handler', 'expiresAt <= latest', 'true')],
     killers: [test('modules/shared-state/approvals', 'may not name a future revision or a distant expiry')],
   },
   {
@@ -116,7 +116,7 @@ export const OPERATOR_APPROVALS = [
     name: 'expired-approval-accepted',
     section: '16',
     rule: 'An expired approval is rejected.',
-    patches: [patch('shared-state/changes/change-handler', 'expiresAt <= time', 'false')],
+    patches: [patch('shared-state/changes/change-handler', 'approval.expires_at <= time', 'false')],
     killers: [test('modules/shared-state/approvals', 'expires')],
   },
   {

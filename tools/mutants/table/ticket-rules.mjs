@@ -308,9 +308,7 @@ export const TICKET_RULES = [
     name: 'ticket-in-the-way-by-arrival',
     section: '15',
     rule: 'Results do not depend on the order of tickets in memory, which a restart may change.',
-    patches: [
-      patch('shared-state/tickets/ticket-registry', 'Math.min(oldest ?? other.id, other.id)', 'oldest ?? other.id'),
-    ],
+    patches: [patch('shared-state/tickets/ticket-registry', 'Math.min(oldest ?? other, other)', 'oldest ?? other')],
     killers: [test('shared-state/tickets/lifecycle', 'names the oldest ticket that is in the way')],
   },
   {
