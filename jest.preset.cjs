@@ -1,5 +1,8 @@
 const { resolve } = require('node:path');
 
+// The commands that tests start must not use the swarm that the developer's shell selects.
+delete process.env.CONCORDAT_CONTEXT;
+
 /** Packages that ship only ES modules or use dynamic imports. Jest's CommonJS runtime needs them transformed. */
 const TRANSFORMED = [
   '@opentelemetry/otlp-exporter-base',

@@ -100,7 +100,7 @@ function nextNumber(): bigint {
 
 /** Returns an encoded message, signed with a member's key in the epoch of `committee`. */
 export function signedMessage(
-  swarm: Swarm,
+  swarm: Pick<Swarm, 'genesis'>,
   name: string,
   key: KeyPair,
   committee: Committee,
