@@ -70,8 +70,11 @@ export function tokenOf(session: Pick<Session, 'setting'>): string | undefined {
  * a CliError if there is no member or CONCORDAT_URL is invalid.
  */
 export function memberUrlOf({ server }: ServerOptions, session: Session): string {
-  // A context's target has taken both into account, and has checked the member's swarm.
-  if (session.target.context !== undefined) return session.target.address('member');
+  if (session.target.context !== undefined) {
+    // This throws if the member that the user named, or every member, belongs to another swarm.
+    const checked = session.target.address('member');
+    return server ?? checked;
+  }
   if (server !== undefined) return server;
   const set = session.target.isNamed ? undefined : session.setting('CONCORDAT_URL');
   if (set === undefined) return session.target.address('member');

@@ -10,14 +10,14 @@ export const CONTEXTS = [
     section: '13',
     rule: "A context's token goes only to the addresses that the context lists.",
     patches: [patch(TARGET, 'if (!urls.every((url) => lists(this.context, url))) return { token };', '')],
-    killers: [test(CHOICE, 'gives no credentials to an address')],
+    killers: [test(CHOICE, 'gives no credentials to an address that a command finds by itself')],
   },
   {
     name: 'context-with-another-address',
     section: '13',
     rule: 'A context does not apply to a command that names an address outside it.',
     patches: [patch(CHOICE, '!lists(context, url)', 'false')],
-    killers: [test(CHOICE, 'presents the nkey only to the broker')],
+    killers: [test(CHOICE, 'presents the nkey only to the broker of the context')],
   },
   {
     name: 'context-with-another-genesis',
@@ -31,7 +31,7 @@ export const CONTEXTS = [
     section: '13',
     rule: 'A command does not use a member that reports another swarm than its context.',
     patches: [patch('cli/contexts/member-ranking', 'id === swarmId', 'true')],
-    killers: [test(CHOICE, 'proposes nothing to a member of another swarm')],
+    killers: [test(CHOICE, 'decide 1 proposes nothing to a member of another swarm')],
   },
   {
     name: 'current-context-hides-local-swarm',
@@ -45,7 +45,7 @@ export const CONTEXTS = [
     section: '13',
     rule: "A context's operator key does not sign a request that the user makes as a client.",
     patches: [patch(CHOICE, 'asOperator !== true', 'false')],
-    killers: [test(CHOICE, 'gets the operator key of undefined')],
+    killers: [test(CHOICE, 'ticket revoke 1 gets the operator key of undefined')],
   },
   {
     name: 'server-follows-changed-context',

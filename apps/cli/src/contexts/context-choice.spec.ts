@@ -12,6 +12,7 @@ import { apiAt } from '../member-api';
 import { Output } from '../output/output';
 import { createProgram } from '../program';
 import { type Register, Session } from '../session';
+import { membersOf } from '../snapshot/fetch-snapshot';
 import { reachOf, type StateOptions } from '../state/connection';
 import { CapturedSurroundings, run } from '../testing/captured';
 import { contextSwarm, type ContextSwarm } from '../testing/context-swarm';
@@ -165,6 +166,18 @@ describe('with the current context prod', () => {
       expect(swarms.test.server.requests.map(({ method }) => method)).toEqual(['GET']);
     },
   );
+
+  it('offers every member of the context to a command that compares them', async () => {
+    const servers = [swarms.prod.server.url, `${swarms.prod.server.url}/second`];
+    changeProd({ servers });
+    const { session } = await resolved('snapshot save file');
+    expect(membersOf({}, session).map(({ server }) => server)).toEqual(servers);
+  });
+
+  it.each(['verify file', 'state export --snapshot file'])('%s waits for no member', async (line) => {
+    await resolved(line);
+    expect(contacted()).toEqual([]);
+  });
 
   it('uses the broker and the pin of a context without members', async () => {
     changeProd({ servers: [], nkey: undefined, pinEpoch: '3' });

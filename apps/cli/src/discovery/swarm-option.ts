@@ -159,11 +159,12 @@ function swarmResolver(command: Command, session: Session): () => Promise<void> 
   const chooseContext = contextChooser(command, session, valueOf('folder'));
   return async () => {
     const context = await chooseContext();
+    const isOffline = (checkedFile(command) ?? textOf(command, 'snapshot')) !== undefined;
     const query = {
       addresses: addressesInOptions(command, options),
       genesis: textOf(command, 'genesis'),
       member: valueOf('member'),
-      needsMember: optionOf('member') !== undefined && (checkedFile(command) ?? valueOf('broker')) === undefined,
+      needsMember: optionOf('member') !== undefined && valueOf('broker') === undefined && !isOffline,
     };
     if (context !== undefined && optionOf('folder') !== undefined)
       command.setOptionValue('swarm', await context.localFolder(query));
