@@ -1,10 +1,10 @@
-import { approve, encodeSystemRequest, ZERO_DIGEST } from '@concordat/protocol';
+import { approve, encodeSystemRequest, invariant, ZERO_DIGEST } from '@concordat/protocol';
 import {
   CHANGE_BOUNDS,
   encodeStateRequest,
   type ChangeApproval,
   type OperatorChange,
-  type SharedState,
+  SharedState,
   type StateRequest,
 } from '@concordat/shared-state';
 import { clientOf, keyOf, OperatedLedger, publicOf, statusOf } from '../testing/operators';
@@ -21,7 +21,8 @@ beforeEach(() => (swarm = new OperatedLedger()));
 
 /** Executes the requests in one batch, and returns the status of each. */
 function inOneBatch(requests: readonly StateRequest[]): string[] {
-  const state = swarm.state as SharedState;
+  const { state } = swarm;
+  invariant(state instanceof SharedState, 'the view of the module must be its state machine');
   const signer = { kind: 'client', publicKey: keyOf('cat').publicKey } as const;
   const envelope = { signer, signerKey: `c:${clientOf('cat')}` };
   const results = requests.map((request) => state.executorOf(envelope, swarm.time)(encodeStateRequest(request)));

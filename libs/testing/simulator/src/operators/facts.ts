@@ -13,7 +13,7 @@ export function factsOf(table: EpochTable, state?: StateView): Facts {
   for (const { nodeId, publicKey, reputation } of table.members)
     facts.set(`member/${nodeId}`, toBase64Url(publicKey)).set(`reputation/${nodeId}`, String(reputation));
   if (state === undefined) return facts;
-  for (const { key, value } of state.list({ prefix: '' }).entries) facts.set(`key/${key}`, String(value));
+  for (const { key, value } of state.list({ prefix: '' }).entries) facts.set(`key/${key}`, value);
   for (const { name, life_ms: lifeMs } of state.tickets.policies.list().policies)
     facts.set(`policy/${name}`, String(lifeMs));
   for (const { name } of state.tickets.halts.all) facts.set(`halt/${name}`, 'halted');

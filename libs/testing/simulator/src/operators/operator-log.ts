@@ -18,7 +18,7 @@ export interface ExecutedRequest {
 function statusOf(result: Result | null | undefined): string {
   if (result === null || result === undefined) return 'ok';
   if (isFailure(result)) return result.error;
-  return 'status' in result ? String(result.status) : 'ok';
+  return 'status' in result ? result.status : 'ok';
 }
 
 /** Yields the state and system requests that a block executed. */
