@@ -158,7 +158,14 @@ export class Run {
   }
 
   private unsure(): CliError {
-    const settle = this.parts.session.target.commandLine('ticket', 'settle', String(this.ticket.id), 'OUTCOME');
+    const signer = this.ticket.executor === null ? ['--as-operator'] : [];
+    const settle = this.parts.session.target.commandLine(
+      'ticket',
+      'settle',
+      String(this.ticket.id),
+      'OUTCOME',
+      ...signer,
+    );
     const message = `${stateText(this.ticket)}. Its command may still be running: stop it, check the resource, then record done, failed or no_effect with \`${settle}\`.`;
     return new CliError(EXIT.unsure, 'UNSURE', message);
   }

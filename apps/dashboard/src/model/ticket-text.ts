@@ -40,7 +40,8 @@ export function budgetShare(
 
 export function haltText({ scope, name, by, revision }: Halt): string {
   const what = scope === 'all' ? 'Everything' : `The ${scope} ${name}`;
-  return visible(`${what} is halted by ${by === '' ? 'its policy' : ownerText(by)}, since revision ${revision}`);
+  const automatic = scope === 'all' ? 'the succession' : 'its policy';
+  return visible(`${what} is halted by ${by === '' ? automatic : ownerText(by)}, since revision ${revision}`);
 }
 
 /** Describes a ticket after members have counted the user's vote. */

@@ -114,10 +114,12 @@ export function UnsureItem(props: ItemProps<Ticket>) {
     <li class="ticket">
       <h3>Ticket {id}</h3>
       <Facts {...props}>
-        <Fact name="Started by">
-          <span title={executor ?? ''}>{partyText(executor ?? '', '', ownId)}</span>,{' '}
-          {agoText(now - (startedAt ?? now))}, with fence {fence} for the store {visible(store ?? '')}
-        </Fact>
+        {executor !== null && (
+          <Fact name="Started by">
+            <span title={executor}>{partyText(executor, '', ownId)}</span>, {agoText(now - (startedAt ?? now))}, with
+            fence {fence} for the store {visible(store ?? '')}
+          </Fact>
+        )}
         {reason !== '' && (
           <Fact name="Reason">
             <Whole text={reason} />

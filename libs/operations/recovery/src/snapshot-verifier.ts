@@ -87,7 +87,10 @@ export class SnapshotVerifier {
     if (pin !== undefined) {
       provenEpochs(genesis, this.primitives, { epochs: this.epochs, pin });
       const { epoch } = this.epochs.at(this.base);
-      must(epoch >= pin.epoch, `its state was certified in epoch ${epoch}, before the pinned epoch ${pin.epoch}`);
+      must(
+        epoch >= pin.epoch,
+        `its state was certified in epoch ${epoch}, before the pinned epoch ${pin.epoch}: save it again after the next checkpoint, or pin epoch ${epoch} if its keys are safe`,
+      );
     }
     const stateBytes = fields.count('state_bytes');
     must(stateBytes <= STATE_BYTES_MAX, `state_bytes exceeds the limit of ${STATE_BYTES_MAX}`);

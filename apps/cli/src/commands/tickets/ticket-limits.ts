@@ -138,7 +138,7 @@ const haltsText = (halts: readonly Halt[]): string =>
     halts.map(({ scope, name, revision, by, reason }) => [
       `${scope} ${name}`.trim(),
       revision,
-      by === '' ? 'its policy' : by,
+      by || (scope === 'all' ? 'the succession' : 'its policy'),
       visible(reason),
     ]),
   );

@@ -145,6 +145,7 @@ export class Gate {
    * another hook denies the tool call, because this hook then receives no event.
    */
   private settleInstructions(ticket: Ticket): string {
+    if (ticket.executor === null) return `An operator must check the result and settle ticket ${ticket.id}.`;
     const command = this.settleCommand(ticket, ticket.state === 'started' ? 'no_effect' : 'OUTCOME');
     const when =
       ticket.state === 'started'
