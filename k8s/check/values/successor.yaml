@@ -1,2 +1,2 @@
 identities:
-  snapshotVolume: { persistentVolumeClaim: { claimName: snapshot } }
+  snapshotVolume: { nfs: { server: backups.example, path: /concordat } }
