@@ -31,7 +31,7 @@ describe.each(BUILDS.filter(({ protocol }) => protocol === 2))('`up --protocol-v
     } finally {
       await client.close();
     }
-    expect(up.events).toContainEqual(expect.objectContaining({ code: 'OPERATOR_THRESHOLD_ONE' }));
+    expect(JSON.stringify(up.events)).toContain('each of the 2 operators can change the swarm alone');
   });
 
   it('keeps its guards when it is upgraded and raises its threshold', async () => {

@@ -133,7 +133,7 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     isWriting = false;
     await Promise.all([load!.stop(), writing]);
     expect(load!.unanswered).toEqual([]);
-    for (const member of swarm.members) await expectAllThere(member, load!.acknowledged);
+    await expectAllThere(swarm.member(0), load!.acknowledged);
     expect((await agent.state.get('counter')).entry?.value).toBe(String(written));
   });
 

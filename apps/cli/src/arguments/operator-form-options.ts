@@ -1,7 +1,7 @@
 import { type OperatorForm } from '@concordat/local-swarm';
 import { hasOperatorThreshold, OPERATORS_MAX, operatorThresholdOf, type EpochTable } from '@concordat/protocol';
-import { type Reporter } from '@concordat/tooling';
 import { type Command } from 'commander';
+import { type Output } from '../output/output';
 import { integer } from './options';
 
 /** Adds the options for the operators of a new swarm to a command. */
@@ -19,12 +19,12 @@ export const operatorFormOptions = (command: Command): Command =>
     );
 
 /** Warns if each of several operators can act alone, unless the user asked for that. */
-export function warnOfThresholdOne(output: Reporter, form: OperatorForm, table: EpochTable): void {
+export function warnOfThresholdOne(output: Output, form: OperatorForm, table: EpochTable): void {
   const count = table.operators.length;
   if (count < 2 || operatorThresholdOf(table) > 1 || form.operatorThreshold !== undefined) return;
   const remedy = hasOperatorThreshold(table)
     ? 'To require the approval of several operators, pass --operator-threshold.'
     : 'A higher threshold needs protocol 3.';
   const message = `the operator threshold is 1, so each of the ${count} operators can change the swarm alone. ${remedy}`;
-  output.event({ event: 'warning', code: 'OPERATOR_THRESHOLD_ONE', message }, `warning: ${message}`);
+  output.warning(message);
 }
