@@ -50,7 +50,10 @@ function begun(saved: OrchestratorOptions['saved']) {
   });
   return { orchestrator, published, said };
 }
-const WITHOUT_PROGRESS = { readProgress: () => ({ epoch: 0, revision: 0 }), writeProgress: () => undefined };
+const WITHOUT_PROGRESS = {
+  readProgress: () => ({ swarm_id: id, epoch: 0, revision: 0 }),
+  writeProgress: () => undefined,
+};
 const level = (orchestrator: Orchestrator): unknown => orchestrator.health()['protection_level'];
 
 describe('the protection level that an operator chooses', () => {
@@ -73,8 +76,14 @@ describe('the protection level that an operator chooses', () => {
 
   it('is rejected after a restart while the members withhold the current epoch', async () => {
     const saved = new SavedState(join(folder, 'behind'), () => undefined);
-    saved.writeProgress({ epoch: 1, revision: 0 });
+    saved.writeProgress({ swarm_id: id, epoch: 1, revision: 0 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).rejects.toMatchObject({ status: 403 });
+  });
+
+  it("is accepted in a successor whose orchestrator has kept the old swarm's data directory", async () => {
+    const saved = new SavedState(join(folder, 'inherited'), () => undefined);
+    saved.writeProgress({ swarm_id: 'b'.repeat(64), epoch: 1, revision: 7 });
+    await expect(begun(saved).orchestrator.override(choose('minimal'))).resolves.toMatchObject({ done: true });
   });
 
   it('holds and is reported on a full disk, too, where the operator is told that it ends with a restart', async () => {

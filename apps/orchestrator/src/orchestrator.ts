@@ -91,7 +91,7 @@ export class Orchestrator {
     const committee = (): Committee => this.committee;
     const monotonicMs = (): number => performance.now();
     this.chosen = saved.read();
-    this.progress = saved.readProgress();
+    this.progress = saved.readProgress(swarmId);
     this.client = clientOnBus(bus, genesis);
     this.ask = askMembers(bus, genesis.swarm);
     this.follower = new EpochFollower({

@@ -9,7 +9,7 @@ const shape = z.strictObject({ level: z.enum(PROTECTION_LEVELS), at: z.int() });
 /** A protection level, with the timestamp `at` of the operator's note that set it (Spec §12.2). */
 export type ChosenLevel = Readonly<z.output<typeof shape>>;
 
-const progressShape = z.object({ epoch: z.int(), revision: z.int() });
+const progressShape = z.object({ swarm_id: z.string(), epoch: z.int(), revision: z.int() });
 /** The newest epoch that the orchestrator has seen, and the revision of the last approved override that it executed. */
 export type Progress = Readonly<z.output<typeof progressShape>>;
 
@@ -39,8 +39,10 @@ export class SavedState {
     this.writeFile('protection.json', chosen);
   }
 
-  readProgress(): Progress {
-    return this.readFile('progress.json', progressShape) ?? { epoch: 0, revision: 0 };
+  /** Ignores the progress in another swarm, such as a predecessor, whose epochs this swarm may never reach. */
+  readProgress(swarmId: string): Progress {
+    const saved = this.readFile('progress.json', progressShape);
+    return saved?.swarm_id === swarmId ? saved : { swarm_id: swarmId, epoch: 0, revision: 0 };
   }
 
   /** Writes the progress durably. Throws the file system's error on failure. */
