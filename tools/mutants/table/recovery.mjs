@@ -203,6 +203,25 @@ export const RECOVERY = [
     killers: [test('cli/snapshot/recovery', 'is signed only for the named successor and its state')],
   },
   {
+    name: 'succession-from-extended-epoch',
+    section: '7.11',
+    rule: 'An operator signs for no snapshot that continues an epoch after its known end.',
+    patches: [patch('cli/commands/membership/sign-succession', 'epoch <= chain.changes.length', 'true')],
+    killers: [test('cli/snapshot/recovery', 'is not signed for a snapshot in which retired keys extend their epoch')],
+  },
+  {
+    name: 'snapshot-replaces-newer',
+    section: '7.12',
+    rule: 'A member cannot replace a saved snapshot with an older one.',
+    patches: [patch('cli/snapshot/fetch-snapshot', 'sequence < savedSequence', 'false')],
+    killers: [
+      test(
+        'cli/snapshot/recovery',
+        'a saved snapshot is replaced neither by an older one nor by that of another swarm',
+      ),
+    ],
+  },
+  {
     name: 'succession-signed-for-another',
     section: '7.11',
     rule: 'An operator signs only for the successor that it named.',

@@ -15,6 +15,8 @@ export interface SnapshotRequest {
   readonly genesis: Genesis;
   readonly trust: SnapshotTrust;
   readonly file?: string;
+  /** The last sequence of the snapshot that the file already contains. An older snapshot must not replace it. */
+  readonly savedSequence?: number;
 }
 
 /** Returns the member that the user named, or otherwise all known members. */
@@ -41,10 +43,16 @@ async function offerOf(api: HttpApi, { swarmId }: SnapshotTrust): Promise<Answer
 }
 
 async function download(api: HttpApi, claimed: number, request: SnapshotRequest): Promise<Snapshot> {
-  const { genesis, trust, file = '' } = request;
+  const { genesis, trust, file = '', savedSequence = 0 } = request;
   // Ask again, because the first offer may have expired during a failed download from another member.
   const { base, sequence, certified, state_bytes, swarm_id } = await offerOf(api, trust);
   must(sequence >= claimed, `it ends with sequence ${sequence}, although the member had offered ${claimed}`);
+  if (sequence < savedSequence)
+    throw new CliError(
+      EXIT.no,
+      'SNAPSHOT_REFUSED',
+      `${api.server} offers sequence ${sequence}, but ${file} already ends with sequence ${savedSequence}: use another member or another file.`,
+    );
   const epochs = await fetchChain(api, genesis, trust.maxEpochAge);
   const header = { swarm_id, sequence, state_bytes, certified, genesis: genesisToJson(genesis), epochs };
   const verifier = new SnapshotVerifier(header, trust);

@@ -91,6 +91,20 @@ describe('a succession', () => {
     });
   });
 
+  it('is not signed for a snapshot in which retired keys extend their epoch', async () => {
+    const { swarm, sign, found, out } = await disaster(1);
+    const [bytes, pages] = [swarm.ledger.encode(), swarm.ledger.pages()];
+    const forged = writeSnapshot(fresh(), swarm.put(30, 'forged').snapshot(4));
+    swarm.ledger.restore(bytes, pages);
+    const epochs = fileWith(JSON.stringify(swarm.endEpoch().beginEpoch().snapshot().header['epochs']));
+    const successor = fileWith((await found('--from-snapshot', forged)).out);
+    expect(await sign(0, '--snapshot', forged, '--successor', successor, '--epochs', epochs)).toMatchObject({
+      exitCode: 1,
+      err: text('the snapshot is forged'),
+    });
+    expect(existsSync(out)).toBe(false);
+  });
+
   it('is signed only for the named successor and its state', async () => {
     const { sign, next, out, found, signed, verdictOn } = await disaster(2);
     const changed = (change: object) => ({ ...next, predecessor: { ...next.predecessor!, ...change } });
@@ -175,16 +189,41 @@ it('a snapshot file is verified and exported offline, against the trusted genesi
   });
 });
 
+/** Starts a member that serves the swarm's current snapshot, and claims that it ends with this sequence. */
+function memberOf(swarm: RecordedSwarm, claimed: number): Promise<FakeServer> {
+  const { header, records } = swarm.snapshot();
+  return FakeServer.listen({
+    'GET /api/v1/cluster/snapshot': () => ({ body: JSON.stringify({ ...header, base: 0, sequence: claimed }) }),
+    'GET /api/v1/cluster/epochs': () => ({ body: header['epochs'] }),
+    'GET /api/v1/cluster/snapshot/records': () => ({ body: { records: records.map(toBase64Url) } }),
+  });
+}
+
+it('a saved snapshot is replaced neither by an older one nor by that of another swarm', async () => {
+  const swarm = new RecordedSwarm().put(2);
+  const member = await memberOf(swarm, 2);
+  const save = (file: string): Promise<Captured> =>
+    run(['snapshot', 'save', file, '--server', member.url, '--genesis', fileWith(genesisText(swarm.genesis))]);
+  try {
+    for (const file of [writeSnapshot(fresh(), swarm.snapshot()), fileWith('concordat.snapshot.v1\ndamaged')])
+      expect(await save(file)).toMatchObject({ exitCode: 0 });
+    for (const [saved, exitCode, reason] of [
+      [swarm.put(1), 1, 'already ends with sequence 3'],
+      [new RecordedSwarm(), 2, 'of another swarm'],
+    ] as const) {
+      const file = writeSnapshot(fresh(), saved.snapshot());
+      const before = readFileSync(file);
+      expect(await save(file)).toMatchObject({ exitCode, err: text(reason) });
+      expect(readFileSync(file)).toEqual(before);
+    }
+  } finally {
+    await member.close();
+  }
+});
+
 it('a snapshot comes from the member that can prove the most decisions', async () => {
   const swarm = new RecordedSwarm();
-  const member = (claimed: number): Promise<FakeServer> => {
-    const { header, records } = swarm.snapshot();
-    return FakeServer.listen({
-      'GET /api/v1/cluster/snapshot': () => ({ body: JSON.stringify({ ...header, base: 0, sequence: claimed }) }),
-      'GET /api/v1/cluster/epochs': () => ({ body: header['epochs'] }),
-      'GET /api/v1/cluster/snapshot/records': () => ({ body: { records: records.map(toBase64Url) } }),
-    });
-  };
+  const member = (claimed: number): Promise<FakeServer> => memberOf(swarm, claimed);
   const members = [await member(0), await member(99), await member(swarm.put(2).ledger.executed)];
   const surroundings = new CapturedSurroundings();
   const request = { genesis: swarm.genesis, trust: { swarmId: swarm.id } };

@@ -15,7 +15,13 @@ import { parseExactly } from '@concordat/client';
 import { must } from '@concordat/client/internal';
 import { asciiBytes, Writer } from '@concordat/protocol';
 import { nodeFileSystem } from '@concordat/storage';
-import { type Snapshot, SNAPSHOT_FORMAT, type SnapshotTrust, SnapshotVerifier } from './snapshot-verifier';
+import {
+  headerFields,
+  type Snapshot,
+  SNAPSHOT_FORMAT,
+  type SnapshotTrust,
+  SnapshotVerifier,
+} from './snapshot-verifier';
 
 const FIRST_LINE = asciiBytes(`${SNAPSHOT_FORMAT}\n`);
 /** The maximum size of a record. The largest record is the header, with its epoch chain. */
@@ -45,6 +51,19 @@ export function isSnapshotFile(file: string): boolean {
     return statSync(file).isFile() && reading(file, (take) => take(FIRST_LINE.length).equals(FIRST_LINE));
   } catch {
     return false;
+  }
+}
+
+/** Returns the swarm id and the last sequence in a snapshot's header, unverified. Returns undefined if it has none. */
+export function peekSnapshot(file: string): Pick<Snapshot, 'swarmId' | 'sequence'> | undefined {
+  try {
+    return reading(file, (take) => {
+      take(FIRST_LINE.length);
+      const fields = headerFields(parseExactly(take(take(4).readUInt32BE()).toString()));
+      return { swarmId: fields.digest('swarm_id'), sequence: fields.count('sequence') };
+    });
+  } catch {
+    return undefined;
   }
 }
 

@@ -37,6 +37,10 @@ export const SNAPSHOT_FORMAT = 'concordat.snapshot.v1';
 /** The maximum size of the state outside its pages. That part can be verified only when it is complete. */
 const STATE_BYTES_MAX = 2 ** 30;
 
+/** Returns the fields of a snapshot's header. Throws a CertificateError if it has other fields. */
+export const headerFields = (header: unknown): Fields =>
+  new Fields(header, '', ['swarm_id', 'sequence', 'state_bytes', 'certified', 'genesis', 'epochs']);
+
 /** The inputs that a verifier trusts. */
 export interface SnapshotTrust extends Pick<AcrossEpochs, 'maxEpochAge' | 'pin'> {
   /** The id of the swarm. Without it, the snapshot is verified against the genesis that it contains. */
@@ -72,7 +76,7 @@ export class SnapshotVerifier {
   private tree: Assembly | undefined;
 
   constructor(header: unknown, { swarmId: trusted, pin, ...bounds }: SnapshotTrust) {
-    const fields = new Fields(header, '', ['swarm_id', 'sequence', 'state_bytes', 'certified', 'genesis', 'epochs']);
+    const fields = headerFields(header);
     const genesis = genesisIn(fields, 'genesis');
     const id = swarmId(nativeHash, genesis);
     must(id === fields.digest('swarm_id'), 'swarm_id does not match the genesis in the snapshot');

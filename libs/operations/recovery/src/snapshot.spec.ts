@@ -1,6 +1,7 @@
-import { appendFileSync, readFileSync, statSync, truncateSync } from 'node:fs';
+import { appendFileSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CertificateError } from '@concordat/client';
+import { verdictOf } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { genesisFromJson, genesisToJson, swarmId, ZERO_DIGEST } from '@concordat/protocol';
 import { temporaryFolder } from '@concordat/tooling/testing';
@@ -83,6 +84,16 @@ describe('a snapshot', () => {
     }
     appendFileSync(writeSnapshot(file, valid), Uint8Array.of(16, 0, 0, 1));
     expect(() => readSnapshot(file, {})).toThrow('the limit is 268435456');
+  });
+
+  it('is invalid, or has the same state, if any byte is damaged', () => {
+    const { swarmId: id, pages } = read(valid);
+    const bytes = readFileSync(file);
+    for (let at = 0; at < bytes.length; at += 13) {
+      writeFileSync(file, bytes.with(at, bytes[at]! ^ 0x41));
+      const verdict = verdictOf(() => readSnapshot(file, { swarmId: id }));
+      expect('reason' in verdict || verdict.pages?.digest === pages?.digest).toBe(true);
+    }
   });
 
   it('stays intact if its replacement is not completed', () => {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { isSnapshotFile } from '@concordat/recovery';
+import { isSnapshotFile, peekSnapshot } from '@concordat/recovery';
 import { readGenesisFile, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { pinOf, pinOption, type PinOptions } from '../../arguments/epoch-pin';
@@ -47,6 +47,9 @@ function requestOf(options: SnapshotOptions, session: Session): SnapshotRequest 
 async function save(file: string, options: SnapshotOptions, session: Session): Promise<ExitCode> {
   if (existsSync(file) && !isSnapshotFile(file))
     throw usageError(`${file} exists and is not a snapshot: choose another file.`);
-  const request = { ...requestOf(options, session), file };
+  const saved = peekSnapshot(file);
+  const request = { ...requestOf(options, session), file, savedSequence: saved?.sequence ?? 0 };
+  if (saved !== undefined && saved.swarmId !== request.trust.swarmId)
+    throw usageError(`${file} is a snapshot of another swarm (${saved.swarmId}): choose another file.`);
   return printSnapshot(await fetchSnapshot(membersOf(options, session), request, session), session);
 }

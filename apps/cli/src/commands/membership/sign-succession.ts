@@ -17,11 +17,12 @@ import {
 } from '@concordat/client/internal';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { type KeySigner } from '@concordat/guards';
-import { type Genesis, swarmId } from '@concordat/protocol';
+import { type Genesis, type Sequence, swarmId } from '@concordat/protocol';
 import { initialStateFor, readSnapshot, type Snapshot } from '@concordat/recovery';
 import {
   cellText,
   CliError,
+  epochsIn,
   EXIT,
   fetchChain,
   hasFormat,
@@ -103,6 +104,7 @@ async function succeed(options: SucceedOptions, session: Session): Promise<ExitC
   );
   for (const pin of pinsOf(chains, genesis, pinOf(options, session)))
     examineSuccession(draft, genesis, primitives, { maxEpochAge, pin });
+  if (snapshot !== undefined) checkLastEpoch(snapshot, draft.epochs);
   const signed = sign(draft, before, { publicKey, sign: signatureSuite(scheme).prepareSigner(privateKey) });
   const status = examineSuccession(signed, genesis, primitives, { maxEpochAge });
   try {
@@ -127,6 +129,15 @@ function snapshotFor({ predecessor }: Genesis, genesis: Genesis, options: Succee
     initialStateFor(predecessor, snapshot);
     return snapshot;
   });
+}
+
+/** A snapshot is verified with its own epoch chain. Retired keys could omit the end of their epoch, and add decisions. */
+function checkLastEpoch({ genesis, chain, sequence }: Snapshot, known: EpochChainJson): void {
+  const { epoch } = epochsIn(known, genesis).at(sequence as Sequence);
+  must(
+    epoch <= chain.changes.length,
+    `the snapshot is forged: the keys of epoch ${chain.changes.length} certified its sequence ${sequence}, which belongs to epoch ${epoch}. Create the successor from another snapshot`,
+  );
 }
 
 /** Returns the unverified succession that other operators have begun, or undefined if the file does not exist. */
