@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { OPERATORS_MAX } from '@concordat/protocol';
+import { namedOperators, OPERATORS_MAX } from '@concordat/protocol';
 import { checkQuorum, type PartyChange, partyChange, PartyFolder, tableAfter } from '@concordat/provisioning';
 import { epochsIn, type ExitCode, fetchChain } from '@concordat/tooling';
 import { type Command } from 'commander';
@@ -58,6 +58,10 @@ async function approve(options: ChangeOptions, session: Session): Promise<ExitCo
     );
   }
   const { removed } = options;
+  if (removed !== undefined && !namedOperators(table).some(({ name }) => name === removed))
+    session.output.warning(
+      `no operator is named ${removed}, so this change removes no operator key: check \`concordat operator list\`.`,
+    );
   if (removed !== undefined && existsSync(folder.peerFile(removed))) {
     const message = `${removed} can read and send messages until you run \`concordat party distrust ${removed}\``;
     session.output.event({ event: 'warning', message }, `warning: ${message}.`);

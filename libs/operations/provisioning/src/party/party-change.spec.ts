@@ -46,6 +46,14 @@ describe('a change of parties', () => {
     [[{ added: 'other' }], 'not created to join this swarm'],
   ])('refuses %j', (changes, message) => expect(() => after(...changes)).toThrow(message));
 
+  it.each<PartyChange>([
+    { removed: 'd', added: 'e' },
+    { removed: 'd', f: 0 },
+  ])('applies %j to a party whose operator key was already removed', (change) => {
+    const table = tableAfter(four, { kind: 'operators', remove: [namedOperators(four)[3]!.key] });
+    expect(tableAfter(table, partyChange(folder, table, change))).toEqual(after(change));
+  });
+
   it('needs a quorum without the new party', () => {
     const healthy = ['a', 'b', 'c'];
     checkQuorum(after({ removed: 'd', added: 'e' }), healthy);

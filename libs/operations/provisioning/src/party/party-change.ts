@@ -71,12 +71,28 @@ const leaveSteps = (
     .map(({ nodeId }): TableStep => ({ kind: 'dismiss', node_id: nodeId })),
 ];
 
-function operatorKeyOf(table: EpochTable, name: string): string {
+/** Returns undefined if the party still has a member, but its operator key was already removed. */
+function operatorKeyOf(table: EpochTable, name: string): string | undefined {
   const operators = namedOperators(table);
   const found = operators.find((operator) => operator.name === name);
-  if (found !== undefined) return found.key;
+  if (found !== undefined || table.members.some(({ nodeId }) => nodeId === name)) return found?.key;
   const names = operators.map((operator) => operator.name).join(', ');
   throw usageError(`${name} is not an operator of this swarm, or was already removed: the operators are ${names}.`);
+}
+
+function operatorSteps(table: EpochTable, party: Party | undefined, change: PartyChange): TableStep[] {
+  const key = change.removed === undefined ? undefined : operatorKeyOf(table, change.removed);
+  const least = party !== undefined && key === undefined ? majorityOf(table.operators.length + 1) : 1;
+  const threshold = change.operatorThreshold ?? Math.max(least, operatorThresholdOf(table));
+  if (key === undefined && party === undefined && threshold === operatorThresholdOf(table)) return [];
+  return [
+    {
+      kind: 'operators',
+      ...(key === undefined ? {} : { remove: [key] }),
+      ...(party === undefined ? {} : { add: [{ name: party.name, key: party.operator.public_key }] }),
+      threshold,
+    },
+  ];
 }
 
 /**
@@ -90,21 +106,16 @@ export function partyChange(folder: PartyFolder, table: EpochTable, change: Part
   // In a replacement, the join could otherwise raise f, and the leave would then have to lower it.
   const f = change.f ?? (added !== undefined && removed !== undefined ? table.f : undefined);
   const faults = f === undefined ? {} : { f };
-  const least = removed === undefined ? majorityOf(table.operators.length + 1) : 1;
-  const operators: TableStep = {
-    kind: 'operators',
-    ...(removed === undefined ? {} : { remove: [operatorKeyOf(table, removed)] }),
-    ...(party === undefined ? {} : { add: [{ name: party.name, key: party.operator.public_key }] }),
-    threshold: change.operatorThreshold ?? Math.max(least, operatorThresholdOf(table)),
-  };
+  const operators = operatorSteps(table, party, change);
   const [join, ...appointments] = party === undefined ? [] : joinSteps(table, party, faults);
   const changes = [
     ...(join === undefined ? [] : [join]),
     ...(removed === undefined ? [] : leaveSteps(table, removed, faults)),
     ...appointments,
-    operators,
+    ...operators,
   ];
-  return changes.length > 1 ? { kind: 'together', changes } : operators;
+  const [first, second] = changes;
+  return first !== undefined && second === undefined ? first : { kind: 'together', changes };
 }
 
 /** Returns the member table after a change. Throws a CliError if the members would reject the change. */
