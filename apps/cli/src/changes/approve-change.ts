@@ -54,8 +54,9 @@ export function withApprover<T>(
   const { out, memberKey, ...rest } = options;
   if (memberKey !== undefined && options.operatorKey !== undefined)
     throw usageError('pass either --operator-key or --member-key, not both.');
+  if (out !== undefined) return withSwarm(rest, session, use);
   if (memberKey !== undefined) return withSwarm({ ...rest, key: memberKey }, session, use);
-  return withSwarm(rest, session, use, out === undefined ? 'operator' : 'client');
+  return withSwarm(rest, session, use, 'operator');
 }
 
 /** Waits until a member reports an epoch. The change is already decided, so a failed call only means that the wait goes on. */

@@ -11,7 +11,7 @@ import {
   type SigningKey,
   type SwarmIdentity,
 } from '@concordat/shared-state';
-import { CliError, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
+import { cellText, CliError, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
 import {
@@ -119,7 +119,7 @@ async function submitAll(
       failure = thrown;
       session.output.event(
         { key: approval.key, code: thrown.code },
-        `skipped the signature of ${approval.key}: ${thrown.code}`,
+        `skipped the signature of ${cellText(approval.key)}: ${thrown.code}`,
       );
     }
   }

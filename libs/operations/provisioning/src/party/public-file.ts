@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { checkBlsPossession, signatureSuite, type StoredKey } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
 import { canonicalJson, fromBase64Url, toBase64Url, utf8Bytes } from '@concordat/protocol';
-import { oneLine, readJson, sha256, usageError } from '@concordat/tooling';
+import { cellText, readJson, sha256, usageError } from '@concordat/tooling';
 import { z } from 'zod';
 
 export const PARTY_FORMAT = 'concordat-party/1';
@@ -59,7 +59,7 @@ export function parsed<T>(schema: z.ZodType<T>, value: unknown, what: string): T
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   const problems = result.error.issues.map(({ path, message }) => [...path, message].join(': '));
-  throw usageError(`${what} is invalid: ${oneLine(problems.join('; '))}.`);
+  throw usageError(`${what} is invalid: ${cellText(problems.join('; '))}.`);
 }
 
 /** Returns the public key of a party's certificate authority, which stays the same when its certificate is renewed. */
