@@ -205,6 +205,19 @@ describe('LinearChecker', () => {
     expect(after(b)).toEqual([]);
   });
 
+  it('lets a TIMEOUT omit a certificate only after a restart from a checkpoint that covers the vote', () => {
+    const story = (stable: number, restarts: boolean) =>
+      tell([a, b, c], (checker) => {
+        durably(checker, 1, c);
+        checker.durable(member(1), [{ kind: 'stable', certificate: { sequence: stable } } as Append]);
+        if (restarts) checker.began(member(1), { committee, self: member(1) });
+        checker.signed(member(1), timeoutOf(1, 4));
+      });
+    expect(story(c.sequence, true)).toEqual([]);
+    expect(story(c.sequence, false)).toEqual(['hidden-certificate']);
+    expect(story(b.sequence, true)).toEqual(['hidden-certificate']);
+  });
+
   it('sees two blocks decided at one height', () => {
     const other = blockOn(undefined, 2);
     const story = (second: CommittedBlock) =>

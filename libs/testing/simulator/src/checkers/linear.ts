@@ -20,8 +20,8 @@ import { leaderOf, tooLight } from './weights';
 /** The constraints that a member's earlier votes place on it in one epoch. */
 interface VoteConstraint {
   readonly locked: BlockReference;
-  /** The highest view of a certificate that the member's votes have built on. */
-  readonly justified: number;
+  /** For each vote of the member, its height and the view of the certificate that it has built on. */
+  readonly justified: readonly { readonly sequence: number; readonly view: number }[];
 }
 
 interface VoteConstraints {
@@ -41,7 +41,9 @@ interface VoteConstraints {
  * - No view has two blocks that could both be certified if all faulty members voted for both.
  * - No member votes against its locked block, or for a block that was never proposed.
  * - Leaders propose only in their own views, and votes go only to the next leader.
- * - A member's TIMEOUT reports a certificate at least as new as any that the member's votes have built on.
+ * - A member's TIMEOUT reports a certificate at least as new as any that the member's votes have built on, so that the
+ *   next leader can satisfy the member's lock. A restart drops the proposals up to the stable checkpoint, so the votes for
+ *   them are exempt afterwards. Their locks are older than a decided block, and reject no proposal that extends it.
  */
 export class LinearChecker implements Checker {
   private readonly seats = new Map<MemberIndex, Seat>();
@@ -50,6 +52,9 @@ export class LinearChecker implements Checker {
   private readonly votes = new Map<string, Map<Digest, Set<MemberIndex>>>();
   /** The digest of the block decided at each sequence. */
   private readonly decided = new Map<Sequence, Digest>();
+  /** The sequence of each member's durable stable checkpoint: now, and when the member last started. */
+  private readonly stable = new Map<MemberIndex, number>();
+  private readonly stableAtStart = new Map<MemberIndex, number>();
 
   constructor(
     private readonly blame: Blame,
@@ -61,6 +66,7 @@ export class LinearChecker implements Checker {
 
   began(member: MemberIndex, seat: Seat): void {
     this.seats.set(member, seat);
+    this.stableAtStart.set(member, this.stable.get(member) ?? 0);
   }
 
   stopped(member: MemberIndex): void {
@@ -74,7 +80,9 @@ export class LinearChecker implements Checker {
         this.tighten(member, message, ['signed']);
         break;
       case 'timeout': {
-        const { justified } = this.of(member, message.epoch).signed;
+        const dropped = this.stableAtStart.get(member) ?? 0;
+        const kept = this.of(member, message.epoch).signed.justified.filter(({ sequence }) => sequence > dropped);
+        const justified = Math.max(0, ...kept.map(({ view }) => view));
         if (message.highest.view < justified) {
           const text = `${statementText(message)} names view ${String(message.highest.view)}`;
           this.blame('hidden-certificate', member, `${text}, but its votes build on view ${String(justified)}`);
@@ -101,6 +109,7 @@ export class LinearChecker implements Checker {
         this.count(member, kept.message);
         this.tighten(member, kept.message, ['durable']);
       }
+      if (kept.kind === 'stable') this.stable.set(member, kept.certificate.sequence);
       if (kept.kind === 'decision') this.commit(member, kept.block, ['durable', 'signed']);
     }
   }
@@ -152,8 +161,7 @@ export class LinearChecker implements Checker {
   }
 
   /**
-   * Updates a member's constraints after a vote: its locked block, and the highest view of a certificate that its votes
-   * have built on.
+   * Updates a member's constraints after a vote: its locked block, and the certificates that its votes have built on.
    */
   private tighten(member: MemberIndex, { epoch, digest }: Signed, where: readonly (keyof VoteConstraints)[]): void {
     const block = this.blocks.get(digest);
@@ -164,7 +172,7 @@ export class LinearChecker implements Checker {
       const { locked, justified } = constraints[field];
       constraints[field] = {
         locked: lock !== undefined && lock.view > locked.view ? lock : locked,
-        justified: Math.max(justified, block.parent.view),
+        justified: [...justified, { sequence: block.sequence, view: block.parent.view }],
       };
     }
   }
@@ -203,7 +211,7 @@ export class LinearChecker implements Checker {
       const root = { view: 0 as Signed['view'], digest: '' as Digest };
       const none: VoteConstraint = {
         locked: committee === undefined ? root : rootOf(this.hash, committee),
-        justified: 0,
+        justified: [],
       };
       constraints = { durable: none, signed: none };
       ofMember.set(epoch, constraints);

@@ -15,6 +15,10 @@ describe('schedules with operators', () => {
     expect(OPERATOR_EVENTS.filter((event) => operators[event] === 0)).toEqual([]);
   });
 
+  it('break no rule when a HotStuff member restarts with a stable checkpoint above all its votes', () => {
+    expect(runSchedule(2288, { operators: true, engine: 'hotstuff' }).violations).toEqual([]);
+  });
+
   it('are reproduced from their seed and options', () => {
     const { options, traceHash, operators } = runSchedule(4, { operators: true });
     expect(runSchedule(4, options)).toMatchObject({ traceHash, operators });
