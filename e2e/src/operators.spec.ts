@@ -92,6 +92,9 @@ describe('two of three operators', () => {
     );
     await sign('operator-2');
     expect(await run('change', 'submit', file)).toMatchObject({ exitCode: PENDING });
+    expect(await offline('change', 'sign', file, '--operator-key', 'a', '--member-key', 'b')).toMatchObject(
+      failure(2, 'cannot be used with'),
+    );
     await sign('operator-3');
     writeFileSync(at('edited.json'), readFileSync(file, 'utf8').replace('"limit": 12345', '"limit": 99999'));
     expect(await run('change', 'submit', at('edited.json'))).toMatchObject(failure(1, 'signature is not valid'));

@@ -293,6 +293,7 @@ describe('the REST interface', () => {
     const { body } = await call('GET', '/api/v1/cluster/status');
     expect(body).toEqual({
       fast_path_share: 0.75,
+      operator_threshold: 1,
       total_nodes: 4,
       healthy_nodes: 2,
       byzantine_nodes: 1,

@@ -165,7 +165,7 @@ export class VotingState {
       if (inFolder.swarm_id !== swarmId)
         refuse(
           'swarm_id',
-          `${inFolder.swarm_id}, but GENESIS_FILE has ${swarmId}. Start the member with the genesis of that directory, or see "Another genesis" in docs/operating/faults.md`,
+          `${inFolder.swarm_id}, but GENESIS_FILE has ${swarmId}. Start the member with the genesis of that directory, or see "Another genesis" in the operator's manual`,
         );
       if (inFolder.node_id !== nodeId) refuse('node_id', inFolder.node_id);
       if (!keysOf(inFolder).includes(identity.public_key)) refuse('public_key', keysOf(inFolder).join(' or '));

@@ -101,7 +101,8 @@ function readAppointment(path: string, problems: SettingProblem[]): SignedAppoin
   try {
     return signedAppointment(fileJson(readFileSync(path)), '');
   } catch (error) {
-    problems.push({ key: 'APPOINTMENT_FILE', message: `${whyNoAppointment(error)} (${path})` });
+    const hint = existsSync(path) ? '' : '. Set it to an empty value if the member table lists this guard';
+    problems.push({ key: 'APPOINTMENT_FILE', message: `${whyNoAppointment(error)} (${path})${hint}` });
     return undefined;
   }
 }

@@ -12,7 +12,7 @@ import {
   type SwarmIdentity,
 } from '@concordat/shared-state';
 import { cellText, CliError, EXIT, readGenesisFile, renderFields, usageError, type ExitCode } from '@concordat/tooling';
-import { type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { printApplied, settle, type ApprovalOptions } from '../../changes/approve-change';
 import {
   readChangeFile,
@@ -31,7 +31,12 @@ type SignOptions = Pick<ApprovalOptions, 'genesis' | 'operatorKey' | 'memberKey'
 
 /** Adds `--member-key`. */
 export const memberKeyOption = (command: Command): Command =>
-  command.option('--member-key <file>', "sign with a member's key instead; a quorum of members can change the members");
+  command.addOption(
+    new Option(
+      '--member-key <file>',
+      "sign with a member's key instead; a quorum of members can change the members",
+    ).conflicts('operatorKey'),
+  );
 
 /** Registers `concordat change sign` and `submit`, which let a key stay offline. */
 export function registerOffline(change: Command, session: Session): void {

@@ -145,7 +145,8 @@ describe('commands that change the member table', () => {
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
     const before = server.requests.length;
     const refused = await ask(...score);
-    expect([refused.exitCode, server.requests.length - before]).toEqual([EXIT.no, 1]);
+    const signed = server.requests.slice(before).filter(({ signature }) => signature !== undefined);
+    expect([refused.exitCode, signed.length]).toEqual([EXIT.no, 1]);
     expect(refused.err).toMatch(new RegExp(`clock.*--nonce-above ${ahead + 1}`));
     expect((await ask(...score, '--nonce-above', String(ahead + 1))).exitCode).toBe(EXIT.done);
   });

@@ -5,7 +5,7 @@ import { nkeyIn } from '../nkeys';
 import { addressesAt, configureParty } from './configure-party';
 import { ADMIN, type PartyFolder } from './party-folder';
 import { parsed, partyName } from './public-file';
-import { grantToken, revokeToken } from './tokens';
+import { grantToken, hasToken, revokeToken } from './tokens';
 
 /**
  * Lets a client use this party's member and NATS server. Writes the client's credentials into the new directory `out`,
@@ -14,7 +14,7 @@ import { grantToken, revokeToken } from './tokens';
 export function grantAccess(folder: PartyFolder, name: string, out: string): string {
   const { files, settings } = folder;
   parsed(partyName, name, `the name ${name}`);
-  if (name === ADMIN || Object.hasOwn(settings.clients, name))
+  if (name === ADMIN || Object.hasOwn(settings.clients, name) || hasToken(folder, name))
     throw usageError(`${name} already has access: choose another name.`);
   // An existing directory could contain credentials that were revoked.
   if (existsSync(out)) throw usageError(`${out} already exists: choose another --out.`);

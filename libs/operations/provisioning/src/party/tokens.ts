@@ -15,6 +15,10 @@ function tokensOf(folder: PartyFolder): z.output<typeof tokenList> {
   return existsSync(file) ? parsed(tokenList, readJson(file, 'token list'), file) : [];
 }
 
+/** Returns true if the party accepts a token with this name, which its administrator may have added by hand. */
+export const hasToken = (folder: PartyFolder, name: string): boolean =>
+  tokensOf(folder).some((token) => token.name === name);
+
 /** Makes the party's services accept the token in `file`, and generates that file if it does not exist. */
 export function grantToken(folder: PartyFolder, name: string, role: 'operator' | 'proposer', file: string): void {
   const tokens = tokensOf(folder);
