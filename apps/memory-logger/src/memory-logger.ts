@@ -45,6 +45,7 @@ const SCHEDULES = {
   tickets: { periodMs: 1_000, restMs: 100 },
   changes: { periodMs: 5_000, restMs: 500 },
   heads: { periodMs: 10_000 },
+  firstHead: { periodMs: 60_000, restMs: 1_000 },
   proofs: { periodMs: 10_000 },
   copy: { periodMs: 5_000, restMs: 500 },
   check: { periodMs: 10_000 },
@@ -195,7 +196,15 @@ export class MemoryLogger implements LoggerPort {
     await this.follower.catchUp();
     this.standing.check();
     bus.subscribe(subjects.allThreats, (bytes, subject) => threats.onMessage(bytes, subject));
-    bus.subscribe(subjects.event('decided'), () => this.wake('decisions'));
+    bus.subscribe(subjects.event('decided'), () => {
+      this.wake('decisions');
+      if (this.gate.isWaiting) this.wake('firstHead');
+    });
+    // A logger that started before the members writes nothing until it has their head. A decision shows that they run.
+    this.repeat('firstHead', () => {
+      if (this.gate.isWaiting) this.wake('heads', true);
+      return Promise.resolve(true);
+    });
     this.repeat('heads', () => this.witnessHeads(), { restMs: this.options.settings.HEAD_INTERVAL_MS });
     this.repeat('decisions', async () => {
       if (!this.gate.isOpen || !(await feed.pull())) return false;

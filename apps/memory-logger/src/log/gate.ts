@@ -37,6 +37,11 @@ export class Gate {
     return this.state === 'open' && this.hasRoom();
   }
 
+  /** Whether the log has not yet been compared with the members' head. */
+  get isWaiting(): boolean {
+    return this.state === 'waiting';
+  }
+
   /** Writes or buffers an event. Returns false if the event is dropped. */
   pass(event: LogEvent, critical: boolean): boolean {
     if (!this.hasRoom() && !isFromPolledFeed(event)) return false;

@@ -155,6 +155,7 @@ describe('a founded party', () => {
   it('grants access up to the limit of tokens', () => {
     const tokens = Array.from({ length: 255 }, (_, index) => ({ name: index === 0 ? 'admin' : `token-${index}` }));
     writeFileSync(alpha.path('tokens.json'), JSON.stringify(tokens));
+    expect(() => grantAccess(alpha, 'token-1', alpha.path('taken'))).toThrow('already has access');
     grantAccess(alpha, 'first', alpha.path('first'));
     expect(() => grantAccess(alpha, 'second', alpha.path('second'))).toThrow('maximum of 256');
     revokeAccess(alpha, 'first');

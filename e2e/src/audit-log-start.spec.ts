@@ -1,0 +1,24 @@
+import { Swarm } from './testing/swarm';
+import { until } from './testing/until';
+
+let swarm: Swarm;
+afterEach(() => swarm.stop());
+
+it('a logger that starts before the members logs their first decision without waiting for its next head', async () => {
+  swarm = await Swarm.start({ nodes: 1 });
+  const member = swarm.member(0);
+  const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '3600000' });
+  await member.end('SIGTERM');
+  logger.start();
+  await until('the logger finds no member', 30_000, () =>
+    Promise.resolve(logger.log().includes('"task":"heads"') || undefined),
+  );
+  member.start();
+  await member.healthy();
+  await member.decide('first');
+  const size = await until('the log has an entry', 20_000, async () => {
+    const { body } = await logger.get('/api/v1/log/status');
+    return body['size'] === 0 ? undefined : body['size'];
+  });
+  expect(size).toBeGreaterThan(0);
+});
