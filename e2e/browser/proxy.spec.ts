@@ -102,9 +102,10 @@ describe('the live page behind the nginx example of the docs', () => {
         .waitFor({ timeout: 2_000 });
       return true;
     });
-    await page.getByText('signatures in').first().waitFor();
+    const decision = page.getByRole('button', { name: 'proxied' }).first();
+    await decision.waitFor();
     await picture('proxy-page');
-    await page.getByText('signatures in').first().click();
+    await decision.click();
     await page.getByText('The certificate is valid').waitFor();
     await press('Close');
   });
