@@ -183,7 +183,12 @@ describe('the tamper-evident log', () => {
     await operator.state.setLimits({ history_bytes: 100_000 });
     const { revision: kept } = await asked('patient');
     logger.start();
-    expect((await notesThrough(kept)).slice(-3)).toMatchObject([
+    // The dropped history could also have contained operators' changes. Their feed records its own gap, in any order.
+    const notes = await until('the gap in the changes', 20_000, async () => {
+      const all = await notesThrough(kept);
+      return all.some(({ about }) => about === 'change-gap') ? all : undefined;
+    });
+    expect(notes.filter(({ about }) => about !== 'change-gap').slice(-3)).toMatchObject([
       { about: 'terms', name: 'halt/kind/brief' },
       { about: 'gap', from: missed, through: missed },
       { about: 'ticket', id: kept, state: 'asked' },
