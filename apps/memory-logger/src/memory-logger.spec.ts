@@ -95,20 +95,25 @@ function report(): Uint8Array {
   return utf8Bytes(JSON.stringify(note));
 }
 
-/** Runs enough event-loop turns for pending disk operations to complete. */
-const turns = async (): Promise<void> => {
-  for (let count = 0; count < 2_000; count++) await turn();
-};
+/** Waits for a condition. Disk operations take real time, so the fake clock advances by `stepMs` in each turn. */
+async function until(holds: () => boolean, stepMs = 0): Promise<void> {
+  const deadline = jest.getRealSystemTime() + 10_000;
+  while (!holds()) {
+    if (jest.getRealSystemTime() > deadline) throw new Error(`timed out while waiting for ${String(holds)}`);
+    await jest.advanceTimersByTimeAsync(stepMs);
+    await turn();
+  }
+}
 
 it('a clock that is a year ahead for some minutes costs the log nothing', async () => {
   const { files, swarm, memoryLogger } = await begun(9);
   swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
-  await turns();
-  expect(memoryLogger.witnessed?.size).toBe(9);
+  await until(() => memoryLogger.witnessed?.size === 9);
+  const prune = jest.spyOn(files, 'prune');
   jest.setSystemTime(Date.now() + YEAR_MS);
-  await jest.advanceTimersByTimeAsync(61_000);
-  await turns();
+  // The second call starts only after the first has finished.
+  await until(() => prune.mock.calls.length >= 2, 1_000);
   jest.setSystemTime(Date.now() - YEAR_MS);
   const left = 9 - files.chain.tree.base.size + (await files.archive.kept(0, 100)).length;
   await memoryLogger.stop();
@@ -122,9 +127,7 @@ it("entries go when they are old by the members' time too", async () => {
   await savePosition(files, { next: 1, time: Date.now() });
   swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
-  await turns();
-  await jest.advanceTimersByTimeAsync(61_000);
-  await turns();
+  await until(() => files.chain.tree.base.size > 0, 1_000);
   await memoryLogger.stop();
   await files.close();
   expect(files.chain.tree.base.size).toBe(8);
@@ -136,7 +139,7 @@ it('a clock that is a year behind makes no entry so old that it is dropped', asy
   await savePosition(files, { next: 1, time });
   swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
-  await turns();
+  await until(() => memoryLogger.witnessed !== undefined);
   jest.setSystemTime(time - YEAR_MS);
   swarm.threats?.(report(), REPORTS);
   await memoryLogger.stop();
@@ -150,12 +153,10 @@ it('nothing is written to an older copy of a log, though members come back later
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(30_000);
   swarm.threats?.(report(), REPORTS);
-  await turns();
   // Simulate a logger that lost its original log. The members still report the head of that log, which has more entries
   // than the current log.
   swarm.head = { log: 'logger', size: 5, root: 'c'.repeat(64) };
-  await jest.advanceTimersByTimeAsync(30_000);
-  await turns();
+  await until(() => memoryLogger.damage !== undefined, 1_000);
   expect(memoryLogger.damage ?? 'no damage').toMatch('a known log head shows that it had 5 entries');
   await memoryLogger.stop();
   const size = files.durableSize;
