@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { configFolder } from '@concordat/crypto';
 import { isId } from '@concordat/protocol';
 import { normalizePath } from '@concordat/service/given';
 import {
@@ -15,7 +16,6 @@ import {
   type SwarmContext,
 } from '@concordat/tooling';
 import { httpUrl, natsUrl } from '../arguments/options';
-import { configFolder } from '../config-folder';
 import { type Surroundings } from '../output/output';
 import { CURRENT_FILE } from './selection';
 

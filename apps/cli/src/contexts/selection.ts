@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { configFolder } from '@concordat/crypto';
 import { normalizeText } from '@concordat/service/given';
 import { readText } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { configFolder } from '../config-folder';
 import { type Surroundings } from '../output/output';
 
 // Every command loads this file. The other files of this directory load only if a context is selected.

@@ -1,9 +1,8 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createKeyFile, KeyFileError, type StoredKey } from '@concordat/crypto';
+import { ensureKeyFile, type StoredKey, userKeyFile } from '@concordat/crypto';
 import { type SignatureScheme } from '@concordat/protocol';
 import { messageOf, OPERATOR_KEY, readMemberKey, systemCode, usageError } from '@concordat/tooling';
-import { configFolder } from '../config-folder';
 import { type Session } from '../session';
 
 /** The environment variable that is equivalent to `--key`. */
@@ -21,37 +20,21 @@ type Settings = Pick<Session, 'env' | 'setting'>;
 const NAME_ONE = `specify a key file with --key or ${KEY_SETTING}`;
 
 /**
- * Returns the path of the user's default signing key. The key is stored in the configuration directory, not in a cache,
- * because permissions refer to this key and it must not be lost.
- */
-function ownKeyFile({ env }: Settings, scheme: SignatureScheme): string {
-  const folder = configFolder(env);
-  if (folder === undefined)
-    throw usageError(`HOME is not set, so there is no default location for your key: ${NAME_ONE}.`);
-  return join(folder, `client-${scheme}.json`);
-}
-
-function makeOwnKey(file: string, scheme: SignatureScheme): void {
-  try {
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    createKeyFile(file, scheme);
-  } catch (thrown) {
-    // If two commands start concurrently, one creates the key atomically and both use that key.
-    if (thrown instanceof KeyFileError && existsSync(file)) return;
-    const reason = systemCode(thrown) ?? messageOf(thrown);
-    throw usageError(`your key cannot be stored in ${dirname(file)} (${reason}): ${NAME_ONE}.`, { cause: thrown });
-  }
-}
-
-/**
  * Returns the path of the specified client key, or of the user's default key, which is created on first use. Throws a
  * CliError on failure.
  */
 export function clientKeyFile({ key }: KeyOptions, scheme: SignatureScheme, settings: Settings): string {
   const named = key ?? settings.setting(KEY_SETTING);
   if (named !== undefined) return named;
-  const file = ownKeyFile(settings, scheme);
-  if (!existsSync(file)) makeOwnKey(file, scheme);
+  const file = userKeyFile(settings.env, scheme);
+  if (file === undefined)
+    throw usageError(`HOME is not set, so there is no default location for your key: ${NAME_ONE}.`);
+  try {
+    ensureKeyFile(file, scheme);
+  } catch (thrown) {
+    const reason = systemCode(thrown) ?? messageOf(thrown);
+    throw usageError(`your key cannot be stored in ${dirname(file)} (${reason}): ${NAME_ONE}.`, { cause: thrown });
+  }
   return file;
 }
 

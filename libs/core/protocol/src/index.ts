@@ -368,3 +368,4 @@ export { merged } from './merged';
 export { DAY_MS } from './durations';
 export { errorMessage } from './error-message';
 export { sumOf } from './sum';
+export { normalizeText, shellWord } from './shell-text';

@@ -23,3 +23,4 @@ export { createShareAdder, createShareSigner, readBlsKeys } from './bls/aggregat
 export { verifierPrimitives } from './verifier-primitives';
 export { loadBlsCommittee } from './bls/committee';
 export { isBlsRefusal } from './bls/refusal';
+export { configFolder, ensureKeyFile, userKeyFile } from './user-key';

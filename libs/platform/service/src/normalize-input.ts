@@ -1,4 +1,7 @@
 import { existsSync } from 'node:fs';
+import { normalizeText } from '@concordat/protocol';
+
+export { normalizeText };
 
 /** A setting or argument after quotes and white space are trimmed. */
 export interface NormalizedInput {
@@ -7,17 +10,6 @@ export interface NormalizedInput {
    * Why the input is invalid. The message completes a sentence that starts with the name of the setting or argument.
    */
   readonly error?: string;
-}
-
-const QUOTED = /^(["'])(.*)\1$/s;
-
-/**
- * Removes enclosing quotes and white space, including the carriage return of a Windows file. A shell, Compose and
- * systemd remove these themselves, but `docker run --env-file`, Kubernetes and scripts pass them on.
- */
-export function normalizeText(text: string): string {
-  const trimmed = text.trim();
-  return QUOTED.exec(trimmed)?.[2]?.trim() ?? trimmed;
 }
 
 type Unfinished = readonly [pattern: RegExp, fault: string];

@@ -43,6 +43,7 @@ export type {
 export { actionDigest, type SwarmTickets } from './tickets/swarm-tickets';
 export type {
   HaltTarget,
+  AwaitApprovalOptions,
   TicketRequest,
   TicketChange,
   TicketAction,
@@ -51,6 +52,7 @@ export type {
   TicketWaitOptions,
   TicketWatchOptions,
 } from './tickets/types';
+export { type TicketId, ticketLink } from './tickets/ticket-id';
 export type {
   AppliedChange,
   ChangeApproval,

@@ -188,3 +188,5 @@ export {
 export { type TicketTable, transactionStore } from './tickets/transaction-store';
 export * from './deprecated/node';
 export * from './deprecated/verifier';
+export { type PerCall, type RequireApprovalOptions } from './approvals/approval-options';
+export { type ProtectedFunction, requireApproval } from './approvals/require-approval';

@@ -18,3 +18,6 @@ export { Fields } from './json/json-fields';
 export { must, verdictOf } from './verdict';
 export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';
+export { ensureLocalPolicy, localIdentity, policyCommand, withPolicyAdvice } from './approvals/local-setup';
+export { type LocalSwarm, readLocalSwarm } from './approvals/local-swarm';
+export { runApproved } from './approvals/run-approved';

@@ -1,5 +1,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, sep } from 'node:path';
+import { shellWord } from '@concordat/protocol';
+
+export { shellWord };
 import { packageRoot } from './bundles';
 
 const NAME = 'concordat';
@@ -13,10 +16,6 @@ export interface Invocation {
   readonly cwd: string;
   readonly searchPath: string;
 }
-
-/** Quotes text as a single argument for a POSIX shell. */
-export const shellWord = (text: string): string =>
-  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
 /** Returns the nearest directory that npm would treat as the project root. */
 function projectOf(folder: string): string | undefined {

@@ -21,6 +21,8 @@ export type StateErrorCode =
   | 'FUTURE_REVISION'
   | 'LOCK_TIMEOUT'
   | 'UNKNOWN_OUTCOME'
+  | 'STILL_WAITING'
+  | 'REJECTED'
   | 'NO_EFFECT'
   | 'FAILED'
   | 'UNSURE'

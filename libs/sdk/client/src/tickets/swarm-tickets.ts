@@ -24,8 +24,12 @@ import { call } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import type { Trust } from '../swarm/trust';
 import { timerMs, unlessAborted } from '../swarm/waiting';
+import { awaitApproval } from './await-approval';
+import { TicketFeeds } from './ticket-feeds';
+import { type TicketId, ticketIdOf } from './ticket-id';
 import { type TicketReceipt, verifyReceipt } from './ticket-receipt';
 import type {
+  AwaitApprovalOptions,
   HaltTarget,
   TicketRequest,
   TicketChange,
@@ -96,6 +100,11 @@ export class SwarmTickets {
   /** The id under which ticket stores keep their records: `swarmId`, or in a successor the first swarm's id. */
   readonly originId: string | undefined;
   private readonly channel: Channel;
+  private readonly feeds = new TicketFeeds({
+    revision: async (signal) => (await order(this.channel, { op: 'tick' }, { signal })).revision,
+    get: (id, signal) => this.get(id, { signal }),
+    watch: (kind, after, signal) => this.watch({ kind, after, signal }),
+  });
 
   constructor(private readonly parts: TicketParts) {
     const trust = parts.checks?.trust;
@@ -139,14 +148,31 @@ export class SwarmTickets {
     return (await order(this.channel, request, options)).ticket;
   }
 
+  /**
+   * Requests a ticket and waits until it is approved. Resolves with a ticket that is granted or has already been
+   * started. Requests a new ticket after a lapse, after `no_effect`, and if the action differs from the rejected one
+   * with the same key. The wait continues through outages.
+   *
+   * @throws A {@link StateError}: `REJECTED` with the approvers' reasons, `STILL_WAITING`, or an error of `request`.
+   * @example
+   * ```ts
+   * const ticket = await swarm.tickets.awaitApproval({ kind: 'pay', key: 'invoice-17', arguments: payment });
+   * await pay(ticket, payment);
+   * ```
+   */
+  async awaitApproval(action: TicketRequest, options: AwaitApprovalOptions = {}): Promise<Ticket> {
+    const parts = { request: this.request.bind(this), feeds: this.feeds, closed: this.parts.closed };
+    return awaitApproval(parts, { ...action, arguments: JSON.parse(argumentsText(action.arguments)) }, options);
+  }
+
   /** @deprecated Use {@link SwarmTickets.request}. */
   ask(request: TicketRequest, options: CallOptions = {}): Promise<Ticket> {
     return this.request(request, options);
   }
 
   /** Reads a ticket's current state. Rejects with `UNKNOWN_TICKET` if it does not exist. */
-  async get(id: number, options: CallOptions = {}): Promise<Ticket> {
-    return (await order(this.channel, { op: 'get_ticket', ticket: id }, options)).ticket;
+  async get(id: TicketId, options: CallOptions = {}): Promise<Ticket> {
+    return (await order(this.channel, { op: 'get_ticket', ticket: ticketIdOf(id) }, options)).ticket;
   }
 
   /** Resolves with the ticket that has this kind and idempotency key, or with null if there is none. */
@@ -179,13 +205,13 @@ export class SwarmTickets {
    * if (state === 'granted') await pay(ticket, payment);
    * ```
    */
-  async wait(ticketOrId: Ticket | number, options: TicketWaitOptions = {}): Promise<Ticket> {
+  async wait(ticketOrId: Ticket | TicketId, options: TicketWaitOptions = {}): Promise<Ticket> {
     const { until, waitMs, signal } = options;
     const isOver = ({ state }: Ticket): boolean => isFinal(state) || (until?.includes(state) ?? state !== 'asked');
     const waitTimeout =
       waitMs === undefined || waitMs === Infinity ? undefined : AbortSignal.timeout(Math.ceil(timerMs(waitMs)));
     let { ticket, revision } =
-      typeof ticketOrId === 'number'
+      typeof ticketOrId !== 'object'
         ? await this.read(ticketOrId, options)
         : { ticket: ticketOrId, revision: ticketOrId.revision };
     while (!isOver(ticket) && waitTimeout?.aborted !== true) {
@@ -241,22 +267,38 @@ export class SwarmTickets {
     approve: boolean,
     options: CallOptions & { readonly reason?: string | undefined } = {},
   ): Promise<Ticket> {
-    const request = { op: 'vote', ticket: id, digest, cost_max: costMax, approve, reason: options.reason } as const;
+    const request = {
+      op: 'vote',
+      ticket: ticketIdOf(id),
+      digest,
+      cost_max: costMax,
+      approve,
+      reason: options.reason,
+    } as const;
     return (await order(this.channel, request, options)).ticket;
   }
 
   /** Cancels a ticket that has not started, and resolves with it. Only its requester or an operator may do so. */
-  async revoke(id: number, options: CallOptions & { readonly reason?: string | undefined } = {}): Promise<Ticket> {
-    return (await order(this.channel, { op: 'revoke_ticket', ticket: id, reason: options.reason }, options)).ticket;
+  async revoke(id: TicketId, options: CallOptions & { readonly reason?: string | undefined } = {}): Promise<Ticket> {
+    return (await order(this.channel, { op: 'revoke_ticket', ticket: ticketIdOf(id), reason: options.reason }, options))
+      .ticket;
   }
 
   /**
    * Starts a granted ticket as its executor. Most executors should use `withTicket` instead. A repeated start also
    * succeeds, so your store must ensure that the action runs only once.
    */
-  async start(id: number, start: TicketStart, options: CallOptions = {}): Promise<Ticket> {
+  async start(id: TicketId, start: TicketStart, options: CallOptions = {}): Promise<Ticket> {
     const { kind, resource = '', store, cost } = start;
-    const request = { op: 'start', ticket: id, kind, resource, digest: actionDigest(start), store, cost } as const;
+    const request = {
+      op: 'start',
+      ticket: ticketIdOf(id),
+      kind,
+      resource,
+      digest: actionDigest(start),
+      store,
+      cost,
+    } as const;
     return (await order(this.channel, request, options)).ticket;
   }
 
@@ -264,10 +306,15 @@ export class SwarmTickets {
    * Records a ticket's outcome, and resolves with the ticket. The executor calls this, or an operator to settle an
    * `unsure` ticket.
    */
-  async finish(id: number, { outcome, cost, result, reason }: TicketEnd, options: CallOptions = {}): Promise<Ticket> {
+  async finish(id: TicketId, { outcome, cost, result, reason }: TicketEnd, options: CallOptions = {}): Promise<Ticket> {
     const digest = result === undefined ? undefined : resultDigest(portableHash, result);
-    return (await order(this.channel, { op: 'finish', ticket: id, outcome, cost, result: digest, reason }, options))
-      .ticket;
+    return (
+      await order(
+        this.channel,
+        { op: 'finish', ticket: ticketIdOf(id), outcome, cost, result: digest, reason },
+        options,
+      )
+    ).ticket;
   }
 
   /**
@@ -281,10 +328,10 @@ export class SwarmTickets {
    * ```
    */
   async receipt(
-    ticketOrId: Pick<Ticket, 'id' | 'revision'> | number,
+    ticketOrId: Pick<Ticket, 'id' | 'revision'> | TicketId,
     options: CallOptions = {},
   ): Promise<TicketReceipt> {
-    const { id, revision } = typeof ticketOrId === 'number' ? await this.get(ticketOrId, options) : ticketOrId;
+    const { id, revision } = typeof ticketOrId !== 'object' ? await this.get(ticketOrId, options) : ticketOrId;
     const { members } = this.channel;
     try {
       return await members.withFailover(callLimitsOf(options), async (asking) => {
@@ -381,8 +428,8 @@ export class SwarmTickets {
     return (await order(this.channel, { op: 'list_halts' }, options)).halts;
   }
 
-  private read(id: number, options: CallOptions): Promise<{ readonly ticket: Ticket; readonly revision: number }> {
-    return order(this.channel, { op: 'get_ticket', ticket: id }, options);
+  private read(id: TicketId, options: CallOptions): Promise<{ readonly ticket: Ticket; readonly revision: number }> {
+    return order(this.channel, { op: 'get_ticket', ticket: ticketIdOf(id) }, options);
   }
 
   /** Verifies a receipt. A Byzantine member could return an old receipt, or the receipt of another ticket. */

@@ -69,6 +69,14 @@ export interface TicketWaitOptions extends CallOptions {
   readonly waitMs?: number | undefined;
 }
 
+/** The options of `tickets.awaitApproval`. `timeoutMs` applies to each request for a ticket. */
+export interface AwaitApprovalOptions extends CallOptions {
+  /** The longest wait in milliseconds, after which the call rejects with `STILL_WAITING`. Default: no limit. */
+  readonly waitMs?: number | undefined;
+  /** Called and awaited once for each ticket whose votes the call has to wait for. */
+  readonly onWaiting?: ((ticket: Ticket) => unknown) | undefined;
+}
+
 /** The options of `tickets.watch`. */
 export interface TicketWatchOptions extends CallOptions {
   /** Watches only tickets of this kind, and omits policies, budgets and halts. */

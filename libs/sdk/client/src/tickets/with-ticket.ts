@@ -7,6 +7,7 @@ import { isConstraintViolation, isTransient, isValueTooLong } from './database-e
 import { done, failed, noEffect, NOT_STORED, withoutResult } from './outcomes';
 import { StoreAccess, storeFailed, type StoreWaitOptions } from './store-access';
 import { argumentsText, actionDigest, type SwarmTickets } from './swarm-tickets';
+import { type TicketId, ticketIdOf } from './ticket-id';
 import { EffectError, type StoredOutcome, type TicketStore } from './ticket-store';
 import type { TicketEnd, TicketStart } from './types';
 
@@ -65,7 +66,7 @@ export interface TicketedResult<Result> {
  * run. Pass `salt` if the ticket was requested with one.
  */
 export type TicketedCall<Arguments, Result> = (
-  ticket: number | Pick<Ticket, 'id'>,
+  ticket: TicketId | Pick<Ticket, 'id'>,
   args: Arguments,
   options?: StoreWaitOptions & { readonly salt?: string | undefined },
 ) => Promise<TicketedResult<Result>>;
@@ -300,7 +301,7 @@ export function withTicket<Arguments, Result, Transaction = undefined>(
       throw new StateError('INVALID_FIELD', 'cost: must be an integer');
     const action = { kind, resource: typeof resource === 'function' ? resource(copy) : resource, arguments: copy };
     const start = { ...action, salt: options.salt, store: store.id, cost };
-    const id = typeof ticket === 'number' ? ticket : ticket.id;
+    const id = ticketIdOf(typeof ticket === 'object' ? ticket.id : ticket);
     const access = new StoreAccess(store, tickets.originId ?? '', id, options);
     return new Attempt<Arguments, Result, Transaction>(tickets, config, start, access).run(id, effect);
   };

@@ -1,0 +1,70 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ensureKeyFile, nativeHash, readKeyFile, userKeyFile } from '@concordat/crypto';
+import { clientId, DAY_MS, genesisFromJson, type SignatureScheme } from '@concordat/protocol';
+import { hasCode, StateError } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import { connect } from '../swarm/connect';
+import type { SwarmTickets } from '../tickets/swarm-tickets';
+import type { LocalSwarm } from './local-swarm';
+
+const LIFE_DAYS = 7;
+
+const schemeOf = (genesis: unknown): SignatureScheme => genesisFromJson(genesis).table.signatureScheme;
+
+/** Returns the paths of a role's key and ticket store in a local swarm's directory. Creates the key if necessary. */
+export function localIdentity(
+  { folder, genesis }: Pick<LocalSwarm, 'folder' | 'genesis'>,
+  role: 'functions' | 'mcp',
+): { readonly keyFile: string; readonly storeFolder: string } {
+  const keyFile = join(folder, 'approvals', role, 'key.json');
+  ensureKeyFile(keyFile, schemeOf(genesis));
+  return { keyFile, storeFolder: join(folder, 'approvals', role, 'store') };
+}
+
+/**
+ * Creates a policy in which the client of `tickets` requests and executes, and the user's default key approves. Resolves
+ * with a message for the user. Resolves with undefined, and changes nothing, if an operator has already decided about
+ * this kind or policy name, or if the operator's key or the user's home directory is missing.
+ */
+export async function ensureLocalPolicy(
+  { folder, genesis, servers }: LocalSwarm,
+  tickets: SwarmTickets,
+  kind: string,
+  options: CallOptions = {},
+): Promise<string | undefined> {
+  const scheme = schemeOf(genesis);
+  const approverFile = userKeyFile(process.env, scheme);
+  const keyFile = join(folder, 'operator.json');
+  if (tickets.id === undefined || approverFile === undefined || !existsSync(keyFile)) return undefined;
+  const policies = await tickets.policies(options);
+  if (policies.some(({ name, kinds }) => name === kind || kinds.includes(kind))) return undefined;
+  ensureKeyFile(approverFile, scheme);
+  const approvers = [{ id: clientId(nativeHash, readKeyFile(approverFile).publicKey), name: 'user' }];
+  const parties = { requesters: [tickets.id], executors: [tickets.id], approvers };
+  const operator = await connect({ servers, genesis, keyFile });
+  try {
+    await operator.tickets.setPolicy(
+      { name: kind, kinds: [kind], ...parties, rule: 1, life_ms: LIFE_DAYS * DAY_MS },
+      options,
+    );
+  } finally {
+    await operator.close();
+  }
+  return `created the policy ${kind} on the local swarm in ${folder}: your key ${approverFile} approves its tickets`;
+}
+
+/** Returns the command with which operators let the client `id` request and execute tickets of a kind. */
+export const policyCommand = (kind: string, id: string): string =>
+  `concordat ticket policy set ${kind} --requester ${id} --executor ${id} --approver APPROVER_ID --life ${LIFE_DAYS}d`;
+
+/** Adds what operators must do to a `NO_POLICY` or `NOT_PERMITTED` error. Returns any other error unchanged. */
+export function withPolicyAdvice(thrown: unknown, kind: string, id: string): unknown {
+  if (!hasCode(thrown, 'NO_POLICY') && !hasCode(thrown, 'NOT_PERMITTED')) return thrown;
+  const { code, message, ticket } = thrown as StateError;
+  const advice =
+    code === 'NO_POLICY'
+      ? `The swarm's operators must run \`${policyCommand(kind, id)}\``
+      : `The policy must list ${id} as a requester and an executor, and other clients as approvers: the swarm's operators change it with \`concordat ticket policy set\``;
+  return new StateError(code, `${message.replace(/\.$/, '')}. ${advice}`, { ...(ticket && { ticket }) });
+}

@@ -1,0 +1,169 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Ticket } from '@concordat/shared-state';
+import { StateError } from '../state/state-error';
+import { ApprovalScene } from '../testing/approval-scene';
+import { MemoryTable, type Payment, PAYMENT } from '../testing/ticket-scene';
+import { fileStore } from '../tickets/file-store';
+import { EffectError } from '../tickets/ticket-store';
+import { transactionStore } from '../tickets/transaction-store';
+import type { RequireApprovalOptions } from './approval-options';
+import { requireApproval } from './require-approval';
+
+let folder: string;
+let scene: ApprovalScene;
+let effect: jest.Mock<unknown, [Payment]>;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'concordat-approval-'));
+  scene = new ApprovalScene();
+  effect = jest.fn<unknown, [Payment]>(() => 'paid');
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(folder, { recursive: true });
+});
+
+const base = () => ({ kind: 'pay', swarm: scene.payer, store: folder, onWaiting: scene.approve });
+const pay = (options: RequireApprovalOptions<[Payment]> = {}) => requireApproval(effect, { ...base(), ...options });
+
+describe('a protected function', () => {
+  it('runs once for concurrent and later identical calls, and says that a result is stored', async () => {
+    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    expect(await Promise.all([pay()(PAYMENT), pay()(PAYMENT)])).toEqual(['paid', 'paid']);
+    expect(await pay().run({ amount: 90, invoice: 17 })).toMatchObject({ result: 'paid', repeated: true });
+    expect(effect).toHaveBeenCalledTimes(1);
+    expect(printed.mock.calls).toEqual([[expect.stringContaining('returns the stored result')]]);
+    await pay().with({ key: 'second', kind: undefined })(PAYMENT);
+    expect(effect).toHaveBeenCalledTimes(2);
+  });
+
+  it('runs only the corrected call after a rejection', async () => {
+    const byInvoice = pay({ key: ({ invoice }) => `invoice-${invoice}`, cost: ({ amount }) => amount });
+    await expect(byInvoice.with({ onWaiting: scene.reject })({ invoice: 17, amount: 900 })).rejects.toThrow('too much');
+    expect((await byInvoice.run(PAYMENT)).ticket).toMatchObject({ key: 'invoice-17', state: 'done', cost: 90 });
+    expect(effect.mock.calls).toEqual([[PAYMENT]]);
+  });
+
+  it('receives the approved arguments, although the caller changes them during the wait', async () => {
+    const payment = { ...PAYMENT };
+    const paying = pay()(payment);
+    payment.amount = 9000;
+    await paying;
+    expect(effect.mock.calls).toEqual([[PAYMENT]]);
+  });
+
+  it('keeps its receiver, and has different tickets for different argument lists', async () => {
+    function describe(this: { name: string }, ...args: unknown[]) {
+      return `${this.name} ${JSON.stringify(args)}`;
+    }
+    const bank = { name: 'bank', pay: requireApproval(describe, base()) };
+    for (const args of [[], [1, 2], [[1, 2]], [{}], [[{}]], [null]])
+      expect(await bank.pay(...args, undefined)).toBe(`bank ${JSON.stringify(args)}`);
+  });
+
+  it('does not run again after it threw an error', async () => {
+    const cause = new Error('timeout');
+    effect.mockRejectedValueOnce(cause as never);
+    await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'UNSURE', cause, ticket: { state: 'unsure' } });
+    await expect(pay()(PAYMENT)).rejects.toThrow('concordat ticket settle');
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
+  const start = async ({ id, kind, resource }: Ticket) =>
+    scene.payer.tickets.start(id, { kind, resource, arguments: PAYMENT, store: (await fileStore(folder)).id });
+
+  it('reports no_effect, and gets a new ticket only in the next call', async () => {
+    await start(await pay().request(PAYMENT));
+    effect.mockRejectedValueOnce(new EffectError('no_effect', 'the bank is closed') as never);
+    await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'NO_EFFECT' });
+    expect(await pay()(PAYMENT)).toBe('paid');
+  });
+
+  it('replaces a ticket that a crashed process had started but not run', async () => {
+    const started = await start(await pay().request(PAYMENT));
+    scene.link.expireTicket(started.id);
+    expect((await pay().run(PAYMENT)).ticket.id).toBeGreaterThan(started.id);
+    expect(scene.now(started)?.state).toBe('no_effect');
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
+  function beforeStart(act: (id: number) => unknown) {
+    const { tickets } = scene.payer;
+    jest.spyOn(tickets, 'start').mockImplementationOnce((id, action) => {
+      act(Number(id));
+      return tickets.start(id, action);
+    });
+  }
+
+  it('replaces a ticket that lapses between its approval and its start', async () => {
+    beforeStart((id) => scene.link.expireTicket(id));
+    expect(await pay()(PAYMENT)).toBe('paid');
+  });
+
+  it('does not run after the caller has aborted', async () => {
+    const caller = new AbortController();
+    const files = await fileStore(folder);
+    const once: typeof files.once = (...args) => {
+      caller.abort(new Error('enough'));
+      return files.once(...args);
+    };
+    await expect(pay({ signal: caller.signal, store: { ...files, once } })(PAYMENT)).rejects.toThrow('enough');
+    expect(effect).not.toHaveBeenCalled();
+  });
+
+  it('waits for a busy resource within waitMs', async () => {
+    scene.policy({ exclusive: true });
+    const exclusive = pay({ resource: 'account' });
+    const other = await start(await exclusive.with({ key: 'other' }).request(PAYMENT));
+    await exclusive.request(PAYMENT);
+    await expect(exclusive.with({ waitMs: 0 })(PAYMENT)).rejects.toMatchObject({ code: 'RESOURCE_BUSY' });
+    const { tickets } = scene.payer;
+    jest.spyOn(tickets, 'start').mockImplementationOnce(async (...args) => {
+      try {
+        return await tickets.start(...args);
+      } finally {
+        await tickets.finish(other.id, { outcome: 'done' });
+      }
+    });
+    expect(await exclusive(PAYMENT)).toBe('paid');
+  });
+
+  it('returns its own result although an outage delayed the report', async () => {
+    const result = { paid: true };
+    effect.mockReturnValue(result);
+    jest.spyOn(scene.payer.tickets, 'finish').mockRejectedValueOnce(new StateError('UNKNOWN_OUTCOME', 'no response'));
+    expect(await pay()(PAYMENT)).toBe(result);
+    expect(effect).toHaveBeenCalledTimes(1);
+  });
+
+  it.each([
+    [{ kind: 'deploy' }, /concordat ticket policy set deploy --requester (\S+) --executor \1/],
+    [{ key: () => undefined }, 'key: must be a string'],
+    [{ cost: () => undefined }, 'cost: must be a number'],
+  ])('rejects a call with %p', async (options, message) => {
+    await expect(pay(options as never)(PAYMENT)).rejects.toThrow(message);
+  });
+});
+
+describe('requireApproval', () => {
+  it('refuses a store that would run the function again', () => {
+    expect(() => pay({ store: transactionStore(new MemoryTable()) as never })).toThrow('after a rollback');
+  });
+
+  it.each([
+    [{ costMax: 5 }, 'costMax: unknown option'],
+    [{ waitMs: '3d' }, 'waitMs must be'],
+    [{ swarm: Promise.resolve() }, 'await connect'],
+  ])('refuses %p', (options, message) => expect(() => pay(options as never)).toThrow(message));
+
+  it('refuses a function without a name or kind, and a generator', () => {
+    expect(() => requireApproval(() => 1)).toThrow("{ kind: 'pay' }");
+    expect(() =>
+      requireApproval(function* pay() {
+        yield 1;
+      }),
+    ).toThrow('generator');
+  });
+});
