@@ -98,6 +98,19 @@ describe('the installed @concordat/client', () => {
         expect(await folder.run('node', join(resolution, name.replace(/ts$/, 'js')))).toBe(DECIDED);
     },
   );
+
+  it('releases a lock and closes the client with `await using`', async () => {
+    const source = `import { connect } from '@concordat/client';
+      await using swarm = await connect({ servers: 'SERVERS' });
+      {
+        await using lock = await swarm.state.lock('scoped');
+      }
+      console.log(await swarm.state.withLock('scoped', ({ name }) => name, { waitMs: 0 }));`;
+    writeFileSync(folder.file('using.mts'), source);
+    const options = ['--strict', '--target', 'es2022', '--module', 'nodenext', '--lib', 'es2022,dom,esnext.disposable'];
+    await folder.run(tool('tsc'), ...options, '--skipLibCheck', 'using.mts');
+    expect(await folder.run('node', 'using.mjs')).toBe('scoped');
+  });
 });
 
 describe('the installed concordat-client of Python', () => {

@@ -47,7 +47,9 @@ describe('concordat lock', () => {
     const [first, id] = [lock(0, ['build', '--value', 'the first'], turn('a')), state('id')];
     await first.prints(/in/);
     const [second, impatient] = [lock(1, ['build'], turn('b')), lock(2, ['build', '--wait', '300ms'], turn('c'))];
+    const quiet = lock(3, ['build', '--quiet', '--wait', '1s'], turn('d'));
     await second.prints(/waiting for build, held by the first/);
+    expect(await quiet.finish()).toMatchObject({ exitCode: 75, out: '', err: '' });
     expect(await impatient.finish()).toMatchObject({ exitCode: 75, out: '', err: containing('not free within 0.3 s') });
     expect(await json('why', 'build')).toMatchObject({
       lock: { holders: [{ owner: (await id).out.trim(), value: 'the first' }], waiting: 1 },

@@ -82,6 +82,8 @@ export const COMMAND_GROUPS: CommandGroups = {
         'Run one migration at a time, across all machines.': 'concordat lock database -- ./migrate.sh',
         'Allow three concurrent builds, and wait at most a minute.':
           'concordat lock builds --permits 3 --wait 1m -- make',
+        'In a cron job, skip the backup silently while another machine runs it.':
+          'concordat lock backup --quiet --wait 0 -- ./backup.sh',
       },
     },
     ballot: BALLOT_HELP,

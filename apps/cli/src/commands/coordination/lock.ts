@@ -21,6 +21,7 @@ interface LockOptions extends StateOptions {
   readonly wait?: number;
   readonly permits: number;
   readonly value?: string;
+  readonly quiet?: boolean;
 }
 
 interface Job {
@@ -64,6 +65,7 @@ export function registerLock(program: Command, session: Session): void {
     )
     .option('--permits <n>', 'number of holders allowed at the same time', integer(1, BOUNDS.permits), 1)
     .option('--value <text>', 'description of this holder that other clients see (default: its process id and host)')
+    .option('-q, --quiet', 'print nothing about waiting or a busy lock, as cron jobs need; failures are still printed')
     .addHelpText('after', HELP);
   stateOptions(command).action(
     session.action(async (name: string, args: readonly string[], options: LockOptions) => {
@@ -97,9 +99,10 @@ async function lockAndRun(job: Job, swarm: StateClient, supervisor: Supervisor, 
   if (!(await supervisor.ready))
     throw new CliError(EXIT.no, 'INTERNAL', 'the process that watches the command did not start.');
   const held = await acquire(job, swarm, session);
+  if (held === undefined) return EXIT.lockBusy;
   if (typeof held === 'string') return exitCodeOfSignal(held);
   const { fence, lease, signal } = held;
-  if (session.output.json) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
+  if (session.output.json && !options.quiet) session.output.event({ event: 'acquired', lock: name, fence, lease }, '');
   const hold = { name, fence, lease, signal, ttlMs: options.ttl, leftMs: () => held.leftMs() };
   // If `runHeld` throws, the lock is not released here. Closing the client then revokes the lease, with a short timeout
   // because the swarm may be unreachable.
@@ -112,14 +115,17 @@ async function lockAndRun(job: Job, swarm: StateClient, supervisor: Supervisor, 
   return exitCode;
 }
 
-/** Acquires the lock. Returns the signal's name instead if a signal interrupted the wait. */
-async function acquire(job: Job, swarm: StateClient, session: Session): Promise<HeldLock | NodeJS.Signals> {
+/**
+ * Acquires the lock. Returns the signal's name instead if a signal interrupted the wait, and undefined if the lock
+ * stayed busy with `--quiet`.
+ */
+async function acquire(job: Job, swarm: StateClient, session: Session): Promise<HeldLock | NodeJS.Signals | undefined> {
   const { name, value, options } = job;
-  const { ttl: ttlMs, wait: waitMs, permits, timeoutMs } = options;
+  const { ttl: ttlMs, wait: waitMs, permits, timeoutMs, quiet = false } = options;
   const [interrupted, over] = [new AbortController(), new AbortController()];
   const interrupt = (signal: NodeJS.Signals): void => interrupted.abort(signal);
   const stopListening = onFatalSignal(interrupt);
-  const timer = setTimeout(() => void printHolders(job, swarm, session, over.signal), QUIET_MS);
+  const timer = quiet ? undefined : setTimeout(() => void printHolders(job, swarm, session, over.signal), QUIET_MS);
   const { signal } = interrupted;
   try {
     const held = await swarm.state.semaphore(name, permits, { ttlMs, waitMs, value, timeoutMs, signal });
@@ -132,6 +138,11 @@ async function acquire(job: Job, swarm: StateClient, session: Session): Promise<
     if (thrown.code === 'LEASE_ENDED')
       throw new CliError(EXIT.lockLost, 'LOCK_LOST', `the command was not started: ${cellText(thrown.message)}.`);
     if (thrown.code !== 'LOCK_TIMEOUT') throw thrown;
+    if (quiet) {
+      // The wait also times out during an outage, which must be reported. This read then fails.
+      await swarm.state.holders(name, { timeoutMs });
+      return undefined;
+    }
     const message = `the lock ${cellText(name)} was not free within ${(waitMs ?? 0) / 1000} s: see \`${session.target.commandLine('why', '--lock', name)}\`.`;
     throw new CliError(EXIT.lockBusy, thrown.code, message, { cause: thrown });
   } finally {

@@ -42,6 +42,40 @@ describe('leases and locks of a client', () => {
     );
   });
 
+  describe('withLock', () => {
+    it('holds the lock during the work, and releases it after a result or an error', async () => {
+      const during = await settled(state.withLock('a', () => state.holders('a'), { value: 'mine' }));
+      expect(during.holders).toMatchObject([{ value: 'mine' }]);
+      const failing = state.withLock('a', () => Promise.reject(new Error('broken')), { waitMs: 0 });
+      await expect(settled(failing)).rejects.toThrow('broken');
+      expect((await settled(state.holders('a'))).holders).toEqual([]);
+    });
+
+    it('rejects if the lock was lost during the work', async () => {
+      link.all(at('renew', silent));
+      const slow = state.withLock('a', () => pause(1_500, undefined), { ttlMs: 1_000 });
+      await expect(settled(slow)).rejects.toMatchObject({ code: 'LEASE_ENDED' });
+    });
+
+    it('returns the result if the release is not confirmed', async () => {
+      link.all(at('revoke', silent));
+      expect(await settled(state.withLock('a', () => 7, { ttlMs: 1_000 }))).toBe(7);
+    });
+  });
+
+  it('disposes of a lock, a lease and the client', async () => {
+    const [lock, lease, last] = await settled(Promise.all([state.lock('a'), state.lease(9_000), state.lease(9_000)]));
+    for (const [disposable, id] of [
+      [lock, lock.lease],
+      [lease, lease.id],
+      [client, last.id],
+    ] as const) {
+      expect(link.state.leases.get(id)).toBeDefined();
+      await settled(disposable[Symbol.asyncDispose]());
+      expect(link.state.leases.get(id)).toBeUndefined();
+    }
+  });
+
   it('renews past writes that fill its window', async () => {
     const lease = await settled(state.lease(1_500));
     link.all(at('put', silent));

@@ -1,4 +1,5 @@
 import { BOUNDS } from '@concordat/shared-state';
+import { disposal } from '../swarm/disposal';
 import { TIMEOUT_MS, unlessAborted } from '../swarm/waiting';
 import { type Channel, order, callLimitsOf } from './channel';
 import { leftMs } from './members';
@@ -85,6 +86,8 @@ export class Leases {
       },
       leftMs: () => (checkHeld() ? Math.max(0, lease.endMs - performance.now()) : 0),
       revoke: (options = {}) => this.revoke(lease, options),
+      // A failed revocation must not replace the block's result. The lease is no longer renewed, so it expires.
+      ...disposal(() => this.revoke(lease, {}).catch(() => undefined)),
     };
   }
 

@@ -1,5 +1,6 @@
 import { BOUNDS } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
+import { disposal } from '../swarm/disposal';
 import { isTemporary, UnprovenError } from '../swarm/errors';
 import { SendWindow } from '../swarm/send-window';
 import { pause, PAUSE_MS, timerMs, underAny } from '../swarm/waiting';
@@ -205,6 +206,7 @@ const heldLock = (name: string, fence: number, lease: HeldLease): HeldLock => ({
   },
   leftMs: () => lease.leftMs(),
   release: (options) => lease.revoke(options),
+  ...disposal(() => lease.revoke().catch(() => undefined)),
 });
 
 /** Revokes a waiter's lease and ignores errors. The client no longer renews the lease, so it expires anyway. */

@@ -253,6 +253,33 @@ export class SwarmState {
   }
 
   /**
+   * Acquires a lock as `lock` does, runs `work`, releases the lock, and resolves with the result of `work`.
+   *
+   * @throws The error of `work`, or a {@link StateError} with the code `LEASE_ENDED` if the lock was lost before `work`
+   *   finished. Another holder may then have run at the same time.
+   * @example
+   * ```ts
+   * await swarm.state.withLock('deploy', ({ fence, signal }) => deploy({ fence, signal }), { waitMs: 60_000 });
+   * ```
+   */
+  async withLock<T>(
+    name: string,
+    work: (lock: Pick<HeldLock, 'name' | 'fence' | 'lease' | 'signal' | 'leftMs'>) => T | PromiseLike<T>,
+    options: LockOptions = {},
+  ): Promise<T> {
+    if (typeof work !== 'function') throw invalid('work', 'must be a function: call withLock(name, work, options)');
+    const lock = await this.lock(name, options);
+    try {
+      const result = await work(lock);
+      lock.signal.throwIfAborted();
+      return result;
+    } finally {
+      // A failed release must not replace the outcome of `work`. The lease is no longer renewed, so it expires.
+      await lock.release().catch(() => undefined);
+    }
+  }
+
+  /**
    * Waits until this client wins the election `name`. It works like `lock`, and other clients can read `value` with
    * `holders`.
    */

@@ -1,5 +1,6 @@
 import type { Comparison, Entry, Step, StepResult } from '@concordat/shared-state';
 import type { KeyProof } from './key-proof';
+import type { AsyncDisposal } from '../swarm/disposal';
 
 /** The options that every call accepts. */
 export interface CallOptions {
@@ -89,8 +90,8 @@ export interface WatchOptions extends CallOptions {
   readonly of?: 'keys' | 'locks' | undefined;
 }
 
-/** A lease that the client renews. */
-export interface HeldLease {
+/** A lease that the client renews. `await using` revokes it at the end of the block. */
+export interface HeldLease extends AsyncDisposal {
   /** The lease's id. */
   readonly id: number;
   /** Aborts when the lease is lost or revoked. Its reason is a StateError with the code `LEASE_ENDED`. */
@@ -118,8 +119,8 @@ export interface LockOptions extends CallOptions {
   readonly value?: string | undefined;
 }
 
-/** An acquired lock, a won election, or one permit of a semaphore. */
-export interface HeldLock {
+/** An acquired lock, a won election, or one permit of a semaphore. `await using` releases it at the end of the block. */
+export interface HeldLock extends AsyncDisposal {
   /** The lock's name. */
   readonly name: string;
   /**

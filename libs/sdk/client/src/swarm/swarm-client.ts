@@ -31,6 +31,7 @@ import type { Proofs } from './proofs';
 import type { Trust } from './trust';
 import { UnsignedProposals } from './unsigned-proposals';
 import { pause, TIMEOUT_MS } from './waiting';
+import { Closable } from './disposal';
 
 /** The options of `propose` and `decide`. */
 export interface ProposeOptions {
@@ -95,12 +96,12 @@ const DECIDED_MAX = 4_096;
 const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /**
- * A client of a swarm. Create one with `connect`, and share it within your process.
+ * A client of a swarm. Create one with `connect`, and share it within your process. `await using` closes it.
  *
  * Calls reject with a `RefusedRequest` for a member's error response, with a {@link SwarmError} for other failures, or
  * with the reason of an aborted signal.
  */
-export class SwarmClient {
+export class SwarmClient extends Closable {
   /** The replicated keys, leases and locks (docs/state.md). */
   readonly state: SwarmState;
   /** Single-use approvals for actions (docs/tickets.md). */
@@ -120,6 +121,7 @@ export class SwarmClient {
   private readonly ownBallots: SwarmBallots | undefined;
 
   constructor(private readonly parts: SwarmClientParts) {
+    super();
     const { link, trust } = parts;
     this.unsigned = new UnsignedProposals(link);
     const { signal } = this.closed;
