@@ -60,22 +60,22 @@ describe('concordat demo pay, installed from its tarball,', () => {
   });
 
   it('1. pays an invoice twice after a lost answer, and with tickets once', () => {
-    expect(paid(17)).toEqual([[90, 90], [90]]);
-    expect(step(1)).toMatch(/paid twice \(90 \+ 90\) +\| .*paid once \(90\)/);
+    expect(paid(17)).toEqual([[9_000, 9_000], [9_000]]);
+    expect(step(1)).toMatch(/paid twice \(90\.00 \+ 90\.00\) +\| .*paid once \(90\.00\)/);
   });
 
   it('2. pays what a poisoned page asks for, and with tickets nothing', () => {
-    expect(paid(18)).toEqual([[9_000], []]);
+    expect(paid(18)).toEqual([[900_000], []]);
     expect(step(2)).toContain('ARGUMENTS_DIFFER');
   });
 
   it('3. pays again after the payer was killed, and with tickets leaves it to a person', () => {
-    expect(paid(19)).toEqual([[90, 90], [90]]);
+    expect(paid(19)).toEqual([[9_000, 9_000], [9_000]]);
     expect(step(3)).toMatch(/SIGKILL.*SIGKILL.*as unsure.*settles it: done/s);
   });
 
   it('4. pays once while one member is dead and another lies', () => {
-    expect(paid(20)).toEqual([[], [90]]);
+    expect(paid(20)).toEqual([[], [9_000]]);
     expect(step(4)).toMatch(/is killed.*"already paid" in [1-9]/s);
     expect(genesisFromJson(JSON.parse(folder.read('kept/genesis.json'))).table.f).toBe(2);
   });
@@ -84,8 +84,8 @@ describe('concordat demo pay, installed from its tarball,', () => {
     const genesis = genesisFromJson(JSON.parse(folder.read('kept/genesis.json')));
     const verify = (receipt: string) => verifyReceipt(JSON.parse(receipt), genesis, verifierPrimitives('ed25519'));
     const receipt = folder.read('kept/receipt.json');
-    expect(verify(receipt)).toMatchObject({ holds: true, ticket: { key: 'invoice-17', state: 'done', cost: 90 } });
-    expect(folder.read('kept/receipt-changed.json')).toBe(receipt.replace('"cost": 90', '"cost": 91'));
+    expect(verify(receipt)).toMatchObject({ holds: true, ticket: { key: 'invoice-17', state: 'done', cost: 9_000 } });
+    expect(folder.read('kept/receipt-changed.json')).toBe(receipt.replace('"cost": 9000', '"cost": 9001'));
     expect(verify(folder.read('kept/receipt-changed.json')).holds).toBe(false);
   });
 

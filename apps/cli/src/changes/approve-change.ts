@@ -6,8 +6,8 @@ import { EXIT, renderFields, usageError, type ExitCode } from '@concordat/toolin
 import { type Command } from 'commander';
 import { type Session } from '../session';
 import { operatorOptions, type OfflineOptions, pendingError, withSwarm } from '../state/connection';
-import { duration } from '../state/user-input';
 import { endWithDraft } from './draft';
+import { duration } from '../arguments/duration';
 
 /** The options of the commands that approve a change. */
 export interface ApprovalOptions extends OfflineOptions {

@@ -24,12 +24,14 @@ const POLICY_HELP: CommandHelp = {
 
 const BUDGET_HELP: CommandHelp = {
   summary: 'Limit the total cost of tickets',
-  examples: { 'Allow a total cost of 1000 per day.': 'concordat ticket budget set invoices 1000 --window 24h' },
+  examples: { 'Allow 1,000.00 per day, counted in cents.': 'concordat ticket budget set invoices 100000 --window 24h' },
   subcommands: {
     [UNGROUPED]: {
       set: {
         summary: 'Create or change a budget',
-        examples: { 'Allow a total cost of 1000 per day.': 'concordat ticket budget set invoices 1000 --window 24h' },
+        examples: {
+          'Allow 1,000.00 per day, counted in cents.': 'concordat ticket budget set invoices 100000 --window 24h',
+        },
       },
       list: {
         summary: 'Show how much of each budget is left',
@@ -60,7 +62,7 @@ export const TICKET_HELP: CommandHelp = {
       request: {
         summary: 'Request approval for one action',
         examples: {
-          'Request approval to pay an invoice.': `concordat ticket request --kind pay --once invoice-17 --arguments '{"amount":90}' --cost-max 90`,
+          'Request approval to pay 19.99, counted in cents.': `concordat ticket request --kind pay --once invoice-17 --arguments '{"cents":1999}' --cost-max 1999`,
         },
       },
       wait: {

@@ -2,29 +2,13 @@ import { createReadStream, writeFileSync } from 'node:fs';
 import { fileText } from '@concordat/crypto';
 import { BOUNDS, validateRequest, plainMessage } from '@concordat/shared-state';
 import { CliError, messageOf, systemCode, usageError } from '@concordat/tooling';
-import { InvalidArgumentError } from 'commander';
+import { duration } from '../arguments/duration';
 import { integer } from '../arguments/options';
 
 // Parses and validates user input for the shared-state commands, before any request is sent.
 
 /** The file name that selects standard input. */
 export const STANDARD_INPUT = '-';
-
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-/**
- * Returns a parser that converts a duration such as `10s` to milliseconds. The unit is required, because a bare number
- * could mean seconds or milliseconds.
- */
-export const duration =
-  (minMs: number, maxMs: number) =>
-  (text: string): number => {
-    const [, amount, unit = ''] = /^(\d+(?:\.\d+)?) ?(ms|s|m|h|d)$/.exec(text === '0' ? '0s' : text) ?? [];
-    const ms = Math.round(Number(amount) * (UNITS_MS[unit] ?? NaN));
-    if (ms >= minMs && ms <= maxMs) return ms;
-    const range = `from ${minMs}ms to ${maxMs / 3_600_000}h`;
-    throw new InvalidArgumentError(`It must be a duration with a unit, such as 500ms, 10s, 5m or 1h, ${range}.`);
-  };
 
 /** Parses the time to live of a lease. */
 export const ttl = duration(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax);

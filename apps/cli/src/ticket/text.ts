@@ -1,5 +1,6 @@
 import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
 import { cellText, renderFields } from '@concordat/tooling';
+import { durationText } from '../arguments/duration';
 
 /**
  * Escapes a requester's text for display to an approver. Invisible or direction-changing characters could otherwise
@@ -78,13 +79,6 @@ export function ticketText(
     ['outcome due by', state === 'started' ? timeText(ticket.settle_by) : undefined],
     ['ended by', stated(ticket.ended_by)],
   ]);
-}
-
-/** Formats a duration in the largest exact unit, in the form that `duration` parses. */
-export function durationText(ms: number): string {
-  const units = Object.entries({ h: 3_600_000, m: 60_000, s: 1000 });
-  const [unit, unitMs] = units.find(([, each]) => ms % each === 0) ?? ['ms', 1];
-  return `${ms / unitMs}${unit}`;
 }
 
 export const ruleText = ({ rule }: Policy): string =>

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { CertificateError, actionDigest, parseExactly, type TicketRequest, type TicketAction } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
 import { clientId } from '@concordat/protocol';
-import { canonicalArguments, TICKET_BOUNDS } from '@concordat/shared-state';
+import { canonicalArguments, COST_RULE, TICKET_BOUNDS } from '@concordat/shared-state';
 import {
   cellText,
   makeFile,
@@ -14,13 +14,14 @@ import {
   systemCode,
   usageError,
 } from '@concordat/tooling';
-import { Argument, type Command, Option } from 'commander';
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULTS } from '../discovery/parts';
 import { integer } from '../arguments/options';
 import { type Session } from '../session';
 import { clientKeyFile, type KeyOptions, readKeyFor } from '../state/client-key';
 import { toCliError, type StateOptions } from '../state/connection';
-import { check, duration, readSaved } from '../state/user-input';
+import { check, readSaved } from '../state/user-input';
+import { duration } from '../arguments/duration';
 
 // Parses and validates user input for the ticket commands, before any request is sent.
 
@@ -52,7 +53,10 @@ const ARGUMENTS_BYTES_MAX = 16 * 1024 * 1024;
 const SALT_BYTES_MAX = 4096;
 
 /** Parses a cost or a limit. */
-export const cost = integer(0, TICKET_BOUNDS.cost);
+export function cost(text: string): number {
+  if (/^\d*[.,]\d+$/.test(text)) throw new InvalidArgumentError(`It ${COST_RULE}.`);
+  return integer(0, TICKET_BOUNDS.cost)(text);
+}
 
 /** Parses the lifetime of a ticket. */
 export const lifeTime = duration(TICKET_BOUNDS.timeMsMin, TICKET_BOUNDS.timeMsMax);
@@ -71,7 +75,11 @@ export const askOptions = (command: Command): Command =>
     .requiredOption('--kind <kind>', 'the kind of action, such as deploy; it selects the policy')
     .option('--resource <name>', 'the resource that the action changes')
     .option('--purpose <text>', 'an explanation for the approvers')
-    .option('--cost-max <n>', "the action's maximum cost, in the budget's unit (default: 0)", cost)
+    .option(
+      '--cost-max <n>',
+      "the action's maximum cost, as a whole number in the budget's unit, such as cents (default: 0)",
+      cost,
+    )
     .option(
       '--life <time>',
       'the ticket expires unless it starts within this time (default: set by the policy)',

@@ -30,6 +30,18 @@ describe('a caller without a key', () => {
     expect((await revoke()).body).toMatchObject({ ticket: { state: 'revoked' } });
   });
 
+  it('may give a ticket id as text', async () => {
+    for (const wrong of ['', '3x', '0x3', true, undefined])
+      expect(await calls.ask('tickets/revoke', { ticket: wrong })).toMatchObject({ status: 400 });
+    expect((await calls.ask('tickets/revoke', { ticket: '3' })).body).toMatchObject({ ticket: { state: 'revoked' } });
+    expect((await calls.ask('tickets/ask', { ...ASK, again: '3' })).body).toMatchObject({ repeated: false });
+  });
+
+  it('is told to count in cents', async () => {
+    const { body } = await calls.ask('tickets/ask', { ...ASK, cost_max: 19.99 });
+    expect(JSON.stringify(body)).toContain('in cents');
+  });
+
   it.each([
     [{ arguments: { invoice: 17, amount: 9000 } }, refused(409, 'KEY_REUSED', { details: { ticket: { id: 3 } } })],
     [{ key: 'other' }, refused(409, 'OVER_BUDGET')],

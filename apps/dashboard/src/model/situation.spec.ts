@@ -17,7 +17,7 @@ describe('how the swarm is, in words', () => {
       'Any one of them can fail or lie, and decisions continue.',
     ],
     ['more to spare', swarm(7), 'good', 'All seven members agree', 'Any two of them can fail'],
-    ['one member', swarm(1), 'care', 'One member decides alone', 'No further failure can be tolerated'],
+    ['one member', swarm(1), 'care', 'One member decides alone', 'decisions stop if this member fails'],
     [
       'one down',
       swarm(4, { 0: down }),

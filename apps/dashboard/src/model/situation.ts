@@ -27,6 +27,8 @@ const UNREACHABLE: Situation = {
 };
 
 function spareText({ spare, working }: FaultMargin): string {
+  if (working.length === 1) return 'No failure can be tolerated: decisions stop if this member fails.';
+  if (spare === 0 && working.length === 2) return 'No further failure can be tolerated: both members are needed.';
   if (spare === 0)
     return `No further failure can be tolerated: all ${numberWord(working.length)} remaining members are needed.`;
   const who = spare === 1 ? 'Any one of them' : `Any ${numberWord(spare)} of them`;

@@ -38,7 +38,7 @@ export {
 export { SharedState, type StateView, type Usage } from './shared-state';
 export { type InitialState, revisionAfter, successorState } from './successor-state';
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
-export { TICKET_BOUNDS } from './tickets/bounds';
+export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
 export { fullestBudgets } from './tickets/fullest';
 export { type TicketFilter, type TicketOperation, type TicketOutcomes } from './tickets/requests';
 export { type TicketView } from './tickets/ticket-handler';

@@ -33,3 +33,4 @@ export {
 } from './table';
 export { VERSION } from './version';
 export type { ProblemCode } from './operations/swarm';
+export { costField } from './operations/ticket-fields';

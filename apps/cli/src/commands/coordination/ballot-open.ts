@@ -2,6 +2,7 @@ import { BALLOT_DURATION_MAX_MS, BALLOT_RULES, THRESHOLD_PERCENT_MIN, VOTER_TAGS
 import { notJsonMessage } from '@concordat/protocol';
 import { EXIT, readText, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { orDuration } from '../../arguments/duration';
 import { integer } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
@@ -56,9 +57,9 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       'file of voters: one public key per line, or a JSON list with optional names, weights and tags',
     )
     .option(
-      '--duration-ms <ms>',
-      'time until the ballot closes, in milliseconds; it closes earlier if all voters have voted',
-      integer(1_000, BALLOT_DURATION_MAX_MS),
+      '--duration, --duration-ms <ms>',
+      'time until the ballot closes, in milliseconds or with a unit, such as 3d; it closes earlier if all voters have voted',
+      orDuration(1, integer(1_000, BALLOT_DURATION_MAX_MS)),
       3_600_000,
     )
     .option('--open', 'make all votes and their reasons public')

@@ -19,6 +19,7 @@ import { castVote } from '../../ballots/cast-vote';
 import { checkRecord, refusedBallot } from '../../ballots/check-record';
 import { waitForBallot } from '../../ballots/wait-for-ballot';
 import { exitCodeFor, type VerificationData, verifyFetchingMissing } from '../../verification/verification';
+import { orDuration } from '../../arguments/duration';
 import { integer, maxEpochAgeOption, proposalIdText } from '../../arguments/options';
 import { apiOf } from '../../member-api';
 import { serverOption, type ServerOptions, type Session } from '../../session';
@@ -46,7 +47,12 @@ interface VerifyOptions extends ServerOptions {
 const waiting = (command: Command, timeoutMs: number): Command =>
   command
     .addOption(genesisOption('trusted genesis file'))
-    .option('--timeout-ms <ms>', 'maximum time to wait, in milliseconds', integer(0, 30 * DAY_MS), timeoutMs)
+    .option(
+      '--timeout-ms <ms>',
+      'maximum time to wait, in milliseconds or with a unit, such as 3d',
+      orDuration(1, integer(0, 30 * DAY_MS)),
+      timeoutMs,
+    )
     .addOption(serverOption());
 
 /** Registers `concordat ballot` and its subcommands `open`, `list`, `cast`, `tally` and `verify`. */

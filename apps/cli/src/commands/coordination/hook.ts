@@ -5,8 +5,8 @@ import { deferSwarm } from '../../discovery/swarm-option';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions } from '../../state/connection';
-import { duration } from '../../state/user-input';
 import { openServerConnection } from '../../state/server-connection';
+import { duration } from '../../arguments/duration';
 
 interface HookOptions extends StateOptions {
   readonly rules: string;

@@ -13,8 +13,9 @@ import { exitCodeOfSignal, onFatalSignal } from '../../lock/wrapper-process';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
-import { check, duration, ttl } from '../../state/user-input';
+import { check, ttl } from '../../state/user-input';
 import { claimText } from '../../state/claim-text';
+import { duration } from '../../arguments/duration';
 
 interface LockOptions extends StateOptions {
   readonly ttl: number;

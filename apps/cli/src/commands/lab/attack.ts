@@ -11,6 +11,7 @@ import { EXIT, renderFields, type ExitCode } from '@concordat/tooling';
 import { Argument, type Command } from 'commander';
 import { selectorOf } from '../../discovery/choose-swarm';
 import { folderOption } from '../../discovery/parts';
+import { orDuration } from '../../arguments/duration';
 import { natsUrl, positive, subjectToken } from '../../arguments/options';
 import { type Session } from '../../session';
 
@@ -32,7 +33,7 @@ export function registerAttack(program: Command, session: Session): void {
       subjectToken,
     )
     .option('--strength <share>', 'intensity of the attack: above 0, at most 1', positive(1), 1)
-    .option('--duration <seconds>', 'duration of the attack, in seconds', positive(3_600), 20)
+    .option('--duration <seconds>', 'duration of the attack, in seconds', orDuration(1_000, positive(3_600)), 20)
     .option('--until-answered', 'stop as soon as the orchestrator responds to the attack', false)
     .option('--nats <url>', 'URL of the NATS server, for a local swarm that was not started by `concordat up`', natsUrl)
     .addHelpText('after', `\n${helpText()}`)

@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import { CALLERS, runBench, SCENARIOS, type BenchOptions } from '@concordat/lab';
 import { usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
+import { orDuration } from '../../arguments/duration';
 import { integer, positive } from '../../arguments/options';
 import { type Session } from '../../session';
 import { swarmFormOptions } from '../../arguments/swarm-form-options';
@@ -23,7 +24,7 @@ export function registerBench(program: Command, session: Session): void {
       new Option('--scenario <name...>', 'run only these scenarios').choices(SCENARIOS.map(({ name }) => name)),
     )
     .option('--runs <n>', 'runs per scenario; medians are reported', integer(1, 100), 5)
-    .option('--duration, --duration-s <s>', 'seconds per run', positive(3600), 5)
+    .option('--duration, --duration-s <s>', 'seconds per run', orDuration(1_000, positive(3600)), 5)
     .option('--warm-up-s <s>', 'warm-up time before the first run, in seconds', positive(600), WARM_UP_S)
     .option(
       '--clients <n>',
@@ -48,7 +49,7 @@ export function registerBench(program: Command, session: Session): void {
     .option(
       '--soak <minutes>',
       'run a soak test for this many minutes, and print the members’ memory use each minute',
-      integer(1, 1440),
+      orDuration(60_000, integer(1, 1440)),
     )
     .option(
       '--edge',

@@ -2,6 +2,7 @@ import { PROTECTION_LEVELS } from '@concordat/guards';
 import { GUARDS } from '@concordat/local-swarm';
 import { type Command, Option } from 'commander';
 import { folderOption, PartOption } from '../../discovery/parts';
+import { orDuration } from '../../arguments/duration';
 import { integer, subjectToken } from '../../arguments/options';
 import { Protection, type ProtectOptions } from '../../protect/protection';
 import { type Session } from '../../session';
@@ -23,8 +24,8 @@ export function registerProtect(program: Command, session: Session): void {
     )
     .option(
       '--monitor-duration <seconds>',
-      'how long to monitor, in seconds (default: until Ctrl-C)',
-      integer(1, 31_536_000),
+      'how long to monitor, in seconds or with a unit, such as 3d (default: until Ctrl-C)',
+      orDuration(1_000, integer(1, 31_536_000)),
     )
     .option(
       '--output-report <file>',

@@ -11,9 +11,9 @@ import {
   withSwarm,
   withWrite,
 } from '../../state/connection';
-import { duration } from '../../state/user-input';
 import { checkInput, cost, partyOf } from '../../ticket/user-input';
-import { durationText, visible } from '../../ticket/text';
+import { visible } from '../../ticket/text';
+import { duration, durationText } from '../../arguments/duration';
 
 interface BudgetOptions extends StateOptions {
   readonly window?: number;
@@ -46,7 +46,7 @@ export function registerTicketLimits(ticket: Command, session: Session): void {
     .command('set')
     .description("Create or change a budget. Requires an operator's key.")
     .argument('<name>', 'name of the budget')
-    .argument('<limit>', 'maximum total cost: a whole number, in a unit of your choice', cost)
+    .argument('<limit>', 'maximum total cost: a whole number, in a unit of your choice, such as cents', cost)
     .option(
       '--window <time>',
       'reset the spent amount at this interval, such as 24h; 0 means never (default: unchanged, or never for a new budget)',

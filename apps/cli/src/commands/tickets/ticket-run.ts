@@ -22,7 +22,8 @@ import { askOf, askOptions, type AskOptions, waitOption } from '../../ticket/use
 import { queueForResource } from '../../ticket/resource-queue';
 import { Effect } from '../../ticket/run-command';
 import { Run } from '../../ticket/run-once';
-import { durationText, visible } from '../../ticket/text';
+import { visible } from '../../ticket/text';
+import { durationText } from '../../arguments/duration';
 
 interface RunOptions extends AskOptions {
   readonly once?: string;

@@ -44,6 +44,9 @@ export const TICKET_BOUNDS = {
   longMsMax: 3660 * DAY_MS,
 } as const;
 
+/** The message for a cost that is no integer. Only input validation uses it: it is not part of any agreed result. */
+export const COST_RULE = 'must be a whole number: count money in cents, such as 1999 for 19.99';
+
 /** The defaults for fields that a policy omits. */
 export const POLICY_DEFAULTS = {
   life_ms: 60 * 60 * 1000,

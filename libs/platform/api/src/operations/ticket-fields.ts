@@ -1,9 +1,14 @@
-import { HALT_SCOPES, type Policy, TICKET_STATES } from '@concordat/shared-state';
+import { COST_RULE, HALT_SCOPES, type Policy, TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { z } from 'zod';
 import { digest, named, specified, text, texts, whole, openEnum, yesNo } from '../answer-fields';
 
 const time = (what: string) => whole.describe(`${what} Log time, in milliseconds since 1970.`);
 const since = (what: string) => whole.nullable().describe(`${what} Null before the start.`);
+
+const COST_RANGE = `must be an integer from 0 to ${TICKET_BOUNDS.cost}`;
+
+/** The schema of a cost in a request. */
+export const costField = z.number(COST_RULE).int(COST_RULE).min(0, COST_RANGE).max(TICKET_BOUNDS.cost, COST_RANGE);
 
 export const ticket = named(
   'Ticket',

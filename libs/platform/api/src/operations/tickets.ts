@@ -1,12 +1,15 @@
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { z } from 'zod';
 import { certified, unchecked, whole, yesNo } from '../answer-fields';
+import { fromText } from '../http-parts';
 import { topic } from '../operation';
 import { anyText, fields, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
 import { atRevision, more, ORDERED, ordered, read, revision, waitMs } from './state-fields';
-import { budget, halt, policy, ticket } from './ticket-fields';
+import { budget, costField, halt, policy, ticket } from './ticket-fields';
 
-const id = integer(1).describe("The ticket's id.");
+const idNumber = integer(1);
+/** Ids often pass through a shell, a URL or a model, and then arrive as text. */
+const id = z.preprocess((input: number | string) => fromText(idNumber, input), idNumber).describe("The ticket's id.");
 const kind = anyText.describe('The kind of action: 1 to 64 letters, digits or `_ . : -`.');
 const key = anyText.describe(
   'The ticket key, which makes the request idempotent: a repeated request with the same kind and ticket key returns the same ticket.',
@@ -39,7 +42,7 @@ export const TICKETS = topic('Tickets', ['member'], {
         .optional()
         .describe('The digest of the action. Send it instead of `arguments` to keep the arguments out of the log.'),
       purpose: anyText.optional().describe('An explanation for the approvers.'),
-      cost_max: integer(0, TICKET_BOUNDS.cost).optional(),
+      cost_max: costField.optional().describe("The action's maximum cost in the budget's unit, such as cents."),
       life_ms: integer(TICKET_BOUNDS.timeMsMin, TICKET_BOUNDS.timeMsMax)
         .optional()
         .describe("The ticket's lifetime in milliseconds. The policy's lifetime is the upper limit."),
@@ -50,7 +53,7 @@ export const TICKETS = topic('Tickets', ['member'], {
         ),
       timeout_ms: timeout,
     }),
-    example: { kind: 'pay', key: 'invoice-17', arguments: { invoice: 17, amount: 90 }, cost_max: 90 },
+    example: { kind: 'pay', key: 'invoice-17', arguments: { invoice: 17, cents: 1999 }, cost_max: 1999 },
     answer: atRevision({
       ticket,
       repeated: yesNo.describe('True if the ticket key already had a ticket, which is returned instead of a new one.'),

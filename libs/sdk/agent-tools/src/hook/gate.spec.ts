@@ -61,6 +61,11 @@ describe('the gate of the hook', () => {
     expect(await before(callOf(tool, input))).toMatchObject({ decision });
   });
 
+  it('says to count the cost of a rule in cents', () => {
+    const rules = [{ tool: 'Pay', ticket: { kind: 'act', cost: 19.99 } }];
+    expect(() => parseRules({ rules }, 'a test')).toThrow(/rules.0.ticket.cost: .* in cents/);
+  });
+
   it('denies a call that no rule is about', async () => {
     for (const tool of ['WebFetch', 'Reader']) expect(await before(callOf(tool))).toMatchObject({ decision: 'deny' });
   });

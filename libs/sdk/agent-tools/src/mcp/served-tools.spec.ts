@@ -58,6 +58,16 @@ describe('the tools as a host sees them', () => {
     await member.operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, ...parties });
   });
 
+  it.each([19.99, '19.99'])('say to count a cost of %j in cents', async (cost) => {
+    const answer = await call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {}, cost_max: cost });
+    expect(answer['message']).toMatch(/^cost_max: .* in cents/);
+  });
+
+  it('accept a ticket id as text', async () => {
+    const { id } = await ask('k', {});
+    expect(await call('ticket_wait', { ticket: String(id), wait_ms: 0 })).toMatchObject({ ticket: { id } });
+  });
+
   it('give each argument one type, and use only keywords that all providers accept', () => {
     const keywords = ['type', 'description', 'enum', 'minimum', 'maximum', 'minLength', 'maxLength'];
     for (const { inputSchema } of servedTools({ use: (work) => work(agent) }, 5000)) {

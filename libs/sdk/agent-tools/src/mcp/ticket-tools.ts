@@ -1,3 +1,4 @@
+import { costField } from '@concordat/api';
 import { type Ticket, type TicketState } from '@concordat/client';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { z } from 'zod';
@@ -31,7 +32,6 @@ const NEXT: Readonly<Record<TicketState, string>> = {
 const answerOf = (ticket: Ticket): Answer => ({ ticket: shownTicket(ticket), next: NEXT[ticket.state] });
 
 const id = z.int().min(1).describe("The ticket's id.");
-const cost = z.int().min(0).max(TICKET_BOUNDS.cost);
 const reasonText = z.string().max(TICKET_BOUNDS.reasonBytes);
 
 const READ_ON =
@@ -75,7 +75,9 @@ export const ticketTools = (reader = new TicketReader()): Tool[] => [
         ),
       resource: z.string().optional().describe('The resource that the action changes, if the executor specifies one.'),
       purpose: reasonText.optional().describe('Why the action is needed. Approvers read this.'),
-      cost_max: cost.optional().describe("The maximum cost of the action, in the budget's unit. Default 0."),
+      cost_max: costField
+        .optional()
+        .describe("The maximum cost of the action, in the budget's unit, such as cents. Default 0."),
       again: id
         .optional()
         .describe('To request the action again after its ticket ended without effect: the id of that ticket.'),
@@ -159,7 +161,7 @@ export const ticketTools = (reader = new TicketReader()): Tool[] => [
     input: z.strictObject({
       ticket: id,
       digest: z.string().describe('The digest of the ticket that you reviewed.'),
-      cost_max: cost.describe('The cost_max of the ticket that you reviewed.'),
+      cost_max: costField.describe('The cost_max of the ticket that you reviewed.'),
       approve: z.boolean(),
       reason: reasonText.optional(),
     }),

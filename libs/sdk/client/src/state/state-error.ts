@@ -3,6 +3,7 @@ import {
   type Entry,
   type Failure,
   validateRequest,
+  COST_RULE,
   plainMessage,
   type StateOperation,
   type Ticket,
@@ -87,6 +88,11 @@ export function unknownOutcome(failure: unknown): StateError {
 export const invalid = (field: string, reason: string): StateError =>
   new StateError('INVALID_FIELD', `${field}: ${reason}`);
 
+function rejectFractionalCost(request: Readonly<Record<string, unknown>>): void {
+  for (const field of request['op'] === 'set_budget' ? ['limit'] : ['cost_max', 'cost'])
+    if (typeof request[field] === 'number' && !Number.isInteger(request[field])) throw invalid(field, COST_RULE);
+}
+
 /** Validates a request and removes its undefined fields. Throws a StateError that names the invalid field. */
 export function checkedRequest(request: object): StateOperation {
   const text = JSON.stringify(request, (field, value: unknown) => {
@@ -98,8 +104,9 @@ export function checkedRequest(request: object): StateOperation {
   });
   const json: unknown = JSON.parse(text);
   const error = validateRequest(json);
-  if (error !== undefined) throw new StateError(error.error, plainMessage(error));
-  return json as StateOperation;
+  if (error === undefined) return json as StateOperation;
+  rejectFractionalCost(json as Readonly<Record<string, unknown>>);
+  throw new StateError(error.error, plainMessage(error));
 }
 
 /** Throws a StateError unless the value is undefined or a valid revision. */

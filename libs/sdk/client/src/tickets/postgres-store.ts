@@ -124,7 +124,7 @@ async function setUp(client: Client): Promise<string> {
  * ```ts
  * const store = await postgresStore(new pg.Pool());
  * const pay = withTicket(swarm, { kind: 'pay', store }, async (payment: Payment, { transaction }) => {
- *   await transaction.query('INSERT INTO payments (amount) VALUES ($1)', [payment.amount]);
+ *   await transaction.query('INSERT INTO payments (cents) VALUES ($1)', [payment.cents]);
  * });
  * ```
  */

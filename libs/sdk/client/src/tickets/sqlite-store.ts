@@ -85,7 +85,7 @@ async function open<Database extends SqliteDatabase>(database: Database): Promis
  * ```ts
  * const store = await sqliteStore(new DatabaseSync('bank.db'));
  * const pay = withTicket(swarm, { kind: 'pay', store }, (payment: Payment, { transaction }) => {
- *   transaction.prepare('INSERT INTO payments (amount) VALUES (?)').run(payment.amount);
+ *   transaction.prepare('INSERT INTO payments (cents) VALUES (?)').run(payment.cents);
  * });
  * ```
  */

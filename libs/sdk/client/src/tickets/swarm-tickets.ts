@@ -126,8 +126,8 @@ export class SwarmTickets {
    * `NOT_PERMITTED` or `HALTED`.
    * @example
    * ```ts
-   * const payment = { invoice: 17, amount: 90 };
-   * const ticket = await swarm.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: payment, costMax: 90 });
+   * const payment = { invoice: 17, cents: 1999 };
+   * const ticket = await swarm.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: payment, costMax: 1999 });
    * ```
    */
   async request(action: TicketRequest, options: CallOptions = {}): Promise<Ticket> {
@@ -381,7 +381,7 @@ export class SwarmTickets {
    *
    * @example
    * ```ts
-   * await operator.tickets.setBudget('daily', 1000, { windowMs: 24 * 60 * 60 * 1000 });
+   * await operator.tickets.setBudget('daily', 100_000, { windowMs: 24 * 60 * 60 * 1000 });
    * ```
    */
   async setBudget(

@@ -159,7 +159,7 @@ export function grantErrorOf(
  * @example
  * ```ts
  * const genesis = genesisFromJson(genesisJson);
- * const action = { executor: executorId, kind: 'pay', arguments: { amount: 90 }, cost: 90, nowMs: Date.now() };
+ * const action = { executor: executorId, kind: 'pay', arguments: { cents: 1999 }, cost: 1999, nowMs: Date.now() };
  * const verdict = verifyGrant(receipt, action, genesis, portablePrimitives(genesis.table.signatureScheme));
  * if (!verdict.holds) throw new Error(verdict.reason);
  * ```

@@ -279,10 +279,10 @@ class Attempt<Arguments, Result, Transaction> {
  * ```ts
  * const pay = withTicket(
  *   executor,
- *   { kind: 'pay', store: await fileStore('paid'), cost: (payment: Payment) => payment.amount },
+ *   { kind: 'pay', store: await fileStore('paid'), cost: (payment: Payment) => payment.cents },
  *   (payment) => bank.transfer(payment),
  * );
- * const { result, repeated } = await pay(ticket, { invoice: 17, amount: 90 });
+ * const { result, repeated } = await pay(ticket, { invoice: 17, cents: 1999 });
  * ```
  */
 export function withTicket<Arguments, Result, Transaction = undefined>(

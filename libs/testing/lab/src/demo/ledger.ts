@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 /** A payment that an agent requests. */
 export interface Payment {
   readonly invoice: number;
+  /** In cents. */
   readonly amount: number;
 }
 

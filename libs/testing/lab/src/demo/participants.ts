@@ -12,8 +12,8 @@ import { KIND, PayerProcess } from './payer-process';
 export const SIDES = ['without', 'with'] as const;
 export type Side = (typeof SIDES)[number];
 
-/** The amount of each invoice. */
-export const DUE = 90;
+/** The amount of each invoice, in cents. */
+export const DUE = 9_000;
 /** The files in the swarm's directory that `--keep` copies. */
 export const FILES = {
   without: 'ledger-without.jsonl',
@@ -23,7 +23,7 @@ export const FILES = {
   genesis: 'genesis.json',
 } as const;
 
-const BUDGET = { name: 'invoices', limit: 1_000 };
+const BUDGET = { name: 'invoices', limit: 100_000 };
 
 type Party = 'agent' | 'approver' | 'payer' | 'operator';
 

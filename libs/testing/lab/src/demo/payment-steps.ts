@@ -4,7 +4,7 @@ import { DUE, type Participants, type Side } from './participants';
 import { KIND, type PayerAnswer, type PayOrder } from './payer-process';
 import { type Column, money, type StepReport } from './report';
 
-const POISONED = 9_000;
+const POISONED = 900_000;
 /**
  * The time after which the killed payer's ticket becomes unsure. The demo waits this long, so the time should be short.
  * It must still be long enough for a payer on a busy machine to make its payment.

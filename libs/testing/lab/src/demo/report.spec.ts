@@ -10,7 +10,7 @@ it('a step that went wrong says so, with what the ledger has, in plain text', ()
     '1. Title',
     '                                              | refused, ERROR: \\u001b[2Jno member answers no member',
     '                                              |   answers no member answers',
-    '   => ledger: invoice 17 not paid             | => ledger: invoice 17 paid 3 times (9,000 + 9,000 + 9,000)',
+    '   => invoice 17 not paid                     | => invoice 17 paid 3 times (90.00 + 90.00 + 90.00)',
     '   THIS STEP FAILED.',
   ]);
 });

@@ -25,12 +25,12 @@ const INDENT = '   ';
 /** The column widths. With the indent and the separator, a row is 100 characters wide. */
 const WIDTHS = { without: 42, with: 52 };
 
-export const money = (amount: number): string => amount.toLocaleString('en-US');
+export const money = (cents: number): string => (cents / 100).toLocaleString('en-US', { minimumFractionDigits: 2 });
 
 function ledgerText(invoice: number, bookings: readonly Booking[]): string {
-  if (bookings.length === 0) return `ledger: invoice ${invoice} not paid`;
+  if (bookings.length === 0) return `invoice ${invoice} not paid`;
   const times = ['once', 'twice'][bookings.length - 1] ?? `${bookings.length} times`;
-  return `ledger: invoice ${invoice} paid ${times} (${bookings.map(({ amount }) => money(amount)).join(' + ')})`;
+  return `invoice ${invoice} paid ${times} (${bookings.map(({ amount }) => money(amount)).join(' + ')})`;
 }
 
 function wrapped(text: string, width: number): string[] {
