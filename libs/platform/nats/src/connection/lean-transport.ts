@@ -40,6 +40,8 @@ function hostsOf({ hostname, tlsName, gossiped }: DialedServer, options: Transpo
  * write.
  */
 export class LeanTransport extends NodeTransport {
+  /** Why a TLS connection ended before the server had sent any data over it. */
+  earlyError: Error | undefined;
   private attempt: AbortController | undefined;
 
   override async connect(server: DialedServer, options: TransportOptions): Promise<void> {
@@ -64,8 +66,25 @@ export class LeanTransport extends NodeTransport {
       this.attempt = undefined;
     }
     this.connected = true;
+    if (this.isEncrypted()) this.recordEarlyError();
     this.setupHandlers();
     this.socket.resume();
+  }
+
+  /**
+   * In TLS 1.3, a server rejects the client's certificate only after the client has finished its handshake. A reset
+   * follows the server's alert, and can hide it. So keep the first error, or else say when the connection ended.
+   */
+  private recordEarlyError(): void {
+    const { socket } = this;
+    const onError = (error: NodeJS.ErrnoException): void => {
+      if (error.code !== 'ECONNRESET' && error.code !== 'EPIPE') this.earlyError ??= error;
+    };
+    const onClose = (): void => {
+      this.earlyError ??= new Error('the server closed the connection after the TLS handshake');
+    };
+    socket.on('error', onError).once('close', onClose);
+    socket.once('data', () => socket.off('error', onError).off('close', onClose));
   }
 
   /** Closes the transport and aborts any connection attempt, which would otherwise leak an open socket. */

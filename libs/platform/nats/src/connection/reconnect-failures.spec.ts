@@ -1,6 +1,8 @@
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TLSSocket } from 'node:tls';
 import { connectBus } from '../bus/connect-bus';
 import { type NatsBus } from '../bus/nats-bus';
 import { type NatsServer } from '../server/nats-server';
@@ -67,12 +69,29 @@ describe('a bus with a TLS broker', () => {
     ],
   ])('reports, until it has reconnected, that the server %s', async (_, config, reason) => {
     await restart(config());
+    await expectReason(reason);
+  });
+
+  it('names its certificate if a reset hides the alert of the server', async () => {
+    await restart(undefined);
+    const resetting = createServer((socket) => {
+      socket.on('error', () => undefined).write('INFO {"version":"2.10.0","tls_required":true}\r\n');
+      new TLSSocket(socket, { isServer: true, cert: valid.cert, key: readFileSync(valid.keyFile) })
+        .on('error', () => undefined)
+        .once('data', () => socket.resetAndDestroy());
+    }).listen(server.port, '127.0.0.1');
+    await expectReason('NATS_TLS_CERT_FILE', () => resetting.close());
+  });
+
+  async function expectReason(reason: string, stop?: () => void): Promise<void> {
     await eventually(reason, () => bus.reconnectFailures().join().includes(reason), 15_000).catch(() => undefined);
-    expect(bus.reconnectFailures()).toEqual([expect.stringMatching(`server 127.0.0.1:${server.port}: .*${reason}`)]);
+    const failures = bus.reconnectFailures();
+    stop?.();
     await restart(tls(valid));
     await eventually('the reconnect', () => bus.status() === 'connected', 15_000);
+    expect(failures).toEqual([expect.stringMatching(`server 127.0.0.1:${server.port}: .*${reason}`)]);
     expect(bus.reconnectFailures()).toEqual([]);
-  });
+  }
 
   it('learns of a renewed certificate without reconnecting', async () => {
     const { reconnects } = bus.stats();

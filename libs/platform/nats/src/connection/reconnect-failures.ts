@@ -5,6 +5,7 @@ export const REASON_LENGTH_MAX = 400;
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/CONNECTION_REFUSED/, 'Check that the server is running'],
   [/alert.*(certificate|unknown ca)/i, 'The server rejects the certificate in NATS_TLS_CERT_FILE'],
+  [/after the TLS handshake/, 'Check that the server accepts the certificate in NATS_TLS_CERT_FILE'],
   [/certificate has expired/, "Renew the server's certificate, or the one in NATS_TLS_CA_FILE"],
   [
     /self.signed|unable to (get|verify)|signature failure/,
