@@ -60,7 +60,7 @@ function* specsBelow(folder) {
 function runsOf(part) {
   const plan = planTests([...specsBelow(ROOT)].sort(), (spec) => readFileSync(join(ROOT, spec), 'utf8'));
   const kinds = Object.entries(plan[part]).filter(([kind]) => SPECS[kind].isPossible?.() ?? true);
-  const place = ([kind]) => (kind === 'pure' ? -2 : ['schedules', 'e2e'].indexOf(kind));
+  const place = ([kind]) => (kind === 'pure' && part === 'quick' ? -2 : ['pure', 'schedules', 'e2e'].indexOf(kind));
   kinds.sort((a, b) => place(a) - place(b));
   return [...kinds.map(([kind, specs]) => ({ name: kind, run: runSpecs, specs, ...SPECS[kind] })), ...OTHERS[part]];
 }

@@ -45,8 +45,8 @@ export const LONG_UNITS = [
 ];
 
 /**
- * The projects whose tests are all synchronous, and so cannot time out. The quick test runs their specs in the
- * background, as the kind `pure`, with the CPU time that the other specs leave idle.
+ * The projects whose tests are all synchronous, and so cannot time out. Their specs run in the background,
+ * as the kind `pure`, with the CPU time that the other specs leave idle.
  */
 const PURE = /^libs\/(core\/(?!replica-host\/)|features\/|testing\/simulator\/)/;
 
@@ -87,8 +87,9 @@ export function planTests(specs, read) {
     const kind = KINDS.find(({ folder }) => folder.test(spec))?.kind;
     if (kind === undefined) throw new Error(`no part of the tests runs ${spec}: its directory is not in the test plan`);
     const isQuick = kind === 'unit' ? !LONG_UNITS.includes(spec) : QUICK_END_TO_END.includes(spec);
-    if (isQuick) (plan.quick[PURE.test(spec) ? 'pure' : kind] ??= []).push(spec);
-    if (!isQuick || read(spec).includes(QUICK)) (plan.longer[kind] ??= []).push(spec);
+    const run = PURE.test(spec) ? 'pure' : kind;
+    if (isQuick) (plan.quick[run] ??= []).push(spec);
+    if (!isQuick || read(spec).includes(QUICK)) (plan.longer[run] ??= []).push(spec);
   }
   return plan;
 }

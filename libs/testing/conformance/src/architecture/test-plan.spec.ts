@@ -18,7 +18,8 @@ describe('which tests run when', () => {
     ]);
     expect(quick).toEqual({ unit: ['libs/platform/new/src/a/b.spec.ts'], e2e: NAMED.slice(0, 4) });
     expect(longer).toEqual({
-      unit: LONG_UNITS,
+      pure: LONG_UNITS.filter((spec) => /core|features|simulator/.test(spec)),
+      unit: LONG_UNITS.filter((spec) => !/core|features|simulator/.test(spec)),
       e2e: ['e2e/src/new.spec.ts'],
       browser: ['e2e/browser/new.spec.ts'],
     });
