@@ -16,6 +16,10 @@ interface Payment {
   readonly amount: number;
 }
 
+const MIB = 1024 * 1024;
+/** Exactly 1 MiB as JSON, with many escapes, and with multi-byte characters that cross the ends of parts. */
+const LARGEST = Array.from({ length: 45_590 }, (_, line) => `${10_000 + line}"\\😀€\u0001.`).join('') + 'last';
+
 describe('tickets of a running swarm', () => {
   let swarm: Swarm;
   const clients: SwarmClient[] = [];
@@ -33,12 +37,14 @@ describe('tickets of a running swarm', () => {
     return client;
   }
 
-  it.each<[string, () => Partial<ConnectOptions>]>([
+  const WAYS: [string, () => Partial<ConnectOptions>][] = [
     ['http', () => ({})],
     ['nats', () => ({ servers: swarm.nats.url })],
     ['http-keyless', () => ({ genesis: undefined })],
     ['nats-keyless', () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined })],
-  ])('pay once, and lapse when nobody votes: %s', async (kind, options) => {
+  ];
+
+  it.each(WAYS)('pay once, and lapse when nobody votes: %s', async (kind, options) => {
     const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
     const [agent, approver, payer] = [await clientOf(options()), await clientOf(), await clientOf()];
     await operator.tickets.setBudget(kind, 1000);
@@ -75,5 +81,32 @@ describe('tickets of a running swarm', () => {
     const unheard = await agent.tickets.request({ ...ask, key: 'invoice-18', lifeMs: 500 });
     expect((await agent.tickets.wait(unheard.id)).state).toBe('lapsed');
     expect((await agent.tickets.list({ kind })).tickets.map(({ state }) => state)).toEqual(['lapsed', 'done']);
+  });
+
+  it.each(WAYS)('store arguments of 1 MiB, and refuse one more byte: %s', async (key, options) => {
+    const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
+    const { tickets } = await clientOf(options());
+    const kind = 'write';
+    await operator.tickets.setPolicy({
+      name: kind,
+      kinds: [kind],
+      requesters: 'anybody',
+      rule: 0,
+      executors: [operator.tickets.id ?? ''],
+    });
+    const ticket = await tickets.request({ kind, key, arguments: LARGEST });
+    expect(ticket).toMatchObject({ arguments: null, arguments_bytes: MIB });
+    const write = withTicket(
+      operator,
+      { kind, store: await fileStore(join(swarm.folder, kind)) },
+      (text: string) => text.length,
+    );
+    await expect(write(ticket, LARGEST.replace('last', 'lost'))).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
+    expect((await write(ticket, LARGEST)).result).toBe(LARGEST.length);
+    expect((await tickets.argumentsOf(ticket)) === JSON.stringify(LARGEST)).toBe(true);
+    await expect(tickets.request({ kind, key, arguments: `${LARGEST}.` })).rejects.toMatchObject({
+      code: 'INVALID_FIELD',
+      max: MIB,
+    });
   });
 });

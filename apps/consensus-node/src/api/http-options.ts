@@ -1,6 +1,8 @@
+import { OPERATIONS } from '@concordat/api';
 import { JSON_DEPTH_MAX, readJson } from '@concordat/client';
 import { METADATA_BYTES_MAX, VALUE_BYTES_MAX } from '@concordat/protocol';
 import { type HttpOptions } from '@concordat/service';
+import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
 
 /**
@@ -9,6 +11,9 @@ import { type MemberPort } from '../member/member-port';
  */
 export const BODY_BYTES_MAX = 6 * (VALUE_BYTES_MAX + METADATA_BYTES_MAX) + 4_096;
 
+/** The corresponding limit for a ticket request with the largest arguments. */
+const TICKET_BODY_BYTES_MAX = 6 * TICKET_BOUNDS.largeArgumentBytes + 16_384;
+
 /** Returns how a member reads HTTP requests and writes responses. */
 export const memberHttpOptions = (member: MemberPort): HttpOptions => ({
   stateHeaders: () => ({ 'X-Consensus-View': String(member.state().view), 'X-Node-State': member.swarm().health }),
@@ -16,4 +21,5 @@ export const memberHttpOptions = (member: MemberPort): HttpOptions => ({
   // because the body contains the value.
   readBody: (body) => readJson(body, JSON_DEPTH_MAX + 1),
   bodyBytesMax: BODY_BYTES_MAX,
+  routeBytesMax: { [OPERATIONS.ask_ticket.http]: TICKET_BODY_BYTES_MAX },
 });

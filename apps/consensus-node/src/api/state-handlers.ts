@@ -40,8 +40,10 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     attest_state: (request) => attested.attest(request),
 
     ask_ticket: (request) => tickets.ask(request),
+    upload_arguments: (request) => state.order('upload_arguments', request),
     revoke_ticket: (request) => state.order('revoke_ticket', request),
     get_ticket: (request) => tickets.get(request),
+    get_arguments: (request) => tickets.arguments(request),
     find_ticket: (request) => tickets.find(request),
     list_tickets: (request) => tickets.list(request),
     get_receipt: (request) => tickets.receipt(request),

@@ -1,8 +1,15 @@
 import { type AnswerOf, type InputOf } from '@concordat/api';
 import { ticketReceipt } from '@concordat/client';
 import { invalidFields } from '@concordat/service';
-import { canonicalArguments, type Ticket, type TicketFilter, type TicketView } from '@concordat/shared-state';
+import {
+  canonicalArguments,
+  isFailure,
+  type Ticket,
+  type TicketFilter,
+  type TicketView,
+} from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
+import { orderAsk } from './order-ask';
 import { reachRevision } from './reached';
 import { type StateApi } from './state-api';
 import { behind, checkedRequest, checkProtocol, failed, notAttested } from './state-refusals';
@@ -36,7 +43,21 @@ export class TicketsApi {
   ) {}
 
   async ask(request: InputOf<'ask_ticket'>): Promise<AnswerOf<'ask_ticket'>> {
-    return this.state.order('ask', { ...request, arguments: argumentsText(request.arguments) });
+    const text = argumentsText(request.arguments);
+    if (text !== undefined && request.digest === undefined && request.parts === undefined)
+      return orderAsk(this.member, request, text);
+    return this.state.order('ask', { ...request, arguments: text });
+  }
+
+  async arguments({
+    ticket: id,
+    part,
+    at_least: atLeast,
+  }: InputOf<'get_arguments'>): Promise<AnswerOf<'get_arguments'>> {
+    await this.reach(atLeast, id);
+    const answer = this.here(({ large }) => large.stored.read(this.ticket(id), part));
+    if (isFailure(answer)) throw failed(answer);
+    return answer;
   }
 
   async get({

@@ -42,6 +42,17 @@ describe('a caller without a key', () => {
     expect(JSON.stringify(body)).toContain('in cents');
   });
 
+  it('sends large arguments in one request, and reads them in parts', async () => {
+    // Only two of the parts differ, because the fake member has room for two waiting requests.
+    const large = { kind: 'pay', key: 'large', arguments: new Array(16).fill('x'.repeat(65_534)).join('"') };
+    const { body } = await calls.ask('tickets/ask', large);
+    expect(body).toMatchObject({ ticket: { id: 4, arguments: null, arguments_bytes: 1024 * 1024 } });
+    const part = (number: number) => calls.ask(`tickets/arguments?ticket=4&part=${number}`);
+    expect((await part(0)).body).toMatchObject({ text: `"${'x'.repeat(65_534)}\\`, more: true });
+    expect([await part(15), await part(16)]).toMatchObject([{ body: { more: false } }, refused(400, 'INVALID_FIELD')]);
+    expect((await calls.ask('tickets/revoke', large)).status).toBe(413);
+  });
+
   it.each([
     [{ arguments: { invoice: 17, amount: 9000 } }, refused(409, 'KEY_REUSED', { details: { ticket: { id: 3 } } })],
     [{ key: 'other' }, refused(409, 'OVER_BUDGET')],
@@ -54,7 +65,7 @@ describe('a caller without a key', () => {
 
   it.each([
     ['arguments.amount', { arguments: { amount: 2 ** 53 } }],
-    ['arguments', { arguments: 'x'.repeat(16 * 1024) }],
+    ['arguments', { arguments: 'x'.repeat(1024 * 1024 - 1) }],
     ['purpose', { purpose: '\ud800' }],
     ['kind', { kind: 'a/b' }],
     ['key', { key: '' }],

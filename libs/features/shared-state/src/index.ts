@@ -40,7 +40,14 @@ export { type InitialState, revisionAfter, successorState } from './successor-st
 export { argumentsDigest, canonicalArguments, type ActionFields, resultDigest } from './tickets/arguments';
 export { COST_RULE, TICKET_BOUNDS } from './tickets/bounds';
 export { fullestBudgets } from './tickets/fullest';
-export { type TicketFilter, type TicketOperation, type TicketOutcomes } from './tickets/requests';
+export { splitArguments } from './tickets/split-arguments';
+export {
+  type Ask,
+  type TicketFilter,
+  type TicketOperation,
+  type TicketOutcomes,
+  type UploadArguments,
+} from './tickets/requests';
 export { type TicketView } from './tickets/ticket-handler';
 export {
   type Approver,

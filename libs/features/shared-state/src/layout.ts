@@ -5,8 +5,12 @@ import type { Entry } from './results';
 export const SPACES = {
   appliedChange: 0x41,
   cancelledApproval: 0x43,
+  uploadExpiry: 0x45,
   haltCooldown: 0x48,
+  arguments: 0x4c,
   pendingChange: 0x50,
+  retainedArguments: 0x52,
+  upload: 0x55,
   attachment: 0x61,
   budget: 0x62,
   dropping: 0x64,

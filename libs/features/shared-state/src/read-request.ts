@@ -23,7 +23,8 @@ import {
 import { BOUNDS, LIMIT_NAMES } from './limits';
 import { RELATIONS, type OperationName, type StateRequest } from './requests';
 import { fail, type Failure } from './results';
-import { TICKET_SHAPES } from './tickets/shapes';
+import type { ArgumentsOperation } from './tickets/requests';
+import { LARGE_ARGUMENT_SHAPES, TICKET_SHAPES } from './tickets/shapes';
 
 const [lease, value] = [integer(1), text(BOUNDS.valueBytes)];
 
@@ -60,7 +61,7 @@ const branch: Check = (input) => {
 const writers = list(BOUNDS.writers, clientIdText);
 const limits = Object.fromEntries(LIMIT_NAMES.map((name) => [name, count]));
 
-const SHAPES: Readonly<Record<Exclude<OperationName, ChangeOperation['op']>, Shape>> = {
+const SHAPES: Readonly<Record<Exclude<OperationName, (ChangeOperation | ArgumentsOperation)['op']>, Shape>> = {
   get: [{ key }],
   list: [{ prefix }, { after: key, limit: integer(1, BOUNDS.keysAtOnce), keys_only: flag }],
   put: [
@@ -92,9 +93,12 @@ const SHAPES: Readonly<Record<Exclude<OperationName, ChangeOperation['op']>, Sha
 };
 
 const delegation = { as: object({ key: base64Url, signature: base64Url }) };
-/** Protocol 2 has no pending changes. Its error for an unknown operation lists the known ones, and members sign it. */
+/**
+ * Protocol 2 has no pending changes and no large arguments. Its error for an unknown operation lists the known ones,
+ * and members sign it.
+ */
 const ofProtocol2 = operation(SHAPES, delegation);
-const ofProtocol3 = operation({ ...SHAPES, ...changeShapes(SHAPES) }, delegation);
+const ofProtocol3 = operation({ ...SHAPES, ...changeShapes(SHAPES), ...LARGE_ARGUMENT_SHAPES }, delegation);
 
 /**
  * Validates a JSON value as a request. Returns a failure that names the first invalid field, or undefined if the

@@ -116,9 +116,11 @@ export const FAILURES = {
   HAS_VOTED: 409,
   KEY_REUSED: 409,
   OVER_BUDGET: 409,
+  PARTS_MISSING: 409,
   RESOURCE_BUSY: 409,
   STALE_APPROVAL: 409,
   WRONG_STATE: 409,
+  ARGUMENTS_DROPPED: 410,
   ANSWER_TOO_LARGE: 413,
   /** Earlier requests in the same envelope or batch exhausted the work limit. The client should retry. */
   ENVELOPE_FULL: 429,
@@ -136,6 +138,8 @@ export interface Failure {
   /** For STATE_FULL: the name of the limit that was reached. `max` is its value. */
   readonly limit?: string;
   readonly max?: number;
+  /** For PARTS_MISSING: the positions in `parts` of the parts to upload. */
+  readonly missing?: readonly number[];
 }
 
 /** The revision of the state after a request. */

@@ -27,6 +27,8 @@ const INHERITED: readonly Space[] = [
   'ticketKey',
   'open',
   'dropping',
+  'arguments',
+  'retainedArguments',
 ];
 
 /**

@@ -88,6 +88,10 @@ export const ERRORS = {
   ],
   OVERRIDE_FAILED: [409, "The members did not carry out the operator's override."],
   REQUEST_REFUSED: [409, 'The member declined the command in the signed note.'],
+  PARTS_MISSING: [
+    409,
+    'Parts of the arguments are not uploaded, or have expired. `details.missing` has their positions in `parts`.',
+  ],
   RESOURCE_BUSY: [
     409,
     'The resource allows only one ticket at a time, and another ticket for it is in state `started` or `unsure`.',
@@ -95,6 +99,7 @@ export const ERRORS = {
   VOTE_REFUSED: [409, 'The relayed consensus vote is too late or too early. `details.reason` gives the reason.'],
   STALE_APPROVAL: [409, 'The approval has expired, was withdrawn, or is older than another change of the same item.'],
   WRONG_STATE: [409, "The ticket's current state does not allow this operation. See `details.ticket`."],
+  ARGUMENTS_DROPPED: [410, 'The ticket has ended, and its large arguments were deleted to make room for newer ones.'],
   COMPACTED: [
     410,
     'Changes up to revision `details.compacted` were discarded. List again, then watch from the revision of the list.',

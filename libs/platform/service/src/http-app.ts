@@ -18,6 +18,8 @@ export interface HttpOptions {
   /** Parses a body as JSON. It must not throw, however deeply the body is nested. */
   readonly readBody: (body: Uint8Array) => BodyReading;
   readonly bodyBytesMax: number;
+  /** The limits of the routes that accept more than `bodyBytesMax`, by method and path, such as `POST /a/b`. */
+  readonly routeBytesMax?: Readonly<Record<string, number>>;
   /** Returns the headers that every response carries in addition to `X-Request-ID`. */
   readonly stateHeaders?: StateHeaders;
 }
@@ -48,13 +50,17 @@ const BYTE_ORDER_MARK = Buffer.of(0xef, 0xbb, 0xbf);
  * Installs the JSON body parser. Any other content type is rejected with 415. As is usual in Nest, handlers find the
  * unparsed body in `rawBody`.
  */
-function acceptJsonOnly(adapter: FastifyAdapter, { readBody, bodyBytesMax }: HttpOptions): void {
+function acceptJsonOnly(adapter: FastifyAdapter, { readBody, bodyBytesMax, routeBytesMax }: HttpOptions): void {
   const fastify = adapter.getInstance();
   fastify.removeAllContentTypeParsers();
+  fastify.addHook('onRoute', (route) => {
+    const limit = routeBytesMax?.[`${String(route.method)} ${route.url}`];
+    if (limit !== undefined) route.bodyLimit = limit;
+  });
   const options = { parseAs: 'buffer', bodyLimit: bodyBytesMax } as const;
   fastify.addContentTypeParser<Buffer>('application/json', options, (request, body, done) => {
     // For an unknown route, which anybody may call, Fastify applies its default of 1 MiB instead of `bodyLimit`.
-    if (body.length > bodyBytesMax) {
+    if (request.is404 && body.length > bodyBytesMax) {
       done(new ApiError(413, 'PAYLOAD_TOO_LARGE', 'Request body is too large'));
       return;
     }

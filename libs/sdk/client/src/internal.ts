@@ -21,3 +21,4 @@ export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages
 export { ensureLocalPolicy, localIdentity, policyCommand, withPolicyAdvice } from './approvals/local-setup';
 export { type LocalSwarm, readLocalSwarm } from './approvals/local-swarm';
 export { runApproved } from './approvals/run-approved';
+export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './tickets/large-arguments';

@@ -2,8 +2,16 @@ import { DAY_MS } from '@concordat/protocol';
 
 /** Fixed ticket limits that are part of the protocol (Spec §15.6). */
 export const TICKET_BOUNDS = {
-  /** The maximum size of the arguments as canonical JSON. */
+  /** The maximum size of the arguments that a ticket itself contains, as canonical JSON. */
   argumentBytes: 16 * 1024,
+  /** The maximum size of arguments that are uploaded in parts (Spec §15.9). */
+  largeArgumentBytes: 1024 * 1024,
+  parts: 128,
+  partBytes: 64 * 1024,
+  /** The smallest part size with which the largest arguments can be uploaded. */
+  smallPartBytes: 8 * 1024,
+  /** The time after which an uploaded part expires if no ticket has used it. */
+  uploadMs: 10 * 60 * 1000,
   argumentDepth: 32,
   reasonBytes: 512,
   /**
@@ -46,6 +54,12 @@ export const TICKET_BOUNDS = {
 
 /** The message for a cost that is no integer. Only input validation uses it: it is not part of any agreed result. */
 export const COST_RULE = 'must be a whole number: count money in cents, such as 1999 for 19.99';
+
+/**
+ * The shares of the state's `bytes` limit that large arguments may use: those of all open tickets and uploads, those of
+ * one requester among them, and those of ended tickets.
+ */
+export const ARGUMENT_SHARES = { open: 1 / 4, openOfOne: 1 / 16, ended: 1 / 16 } as const;
 
 /** The defaults for fields that a policy omits. */
 export const POLICY_DEFAULTS = {

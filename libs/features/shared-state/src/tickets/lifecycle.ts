@@ -1,13 +1,15 @@
+import { fromBase64Url } from '@concordat/protocol';
 import type { Basis } from '../callers';
 import { hasEnoughExpiryVotes, withExpiryVote, type Renewal } from '../expiry';
 import type { Caller } from '../namespaces';
-import { fail, type Failure } from '../results';
+import { fail, isFailure, type Failure } from '../results';
 import type { Store } from '../store';
 import { argumentsDigest } from './arguments';
 import type { Budgets } from './budgets';
 import type { Halts } from './halts';
+import type { LargeArguments } from './large-arguments';
 import type { Policies } from './policies';
-import type { Ask, Finish, Start, TicketOutcomes, Vote } from './requests';
+import type { Ask, Finish, Start, TicketOutcomes, UploadArguments, Vote } from './requests';
 import { keptReason, tally } from './tally';
 import type { TicketRegistry } from './ticket-registry';
 import { isFinal, type Policy, type Ticket, type TicketState } from './types';
@@ -19,6 +21,7 @@ export interface LifecycleParts extends Pick<Basis, 'hash' | 'committee'> {
   readonly policies: Policies;
   readonly budgets: Budgets;
   readonly halts: Halts;
+  readonly large: LargeArguments;
 }
 
 type Step = { readonly ticket: Ticket } | Failure;
@@ -54,16 +57,16 @@ export class Lifecycle {
   constructor(private readonly parts: LifecycleParts) {}
 
   ask(caller: Caller, request: Ask, time: number): TicketOutcomes['ask'] | Failure {
-    const { registry, policies, hash } = this.parts;
+    const { registry, hash } = this.parts;
     const { kind, key, resource = '', arguments: text, cost_max: costMax = 0 } = request;
     const digest =
       text === undefined ? request.digest : argumentsDigest(hash, { kind, resource, arguments: text, salt: '' });
     if (digest === undefined || (text !== undefined && request.digest !== undefined))
       return fail('INVALID_FIELD', 'arguments: must be given, or digest in their place');
-    const policy = policies.of(kind);
-    if (policy === undefined) return fail('NO_POLICY', `no policy is for the kind ${kind}`);
-    if (policy.requesters !== 'anybody' && !policy.requesters.includes(caller.id))
-      return fail('NOT_PERMITTED', `${named(caller)} is no requester of the policy ${policy.name}`);
+    if (text !== undefined && request.parts !== undefined)
+      return fail('INVALID_FIELD', 'arguments: must be omitted if they were uploaded');
+    const policy = this.policyFor(caller, kind);
+    if (isFailure(policy)) return policy;
     const known = registry.find(kind, key);
     if (known === undefined || (known.id === request.again && WITHOUT_EFFECT.includes(known.state)))
       return this.open(caller, request, { policy, digest }, time);
@@ -72,6 +75,20 @@ export class Lifecycle {
     return isSame
       ? { ticket: known, repeated: true }
       : refuse(known, 'KEY_REUSED', `the key has ticket ${known.id}, for other arguments or another cost`);
+  }
+
+  upload(caller: Caller, { kind, key, data }: UploadArguments, time: number): Failure | undefined {
+    const { registry, halts, large } = this.parts;
+    const permitted = this.policyFor(caller, kind);
+    if (isFailure(permitted)) return permitted;
+    // A concurrent request has created the ticket, so nothing would use this part.
+    const existing = registry.find(kind, key);
+    if (existing !== undefined && !WITHOUT_EFFECT.includes(existing.state)) return undefined;
+    const name = { requester: caller.id, kind, key };
+    const halted = halts.refusal(kind, [name.requester]);
+    if (halted !== undefined) return halted;
+    large.uploads.dropExpired(time);
+    return large.upload(name, fromBase64Url(data), time);
   }
 
   vote(caller: Caller, ticket: Ticket, { digest, cost_max: costMax, approve, reason = '' }: Vote, time: number): Step {
@@ -176,13 +193,22 @@ export class Lifecycle {
     else this.move(ticket, { state: 'lapsed' }, time);
   }
 
+  /** Returns the policy of a kind, if the caller may request tickets under it. */
+  private policyFor(caller: Caller, kind: string): Policy | Failure {
+    const policy = this.parts.policies.of(kind);
+    if (policy === undefined) return fail('NO_POLICY', `no policy is for the kind ${kind}`);
+    if (policy.requesters !== 'anybody' && !policy.requesters.includes(caller.id))
+      return fail('NOT_PERMITTED', `${named(caller)} is no requester of the policy ${policy.name}`);
+    return policy;
+  }
+
   private open(
     caller: Caller,
     request: Ask,
     { policy, digest }: { policy: Policy; digest: string },
     time: number,
   ): TicketOutcomes['ask'] | Failure {
-    const { store, registry, budgets, halts } = this.parts;
+    const { store, registry, budgets, halts, large } = this.parts;
     const { kind, key, resource = '', purpose = '', cost_max: costMax = 0, life_ms: lifeMs = policy.life_ms } = request;
     // An exclusive ticket must name a resource. Otherwise it would conflict with every other ticket that names no
     // resource, of any kind.
@@ -214,11 +240,14 @@ export class Lifecycle {
     if (refusal !== undefined) return refusal;
     // Drop old tickets before checking the limits. Otherwise a full state would reject every request and never free any
     // space.
-    registry.drop(time);
+    registry.drop(time, (old) => large.stored.drop(old));
+    large.uploads.dropExpired(time);
     const full = registry.lackOfRoom(ticket);
     if (full !== undefined) return full;
+    const complete = request.parts === undefined ? ticket : large.attach(ticket, request.parts);
+    if (isFailure(complete)) return complete;
     registry.claimKey(ticket);
-    return { ...this.count(ticket, time), repeated: false };
+    return { ...this.count(complete, time), repeated: false };
   }
 
   /** Counts the votes of a requested ticket, and stores the ticket in the resulting state. */
@@ -249,6 +278,7 @@ export class Lifecycle {
       { ...from, ...(change.state !== 'asked' && { waiting_for: [] }), ...change },
       time + policy.keep_ms,
     );
+    if (isFinal(ticket.state)) this.parts.large.onEnded(ticket);
     if (from.state === 'started') halts.count(ticket.kind, ticket.state, policy.halt_after);
     return { ticket };
   }

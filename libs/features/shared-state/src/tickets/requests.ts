@@ -11,6 +11,8 @@ export interface Ask {
   /** The arguments as canonical JSON. To keep the arguments out of the log, pass `digest` instead. */
   readonly arguments?: string;
   readonly digest?: string;
+  /** The hashes of the uploaded parts of large arguments, in order. Requires `digest`. */
+  readonly parts?: readonly string[];
   readonly purpose?: string;
   readonly cost_max?: number;
   /** The ticket's lifetime in milliseconds. It is capped at the policy's `life_ms`. */
@@ -21,6 +23,19 @@ export interface Ask {
    */
   readonly again?: number;
 }
+
+/** Uploads one part of large arguments for a later request with this kind and ticket key. */
+export interface UploadArguments {
+  readonly op: 'upload_arguments';
+  readonly kind: string;
+  readonly key: string;
+  /** The part's bytes in base64url. */
+  readonly data: string;
+}
+
+/** The operations on large arguments, which require protocol 3. */
+export type ArgumentsOperation =
+  UploadArguments | { readonly op: 'get_arguments'; readonly ticket: number; readonly part?: number };
 
 /** An approver's vote. It repeats the digest and the maximum cost that the approver was shown. */
 export interface Vote {
@@ -82,6 +97,7 @@ export interface HaltName {
 
 export type TicketOperation =
   | Ask
+  | ArgumentsOperation
   | Vote
   | { readonly op: 'revoke_ticket'; readonly ticket: number; readonly reason?: string }
   | Start
@@ -105,6 +121,7 @@ export type TicketOperation =
 
 export const TICKET_READS = [
   'get_ticket',
+  'get_arguments',
   'find_ticket',
   'list_tickets',
   'get_policy',
@@ -121,6 +138,9 @@ interface OneTicket {
 export interface TicketOutcomes {
   /** `repeated` is true if the ticket key already had this ticket. */
   ask: OneTicket & { readonly repeated: boolean };
+  upload_arguments: object;
+  /** `text` is null if the arguments are private. */
+  get_arguments: { readonly text: string | null; readonly more: boolean };
   vote: OneTicket;
   revoke_ticket: OneTicket;
   start: OneTicket;

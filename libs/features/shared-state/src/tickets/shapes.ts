@@ -1,4 +1,5 @@
 import { VOTER_NAME_LENGTH_MAX, VOTER_TAGS, VOTER_WEIGHT_MAX } from '@concordat/ballots';
+import { bytesOf } from '../callers';
 import {
   clientIdText,
   count,
@@ -19,7 +20,7 @@ import {
 } from '../checks';
 import { areCanonical } from './arguments';
 import { TICKET_BOUNDS as BOUNDS } from './bounds';
-import type { TicketOperation } from './requests';
+import type { ArgumentsOperation, TicketOperation } from './requests';
 import { ENDS, HALT_SCOPES, RULES, TICKET_STATES } from './types';
 
 const name = matching(/^[\w.:-]{1,64}$/, '1 to 64 letters, digits or _ . : -');
@@ -53,7 +54,7 @@ const rule: Check = (input) =>
 const scope = oneOf(HALT_SCOPES);
 
 /** The required and optional fields of each ticket operation (Spec §15.3). */
-export const TICKET_SHAPES: Readonly<Record<TicketOperation['op'], Shape>> = {
+export const TICKET_SHAPES: Readonly<Record<Exclude<TicketOperation, ArgumentsOperation>['op'], Shape>> = {
   ask: [
     { kind: name, key },
     {
@@ -114,4 +115,16 @@ export const TICKET_SHAPES: Readonly<Record<TicketOperation['op'], Shape>> = {
   list_policies: [{}, { after: name }],
   list_budgets: [{}],
   list_halts: [{}],
+};
+
+const partData: Check = (input) => {
+  const bytes = typeof input === 'string' ? (bytesOf(input)?.length ?? 0) : 0;
+  return must(bytes > 0 && bytes <= BOUNDS.partBytes, `1 to ${BOUNDS.partBytes} bytes in base64url without padding`);
+};
+
+/** The operations that protocol 3 adds or extends for large arguments (Spec §15.9). */
+export const LARGE_ARGUMENT_SHAPES: Readonly<Record<ArgumentsOperation['op'] | 'ask', Shape>> = {
+  ask: [TICKET_SHAPES.ask[0], { ...TICKET_SHAPES.ask[1], parts: list(BOUNDS.parts, digest) }],
+  upload_arguments: [{ kind: name, key, data: partData }],
+  get_arguments: [{ ticket }, { part: integer(0, BOUNDS.parts - 1) }],
 };

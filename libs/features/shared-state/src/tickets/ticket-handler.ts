@@ -4,10 +4,12 @@ import type { Renewal } from '../expiry';
 import { fail } from '../results';
 import { Budgets } from './budgets';
 import { Halts } from './halts';
+import { LargeArguments } from './large-arguments';
 import { Lifecycle } from './lifecycle';
 import { Policies } from './policies';
 import type { TicketOperation } from './requests';
 import type { TicketParts } from './named-store';
+import type { StoredArguments } from './stored-arguments';
 import { TicketRegistry } from './ticket-registry';
 
 /** Read-only access to one member's current tickets, policies, budgets and halts. */
@@ -16,6 +18,7 @@ export interface TicketView {
   readonly policies: Pick<Policies, 'get' | 'list'>;
   readonly budgets: Pick<Budgets, 'all'>;
   readonly halts: Pick<Halts, 'all'>;
+  readonly large: { readonly stored: Pick<StoredArguments, 'read'> };
 }
 
 type Request = Exclude<TicketOperation, { op: 'expire_tickets' }>;
@@ -26,6 +29,7 @@ export class TicketHandler implements TicketView {
   readonly policies: Policies;
   readonly budgets: Budgets;
   readonly halts: Halts;
+  readonly large: LargeArguments;
   private lifecycle: Lifecycle;
 
   constructor(
@@ -35,6 +39,7 @@ export class TicketHandler implements TicketView {
     const [registry, budgets, halts] = [new TicketRegistry(parts), new Budgets(parts), new Halts(parts)];
     const policies = new Policies(parts, budgets);
     [this.registry, this.policies, this.budgets, this.halts] = [registry, policies, budgets, halts];
+    this.large = new LargeArguments(parts.store, basis.hash, registry.open.values());
     this.lifecycle = this.lifecycleOf(basis);
   }
 
@@ -54,6 +59,8 @@ export class TicketHandler implements TicketView {
     switch (request.op) {
       case 'ask':
         return this.lifecycle.ask(caller, request, time);
+      case 'upload_arguments':
+        return this.lifecycle.upload(caller, request, time) ?? {};
       case 'set_policy':
         return forOperators(caller) ?? policies.set(request);
       case 'set_budget':
@@ -91,6 +98,8 @@ export class TicketHandler implements TicketView {
     switch (request.op) {
       case 'get_ticket':
         return { ticket };
+      case 'get_arguments':
+        return this.large.stored.read(ticket, request.part ?? 0);
       case 'vote':
         return lifecycle.vote(caller, ticket, request, time);
       case 'revoke_ticket':
@@ -103,7 +112,7 @@ export class TicketHandler implements TicketView {
   }
 
   private lifecycleOf({ hash, committee }: Pick<Basis, 'hash' | 'committee'>): Lifecycle {
-    const { registry, policies, budgets, halts } = this;
-    return new Lifecycle({ store: this.parts.store, hash, committee, registry, policies, budgets, halts });
+    const { registry, policies, budgets, halts, large } = this;
+    return new Lifecycle({ store: this.parts.store, hash, committee, registry, policies, budgets, halts, large });
   }
 }

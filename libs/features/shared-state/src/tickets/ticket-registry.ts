@@ -176,17 +176,19 @@ export class TicketRegistry {
   }
 
   /** Deletes the oldest ended tickets whose retention time has passed, and frees their ticket keys. */
-  drop(time: number): void {
+  drop(time: number, onDropped: (ticket: Ticket) => void): void {
     const { store } = this.parts;
     for (let dropped = 0; dropped < DROPPED_AT_ONCE; dropped++) {
       const [[storageKey] = []] = store.below(inSpace('dropping').bytes());
       if (storageKey === undefined) return;
       const reader = new Reader(storageKey.subarray(1));
       if (reader.u64() > time) return;
-      const { id, kind, key } = this.stored(reader.u64());
+      const ticket = this.stored(reader.u64());
+      const { id, kind, key } = ticket;
       if (this.find(kind, key)?.id === id) store.remove(keyIndexKey(kind, key));
       store.remove(storageKeyIn('ticket', id));
       store.remove(storageKey);
+      onDropped(ticket);
     }
   }
 

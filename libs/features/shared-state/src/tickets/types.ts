@@ -179,8 +179,10 @@ export interface Ticket {
   readonly requester: string;
   /** The hex digest of the action: its kind, resource and arguments. */
   readonly digest: string;
-  /** The action's arguments as canonical JSON; null if the requester kept them out of the log. */
+  /** The action's arguments as canonical JSON; null if they are private or larger than 16 KiB. */
   readonly arguments: string | null;
+  /** The size of the arguments, present only if they are stored outside the ticket. `tickets.argumentsOf` reads them. */
+  readonly arguments_bytes?: number;
   /** The requester's explanation for the approvers. */
   readonly purpose: string;
   /** The maximum cost of the action. A grant reserves this amount in the budget. */

@@ -23,7 +23,12 @@ export const ticket = named(
     digest: digest.describe('The digest of the action: its kind, resource and arguments (specification, 15.2).'),
     arguments: text
       .nullable()
-      .describe('The arguments as canonical JSON. Null if the requester kept them out of the log.'),
+      .describe('The arguments as canonical JSON. Null if they are private or larger than 16 KiB.'),
+    arguments_bytes: whole
+      .exactOptional()
+      .describe(
+        'The size of the arguments, present only if they are stored outside the ticket. `get_arguments` returns them.',
+      ),
     purpose: text,
     cost_max: whole,
     policy: text,

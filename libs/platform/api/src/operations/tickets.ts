@@ -1,10 +1,10 @@
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { z } from 'zod';
-import { certified, unchecked, whole, yesNo } from '../answer-fields';
+import { certified, text, unchecked, whole, yesNo } from '../answer-fields';
 import { fromText } from '../http-parts';
 import { topic } from '../operation';
 import { anyText, fields, hexDigest, integer, limit, oneOf, timeout } from '../request-fields';
-import { atRevision, more, ORDERED, ordered, read, revision, waitMs } from './state-fields';
+import { atRevision, listOf, more, ORDERED, ordered, read, revision, waitMs } from './state-fields';
 import { budget, costField, halt, policy, ticket } from './ticket-fields';
 
 const idNumber = integer(1);
@@ -36,11 +36,16 @@ export const TICKETS = topic('Tickets', ['member'], {
         .unknown()
         .optional()
         .describe(
-          `The arguments of the action: at most ${TICKET_BOUNDS.argumentBytes} bytes as canonical JSON, with numbers below 2^53.`,
+          `The arguments of the action: at most ${TICKET_BOUNDS.largeArgumentBytes} bytes as canonical JSON (${TICKET_BOUNDS.argumentBytes} before protocol 3), with numbers below 2^53.`,
         ),
       digest: hexDigest
         .optional()
         .describe('The digest of the action. Send it instead of `arguments` to keep the arguments out of the log.'),
+      parts: listOf(hexDigest, TICKET_BOUNDS.parts)
+        .optional()
+        .describe(
+          'The SHA-256 hashes of the parts from `upload_arguments`, in order. Send them with `digest`, instead of `arguments`.',
+        ),
       purpose: anyText.optional().describe('An explanation for the approvers.'),
       cost_max: costField.optional().describe("The action's maximum cost in the budget's unit, such as cents."),
       life_ms: integer(TICKET_BOUNDS.timeMsMin, TICKET_BOUNDS.timeMsMax)
@@ -62,12 +67,34 @@ export const TICKETS = topic('Tickets', ['member'], {
       'NO_POLICY',
       'NOT_PERMITTED',
       'KEY_REUSED',
+      'PARTS_MISSING',
+      'ARGUMENTS_DIFFER',
       'WRONG_STATE',
       'HALTED',
       'OVER_BUDGET',
       'STATE_FULL',
       ...ORDERED,
     ],
+    idempotent: true,
+  },
+  upload_arguments: {
+    ...ordered,
+    since: '0.3.0',
+    summary:
+      'Uploads one part of the arguments for a later `ask_ticket`. Needed only if that request would exceed the size of a NATS message.',
+    http: 'POST /api/v1/tickets/upload',
+    verb: 'tickets.upload',
+    request: fields({
+      kind,
+      key,
+      data: anyText.describe(
+        `Up to ${TICKET_BOUNDS.partBytes} bytes of the canonical JSON, in base64url without padding (specification, 15.9).`,
+      ),
+      timeout_ms: timeout,
+    }),
+    example: { kind: 'pay', key: 'invoice-17', data: 'eyJhbW91bnQiOjkw' },
+    answer: atRevision({}),
+    errors: ['NO_POLICY', 'NOT_PERMITTED', 'HALTED', 'STATE_FULL', ...ORDERED],
     idempotent: true,
   },
   revoke_ticket: {
@@ -96,6 +123,25 @@ export const TICKETS = topic('Tickets', ['member'], {
     example: { ticket: 999_999 },
     answer: atRevision({ ticket }),
     errors: ['FUTURE_REVISION', ...LOOKUP_ERRORS],
+    waits: true,
+  },
+  get_arguments: {
+    ...read,
+    since: '0.3.0',
+    summary:
+      "Returns one part of a ticket's arguments from this member's local state. The joined parts are canonical JSON.",
+    http: 'GET /api/v1/tickets/arguments',
+    verb: 'tickets.arguments',
+    request: fields({
+      ticket: id,
+      part: integer(0, TICKET_BOUNDS.parts - 1)
+        .default(0)
+        .describe('The number of the part. Request the next one while `more` is true.'),
+      at_least: atLeast,
+    }),
+    example: { ticket: 999_999 },
+    answer: atRevision({ text: text.nullable().describe('Null if the arguments are private.'), more }),
+    errors: ['ARGUMENTS_DROPPED', 'FUTURE_REVISION', ...LOOKUP_ERRORS],
     waits: true,
   },
   find_ticket: {

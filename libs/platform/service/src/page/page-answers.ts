@@ -15,6 +15,7 @@ type PassedOn =
   | 'list_locks'
   | 'list_leases'
   | 'list_tickets'
+  | 'get_arguments'
   | 'get_policy'
   | 'list_budgets'
   | 'list_halts'

@@ -31,7 +31,7 @@ export type StateErrorCode =
   | 'STILL_RUNNING'
   | 'STORE_FAILED';
 
-type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'ticket'> & {
+type Details = Pick<Failure, 'entry' | 'limit' | 'max' | 'missing' | 'ticket'> & {
   readonly compacted?: number;
   readonly progress?: ChangeProgress;
   readonly cause?: unknown;
@@ -48,10 +48,12 @@ export class StateError extends SwarmError {
   readonly entry: Entry | null | undefined;
   /** After a call about a ticket: the ticket's current state. */
   readonly ticket: Ticket | undefined;
-  /** After `STATE_FULL`: the name of the limit that was reached. */
+  /** After `STATE_FULL`, or for arguments that are too large: the name of the limit that was reached. */
   readonly limit: string | undefined;
-  /** After `STATE_FULL`: the value of the limit that was reached. */
+  /** The value of the limit that `limit` names. */
   readonly max: number | undefined;
+  /** After `PARTS_MISSING`: the positions of the parts of large arguments that the members lack. */
+  readonly missing: readonly number[] | undefined;
   /** Set for the code `COMPACTED`: the lowest revision that a watch can still use as its `after` option. */
   readonly compacted: number | undefined;
   /** After `APPROVALS_PENDING`: the id of the pending change, its approvals, and the operators that are missing. */
@@ -65,10 +67,11 @@ export class StateError extends SwarmError {
   constructor(
     readonly code: StateErrorCode,
     message: string,
-    { entry, ticket, limit, max, compacted, progress, cause, result }: Details = {},
+    { entry, ticket, limit, max, missing, compacted, progress, cause, result }: Details = {},
   ) {
     super(message, cause === undefined ? undefined : { cause });
     this.ticket = ticket;
+    this.missing = missing;
     this.progress = progress;
     Object.defineProperty(this, 'result', { value: result });
     [this.entry, this.limit, this.max, this.compacted] = [entry, limit, max, compacted];

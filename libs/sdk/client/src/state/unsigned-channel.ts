@@ -31,6 +31,7 @@ const CALLS: Partial<Record<StateOperationName, CallName>> = {
   revoke: 'revoke_lease',
   acquire: 'acquire_lock',
   ask: 'ask_ticket',
+  upload_arguments: 'upload_arguments',
   revoke_ticket: 'revoke_ticket',
 };
 /**
@@ -40,6 +41,7 @@ const CALLS: Partial<Record<StateOperationName, CallName>> = {
  */
 const VIEWS = [
   'get_ticket',
+  'get_arguments',
   'find_ticket',
   'list_tickets',
   'get_policy',
@@ -49,7 +51,14 @@ const VIEWS = [
   'list_changes',
 ] as const;
 /** Idempotent writes, which can safely be sent twice. */
-const REPEATABLE: ReadonlySet<StateOperationName> = new Set(['renew', 'revoke', 'acquire', 'ask', 'revoke_ticket']);
+const REPEATABLE: ReadonlySet<StateOperationName> = new Set([
+  'renew',
+  'revoke',
+  'acquire',
+  'ask',
+  'upload_arguments',
+  'revoke_ticket',
+]);
 /** The limit on concurrent requests. Over HTTP, each needs its own connection. */
 const IN_FLIGHT = { requestsMax: 256, bytesMax: Infinity, spanMax: Infinity };
 /** The range of `timeout_ms` that a gateway accepts. */
@@ -135,6 +144,8 @@ export class UnsignedChannel implements Channel {
       // After LEASE_ENDED, it does not matter whether an earlier attempt was executed: its effects were removed when
       // the lease ended.
       const hasEnded = thrown instanceof RefusedRequest && thrown.code === 'LEASE_ENDED';
+      // After PARTS_MISSING, the caller uploads the parts and repeats the request, which resolves the doubt.
+      if (thrown instanceof RefusedRequest && thrown.code === 'PARTS_MISSING') throw asStateError(thrown);
       if (isRead(request) || doubt === undefined || hasEnded) throw asStateError(thrown);
       throw unknownOutcome(new UnknownOutcomeError([doubt, thrown]));
     }
@@ -146,7 +157,8 @@ export class UnsignedChannel implements Channel {
     limits: CallLimits,
   ): Promise<AtRevision> {
     const barrier = await this.execute(BARRIER, limits);
-    const question = name === 'get_ticket' ? { ...fields, at_least: barrier.revision } : fields;
+    const question =
+      name === 'get_ticket' || name === 'get_arguments' ? { ...fields, at_least: barrier.revision } : fields;
     const checkReached = (response: unknown): void => {
       const { revision = Infinity } = Object(response) as Partial<AtRevision>;
       if (revision < barrier.revision)

@@ -1,6 +1,7 @@
 import { originId, portableHash, swarmId } from '@concordat/protocol';
 import {
   argumentsDigest,
+  type Ask,
   canonicalArguments,
   type Change,
   type Halt,
@@ -27,6 +28,7 @@ import { timerMs, unlessAborted } from '../swarm/waiting';
 import { awaitApproval } from './await-approval';
 import { TicketFeeds } from './ticket-feeds';
 import { type TicketId, ticketIdOf } from './ticket-id';
+import { type ArgumentsSender, askWithArguments, readArguments } from './large-arguments';
 import { type TicketReceipt, verifyReceipt } from './ticket-receipt';
 import type {
   AwaitApprovalOptions,
@@ -120,7 +122,7 @@ export class SwarmTickets {
 
   /**
    * Requests approval for one action, and resolves with the ticket without waiting for votes. If a ticket with the same
-   * idempotency `key` exists, resolves with that ticket in its current state.
+   * idempotency `key` exists, resolves with that ticket in its current state. The arguments may have 1 MiB as JSON.
    *
    * @throws A {@link StateError}, such as `KEY_REUSED` if the existing ticket has other arguments, `NO_POLICY`,
    * `NOT_PERMITTED` or `HALTED`.
@@ -132,8 +134,6 @@ export class SwarmTickets {
    */
   async request(action: TicketRequest, options: CallOptions = {}): Promise<Ticket> {
     const { kind, key, resource, purpose, costMax, lifeMs, again, salt } = action;
-    const bound =
-      salt === undefined ? { arguments: argumentsText(action.arguments) } : { digest: actionDigest(action) };
     const request = {
       op: 'ask',
       kind,
@@ -143,9 +143,28 @@ export class SwarmTickets {
       cost_max: costMax,
       life_ms: lifeMs,
       again,
-      ...bound,
     } as const;
-    return (await order(this.channel, request, options)).ticket;
+    if (salt !== undefined)
+      return (await order(this.channel, { ...request, digest: actionDigest(action) }, options)).ticket;
+    const text = argumentsText(action.arguments);
+    const limits = callLimitsOf(options);
+    const sender: ArgumentsSender = {
+      hash: portableHash,
+      batchBytesMax: this.parts.checks?.trust.genesis.table.batchBytesMax,
+      execute: (each) => this.channel.execute(each, limits),
+    };
+    return (await askWithArguments(sender, checkedRequest(request) as Ask, text)).ticket;
+  }
+
+  /**
+   * Resolves with a ticket's arguments as canonical JSON, verified against its digest, or with null if they are private.
+   * Unlike `ticket.arguments`, this includes arguments above 16 KiB.
+   *
+   * @throws A {@link StateError} with the code `ARGUMENTS_DROPPED` if the ticket has ended and its large arguments are
+   * no longer stored.
+   */
+  argumentsOf(ticket: Ticket, options: CallOptions = {}): Promise<string | null> {
+    return readArguments(this.channel, ticket, options);
   }
 
   /**

@@ -1,0 +1,120 @@
+import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
+import { fail, full, type Failure } from '../results';
+import type { Store } from '../store';
+import { areCanonical, argumentsDigest } from './arguments';
+import { ARGUMENT_SHARES, TICKET_BOUNDS } from './bounds';
+import { StoredArguments } from './stored-arguments';
+import type { Ticket } from './types';
+import { chargeOf, partHash, Uploads, type UploadName } from './uploads';
+
+/** The bytes that count as one step of the work limits when a part is hashed, and when arguments are verified. */
+const BYTES_PER_STEP = { upload: 64, verify: 4 } as const;
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
+
+function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return utf8Text(bytes);
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/** The rules and limits for arguments that do not fit into a ticket (Spec §15.9). */
+export class LargeArguments {
+  readonly stored: StoredArguments;
+  readonly uploads: Uploads;
+  /** The bytes of all uploaded parts, and of the large arguments of all open tickets. */
+  private bytes = 0;
+  private readonly bytesByRequester = new Map<string, number>();
+
+  constructor(
+    private readonly store: Store,
+    private readonly hash: Hash,
+    open: Iterable<Ticket>,
+  ) {
+    this.stored = new StoredArguments(store);
+    this.uploads = new Uploads(store, hash, (requester, bytes) => this.charge(requester, bytes));
+    for (const ticket of open) this.charge(ticket.requester, ticket.arguments_bytes ?? 0);
+  }
+
+  /** Stores one part, unless it is already stored. */
+  upload(name: UploadName, data: Uint8Array, time: number): Failure | undefined {
+    this.store.steps += Math.ceil(data.length / BYTES_PER_STEP.upload);
+    const part = partHash(this.hash, data);
+    if (this.uploads.get(name, part) !== undefined) return undefined;
+    const refusal = this.lackOfRoom(name.requester, chargeOf(data));
+    if (refusal === undefined) this.uploads.add(name, part, data, time);
+    return refusal;
+  }
+
+  /**
+   * Joins and verifies the parts with these hashes, and stores them as the arguments of a new ticket. Returns the ticket
+   * with their size. A failure leaves the parts in place, because another caller may have uploaded them.
+   */
+  attach(ticket: Ticket, hashes: readonly string[]): Ticket | Failure {
+    const uploaded = new Map(hashes.map((part) => [part, this.uploads.get(ticket, part)]));
+    const missing = [...uploaded].flatMap(([part, data]) => (data === undefined ? [hashes.indexOf(part)] : []));
+    if (missing.length > 0)
+      return {
+        ...fail('PARTS_MISSING', 'parts of the arguments are missing: upload them, and repeat the request'),
+        missing,
+      };
+    const parts = hashes.flatMap((part) => uploaded.get(part) ?? []);
+    const size = sum(parts.map(({ length }) => length));
+    const { argumentBytes: least, largeArgumentBytes: most } = TICKET_BOUNDS;
+    if (size <= least || size > most)
+      return fail('INVALID_FIELD', `arguments: have ${size} bytes, but must have ${least + 1} to ${most} if uploaded`);
+    // A part that occurs several times was uploaded once, so the arguments can need more room than their parts.
+    const noRoom = this.lackOfRoom(ticket.requester, size - sum([...new Set(parts)].map(chargeOf)));
+    if (noRoom !== undefined) return noRoom;
+    const bytes = concatBytes(...parts);
+    const invalid = this.verify(ticket, bytes);
+    if (invalid !== undefined) return invalid;
+    for (const part of uploaded.keys()) this.uploads.remove(ticket, part);
+    this.stored.write(ticket.id, bytes);
+    this.charge(ticket.requester, size);
+    return { ...ticket, arguments_bytes: size };
+  }
+
+  /** Stops counting the arguments of a ticket that has just ended towards its requester's limit. */
+  onEnded(ticket: Ticket): void {
+    if (ticket.arguments_bytes === undefined) return;
+    this.charge(ticket.requester, -ticket.arguments_bytes);
+    this.stored.retain(ticket, ticket.arguments_bytes);
+  }
+
+  private verify({ kind, resource, digest }: Ticket, bytes: Uint8Array): Failure | undefined {
+    this.store.steps += Math.ceil(bytes.length / BYTES_PER_STEP.verify);
+    const text = textOf(bytes);
+    if (text === undefined || argumentsDigest(this.hash, { kind, resource, arguments: text, salt: '' }) !== digest)
+      return fail('ARGUMENTS_DIFFER', 'the digest does not match the kind, the resource and the uploaded arguments');
+    if (areCanonical(text)) return undefined;
+    return fail('INVALID_FIELD', 'arguments: must be canonical JSON (RFC 8785) with numbers below 2^53');
+  }
+
+  private lackOfRoom(requester: string, growth: number): Failure | undefined {
+    if (growth <= 0) return undefined;
+    const limits = [
+      ['requester_arguments', "this requester's", ARGUMENT_SHARES.openOfOne, this.bytesByRequester.get(requester) ?? 0],
+      ['open_arguments', 'all', ARGUMENT_SHARES.open, this.bytes],
+    ] as const;
+    for (const [limit, whose, share, used] of limits) {
+      const max = Math.floor(this.store.limits.bytes * share);
+      if (used + growth > max)
+        return {
+          ...full(limit, max),
+          message: `the large arguments of ${whose} open tickets and uploads would exceed ${max} bytes: wait until tickets end, or ask an operator to raise the limit 'bytes'`,
+        };
+    }
+    return this.store.lackOfRoom(growth);
+  }
+
+  private charge(requester: string, bytes: number): void {
+    const total = (this.bytesByRequester.get(requester) ?? 0) + bytes;
+    this.bytes += bytes;
+    if (total === 0) this.bytesByRequester.delete(requester);
+    else this.bytesByRequester.set(requester, total);
+  }
+}

@@ -1,0 +1,89 @@
+import { type Hash, portableHash, utf8Length } from '@concordat/protocol';
+import {
+  argumentsDigest,
+  type Ask,
+  splitArguments,
+  type Ticket,
+  TICKET_BOUNDS,
+  type UploadArguments,
+} from '@concordat/shared-state';
+import { callLimitsOf, type Channel, type Outcome } from '../state/channel';
+import { checkedRequest, hasCode, StateError } from '../state/state-error';
+import type { CallOptions } from '../state/types';
+import { UnprovenError } from '../swarm/errors';
+
+/** The means by which a ticket request and its parts reach the swarm. */
+export interface ArgumentsSender {
+  readonly hash: Hash;
+  /** The swarm's `batch_bytes_max`, if it is known. */
+  readonly batchBytesMax: number | undefined;
+  /** Executes a request. Rejects with a StateError if the members reject it. */
+  readonly execute: (request: Ask | UploadArguments) => Promise<unknown>;
+}
+
+/** One round is not always enough, because the parts of an earlier attempt can expire during this one. */
+const UPLOAD_ROUNDS_MAX = 3;
+
+const tooLarge = (bytes: number, max: number, rest: string): StateError =>
+  new StateError('INVALID_FIELD', `arguments: have ${bytes} bytes as JSON, but the limit is ${max} bytes ${rest}`, {
+    limit: 'arguments_bytes',
+    max,
+  });
+
+/** Returns the size of canonical arguments in bytes. Throws a StateError if no swarm can store them. */
+export function checkedArgumentsSize(text: string): number {
+  const bytes = utf8Length(text);
+  if (bytes <= TICKET_BOUNDS.largeArgumentBytes) return bytes;
+  throw tooLarge(bytes, TICKET_BOUNDS.largeArgumentBytes, '(1 MiB): split the action into smaller ones');
+}
+
+/** Returns true if the members do not know the field `parts`, which protocol 3 introduced. */
+const isBeforeParts = (thrown: unknown): boolean =>
+  hasCode(thrown, 'INVALID_FIELD') && /\bparts\b/.test((thrown as StateError).message);
+
+/**
+ * Requests a ticket whose arguments are the canonical JSON `text`. Large arguments are uploaded only when the members
+ * report them as missing, so a repeated or rejected request uploads nothing (Spec §15.9).
+ */
+export async function askWithArguments(sender: ArgumentsSender, request: Ask, text: string): Promise<Outcome<'ask'>> {
+  const { hash, batchBytesMax, execute } = sender;
+  const bytes = checkedArgumentsSize(text);
+  if (bytes <= TICKET_BOUNDS.argumentBytes) return (await execute({ ...request, arguments: text })) as Outcome<'ask'>;
+  const { ask, uploads } = splitArguments(hash, request, text, batchBytesMax);
+  for (let round = 0; ; round++) {
+    try {
+      return (await execute(ask)) as Outcome<'ask'>;
+    } catch (thrown) {
+      if (isBeforeParts(thrown))
+        throw tooLarge(
+          bytes,
+          TICKET_BOUNDS.argumentBytes,
+          '(16 KiB) until the swarm uses protocol 3: see `concordat upgrade`',
+        );
+      const missing = thrown instanceof StateError ? thrown.missing : undefined;
+      if (missing === undefined || round === UPLOAD_ROUNDS_MAX) throw thrown;
+      await Promise.all(uploads.filter((_, index) => missing.includes(index)).map((upload) => execute(upload)));
+    }
+  }
+}
+
+async function readParts(channel: Channel, id: number, options: CallOptions): Promise<string> {
+  const limits = callLimitsOf(options);
+  let text = '';
+  for (let part = 0; ; part++) {
+    const request = checkedRequest({ op: 'get_arguments', ticket: id, part });
+    const answer = (await channel.execute(request, limits)) as Outcome<'get_arguments'>;
+    text += answer.text ?? '';
+    if (!answer.more) return text;
+  }
+}
+
+/** Returns a ticket's arguments after verifying them against its digest, or null if they are private. */
+export async function readArguments(channel: Channel, ticket: Ticket, options: CallOptions): Promise<string | null> {
+  const { id, kind, resource, digest } = ticket;
+  const text =
+    ticket.arguments ?? (ticket.arguments_bytes === undefined ? null : await readParts(channel, id, options));
+  if (text === null || argumentsDigest(portableHash, { kind, resource, arguments: text, salt: '' }) === digest)
+    return text;
+  throw new UnprovenError(`the arguments of ticket ${id} do not match its digest: do not approve the ticket`);
+}
