@@ -6,6 +6,7 @@ import {
   connect,
   actionDigest,
   fileStore,
+  requireApproval,
   withTicket,
   type PolicyTerms,
   storedGrant,
@@ -17,6 +18,7 @@ import { genesisToJson } from '@concordat/protocol';
 import { canonicalArguments } from '@concordat/shared-state';
 import { AWKWARD_TEXTS, DEEPEST_TEXT, numberTexts, REFUSED_TEXTS } from './testing/json-texts';
 import { busyness } from './testing/busyness';
+import { ProtectedFunctions } from './testing/protected-functions';
 import { ROOT, Swarm } from './testing/swarm';
 
 const run = promisify(execFile);
@@ -148,6 +150,75 @@ describe('tickets in Python', () => {
     const { id } = await operator.tickets.request({ ...action, key: 'one' });
     const receipt = await payer.tickets.receipt(await payer.tickets.start(id, { ...action, store: 'one' }));
     expect(await seen('verify', { kind: action.kind, text: TEXT, receipt })).toEqual([receipt.ticket, receipt.ticket]);
+  });
+
+  describe('of a function with @require_approval', () => {
+    let project: ProtectedFunctions;
+    beforeAll(() => {
+      project = new ProtectedFunctions(swarm);
+    });
+    const refunds = (order: number) => readFileSync(join(project.folder, `refunds-${order}`), 'utf8').length;
+    const matching = (...patterns: RegExp[]) => patterns.map((pattern): unknown => expect.stringMatching(pattern));
+
+    /** Approves the ticket that a process has announced, with the default key that Python has created. */
+    async function approve(printed: string): Promise<Ticket> {
+      const keyFile = join(project.folder, 'config/concordat/client-ed25519.json');
+      const user = await connect({
+        servers: swarm.members.map(({ url }) => url),
+        genesis: genesisToJson(swarm.genesis),
+        keyFile,
+      });
+      try {
+        return await user.tickets.vote(
+          await user.tickets.get(/ticket vote (\d+) approve/.exec(printed)?.[1] ?? ''),
+          true,
+        );
+      } finally {
+        await user.close();
+      }
+    }
+
+    it('need no set-up, survive kill -9 while waiting, and run once for Python and TypeScript', async () => {
+      const printed = await project.stopped('SIGKILL', 'is waiting', 'refund', '1');
+      expect(printed).toContain('created the policy refund');
+      const { id } = await approve(await project.stopped('SIGINT', 'is waiting', 'refund', '1'));
+      expect(printed).toContain(`/#ticket=${id}\n`);
+      expect(await project.result('refund', '1')).toBe('refunded 1');
+      const refund = requireApproval((given: object) => given, { kind: 'refund', swarm: project.local, waitMs: 0 });
+      expect([await refund({ order: 1, hangs: false }), refunds(1)]).toEqual(['refunded 1', 1]);
+    });
+
+    it.each([
+      ['SIGINT', 2, 'unsure'],
+      ['SIGKILL', 3, 'started'],
+    ] as const)('are unsure after %s in the effect', async (signal, order, state) => {
+      const call = ['refund', `${order}`, 'true'];
+      const { id } = await approve(await project.stopped('SIGKILL', 'is waiting', ...call));
+      await project.stopped(signal, 'in the effect', ...call);
+      expect((await payer.tickets.wait(id, { until: [state] })).state).toBe(state);
+      expect(await project.result(...call)).toMatch(/^UNSURE.*concordat ticket settle/);
+      expect([(await payer.tickets.get(id)).state, refunds(order)]).toEqual(['unsure', 1]);
+    });
+
+    it('go to the approvers again after a rejection only if the call is corrected', async () => {
+      const told = (await project.result('corrected')) as string[];
+      const rejected = /^REJECTED.* by user: "limit: 50.00"/;
+      expect(told).toEqual(matching(rejected, rejected, /in cents/, /^1999 EUR$/, /^1999 EUR$/, /^KEY_REUSED/));
+      expect(told[1]).toBe(told[0]);
+    });
+
+    it('replace no policy, and get none for a client that the user passed', async () => {
+      await allow('taken', { kinds: ['something-else'] });
+      expect(await project.result('unlisted')).toEqual(matching(/^NO_POLICY/, /^NO_POLICY.*policy set absent/));
+    });
+
+    it('let effects await the swarm and other protected functions', async () => {
+      expect(await project.result('nested')).toBe(true);
+    });
+
+    it('wait for a busy resource', async () => {
+      expect(await project.result('busy')).toEqual(['RESOURCE_BUSY', 2]);
+    });
   });
 
   describe('of an executor that is killed with kill -9', () => {

@@ -1,9 +1,16 @@
 """The Python client of Concordat: decisions, keys, leases, locks and single-use approvals (tickets).
 
-Start with `Swarm`. The `verify_*` functions verify certificates, proofs and receipts offline.
+Start with `require_approval`, `Swarm` or `AsyncSwarm`.
+The `verify_*` functions verify certificates, proofs and receipts offline.
 """
 
+from .aio.leases import AsyncHeld, AsyncLease
+from .aio.state import AsyncState
+from .aio.swarm import AsyncChanges, AsyncSwarm
+from .aio.tickets import AsyncTickets
 from .answers import Batch, Certificate, Decision, Outcome, Status, Why
+from .approvals.decorator import require_approval
+from .approvals.options import ApprovalOptions
 from .ballots import BallotProof, verify_ballot
 from .changes.answers import (
     AppliedChange,
@@ -36,7 +43,16 @@ from .swarm import Swarm
 from .tickets.answers import Budget, Halt, Policy, Ticket, TicketChange, TicketPage, TicketReceipt
 from .tickets.arguments import action_digest
 from .tickets.client import Tickets
-from .tickets.executor import EffectContext, Guarded, GuardedResult, TicketedCall, TicketedResult, guarded, with_ticket
+from .tickets.executor import (
+    AsyncTicketedCall,
+    EffectContext,
+    Guarded,
+    GuardedResult,
+    TicketedCall,
+    TicketedResult,
+    guarded,
+    with_ticket,
+)
 from .tickets.files import file_store
 from .tickets.postgres import postgres_store
 from .tickets.receipts import verify_grant, verify_leave, verify_receipt
@@ -50,6 +66,14 @@ __all__ = [
     "PRIORITIES",
     "AppliedChange",
     "AppliedOutcome",
+    "ApprovalOptions",
+    "AsyncChanges",
+    "AsyncHeld",
+    "AsyncLease",
+    "AsyncState",
+    "AsyncSwarm",
+    "AsyncTicketedCall",
+    "AsyncTickets",
     "BallotProof",
     "Batch",
     "Budget",
@@ -106,6 +130,7 @@ __all__ = [
     "postgres_store",
     "read",
     "read_key",
+    "require_approval",
     "sign_approval",
     "sign_withdrawal",
     "sqlite_store",

@@ -14,6 +14,7 @@ from .connections import Connections
 from .errors import NotSent, SwarmError
 from .operations import OPERATIONS, http_call
 from .outcomes import IDEMPOTENT_WRITES, Tries, is_in_doubt, is_refusal, unknown, was_not_accepted
+from .scope import AWAITED, Awaited
 
 AVOID_SECONDS = 30.0
 PROBE_SECONDS = 1.0
@@ -48,9 +49,13 @@ class Members:
         self.closed = threading.Event()
 
     @property
+    def _caller(self) -> Awaited | threading.local:
+        return AWAITED.get() or self._thread
+
+    @property
     def current(self) -> str:
         """The member that this thread uses."""
-        server: str = getattr(self._thread, "server", "")
+        server: str = getattr(self._caller, "server", "")
         return server if server in self.servers and not self._is_avoided(server) else self.servers[0]
 
     @property
@@ -60,10 +65,10 @@ class Members:
 
     @property
     def last_asked(self) -> str:
-        return getattr(self._thread, "server", self.servers[0])
+        return getattr(self._caller, "server", self.servers[0])
 
     def stay_with(self, server: str) -> None:
-        self._thread.server = server
+        self._caller.server = server
 
     def prefer(self, server: str) -> None:
         """Makes this thread use the given member next, even if that member was being avoided."""

@@ -13,20 +13,52 @@ T = TypeVar("T")
 
 # The deadline of the current call, in `time.monotonic()` seconds.
 DEADLINE: ContextVar[float] = ContextVar("deadline", default=math.inf)
-# Inside a watch, the event that is set when the client is closed.
-CLOSED: ContextVar[threading.Event | None] = ContextVar("closed", default=None)
+# The events that abort the current request: a watch's client is closed, or an awaited call is cancelled.
+CLOSED: ContextVar[tuple[threading.Event, ...]] = ContextVar("closed", default=())
 # The interval at which a waiting watch checks whether the client is closed.
 CLOSED_POLL_SECONDS = 0.1
 
 
+class Awaited:
+    """The state of an awaited call, which moves between threads."""
+
+    # The member that the call uses. A blocking call keeps this in its thread.
+    server: str
+
+    def __init__(self) -> None:
+        self.cancelled = threading.Event()
+
+
+AWAITED: ContextVar[Awaited | None] = ContextVar("awaited", default=None)
+
+
 class Closed(Exception):
-    """Aborts a watch's request when the client is closed. This exception never reaches the caller."""
+    """Aborts a request when an event of CLOSED is set. This exception never reaches the caller."""
 
 
 def raise_if_closed() -> None:
-    closed = CLOSED.get()
-    if closed and closed.is_set():
+    if any(event.is_set() for event in CLOSED.get()):
         raise Closed
+
+
+@contextlib.contextmanager
+def aborted_by(*events: threading.Event) -> Iterator[None]:
+    token = CLOSED.set((*CLOSED.get(), *events))
+    try:
+        yield
+    finally:
+        CLOSED.reset(token)
+
+
+def is_cancelled() -> bool:
+    call = AWAITED.get()
+    return call is not None and call.cancelled.is_set()
+
+
+def interruptible() -> contextlib.AbstractContextManager[None]:
+    """Aborts the block's requests if the awaited call is cancelled. Use it only where no result needs cleanup."""
+    call = AWAITED.get()
+    return aborted_by(call.cancelled) if call else aborted_by()
 
 
 @contextlib.contextmanager
@@ -41,11 +73,9 @@ def no_later_than(deadline: float) -> Iterator[None]:
 def until_closed(closed: threading.Event, items: Iterator[T]) -> Iterator[T]:
     """Yields the items of a watch until `closed` is set, which also aborts a request in flight."""
     while not closed.is_set():
-        token = CLOSED.set(closed)
         try:
-            item = next(items)
+            with aborted_by(closed):
+                item = next(items)
         except (StopIteration, Closed):
             return
-        finally:
-            CLOSED.reset(token)
         yield item

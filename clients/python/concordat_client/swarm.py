@@ -210,7 +210,7 @@ class Swarm:
         once = data is not None and f"POST /api/v1/{path.split('?')[0]}" in _SENT_ONCE
         return self._members.ask(f"/api/v1/{path}", data, timeout, once)
 
-    def propose(self, value: object, timeout: float = 30, **fields: Any) -> str:
+    def propose(self, /, value: object, timeout: float = 30, **fields: Any) -> str:
         """Submits a JSON value and returns its proposal id, without waiting for the decision.
 
         The proposal expires if it is not decided within `timeout` seconds. `fields` may set `category`, `priority`
@@ -225,7 +225,7 @@ class Swarm:
             str, _accepted(self.call("propose", timeout=5, **self._unsigned(value, timeout, fields)))["proposal_id"]
         )
 
-    def decide(self, value: object, timeout: float = 30, **fields: Any) -> Decision:
+    def decide(self, /, value: object, timeout: float = 30, **fields: Any) -> Decision:
         """Submits a JSON value, waits up to `timeout` seconds, and returns the decision with its certificate.
 
         `fields` may set `category`, `priority` and `metadata`. Raises VerificationError if the certificate is invalid,

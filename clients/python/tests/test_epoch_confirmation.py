@@ -107,7 +107,7 @@ class RetiredKeys(TwoMembers):
         survey = mock.Mock(confirm_by_nonce=lambda: VerificationError("no quorum"))
         confirmer = EpochConfirmer(survey, mock.Mock(epochs=Epochs(GENESIS)), mock.Mock())
         closed = threading.Event()
-        self.addCleanup(CLOSED.reset, CLOSED.set(closed))
+        self.addCleanup(CLOSED.reset, CLOSED.set((closed,)))
         self.assertRaises(Closed, confirmer.verify, closed.set, time.monotonic() + 1)
 
     def test_a_pinned_client_does_not_believe_a_quorum_of_older_keys(self) -> None:

@@ -194,9 +194,10 @@ class WithFiles(Executor):
         self.assertIn("later ticket", self.assert_ends("NO_EFFECT", mock.Mock()).message)
 
     def test_an_effect_that_has_not_run_when_it_returns_is_never_done(self) -> None:
-        async def later(*_: object) -> None: ...
+        async def later(*_: object) -> Any:
+            yield
 
-        with self.assertRaisesRegex(TypeError, "async def"):
+        with self.assertRaisesRegex(TypeError, "cannot be a generator"):
             self.pay(later)
         self.assert_ends("UNSURE", lambda *_: (each for each in PAYMENT))
 

@@ -107,7 +107,7 @@ class TicketRequests(TwoMembers):
             ("kind", tickets.request, {"kind": "pay now", "key": "k", "arguments": 1}),
             ("key", tickets.request, {"kind": "pay", "key": 17, "arguments": 1}),
             ("life", tickets.request, {"kind": "pay", "key": "k", "arguments": 1, "life": float("inf")}),
-            ("ticket", tickets.get, {"ticket": "5"}),
+            ("ticket", tickets.get, {"ticket": "5e0"}),
             ("ticket", tickets.receipt, {"ticket": None}),
             ("ticket", tickets.receipt, {"ticket": {"id": 5}}),
             ("ticket", tickets.wait, {"ticket": {"id": 5}}),

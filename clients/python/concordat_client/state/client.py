@@ -8,9 +8,10 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal, cast
 
 from ..answers import Json
+from ..steps import run_blocking
 from .answers import Change, Deleted, Found, Listed, LockState, Transacted
 from .errors import check_reached
-from .leases import Lease
+from .leases import Lease, LeaseLike
 from .locks import Held, acquire
 from .requests import (
     KEYS_AT_ONCE_MAX,
@@ -98,7 +99,9 @@ class State:
             return cast(Listed, self._session().read_any("list_keys", fields, at_least or 0, timeout))
         return cast(Listed, self._latest("list", at_least, timeout, **fields))
 
-    def put(self, key: str, value: str, *, lease: Lease | int | None = None, timeout: float = TIMEOUT_SECONDS) -> int:
+    def put(
+        self, key: str, value: str, *, lease: LeaseLike | int | None = None, timeout: float = TIMEOUT_SECONDS
+    ) -> int:
         """Writes a key, and returns the new revision. With `lease`, the key is deleted when that lease ends.
 
         Example:
@@ -107,7 +110,7 @@ class State:
         return self._put(key, value, None, lease, timeout)
 
     def create(
-        self, key: str, value: str, *, lease: Lease | int | None = None, timeout: float = TIMEOUT_SECONDS
+        self, key: str, value: str, *, lease: LeaseLike | int | None = None, timeout: float = TIMEOUT_SECONDS
     ) -> int:
         """Writes a key only if it does not exist, and returns the new revision.
 
@@ -116,7 +119,13 @@ class State:
         return self._put(key, value, 0, lease, timeout)
 
     def update(
-        self, key: str, value: str, revision: int, *, lease: Lease | int | None = None, timeout: float = TIMEOUT_SECONDS
+        self,
+        key: str,
+        value: str,
+        revision: int,
+        *,
+        lease: LeaseLike | int | None = None,
+        timeout: float = TIMEOUT_SECONDS,
     ) -> int:
         """Writes a key only if its last change was at `revision`, and returns the new revision.
 
@@ -216,7 +225,7 @@ class State:
             with swarm.state.lock("deploy", wait=60) as lock:
                 deploy(fence=lock.fence)
         """
-        return acquire(self._session(), name, 1, value, ttl, wait, timeout)
+        return self.semaphore(name, 1, ttl=ttl, wait=wait, value=value, timeout=timeout)
 
     def elect(
         self,
@@ -232,7 +241,7 @@ class State:
         An election is a lock, and takes the same options as `lock`. Other clients can read the winner's `value` with
         `holders`.
         """
-        return acquire(self._session(), name, 1, value, ttl, wait, timeout)
+        return self.semaphore(name, 1, ttl=ttl, wait=wait, value=value, timeout=timeout)
 
     def semaphore(
         self,
@@ -245,14 +254,15 @@ class State:
         timeout: float = TIMEOUT_SECONDS,
     ) -> Held:
         """Acquires one permit of a lock that up to `permits` callers can hold concurrently. Works like `lock`."""
-        return acquire(self._session(), name, permits, value, ttl, wait, timeout)
+        session = self._session()
+        return run_blocking(acquire(session, name, permits, value, ttl, wait, timeout, session.closings))
 
     def holders(self, name: str, *, timeout: float = TIMEOUT_SECONDS) -> LockState:
         """Returns the holders and waiters of a lock. The read is linearizable."""
         check_name("name", name)
         return cast(LockState, self._run("get_lock", timeout, name=name)["lock"])
 
-    def set_limits(self, *, timeout: float = TIMEOUT_SECONDS, **limits: int) -> dict[str, int]:
+    def set_limits(self, /, *, timeout: float = TIMEOUT_SECONDS, **limits: int) -> dict[str, int]:
         """Changes limits, as in `set_limits(keys=10_000)`, and returns all current limits. Requires an operator key."""
         return cast("dict[str, int]", self._run("set_limits", timeout, **limits)["limits"])
 
@@ -272,8 +282,8 @@ class State:
         check_reached(at_least or 0, answer["revision"])
         return answer
 
-    def _put(self, key: str, value: str, if_revision: int | None, lease: Lease | int | None, timeout: float) -> int:
-        number = lease.id if isinstance(lease, Lease) else lease
+    def _put(self, key: str, value: str, if_revision: int | None, lease: LeaseLike | int | None, timeout: float) -> int:
+        number = lease.id if isinstance(lease, LeaseLike) else lease
         return cast(
             int, self._run("put", timeout, key=key, value=value, if_revision=if_revision, lease=number)["revision"]
         )

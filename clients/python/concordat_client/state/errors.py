@@ -82,6 +82,10 @@ def check_reached(wanted: int, current: int) -> None:
         raise refusal("FUTURE_REVISION", f"{message}: check that the revision comes from this swarm", details)
 
 
+def client_closed() -> StateError:
+    return StateError(0, "CLOSED", "the client was closed during the wait: repeat the call to continue waiting")
+
+
 def unknown_outcome(op: str, reason: object) -> StateError:
     message = f'the "{op}" request may have been executed: check before you retry ({reason})'
     return StateError(0, "UNKNOWN_OUTCOME", message)

@@ -8,10 +8,11 @@ import os
 import threading
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Protocol, runtime_checkable
 
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
+from ..steps import Signal
 from .errors import StateError, refusal
 from .requests import TIMEOUT_SECONDS, check_seconds
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS
@@ -25,7 +26,7 @@ RENEWALS_PER_TTL = 3
 Run = Callable[[Json, float, float], Any]
 
 
-class Lost(threading.Event):
+class Lost(Signal):
     """An event that is set when a lease can no longer be relied on.
 
     Each check reads the clock, so a process that resumes after a pause sees the expiry without waiting for another
@@ -63,6 +64,14 @@ class Lost(threading.Event):
                 return False
             super().wait(min(self.at, deadline) - time.monotonic())
         return True
+
+
+@runtime_checkable
+class LeaseLike(Protocol):
+    """A lease of the blocking or the asyncio client."""
+
+    id: int
+    ttl: float
 
 
 class Lease:

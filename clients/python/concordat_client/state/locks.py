@@ -12,6 +12,7 @@ from typing import cast
 
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
+from ..steps import Pause, Steps
 from .errors import StateError, UnprovenError, refusal
 from .leases import Lease
 from .requests import TIMEOUT_SECONDS, check_name, check_seconds, request_of
@@ -51,19 +52,19 @@ class Held:
 
 
 def acquire(
-    session: Session, name: str, permits: int, value: str, ttl: float, wait: float | None, timeout: float
-) -> Held:
+    session: Session, name: str, permits: int, value: str, ttl: float, wait: float | None, timeout: float, closings: int
+) -> Steps[Held]:
     """Acquires a lock with a new lease, and revokes that lease if the wait fails.
 
     If the lease is lost during the wait, the function queues again with a new lease. That is safe because the caller
-    has not held the lock yet.
+    has not held the lock yet. `closings` is the session's count when the call was made.
     """
     wait = math.inf if wait is None else wait
     check_name("name", name)
     check_seconds("wait", wait)
     check_seconds("timeout", timeout)
     request = request_of("acquire", name=name, permits=permits, value=value, queue=wait > 0)
-    deadline, closings = time.monotonic() + wait, session.closings
+    deadline = time.monotonic() + wait
     lease: Lease | None = None
     is_retry = False
     pause = ROUND_PAUSE_SECONDS
@@ -79,7 +80,7 @@ def acquire(
             lease = session.leases.grant(ttl, seconds)
             if session.closings != closings:
                 raise refusal("LEASE_ENDED", f'the client was closed while it waited for the lock "{name}"')
-            fence = _fence_of(session, {**request, "lease": lease.id}, lease, deadline, seconds)
+            fence = yield from _fence_of(session, {**request, "lease": lease.id}, lease, deadline, seconds)
             if fence is not None and not lease.lost.is_set():
                 return Held(name, fence, lease)
             if lease.lost.is_set():
@@ -95,7 +96,12 @@ def acquire(
         left = deadline - time.monotonic()
         if left <= ROUND_PAUSE_SECONDS:
             break
-        time.sleep(min(pause, left - ROUND_PAUSE_SECONDS))
+        try:
+            yield Pause(min(pause, left - ROUND_PAUSE_SECONDS))
+        except GeneratorExit:
+            if lease is not None:
+                lease.abandon()
+            raise
         pause = min(2 * pause, RETRY_PAUSE_SECONDS_MAX)
     if lease is not None:
         with contextlib.suppress(SwarmError, VerificationError):
@@ -120,10 +126,10 @@ def _is_transient(failed: BaseException, is_retry: bool, has_granted: bool) -> b
     return (is_retry or has_granted) and (is_transient or (isinstance(failed, SwarmError) and failed.is_retryable))
 
 
-def _fence_of(session: Session, request: Json, lease: Lease, deadline: float, timeout: float) -> int | None:
+def _fence_of(session: Session, request: Json, lease: Lease, deadline: float, timeout: float) -> Steps[int | None]:
     """Joins the lock's queue and waits for the fence. Returns None at the deadline, or if the lease is lost."""
     joined = session.run(request, timeout)
     if joined["fence"] is not None:
         return cast(int, joined["fence"])
     waiter = Waiter(lease.id, lease.lost, joined["revision"], lambda: session.run(request, timeout))
-    return session.waiters.fence_of(request["name"], waiter, deadline, timeout)
+    return (yield from session.waiters.fence_of(request["name"], waiter, deadline, timeout))

@@ -12,16 +12,18 @@ from ..ed25519 import Key
 from ..epochs import swarm_id_of
 from ..errors import SwarmError, VerificationError, must
 from ..members import Members
+from ..pools import Pools
 from ..proofs import Proofs
 from ..scope import until_closed
 from ..tickets.answers import TicketReceipt
+from ..tickets.feed import TicketFeed
 from ..tickets.receipts import newest_ticket
 from .answers import Change, Found
 from .attestation import check_attested
 from .canonical import INTEGER_MAX
 from .epoch_confirmer import EpochConfirmer
 from .epoch_survey import EpochSurvey
-from .errors import check_reached
+from .errors import check_reached, client_closed
 from .key_proof import check_newest, proven_key
 from .leases import Leases
 from .requests import check_seconds
@@ -67,7 +69,9 @@ class Session:
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
         predecessor = genesis.get("predecessor") if genesis else None
         self.origin_id: str = predecessor["origin_id"] if predecessor else self.swarm_id
-        self.waiters = Waiters(self)
+        self.pools = Pools()
+        self.waiters = Waiters(self, self.pools.locks)
+        self.ticket_feed = TicketFeed(self.poll)
         # Counts the calls of `close`, so that a waiter whose lease was ended by `close` does not queue again.
         self.closings = 0
         # A revision that the swarm is known to have reached.
@@ -96,6 +100,7 @@ class Session:
 
     def close(self) -> None:
         self.closings += 1
+        self.ticket_feed.end_all(client_closed())
         self._leases.abandon_all()
 
     def run(self, request: Json, timeout: float) -> Any:

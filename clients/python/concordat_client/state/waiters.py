@@ -1,4 +1,4 @@
-"""The threads of one client that wait for locks. For each lock, only the first waiter polls the members."""
+"""The calls of one client that wait for locks. For each lock, only the first waiter polls the members."""
 
 from __future__ import annotations
 
@@ -7,11 +7,14 @@ import time
 from collections.abc import Callable
 from typing import Any, NamedTuple, Protocol
 
+from ..pools import UNLIMITED, Pool
+from ..scope import interruptible
+from ..steps import Pause, Signal, Steps, Switch
 from .answers import Change
 from .errors import StateError
 from .turns import ROUND_PAUSE_SECONDS
 
-# How often a thread that does not poll checks whether its lease is lost.
+# How often a waiter that does not poll checks whether its lease is lost.
 CHECK_SECONDS = 2.0
 
 
@@ -47,7 +50,7 @@ class Waiter:
         # The latest revision at which this lease is known to have been waiting.
         self.after = revision
         self.fence: int | None = None
-        self.woken = threading.Event()
+        self.woken = Signal()
 
 
 class _Queue:
@@ -67,12 +70,13 @@ class Waiters:
     constant number of requests, regardless of how many clients wait.
     """
 
-    def __init__(self, feed: Feed) -> None:
+    def __init__(self, feed: Feed, pool: Pool) -> None:
+        self._pool = pool
         self._feed = feed
         self._lock = threading.Lock()
         self._queues: dict[str, _Queue] = {}
 
-    def fence_of(self, name: str, waiter: Waiter, deadline: float, timeout: float) -> int | None:
+    def fence_of(self, name: str, waiter: Waiter, deadline: float, timeout: float) -> Steps[int | None]:
         """Waits for the fence, signed by f + 1 members. Returns None at the deadline, or if the lease is lost."""
         queue = self._join(name, waiter)
         try:
@@ -82,11 +86,13 @@ class Waiters:
                 if waiter.fence is not None or waiter.lost.is_set() or left <= 0:
                     return waiter.fence
                 if queue.head is not waiter:
-                    waiter.woken.wait(min(left, CHECK_SECONDS))
-                elif queue.reads_all:
-                    self._read_all(queue, waiter, left, min(timeout, left))
-                else:
-                    self._poll(queue, waiter, left, min(timeout, left))
+                    yield Pause(min(left, CHECK_SECONDS), waiter.woken)
+                    continue
+                yield Switch(UNLIMITED)
+                with interruptible():
+                    poll = self._read_all if queue.reads_all else self._poll
+                    poll(queue, waiter, left, min(timeout, left))
+                yield Switch(self._pool)
         finally:
             self._leave(queue, waiter)
 

@@ -59,6 +59,17 @@ class Ticket(TypedDict):
     reason: str
 
 
+class RequestTerms(TypedDict, total=False):
+    """The optional fields of `Tickets.request`."""
+
+    resource: str
+    purpose: str | None
+    cost_max: int | None
+    life: float | None
+    again: Ticket | int | str | None
+    salt: str | None
+
+
 class TicketPage(TypedDict):
     """A page of tickets, newest first.
 

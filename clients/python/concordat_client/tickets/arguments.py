@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import decimal
 import re
+from collections.abc import Mapping
+from typing import cast
 
 from ..encoding import H
 from ..state.canonical import INTEGER_MAX, canonical
 from ..state.errors import refusal
-from ..state.requests import check_name, check_seconds
+from ..state.requests import check_integer, check_name, check_seconds
+from .answers import Ticket
 
 ARGUMENT_DEPTH_MAX = 32
 SALT_LENGTH_MIN = 16
@@ -45,6 +49,34 @@ def check_identifier(field: str, name: object) -> None:
 def check_client_id(field: str, value: object) -> None:
     if not isinstance(value, str) or not re.fullmatch(r"[\w-]{43}", value, re.ASCII):
         raise refusal("INVALID_FIELD", f"{field}: must be a client id")
+
+
+def id_of(ticket: Ticket | int | str, *needed: str) -> int:
+    """Validates and returns a ticket's id, given the ticket, its id, or its id as decimal text.
+
+    A ticket dictionary must also contain the fields in `needed`.
+    """
+    if isinstance(ticket, Mapping) and (missing := [field for field in needed if field not in ticket]):
+        raise refusal("INVALID_FIELD", f"ticket: lacks {', '.join(missing)}")
+    number = ticket.get("id") if isinstance(ticket, Mapping) else ticket
+    if isinstance(number, str):
+        if not re.fullmatch("[0-9]{1,16}", number.strip()):
+            raise refusal("INVALID_FIELD", f"ticket: must be a ticket id such as 17, not {number[:40]!r}")
+        number = int(number.strip())
+    check_integer("ticket", number, 1)
+    return cast(int, number)
+
+
+def check_cost(field: str, cost: object) -> None:
+    check_cents(field, cost)
+    check_integer(field, cost)
+
+
+def check_cents(field: str, cost: object) -> None:
+    """Rejects a float or Decimal. Even a whole one, such as 20.00, is probably not an amount in cents."""
+    if isinstance(cost, (float, decimal.Decimal)):
+        advice = "count money in cents, such as 1999 for 19.99"
+        raise refusal("INVALID_FIELD", f"{field}: must be a whole number of type int, not {cost!r}: {advice}")
 
 
 def milliseconds(field: str, seconds: float | None) -> int | None:

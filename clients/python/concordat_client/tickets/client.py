@@ -3,30 +3,46 @@
 from __future__ import annotations
 
 import builtins
-import math
+import functools
+import json
 import threading
 from collections.abc import Callable, Collection, Iterator, Mapping
-from typing import Any, Literal, cast
+from typing import TYPE_CHECKING, Any, Literal, cast
 
 from ..answers import Json
 from ..state.errors import refusal
 from ..state.requests import TIMEOUT_SECONDS, check_choice, check_integer, check_name, check_seconds, request_of
 from ..state.session import Session
+from ..steps import run_blocking
 from .answers import (
-    OPEN_STATES,
     TICKET_STATES,
     Budget,
     End,
     Halt,
     Policy,
+    RequestTerms,
     Ticket,
     TicketChange,
     TicketPage,
     TicketReceipt,
     TicketState,
 )
-from .arguments import action_digest, arguments_text, check_client_id, check_identifier, milliseconds, result_digest
-from .changes import awaited, changes_after
+from .approval import OnWaiting, approval
+from .arguments import (
+    action_digest,
+    arguments_text,
+    check_cents,
+    check_client_id,
+    check_identifier,
+    id_of,
+    milliseconds,
+    result_digest,
+)
+from .changes import changes_after
+from .ticket_wait import TicketWait
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 LISTED_MAX = 200
 
@@ -34,9 +50,9 @@ LISTED_MAX = 200
 class Tickets:
     """Single-use approvals for actions, available as `swarm.tickets`. It is thread-safe.
 
-    Times are in seconds, and `timeout` defaults to 30. Every method except `vote` accepts a ticket's id in place of
-    the ticket. Reads are linearizable. Every write can safely be retried, even after UNKNOWN_OUTCOME. A rejected
-    request raises StateError, whose `ticket` is the ticket's current state.
+    Times are in seconds, and `timeout` defaults to 30. Every method except `vote` accepts a ticket's id, also as text,
+    in place of the ticket. Reads are linearizable. Every write can safely be retried, even after UNKNOWN_OUTCOME. A
+    rejected request raises StateError, whose `ticket` is the ticket's current state.
 
     Without a genesis, a client can only read, and request or revoke tickets whose policy allows "anybody".
     """
@@ -69,7 +85,7 @@ class Tickets:
         purpose: str | None = None,
         cost_max: int | None = None,
         life: float | None = None,
-        again: Ticket | int | None = None,
+        again: Ticket | int | str | None = None,
         salt: str | None = None,
         timeout: float = TIMEOUT_SECONDS,
     ) -> Ticket:
@@ -84,17 +100,18 @@ class Tickets:
             arguments: The action's exact arguments, as a JSON value.
             resource: The object that the action affects, such as an account.
             purpose: An explanation for the approvers.
-            cost_max: The most that the action may cost, in the budget's units.
+            cost_max: The most that the action may cost, as an integer in the budget's unit, such as cents.
             life: The seconds until the ticket lapses unless it is started. The policy sets the default.
             again: The key's earlier ticket, which ended without an effect. The key then gets a new ticket.
             salt: A secret of at least 16 characters that keeps the arguments out of the log. You must then send the
                 arguments and the salt to the approvers and the executor.
 
         Example:
-            ticket = swarm.tickets.request("pay", "invoice-17", {"amount": 90}, cost_max=90)
+            ticket = swarm.tickets.request("pay", "invoice-17", {"cents": 1999}, cost_max=1999)
         """
         digest = action_digest(kind, resource, arguments, salt)
         check_name("key", key)
+        check_cents("cost_max", cost_max)
         bound = {"arguments": arguments_text(arguments)} if salt is None else {"digest": digest}
         terms = {"purpose": purpose, "cost_max": cost_max, "life_ms": milliseconds("life", life)}
         earlier = None if again is None else id_of(again)
@@ -103,7 +120,7 @@ class Tickets:
     ask = request
     """Deprecated: use `request`."""
 
-    def get(self, ticket: Ticket | int, *, timeout: float = TIMEOUT_SECONDS) -> Ticket:
+    def get(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> Ticket:
         """Returns a ticket's current state. Raises StateError UNKNOWN_TICKET if it does not exist."""
         return self._ticket("get_ticket", timeout, ticket=id_of(ticket))
 
@@ -143,7 +160,7 @@ class Tickets:
 
     def wait(
         self,
-        ticket: Ticket | int,
+        ticket: Ticket | int | str,
         *,
         until: Collection[TicketState] | None = None,
         wait: float | None = None,
@@ -159,18 +176,33 @@ class Tickets:
             if swarm.tickets.wait(ticket, wait=300)["state"] == "granted":
                 pay(ticket, payment)
         """
-        id_of(ticket, "kind", "state", "revision")
-        states = TICKET_STATES[1:] if until is None else [until] if isinstance(until, str) else until
-        for state in states:
-            check_choice("until", state, *TICKET_STATES)
-        wait = math.inf if wait is None else wait
-        check_seconds("wait", wait)
-        check_seconds("timeout", timeout)
+        return run_blocking(TicketWait(self._session(), wait, stop, timeout, is_shared=False).until(ticket, until))
 
-        def is_over(now: Ticket) -> bool:
-            return now["state"] in states or now["state"] not in OPEN_STATES
+    def await_approval(
+        self,
+        kind: str,
+        key: str,
+        arguments: object,
+        *,
+        wait: float | None = None,
+        on_waiting: OnWaiting | None = None,
+        stop: threading.Event | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+        **terms: Unpack[RequestTerms],
+    ) -> Ticket:
+        """Requests a ticket with the options of `request`, and returns it when it is granted or has been started.
 
-        return awaited(self._session(), ticket, is_over, wait, stop or threading.Event(), timeout)
+        The wait continues through outages. The call requests a new ticket after a lapse, after `no_effect`, and if the
+        action differs from the rejected one with the same key. `on_waiting` receives each ticket that waits for votes.
+
+        Raises StateError: REJECTED with the approvers' reasons, STILL_WAITING after `wait` seconds (default: no limit)
+        or when `stop` is set, and CLOSED if the client is closed.
+
+        Example:
+            pay(swarm.tickets.await_approval("pay", "invoice-17", payment, cost_max=1999), payment)
+        """
+        request = repeatable_request(self, kind, key, arguments, timeout, terms)
+        return run_blocking(approval(request, TicketWait(self._session(), wait, stop, timeout), on_waiting))
 
     def watch(
         self,
@@ -212,13 +244,15 @@ class Tickets:
         shown = {"digest": ticket["digest"], "cost_max": ticket["cost_max"]}
         return self._ticket("vote", timeout, ticket=number, approve=approve, reason=reason, **shown)
 
-    def revoke(self, ticket: Ticket | int, *, reason: str | None = None, timeout: float = TIMEOUT_SECONDS) -> Ticket:
+    def revoke(
+        self, ticket: Ticket | int | str, *, reason: str | None = None, timeout: float = TIMEOUT_SECONDS
+    ) -> Ticket:
         """Cancels and returns a ticket that has not started. Only its requester or an operator may do so."""
         return self._ticket("revoke_ticket", timeout, ticket=id_of(ticket), reason=reason)
 
     def start(
         self,
-        ticket: Ticket | int,
+        ticket: Ticket | int | str,
         kind: str,
         arguments: object,
         *,
@@ -233,12 +267,13 @@ class Tickets:
         A repeated start also succeeds, so your store, identified by `store`, must ensure that the action runs only
         once.
         """
+        check_cents("cost", cost)
         action = {"kind": kind, "resource": resource, "digest": action_digest(kind, resource, arguments, salt)}
         return self._ticket("start", timeout, ticket=id_of(ticket), store=store, cost=cost, **action)
 
     def finish(
         self,
-        ticket: Ticket | int,
+        ticket: Ticket | int | str,
         outcome: End | Literal["unsure"],
         *,
         cost: int | None = None,
@@ -251,10 +286,11 @@ class Tickets:
         The executor calls this after the action. An operator calls it to settle an `unsure` ticket. `cost` defaults
         to `cost_max`, or to 0 for `no_effect`. The ticket stores only the digest of the string `result`.
         """
+        check_cents("cost", cost)
         end = {"outcome": outcome, "cost": cost, "result": None if result is None else result_digest(result)}
         return self._ticket("finish", timeout, ticket=id_of(ticket), reason=reason, **end)
 
-    def receipt(self, ticket: Ticket | int, *, timeout: float = TIMEOUT_SECONDS) -> TicketReceipt:
+    def receipt(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> TicketReceipt:
         """Returns the ticket with the signatures of f + 1 members, which are verified if the client has a genesis.
 
         The receipt is at least as recent as the ticket that you pass.
@@ -262,7 +298,7 @@ class Tickets:
         Example:
             verify_receipt(genesis, swarm.tickets.receipt(ticket))
         """
-        known = self.get(ticket, timeout=timeout) if isinstance(ticket, int) else ticket
+        known = ticket if isinstance(ticket, Mapping) else self.get(ticket, timeout=timeout)
         return self._session().read_receipt(id_of(known, "revision"), known["revision"], timeout)
 
     def set_policy(self, terms: Json, *, timeout: float = TIMEOUT_SECONDS) -> Policy:
@@ -291,6 +327,7 @@ class Tickets:
 
         Without `window`, a new budget never resets, and an existing budget keeps its window.
         """
+        check_cents("limit", limit)
         window_ms = milliseconds("window", window)
         return cast(Budget, self._run("set_budget", timeout, name=name, limit=limit, window_ms=window_ms)["budget"])
 
@@ -345,13 +382,9 @@ class Tickets:
         return cast(Ticket, self._run(op, timeout, **fields)["ticket"])
 
 
-def id_of(ticket: Ticket | int, *needed: str) -> int:
-    """Validates and returns a ticket's id, given either the id or the ticket.
-
-    A ticket dictionary must also contain the fields in `needed`.
-    """
-    if isinstance(ticket, Mapping) and (missing := [field for field in needed if field not in ticket]):
-        raise refusal("INVALID_FIELD", f"ticket: lacks {', '.join(missing)}")
-    number = ticket.get("id") if isinstance(ticket, Mapping) else ticket
-    check_integer("ticket", number, 1)
-    return cast(int, number)
+def repeatable_request(
+    tickets: Tickets, kind: str, key: str, arguments: object, timeout: float, terms: RequestTerms
+) -> Callable[..., Ticket]:
+    """Returns `tickets.request` for a copy of the arguments, because the caller may modify them during a wait."""
+    copied = json.loads(arguments_text(arguments))
+    return functools.partial(tickets.request, kind, key, copied, timeout=timeout, **terms)

@@ -2,74 +2,24 @@
 
 from __future__ import annotations
 
-import copy
-import inspect
 import json
-import logging
-import time
-import uuid
-from collections.abc import Callable, Mapping
-from typing import Any, NamedTuple, Protocol, TypedDict
+from collections.abc import Callable, Coroutine
+from typing import Any, Protocol, overload
 
-from ..errors import SwarmError, VerificationError
-from ..state.errors import StateError
-from ..state.requests import TIMEOUT_SECONDS, check_integer, check_seconds
+from ..aio.call import AsyncCall
+from ..aio.swarm import AsyncSwarm
+from ..state.requests import TIMEOUT_SECONDS, check_seconds
+from ..steps import run_blocking
 from ..swarm import Swarm
-from .answers import OPEN_STATES, Ticket, TicketReceipt
-from .arguments import action_digest, arguments_text, check_identifier
-from .client import Tickets, id_of
-from .database_errors import is_constraint_violation, is_transient, is_value_too_long
-from .outcomes import NOT_STORED, done, failed, no_effect, without_result
-from .receipts import CLOCK_ERROR_SECONDS, grant_error
-from .store_access import StoreAccess, store_failed
-from .stores import EffectError, StoredOutcome, TicketStore
-
-# The reason that the ticket records if the effect raises. A fixed text is used because the reason is public, and the
-# exception's message could contain a secret.
-THREW = "the effect threw an error"
-NOT_PLAIN = "the function must finish its work before it returns, so it cannot be an `async def` or a generator"
-LEFT_TRANSACTION = "the effect ended its transaction itself"
-# The maximum number of attempts if the transaction fails with an unrecognized error after the effect has returned. The
-# commit may have succeeded with only its acknowledgement lost. In that case, the next attempt finds the stored outcome.
-UNKNOWN_FAILURES_MAX = 3
-
-_log = logging.getLogger("concordat_client")
-
-
-class EffectContext:
-    """The second argument of an effect.
-
-    `ticket` is the started ticket. `receipt` is its signed form, which a resource can verify with `verify_grant`.
-    `transaction` is the store's open transaction, or None for a file store.
-    """
-
-    def __init__(self, receipt: TicketReceipt, transaction: Any, cost: int | None) -> None:
-        self.ticket, self.receipt, self.transaction, self.cost = receipt["ticket"], receipt, transaction, cost
-
-    def charge(self, cost: int) -> None:
-        """Reports the action's actual cost, an integer from 0 to the ticket's `cost_max`.
-
-        A fraction is rounded up, and any other invalid value is charged as `cost_max`. In either case, the call's
-        result contains a `warning`.
-        """
-        self.cost = cost
-
-
-class _Warned(TypedDict, total=False):
-    warning: str
-
-
-class TicketedResult(_Warned):
-    """The result of a function that `with_ticket` decorates.
-
-    `result` is the effect's return value. If `repeated` is True, the effect ran in an earlier call, and `result` is
-    parsed from the stored JSON. `warning` is present if the result could not be stored unchanged, or if the charge
-    was invalid.
-    """
-
-    result: Any
-    ticket: Ticket
-    repeated: bool
+from .answers import Ticket
+from .arguments import arguments_text, check_cost, check_identifier, id_of
+from .attempt import Action, Attempt, Effect
+from .attempt import EffectContext as EffectContext
+from .attempt import TicketedResult as TicketedResult
+from .effects import bridged, is_async
+from .receipts import CLOCK_ERROR_SECONDS
+from .store_access import StoreAccess
+from .stores import TicketStore
 
 
 class TicketedCall(Protocol):
@@ -81,7 +31,7 @@ class TicketedCall(Protocol):
 
     def __call__(
         self,
-        ticket: Ticket | int,
+        ticket: Ticket | int | str,
         arguments: object,
         *,
         salt: str | None = None,
@@ -90,225 +40,69 @@ class TicketedCall(Protocol):
     ) -> TicketedResult: ...
 
 
-Effect = Callable[[Any, EffectContext], object]
+class AsyncTicketedCall(Protocol):
+    """A `TicketedCall` that must be awaited."""
+
+    async def __call__(
+        self,
+        ticket: Ticket | int | str,
+        arguments: object,
+        *,
+        salt: str | None = ...,
+        timeout: float = ...,
+        wait: float | None = ...,
+    ) -> TicketedResult: ...
 
 
-class _Action(NamedTuple):
-    kind: str
-    resource: str
-    arguments: object
-    salt: str | None
-    cost: int | None
+class _Decorator(Protocol):
+    @overload
+    def __call__(  # type: ignore[overload-overlap]
+        self, effect: Callable[[Any, EffectContext], Coroutine[Any, Any, object]], /
+    ) -> AsyncTicketedCall: ...
+
+    @overload
+    def __call__(self, effect: Effect, /) -> TicketedCall: ...
 
 
-class _Run(NamedTuple):
-    """A completed run of the effect, with the outcome that was passed to the store."""
+@overload
+def with_ticket(
+    swarm: Swarm,
+    *,
+    kind: str,
+    store: TicketStore,
+    resource: str | Callable[[Any], str] = ...,
+    cost: Callable[[Any], int] | None = ...,
+    clock_error: float = ...,
+) -> _Decorator: ...
 
-    stored: StoredOutcome
-    value: object = None
 
-
-def _error(code: str, message: str, ticket: Ticket) -> StateError:
-    return StateError(409, code, message, {"ticket": ticket})
-
-
-class _Attempt:
-    """One call of a function that `with_ticket` decorates."""
-
-    def __init__(self, tickets: Tickets, access: StoreAccess, action: _Action, clock_error: float) -> None:
-        self._tickets = tickets
-        self._access = access
-        self._store = access.store
-        self._action = action
-        self._clock_error = clock_error
-        self._digest = action_digest(action.kind, action.resource, action.arguments, action.salt)
-        self._has_run = False
-        # `_own` is the last completed run of the effect in this call. `_raised` is the exception that the last run
-        # raised, if any.
-        self._own: _Run | None = None
-        self._raised: Exception | None = None
-        # The error with which the store rejected the result as too long.
-        self._too_long: Exception | None = None
-        self._unknown_failures = 0
-
-    def run(self, effect: Effect) -> TicketedResult:
-        access = self._access
-        access.check()
-        asked = time.monotonic()
-        try:
-            ticket = self._tickets.start(
-                access.number, **self._action._asdict(), store=self._store.id, timeout=access.timeout
-            )
-        except StateError as refused:
-            if refused.ticket is None or refused.code == "ARGUMENTS_DIFFER" or not self._is_own(refused.ticket):
-                raise
-            # The ticket was started earlier with this store, but members no longer allow it to run. Store the outcome
-            # `no_effect`, so that the effect can never run later. If the store already has a record of the ticket, that
-            # record is kept.
-            return self._report(refused.ticket, self._keep(refused.ticket, no_effect(refused.message)))
-        receipt = self._tickets.receipt(ticket, timeout=access.timeout)
-        try:
-            stored = access.once(ticket, lambda within: self._act(effect, receipt, within, asked), self._should_retry)
-        except Exception as raised:
-            if not self._has_run or access.has_timed_out:
-                raise
-            stored = self._recover(ticket, raised)
-        return self._report(ticket, stored)
-
-    def _is_own(self, ticket: Ticket) -> bool:
-        own = self._tickets.id, self._store.id, self._digest
-        return (ticket["executor"], ticket["store"], ticket["digest"]) == own
-
-    def _keep(self, ticket: Ticket, stored: StoredOutcome) -> StoredOutcome | None:
-        """Stores the outcome, unless the store already has a record of the ticket."""
-        return self._access.once(ticket, lambda _: stored)
-
-    def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any, asked: float) -> StoredOutcome:
-        """Checks that the ticket is still valid, and runs the effect.
-
-        This happens inside the store's `once`, after any wait for locks, so the ticket cannot expire during such a
-        wait unnoticed.
-        """
-        action, ticket = self._action, receipt["ticket"]
-        # Estimate the current time in two ways and use the later one: the local clock, and the ticket's start time plus
-        # the elapsed time. The receipt then expires on time even if the local clock is slow.
-        now = max(time.time(), (ticket["started_at"] or 0) / 1000 + time.monotonic() - asked)
-        reason = grant_error(
-            ticket,
-            executor=self._tickets.id,
-            kind=action.kind,
-            resource=action.resource,
-            digest=self._digest,
-            cost=action.cost or 0,
-            latest=now + self._clock_error,
-        )
-        if reason is not None:
-            return no_effect(reason)
-        context = EffectContext(receipt, transaction, self._default_cost(ticket))
-        self._has_run = True
-        self._own = self._raised = None
-        try:
-            # Each run gets its own copy: a run that was rolled back may have changed its arguments.
-            value = effect(copy.deepcopy(action.arguments), context)
-            if inspect.isawaitable(value) or inspect.isgenerator(value) or inspect.isasyncgen(value):
-                raise TypeError(NOT_PLAIN)
-        except Exception as raised:
-            self._raised = raised
-            if self._store.rolls_back or not isinstance(raised, EffectError):
-                raise
-            self._own = _Run(self._end_after(raised, ticket))
-            return self._own.stored
-        stored = done(value, context.cost, ticket)
-        if self._store.rolls_back:
-            stored["run"] = str(uuid.uuid4())
-        self._own = _Run(stored if self._too_long is None else without_result(stored, self._too_long), value)
-        return self._own.stored
-
-    def _default_cost(self, ticket: Ticket) -> int:
-        return ticket["cost_max"] if self._action.cost is None else self._action.cost
-
-    def _should_retry(self, raised: Exception) -> bool:
-        """Returns whether to retry a transaction that failed with `raised`."""
-        if isinstance(self._raised, EffectError):
-            return False
-        if is_transient(raised) or is_transient(self._raised):
-            self._raised = None
-            return True
-        if self._own is None or is_constraint_violation(raised):
-            return False
-        if is_value_too_long(raised):
-            self._too_long = raised
-        self._unknown_failures += 1
-        return self._unknown_failures < UNKNOWN_FAILURES_MAX
-
-    def _recover(self, ticket: Ticket, raised: Exception) -> StoredOutcome | None:
-        """Returns the ticket's outcome after the store's `once` failed and will not be retried.
-
-        Raises if no outcome can be recorded. The ticket then stays open, and a later call can finish it.
-        """
-        if not self._store.rolls_back:
-            return None if self._own is None else without_result(self._own.stored, raised)
-        if self._raised is None:
-            if not is_constraint_violation(raised):
-                raise store_failed(ticket["id"], ticket) from raised
-            self._raised = raised
-        return self._keep(ticket, self._end_after(self._raised, ticket))
-
-    def _end_after(self, raised: Exception, ticket: Ticket) -> StoredOutcome:
-        if not isinstance(raised, EffectError):
-            return no_effect(f"{THREW}, and was rolled back")
-        if raised.outcome == "no_effect":
-            return no_effect(raised.message)
-        return failed(raised.message, self._default_cost(ticket) if raised.cost is None else raised.cost, ticket)
-
-    def _run_of(self, stored: StoredOutcome) -> _Run | None:
-        """Returns this call's run of the effect, or None if the stored outcome comes from another call.
-
-        That can happen if this call's transaction was rolled back. The outcomes are compared by their `run` ids, or
-        by their results if a custom store does not keep `run`.
-        """
-        own = self._own
-        if own is None or not self._store.rolls_back:
-            return own
-        field: Any = "run" if "run" in stored else "result"
-        return own if stored.get(field) == own.stored.get(field) else None
-
-    def _report(self, known: Ticket, stored: StoredOutcome | None) -> TicketedResult:
-        if stored is None:
-            return self._report_begun(known)
-        own = self._run_of(stored)
-        ticket = self._finish(known, stored, None if own is None else own.value)
-        reason = stored.get("reason") or ""
-        if stored["outcome"] != "done":
-            message = f"ticket {known['id']} is {stored['outcome']}: {reason}"
-            raise _error(stored["outcome"].upper(), message, ticket) from self._raised
-        result = json.loads(stored.get("result") or "null") if own is None else own.value
-        answer = TicketedResult(result=result, ticket=ticket, repeated=own is None)
-        if reason:
-            answer["warning"] = reason
-            if own is not None:
-                _log.warning("ticket %s: %s", known["id"], reason)
-        return answer
-
-    def _report_begun(self, known: Ticket) -> TicketedResult:
-        """Handles an effect that began and is no longer running, but has no stored outcome."""
-        name = f"ticket {known['id']}"
-        if known["state"] == "done" and known["reason"].startswith(NOT_STORED):
-            return TicketedResult(result=None, ticket=known, repeated=True, warning=known["reason"])
-        if known["state"] not in OPEN_STATES:
-            raise _error("WRONG_STATE", f"{name} was already settled with the outcome '{known['state']}'", known)
-        if not self._has_run:
-            raise _error("UNSURE", f"the effect of {name} has begun, but this store has no outcome for it", known)
-        why = LEFT_TRANSACTION if self._raised is None else THREW
-        ticket = self._finish(known, {"outcome": "unsure", "reason": why}, None)
-        raise _error("UNSURE", f"{why}: inspect the resource, then settle {name}", ticket) from self._raised
-
-    def _finish(self, known: Ticket, end: Mapping[str, Any], result: object) -> Ticket:
-        fields: Any = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
-        try:
-            return self._tickets.finish(known, **fields, timeout=self._access.timeout)
-        except (SwarmError, VerificationError) as refused:
-            now = refused.ticket if isinstance(refused, StateError) else None
-            message = (
-                f"ticket {known['id']} is {end['outcome']} in the store, but the swarm has not recorded that: {refused}"
-            )
-            error = _error("UNREPORTED", message, now or known)
-            error.result = result
-            raise error from refused
+@overload
+def with_ticket(
+    swarm: AsyncSwarm,
+    *,
+    kind: str,
+    store: TicketStore,
+    resource: str | Callable[[Any], str] = ...,
+    cost: Callable[[Any], int] | None = ...,
+    clock_error: float = ...,
+) -> Callable[[Effect], AsyncTicketedCall]: ...
 
 
 def with_ticket(
-    swarm: Swarm,
+    swarm: Swarm | AsyncSwarm,
     *,
     kind: str,
     store: TicketStore,
     resource: str | Callable[[Any], str] = "",
     cost: Callable[[Any], int] | None = None,
     clock_error: float = CLOCK_ERROR_SECONDS,
-) -> Callable[[Effect], TicketedCall]:
+) -> Any:
     """Decorates `effect(arguments, context)` so that it runs only with a granted ticket, and at most once per ticket.
 
     Call the decorated function as `effect(ticket, arguments)`. You can safely repeat the call after any failure.
+
+    Await the call if the effect is an `async def`, or if `swarm` is an AsyncSwarm. An `async def` runs in the caller's
+    task, and a cancellation during it counts as an exception. With an AsyncSwarm, a plain function runs in a thread.
 
     Args:
         swarm: A client with a genesis, and a key that the policy lists as an executor.
@@ -328,11 +122,11 @@ def with_ticket(
         STORE_FAILED: The store failed, and the ticket stays open. Call again.
 
     Example:
-        @with_ticket(swarm, kind="pay", store=file_store("paid"), cost=lambda payment: payment["amount"])
+        @with_ticket(swarm, kind="pay", store=file_store("paid"), cost=lambda payment: payment["cents"])
         def pay(payment, context):
-            return bank.transfer(payment["amount"])
+            return bank.transfer(payment["cents"])
 
-        print(pay(ticket, {"amount": 90})["result"])
+        print(pay(ticket, {"cents": 1999})["result"])
     """
     if not swarm.tickets.id:
         raise ValueError("an executor requires `genesis`, and a `key` that the policy lists")
@@ -340,35 +134,38 @@ def with_ticket(
     check_identifier("store", store.id)
     check_seconds("clock_error", clock_error)
 
-    def decorate(effect: Effect) -> TicketedCall:
-        if any(
-            is_(effect)
-            for is_ in (inspect.iscoroutinefunction, inspect.isgeneratorfunction, inspect.isasyncgenfunction)
-        ):
-            raise TypeError(NOT_PLAIN)
+    client = swarm.blocking if isinstance(swarm, AsyncSwarm) else swarm
 
-        def call(
-            ticket: Ticket | int,
-            arguments: object,
-            *,
-            salt: str | None = None,
-            timeout: float = TIMEOUT_SECONDS,
-            wait: float | None = None,
-        ) -> TicketedResult:
-            wait = timeout if wait is None else wait
-            check_seconds("timeout", timeout)
-            check_seconds("wait", wait)
-            # Copy the arguments, so that the effect gets exactly the value that was checked against the ticket, even if
-            # the caller later modifies the original.
-            copied = json.loads(arguments_text(arguments))
-            price = None if cost is None else cost(copied)
-            if cost is not None:
-                check_integer("cost", price)
-            action = _Action(kind, resource(copied) if callable(resource) else resource, copied, salt, price)
-            access = StoreAccess(store, swarm.tickets.origin_id, id_of(ticket), timeout, wait)
-            return _Attempt(swarm.tickets, access, action, clock_error).run(effect)
+    def attempt(
+        ticket: Ticket | int | str,
+        arguments: object,
+        *,
+        salt: str | None = None,
+        timeout: float = TIMEOUT_SECONDS,
+        wait: float | None = None,
+    ) -> Attempt:
+        wait = timeout if wait is None else wait
+        check_seconds("timeout", timeout)
+        check_seconds("wait", wait)
+        # Copy the arguments, so that the effect gets exactly the value that was checked against the ticket, even if the
+        # caller later modifies the original.
+        copied = json.loads(arguments_text(arguments))
+        price = None if cost is None else cost(copied)
+        if cost is not None:
+            check_cost("cost", price)
+        action = Action(kind, resource(copied) if callable(resource) else resource, copied, salt, price)
+        access = StoreAccess(store, client.tickets.origin_id, id_of(ticket), timeout, wait)
+        return Attempt(client.tickets, access, action, clock_error)
 
-        return call
+    def decorate(effect: Effect) -> TicketedCall | AsyncTicketedCall:
+        def call(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:
+            return run_blocking(attempt(ticket, arguments, **options).run(effect))
+
+        async def awaited(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:
+            running = AsyncCall(client._session.pools.of_store(store.id))
+            return await running.run(attempt(ticket, arguments, **options).run(bridged(running, effect)))
+
+        return awaited if is_async(effect) or isinstance(swarm, AsyncSwarm) else call
 
     return decorate
 

@@ -54,13 +54,13 @@ def _sync_folder(folder: Path) -> None:
             raise
 
 
-def _make_folder(folder: Path) -> None:
+def make_folder(folder: Path) -> None:
     for missing in [each for each in (*reversed(folder.parents), folder) if not each.is_dir()]:
         missing.mkdir(0o700, exist_ok=True)
         _sync_folder(missing.parent)
 
 
-def _create(file: Path, text: str) -> bool:
+def create_file(file: Path, text: str) -> bool:
     """Creates a file atomically and durably, and returns False if it already exists.
 
     If several processes try concurrently, exactly one succeeds.
@@ -98,8 +98,8 @@ def _is_stale(folder: Path, fence: Fence) -> bool:
     or finished its check before the higher fence was written.
     """
     fences = folder / f"fence-{fence.resource}"
-    _make_folder(fences)
-    _create(fences / str(fence.value), "")
+    make_folder(fences)
+    create_file(fences / str(fence.value), "")
     seen = [int(name) for name in os.listdir(fences) if re.fullmatch("[0-9]+", name)]
     for lower in (each for each in seen if each < fence.value):
         (fences / str(lower)).unlink(missing_ok=True)
@@ -143,7 +143,7 @@ class _TicketFiles:
     def _try_run(self, work: Callable[[None], StoredOutcome]) -> StoredOutcome | None:
         """Runs the work and returns its outcome, or None if another call began first."""
         with run_marker(self._folder) as marker:
-            if not _create(self._begun, f"{marker}\n"):
+            if not create_file(self._begun, f"{marker}\n"):
                 return None
             return self._write_end(STALE_FENCE if self._is_stale() else work(None))
 
@@ -157,7 +157,7 @@ class _TicketFiles:
 
     def _write_end(self, stored: StoredOutcome) -> StoredOutcome:
         try:
-            _create(self._outcome_file, json.dumps(stored, separators=(",", ":")))
+            create_file(self._outcome_file, json.dumps(stored, separators=(",", ":")))
         except OSError as error:
             # Append a short outcome to the existing file instead. It fits into the file's allocated block, so this
             # works even on a full disk.
@@ -180,10 +180,10 @@ class _FileStore:
     rolls_back = False
 
     def __init__(self, folder: Path) -> None:
-        _make_folder(folder)
+        make_folder(folder)
         # Open an existing store without writing, so that this also works on a full disk.
         if not (folder / "store-id").exists():
-            _create(folder / "store-id", str(uuid.uuid4()))
+            create_file(folder / "store-id", str(uuid.uuid4()))
         self.id, self._folder = _id_in(folder), folder
 
     @accepts_deprecated_keyword

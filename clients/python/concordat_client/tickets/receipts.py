@@ -104,7 +104,7 @@ def verify_grant(
     epoch chain, required after epoch 0; the receipt must be from its last epoch.
 
     Example:
-        ticket = verify_grant(genesis, receipt, executor=payer_id, kind="pay", arguments={"amount": 90}, cost=90)
+        ticket = verify_grant(genesis, receipt, executor=payer_id, kind="pay", arguments={"cents": 1999}, cost=1999)
     """
     check_seconds("clock_error", clock_error)
     try:

@@ -46,8 +46,9 @@ def _in_file(path: Path) -> Iterator[Connection]:
         """
         return sqlite3.SQLITE_DENY if is_lent and action == sqlite3.SQLITE_TRANSACTION else sqlite3.SQLITE_OK
 
-    # Open a new connection, because threads and forked processes must not share one.
-    with contextlib.closing(sqlite3.connect(path, BUSY_SECONDS)) as database, database:
+    # Open a new connection, because threads and forked processes must not share one. An `async def` effect uses it
+    # from another thread, while this thread waits.
+    with contextlib.closing(sqlite3.connect(path, BUSY_SECONDS, check_same_thread=False)) as database, database:
         database.set_authorizer(authorize)
         _begin(database)
         is_lent = True
@@ -111,9 +112,11 @@ class _Table:
 def sqlite_store(path: str | os.PathLike[str] | Connection) -> TicketStore:
     """Returns a ticket store in the table `concordat_tickets` of an SQLite database file.
 
-    `path` is the file, or a dedicated `sqlite3.Connection` to it. For calls from several threads, open that
-    connection with `check_same_thread=False`. The effect must write through the connection `context.transaction`,
-    and must not commit or roll back. Its writes then commit atomically with the ticket's outcome.
+    `path` is the file, or a dedicated `sqlite3.Connection` to it. For calls from several threads or from
+    asyncio, open that connection with `check_same_thread=False`.
+
+    The effect must write through the connection `context.transaction`, and must not commit or roll back. Its writes
+    then commit atomically with the ticket's outcome.
 
     TypeScript and Python executors may share the file. Never use a copy of the file alongside the original.
 

@@ -10,6 +10,8 @@ import threading
 import time
 from collections.abc import Hashable, Iterator
 
+from ..scope import is_cancelled
+
 POLL_SECONDS = 0.05
 
 # The deadline for waiting on other calls. It is a context variable because custom stores implement `once` with exactly
@@ -34,7 +36,7 @@ def wait_limit(seconds: float) -> Iterator[None]:
 def next_pause() -> float:
     """Returns the seconds to pause before checking another call again. Raises StillRunning at the limit."""
     left = _deadline.get() - time.monotonic()
-    if left <= 0:
+    if left <= 0 or is_cancelled():
         raise StillRunning
     return min(left, POLL_SECONDS)
 

@@ -1,0 +1,1 @@
+"""The asyncio client. It runs the logic of the blocking client in worker threads."""

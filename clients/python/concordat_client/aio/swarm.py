@@ -1,0 +1,96 @@
+"""`AsyncSwarm`, the entry point for asyncio programs."""
+
+from __future__ import annotations
+
+from ..answers import Json
+from ..changes.client import Changes
+from ..ed25519 import Key
+from ..epochs import EpochPin
+from ..pools import UNLIMITED, Pools
+from ..swarm import Swarm
+from .call import AsyncCall
+from .methods import awaitable, iterable, one_step
+from .state import AsyncState
+from .tickets import AsyncTickets
+
+
+class AsyncChanges:
+    """The calls of `Changes` for asyncio."""
+
+    def __init__(self, blocking: Changes) -> None:
+        self._blocking = blocking
+
+    list = awaitable(Changes.list)
+    get = awaitable(Changes.get)
+    approve = awaitable(Changes.approve)
+    prepare = awaitable(Changes.prepare)
+    submit = awaitable(Changes.submit)
+    withdraw = awaitable(Changes.withdraw)
+    submit_withdrawal = awaitable(Changes.submit_withdrawal)
+    watch = iterable(Changes.watch)
+
+    def _pools(self) -> Pools:
+        return self._blocking._session().pools
+
+
+class AsyncSwarm:
+    """A client for asyncio, with the options, calls and errors of `Swarm`. Any number of event loops may share it.
+
+    Example:
+        async with AsyncSwarm("127.0.0.1:8002", genesis=read("genesis.json")) as swarm:
+            async with swarm.state.lock("deploy"):
+                await swarm.decide({"replicas": 7})
+    """
+
+    def __init__(
+        self,
+        *servers: str,
+        genesis: Json | None = None,
+        key: Key | None = None,
+        token: str | None = None,
+        pin: EpochPin | None = None,
+    ) -> None:
+        self._blocking = Swarm(*servers, genesis=genesis, key=key, token=token, pin=pin)
+        self.events = self._blocking.events
+
+    @property
+    def blocking(self) -> Swarm:
+        """The same client with blocking calls. It also has the settings, such as `servers` and `token`."""
+        return self._blocking
+
+    @property
+    def state(self) -> AsyncState:
+        """The replicated keys, leases and locks."""
+        return AsyncState(self._blocking.state)
+
+    @property
+    def tickets(self) -> AsyncTickets:
+        """Single-use approvals for actions."""
+        return AsyncTickets(self._blocking.tickets)
+
+    @property
+    def changes(self) -> AsyncChanges:
+        """The changes that several operators must approve."""
+        return AsyncChanges(self._blocking.changes)
+
+    propose = awaitable(Swarm.propose, "decisions")
+    decide = awaitable(Swarm.decide, "decisions")
+    decision = awaitable(Swarm.decision)
+    watch = iterable(Swarm.watch)
+    status = awaitable(Swarm.status)
+    why = awaitable(Swarm.why)
+    call = awaitable(Swarm.call)
+    ask = awaitable(Swarm.ask)
+
+    async def close(self) -> None:
+        """Ends watches and waits, releases leases and locks, and closes idle connections. The client remains usable."""
+        await AsyncCall(UNLIMITED).run(one_step(self._blocking.close), is_required=True)
+
+    async def __aenter__(self) -> AsyncSwarm:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    def _pools(self) -> Pools:
+        return self._blocking._session.pools

@@ -1,0 +1,132 @@
+"""The decorator `require_approval`."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
+
+from ..aio.call import AsyncCall
+from ..pools import SETUP
+from ..steps import Steps, run_blocking
+from ..tickets.effects import bridged, is_async
+from .approved_call import ApprovedCall
+from .local_swarm import notify
+from .options import ApprovalOptions, Invocation, check_options
+
+if TYPE_CHECKING:
+    from typing_extensions import Concatenate, ParamSpec, Unpack
+
+    P = ParamSpec("P")
+    Q = ParamSpec("Q")
+    R = TypeVar("R")
+    R_co = TypeVar("R_co", covariant=True)
+
+    class ProtectedFunction(Protocol[P, R_co]):
+        """The type of a function that `require_approval` decorates."""
+
+        __name__: str
+
+        def __call__(self, *args: P.args, **kwargs: P.kwargs) -> R_co: ...
+        def run(self, *args: P.args, **kwargs: P.kwargs) -> Any: ...
+        def request(self, *args: P.args, **kwargs: P.kwargs) -> Any: ...
+        def with_options(self, **options: Unpack[ApprovalOptions]) -> ProtectedFunction[P, R_co]: ...
+        @overload
+        def __get__(self, instance: None, owner: type, /) -> ProtectedFunction[P, R_co]: ...
+        @overload
+        def __get__(self: Callable[Concatenate[Any, Q], R], instance: object, owner: type, /) -> Callable[Q, R]: ...
+
+
+Function = Callable[..., object]
+
+
+def _check_function(function: Function) -> None:
+    if isinstance(function, (staticmethod, classmethod)):
+        raise TypeError(f"put @{type(function).__name__} above @require_approval")
+    if not callable(function):
+        raise TypeError('require_approval takes a function, and options by name: @require_approval(kind="pay")')
+    if not is_async(function) and inspect.iscoroutinefunction(inspect.unwrap(function)):
+        raise TypeError("another decorator hides an `async def`: put @require_approval directly above the `async def`")
+
+
+def _protect(function: Function, options: ApprovalOptions) -> Any:
+    _check_function(function)
+    kind = options.get("kind") or str(getattr(function, "__name__", ""))
+    check_options(kind, options)
+
+    def entry(steps_of: Callable[[ApprovedCall, Function], Steps[object]]) -> Any:
+        def blocking(*args: Any, **kwargs: Any) -> object:
+            call = ApprovedCall(Invocation(function, kind, options, args, kwargs), options)
+            return run_blocking(steps_of(call, function))
+
+        async def awaited(*args: Any, **kwargs: Any) -> object:
+            call = ApprovedCall(Invocation(function, kind, options, args, kwargs), options)
+            running = AsyncCall(SETUP)
+            return await running.run(steps_of(call, bridged(running, function)))
+
+        return awaited if is_async(function) else blocking
+
+    def result_of(call: ApprovedCall, effect: Function) -> Steps[object]:
+        outcome = yield from call.run(effect)
+        if outcome["repeated"] and options.get("key") is None:
+            notify(
+                f"{kind} has already run with these arguments (ticket {outcome['ticket']['id']}), so this call returns "
+                "the stored result: to run it again, pass a new value as the option `key`"
+            )
+        return outcome["result"]
+
+    def with_options(**changed: Unpack[ApprovalOptions]) -> Any:
+        # As in TypeScript, None keeps an option, so that forwarding an unset option cannot remove `key` or `cost`.
+        merged: Any = {**options, **{name: value for name, value in changed.items() if value is not None}}
+        return _protect(function, merged)
+
+    protected: Any = functools.wraps(function)(entry(result_of))
+    protected.run = entry(ApprovedCall.run)
+    protected.request = entry(lambda call, _: call.request())
+    protected.with_options = with_options
+    return protected
+
+
+@overload
+def require_approval(function: Callable[P, R], /, **options: Unpack[ApprovalOptions]) -> ProtectedFunction[P, R]: ...
+
+
+@overload
+def require_approval(**options: Unpack[ApprovalOptions]) -> Callable[[Callable[P, R]], ProtectedFunction[P, R]]: ...
+
+
+def require_approval(function: Function | None = None, /, **options: Unpack[ApprovalOptions]) -> Any:
+    """Decorates a `def` or `async def` so that each call waits for approval, and then runs at most once.
+
+    Approvers see the parameters by name, except a method's `self` or `cls`. Their values must be JSON. After a
+    restart, the same call finds the same ticket. `key`, `cost`, `resource` and `purpose` are values, or functions
+    with the parameters of the decorated function.
+
+    Args:
+        kind: The kind of ticket, which selects the policy. Each function needs its own. Default: the function's name.
+        key: The idempotency key. Default: a digest of the arguments, so an identical call returns the stored result.
+        cost: The integer to charge to the policy's budget. Count money in cents.
+        resource: The object that the action affects, such as an account.
+        purpose: An explanation for the approvers.
+        again: A rejected ticket. An identical call then goes to the approvers again.
+        swarm: A client with a genesis and a permanent key, or a local swarm's directory. Default: the swarm that
+            `concordat up` runs in the working directory. On a local swarm, a key and a policy are created if necessary.
+        store: The directory or `file_store` that records the runs. Default: a directory in the local swarm's
+            directory, or with a client `~/.local/state/concordat/tickets`.
+        wait: The seconds to wait. Default: no limit. With 0, the call only checks.
+        timeout: The seconds for each request to the swarm. Default: 30.
+        on_waiting: Receives each ticket that waits for votes. The default prints how to vote on standard error.
+
+    The decorated function also has `request(...)`, which only waits and returns the ticket, `run(...)`, which returns
+    a TicketedResult, and `with_options(...)`. For a method, call them on the class: `Bank.pay.run(bank, 17)`.
+
+    A call raises StateError: REJECTED, STILL_WAITING after `wait`, or UNSURE if the function raised an exception or
+    was interrupted. To report a known outcome, the function raises EffectError.
+
+    Example:
+        @require_approval(cost=lambda invoice, cents: cents)
+        async def pay(invoice, cents):
+            return await bank.transfer(invoice, cents)
+    """
+    return functools.partial(_protect, options=options) if function is None else _protect(function, options)

@@ -1,0 +1,129 @@
+"""Finds the swarm that `concordat up` runs, and creates a key and policies for it.
+
+The TypeScript client uses the same files.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+import threading
+from pathlib import Path
+
+from ..answers import Json
+from ..ed25519 import Key
+from ..encoding import base64url
+from ..envelope import client_name
+from ..errors import SwarmError, VerificationError
+from ..files import read, read_key
+from ..native import SEED_BYTES
+from ..swarm import Swarm
+from ..tickets.files import create_file, make_folder
+
+LIFE_DAYS = 7
+# `concordat up` keeps this file in the swarm's directory while it runs.
+ADDRESSES = "addresses.json"
+# With one of these variables, the user has selected a swarm that may not be the local one.
+SELECTORS = ("CONCORDAT_CONTEXT", "CONCORDAT_URL")
+PASS_SWARM = "set the option `swarm` to a client or to the directory of a local swarm"
+
+
+def notify(message: str) -> None:
+    """Prints a message on standard error, because standard output belongs to the program."""
+    print(f"concordat: {message}\n", end="", file=sys.stderr, flush=True)
+
+
+def user_folder(variable: str, default: str) -> Path:
+    """Returns Concordat's directory in an XDG base directory."""
+    named = Path(os.environ.get(variable, "").strip())
+    return (named if named.is_absolute() else Path.home() / default) / "concordat"
+
+
+def _no_swarm(message: str) -> SwarmError:
+    return SwarmError(400, "NO_SWARM", message)
+
+
+def _default_folder() -> Path:
+    for name in SELECTORS:
+        if os.environ.get(name, "").strip():
+            raise _no_swarm(f"{name} is set, but selects a swarm only for commands: {PASS_SWARM}")
+    swarms = Path.cwd() / ".concordat"
+    running = sorted(file.parent.name for file in swarms.glob(f"*/{ADDRESSES}"))
+    if not running:
+        raise _no_swarm(f"no swarm is running in {swarms.parent}: run `concordat up` there, or {PASS_SWARM}")
+    if len(running) > 1:
+        raise _no_swarm(f"several swarms are running in {swarms} ({', '.join(running)}): {PASS_SWARM}")
+    return swarms / running[0]
+
+
+def _ensure_key(file: Path) -> Key:
+    """Reads a key file, and creates it if necessary. Processes that start together get the same key."""
+    if not file.exists():
+        seed = os.urandom(SEED_BYTES)
+        pair = {"public_key": base64url(Key(seed).public), "private_key": base64url(seed)}
+        make_folder(file.parent)
+        create_file(file, json.dumps({"format": "concordat.key.v1", "scheme": "ed25519", **pair}, indent=2) + "\n")
+    return read_key(file)
+
+
+class LocalSwarm:
+    """A local swarm, with the client that all protected functions of this process share."""
+
+    def __init__(self, folder: Path, genesis: Json, servers: list[str]) -> None:
+        own = folder / "approvals" / "functions"
+        self.folder = folder
+        self.servers = servers
+        self.store_folder = own / "store"
+        self.client = Swarm(*servers, genesis=genesis, key=_ensure_key(own / "key.json"))
+        self._lock = threading.Lock()
+
+    def ensure_policy(self, kind: str, timeout: float) -> None:
+        """Creates a policy in which this client requests and executes, and the user's default key approves.
+
+        Changes nothing if a policy has this kind or name, or if the operator's key is missing.
+        """
+        tickets = self.client.tickets
+        operator_file = self.folder / "operator.json"
+        if not operator_file.exists():
+            return
+        with self._lock:
+            if any(kind in (policy["name"], *policy["kinds"]) for policy in tickets.policies(timeout=timeout)):
+                return
+            approver_file = user_folder("XDG_CONFIG_HOME", ".config") / "client-ed25519.json"
+            terms = {
+                "name": kind,
+                "kinds": [kind],
+                "requesters": [tickets.id],
+                "executors": [tickets.id],
+                "approvers": [{"id": client_name(_ensure_key(approver_file).public), "name": "user"}],
+                "rule": 1,
+                "life_ms": LIFE_DAYS * 86_400_000,
+            }
+            with Swarm(*self.servers, genesis=self.client.genesis, key=read_key(operator_file)) as operator:
+                operator.tickets.set_policy(terms, timeout=timeout)
+        where = f"on the local swarm in {self.folder}"
+        notify(f"created the policy {kind} {where}: your key {approver_file} approves its tickets")
+
+
+_opened: dict[str, LocalSwarm] = {}
+
+if hasattr(os, "register_at_fork"):
+    # A lock may have been copied in a locked state.
+    os.register_at_fork(after_in_child=_opened.clear)
+
+
+def local_swarm(path: str | os.PathLike[str] | None) -> LocalSwarm:
+    """Returns the swarm in a directory, by default the one that runs in the working directory."""
+    folder = _default_folder() if path is None else Path(path).absolute()
+    if not (folder / ADDRESSES).exists():
+        problem = f"{folder} is not the directory of a running swarm, such as .concordat/local"
+        raise _no_swarm(f"{problem}: run `concordat up`, or {PASS_SWARM}")
+    try:
+        genesis = read(folder / "genesis.json")
+        servers = [node["url"] for node in read(folder / ADDRESSES)["nodes"]]
+    except (OSError, ValueError, LookupError, TypeError, AttributeError, VerificationError) as failed:
+        raise _no_swarm(f"cannot read genesis.json and {ADDRESSES} in {folder}: {failed}") from failed
+    # Since the last call, the swarm may have been replaced, or restarted on other ports.
+    name = json.dumps([str(folder), genesis, servers])
+    return _opened.get(name) or _opened.setdefault(name, LocalSwarm(folder, genesis, servers))

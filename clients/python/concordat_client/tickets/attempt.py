@@ -1,0 +1,298 @@
+"""One attempt to run an effect: starts the ticket, runs the effect through the store, and reports the outcome."""
+
+from __future__ import annotations
+
+import copy
+import functools
+import json
+import logging
+import time
+import uuid
+from collections.abc import Callable, Mapping
+from typing import Any, NamedTuple, TypedDict
+
+from ..aio.call import Interrupted
+from ..errors import SwarmError, VerificationError
+from ..pools import UNLIMITED
+from ..state.errors import StateError
+from ..steps import Steps, Switch
+from .answers import OPEN_STATES, Ticket, TicketReceipt
+from .arguments import action_digest
+from .client import Tickets
+from .database_errors import is_constraint_violation, is_transient, is_value_too_long
+from .effects import check_finished
+from .outcomes import NOT_STORED, done, failed, no_effect, without_result
+from .receipts import grant_error
+from .store_access import StoreAccess, store_failed
+from .stores import EffectError, StoredOutcome
+
+# The reason that the ticket records if the effect raises. A fixed text is used because the reason is public, and the
+# exception's message could contain a secret.
+THREW = "the effect threw an error"
+INTERRUPTED = "the call was cancelled during the effect"
+LEFT_TRANSACTION = "the effect ended its transaction itself"
+# The maximum number of attempts if the transaction fails with an unrecognized error after the effect has returned. The
+# commit may have succeeded with only its acknowledgement lost. In that case, the next attempt finds the stored outcome.
+UNKNOWN_FAILURES_MAX = 3
+
+_log = logging.getLogger("concordat_client")
+
+
+class EffectContext:
+    """The second argument of an effect.
+
+    `ticket` is the started ticket. `receipt` is its signed form, which a resource can verify with `verify_grant`.
+    `transaction` is the store's open transaction, or None for a file store.
+    """
+
+    def __init__(self, receipt: TicketReceipt, transaction: Any, cost: int | None) -> None:
+        self.ticket, self.receipt, self.transaction, self.cost = receipt["ticket"], receipt, transaction, cost
+
+    def charge(self, cost: int) -> None:
+        """Reports the action's actual cost, an integer from 0 to the ticket's `cost_max`.
+
+        A fraction is rounded up, and any other invalid value is charged as `cost_max`. In either case, the call's
+        result contains a `warning`.
+        """
+        self.cost = cost
+
+
+class _Warned(TypedDict, total=False):
+    warning: str
+
+
+class TicketedResult(_Warned):
+    """The result of a function that `with_ticket` decorates.
+
+    `result` is the effect's return value. If `repeated` is True, the effect ran in an earlier call, and `result` is
+    parsed from the stored JSON. `warning` is present if the result could not be stored unchanged, or if the charge
+    was invalid.
+    """
+
+    result: Any
+    ticket: Ticket
+    repeated: bool
+
+
+Effect = Callable[[Any, EffectContext], object]
+
+
+class Action(NamedTuple):
+    kind: str
+    resource: str
+    arguments: object
+    salt: str | None
+    cost: int | None
+
+
+class _Run(NamedTuple):
+    """A completed run of the effect, with the outcome that was passed to the store."""
+
+    stored: StoredOutcome
+    value: object = None
+
+
+def _error(code: str, message: str, ticket: Ticket) -> StateError:
+    return StateError(409, code, message, {"ticket": ticket})
+
+
+def _reason_of(raised: Exception) -> str:
+    return INTERRUPTED if isinstance(raised, Interrupted) else THREW
+
+
+class Attempt:
+    """One call of a function that `with_ticket` decorates."""
+
+    def __init__(self, tickets: Tickets, access: StoreAccess, action: Action, clock_error: float) -> None:
+        self._tickets = tickets
+        self._access = access
+        self._store = access.store
+        self._action = action
+        self._clock_error = clock_error
+        self._digest = action_digest(action.kind, action.resource, action.arguments, action.salt)
+        self._has_run = False
+        # `_own` is the last completed run of the effect in this call. `_raised` is the exception that the last run
+        # raised, if any.
+        self._own: _Run | None = None
+        self._raised: Exception | None = None
+        # The error with which the store rejected the result as too long.
+        self._too_long: Exception | None = None
+        self._unknown_failures = 0
+
+    def run(self, effect: Effect) -> Steps[TicketedResult]:
+        access = self._access
+        pool = self._tickets._session().pools.of_store(self._store.id)
+        yield Switch(pool)
+        access.check()
+        # A cancelled call ends here at the latest, or else continues until it has reported the ticket's outcome.
+        yield Switch(pool)
+        asked = time.monotonic()
+        try:
+            ticket = self._tickets.start(
+                access.number, **self._action._asdict(), store=self._store.id, timeout=access.timeout
+            )
+        except StateError as refused:
+            if refused.ticket is None or refused.code == "ARGUMENTS_DIFFER" or not self._is_own(refused.ticket):
+                raise
+            # The ticket was started earlier with this store, but members no longer allow it to run. Store the outcome
+            # `no_effect`, so that the effect can never run later. If the store already has a record of the ticket, that
+            # record is kept.
+            ticket = refused.ticket
+            use_store = functools.partial(self._keep, ticket, no_effect(refused.message))
+        else:
+            receipt = self._tickets.receipt(ticket, timeout=access.timeout)
+            use_store = functools.partial(self._run_once, effect, ticket, receipt, asked)
+        # The effect may call other effects, so it must not occupy a thread that they need.
+        yield Switch(UNLIMITED, is_required=True)
+        stored = use_store()
+        yield Switch(pool, is_required=True)
+        return self._report(ticket, stored)
+
+    def _run_once(self, effect: Effect, ticket: Ticket, receipt: TicketReceipt, asked: float) -> StoredOutcome | None:
+        access = self._access
+        try:
+            return access.once(ticket, lambda within: self._act(effect, receipt, within, asked), self._should_retry)
+        except Exception as raised:
+            if not self._has_run or access.has_timed_out:
+                raise
+            return self._recover(ticket, raised)
+
+    def _is_own(self, ticket: Ticket) -> bool:
+        own = self._tickets.id, self._store.id, self._digest
+        return (ticket["executor"], ticket["store"], ticket["digest"]) == own
+
+    def _keep(self, ticket: Ticket, stored: StoredOutcome) -> StoredOutcome | None:
+        """Stores the outcome, unless the store already has a record of the ticket."""
+        return self._access.once(ticket, lambda _: stored)
+
+    def _act(self, effect: Effect, receipt: TicketReceipt, transaction: Any, asked: float) -> StoredOutcome:
+        """Checks that the ticket is still valid, and runs the effect.
+
+        This happens inside the store's `once`, after any wait for locks, so the ticket cannot expire during such a
+        wait unnoticed.
+        """
+        action, ticket = self._action, receipt["ticket"]
+        # Estimate the current time in two ways and use the later one: the local clock, and the ticket's start time plus
+        # the elapsed time. The receipt then expires on time even if the local clock is slow.
+        now = max(time.time(), (ticket["started_at"] or 0) / 1000 + time.monotonic() - asked)
+        reason = grant_error(
+            ticket,
+            executor=self._tickets.id,
+            kind=action.kind,
+            resource=action.resource,
+            digest=self._digest,
+            cost=action.cost or 0,
+            latest=now + self._clock_error,
+        )
+        if reason is not None:
+            return no_effect(reason)
+        context = EffectContext(receipt, transaction, self._default_cost(ticket))
+        self._has_run = True
+        self._own = self._raised = None
+        try:
+            # Each run gets its own copy: a run that was rolled back may have changed its arguments.
+            value = effect(copy.deepcopy(action.arguments), context)
+            check_finished(value)
+        except Exception as raised:
+            self._raised = raised
+            if self._store.rolls_back or not isinstance(raised, EffectError):
+                raise
+            self._own = _Run(self._end_after(raised, ticket))
+            return self._own.stored
+        stored = done(value, context.cost, ticket)
+        if self._store.rolls_back:
+            stored["run"] = str(uuid.uuid4())
+        self._own = _Run(stored if self._too_long is None else without_result(stored, self._too_long), value)
+        return self._own.stored
+
+    def _default_cost(self, ticket: Ticket) -> int:
+        return ticket["cost_max"] if self._action.cost is None else self._action.cost
+
+    def _should_retry(self, raised: Exception) -> bool:
+        """Returns whether to retry a transaction that failed with `raised`."""
+        if isinstance(self._raised, EffectError):
+            return False
+        if is_transient(raised) or is_transient(self._raised):
+            self._raised = None
+            return True
+        if self._own is None or is_constraint_violation(raised):
+            return False
+        if is_value_too_long(raised):
+            self._too_long = raised
+        self._unknown_failures += 1
+        return self._unknown_failures < UNKNOWN_FAILURES_MAX
+
+    def _recover(self, ticket: Ticket, raised: Exception) -> StoredOutcome | None:
+        """Returns the ticket's outcome after the store's `once` failed and will not be retried.
+
+        Raises if no outcome can be recorded. The ticket then stays open, and a later call can finish it.
+        """
+        if not self._store.rolls_back:
+            return None if self._own is None else without_result(self._own.stored, raised)
+        if self._raised is None:
+            if not is_constraint_violation(raised):
+                raise store_failed(ticket["id"], ticket) from raised
+            self._raised = raised
+        return self._keep(ticket, self._end_after(self._raised, ticket))
+
+    def _end_after(self, raised: Exception, ticket: Ticket) -> StoredOutcome:
+        if not isinstance(raised, EffectError):
+            return no_effect(f"{_reason_of(raised)}, and was rolled back")
+        if raised.outcome == "no_effect":
+            return no_effect(raised.message)
+        return failed(raised.message, self._default_cost(ticket) if raised.cost is None else raised.cost, ticket)
+
+    def _run_of(self, stored: StoredOutcome) -> _Run | None:
+        """Returns this call's run of the effect, or None if the stored outcome comes from another call.
+
+        That can happen if this call's transaction was rolled back. The outcomes are compared by their `run` ids, or
+        by their results if a custom store does not keep `run`.
+        """
+        own = self._own
+        if own is None or not self._store.rolls_back:
+            return own
+        field: Any = "run" if "run" in stored else "result"
+        return own if stored.get(field) == own.stored.get(field) else None
+
+    def _report(self, known: Ticket, stored: StoredOutcome | None) -> TicketedResult:
+        if stored is None:
+            return self._report_begun(known)
+        own = self._run_of(stored)
+        ticket = self._finish(known, stored, None if own is None else own.value)
+        reason = stored.get("reason") or ""
+        if stored["outcome"] != "done":
+            message = f"ticket {known['id']} is {stored['outcome']}: {reason}"
+            raise _error(stored["outcome"].upper(), message, ticket) from self._raised
+        result = json.loads(stored.get("result") or "null") if own is None else own.value
+        answer = TicketedResult(result=result, ticket=ticket, repeated=own is None)
+        if reason:
+            answer["warning"] = reason
+            if own is not None:
+                _log.warning("ticket %s: %s", known["id"], reason)
+        return answer
+
+    def _report_begun(self, known: Ticket) -> TicketedResult:
+        """Handles an effect that began and is no longer running, but has no stored outcome."""
+        name = f"ticket {known['id']}"
+        if known["state"] == "done" and known["reason"].startswith(NOT_STORED):
+            return TicketedResult(result=None, ticket=known, repeated=True, warning=known["reason"])
+        if known["state"] not in OPEN_STATES:
+            raise _error("WRONG_STATE", f"{name} was already settled with the outcome '{known['state']}'", known)
+        if not self._has_run:
+            raise _error("UNSURE", f"the effect of {name} has begun, but this store has no outcome for it", known)
+        why = LEFT_TRANSACTION if self._raised is None else _reason_of(self._raised)
+        ticket = self._finish(known, {"outcome": "unsure", "reason": why}, None)
+        raise _error("UNSURE", f"{why}: inspect the resource, then settle {name}", ticket) from self._raised
+
+    def _finish(self, known: Ticket, end: Mapping[str, Any], result: object) -> Ticket:
+        fields: Any = {field: end.get(field) for field in ("outcome", "cost", "result", "reason")}
+        try:
+            return self._tickets.finish(known, **fields, timeout=self._access.timeout)
+        except (SwarmError, VerificationError) as refused:
+            now = refused.ticket if isinstance(refused, StateError) else None
+            message = (
+                f"ticket {known['id']} is {end['outcome']} in the store, but the swarm has not recorded that: {refused}"
+            )
+            error = _error("UNREPORTED", message, now or known)
+            error.result = result
+            raise error from refused

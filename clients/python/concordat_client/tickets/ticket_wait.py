@@ -1,0 +1,127 @@
+"""Waits until a ticket reaches a state."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import json
+import math
+import threading
+import time
+from collections.abc import Collection, Mapping
+
+from ..scope import CLOSED_POLL_SECONDS, interruptible
+from ..state.answers import Change
+from ..state.errors import StateError, client_closed
+from ..state.requests import check_choice, check_seconds, request_of
+from ..state.session import Session
+from ..state.turns import ROUND_PAUSE_SECONDS
+from ..steps import Pause, Signal, Steps
+from .answers import OPEN_STATES, TICKET_STATES, Ticket, TicketState
+from .arguments import id_of
+from .feed import Subscription
+
+
+class TicketWait:
+    """The waiting of one call, which ends after `wait` seconds or when `stop` is set.
+
+    With `is_shared`, the call uses the client's shared watch, and raises CLOSED if the client is closed. Otherwise it
+    polls for its own ticket, which blocks a thread.
+    """
+
+    def __init__(
+        self, session: Session, wait: float | None, stop: threading.Event | None, timeout: float, is_shared: bool = True
+    ) -> None:
+        wait = math.inf if wait is None else wait
+        check_seconds("wait", wait)
+        check_seconds("timeout", timeout)
+        self._session = session
+        self._deadline = time.monotonic() + wait
+        self._stop = stop
+        self._timeout = timeout
+        self._is_shared = is_shared
+        self._closings = session.closings
+
+    @property
+    def left(self) -> float:
+        """The seconds that the call may still wait."""
+        return 0 if self._stop and self._stop.is_set() else max(self._deadline - time.monotonic(), 0)
+
+    def check_open(self) -> None:
+        if self._is_shared and self._session.closings != self._closings:
+            raise client_closed()
+
+    def pause(self, seconds: float, signal: Signal | None = None) -> Steps[None]:
+        """Pauses for `seconds`, until the signal is set, or until the wait ends."""
+        end = time.monotonic() + seconds
+        while (left := min(self.left, end - time.monotonic())) > 0 and not (signal and signal.is_set()):
+            self.check_open()
+            yield Pause(min(left, CLOSED_POLL_SECONDS) if self._stop else left, signal)
+
+    def until(self, ticket: Ticket | int | str, states: Collection[TicketState] | None = None) -> Steps[Ticket]:
+        """Returns the ticket when it is final or in one of the states, or its latest state when the wait ends."""
+        number = id_of(ticket, "kind", "state", "revision")
+        self._states = TICKET_STATES[1:] if states is None else [states] if isinstance(states, str) else states
+        for state in self._states:
+            check_choice("until", state, *TICKET_STATES)
+        self._ticket, self._after = (ticket, ticket["revision"]) if isinstance(ticket, Mapping) else self._read(number)
+        self._key = f"{self._ticket['kind']}/{number}"
+        while not self._is_over() and not (self._stop and self._stop.is_set()):
+            try:
+                yield from self._follow()
+            except StateError as refused:
+                if refused.code != "COMPACTED":
+                    raise
+                self._ticket, self._after = self._read(number)
+            if not self.left:
+                break
+        return self._ticket
+
+    def _is_over(self) -> bool:
+        return self._ticket["state"] in self._states or self._ticket["state"] not in OPEN_STATES
+
+    def _read(self, number: int) -> tuple[Ticket, int]:
+        with interruptible():
+            response = self._session.run(request_of("get_ticket", ticket=number), self._timeout)
+        return response["ticket"], response["revision"]
+
+    def _follow(self) -> Steps[None]:
+        if not self._is_shared or not self.left:
+            self._poll(self.left)
+            return
+        feed = self._session.ticket_feed
+        if not feed.is_watching(self._ticket["kind"]):
+            # Start the shared watch at a recent revision. The ticket's last change may be days old.
+            self._poll(0)
+        with contextlib.ExitStack() as stack:
+            subscription = feed.subscribe(self._ticket["kind"], self._ticket["id"], self._after)
+            stack.callback(feed.unsubscribe, subscription)
+            while not self._is_over() and self.left:
+                if self._after >= subscription.since:
+                    yield from self._receive(subscription)
+                elif not self._poll(0):
+                    yield from self.pause(ROUND_PAUSE_SECONDS)
+
+    def _poll(self, wait: float) -> bool:
+        """Reads this ticket's changes, and returns whether the response had a later revision."""
+        after = self._after
+        with interruptible():
+            self._after, changes = self._session.poll("tickets", self._key, after, wait, min(self._timeout, self.left))
+        for change in changes:
+            self._apply(change)
+        return self._after > after
+
+    def _receive(self, subscription: Subscription) -> Steps[None]:
+        yield from self.pause(math.inf, subscription.woken)
+        subscription.woken.clear()
+        while subscription.changes:
+            change = subscription.changes.popleft()
+            if change["revision"] > self._after:
+                self._apply(change)
+        if subscription.failure and not self._is_over():
+            raise copy.copy(subscription.failure)
+
+    def _apply(self, change: Change) -> None:
+        # Compare the whole key, because the prefix for ticket 1 also matches ticket 12.
+        if change["key"] == self._key and not self._is_over():
+            self._ticket = json.loads(change["value"])

@@ -1,0 +1,189 @@
+"""Tests the wait for approval against a fake member, and how `require_approval` describes a call."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import inspect
+import json
+import threading
+import unittest
+from typing import Any
+from unittest import mock
+from urllib.parse import parse_qsl, urlsplit
+
+from concordat_client import AsyncSwarm, StateError, SwarmError, require_approval, sqlite_store
+from concordat_client.approvals.options import Invocation
+
+from .async_fakes import eventually, run, workers
+from .fakes import Call, Member
+from .ticket_fakes import folder_of
+
+
+class TicketMember(Member):
+    """A fake member that creates tickets and reports their changes, for a client without a genesis."""
+
+    def __init__(self, test: unittest.TestCase) -> None:
+        super().__init__(test)
+        self.answer = self.respond
+        self.changed = threading.Condition()
+        self.history: list[Any] = []
+        self.tickets: dict[str, Any] = {}
+        self.compacted = 0
+
+    def change(self, key: str, state: str) -> None:
+        with self.changed:
+            self.tickets[key] = {**self.tickets[key], "state": state, "revision": len(self.history) + 1}
+            self.history.append(self.tickets[key])
+            self.changed.notify_all()
+
+    def respond(self, call: Call) -> Any:
+        query = dict(parse_qsl(urlsplit(call.path).query))
+        with self.changed:
+            if call.path.endswith("/ask"):
+                answer = {"ticket": self.request(call.body)}
+            elif "/watch" in call.path:
+                answer = {"changes": self.watch(query)}
+            else:
+                by_id = {str(each["id"]): each for each in self.tickets.values()}
+                answer = {"ticket": by_id.get(query.get("ticket", ""))}
+            return {**answer, "revision": len(self.history)}
+
+    def request(self, fields: Any) -> Any:
+        key = fields["key"]
+        if key not in self.tickets or fields.get("again") == self.tickets[key]["id"]:
+            self.tickets[key] = {**fields, "id": len(self.history) + 1}
+            self.change(key, "asked")
+        return self.tickets[key]
+
+    def watch(self, query: dict[str, str]) -> Any:
+        after = int(query["after"])
+        self.changed.wait_for(lambda: self.history[after:], int(query["wait_ms"]) / 1000)
+        if after < self.compacted:
+            raise SwarmError(410, "COMPACTED", "")
+        found = [each for each in self.history[after:] if f"pay/{each['id']}".startswith(query["prefix"])]
+        return [{"key": f"pay/{each['id']}", "revision": each["revision"], "value": json.dumps(each)} for each in found]
+
+    def is_watched(self) -> bool:
+        """Returns whether the shared watch has reached the current revision."""
+        wanted = {("prefix", "pay/"), ("after", str(len(self.history)))}
+        return any(wanted <= set(parse_qsl(urlsplit(call.path).query)) for call in self.calls[::-1])
+
+
+class Waits(unittest.TestCase):
+    def setUp(self) -> None:
+        self.member = TicketMember(self)
+        self.swarm = AsyncSwarm(self.member.url)
+
+    async def waiting(self, arguments: object = None, **options: Any) -> Any:
+        task = asyncio.create_task(self.swarm.tickets.await_approval("pay", "a", arguments, **options))
+        await eventually(self.member.is_watched)
+        return task
+
+    def test_1000_waiting_calls_hold_no_worker_thread(self) -> None:
+        keys = [str(number) for number in range(1000)]
+
+        async def main() -> None:
+            calls = asyncio.gather(*(self.swarm.tickets.await_approval("pay", key, None) for key in keys))
+            await eventually(lambda: len(self.member.tickets) == len(keys) and not workers())
+            with self.member.changed:
+                self.member.calls.clear()
+                for key in keys:
+                    self.member.change(key, "granted")
+            self.assertEqual([ticket["key"] for ticket in await calls], keys)
+            self.assertLess(len(self.member.calls), 50)
+
+        run(main())
+
+    def test_a_vote_that_the_shared_watch_has_passed_is_seen(self) -> None:
+        async def vote(_: object) -> None:
+            self.member.change("b", "granted")
+            await eventually(self.member.is_watched)
+
+        async def main() -> None:
+            other = await self.waiting()
+            self.assertEqual((await self.swarm.tickets.await_approval("pay", "b", 1, on_waiting=vote))["key"], "b")
+            await self.swarm.close()
+            with self.assertRaisesRegex(StateError, "^CLOSED"):
+                await other
+
+        run(main())
+
+    def test_a_vote_that_was_compacted_is_seen(self) -> None:
+        async def main() -> None:
+            call = await self.waiting()
+            with self.member.changed:
+                self.member.compacted = 2
+                self.member.change("a", "granted")
+            self.assertEqual((await call)["state"], "granted")
+
+        run(main())
+
+    def test_a_lapse_in_an_outage_requests_the_original_arguments_again(self) -> None:
+        async def main() -> None:
+            payment = {"cents": 1}
+            call = await self.waiting(payment)
+            payment["cents"] = 2
+            outage = mock.Mock(side_effect=SwarmError(503, "NO_QUORUM", ""))
+            with mock.patch.object(self.swarm.blocking._session, "run", outage):
+                self.member.change("a", "lapsed")
+                await eventually(lambda: outage.called)
+            await eventually(lambda: self.member.tickets["a"]["state"] == "asked" or call.done())
+            self.member.change("a", "granted")
+            self.assertEqual((await call)["arguments"], self.member.history[0]["arguments"])
+
+        run(main())
+
+    def test_a_blocking_call_ends_at_its_limit_or_when_it_is_stopped(self) -> None:
+        stop = threading.Event()
+        call = functools.partial(self.swarm.blocking.tickets.await_approval, "pay", "a", 1)
+        for options in {"wait": 0}, {"wait": 0.05}, {"stop": stop, "on_waiting": lambda _: stop.set()}:
+            self.assertRaisesRegex(StateError, "^STILL_WAITING", call, **options)
+
+
+class Bank:
+    async def pay(self, invoices: list[int], /, rate: float = 1.0, **more: object) -> str:
+        """Pays invoices."""
+        return "paid"
+
+    protected = require_approval(pay)
+
+
+class Decorator(unittest.TestCase):
+    def test_it_keeps_what_frameworks_inspect(self) -> None:
+        for read in inspect.signature, inspect.getdoc, inspect.iscoroutinefunction:
+            self.assertEqual(read(Bank().protected), read(Bank().pay))
+
+    def test_the_function_gets_what_approvers_see(self) -> None:
+        bank = Bank()
+        invoices = [17]
+        call = Invocation(Bank.pay, "pay", {"cost": lambda _, each, *a, **k: each.pop()}, (bank, invoices), {"to": "b"})
+        invoices.append(18)
+        function = mock.Mock()
+        call.apply(function)
+        function.assert_called_once_with(bank, [17], 1.0, to="b")
+        self.assertEqual(call.arguments, {"invoices": [17], "rate": 1, "to": "b"})
+
+    def test_no_parameter_is_hidden_from_approvers(self) -> None:
+        self.assertEqual(Invocation(lambda cls: cls, "book", {}, ("first",), {}).arguments, {"cls": "first"})
+        self.assertRaisesRegex(TypeError, "would hide", Invocation, Bank().pay, "pay", {}, ([1],), {"invoices": []})
+
+    def test_it_rejects_what_it_cannot_protect(self) -> None:
+        cases: list[tuple[str, Any, Any]] = [
+            ("unknown option", Bank.pay, {"costs": 1}),
+            ("database store", Bank.pay, {"store": sqlite_store(folder_of(self) / "bank.db")}),
+            ("`genesis`", Bank.pay, {"swarm": AsyncSwarm(Member(self).url)}),
+            ("no name", lambda: 1, {}),
+            ("generator", lambda: (yield), {}),
+            ("options by name", "pay", {}),
+            ("put @staticmethod above", staticmethod(Bank.pay), {}),
+            ("directly above", functools.wraps(Bank.pay)(lambda: 1), {}),
+        ]
+        for message, function, options in cases:
+            self.assertRaisesRegex(TypeError, message, require_approval, function, **options)
+
+    def test_it_says_why_it_has_no_swarm(self) -> None:
+        pay = require_approval(Bank().pay)
+        self.assertRaisesRegex(SwarmError, "run `concordat up`", run, pay.with_options(swarm=folder_of(self))([17]))
+        with mock.patch.dict("os.environ", CONCORDAT_CONTEXT="production"):
+            self.assertRaisesRegex(SwarmError, "CONCORDAT_CONTEXT is set", run, pay([17]))
