@@ -30,6 +30,7 @@ import { OPERATOR_POWERS } from './operator-powers.mjs';
 import { PAGE_TREE } from './page-tree.mjs';
 import { PARTIES } from './parties.mjs';
 import { PROCESSES } from './processes.mjs';
+import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
@@ -99,6 +100,7 @@ export const MUTANTS = [
   ...STATE_COMMANDS,
   ...CONTEXTS,
   ...PROCESSES,
+  ...PROTECTED_FUNCTIONS,
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,

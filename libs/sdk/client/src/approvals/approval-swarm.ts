@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
-import { shellWord } from '@concordat/protocol';
+import { normalizeText, shellWord } from '@concordat/protocol';
 import { connect } from '../swarm/connect';
 import type { SwarmClient } from '../swarm/swarm-client';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
@@ -21,6 +21,11 @@ export interface ApprovalSwarm {
 
 /** Prints a message on standard error, because standard output belongs to the program. */
 export const notify = (message: string): void => void process.stderr.write(`concordat: ${message}\n`);
+
+function voteInstruction(id: number, selector = '', member = ''): string {
+  const page = normalizeText(process.env['CONCORDAT_PAGE_URL'] ?? '') || member;
+  return `run \`concordat ticket vote ${id} approve${selector}\`${page && `, or open ${ticketLink(page, id)}`}`;
+}
 
 function userStoreFolder(): string {
   const named = process.env['XDG_STATE_HOME'] ?? '';
@@ -60,13 +65,12 @@ async function withLocalSwarm<T>(path: string | undefined, use: (swarm: Approval
   connections.set(folder, connection);
   connection.calls++;
   const selector = path === undefined ? '' : ` --swarm ${shellWord(folder)}`;
-  const [page = ''] = connection.swarm.servers;
   try {
     return await use({
       tickets: (await connection.client).tickets,
       storeFolder: () => connection.storeFolder,
       ensurePolicy: (kind) => connection.ensurePolicy(kind),
-      howToVote: (id) => `run \`concordat ticket vote ${id} approve${selector}\`, or open ${ticketLink(page, id)}`,
+      howToVote: (id) => voteInstruction(id, selector, connection.swarm.servers[0]),
     });
   } finally {
     if (--connection.calls === 0) {
@@ -82,6 +86,5 @@ export function withApprovalSwarm<T>(
   use: (swarm: ApprovalSwarm) => Promise<T>,
 ): Promise<T> {
   if (typeof swarm !== 'object') return withLocalSwarm(swarm, use);
-  const howToVote = (id: number): string => `an approver runs \`concordat ticket vote ${id} approve\``;
-  return use({ tickets: swarm.tickets, storeFolder: userStoreFolder, howToVote });
+  return use({ tickets: swarm.tickets, storeFolder: userStoreFolder, howToVote: voteInstruction });
 }

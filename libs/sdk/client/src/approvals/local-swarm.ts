@@ -26,7 +26,7 @@ export function defaultSwarmFolder(): string {
   const selector = SELECTORS.find((name) => (process.env[name] ?? '').trim() !== '');
   if (selector !== undefined)
     throw new SwarmError(`${selector} is set, but selects a swarm only for commands: ${PASS_SWARM}`);
-  const swarms = resolve(SWARMS);
+  const swarms = join(process.cwd(), SWARMS);
   const running = (existsSync(swarms) ? readdirSync(swarms) : []).filter((name) =>
     existsSync(join(swarms, name, ADDRESSES)),
   );

@@ -1,0 +1,58 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { genesisToJson } from '@concordat/protocol';
+import { connect } from '../swarm/connect';
+import { HISTORY, OPERATOR } from '../testing/state-link';
+import { TicketScene } from '../testing/ticket-scene';
+import { ensureLocalPolicy } from './local-setup';
+import { defaultSwarmFolder, readLocalSwarm } from './local-swarm';
+
+jest.mock('../swarm/connect');
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'concordat-setup-'));
+  jest.replaceProperty(process, 'env', { HOME: folder });
+  jest.spyOn(process, 'cwd').mockReturnValue(folder);
+});
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(folder, { recursive: true });
+});
+
+it('creates a policy for a new kind, and never replaces a policy of the operators', async () => {
+  const { link, payer } = new TicketScene();
+  jest.mocked(connect).mockImplementation(() => Promise.resolve(link.client(OPERATOR.privateKey)));
+  const swarm = { folder, genesis: genesisToJson(HISTORY.genesis), servers: [] };
+  expect(await ensureLocalPolicy(swarm, payer.tickets, 'deploy')).toBeUndefined();
+  writeFileSync(join(folder, 'operator.json'), '');
+  for (const kind of ['pay', 'payments', 'deploy']) await ensureLocalPolicy(swarm, payer.tickets, kind);
+  expect(await payer.tickets.policies()).toMatchObject([
+    { name: 'deploy', rule: 1, requesters: [payer.tickets.id], approvers: [{ name: 'user' }] },
+    { name: 'payments', version: 1 },
+  ]);
+});
+
+function addSwarm(name: string): string {
+  const swarm = join(folder, '.concordat', name);
+  mkdirSync(swarm, { recursive: true });
+  writeFileSync(join(swarm, 'addresses.json'), '{');
+  return swarm;
+}
+
+it('selects the only running swarm of the working directory', () => {
+  expect(defaultSwarmFolder).toThrow('run `concordat up`');
+  const swarm = addSwarm('a');
+  expect(defaultSwarmFolder()).toBe(swarm);
+  expect(() => readLocalSwarm(swarm)).toThrow(`addresses.json in ${swarm}`);
+  addSwarm('b');
+  expect(defaultSwarmFolder).toThrow('(a, b)');
+});
+
+it('does not use a local swarm while the environment selects another', () => {
+  addSwarm('local');
+  process.env['CONCORDAT_CONTEXT'] = 'prod';
+  expect(defaultSwarmFolder).toThrow('CONCORDAT_CONTEXT is set');
+});

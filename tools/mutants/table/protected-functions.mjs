@@ -1,0 +1,94 @@
+import { patch, test } from './build.mjs';
+
+/** Mutants of `requireApproval` and `tickets.awaitApproval`. */
+export const PROTECTED_FUNCTIONS = [
+  {
+    name: 'approved-call-uses-changed-arguments',
+    section: '15',
+    rule: 'A protected function receives the arguments that the approvers saw.',
+    patches: [patch('client/approvals/require-approval', 'fn.apply(receiver, copy())', 'fn.apply(receiver, args)')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'receives the approved arguments, although the caller changes them during the wait',
+      ),
+    ],
+  },
+  {
+    name: 'approved-call-gets-a-random-key',
+    section: '15',
+    rule: 'Identical calls of a protected function share one ticket.',
+    patches: [patch('client/approvals/require-approval', '`call/${actionDigest(action)}`', '`call/${Math.random()}`')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'runs once for concurrent and later identical calls, and says that a result is stored',
+      ),
+    ],
+  },
+  {
+    name: 'approved-call-in-a-database-store',
+    section: '15',
+    rule: 'A protected function cannot use a store that runs it again after a rollback.',
+    patches: [patch('client/approvals/approval-options', 'store?.rollsBack !== false', 'false')],
+    killers: [test('client/approvals/require-approval', 'refuses a store that would run the function again')],
+  },
+  {
+    name: 'approved-call-runs-after-abort',
+    section: '15',
+    rule: 'A protected function does not begin after its caller has aborted.',
+    patches: [patch('client/approvals/run-approved', 'this.options.signal?.aborted === true', 'false')],
+    killers: [test('client/approvals/require-approval', 'does not run after the caller has aborted')],
+  },
+  {
+    name: 'approved-call-retries-its-effect',
+    section: '15',
+    rule: 'One call runs a protected function at most once.',
+    patches: [patch('client/approvals/run-approved', ' || this.hasRun ||', ' ||')],
+    killers: [
+      test('client/approvals/require-approval', 'reports no_effect, and gets a new ticket only in the next call'),
+    ],
+  },
+  {
+    name: 'rejected-action-is-requested-again',
+    section: '15',
+    rule: 'An identical call does not replace a rejected ticket.',
+    patches: [
+      patch(
+        'client/tickets/await-approval',
+        '!UNUSED.includes(ticket.state) && !isOverBudget(ticket)',
+        "!UNUSED.includes(ticket.state) && ticket.state !== 'refused'",
+      ),
+    ],
+    killers: [
+      test(
+        'client/tickets/await-approval',
+        'reports a rejection with its reason, and does not ask again for the same action',
+      ),
+    ],
+  },
+  {
+    name: 'waiter-takes-another-ticket',
+    section: '15',
+    rule: 'A shared watch gives each call only its own ticket.',
+    patches: [patch('client/tickets/ticket-feeds', 'waiter.id === change.ticket.id', 'true')],
+    killers: [
+      test(
+        'client/tickets/await-approval',
+        'shares one watch among 100 calls, gives each its own ticket, and then ends the watch',
+      ),
+    ],
+  },
+  {
+    name: 'local-setup-replaces-a-policy',
+    section: '15',
+    rule: 'The local set-up never changes an existing policy.',
+    patches: [patch('client/approvals/local-setup', 'name === kind || ', '')],
+    killers: [
+      test(
+        'client/approvals/local-setup',
+        'creates a policy for a new kind, and never replaces a policy of the operators',
+      ),
+    ],
+  },
+];
