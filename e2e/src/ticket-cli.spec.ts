@@ -75,6 +75,7 @@ it('the walk-through of docs/ticket-commands.md prints what the page says', asyn
     printed = printed.slice(printed.indexOf(promised) + promised.length);
   }
   expect(stderr).toContain('(deploy of web) is waiting for the vote of alice');
+  for (const text of [stdout, stderr]) expect(text).toMatch(/http:\/\/127\.0\.0\.1:\d+\/#ticket=\d+$/m);
 }, 100_000);
 
 describe('concordat ticket run', () => {
@@ -164,7 +165,9 @@ describe('concordat ticket run', () => {
 
 it('an approver is told by a webhook, and approves private arguments only when it has them', async () => {
   const posted: { readonly ticket: Ticket }[] = [];
+  const signatures: unknown[] = [];
   const server = createServer((request, answer) => {
+    signatures.push(request.headers['webhook-signature']);
     let text = '';
     request.on('data', (chunk: Buffer) => (text += chunk.toString()));
     request.on('end', () => answer.end(String(posted.push(JSON.parse(text) as { ticket: Ticket }))));
@@ -174,13 +177,26 @@ it('an approver is told by a webhook, and approves private arguments only when i
   const secretly = (amount: number) => ['--arguments', `{"amount": ${amount}}`, '--salt-file', at('salt')];
   const id = (await ticket('ask', '--kind', 'pay', '--once', 'invoice-17', ...secretly(90))).out.trim();
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/secret`;
-  const watcher = start('watch', '--kind', 'pay', '--mine', '--webhook', url, ...BOB);
+  writeFileSync(at('signing'), `whsec_${'secret'.repeat(6)}\n`);
+  const watcher = start(
+    'watch',
+    '--kind',
+    'pay',
+    '--mine',
+    '--webhook',
+    url,
+    '--webhook-secret-file',
+    at('signing'),
+    ...BOB,
+  );
   const waiter = ticket('wait', id);
   expect(await ticket('vote', id, 'approve', ...BOB)).toMatchObject({ exitCode: 1, err: containing('are private') });
   await watcher.prints(/watching/);
   const later = await operator.tickets.request({ kind: 'pay', key: 'invoice-18', arguments: {} });
   await until('both are posted', 20_000, () => Promise.resolve(posted[1]));
   expect(posted.map((post) => post.ticket.id).sort((a, b) => a - b)).toEqual([Number(id), later.id]);
+  expect(signatures[0]).toMatch(/^v1,.{44}$/);
+  expect(posted).toContainEqual(expect.objectContaining({ link: containing(`/#ticket=${id}`) }));
   watcher.child.kill('SIGTERM');
   expect(JSON.stringify(await watcher.finish())).not.toContain('secret');
   server.close();

@@ -39,6 +39,7 @@ async function main(args: readonly string[]): Promise<ExitCode> {
     interactive: process.stderr.isTTY && process.stderr.columns > 0,
     outClosed: outClosed.signal,
     outIsTerminal: process.stdout.isTTY,
+    columns: process.stdout.columns || process.stderr.columns || undefined,
   });
 }
 

@@ -13,6 +13,8 @@ export interface Surroundings {
   readonly interactive: boolean;
   /** True when standard output is a terminal. Control characters in stored values must then be escaped. */
   readonly outIsTerminal?: boolean;
+  /** The width of the terminal, also if standard output goes to a pager. */
+  readonly columns?: number | undefined;
   /** Aborts when the reader of standard output has closed it. */
   readonly outClosed?: AbortSignal;
 }

@@ -8,6 +8,7 @@ import { CliError, messageOf, readGenesisFile, readMemberKey } from '@concordat/
 import { type Command } from 'commander';
 import { brokerOf } from '../discovery/broker';
 import { type Session } from '../session';
+import { type LinkOf, ticketLinks } from '../ticket/links';
 import { clientKeyFile, KEY_SETTING, keyForScheme } from './client-key';
 import { reachOf, type StateOptions } from './connection';
 
@@ -22,6 +23,7 @@ export interface ServerConnection {
    * default key applies.
    */
   readonly id: string | undefined;
+  readonly linkOf: LinkOf;
   /** Returns the options that make another command use the same key and swarm, from any directory. */
   readonly sameClientOptions: () => readonly string[];
 }
@@ -105,6 +107,7 @@ export async function openServerConnection(
   return {
     swarm: new LastingConnection({ locate: () => locator.locate(), version: () => locator.version(), connect }),
     id: locator.key && clientId(nativeHash, locator.key.publicKey),
+    linkOf: ticketLinks(command.opts<StateOptions>(), session),
     sameClientOptions: () => locator.sameClientOptions(),
   };
 }

@@ -28,10 +28,11 @@ export async function printAwaited(
   ticket: Ticket,
   output: Pick<Output, 'event'>,
   timeoutMs: number,
+  link: string | undefined,
 ): Promise<void> {
   const who = awaitedText(ticket, await namingPolicy(tickets, ticket, timeoutMs));
   output.event(
-    { event: 'waiting', ticket: ticket.id, waiting_for: ticket.waiting_for },
-    `concordat: ticket ${ticket.id} (${actionText(ticket)}) is waiting for the vote of ${who}`,
+    { event: 'waiting', ticket: ticket.id, waiting_for: ticket.waiting_for, link },
+    `concordat: ticket ${ticket.id} (${actionText(ticket)}) is waiting for the vote of ${who}${link === undefined ? '' : `: ${link}`}`,
   );
 }

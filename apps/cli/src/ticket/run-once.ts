@@ -26,6 +26,8 @@ export interface RunParts {
   readonly timeoutMs: number;
   /** True if `--once` was given, so that the user can refer to the same ticket again. */
   readonly isNamed: boolean;
+  /** The ticket's address on the live page. */
+  readonly link?: string | undefined;
   readonly session: Pick<Session, 'output' | 'target'>;
 }
 
@@ -68,7 +70,7 @@ export class Run {
   async toEnd(): Promise<ExitCode> {
     const { tickets, storeId, effect, signal, timeoutMs, session } = this.parts;
     if (this.ticket.state === 'asked') {
-      await printAwaited(tickets, this.ticket, session.output, timeoutMs);
+      await printAwaited(tickets, this.ticket, session.output, timeoutMs, this.parts.link);
       this.ticket = await tickets.wait(this.ticket, { signal, timeoutMs });
     }
     while (!isFinal(this.ticket.state)) {

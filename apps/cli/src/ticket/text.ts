@@ -1,6 +1,8 @@
 import { type Policy, type SwarmTickets, type Ticket, type TicketVote } from '@concordat/client';
+import { markedText, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import { cellText, renderFields } from '@concordat/tooling';
 import { durationText } from '../arguments/duration';
+import { blockLines, fieldLines } from './layout';
 
 /**
  * Escapes a requester's text for display to an approver. Invisible or direction-changing characters could otherwise
@@ -46,24 +48,38 @@ export const namingPolicy = async (
 ): Promise<Policy | undefined> =>
   awaited.length === 0 ? undefined : tickets.policy(policy, { version, timeoutMs }).catch(() => undefined);
 
-/**
- * Formats all fields of a ticket. `checked` contains private arguments that were verified against the ticket's digest.
- */
-export function ticketText(
-  ticket: Ticket,
-  more: { policy?: Policy | undefined; checked?: string | undefined } = {},
-): string {
-  const { state, budget, votes, requester } = ticket;
-  const privately = more.checked === undefined ? 'private: not in the log' : `${visible(more.checked)} (private)`;
-  return renderFields([
+/** Returns a ticket's arguments, or says why the ticket does not contain them. */
+export const argumentsSummary = ({ arguments: text, arguments_bytes: bytes }: Ticket, whenPrivate: string): string =>
+  text ?? (bytes === undefined ? whenPrivate : `${bytes} bytes, stored separately`);
+
+interface TicketDisplay {
+  readonly policy?: Policy | undefined;
+  /** Private arguments that were verified against the ticket's digest. */
+  readonly checked?: string | undefined;
+  readonly link?: string | undefined;
+  /** The width of the terminal. */
+  readonly columns?: number | undefined;
+}
+
+/** The column in which the values of a ticket's fields begin. */
+const VALUE_COLUMN = 16;
+
+/** Formats all fields of a ticket, followed by its multi-line texts. */
+export function ticketText(ticket: Ticket, more: TicketDisplay = {}): string {
+  const { state, budget, votes, requester, purpose } = ticket;
+  const { checked, link, columns = Infinity } = more;
+  const { json, blocks } = splitTextBlocks(ticket.arguments ?? checked ?? '');
+  const shown = ticket.arguments === null && checked !== undefined ? `${json} (private)` : json;
+  const purposeBlocks = purpose.includes('\n') ? [{ title: 'purpose', text: markedText(purpose) }] : [];
+  const fields: (readonly [name: string, value: unknown])[] = [
     ['ticket', ticket.id],
     ['state', state],
     ['reason', stated(ticket.reason)],
     ['kind', ticket.kind],
     ['resource', stated(ticket.resource)],
-    ['arguments', stated(ticket.arguments) ?? privately],
+    ['arguments', shown || argumentsSummary(ticket, 'private: not in the log')],
     ['digest', ticket.digest],
-    ['purpose', stated(ticket.purpose)],
+    ['purpose', purposeBlocks.length === 0 ? stated(purpose) : undefined],
     ['maximum cost', `${ticket.cost_max}${budget === null ? '' : `, charged to the budget "${budget}"`}`],
     ['cost', ticket.cost ?? undefined],
     ['ticket key', visible(ticket.key)],
@@ -78,7 +94,13 @@ export function ticketText(
     ['started at', timeText(ticket.started_at)],
     ['outcome due by', state === 'started' ? timeText(ticket.settle_by) : undefined],
     ['ended by', stated(ticket.ended_by)],
-  ]);
+  ];
+  return [
+    ...fields.flatMap(([name, value]) => (value === undefined ? [] : fieldLines(name, value, VALUE_COLUMN, columns))),
+    // A terminal can open a link only if it is in one piece.
+    ...(link === undefined ? [] : [fieldLines('link', link, VALUE_COLUMN, Infinity)]),
+    ...[...purposeBlocks, ...blocks].map(({ title, text }) => blockLines(title, text, columns)),
+  ].join('\n');
 }
 
 export const ruleText = ({ rule }: Policy): string =>

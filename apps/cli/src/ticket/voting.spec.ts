@@ -34,5 +34,6 @@ describe('a vote', () => {
 it('an approver sees every character that a requester wrote', () => {
   const [written, shown] = ['a\u001b[2J\u009b\u202e\u{e0041}\nb', String.raw`a\u001b[2J\u009b\u202e\udb40\udc41\nb`];
   const text = ticketText(ticketOf({ arguments: written, purpose: written, resource: written, key: written }));
-  expect(text.split(shown)).toHaveLength(5);
+  expect(text.split(shown)).toHaveLength(4);
+  expect(text).toContain('purpose:\n  │ a‹U+001B›[2J‹U+009B›‹U+202E›‹U+E0041›\n  │ b');
 });

@@ -1,3 +1,4 @@
+import { createHmac, createSecretKey } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { type AddressInfo } from 'node:net';
@@ -5,7 +6,11 @@ import { type Ticket } from '@concordat/client';
 import { eventually, ticketOf } from '@concordat/tooling/testing';
 import { Webhook, webhookAddress } from './webhook';
 
+const KEY = createSecretKey(Buffer.alloc(32, 7));
+
 interface Post {
+  readonly text: string;
+  readonly atMs: number;
   readonly url: string | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly body: { readonly ticket: Ticket };
@@ -23,16 +28,23 @@ async function served(
   tickets: readonly Ticket[],
   statuses: number[],
   bounds: ConstructorParameters<typeof Webhook>[1] = {},
+  headers = {},
 ) {
   const [posts, events]: [Post[], unknown[][]] = [[], []];
   const server = createServer((request, answer) => {
     let text = '';
     request.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
     request.on('end', () => {
-      posts.push({ url: request.url, headers: request.headers, body: JSON.parse(text) as Post['body'] });
+      posts.push({
+        text,
+        atMs: performance.now(),
+        url: request.url,
+        headers: request.headers,
+        body: JSON.parse(text) as Post['body'],
+      });
       const status = statuses.shift() ?? 204;
       if (status === 1) request.socket.destroy();
-      else if (status > 0) answer.writeHead(status, { location: '/elsewhere' }).end();
+      else if (status > 0) answer.writeHead(status, { location: '/elsewhere', ...headers }).end();
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -44,7 +56,8 @@ async function served(
     if (!signal.aborted) await once(signal, 'abort');
   }
   const parts = {
-    address: webhookAddress(`http://user:secret%201@127.0.0.1:${port}/secret?token=secret`),
+    linkOf: (id: number) => `https://page.test/#ticket=${id}`,
+    address: { signingKey: KEY, ...webhookAddress(`http://user:secret%201@127.0.0.1:${port}/secret?token=secret`) },
     isDue: ({ state }: Ticket) => state === 'asked',
     output: { event: (...said: unknown[]) => void events.push(said) },
   };
@@ -70,7 +83,13 @@ describe('a webhook', () => {
     expect(hook.posts[0]).toMatchObject({
       url: '/secret?token=secret',
       headers: { authorization: `Basic ${btoa('user:secret 1')}`, 'idempotency-key': 'swarm-1' },
-      body: { event: 'vote_awaited', swarm_id: 'swarm', text: 'Ticket 1 (deploy) waits for a vote.', ticket: one },
+      body: {
+        event: 'vote_awaited',
+        swarm_id: 'swarm',
+        text: 'Ticket 1 (deploy) waits for a vote. https://page.test/#ticket=1',
+        link: 'https://page.test/#ticket=1',
+        ticket: one,
+      },
     });
   });
 
@@ -79,6 +98,31 @@ describe('a webhook', () => {
     await hook.told(1);
     expect(hook.posts.map(({ url }) => url)).toEqual(Array(3).fill('/secret?token=secret'));
     expect(hook.events).toMatchObject([[{ event: 'posted', ticket: 1 }, expect.any(String)]]);
+  });
+
+  it('waits for Retry-After, and signs each attempt anew under the same id', async () => {
+    const hook = await served([{ ...one, purpose: 'café' }], [429], {}, { 'retry-after': '1' });
+    await hook.told(2);
+    expect(hook.posts[1]!.atMs - hook.posts[0]!.atMs).toBeGreaterThan(900);
+    for (const { headers, text } of hook.posts) {
+      const timestamp = Number(headers['webhook-timestamp']);
+      const signature = createHmac('sha256', KEY).update(`swarm-1.${timestamp}.${text}`).digest('base64');
+      expect(headers).toMatchObject({ 'webhook-id': 'swarm-1', 'webhook-signature': `v1,${signature}` });
+      expect(Math.abs(timestamp - Date.now() / 1000)).toBeLessThan(300);
+    }
+  });
+
+  it('delays the next ticket too', async () => {
+    const hook = await served([one, two], [503], { tries: 1, retryAfterMsMax: 300 }, { 'retry-after': '9' });
+    await hook.told(3);
+    expect(hook.ids()).toEqual([1, 2]);
+    expect(hook.posts[1]!.atMs - hook.posts[0]!.atMs).toBeGreaterThan(200);
+  });
+
+  it('is delayed by at most an hour, and can be stopped meanwhile', async () => {
+    const hook = await served([one], [429], {}, { 'retry-after': '9'.repeat(400) });
+    await hook.told(1);
+    expect(hook.events[0]?.[0]).toEqual({ event: 'delayed', delay_ms: 3_600_000 });
   });
 
   it('is not waited for without end', async () => {

@@ -1,24 +1,36 @@
+import { type KeyObject } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
 import { systemCode, usageError } from '@concordat/tooling';
 import { type Output } from '../output/output';
+import { durationText } from '../arguments/duration';
+import { type LinkOf } from './links';
+import { retryAfterMs, webhookHeaders } from './webhook-headers';
 
 /** The address of a webhook. Any part of it may be secret, including the host, so messages never quote it. */
 export interface WebhookAddress {
   readonly url: string;
   readonly authorization?: string;
+  readonly signingKey?: KeyObject | undefined;
 }
 
 /** The dependencies of a Webhook. */
 export interface WebhookParts {
   readonly address: WebhookAddress;
   readonly swarmId: string;
+  readonly linkOf: LinkOf;
   /** Yields the open tickets and then their changes, until the signal aborts. */
   readonly follow: (signal: AbortSignal) => AsyncIterable<Ticket>;
   /** Returns true if a ticket should be posted in its current state. */
   readonly isDue: (ticket: Ticket) => boolean;
   readonly output: Pick<Output, 'event'>;
+}
+
+interface Failure {
+  readonly reason: string;
+  /** The delay that the receiver requested, or 0. */
+  readonly delayMs: number;
 }
 
 const BOUNDS = {
@@ -27,6 +39,8 @@ const BOUNDS = {
   tries: 4,
   /** The initial retry delay. It doubles after each attempt. */
   retryMs: 500,
+  /** The longest delay that a receiver can request with `Retry-After`. */
+  retryAfterMsMax: 3_600_000,
   answerMs: 10_000,
   /** The delay after a skipped ticket until the open tickets are scanned again. */
   roundMs: 60_000,
@@ -114,9 +128,20 @@ export class Webhook {
       if (ticket === undefined) return;
       const failure = await this.post(ticket, signal);
       if (signal.aborted) return;
-      if (failure === undefined || tries >= bounds.tries) this.conclude(id, failure);
-      else await pause(bounds.retryMs * 2 ** (tries - 1), undefined, { signal }).catch(() => undefined);
+      const isLast = failure === undefined || tries >= bounds.tries;
+      if (isLast) this.conclude(id, failure?.reason);
+      // `Retry-After` applies to the receiver, so after the last attempt it delays the next ticket.
+      const requestedMs = Math.min(failure?.delayMs ?? 0, bounds.retryAfterMsMax);
+      if (requestedMs > 0) this.reportDelay(requestedMs);
+      const delayMs = Math.max(requestedMs, isLast ? 0 : bounds.retryMs * 2 ** (tries - 1));
+      if (delayMs > 0) await pause(delayMs, undefined, { signal }).catch(() => undefined);
+      if (isLast) return;
     }
+  }
+
+  private reportDelay(delayMs: number): void {
+    const human = `concordat: the webhook responded with Retry-After; posting continues in ${durationText(delayMs)}`;
+    this.parts.output.event({ event: 'delayed', delay_ms: delayMs }, human);
   }
 
   private conclude(id: number, failure: string | undefined): void {
@@ -133,14 +158,17 @@ export class Webhook {
   }
 
   /**
-   * Posts a ticket. Resolves with undefined on success, or with a short reason. The reason never includes error or
+   * Posts a ticket. Resolves with undefined on success, or with the failure. Its reason never includes error or
    * response text, which may quote the secret URL.
    */
-  private async post(ticket: Ticket, signal: AbortSignal): Promise<string | undefined> {
-    const { swarmId, address } = this.parts;
-    const { url, ...credentials } = address;
+  private async post(ticket: Ticket, signal: AbortSignal): Promise<Failure | undefined> {
+    const { swarmId, address, linkOf } = this.parts;
+    const { url, signingKey, ...credentials } = address;
+    const link = linkOf(ticket.id);
     // Chat services display `text` and interpret markup in it, so it contains no free text from the requester.
-    const text = `Ticket ${ticket.id} (${ticket.kind}) waits for a vote.`;
+    const text = `Ticket ${ticket.id} (${ticket.kind}) waits for a vote.${link === undefined ? '' : ` ${link}`}`;
+    const messageId = `${swarmId}-${ticket.id}`;
+    const body = JSON.stringify({ event: 'vote_awaited', swarm_id: swarmId, text, link, ticket });
     const cutOff = new AbortController();
     const cut = (): void => cutOff.abort();
     const timer = setTimeout(cut, this.bounds.answerMs);
@@ -149,16 +177,21 @@ export class Webhook {
       signal.throwIfAborted();
       const answer = await fetch(url, {
         method: 'POST',
-        headers: { 'content-type': 'application/json', 'idempotency-key': `${swarmId}-${ticket.id}`, ...credentials },
-        body: JSON.stringify({ event: 'vote_awaited', swarm_id: swarmId, text, ticket }),
+        headers: {
+          'content-type': 'application/json',
+          'idempotency-key': messageId,
+          ...webhookHeaders(messageId, body, signingKey),
+          ...credentials,
+        },
+        body,
         // Do not follow redirects: send the ticket only to the address that the user specified.
         redirect: 'manual',
         signal: cutOff.signal,
       });
       await answer.body?.cancel();
-      return answer.ok ? undefined : `status ${answer.status}`;
+      return answer.ok ? undefined : { reason: `status ${answer.status}`, delayMs: retryAfterMs(answer.headers) };
     } catch (thrown) {
-      return systemCode((thrown as { readonly cause?: unknown }).cause) ?? 'no answer';
+      return { reason: systemCode((thrown as { readonly cause?: unknown }).cause) ?? 'no answer', delayMs: 0 };
     } finally {
       clearTimeout(timer);
       signal.removeEventListener('abort', cut);

@@ -32,12 +32,12 @@ export function registerMcp(program: Command, session: Session): void {
 async function serveMcp(command: Command, resolveSwarm: () => Promise<void>, session: Session): Promise<ExitCode> {
   const { serve } = createRequire(__filename)(mcpBundle()) as { readonly serve: typeof serveStdio };
   // MCP hosts do not restart a server that has exited, so the server must start even if the swarm is unreachable.
-  const { swarm, id } = await openServerConnection(command, resolveSwarm, session);
+  const { swarm, id, linkOf } = await openServerConnection(command, resolveSwarm, session);
   try {
     await serve({
       version: VERSION,
       instructions: id === undefined ? INSTRUCTIONS : `${INSTRUCTIONS} Your id is ${id}.`,
-      tools: servedTools(swarm, command.opts<StateOptions>().timeoutMs),
+      tools: servedTools(swarm, command.opts<StateOptions>().timeoutMs, linkOf),
       onError: ({ message }) =>
         session.output.failure({ code: 'PROTOCOL', message: cellText(shortened(message, ERROR_LENGTH_MAX)) }),
     });

@@ -7,7 +7,8 @@ import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { writeOut } from '../../state/user-input';
 import { checkInput, ticketArgument } from '../../ticket/user-input';
-import { namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
+import { argumentsSummary, namingPolicy, statePhrase, ticketText, visible } from '../../ticket/text';
+import { ticketLinks } from '../../ticket/links';
 
 interface ListOptions extends StateOptions, Pick<TicketFilter, 'state' | 'kind'> {
   readonly mine?: boolean;
@@ -50,10 +51,13 @@ export function registerTicketReads(ticket: Command, session: Session): void {
 
 function show(id: number, options: StateOptions, session: Session): Promise<ExitCode> {
   const [{ timeoutMs }, { output }] = [options, session];
+  const link = ticketLinks(options, session)(id);
   return withSwarm(options, session, async ({ tickets }) => {
     const ticket = await tickets.get(id, { timeoutMs });
     const policy = output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
-    output.result(ticket, () => ticketText(ticket, { policy }));
+    output.result({ ...ticket, link }, () =>
+      ticketText(ticket, { policy, link, columns: session.surroundings.columns }),
+    );
     return EXIT.done;
   });
 }
@@ -64,13 +68,14 @@ function rowOf(ticket: Ticket, me: string): unknown[] {
   const { id, state, kind, resource, key, cost, cost_max: costMax, waiting_for: awaited } = ticket;
   const others = awaited.filter((each) => each !== me).length;
   const who = [...(others < awaited.length ? ['you'] : []), ...(others > 0 ? [`${others} more`] : [])];
-  const argumentsCell = cell(ticket.arguments ?? 'private');
+  const argumentsCell = cell(argumentsSummary(ticket, 'private'));
   return [id, state, kind, cell(resource), cell(key), argumentsCell, cost ?? costMax, who.join(', ')];
 }
 
 function list(options: ListOptions, session: Session): Promise<ExitCode> {
   const { state, kind, mine = false, limit, timeoutMs } = options;
   checkInput({ op: 'list_tickets', kind });
+  const linkOf = ticketLinks(options, session);
   return withSwarm(options, session, async ({ tickets }) => {
     const { id: me = '' } = tickets;
     // Fetch one extra ticket to find out whether more exist.
@@ -79,7 +84,7 @@ function list(options: ListOptions, session: Session): Promise<ExitCode> {
     const found: Ticket[] = [];
     for await (const page of pagesOf(tickets, filter, { timeoutMs })) if (found.push(...page.tickets) > limit) break;
     const [shown, more] = [found.slice(0, limit), found.length > limit];
-    session.output.result({ tickets: shown, more }, () => {
+    session.output.result({ tickets: shown.map((each) => ({ ...each, link: linkOf(each.id) })), more }, () => {
       const head = ['ticket', 'state', 'kind', 'resource', 'ticket key', 'arguments', 'cost', 'waits for'];
       const rows = shown.map((each) => rowOf(each, me));
       const rest = more ? '\nThere are older tickets: increase --limit to see them.' : '';

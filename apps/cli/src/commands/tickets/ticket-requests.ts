@@ -18,6 +18,7 @@ import {
   waitOption,
 } from '../../ticket/user-input';
 import { stateText } from '../../ticket/text';
+import { ticketLinks } from '../../ticket/links';
 
 interface NamedAskOptions extends AskOptions, ArgumentOptions {
   readonly once: string;
@@ -69,12 +70,14 @@ async function ask(options: NamedAskOptions, session: Session): Promise<ExitCode
   const { output } = session;
   const actionArguments = await readArguments(options);
   const request = askOf(options, options.once, actionArguments === undefined ? {} : actionArguments);
+  const linkOf = ticketLinks(options, session);
   return withSwarm(options, session, async ({ tickets }) => {
     const ticket = await requestTicket(tickets, request, options);
-    output.result(ticket, () => String(ticket.id));
+    const link = linkOf(ticket.id);
+    output.result({ ...ticket, link }, () => String(ticket.id));
     const isOver = hadNoEffect(ticket);
     if (output.json) return isOver ? EXIT.no : EXIT.done;
-    if (ticket.state === 'asked') await printAwaited(tickets, ticket, output, options.timeoutMs);
+    if (ticket.state === 'asked') await printAwaited(tickets, ticket, output, options.timeoutMs, link);
     else output.event({}, `concordat: ${stateText(ticket)}${isOver ? '; pass --again to request a new ticket' : ''}`);
     return isOver ? EXIT.no : EXIT.done;
   });

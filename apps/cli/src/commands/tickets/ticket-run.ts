@@ -24,6 +24,7 @@ import { Effect } from '../../ticket/run-command';
 import { Run } from '../../ticket/run-once';
 import { visible } from '../../ticket/text';
 import { durationText } from '../../arguments/duration';
+import { ticketLinks } from '../../ticket/links';
 
 interface RunOptions extends AskOptions {
   readonly once?: string;
@@ -165,6 +166,7 @@ function waitSignal(interrupted: AbortSignal, waitMs: number | undefined, { id }
 async function askAndRun(job: Job, swarm: StateClient, interrupted: AbortSignal, session: Session): Promise<ExitCode> {
   const { ask, args, store, options } = job;
   const [{ tickets }, { kind, salt, resource = '' }, { timeoutMs }] = [swarm, ask, options];
+  const linkOf = ticketLinks(options, session);
   await checkExecutor(tickets, options, interrupted);
   const asked = await requestTicket(tickets, ask, options);
   const effect = new Effect(session.env, interrupted);
@@ -179,7 +181,10 @@ async function askAndRun(job: Job, swarm: StateClient, interrupted: AbortSignal,
   };
   const [signal, isNamed] = [waitSignal(interrupted, options.wait, asked), options.once !== undefined];
   const queue = (ticket: Ticket): Promise<void> => queueForResource(swarm, ticket, { signal, timeoutMs });
-  const run = new Run({ tickets, call, queue, effect, storeId: store.id, signal, timeoutMs, isNamed, session }, asked);
+  const run = new Run(
+    { tickets, call, queue, effect, storeId: store.id, signal, timeoutMs, isNamed, link: linkOf(asked.id), session },
+    asked,
+  );
   try {
     return await run.toEnd();
   } catch (thrown) {

@@ -21,6 +21,7 @@ import {
 } from '../../ticket/user-input';
 import { stateText, ticketText } from '../../ticket/text';
 import { checkShown } from '../../ticket/voting';
+import { ticketLinks } from '../../ticket/links';
 
 interface ReasonOptions extends StateOptions {
   readonly reason?: string;
@@ -100,12 +101,14 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
   if (saltFile !== undefined && actionArguments === undefined)
     throw usageError('--salt-file requires --arguments or --arguments-file.');
   const shown = { arguments: actionArguments, salt: saltFile === undefined ? undefined : readSalt(saltFile), digest };
+  const link = ticketLinks(options, session)(id);
+  const { columns } = session.surroundings;
   return withSwarm(options, session, async ({ tickets }) => {
     const asked = await tickets.get(id, { timeoutMs });
     const checked = checkShown(asked, shown, approve);
     const ticket = await tickets.vote(asked, approve, { reason, timeoutMs });
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
-    session.output.result(ticket, () => `${ticketText(ticket, { checked })}\n${message}`);
+    session.output.result(ticket, () => `${ticketText(ticket, { checked, link, columns })}\n${message}`);
     return EXIT.done;
   });
 }

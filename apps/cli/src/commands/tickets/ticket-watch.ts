@@ -1,13 +1,15 @@
 import { type SwarmTickets, type Ticket, type TicketChange } from '@concordat/client';
-import { EXIT, follow, readText, waitingFor, type ExitCode } from '@concordat/tooling';
+import { EXIT, follow, readText, usageError, waitingFor, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions, withSwarm } from '../../state/connection';
 import { count } from '../../state/user-input';
 import { checkInput } from '../../ticket/user-input';
-import { actionText, visible } from '../../ticket/text';
+import { actionText, argumentsSummary, visible } from '../../ticket/text';
 import { Webhook, webhookAddress, type WebhookAddress } from '../../ticket/webhook';
+import { type LinkOf, ticketLinks } from '../../ticket/links';
+import { readSigningKey, SECRET_SETTING } from '../../ticket/webhook-headers';
 
 interface WatchOptions extends StateOptions {
   readonly kind?: string;
@@ -16,6 +18,7 @@ interface WatchOptions extends StateOptions {
   readonly count?: number;
   readonly webhook?: string;
   readonly webhookFile?: string;
+  readonly webhookSecretFile?: string;
 }
 
 const WEBHOOKS = ['webhook', 'webhookFile'];
@@ -54,42 +57,62 @@ export function registerTicketWatch(ticket: Command, session: Session): void {
         '--webhook-file <file>',
         'like --webhook, but read the URL from a file, so that `ps` does not show it',
       ).conflicts('webhook'),
+    )
+    .option(
+      '--webhook-secret-file <file>',
+      `sign each POST as in Standard Webhooks, with the secret in this file (default: the secret in ${SECRET_SETTING})`,
     );
   stateOptions(command).action(session.action((options: WatchOptions) => watch(options, session)));
 }
 
-function changeText(change: TicketChange): string {
+function changeText(change: TicketChange, link: string | undefined): string {
   if (!('ticket' in change)) {
     const terms = change.terms === null ? 'ended' : visible(JSON.stringify(change.terms));
     return [change.revision, change.name.replace('/', '\t'), terms].join('\t');
   }
   const { ticket } = change;
-  const more = ticket.reason === '' ? (ticket.arguments ?? 'private arguments') : ticket.reason;
-  return [change.revision, 'ticket', ticket.id, ticket.state, actionText(ticket), visible(more)].join('\t');
+  const more = ticket.reason === '' ? argumentsSummary(ticket, 'private arguments') : ticket.reason;
+  return [change.revision, 'ticket', ticket.id, ticket.state, actionText(ticket), visible(more), link ?? []]
+    .flat()
+    .join('\t');
 }
 
-function addressOf({ webhook, webhookFile: file }: WatchOptions): WebhookAddress | undefined {
+function addressOf(
+  { webhook, webhookFile: file, webhookSecretFile }: WatchOptions,
+  session: Session,
+): WebhookAddress | undefined {
   const text = file === undefined ? webhook : readText(file, 'address', ADDRESS_BYTES_MAX).trim();
-  return text === undefined ? undefined : webhookAddress(text);
+  if (text !== undefined) return { ...webhookAddress(text), signingKey: readSigningKey(webhookSecretFile, session) };
+  if (webhookSecretFile !== undefined) throw usageError('--webhook-secret-file requires --webhook or --webhook-file.');
+  return undefined;
 }
 
 async function* asChanges(tickets: AsyncIterable<Ticket>): AsyncGenerator<TicketChange, void, void> {
   for await (const ticket of tickets) yield { revision: ticket.revision, ticket };
 }
 
-async function print(changes: AsyncIterable<TicketChange>, linesMax: number, { output }: Session): Promise<void> {
+async function print(
+  changes: AsyncIterable<TicketChange>,
+  linesMax: number,
+  linkOf: LinkOf,
+  { output }: Session,
+): Promise<void> {
   let left = linesMax;
   for await (const change of changes) {
-    output.result(change, () => changeText(change));
+    const link = 'ticket' in change ? linkOf(change.ticket.id) : undefined;
+    output.result({ ...change, link }, () => changeText(change, link));
     if (--left === 0) return;
   }
 }
 
 function webhookOf(address: WebhookAddress, tickets: SwarmTickets, options: WatchOptions, session: Session): Webhook {
   const [{ kind, mine = false, timeoutMs }, { id = '', swarmId = '' }] = [options, tickets];
+  if (address.signingKey === undefined)
+    session.output.warning(`webhook requests are not signed: pass --webhook-secret-file, or set ${SECRET_SETTING}.`);
   return new Webhook({
     address,
     swarmId,
+    linkOf: ticketLinks(options, session),
     follow: (signal) => follow(tickets, { kind, timeoutMs, signal }),
     isDue: ({ waiting_for: awaited }) => (mine ? awaited.includes(id) : awaited.length > 0),
     output: session.output,
@@ -99,7 +122,8 @@ function webhookOf(address: WebhookAddress, tickets: SwarmTickets, options: Watc
 async function watch(options: WatchOptions, session: Session): Promise<ExitCode> {
   const { kind, mine = false, timeoutMs } = options;
   checkInput({ op: 'list_tickets', kind });
-  const address = addressOf(options);
+  const address = addressOf(options, session);
+  const linkOf = ticketLinks(options, session);
   const over = new AbortController();
   const { signal } = over;
   session.surroundings.outClosed?.addEventListener('abort', () => over.abort());
@@ -117,7 +141,9 @@ async function watch(options: WatchOptions, session: Session): Promise<ExitCode>
         ? asChanges(mine ? waitingFor(tickets.id ?? '', followed) : followed)
         : tickets.watch({ kind, after, signal });
     const served = address === undefined ? [] : [webhookOf(address, tickets, options, session).serve(signal)];
-    await Promise.all([print(changes, options.count ?? Infinity, session), ...served]).finally(() => over.abort());
+    await Promise.all([print(changes, options.count ?? Infinity, linkOf, session), ...served]).finally(() =>
+      over.abort(),
+    );
   });
   return EXIT.done;
 }

@@ -66,6 +66,11 @@ describe('the gate of the hook', () => {
     expect(() => parseRules({ rules }, 'a test')).toThrow(/rules.0.ticket.cost: .* in cents/);
   });
 
+  it("gives the ticket's link", async () => {
+    const { reason, ticket } = await before(callOf('Pay'), { linkOf: (id) => `https://page.test/#ticket=${id}` });
+    expect(reason).toContain(`https://page.test/#ticket=${ticket!}`);
+  });
+
   it('denies a call that no rule is about', async () => {
     for (const tool of ['WebFetch', 'Reader']) expect(await before(callOf(tool))).toMatchObject({ decision: 'deny' });
   });

@@ -38,6 +38,8 @@ export interface GateOptions {
   readonly timeoutMs: number;
   /** The options with which `concordat ticket settle` reaches the swarm and signs with the hook's key. */
   readonly settleOptions: () => readonly string[];
+  /** Returns a ticket's address on the live page, if it is known. */
+  readonly linkOf?: (id: number) => string | undefined;
 }
 
 const STARTS_REMEMBERED_MAX = 4096;
@@ -82,7 +84,7 @@ export class Gate {
     if (startsInBackground(call)) return { decision: 'deny', reason: FOREGROUND_ONLY };
     const terms = rule.ticket;
     const { waitMs, timeoutMs } = this.options;
-    return within(waitMs + timeoutMs, disconnected, (signal) =>
+    const verdict = await within(waitMs + timeoutMs, disconnected, (signal) =>
       this.swarm.use(async ({ tickets }) => {
         const series = new TicketSeries(tickets, call, terms);
         const callOptions = { timeoutMs, signal };
@@ -96,6 +98,7 @@ export class Gate {
         return ticket.state === 'granted' ? this.start(ticket, series, callOptions) : this.refusal(ticket);
       }, signal),
     );
+    return { ...verdict, reason: this.withLink(verdict.reason, verdict.ticket) };
   }
 
   /**
@@ -117,7 +120,10 @@ export class Gate {
       if (ticket.state !== 'unsure') return { ticket };
       return {
         ticket,
-        warning: `ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${this.settleInstructions(ticket)}`,
+        warning: this.withLink(
+          `ticket ${ticket.id} is unsure: ${end.reason ?? ''}. ${this.settleInstructions(ticket)}`,
+          ticket.id,
+        ),
       };
     });
   }
@@ -134,6 +140,11 @@ export class Gate {
     // open tickets, so look it up by its ticket key.
     const { ticket } = await new TicketSeries(tickets, call, terms).newest(callOptions);
     return ticket?.store?.startsWith(attempt) === true ? ticket : undefined;
+  }
+
+  private withLink(message: string, id: number | undefined): string {
+    const link = id === undefined ? undefined : this.options.linkOf?.(id);
+    return link === undefined ? message : `${message} Link for the user: ${link}`;
   }
 
   private settleCommand({ id }: Ticket, outcome: string): string {

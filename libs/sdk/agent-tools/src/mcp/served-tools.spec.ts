@@ -4,6 +4,9 @@ import { LoneMember } from '@concordat/tooling/testing';
 import { type Answer } from './answer';
 import { servedTools } from './served-tools';
 
+/** Uses the longest address that the command accepts, because links count toward the size of a result. */
+const linkOf = (id: number): string => `${'https://page.test/'.padEnd(256, 'x')}/#ticket=${id}`;
+
 type Server = (name: string, given: object) => Promise<Answer>;
 
 /**
@@ -17,7 +20,7 @@ const LIGATURE = '\ufdfa';
  * form, each at most 24,000 bytes long.
  */
 function serverOf(swarm: SwarmClient): Server {
-  const tools = servedTools({ use: (work) => work(swarm) }, 5000);
+  const tools = servedTools({ use: (work) => work(swarm) }, 5000, linkOf);
   return async (name, given) => {
     const tool = tools.find((each) => each.name === name)!;
     const { content, structuredContent } = await tool.call(given, new AbortController().signal);
@@ -61,6 +64,12 @@ describe('the tools as a host sees them', () => {
   it.each([19.99, '19.99'])('say to count a cost of %j in cents', async (cost) => {
     const answer = await call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {}, cost_max: cost });
     expect(answer['message']).toMatch(/^cost_max: .* in cents/);
+  });
+
+  it('give the link of each ticket', async () => {
+    const { id } = await ask('k', {});
+    expect(await call('ticket_wait', { ticket: id, wait_ms: 0 })).toMatchObject({ ticket: { link: linkOf(id) } });
+    expect(await call('ticket_list', {})).toMatchObject({ tickets: [{ link: linkOf(id) }] });
   });
 
   it('accept a ticket id as text', async () => {

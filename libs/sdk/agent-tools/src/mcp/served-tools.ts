@@ -1,5 +1,6 @@
 import { type SwarmSource } from '../lasting-connection';
 import { type Answer } from './answer';
+import { type LinkOf, linked } from './shown-ticket';
 import { stateTools } from './state-tools';
 import { ticketTools } from './ticket-tools';
 import { errorResultOf } from './tool';
@@ -32,9 +33,12 @@ const resultOf = (answer: Answer): ToolResult => ({
   structuredContent: answer,
 });
 
+const withLink = (answer: Answer, linkOf: LinkOf | undefined): Answer =>
+  answer['ticket'] === undefined ? answer : { ...answer, ticket: linked(answer['ticket'] as Answer, linkOf) };
+
 /** Returns all MCP tools. Listing them needs no connection to a swarm; each call borrows a client from `source`. */
-export const servedTools = (source: SwarmSource, timeoutMs: number): ServedTool[] =>
-  [...ticketTools(), ...stateTools()].map((tool) => {
+export const servedTools = (source: SwarmSource, timeoutMs: number, linkOf?: LinkOf): ServedTool[] =>
+  [...ticketTools(linkOf), ...stateTools()].map((tool) => {
     const read = inputReader(tool.input);
     return {
       name: tool.name,
@@ -44,9 +48,10 @@ export const servedTools = (source: SwarmSource, timeoutMs: number): ServedTool[
       async call(args, signal) {
         try {
           const input = read(args);
-          return resultOf(await source.use((swarm) => tool.run(input, { timeoutMs, signal }, swarm), signal));
+          const answer = await source.use((swarm) => tool.run(input, { timeoutMs, signal }, swarm), signal);
+          return resultOf(withLink(answer, linkOf));
         } catch (thrown) {
-          return { ...resultOf(errorResultOf(thrown)), isError: true };
+          return { ...resultOf(withLink(errorResultOf(thrown), linkOf)), isError: true };
         }
       },
     };

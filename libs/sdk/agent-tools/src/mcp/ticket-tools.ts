@@ -3,7 +3,7 @@ import { type Ticket, type TicketState } from '@concordat/client';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
 import { z } from 'zod';
 import { type Answer } from './answer';
-import { fittingTickets, isTooLarge, shownTicket, TicketReader } from './shown-ticket';
+import { fittingTickets, isTooLarge, type LinkOf, shownTicket, TicketReader } from './shown-ticket';
 import { idempotencyKey, type Tool, tool, ToolError } from './tool';
 
 /** The longest wait in one tool call. MCP hosts time out a call after 30 s or more. */
@@ -57,7 +57,7 @@ function checkShown(ticket: Ticket, reader: TicketReader): void {
  * Returns the MCP tools for requesters and approvers. There is no tool that starts a ticket: that needs the executor's
  * signing key, which a model must not control.
  */
-export const ticketTools = (reader = new TicketReader()): Tool[] => [
+export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[] => [
   tool({
     name: 'ticket_ask',
     description:
@@ -148,7 +148,7 @@ export const ticketTools = (reader = new TicketReader()): Tool[] => [
         ...(before !== undefined && { before }),
       };
       const page = await tickets.list({ ...filter, limit: LISTED }, limits);
-      const shown = fittingTickets(page.tickets);
+      const shown = fittingTickets(page.tickets, linkOf);
       const isCut = shown.length < page.tickets.length;
       return { you, tickets: shown, before: isCut ? page.tickets[shown.length - 1]?.id : page.next };
     },
