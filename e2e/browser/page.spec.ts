@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { connect } from '@concordat/client';
+import { connect, ticketLink } from '@concordat/client';
 import { readKeyFile } from '@concordat/crypto';
 import { type Browser, type Page } from 'playwright-core';
 import { concordat } from '../src/testing/command-line';
@@ -285,6 +285,60 @@ describe('the live page of a local swarm', () => {
       'It is due',
     ]);
     await Promise.all([page, ...clients].map((each) => each.close()));
+  });
+
+  it('opens a ticket by its link, and shows 1 MiB of text before it allows approval', async () => {
+    const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
+    const swarm = { servers: up.urlOf('node-3'), genesis };
+    const [operator, agent] = await Promise.all([
+      connect({ ...swarm, keyFile: join(up.folder, 'operator.json') }),
+      connect(swarm),
+    ]);
+    const page = await pageOpener.open(`${up.urlOf('orchestrator')}/?view=tickets`, { width: 360 });
+    await press(page, 'Create a key');
+    const approvers = [{ id: await page.getByRole('region', { name: 'Your key' }).locator('pre').innerText() }];
+    await operator.tickets.setPolicy({
+      name: 'write',
+      kinds: ['write'],
+      requesters: 'anybody',
+      rule: 1,
+      approvers,
+      executors: [],
+    });
+    const write = (key: string, content: string) =>
+      agent.tickets.request({ kind: 'write', key, arguments: { content } });
+    const lines = `<b>${'word '.repeat(18)}.</b>\n`.repeat(10_000);
+    const content = lines + '.'.repeat(2 ** 20 - JSON.stringify({ content: lines }).length);
+    const { id } = await write('large', content);
+    await page.getByRole('link', { name: 'Show all 1 MiB' }).waitFor();
+    await Promise.all(Array.from({ length: 10 }, (_, n) => write(`newer-${n}`, '')));
+    await page.getByRole('link', { name: 'Show all 1 MiB' }).waitFor({ state: 'detached' });
+
+    await page.route('**/api/v1/page/arguments?*part=9*', async (route) => {
+      const response = await route.fetch();
+      await route.fulfill({ response, body: (await response.text()).replace('word', 'ward') });
+    });
+    await page.goto(ticketLink(up.urlOf('orchestrator'), id));
+    await press(page, `Vote on ticket ${id}`);
+    const dialog = page.getByRole('dialog');
+    await dialog.getByText("does not match the ticket's digest").waitFor();
+    expect(await dialog.getByRole('button', { name: 'Approve' }).isDisabled()).toBe(true);
+    await page.unrouteAll({ behavior: 'wait' });
+    await dialog.getByRole('button', { name: 'Try again' }).click();
+    expect((await dialog.locator('figure pre').textContent()) === `${content}\n`).toBe(true);
+    await press(page, 'Approve');
+    await dialog.getByText(`Ticket ${id} is granted`).waitFor();
+
+    const ended = await agent.tickets.revoke((await write('small', 'a\n\u202eb')).id);
+    await page.goto(ticketLink(swarm.servers, 999_999));
+    await page.getByText('ticket 999999 does not exist').waitFor();
+    await page.goto(ticketLink(swarm.servers, ended.id));
+    await page.getByRole('heading', { name: 'Revoked' }).waitFor();
+    expect(await page.locator('figure pre').textContent()).toBe('a\n‹U+202E›b\n');
+    expect(await page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
+    await page.evaluate(AXE);
+    expect((await page.evaluate<Violations>('axe.run()')).violations).toEqual([]);
+    await Promise.all([page, operator, agent].map((each) => each.close()));
   });
 
   it('shows signed text in signed order', async () => {

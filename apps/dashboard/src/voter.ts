@@ -12,7 +12,7 @@ import { portableClientSigner } from '@concordat/crypto/portable';
 import { type ask, Refused } from './feed/requests';
 import type { ShownAction } from './model/shown-action';
 
-// The page loads this module only if the user has a signing key.
+// The page loads this module only if the user has a signing key, or opens large arguments.
 
 type AskServer = typeof ask;
 type Link = ConstructorParameters<typeof SwarmClient>[0]['link'];

@@ -44,6 +44,7 @@ import { STATE_WAITING } from './state-waiting.mjs';
 import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
+import { APPROVER_VIEWS } from './approver-views.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
 import { TICKET_COMMANDS } from './ticket-commands.mjs';
 import { TICKET_CLIENT } from './ticket-client.mjs';
@@ -108,6 +109,7 @@ export const MUTANTS = [
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...TICKET_PAGE,
+  ...APPROVER_VIEWS,
   ...OPERATOR_APPROVALS,
   ...OPERATOR_POWERS,
   ...PAGE_TREE,

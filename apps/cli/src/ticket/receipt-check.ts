@@ -28,15 +28,15 @@ export function checkReceipt(text: string, genesis: Genesis, across: AcrossEpoch
   }
 }
 
-function describe(verdict: Verdict): string {
+function describe(verdict: Verdict, columns: number | undefined): string {
   if (!verdict.holds) return describeRefusal('The receipt', verdict);
   const { ticket, epoch } = verdict;
   const { id, state, revision } = ticket;
-  return `The receipt is valid: the members' signatures confirm that ticket ${id} was in the state "${state}".\n${ticketText(ticket)}\nSigned by members of epoch ${epoch}, for revision ${revision} of the shared state.`;
+  return `The receipt is valid: the members' signatures confirm that ticket ${id} was in the state "${state}".\n${ticketText(ticket, { columns })}\nSigned by members of epoch ${epoch}, for revision ${revision} of the shared state.`;
 }
 
 /** Prints the result of verifying a receipt, and returns the exit code. */
 export function printReceipt(verdict: Verdict, { output }: Session): ExitCode {
-  output.result(verdict, () => describe(verdict));
+  output.result(verdict, () => describe(verdict, output.surroundings.columns));
   return exitCodeFor(verdict);
 }

@@ -33,6 +33,7 @@ export function askFor(member: MemberPort, bus: Pick<Bus, 'request'>): PageAsk {
     'state.leases': (question) => views.leases(parsed(OPERATIONS.list_leases.request, question)),
     'state.changes': (question) => views.pendingChanges(parsed(OPERATIONS.list_changes.request, question)),
     'state.submit': (question) => attested.submit(parsed(OPERATIONS.submit_state.request, question).envelope, 'write'),
+    'tickets.get': (question) => tickets.get(parsed(OPERATIONS.get_ticket.request, question)),
     'tickets.list': (question) => tickets.list(parsed(OPERATIONS.list_tickets.request, question)),
     'tickets.arguments': (question) => tickets.arguments(parsed(OPERATIONS.get_arguments.request, question)),
     'tickets.policy': (question) => tickets.policy(parsed(OPERATIONS.get_policy.request, question)),

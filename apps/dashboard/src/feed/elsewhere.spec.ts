@@ -1,4 +1,5 @@
-import { takeCarried } from './elsewhere';
+import { moveTo, takeCarried } from './elsewhere';
+import { linkedTicket } from './views';
 
 const sample = { at: 1, rate: 2, latencyMs: null, givenUp: 0 };
 const hash = (carried: unknown): string => `#carry=${encodeURIComponent(JSON.stringify(carried))}`;
@@ -7,6 +8,13 @@ describe('what comes along from the page of another server', () => {
   it('is its charts and its colours', () => {
     const carried = { from: 'node-0', theme: 'dark', history: { samples: [sample], last: { at: 1, total: 9 } } };
     expect(takeCarried(hash(carried))).toEqual({ ...carried, history: { samples: [sample] } });
+  });
+
+  it('includes the open ticket', () => {
+    const address = { search: '', hash: '#ticket=7', replace: (url: string) => (address.hash = new URL(url).hash) };
+    Object.assign(globalThis, { location: address });
+    moveTo('http://other.test', { from: 'node-0', theme: 'dark', history: { samples: [] } });
+    expect([linkedTicket(), takeCarried(address.hash)?.from]).toEqual([7, 'node-0']);
   });
 
   it('is only what charts can be made of, and not without end', () => {

@@ -1,4 +1,5 @@
 import { type History, SAMPLES_MAX } from '../model/history';
+import { ticketFragment } from './views';
 
 const PROBE_TIMEOUT_MS = 1_000;
 const CARRY = '#carry=';
@@ -35,7 +36,9 @@ export async function findServer(urls: readonly string[]): Promise<string | unde
 
 /** Navigates to the live page of another server. */
 export function moveTo(url: string, carried: Carried): void {
-  location.replace(`${url}/${location.search}${CARRY}${encodeURIComponent(JSON.stringify(carried))}`);
+  location.replace(
+    `${url}/${location.search}${CARRY}${encodeURIComponent(JSON.stringify(carried))}${ticketFragment('&')}`,
+  );
 }
 
 const isNumber = (value: unknown): boolean => typeof value === 'number' && Number.isFinite(value);
@@ -51,7 +54,9 @@ const isSample = (value: unknown): boolean => {
 export function takeCarried(hash: string): Carried | undefined {
   if (!hash.startsWith(CARRY)) return undefined;
   try {
-    const { from, theme, history } = JSON.parse(decodeURIComponent(hash.slice(CARRY.length))) as Carried;
+    const { from, theme, history } = JSON.parse(
+      decodeURIComponent(hash.slice(CARRY.length).replace(/&.*/, '')),
+    ) as Carried;
     if (!/^[A-Za-z0-9_-]{1,63}$/.test(from)) return undefined;
     const samples = history.samples.slice(-SAMPLES_MAX).filter(isSample);
     // Keep only the chart samples. Drop the old server's decision count (`history.last`), because the new server's

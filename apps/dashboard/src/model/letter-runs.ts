@@ -24,11 +24,11 @@ export interface Run {
 
 /**
  * Splits a text into sequences of right-to-left letters and the text between them, keeping the original order. After
- * RUNS_MAX such sequences, further right-to-left letters are replaced with Unicode escapes.
+ * `runsMax` such sequences, further right-to-left letters are replaced with Unicode escapes.
  */
-export function runsOf(text: string): Run[] {
+export function runsOf(text: string, runsMax = RUNS_MAX): Run[] {
   const runs = text.split(RUN).map((part, index) => ({ text: part, isRightToLeft: index % 2 === 1 }));
-  const rest = runs.splice(2 * RUNS_MAX).map((run) => (run.isRightToLeft ? escaped(run.text) : run.text));
+  const rest = runs.splice(2 * runsMax).map((run) => (run.isRightToLeft ? escaped(run.text) : run.text));
   return [...runs, { text: rest.join(''), isRightToLeft: false }].filter((run) => run.text !== '');
 }
 

@@ -1,5 +1,6 @@
+import { splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import type { Ticket } from './answers';
-import { visible } from './state-text';
+import { visibleJson } from './state-text';
 
 /**
  * The ticket data that a vote covers. The page computes the signed digest from the same data that it displays, so the
@@ -43,11 +44,22 @@ export function shownAction(ticket: Ticket, pasted = NOTHING_PASTED): ShownActio
  */
 const LINES_MAX = 30;
 
-/**
- * Formats the complete arguments as JSON. Line breaks inside strings are shown as escapes, so a requester cannot use
- * them to fake additional fields.
- */
-export function argumentsText(value: unknown, linesMax = LINES_MAX): string {
-  const lines = JSON.stringify(value, null, 2).split('\n');
-  return (lines.length > linesMax ? [JSON.stringify(value)] : lines).map(visible).join('\n');
+function jsonText(value: unknown, linesMax: number): string {
+  const indented = JSON.stringify(value, null, 2);
+  return indented.split('\n', linesMax + 1).length > linesMax ? JSON.stringify(value) : indented;
 }
+
+/**
+ * Formats a complete value as JSON. Line breaks inside strings are shown as escapes, so they cannot fake additional
+ * fields.
+ */
+export const argumentsText = (value: unknown, linesMax = LINES_MAX): string => visibleJson(jsonText(value, linesMax));
+
+/** Formats the complete arguments as JSON and the multi-line texts to which the JSON refers. */
+export function shownArguments(value: unknown): ReturnType<typeof splitTextBlocks> {
+  const { json, blocks } = splitTextBlocks(jsonText(value, LINES_MAX));
+  return { json: visibleJson(json), blocks };
+}
+
+/** Returns true if the requester kept the arguments out of the log. */
+export const isPrivate = (ticket: Ticket): boolean => ticket.arguments === null && ticket.arguments_bytes === undefined;

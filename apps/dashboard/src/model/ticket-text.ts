@@ -49,3 +49,19 @@ export function countedText({ id, state, reason }: Pick<Ticket, 'id' | 'state' |
   const now = state === 'asked' ? 'is waiting for more votes' : `is ${state}${reason === '' ? '' : `: ${reason}`}`;
   return visible(`Your vote is counted. Ticket ${id} ${now}.`);
 }
+
+const STATE_TITLES: Readonly<Record<string, string>> = {
+  asked: 'Waiting for a vote',
+  granted: 'Granted: the action has not started',
+  started: 'Started: the action is running',
+  unsure: 'Unsure: the action may or may not have happened',
+  done: 'Done',
+  failed: 'Failed',
+  no_effect: 'Ended without effect',
+  refused: 'Refused',
+  revoked: 'Revoked',
+  lapsed: 'Lapsed: the ticket expired before its action started',
+};
+
+/** Returns the heading for a ticket in this state. */
+export const stateTitle = (state: Ticket['state']): string => STATE_TITLES[state] ?? visible(state);

@@ -1,7 +1,7 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { PageState } from '../feed/store';
 import { ask } from '../feed/requests';
-import { currentView, keepView, type View } from '../feed/views';
+import { currentView, keepView, linkedTicket, type View } from '../feed/views';
 import type { PageAnswer, SwarmStatus } from '../model/answers';
 import { faultMargin } from '../model/fault-margin';
 import { latestLatency, recentRate } from '../model/history';
@@ -12,6 +12,7 @@ import { Chart } from './chart';
 import { Decisions } from './decisions';
 import { Header } from './header';
 import { Inspector } from './inspector';
+import { LinkedTicket } from './linked-ticket';
 import { type Order, TryIt } from './local';
 import { Members } from './members';
 import { AuditLog } from './audit-log';
@@ -136,9 +137,18 @@ function Swarm({ state }: { readonly state: PageState }) {
 /** The root component of the live page. */
 export function Page({ state }: { readonly state: PageState }) {
   const [view, setView] = useState(currentView);
+  const [linked, setLinked] = useState(linkedTicket);
+  const readAddress = (): void => {
+    setView(currentView());
+    setLinked(linkedTicket());
+  };
+  useEffect(() => {
+    addEventListener('popstate', readAddress);
+    return () => removeEventListener('popstate', readAddress);
+  }, []);
   const show = (wanted: View): void => {
     keepView(wanted);
-    setView(wanted);
+    readAddress();
   };
   return (
     <>
@@ -152,7 +162,8 @@ export function Page({ state }: { readonly state: PageState }) {
             {state.answer !== undefined && state.connection !== 'locked' && (
               <>
                 {view === 'state' && <SharedState />}
-                {view === 'tickets' && <Tickets now={state.now} />}
+                {view === 'tickets' && linked === undefined && <Tickets now={state.now} />}
+                {linked !== undefined && <LinkedTicket key={linked} id={linked} now={state.now} />}
                 {view === 'operators' && <Operators now={state.now} />}
               </>
             )}

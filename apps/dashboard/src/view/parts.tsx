@@ -6,8 +6,8 @@ import { type Share, visible } from '../model/state-text';
  * Renders text that `visible` has already escaped. Right-to-left words keep their own direction, but cannot change the
  * order in which the surrounding text is displayed.
  */
-export const Readable = ({ text }: { readonly text: string }) => (
-  <>{runsOf(text).map((run) => (run.isRightToLeft ? <bdi dir="rtl">{run.text}</bdi> : run.text))}</>
+export const Readable = ({ text, runsMax }: { readonly text: string; readonly runsMax?: number | undefined }) => (
+  <>{runsOf(text, runsMax).map((run) => (run.isRightToLeft ? <bdi dir="rtl">{run.text}</bdi> : run.text))}</>
 );
 
 /** Renders untrusted text safely. Long text is cut off, and shown fully in a tooltip. */

@@ -1,54 +1,43 @@
+import { markedText } from '@concordat/shared-state/text-blocks';
 import type { ComponentChildren } from 'preact';
 import type { AskedTicket, Ticket } from '../model/answers';
-import { argumentsText, type ShownAction, shownAction } from '../model/shown-action';
 import { visible } from '../model/state-text';
 import { awaitedText, leftText, mayVote, partyText, ruleText } from '../model/ticket-text';
 import { agoText, grouped } from '../model/format';
+import { ActionFacts, FramedText, useAction } from './action-facts';
 import { Fact, Readable, Whole } from './parts';
-
-/** Shows everything that a vote covers, in full. */
-export function ActionFacts({ action }: { readonly action: ShownAction }) {
-  return (
-    <>
-      <Fact name="Kind">
-        <Whole text={action.kind} />
-      </Fact>
-      {action.resource !== '' && (
-        <Fact name="Resource">
-          <Whole text={action.resource} />
-        </Fact>
-      )}
-      <Fact name="Arguments">
-        {action.arguments === undefined ? (
-          <span class="quiet">Private: the requester kept them out of the log.</span>
-        ) : (
-          <pre class="whole">
-            <Readable text={argumentsText(action.arguments)} />
-          </pre>
-        )}
-      </Fact>
-      <Fact name="Cost">at most {grouped(action.costMax)}</Fact>
-    </>
-  );
-}
 
 interface ItemProps<T> {
   readonly ticket: T;
   readonly ownId: string | undefined;
   /** Milliseconds since 1970. */
   readonly now: number;
+  /** True if the ticket is shown alone, and not in a list. */
+  readonly isOpened?: boolean;
 }
 
-function Facts({ ticket, ownId, now, children }: ItemProps<Ticket> & { readonly children: ComponentChildren }) {
+const Title = ({ id }: { readonly id: number }) => (
+  <h3>
+    <a href={`#ticket=${id}`}>Ticket {id}</a>
+  </h3>
+);
+
+function Facts({
+  ticket,
+  ownId,
+  now,
+  isOpened = false,
+  children,
+}: ItemProps<Ticket> & { readonly children: ComponentChildren }) {
   const { purpose, key, budget, requester, asked_at: askedAt, votes } = ticket;
+  const shown = useAction(ticket, isOpened);
   return (
     <dl class="action-facts">
       {purpose !== '' && (
         <Fact name="Purpose">
-          <Whole text={purpose} />
+          {purpose.includes('\n') ? <FramedText text={markedText(purpose)} /> : <Whole text={purpose} />}
         </Fact>
       )}
-      <ActionFacts action={shownAction(ticket)} />
       {budget !== null && <Fact name="Budget">{visible(budget)}</Fact>}
       <Fact name="Ticket key">
         <Whole text={key} />
@@ -74,6 +63,7 @@ function Facts({ ticket, ownId, now, children }: ItemProps<Ticket> & { readonly 
         </Fact>
       )}
       {children}
+      <ActionFacts {...shown} />
     </dl>
   );
 }
@@ -84,7 +74,7 @@ export function AskedItem(props: ItemProps<AskedTicket> & { readonly onVote: (ti
   return (
     <li class="ticket">
       <header>
-        <h3>Ticket {ticket.id}</h3>
+        <Title id={ticket.id} />
         <span class="facts">{leftText(ticket.expires_at, now)}</span>
         {mayVote(ticket, ownId) && (
           <button type="button" class="main" onClick={() => onVote(ticket)}>
@@ -106,13 +96,13 @@ export function AskedItem(props: ItemProps<AskedTicket> & { readonly onVote: (ti
   );
 }
 
-/** A ticket whose action may or may not have happened. */
-export function UnsureItem(props: ItemProps<Ticket>) {
+/** A ticket that no longer waits for votes. */
+export function DecidedItem(props: ItemProps<Ticket>) {
   const { ticket, ownId, now } = props;
-  const { id, executor, store, fence, started_at: startedAt, reason } = ticket;
+  const { id, executor, store, fence, started_at: startedAt, cost, reason } = ticket;
   return (
     <li class="ticket">
-      <h3>Ticket {id}</h3>
+      <Title id={id} />
       <Facts {...props}>
         {executor !== null && (
           <Fact name="Started by">
@@ -120,6 +110,7 @@ export function UnsureItem(props: ItemProps<Ticket>) {
             fence {fence} for the store {visible(store ?? '')}
           </Fact>
         )}
+        {cost !== null && <Fact name="Charged">{grouped(cost)}</Fact>}
         {reason !== '' && (
           <Fact name="Reason">
             <Whole text={reason} />

@@ -7,7 +7,7 @@ import { FIRST_PAGES, pagesBeside, type TicketPosition, ticketsRequest } from '.
 import { budgetShare, haltText } from '../model/ticket-text';
 import { OwnKeyCard, useOwnKey } from './own-key';
 import { Pager, Shares, Whole } from './parts';
-import { AskedItem, UnsureItem } from './ticket-lists';
+import { AskedItem, DecidedItem } from './ticket-lists';
 import { Voting } from './voting';
 
 interface CardProps {
@@ -71,7 +71,7 @@ function Unsure({ answer, place, onPlace, ownId, now }: CardProps) {
           </p>
           <ul>
             {tickets.map((ticket) => (
-              <UnsureItem key={ticket.id} {...{ ticket, ownId, now }} />
+              <DecidedItem key={ticket.id} {...{ ticket, ownId, now }} />
             ))}
           </ul>
         </>

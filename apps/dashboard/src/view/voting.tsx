@@ -1,10 +1,10 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Ticket } from '../model/answers';
-import { NOTHING_PASTED, type Pasted, shownAction } from '../model/shown-action';
+import { isPrivate, NOTHING_PASTED, type Pasted } from '../model/shown-action';
 import { visible } from '../model/state-text';
 import { countedText } from '../model/ticket-text';
 import type { Voter } from '../voter';
-import { ActionFacts } from './ticket-lists';
+import { ActionFacts, useAction } from './action-facts';
 
 interface VotingProps {
   /**
@@ -52,17 +52,15 @@ function PasteFields({ pasted, onPasted }: { readonly pasted: Pasted; readonly o
 /** A dialog in which a person votes on one ticket. */
 export function Voting({ ticket, voter, onClose }: VotingProps) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const form = useRef<HTMLFormElement>(null);
   const [pasted, setPasted] = useState(NOTHING_PASTED);
   const [reason, setReason] = useState('');
   const [{ step, text = '' }, setProgress] = useState<Progress>({ step: 'reading' });
   useEffect(() => dialog.current?.showModal(), []);
 
-  const action = shownAction(ticket, pasted);
-  const problem = voter.faultOf(action, ticket.digest);
-  const isUnpasted = ticket.arguments === null && pasted.text === '';
+  const { action, note } = useAction(ticket, true, pasted);
+  const problem = useMemo(() => voter.faultOf(action, ticket.digest), [voter, action, ticket]);
+  const isAwaitingArguments = ticket.arguments === null && pasted.text === '';
   const vote = (approve: boolean): void => {
-    if (form.current?.reportValidity() !== true) return;
     setProgress({ step: 'sending', text: 'Waiting for the members…' });
     voter.vote(action, approve, reason).then(
       (counted) => setProgress({ step: 'counted', text: countedText(counted) }),
@@ -89,20 +87,15 @@ export function Voting({ ticket, voter, onClose }: VotingProps) {
         </button>
       </header>
       <dl class="action-facts">
-        <ActionFacts action={action} />
+        <ActionFacts action={action} note={note} />
       </dl>
       {step !== 'counted' && (
-        <form ref={form} onSubmit={(event) => event.preventDefault()}>
-          {ticket.arguments === null && <PasteFields pasted={pasted} onPasted={setPasted} />}
-          {problem !== undefined && !isUnpasted && <p class="verdict bad">{visible(problem)}</p>}
+        <form onSubmit={(event) => event.preventDefault()}>
+          {isPrivate(ticket) && <PasteFields pasted={pasted} onPasted={setPasted} />}
+          {problem !== undefined && !isAwaitingArguments && <p class="verdict bad">{visible(problem)}</p>}
           <label>
-            Your reason
-            <input
-              required
-              autocomplete="off"
-              value={reason}
-              onInput={({ currentTarget }) => setReason(currentTarget.value)}
-            />
+            Your reason (optional)
+            <input autocomplete="off" value={reason} onInput={({ currentTarget }) => setReason(currentTarget.value)} />
           </label>
           <div class="row">
             {button('Approve', 'main', true)}

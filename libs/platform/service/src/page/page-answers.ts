@@ -18,6 +18,7 @@ type PassedOn =
   | 'get_arguments'
   | 'get_policy'
   | 'list_budgets'
+  | 'get_ticket'
   | 'list_halts'
   | 'list_changes'
   | 'submit_state';

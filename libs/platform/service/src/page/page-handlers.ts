@@ -5,7 +5,7 @@ import { parsed } from '../parsed';
 import { PageAnswers } from './page-answers';
 import { type PageSource } from './page-source';
 import { pageState } from './page-state';
-import { pageTickets, passVoteOn } from './page-tickets';
+import { pageTicket, pageTickets, passVoteOn } from './page-tickets';
 
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
 /** Only literal local names match, so that a foreign name that resolves to this machine (DNS rebinding) is rejected. */
@@ -39,6 +39,8 @@ export function pageHandlers(source: PageSource): Handlers<ServedBy<'page'>> {
     explain_page_proposal: (request) => answers.ofMembers('explain_proposal', request),
     get_page_state: (request) => pageState(answers, request),
     get_page_tickets: (request) => pageTickets(answers, request),
+    get_page_ticket: ({ ticket }) => pageTicket(answers, ticket),
+    get_page_arguments: (request) => answers.ofMembers('get_arguments', request),
     get_page_changes: (request) => answers.ofMembers('list_changes', request),
     submit_page_vote: ({ envelope }) => passVoteOn(answers, source.genesis, envelope),
     press_page_button: (_, { document, http }) => {

@@ -38,7 +38,11 @@ function policiesOf(members: Members): (name: string, version?: number) => Promi
  * Adds to a ticket the list of approvers whose votes are still awaited. An approver that an operator removed from the
  * policy after the ticket was requested is still listed, but cannot vote (Spec §15.4).
  */
-function withVoters(ticket: Ticket, recorded: Policy, newest: Policy): Answer['asked']['tickets'][number] {
+async function withVoters(
+  ticket: Ticket,
+  policy: ReturnType<typeof policiesOf>,
+): Promise<Answer['asked']['tickets'][number]> {
+  const [recorded, newest] = await Promise.all([policy(ticket.policy, ticket.policy_version), policy(ticket.policy)]);
   const isNamed = (id: string): boolean =>
     !newest.kinds.includes(ticket.kind) || newest.approvers.some((approver) => approver.id === id);
   const awaited = recorded.approvers
@@ -62,11 +66,7 @@ export async function pageTickets(
     members.ofMembers('list_halts', {}),
   ]);
   const policy = policiesOf(members);
-  const tickets = await Promise.all(
-    asked.tickets.map(async (ticket) =>
-      withVoters(ticket, ...(await Promise.all([policy(ticket.policy, ticket.policy_version), policy(ticket.policy)]))),
-    ),
-  );
+  const tickets = await Promise.all(asked.tickets.map((ticket) => withVoters(ticket, policy)));
   return {
     asked: { tickets, next: asked.next },
     unsure: { tickets: unsure.tickets, next: unsure.next },
@@ -74,6 +74,12 @@ export async function pageTickets(
     budgets_in_all: budgets.length,
     halts,
   };
+}
+
+/** Returns the ticket that a link names. Rejects with an ApiError. */
+export async function pageTicket(members: Members, id: number): Promise<AnswerOf<'get_page_ticket'>> {
+  const { ticket } = await members.ofMembers('get_ticket', { ticket: id, wait_ms: 0 });
+  return { ticket: ticket.state === 'asked' ? await withVoters(ticket, policiesOf(members)) : ticket };
 }
 
 function isVote({ category, value }: Request): boolean {

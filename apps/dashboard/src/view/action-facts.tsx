@@ -1,0 +1,103 @@
+import type { ComponentChildren } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { fetchArguments } from '../feed/large-arguments';
+import { ask, Refused } from '../feed/requests';
+import type { Ticket } from '../model/answers';
+import { grouped } from '../model/format';
+import { RUNS_MAX } from '../model/letter-runs';
+import { isPrivate, type Pasted, type ShownAction, shownAction, shownArguments } from '../model/shown-action';
+import { bytesText, visible } from '../model/state-text';
+import { Fact, Readable, Whole } from './parts';
+
+interface ActionProps {
+  readonly action: ShownAction;
+  /** Says where the arguments are, or how they were checked. */
+  readonly note: ComponentChildren;
+}
+
+/** Returns a ticket's action. Fetches large arguments only if `isOpened`, because a list may have many of them. */
+export function useAction(ticket: Ticket, isOpened: boolean, pasted?: Pasted): ActionProps {
+  const { id, kind, resource, digest, cost_max: costMax, arguments_bytes: bytes } = ticket;
+  const [{ text = ticket.arguments, failure }, setFetched] = useState<{ text?: string; failure?: Error }>({});
+  const isLarge = ticket.arguments === null && bytes !== undefined;
+  const load = (): void => {
+    setFetched({});
+    fetchArguments(ask, ticket).then(
+      (fetched) => setFetched({ text: fetched }),
+      (thrown: unknown) => setFetched({ failure: thrown as Error }),
+    );
+  };
+  useEffect(() => (isLarge && isOpened ? load() : undefined), [id, digest]);
+  // The page renders several times per second, and must not parse a megabyte each time.
+  const action = useMemo(
+    () => shownAction({ ...ticket, arguments: text }, pasted),
+    [id, kind, resource, costMax, text, pasted],
+  );
+
+  function note(): ComponentChildren {
+    if (isPrivate(ticket)) return 'Private: the requester kept them out of the log.';
+    if (!isLarge) return undefined;
+    if (!isOpened) return <a href={`#ticket=${id}`}>Show all {bytesText(bytes)}</a>;
+    if (text !== null) return `All ${bytesText(bytes)}, checked against the ticket's digest.`;
+    if (failure === undefined) return `Loading ${bytesText(bytes)}…`;
+    const isFinal = failure instanceof Refused && failure.code === 'ARGUMENTS_DROPPED';
+    return (
+      <span role="alert">
+        The arguments cannot be shown: {visible(failure.message)}.{' '}
+        {!isFinal && (
+          <button type="button" onClick={load}>
+            Try again
+          </button>
+        )}
+      </span>
+    );
+  }
+  return { action, note: note() };
+}
+
+/** Renders the result of `markedText` in a frame, which the text cannot leave. */
+export const FramedText = ({ text, runsMax }: { readonly text: string; readonly runsMax?: number }) => (
+  <pre class="whole text">
+    {/* A browser does not draw the empty line after a final line break. */}
+    <Readable text={`${text}\n`} runsMax={runsMax} />
+  </pre>
+);
+
+function argumentsView(value: unknown): ComponentChildren {
+  if (value === undefined) return undefined;
+  const { json, blocks } = shownArguments(value);
+  return (
+    <dd class="arguments">
+      <pre class="whole">
+        <Readable text={json} />
+      </pre>
+      {blocks.map(({ title, text }) => (
+        <figure key={title}>
+          <figcaption class="facts">{title}</figcaption>
+          <FramedText text={text} runsMax={Math.floor(RUNS_MAX / blocks.length)} />
+        </figure>
+      ))}
+    </dd>
+  );
+}
+
+/** Shows everything that a vote covers, in full. The arguments come last, because they can be very long. */
+export function ActionFacts({ action, note }: ActionProps) {
+  const view = useMemo(() => argumentsView(action.arguments), [action]);
+  return (
+    <>
+      <Fact name="Kind">
+        <Whole text={action.kind} />
+      </Fact>
+      {action.resource !== '' && (
+        <Fact name="Resource">
+          <Whole text={action.resource} />
+        </Fact>
+      )}
+      <Fact name="Cost">at most {grouped(action.costMax)}</Fact>
+      <dt>Arguments</dt>
+      {note !== undefined && <dd class="quiet">{note}</dd>}
+      {view}
+    </>
+  );
+}
