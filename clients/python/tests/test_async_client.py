@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import unittest
 from typing import Any
+from unittest import mock
 
 from concordat_client import AsyncSwarm, SwarmError
 from concordat_client.pools import THREADS_MAX
@@ -98,6 +99,8 @@ class Locks(unittest.TestCase):
         run(main())
         self.assertEqual(self.member.leases, {first.lease})
 
+    # Each poll gets a new thread, which knows nothing about the previous poll.
+    @mock.patch("concordat_client.pools.IDLE_SECONDS", 0)
     def test_a_waiter_leaves_a_member_that_hides_its_turn(self) -> None:
         def hide(call: Call) -> Any:
             return {"holders": [], "queued": True} if "lease=" in call.path else self.member.respond(call)

@@ -112,11 +112,9 @@ class ApprovedCall:
         command = f"concordat ticket vote {ticket['id']} approve"
         page = os.environ.get("CONCORDAT_PAGE_URL", "").strip() or (self._local.servers[0] if self._local else "")
         link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}"
-        if self._local:
-            selector = f" --swarm {shlex.quote(str(self._local.folder))}" if self._options.get("swarm") else ""
-            how = f"run `{command}{selector}`, or open {link}"
-        else:
-            how = f"an approver runs `{command}`" + (f", or opens {link}" if page else "")
+        if self._local and self._options.get("swarm"):
+            command += f" --swarm {shlex.quote(str(self._local.folder))}"
+        how = f"run `{command}`" + (f", or open {link}" if page else "")
         notify(f"ticket {ticket['id']} ({ticket['kind']}) is waiting for approval: {how}")
 
     def _run(self, function: Callable[..., object], store: TicketStore) -> Steps[TicketedResult]:
