@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { connect, fileStore, withTicket, type SwarmClient, type Ticket } from '@concordat/client';
 import { GUARD_ROLES } from '@concordat/guards';
@@ -13,6 +14,7 @@ import { until } from '../src/testing/until';
 import { BUILDS } from './builds';
 
 const WITHOUT_THRESHOLD = BUILDS.filter(({ protocol }) => protocol === 2);
+const LARGE = { kind: 'pay', key: 'large', arguments: 'x'.repeat(20_000) };
 const programIn = (checkout: string, app: string): string => join(checkout, 'dist/apps', app, 'main.cjs');
 
 // The tests follow docs/operating/upgrading.md, and each one continues where the previous one ended.
@@ -99,6 +101,13 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     await swarm.stop();
   });
 
+  it('refuses large arguments with its limit', async () => {
+    const keyless = await connect({ servers: swarm.member(0).url });
+    for (const { tickets } of [agent, keyless])
+      await expect(tickets.request(LARGE)).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
+    await keyless.close();
+  });
+
   it('is upgraded under load, and keeps its rules until every member is recorded', async () => {
     load = new DirectLoad(swarm.members, 1);
     writing = write();
@@ -156,6 +165,13 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     await pay(open, 2);
     expect(paid).toEqual([1, 2]);
     expect(await agent.tickets.budgets()).toMatchObject([{ limit: 500, spent: 20 }]);
+  });
+
+  it('stores large arguments, which the released client reads as private', async () => {
+    const { id, digest } = await agent.tickets.request(LARGE);
+    const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
+    const reader = await released.connect({ servers: swarm.member(0).url });
+    expect(await reader.tickets.get(id).finally(() => reader.close())).toMatchObject({ digest, arguments: null });
   });
 
   it('has kept its guards, and the members record new heads of the same audit log', async () => {

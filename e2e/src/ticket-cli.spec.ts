@@ -78,6 +78,26 @@ it('the walk-through of docs/ticket-commands.md prints what the page says', asyn
   for (const text of [stdout, stderr]) expect(text).toMatch(/http:\/\/127\.0\.0\.1:\d+\/#ticket=\d+$/m);
 }, 100_000);
 
+it('shows large arguments to the approver, and verifies them with the receipt', async () => {
+  await setPolicy('large', byBob());
+  const text = JSON.stringify({ content: `${'a line\n'.repeat(20_000)}the last line` });
+  writeFileSync(at('large.json'), text);
+  writeFileSync(at('changed.json'), text.replace('last', 'lost'));
+  const id = (
+    await ticket('request', '--kind', 'large', '--once', 'a', '--arguments-file', at('large.json'))
+  ).out.trim();
+  expect(JSON.parse((await ticket('show', id, '--json')).out)).toHaveProperty('arguments', text);
+  expect(await ticket('vote', id, 'approve', ...BOB)).toMatchObject({ exitCode: 0, out: containing('the last line') });
+  writeFileSync(at('large-receipt.json'), JSON.stringify(await operator.tickets.receipt(Number(id))));
+  const verify = (file: string): Promise<Ended> =>
+    new Shell(
+      ['verify', at('large-receipt.json'), '--genesis', join(up.folder, 'genesis.json'), '--arguments-file', at(file)],
+      HOME,
+    ).finish();
+  expect(await verify('large.json')).toMatchObject({ exitCode: 0, out: containing('the last line') });
+  expect(await verify('changed.json')).toMatchObject({ exitCode: 1, out: containing('does not match') });
+});
+
 describe('concordat ticket run', () => {
   it('waits for a busy resource, and runs once for two machines', async () => {
     await setPolicy('turns', { exclusive: true });

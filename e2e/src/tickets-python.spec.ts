@@ -84,6 +84,18 @@ describe('tickets in Python', () => {
     ]);
   });
 
+  it.each(['signed', 'unsigned'])('have arguments of up to 1 MiB: %s', async (manner) => {
+    const kind = `large-${manner}`;
+    await allow(kind);
+    expect(await seen('large', { kind }, manner)).toEqual({
+      bytes: 1024 * 1024,
+      repeated: true,
+      verified: true,
+      read: true,
+      larger: 'INVALID_FIELD',
+    });
+  });
+
   it.each(['signed', 'unsigned'])('go through every call: %s', async (kind) => {
     expect(await seen('walk', { kind }, kind)).toEqual({
       ...{ life_ms: 60_000, unheard: 'asked', waiting: true, receipt: true, absent: null, policy: true },

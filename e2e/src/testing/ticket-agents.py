@@ -7,6 +7,7 @@ from types import SimpleNamespace
 from concordat_client import (
     StateError,
     Swarm,
+    UnprovenError,
     file_store,
     with_ticket,
     read,
@@ -46,6 +47,20 @@ def digests(salt):
 
 def ask(kind, text, **options):
     return agent.tickets.wait(agent.tickets.request(kind, "from-python", json.loads(text), **options))
+
+
+def large(kind):
+    """Requests a ticket with arguments of exactly 1 MiB, and reads them."""
+    tickets = agent.tickets
+    content = "".join(f'{line:05}"\\\U0001f600\u20ac\x01.' for line in range(45_590)) + "last"
+    ticket = tickets.request(kind, "large", content)
+    seen = {"bytes": ticket["arguments_bytes"], "repeated": tickets.request(kind, "large", content) == ticket}
+    try:
+        tickets.arguments_of({**ticket, "arguments": "{}"})
+    except UnprovenError:
+        seen["verified"] = True
+    seen["read"] = json.loads(tickets.arguments_of(ticket["id"])) == content
+    return {**seen, "larger": refusal(tickets.request, kind, "larger", content + ".")[0]}
 
 
 def verify(kind, text, receipt):
@@ -147,5 +162,5 @@ def adapters():
     return {"paid": paid, "told": told, "cached": crew.cache_function({}, told[0][0])}
 
 
-SCENES = {each.__name__: each for each in (digests, ask, verify, execute, walk, adapters)}
+SCENES = {each.__name__: each for each in (digests, ask, large, verify, execute, walk, adapters)}
 print(json.dumps(SCENES[scene](**json.loads(given))))

@@ -45,6 +45,7 @@ import { SWARM_KEY } from './swarm-key.mjs';
 import { THREATS } from './threats.mjs';
 import { TICKET_SCHEDULES } from './ticket-schedules.mjs';
 import { APPROVER_VIEWS } from './approver-views.mjs';
+import { LARGE_ARGUMENTS } from './large-arguments.mjs';
 import { TICKET_PAGE } from './ticket-page.mjs';
 import { TICKET_COMMANDS } from './ticket-commands.mjs';
 import { TICKET_CLIENT } from './ticket-client.mjs';
@@ -108,6 +109,7 @@ export const MUTANTS = [
   ...EPOCH_CONFIRMATION,
   ...STATE_FRAMES,
   ...STATE_WAITING,
+  ...LARGE_ARGUMENTS,
   ...TICKET_PAGE,
   ...APPROVER_VIEWS,
   ...OPERATOR_APPROVALS,

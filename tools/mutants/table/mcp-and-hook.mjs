@@ -73,7 +73,7 @@ export const MCP_AND_HOOK = [
     section: '15',
     rule: 'A ticket for a large input covers the whole input, not only the preview.',
     patches: [patch('agent-tools/hook/tool-call', 'input_sha256: sha256(text)', "input_sha256: ''")],
-    killers: [test('agent-tools/hook/gate', 'binds all of a large input, and shows its ends')],
+    killers: [test('agent-tools/hook/gate', 'binds all of a large input, and shows its ends in protocol 2')],
   },
   {
     name: 'hook-fails-open',

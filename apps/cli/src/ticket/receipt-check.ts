@@ -8,10 +8,12 @@ import {
   verifyReceipt,
 } from '@concordat/client';
 import { type Genesis } from '@concordat/protocol';
+import { canonicalArguments } from '@concordat/shared-state';
 import { hasFormat, primitivesOf, type ExitCode } from '@concordat/tooling';
 import { describeRefusal, exitCodeFor } from '../verification/verification';
 import { type Session } from '../session';
 import { ticketText } from './text';
+import { digestOf } from './user-input';
 
 type Verdict = ProvenTicket | DecisionRefusal;
 
@@ -26,6 +28,15 @@ export function checkReceipt(text: string, genesis: Genesis, across: AcrossEpoch
     if (thrown instanceof CertificateError) return { holds: false, reason: thrown.message };
     throw thrown;
   }
+}
+
+/** Checks that a valid receipt is for these arguments, if any are given, and adds them to its ticket for display. */
+export function checkReceiptArguments(verdict: Verdict, given: unknown): Verdict {
+  if (!verdict.holds || given === undefined) return verdict;
+  const { ticket } = verdict;
+  if (digestOf({ kind: ticket.kind, resource: ticket.resource, arguments: given }) !== ticket.digest)
+    return { holds: false, reason: `the digest of ticket ${ticket.id} does not match --arguments-file` };
+  return { ...verdict, ticket: { ...ticket, arguments: canonicalArguments(given) } };
 }
 
 function describe(verdict: Verdict, columns: number | undefined): string {

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { CertificateError, actionDigest, parseExactly, type TicketRequest, type TicketAction } from '@concordat/client';
+import { checkedArgumentsSize } from '@concordat/client/internal';
 import { nativeHash } from '@concordat/crypto';
 import { clientId } from '@concordat/protocol';
 import { canonicalArguments, COST_RULE, TICKET_BOUNDS } from '@concordat/shared-state';
@@ -155,7 +156,11 @@ export function askOf(options: AskOptions, key: string, input: unknown): TicketR
   const salt = saltFile === undefined ? undefined : keptSalt(saltFile);
   const ask = { kind, key, resource, purpose, costMax, lifeMs, salt, arguments: input };
   digestOf(ask);
-  if (salt === undefined) check({ op: 'ask', kind, key, arguments: canonicalArguments(input) });
+  try {
+    if (salt === undefined) checkedArgumentsSize(canonicalArguments(input));
+  } catch (thrown) {
+    throw toCliError(thrown);
+  }
   return ask;
 }
 

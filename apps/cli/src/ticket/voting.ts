@@ -1,5 +1,5 @@
 import { type Ticket } from '@concordat/client';
-import { canonicalArguments } from '@concordat/shared-state';
+import { canonicalArguments, isFinal } from '@concordat/shared-state';
 import { CliError, EXIT } from '@concordat/tooling';
 import { digestOf } from './user-input';
 
@@ -28,6 +28,8 @@ export function checkShown(ticket: Ticket, shown: Shown, approve: boolean): stri
     const hint = ticket.arguments === null ? ', or --salt-file is missing or has a different salt' : '';
     throw refusal('ARGUMENTS_DIFFER', `the arguments of ticket ${id} differ from those that you passed${hint}.`);
   }
+  // Large arguments are absent only after the ticket has ended, when a vote changes nothing.
+  if (ticket.arguments_bytes !== undefined && isFinal(ticket.state)) return undefined;
   if (approve && ticket.arguments === null && shown.digest === undefined)
     throw refusal(
       'ARGUMENTS_UNSEEN',

@@ -29,6 +29,7 @@ class AsyncTickets:
 
     request = awaitable(Tickets.request)
     get = awaitable(Tickets.get)
+    arguments_of = awaitable(Tickets.arguments_of)
     find = awaitable(Tickets.find)
     list = awaitable(Tickets.list)
     vote = awaitable(Tickets.vote)

@@ -26,9 +26,11 @@ FAILURES = {
     "HAS_VOTED": 409,
     "KEY_REUSED": 409,
     "OVER_BUDGET": 409,
+    "PARTS_MISSING": 409,
     "RESOURCE_BUSY": 409,
     "STALE_APPROVAL": 409,
     "WRONG_STATE": 409,
+    "ARGUMENTS_DROPPED": 410,
     "COMPACTED": 410,
     "ANSWER_TOO_LARGE": 413,
     "STATE_FULL": 507,
@@ -40,8 +42,8 @@ class StateError(SwarmError):
 
     Attributes:
         entry: After CONFLICT, the key's current entry.
-        limit: After STATE_FULL, the name of the limit.
-        max: After STATE_FULL, the value of the limit.
+        limit: After STATE_FULL, or for arguments that are too large, the name of the limit.
+        max: The value of that limit.
         ticket: After a call about a ticket, the ticket's current state.
         progress: After APPROVALS_PENDING, the change's id, its approvals, and the operators that are missing.
         result: After UNREPORTED, the value that the effect returned in this call.

@@ -12,6 +12,7 @@ from .errors import refusal
 
 TICKET_READS = (
     "get_ticket",
+    "get_arguments",
     "find_ticket",
     "list_tickets",
     "get_policy",

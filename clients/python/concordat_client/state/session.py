@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import threading
 import time
 from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
@@ -67,9 +68,12 @@ class Session:
         self.id = self._requests.id
         self._leases = Leases(self._requests.run, request_lifetime)
         self.swarm_id = swarm_id_of(genesis).hex() if genesis else ""
+        self.batch_bytes_max: int = genesis["batch_bytes_max"] if genesis else 0
         predecessor = genesis.get("predecessor") if genesis else None
         self.origin_id: str = predecessor["origin_id"] if predecessor else self.swarm_id
         self.pools = Pools()
+        # Interleaved uploads of large arguments could use up the requester's room before any of them is complete.
+        self.upload_lock = threading.Lock()
         self.waiters = Waiters(self, self.pools.locks)
         self.ticket_feed = TicketFeed(self.poll)
         # Counts the calls of `close`, so that a waiter whose lease was ended by `close` does not queue again.

@@ -109,6 +109,9 @@ class UnsignedRequests:
             # when the lease ended.
             if not doubts or failed.code == "LEASE_ENDED":
                 raise
+            # After PARTS_MISSING, the caller repeats the request with the arguments, which resolves the doubt.
+            if failed.code == "PARTS_MISSING":
+                raise
             raise unknown_outcome(op, "; ".join(dict.fromkeys(map(str, [*doubts, failed])))) from failed
 
     def _view(self, name: str, fields: Json, timeout: float) -> Any:
@@ -122,7 +125,7 @@ class UnsignedRequests:
             revision = self._members.call_at(server, "get_key", {"key": "~"}, seconds)["revision"]
             # Require that revision explicitly: the address may be a load balancer, which can send the next request to a
             # different member.
-            at_least = {"at_least": revision} if name == "get_ticket" else {}
+            at_least = {"at_least": revision} if name in ("get_ticket", "get_arguments") else {}
             behind = SwarmError(503, "BEHIND", f"a member has not reached revision {revision}")
             try:
                 response = self._members.call_at(server, name, {**fields, **at_least}, seconds)

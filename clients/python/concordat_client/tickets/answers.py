@@ -20,12 +20,17 @@ class Vote(TypedDict):
     reason: str
 
 
-class Ticket(TypedDict):
+class _LargeArguments(TypedDict, total=False):
+    arguments_bytes: int
+
+
+class Ticket(_LargeArguments):
     """A single-use approval for one action, from the request to the recorded outcome.
 
     `id` is the revision at which the ticket was requested, `fence` the revision at which it was started, and
     `revision` that of its last change. `arguments` is canonical JSON, or None if the requester kept the arguments
-    out of the log with a salt. `result` is the digest of the result.
+    out of the log with a salt. It is also None above 16 KiB: `arguments_bytes` then has the size, and
+    `tickets.arguments_of` returns the text. `result` is the digest of the result.
     """
 
     id: int

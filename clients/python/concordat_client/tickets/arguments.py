@@ -32,7 +32,12 @@ def action_digest(kind: str, resource: str, arguments: object, salt: str | None)
     # Count UTF-16 code units, so that this client accepts the same salts as the TypeScript client.
     if salt is not None and len(_encoded("salt", salt, "utf-16-be")) < 2 * SALT_LENGTH_MIN:
         raise refusal("INVALID_FIELD", f"salt: must be a string of {SALT_LENGTH_MIN} characters or more")
-    return H("ticket-arguments", canonical([kind, resource, salt or "", arguments_text(arguments)])).hex()
+    return digest_of_text(kind, resource, arguments_text(arguments), salt or "")
+
+
+def digest_of_text(kind: str, resource: str, text: str, salt: str) -> str:
+    """Returns the digest of an action whose arguments are the canonical JSON `text`, in hexadecimal."""
+    return H("ticket-arguments", canonical([kind, resource, salt, text])).hex()
 
 
 def result_digest(text: str) -> str:

@@ -39,6 +39,7 @@ from .arguments import (
     result_digest,
 )
 from .changes import changes_after
+from .large_arguments import ask_with_arguments, read_arguments
 from .ticket_wait import TicketWait
 
 if TYPE_CHECKING:
@@ -97,7 +98,7 @@ class Tickets:
         Args:
             kind: The kind of action, such as "pay". It selects the policy.
             key: Your idempotency key for this action, such as "invoice-17".
-            arguments: The action's exact arguments, as a JSON value.
+            arguments: The action's exact arguments, as a JSON value of at most 1 MiB.
             resource: The object that the action affects, such as an account.
             purpose: An explanation for the approvers.
             cost_max: The most that the action may cost, as an integer in the budget's unit, such as cents.
@@ -112,10 +113,12 @@ class Tickets:
         digest = action_digest(kind, resource, arguments, salt)
         check_name("key", key)
         check_cents("cost_max", cost_max)
-        bound = {"arguments": arguments_text(arguments)} if salt is None else {"digest": digest}
         terms = {"purpose": purpose, "cost_max": cost_max, "life_ms": milliseconds("life", life)}
         earlier = None if again is None else id_of(again)
-        return self._ticket("ask", timeout, kind=kind, key=key, resource=resource, again=earlier, **terms, **bound)
+        fields: dict[str, object] = {"kind": kind, "key": key, "resource": resource, "again": earlier, **terms}
+        if salt is not None:
+            return self._ticket("ask", timeout, digest=digest, **fields)
+        return ask_with_arguments(self._session(), fields, arguments_text(arguments), digest, timeout)
 
     ask = request
     """Deprecated: use `request`."""
@@ -123,6 +126,16 @@ class Tickets:
     def get(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> Ticket:
         """Returns a ticket's current state. Raises StateError UNKNOWN_TICKET if it does not exist."""
         return self._ticket("get_ticket", timeout, ticket=id_of(ticket))
+
+    def arguments_of(self, ticket: Ticket | int | str, *, timeout: float = TIMEOUT_SECONDS) -> str | None:
+        """Returns a ticket's arguments as canonical JSON, verified against its digest, or None if they are private.
+
+        Unlike `ticket["arguments"]`, this includes arguments above 16 KiB. Raises StateError ARGUMENTS_DROPPED if the
+        ticket has ended and its large arguments are no longer stored.
+        """
+        number = id_of(ticket, "kind", "resource", "digest", "arguments")
+        whole = ticket if isinstance(ticket, Mapping) else self.get(number, timeout=timeout)
+        return read_arguments(self._session(), whole, timeout)
 
     def find(self, kind: str, key: str, *, timeout: float = TIMEOUT_SECONDS) -> Ticket | None:
         """Returns the ticket that has this kind and idempotency key, or None."""

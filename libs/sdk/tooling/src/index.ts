@@ -35,3 +35,4 @@ export { cellText, oneLine, renderFields, shortened } from './table';
 export { follow, pagesOf, waitingFor } from './ticket-following';
 export { userCaches, writableUserCache } from './user-cache';
 export { makeFile, replaceFile } from './whole-file';
+export { withArguments } from './ticket-arguments';

@@ -8,6 +8,7 @@ import {
   readSwarmKey,
   readText,
   renderFields,
+  usageError,
   type ExitCode,
 } from '@concordat/tooling';
 import { type Command } from 'commander';
@@ -28,7 +29,8 @@ import { serverOption, type ServerOptions, type Session } from '../../session';
 import { checkKeyProof, isKeyProof, printKeyProof } from '../../state/key-proof-check';
 import { isSuccession, verifySuccessionFile } from '../../verification/succession-check';
 import { checkSignedText } from '../../verification/swarm-key-check';
-import { checkReceipt, isReceipt, printReceipt } from '../../ticket/receipt-check';
+import { checkReceipt, checkReceiptArguments, isReceipt, printReceipt } from '../../ticket/receipt-check';
+import { readArguments } from '../../ticket/user-input';
 import { printRecordVerdict } from '../coordination/ballot';
 import { printEvidenceVerdict } from './evidence';
 import { checkSnapshot, printSnapshot, trustIn } from '../../snapshot/snapshot-check';
@@ -37,8 +39,11 @@ interface VerifyOptions extends ServerOptions, PinOptions {
   readonly genesis: string;
   readonly epochs?: string;
   readonly swarmKey?: string;
+  readonly argumentsFile?: string;
   readonly maxEpochAge: number;
 }
+
+const ONLY_FOR_RECEIPTS = '--arguments-file applies only to a ticket receipt.';
 
 /**
  * Registers `concordat verify FILE`, which verifies signed files and trusts only the genesis. Exits with 0 if the file
@@ -63,6 +68,10 @@ export function registerVerify(program: Command, session: Session): void {
       '--swarm-key <file>',
       'swarm key, as written by `concordat swarm-key --out`; needed for a compact certificate',
     )
+    .option(
+      '--arguments-file <file>',
+      'also verify that a ticket receipt is for the arguments in this JSON file; not for private arguments',
+    )
     .addOption(maxEpochAgeOption())
     .addOption(pinOption())
     .addOption(
@@ -75,9 +84,11 @@ async function verify(file: string, options: VerifyOptions, session: Session): P
   const { epochs, maxEpochAge, swarmKey } = options;
   const pin = pinOf(options, session);
   if (isSnapshotFile(file)) {
+    if (options.argumentsFile !== undefined) throw usageError(ONLY_FOR_RECEIPTS);
     return printSnapshot(checkSnapshot(file, trustIn(readGenesisFile(options.genesis), { maxEpochAge, pin })), session);
   }
   const [text, genesis] = [readText(file, 'certificate'), readGenesisFile(options.genesis)];
+  if (options.argumentsFile !== undefined && !isReceipt(text)) throw usageError(ONLY_FOR_RECEIPTS);
   if (isSuccession(text)) return verifySuccessionFile(text, genesis, options, session);
   const inputs = {
     across: { maxEpochAge, pin, ...(epochs === undefined ? {} : { chain: readChain(epochs) }) },
@@ -92,8 +103,10 @@ async function verify(file: string, options: VerifyOptions, session: Session): P
     );
   if (isKeyProof(text))
     return printKeyProof(await verified(({ across }) => checkKeyProof(text, genesis, across)), session);
-  if (isReceipt(text))
-    return printReceipt(await verified(({ across }) => checkReceipt(text, genesis, across)), session);
+  if (isReceipt(text)) {
+    const receipt = await verified(({ across }) => checkReceipt(text, genesis, across));
+    return printReceipt(checkReceiptArguments(receipt, await readArguments(options)), session);
+  }
   if (isBallotRecord(text))
     return printRecordVerdict(await verified(({ across }) => checkRecord(text, genesis, across)), session);
   const verdict = await verified(({ across, swarmKey: key }) =>

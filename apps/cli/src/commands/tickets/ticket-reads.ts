@@ -1,6 +1,6 @@
 import { type Ticket, type TicketFilter } from '@concordat/client';
 import { TICKET_BOUNDS, TICKET_STATES } from '@concordat/shared-state';
-import { EXIT, pagesOf, renderTable, shortened, type ExitCode } from '@concordat/tooling';
+import { EXIT, pagesOf, renderTable, shortened, withArguments, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { integer } from '../../arguments/options';
 import { type Session } from '../../session';
@@ -53,7 +53,12 @@ function show(id: number, options: StateOptions, session: Session): Promise<Exit
   const [{ timeoutMs }, { output }] = [options, session];
   const link = ticketLinks(options, session)(id);
   return withSwarm(options, session, async ({ tickets }) => {
-    const ticket = await tickets.get(id, { timeoutMs });
+    const ticket = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
+    if (ticket.arguments === null && ticket.arguments_bytes !== undefined)
+      output.event(
+        { event: 'arguments_dropped', ticket: id },
+        `concordat: ticket ${id} has ended, and its arguments are no longer stored`,
+      );
     const policy = output.json ? undefined : await namingPolicy(tickets, ticket, timeoutMs);
     output.result({ ...ticket, link }, () =>
       ticketText(ticket, { policy, link, columns: session.surroundings.columns }),

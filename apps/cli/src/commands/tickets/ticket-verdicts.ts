@@ -1,5 +1,5 @@
 import { type End, ENDS } from '@concordat/shared-state';
-import { CliError, EXIT, usageError, type ExitCode } from '@concordat/tooling';
+import { CliError, EXIT, usageError, withArguments, type ExitCode } from '@concordat/tooling';
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import { type Session } from '../../session';
 import {
@@ -104,9 +104,9 @@ async function vote(id: number, approve: boolean, options: VoteOptions, session:
   const link = ticketLinks(options, session)(id);
   const { columns } = session.surroundings;
   return withSwarm(options, session, async ({ tickets }) => {
-    const asked = await tickets.get(id, { timeoutMs });
+    const asked = await withArguments(tickets, await tickets.get(id, { timeoutMs }), { timeoutMs });
     const checked = checkShown(asked, shown, approve);
-    const ticket = await tickets.vote(asked, approve, { reason, timeoutMs });
+    const ticket = { ...(await tickets.vote(asked, approve, { reason, timeoutMs })), arguments: asked.arguments };
     const message = `Your vote to ${approve ? 'approve' : 'reject'} was recorded. Now ${stateText(ticket)}.`;
     session.output.result(ticket, () => `${ticketText(ticket, { checked, link, columns })}\n${message}`);
     return EXIT.done;

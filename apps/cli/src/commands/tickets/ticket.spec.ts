@@ -32,7 +32,7 @@ describe('before a member is asked', () => {
       ['run', '--kind', 'k', '--store', at('short'), '--', 'make'],
       'cannot be used to record executed commands (EEXIST)',
     ],
-    [['run', '--kind', 'k', '--', 'make', 'x'.repeat(17_000)], 'arguments: must be text of at most 16384 bytes'],
+    [['run', '--kind', 'k', '--', 'make', 'x'.repeat(1024 * 1024)], 'the limit is 1048576 bytes (1 MiB)'],
     [['ask', '--kind', 'k'], "required option '--once"],
     [[...ASK, '--arguments', '{a:1}'], 'arguments: not JSON'],
     [[...ASK, '--arguments', '{"to":1,"to":2}'], 'to appears twice'],

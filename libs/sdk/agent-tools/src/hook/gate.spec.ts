@@ -45,11 +45,12 @@ describe('the gate of the hook', () => {
       ...{ approvers: [{ id: approver.tickets.id! }], ...terms },
     });
 
-  beforeEach(async () => {
-    member = new LoneMember();
+  async function found(protocol?: number): Promise<void> {
+    member = new LoneMember(protocol);
     [hook, approver] = [member.client(), member.client()];
     await setPolicy({});
-  });
+  }
+  beforeEach(() => found());
 
   it.each([
     ['Read', {}, 'pass'],
@@ -208,12 +209,27 @@ describe('the gate of the hook', () => {
     expect(await before(callOf('Pay'))).toMatchObject({ decision: 'allow' });
   });
 
-  it('denies a large input with fields that no preview would show', async () => {
-    const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
-    await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow('more than the 16 fields');
+  it('shows all of a large input, and denies one above 1 MiB', async () => {
+    const input = { content: '😀\n'.repeat(20_000), file_path: 'a' };
+    await before(callOf('Write', input));
+    const ticket = await approver.tickets.vote(await newest(), true);
+    expect(JSON.parse((await approver.tickets.argumentsOf(ticket))!)).toEqual({ tool: 'Write', cwd: '/repo', input });
+    const call = callOf('Write', input);
+    expect(await before(call)).toMatchObject({ decision: 'allow' });
+    expect(await gateOf().after({ ...call, cwd: '/other' }, 'PostToolUse')).toMatchObject({
+      ticket: { state: 'done' },
+    });
+    await expect(before(callOf('Write', { content: 'x'.repeat(1024 * 1024) }))).rejects.toThrow('1 MiB');
   });
 
-  it('binds all of a large input, and shows its ends', async () => {
+  it('denies a large input with fields that no preview would show, in protocol 2', async () => {
+    await found(2);
+    const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
+    await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
+  });
+
+  it('binds all of a large input, and shows its ends in protocol 2', async () => {
+    await found(2);
     const write = (middle: string) => ({
       content: `A${'😀'.repeat(9000)}${middle}${'\0'.repeat(9000)}Z`,
       file_path: 'a',

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { type CallOptions, StateError, type SwarmTickets, type Ticket, type TicketEnd } from '@concordat/client';
 import { dropOldest } from '@concordat/protocol';
-import { commandLine, inSignedOrder } from '@concordat/tooling';
+import { commandLine, inSignedOrder, withArguments } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
 import { outcomeOf, type ReportEvent, startsInBackground } from './call-outcome';
 import { type Rule, ruleFor, type TicketTerms } from './rules';
 import { attemptOf, openTicketOf, TicketSeries } from './ticket-series';
-import { isBoundBy, type ToolCall } from './tool-call';
+import { approvedBy, isBoundBy, type ToolCall } from './tool-call';
 
 /**
  * The gate's decision on a tool call:
@@ -110,7 +110,8 @@ export class Gate {
     if (terms === undefined && !this.started.has(attemptOf(call))) return undefined;
     return this.swarm.use(async ({ tickets }) => {
       const hasRun = event !== 'PermissionDenied';
-      const started = await this.startedFor(tickets, call, terms);
+      const found = await this.startedFor(tickets, call, terms);
+      const started = found && (await withArguments(tickets, found, { timeoutMs: this.options.timeoutMs }));
       if (started === undefined && hasRun) throw new Error('no ticket was started for this call');
       if (started === undefined) return undefined;
       const isChanged = hasRun && (terms === undefined || !isBoundBy(started, call, terms));
@@ -211,7 +212,8 @@ export class Gate {
   }
 
   private async start(ticket: Ticket, series: TicketSeries, callOptions: CallOptions): Promise<Verdict> {
-    const { tickets, terms, action, attempt } = series;
+    const { tickets, terms, actions, attempt } = series;
+    const action = approvedBy(ticket, actions) ?? actions.whole;
     // The `store` field of a start request identifies where the executor records the action. Members treat a second
     // start request with the same `store` value as a retry, and report success again. The hook gives each request a
     // random value, so that only one request can start the ticket.

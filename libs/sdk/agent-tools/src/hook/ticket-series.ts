@@ -1,7 +1,15 @@
-import { type CallOptions, actionDigest, type SwarmTickets, type Ticket, type TicketAction } from '@concordat/client';
+import {
+  type CallOptions,
+  actionDigest,
+  StateError,
+  type SwarmTickets,
+  type Ticket,
+  type TicketRequest,
+} from '@concordat/client';
+import { TICKET_BOUNDS } from '@concordat/shared-state';
 import { pagesOf, sha256 } from '@concordat/tooling';
 import { type TicketTerms } from './rules';
-import { actionOf, type ToolCall } from './tool-call';
+import { actionsOf, type CallActions, type ToolCall } from './tool-call';
 
 /**
  * Returns the id of one attempt at a tool call. The hook puts this id at the beginning of the `store` field of its
@@ -34,20 +42,22 @@ export async function openTicketOf(
  * on.
  */
 export class TicketSeries {
-  readonly action: TicketAction;
+  readonly actions: CallActions;
   readonly attempt: string;
   private readonly prefix: string;
 
-  /** Throws a RangeError if the call's input cannot be put into a ticket (see `actionOf`). */
+  /** Throws a RangeError if the call's input cannot be put into a ticket (see `actionsOf`). */
   constructor(
     readonly tickets: SwarmTickets,
     call: ToolCall,
     readonly terms: TicketTerms,
   ) {
-    this.action = actionOf(call, terms);
+    this.actions = actionsOf(call, terms);
     this.attempt = attemptOf(call);
+    // The digest of the preview also binds the whole input. With it, a call keeps its tickets across a protocol upgrade.
+    const digest = actionDigest(this.actions.preview ?? this.actions.whole);
     // The prefix omits `tool_use_id`, because a call that is retried after `wait` has a new id.
-    this.prefix = `hook/${sha256(JSON.stringify([tickets.id, call.session_id, actionDigest(this.action), terms.cost]))}`;
+    this.prefix = `hook/${sha256(JSON.stringify([tickets.id, call.session_id, digest, terms.cost]))}`;
   }
 
   /**
@@ -55,11 +65,11 @@ export class TicketSeries {
    * or if the rule allows the call to repeat.
    */
   async current(options: CallOptions): Promise<Ticket> {
-    const { tickets, terms, action, prefix, attempt } = this;
+    const { terms, prefix, attempt } = this;
     const { ticket, turn } = await this.newest(options);
     const ask = (at: number, again?: number): Promise<Ticket> =>
-      tickets.request(
-        { ...action, key: `${prefix}/${at}`, costMax: terms.cost, again, purpose: "a coding agent's call of a tool" },
+      this.request(
+        { key: `${prefix}/${at}`, costMax: terms.cost, again, purpose: "a coding agent's call of a tool" },
         options,
       );
     if (ticket === null) return ask(turn);
@@ -74,7 +84,7 @@ export class TicketSeries {
    */
   async newest(options: CallOptions): Promise<{ ticket: Ticket | null; turn: number }> {
     const find = (turn: number): Promise<Ticket | null> =>
-      this.tickets.find(this.action.kind, `${this.prefix}/${turn}`, options);
+      this.tickets.find(this.terms.kind, `${this.prefix}/${turn}`, options);
     let found = { ticket: await find(0), turn: 0 };
     for (let step = 1; found.ticket !== null && step > 0;) {
       const ticket = await find(found.turn + step);
@@ -82,5 +92,20 @@ export class TicketSeries {
       step = ticket === null ? step >> 1 : 2 * step;
     }
     return found;
+  }
+
+  /** Requests a ticket for the whole input. Uses the preview only if the swarm cannot store large arguments at all. */
+  private async request(fields: Omit<TicketRequest, 'kind' | 'arguments'>, options: CallOptions): Promise<Ticket> {
+    const { whole, preview } = this.actions;
+    try {
+      return await this.tickets.request({ ...whole, ...fields }, options);
+    } catch (thrown) {
+      const isOlderSwarm =
+        thrown instanceof StateError &&
+        thrown.limit === 'arguments_bytes' &&
+        thrown.max === TICKET_BOUNDS.argumentBytes;
+      if (!isOlderSwarm || preview === undefined) throw thrown;
+      return this.tickets.request({ ...preview, ...fields }, options);
+    }
   }
 }

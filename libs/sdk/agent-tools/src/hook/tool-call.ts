@@ -42,24 +42,28 @@ function cut(text: string, length: number): string {
   return ends.replace(/\p{Cs}/gu, '\ufffd');
 }
 
+/** The actions that a tool call's ticket can approve. */
+export interface CallActions {
+  /** The action with the whole input. */
+  readonly whole: TicketAction;
+  /** For a swarm of protocol 2, which cannot store a large input: the action with the input's digest and a preview. */
+  readonly preview?: TicketAction;
+}
+
 /**
- * Returns the action that a tool call's ticket approves. An input that is too large for a ticket is replaced by its
- * digest and a preview. Throws a RangeError if JSON cannot represent the input exactly, or if a large input has too
- * many fields for a preview.
+ * Returns the actions for a tool call. There is no preview if the input is small, or has too many fields to show.
+ * Throws a RangeError if JSON cannot represent the input exactly.
  */
-export function actionOf(
+export function actionsOf(
   { tool_name: tool, tool_input: rawInput, cwd }: ToolCall,
   { kind, resource, ignore }: TicketTerms,
-): TicketAction {
+): CallActions {
   const fields = Object.entries(rawInput).filter(([field]) => !ignore.includes(field));
   const input = Object.fromEntries(fields);
-  if (fits({ tool, cwd, input })) return { kind, resource, arguments: { tool, cwd, input } };
-  if (fields.length > PREVIEW_FIELDS)
-    throw new RangeError(
-      `the tool's input is too large for a ticket, and has more than the ${PREVIEW_FIELDS} fields that a preview for approvers can show`,
-    );
+  const whole = { kind, resource, arguments: { tool, cwd, input } };
+  if (fits(whole.arguments) || fields.length > PREVIEW_FIELDS) return { whole };
   const text = canonicalArguments(input);
-  const whole = {
+  const summary = {
     tool,
     cwd,
     input_sha256: sha256(text),
@@ -69,19 +73,23 @@ export function actionOf(
   const shown = Object.entries(JSON.parse(text) as object);
   for (let length = TICKET_BOUNDS.argumentBytes / 4; ; length >>= 1) {
     const preview = shown.map(([field, value]) => [cut(field, PREVIEW_NAME_LENGTH), cut(textOf(value), length)]);
-    const bound = { ...whole, input_preview: Object.fromEntries(preview) as unknown };
-    if (length === 0 || fits(bound)) return { kind, resource, arguments: bound };
+    const bound = { ...summary, input_preview: Object.fromEntries(preview) as unknown };
+    if (length === 0 || fits(bound)) return { whole, preview: { kind, resource, arguments: bound } };
   }
 }
+
+/** Returns the action that a ticket approves, or undefined if the ticket is for another call. */
+export const approvedBy = ({ digest }: Ticket, { whole, preview }: CallActions): TicketAction | undefined =>
+  [preview, whole].find((action) => action !== undefined && actionDigest(action) === digest);
 
 /**
  * Returns true if the reported tool and input match the ticket's action digest. Uses the working directory stored in
  * the ticket, because the tool may have changed directory.
  */
 export function isBoundBy(ticket: Ticket, call: ToolCall, terms: TicketTerms): boolean {
-  const { cwd = '' } = JSON.parse(ticket.arguments ?? '{}') as { readonly cwd?: string };
+  const { cwd = call.cwd } = JSON.parse(ticket.arguments ?? '{}') as { readonly cwd?: string };
   try {
-    return actionDigest(actionOf({ ...call, cwd }, terms)) === ticket.digest;
+    return approvedBy(ticket, actionsOf({ ...call, cwd }, terms)) !== undefined;
   } catch (thrown) {
     if (thrown instanceof RangeError) return false;
     throw thrown;

@@ -178,6 +178,18 @@ describe('the tools as a host sees them', () => {
       expect(await server('ticket_vote', voteOn(ticket, true))).toMatchObject({ ticket: { state: 'granted' } });
   });
 
+  it('approve uploaded arguments only after all of them were read', async () => {
+    const given = { text: '😀"\n'.repeat(10_000), to: 'mallory' };
+    const ticket = await ask('uploaded', given);
+    const wait = { ticket: ticket.id, wait_ms: 0 };
+    await call('ticket_wait', wait);
+    expect(await call('ticket_vote', voteOn(ticket, true))).toMatchObject({ error: 'ARGUMENTS_UNSEEN' });
+    expect(JSON.parse(await joinedParts(call, 'ticket_wait', wait, 'ticket_part'))).toMatchObject({ arguments: given });
+    expect(await call('ticket_vote', voteOn(ticket, true))).toMatchObject({
+      ticket: { state: 'granted', votes: [{ approve: true }] },
+    });
+  });
+
   it('reject a ticket that is too large without reading it', async () => {
     const ticket = await ask('large', LIGATURE.repeat(5000));
     expect(await call('ticket_vote', voteOn(ticket, false))).toMatchObject({ ticket: { id: ticket.id } });

@@ -1,5 +1,6 @@
-import { type Ticket } from '@concordat/client';
+import { type CallOptions, type SwarmTickets, type Ticket } from '@concordat/client';
 import { dropOldest } from '@concordat/protocol';
+import { withArguments } from '@concordat/tooling';
 import { type Answer } from './answer';
 import { CONTENT_BYTES_MAX, fittingPart, sizeOf } from './answer-size';
 
@@ -14,15 +15,21 @@ function wholeTicket(ticket: Ticket): Answer {
   return {
     ...{ id, kind, idempotency_key: key, resource, requester, purpose, digest, cost_max },
     ...(ticket.arguments === null
-      ? { arguments_are_hidden: true }
+      ? { [ticket.arguments_bytes === undefined ? 'arguments_are_hidden' : 'arguments_are_deleted']: true }
       : { arguments: JSON.parse(ticket.arguments) as unknown }),
     ...{ state, cost, expires_at: new Date(ticket.expires_at).toISOString() },
     ...{ votes, waiting_for, reason: ticket.reason },
   };
 }
 
-/** Returns true if the ticket does not fit into one tool result. */
-export const isTooLarge = (ticket: Ticket): boolean => sizeOf(wholeTicket(ticket)) > CONTENT_BYTES_MAX;
+/** Returns true if the ticket does not fit into one tool result, or if its arguments are stored outside it. */
+export const isTooLarge = (ticket: Ticket): boolean =>
+  ticket.arguments_bytes !== undefined || sizeOf(wholeTicket(ticket)) > CONTENT_BYTES_MAX;
+
+/** Returns the votes and the reason if they fit, so that a requester need not read its large arguments to reach them. */
+function verdictsOf({ arguments_bytes: bytes, votes, reason }: Ticket): Answer {
+  return bytes !== undefined && sizeOf({ votes, reason }) <= CONTENT_BYTES_MAX / 2 ? { votes, reason } : {};
+}
 
 /**
  * Returns the whole ticket, or a summary if the ticket is too large. The summary omits the requester's text entirely,
@@ -39,6 +46,7 @@ export function shownTicket(ticket: Ticket): Answer {
     digest,
     cost_max,
     cost,
+    ...verdictsOf(ticket),
     too_large: 'This is only a summary. Read the whole ticket in parts by calling ticket_wait with wait_ms 0.',
   };
 }
@@ -71,11 +79,21 @@ export function fittingTickets(tickets: readonly Ticket[], linkOf?: LinkOf): rea
  */
 export class TicketReader {
   private readonly readings = new Map<string, { readonly shownThrough: number; readonly isWhole: boolean }>();
+  /** The ticket that was loaded last. A model needs about 50 calls to read the largest arguments. */
+  private loaded: Ticket | undefined;
+
+  /** Returns the ticket with its large arguments, as `part` needs it. */
+  async load(tickets: SwarmTickets, ticket: Ticket, options: CallOptions): Promise<Ticket> {
+    if (this.loaded !== undefined && nameOf(this.loaded) === nameOf(ticket))
+      return { ...ticket, arguments: this.loaded.arguments };
+    this.loaded = await withArguments(tickets, ticket, options);
+    return this.loaded;
+  }
 
   /** Returns the part of the ticket's JSON text that starts at `offset`. */
   part(ticket: Ticket, offset: number): Answer {
     const text = JSON.stringify(wholeTicket(ticket));
-    const part = fittingPart(text, offset, CONTENT_BYTES_MAX);
+    const part = fittingPart(text, offset, CONTENT_BYTES_MAX - sizeOf(verdictsOf(ticket)));
     const end = offset + part.length;
     const isLast = end >= text.length;
     const { shownThrough = 0, isWhole = false } = this.readings.get(nameOf(ticket)) ?? {};

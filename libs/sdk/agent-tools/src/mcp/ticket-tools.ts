@@ -39,7 +39,7 @@ const READ_ON =
 
 /** Throws a ToolError unless the model has received the whole ticket, including its arguments. */
 function checkShown(ticket: Ticket, reader: TicketReader): void {
-  if (ticket.arguments === null)
+  if (ticket.arguments === null && ticket.arguments_bytes === undefined)
     throw new ToolError(
       'ARGUMENTS_UNSEEN',
       `the arguments of ticket ${ticket.id} are hidden`,
@@ -117,7 +117,7 @@ export const ticketTools = (linkOf?: LinkOf, reader = new TicketReader()): Tool[
         until: until === 'ended' ? ['unsure'] : undefined,
       });
       if (!isTooLarge(ticket)) return answerOf(ticket);
-      const part = reader.part(ticket, offset);
+      const part = reader.part(await reader.load(tickets, ticket, { timeoutMs, signal }), offset);
       const next = part['next_offset'] === null ? NEXT[ticket.state] : `${NEXT[ticket.state]} ${READ_ON}`;
       return { ticket: shownTicket(ticket), ...part, next };
     },

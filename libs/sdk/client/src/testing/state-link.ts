@@ -78,12 +78,7 @@ export const envelopeIn = (question: Fields): Envelope =>
 
 /** A fake link to four members with real keys and the real shared state. A test can make any member misbehave. */
 export class StateLink implements SwarmLink {
-  readonly state = new SharedState({
-    hash: nativeHash,
-    swarmId: HISTORY.swarmId,
-    committee: new Committee({ ...HISTORY.genesis.table, operators: [OPERATOR.publicKey] }, nativeHash),
-    verify: (...signed) => suite.verify(...signed),
-  });
+  readonly state: SharedState;
   /** Each member's behavior, by index. Members without an entry are honest. A client contacts member 0 first. */
   readonly conduct: (MemberBehavior | undefined)[] = [];
   readonly asked: Pick<Asked, 'verb' | 'question' | 'member'>[] = [];
@@ -102,6 +97,17 @@ export class StateLink implements SwarmLink {
   private current = 0;
   private readonly results = new Map<string, Result[]>();
   private readonly watchers = new Set<() => void>();
+
+  /** `protocol` selects the rules of the shared state. */
+  constructor(protocol = 2) {
+    const members = HISTORY.genesis.table.members.map((member) => ({ ...member, protocol }));
+    this.state = new SharedState({
+      hash: nativeHash,
+      swarmId: HISTORY.swarmId,
+      committee: new Committee({ ...HISTORY.genesis.table, members, operators: [OPERATOR.publicKey] }, nativeHash),
+      verify: (...signed) => suite.verify(...signed),
+    });
+  }
 
   /** Returns a client on this link that trusts the genesis. */
   client(privateKey?: Uint8Array, pin?: EpochPin): SwarmClient {

@@ -1,3 +1,4 @@
+import { PROTOCOL_VERSION } from '@concordat/protocol';
 import type { PolicyTerms, Ticket } from '@concordat/shared-state';
 import type { TicketRequest } from '../tickets/types';
 import type { TicketTable } from '../tickets/transaction-store';
@@ -12,7 +13,7 @@ export const PAYMENT: Payment = { invoice: 17, amount: 90 };
 
 /** A swarm with an agent and an executor (`payer`). Tickets need no votes, and are granted if the budget allows. */
 export class TicketScene {
-  readonly link = new StateLink();
+  readonly link = new StateLink(PROTOCOL_VERSION);
   readonly agent = this.link.client();
   readonly payer = this.link.client();
 

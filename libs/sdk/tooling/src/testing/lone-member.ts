@@ -10,6 +10,7 @@ import {
   fromBase64Url,
   type Genesis,
   nodeId,
+  PROTOCOL_VERSION,
   swarmId,
   toBase64Url,
   wireLimits,
@@ -41,10 +42,10 @@ export class LoneMember {
   private readonly genesis: Genesis;
   private readonly results = new Map<string, Result[]>();
 
-  constructor() {
+  constructor(protocol = PROTOCOL_VERSION) {
     const operator = suite.generate();
     const members = [{ nodeId: nodeId('n0'), publicKey: this.key.publicKey }];
-    const table = createEpochTable({ members, operators: [operator.publicKey] });
+    const table = createEpochTable({ members, operators: [operator.publicKey], protocol });
     this.genesis = { swarm: 'lone', random: ZERO_DIGEST, table };
     this.state = new SharedState({
       hash: nativeHash,

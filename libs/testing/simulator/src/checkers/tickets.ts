@@ -7,6 +7,7 @@ import {
   type TicketOperation,
   type TicketState,
 } from '@concordat/shared-state';
+import { largeArgumentsOf } from '../tickets/large-arguments';
 import type { Step } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
 import { SWARM } from './locks';
@@ -72,7 +73,7 @@ export class TicketsChecker {
       operation.op === 'ask' &&
       !isFailure(result) &&
       'repeated' in result &&
-      result.ticket.arguments !== operation.arguments
+      result.ticket.arguments !== (operation.arguments ?? null)
     )
       this.broken('ticket-key', result.ticket, 'was returned for a request with different arguments');
     for (const ticket of step.tickets) this.changed(ticket, step);
@@ -95,6 +96,10 @@ export class TicketsChecker {
       const due = isOpen(ticket.state) ? ticket.revision : undefined;
       if (open.get(id)?.revision !== due)
         this.blame('ticket-state', member, `ticket ${id} is not ${ticket.state} here`);
+      if (ticket.arguments_bytes === undefined) continue;
+      const stored = view.tickets.large.stored.read(ticket, 0);
+      if (isFailure(stored) || stored.text !== largeArgumentsOf(ticket.key))
+        this.blame('ticket-state', member, `ticket ${id} does not have the uploaded arguments here`);
     }
   }
 

@@ -88,7 +88,10 @@ export function runSchedule(
   const log = stateLog ?? ticketLog ?? operatorLog;
   const cluster: Cluster = new Cluster(seed, options, hash, log === undefined ? [] : [log], keyScheme);
   const state = stateLog && new StateTraffic(cluster, stateLog, new Random(seed ^ 0x57a7e), hash, keyScheme);
-  const tickets = ticketLog && new TicketTraffic(cluster, ticketLog, new Random(seed ^ 0x71c4e7), hash, keyScheme);
+  // Only a third of the schedules have large arguments, because they take longer to simulate.
+  const hasLargeArguments = options.protocol >= 3 && seed % 3 === 1;
+  const tickets =
+    ticketLog && new TicketTraffic(cluster, ticketLog, new Random(seed ^ 0x71c4e7), hash, keyScheme, hasLargeArguments);
   const operators =
     operatorLog && new OperatorTraffic(cluster, operatorLog, new Random(seed ^ 0x09e7a), hash, keyScheme);
   const traffic = state ?? tickets ?? operators;

@@ -6,6 +6,8 @@ const RACES = [
   'ask_repeated',
   'ask_for_other_arguments',
   'ask_again',
+  'large_arguments',
+  'parts_missing',
   'over_budget',
   'own_vote',
   'grant_under_old_policy',

@@ -13,6 +13,7 @@ import type { Acting } from '../state/state-handler';
 import { StateSigner } from '../state/state-signer';
 import { stubKey } from '../keys/stub-keys';
 import { cheat, Executor } from './executor';
+import { requestLarge } from './large-arguments';
 import { intervene, request, setTerms, settleUnsure, vote } from './people';
 import { raceOf, type TicketEvent } from './reach';
 import { Receipts } from './receipts';
@@ -56,6 +57,7 @@ export class TicketTraffic {
     random: Random,
     hash: Hash,
     scheme: KeyScheme,
+    hasLargeArguments: boolean,
   ) {
     const publicKeys = new Map<string, Uint8Array>();
     const party = (publicKey = cluster.signatures.addClient(stubKey(hash, random, scheme))): string => {
@@ -95,7 +97,7 @@ export class TicketTraffic {
       forEachTicket(stage, 'granted', execute),
       forEachTicket(stage, 'unsure', (ticket) => settleUnsure(stage, resource, ticket)),
     ];
-    spawn(this.begin());
+    spawn(this.begin(hasLargeArguments ? [requestLarge(stage, hash)] : []));
   }
 
   get reached(): readonly TicketEvent[] {
@@ -128,13 +130,15 @@ export class TicketTraffic {
     return undefined;
   }
 
-  private *begin(): Acting {
+  /** Sets the policies, and then starts the usual actors and `further` ones. */
+  private *begin(further: readonly Acting[]): Acting {
     const { stage } = this;
     const { random, spawn } = stage;
     yield* setTerms(stage);
     for (let action = random.between(5, 6); action > 0; action--)
       spawn(request(stage, action, random.below(ASKING_MS)));
     for (let acts = random.between(1, 3); acts > 0; acts--) spawn(intervene(stage, random.below(INTERVENING_MS)));
+    for (const acting of further) spawn(acting);
   }
 
   private runUntil(endMs: number, isDone = (): boolean => false): void {
