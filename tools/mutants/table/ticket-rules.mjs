@@ -359,13 +359,7 @@ export const TICKET_RULES = [
     name: 'ticket-arguments-in-two-writings',
     section: '15',
     rule: "A ticket's arguments must be in canonical JSON, so that they have only one encoding.",
-    patches: [
-      patch(
-        'shared-state/tickets/arguments',
-        'canonicalArguments(JSON.parse(text)) === text',
-        "canonicalArguments(JSON.parse(text)) !== ''",
-      ),
-    ],
+    patches: [patch('shared-state/tickets/canonical-form', 'name <= previous', 'name < previous')],
     killers: [test('shared-state/tickets/arguments', 'are refused by members with a field twice')],
   },
 ];

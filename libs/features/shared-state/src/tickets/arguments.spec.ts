@@ -2,6 +2,7 @@ import { portableHash } from '@concordat/protocol';
 import { validateRequest } from '../read-request';
 import { ASK } from '../testing/ticket-bench';
 import { argumentsDigest, canonicalArguments, type ActionFields } from './arguments';
+import { areCanonical } from './canonical-form';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
@@ -39,6 +40,29 @@ describe('arguments', () => {
     ['more than 16 KiB', JSON.stringify('x'.repeat(16 * 1024 - 1))],
   ])('are refused by members with %s', (_, text) => {
     expect(validateRequest({ ...ASK, arguments: text })?.message ?? '').toMatch(/^arguments: must be/);
+  });
+
+  it('are canonical exactly if parsing and writing them gives the same text', () => {
+    const isUnchanged = (text: string): boolean => {
+      try {
+        return canonicalArguments(JSON.parse(text)) === text;
+      } catch {
+        return false;
+      }
+    };
+    const valid = canonicalArguments({
+      '': [0, -1.5, 1e-7, true, null, [], {}],
+      '\n': '"\\/\u001f',
+      10: 0,
+      9: 0,
+      '😀': 0,
+      '\uffff': 0,
+    });
+    const edits = ['', ...Array.from('[]{},:"\\ \n019-+.eEF\ud800')];
+    const texts = Array.from({ length: valid.length + 1 }, (_, at) =>
+      edits.flatMap((edit) => [at, at + 1, valid.length].map((rest) => valid.slice(0, at) + edit + valid.slice(rest))),
+    ).flat();
+    expect(texts.filter((text) => areCanonical(text) !== isUnchanged(text))).toEqual([]);
   });
 
   it('are taken by members with 32 levels', () =>

@@ -1,4 +1,4 @@
-import { canonicalJson, isShallowJson, purposeDigest, utf8Bytes, type Hash } from '@concordat/protocol';
+import { canonicalJson, purposeDigest, utf8Bytes, type Hash } from '@concordat/protocol';
 import { TICKET_BOUNDS } from './bounds';
 
 /** The action that a ticket approves, in the form from which its digest is computed. */
@@ -21,45 +21,38 @@ export const argumentsDigest = (hash: Hash, { kind, resource, arguments: text, s
 /** Returns the hex digest of a result's JSON text. */
 export const resultDigest = (hash: Hash, text: string): string => purposeDigest(hash, 'ticket-result', utf8Bytes(text));
 
-function plainCopy(value: unknown, path: string, depth: number): unknown {
+/** Validates a value while writing it. A validated copy would need kilobytes for each object with a numeric field name. */
+function written(value: unknown, path: string, depth: number): string {
   const refuse = (problem: string): never => {
     throw new RangeError(`${path}: ${problem}`);
   };
-  if (value === null || typeof value === 'boolean') return value;
-  if (typeof value === 'string') return /\p{Cs}/u.test(value) ? refuse('has half of a surrogate pair') : value;
+  if (value === null || typeof value === 'boolean') return String(value);
+  if (typeof value === 'string')
+    return /\p{Cs}/u.test(value) ? refuse('has half of a surrogate pair') : JSON.stringify(value);
   if (typeof value === 'number')
     return Math.abs(value) <= Number.MAX_SAFE_INTEGER
-      ? value
+      ? String(value)
       : refuse('is not a number that JSON can represent exactly: pass it as a string');
   if (typeof value !== 'object') return refuse(`must be JSON, not ${typeof value}`);
   if (depth >= TICKET_BOUNDS.argumentDepth)
     return refuse(`is nested more than ${TICKET_BOUNDS.argumentDepth} levels deep`);
-  if (Array.isArray(value)) return Array.from(value, (item, at) => plainCopy(item, `${path}[${at}]`, depth + 1));
+  if (Array.isArray(value))
+    return `[${Array.from(value, (item, at) => written(item, `${path}[${at}]`, depth + 1)).join()}]`;
   // Reject a Date, a Map or a class instance, because its enumerable fields do not represent its content.
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return refuse('must be a plain object');
-  return Object.fromEntries(
-    Object.entries(value)
-      .filter(([, each]) => each !== undefined)
-      .map(([field, each]) => [
-        plainCopy(field, path, depth),
-        plainCopy(each, `${path}.${/^\w{1,40}$/.test(field) ? field : 'a field'}`, depth + 1),
-      ]),
-  );
+  const members = Object.entries(value)
+    .filter(([, each]) => each !== undefined)
+    .map(([field, each]) => {
+      const below = `${path}.${/^\w{1,40}$/.test(field) ? field : 'a field'}`;
+      return { field, text: `${written(field, path, depth)}:${written(each, below, depth + 1)}` };
+    })
+    .sort((a, b) => (a.field < b.field ? -1 : 1));
+  return `{${members.map(({ text }) => text).join()}}`;
 }
 
 /**
  * Returns the canonical JSON (RFC 8785) of ticket arguments, omitting undefined fields. Throws a RangeError that names
  * the path of any value that JSON cannot represent exactly.
  */
-export const canonicalArguments = (value: unknown): string => canonicalJson(plainCopy(value, 'arguments', 0));
-
-/** Returns true if `text` is in the canonical form that `canonicalArguments` produces. */
-export function areCanonical(text: string): boolean {
-  try {
-    return isShallowJson(utf8Bytes(text), TICKET_BOUNDS.argumentDepth) && canonicalArguments(JSON.parse(text)) === text;
-  } catch (error) {
-    if (error instanceof SyntaxError || error instanceof RangeError) return false;
-    throw error;
-  }
-}
+export const canonicalArguments = (value: unknown): string => written(value, 'arguments', 0);

@@ -1,8 +1,9 @@
 import { concatBytes, utf8Text, type Hash } from '@concordat/protocol';
 import { fail, full, type Failure } from '../results';
 import type { Store } from '../store';
-import { areCanonical, argumentsDigest } from './arguments';
+import { argumentsDigest } from './arguments';
 import { ARGUMENT_SHARES, TICKET_BOUNDS } from './bounds';
+import { areCanonical } from './canonical-form';
 import { StoredArguments } from './stored-arguments';
 import type { Ticket } from './types';
 import { chargeOf, partHash, Uploads, type UploadName } from './uploads';

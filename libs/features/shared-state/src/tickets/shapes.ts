@@ -18,7 +18,7 @@ import {
   type Check,
   type Shape,
 } from '../checks';
-import { areCanonical } from './arguments';
+import { areCanonical } from './canonical-form';
 import { TICKET_BOUNDS as BOUNDS } from './bounds';
 import type { ArgumentsOperation, TicketOperation } from './requests';
 import { ENDS, HALT_SCOPES, RULES, TICKET_STATES } from './types';

@@ -8,9 +8,11 @@ import {
   type UploadArguments,
 } from '@concordat/shared-state';
 import { callLimitsOf, type Channel, type Outcome } from '../state/channel';
+import { leftMs } from '../state/members';
 import { checkedRequest, hasCode, StateError } from '../state/state-error';
 import type { CallOptions } from '../state/types';
 import { UnprovenError } from '../swarm/errors';
+import { SendWindow } from '../swarm/send-window';
 
 /** The means by which a ticket request and its parts reach the swarm. */
 export interface ArgumentsSender {
@@ -23,6 +25,26 @@ export interface ArgumentsSender {
 
 /** One round is not always enough, because the parts of an earlier attempt can expire during this one. */
 const UPLOAD_ROUNDS_MAX = 3;
+
+/** Limits one client's concurrent uploads. A long queue of parts would delay other requests until members change views. */
+const UPLOAD_WINDOW = { requestsMax: Infinity, bytesMax: 512 * 1024, spanMax: Infinity };
+
+/** Returns a function that creates the sender for one call of a client. All its senders share one window. */
+export function createSenders(
+  channel: Channel,
+  batchBytesMax: number | undefined,
+): (options: CallOptions) => ArgumentsSender {
+  const window = new SendWindow(UPLOAD_WINDOW);
+  return (options) => {
+    const limits = callLimitsOf(options);
+    const execute: ArgumentsSender['execute'] = (request) => {
+      if (request.op === 'ask') return channel.execute(request, limits);
+      const load = { requests: 1, bytes: request.data.length, timeoutMs: leftMs(limits), signal: limits.signal };
+      return window.run(load, () => channel.execute(request, limits));
+    };
+    return { hash: portableHash, batchBytesMax, execute };
+  };
+}
 
 const tooLarge = (bytes: number, max: number, rest: string): StateError =>
   new StateError('INVALID_FIELD', `arguments: have ${bytes} bytes as JSON, but the limit is ${max} bytes ${rest}`, {

@@ -28,7 +28,7 @@ import { timerMs, unlessAborted } from '../swarm/waiting';
 import { awaitApproval } from './await-approval';
 import { TicketFeeds } from './ticket-feeds';
 import { type TicketId, ticketIdOf } from './ticket-id';
-import { type ArgumentsSender, askWithArguments, readArguments } from './large-arguments';
+import { type ArgumentsSender, askWithArguments, createSenders, readArguments } from './large-arguments';
 import { type TicketReceipt, verifyReceipt } from './ticket-receipt';
 import type {
   AwaitApprovalOptions,
@@ -102,6 +102,7 @@ export class SwarmTickets {
   /** The id under which ticket stores keep their records: `swarmId`, or in a successor the first swarm's id. */
   readonly originId: string | undefined;
   private readonly channel: Channel;
+  private readonly senderFor: (options: CallOptions) => ArgumentsSender;
   private readonly feeds = new TicketFeeds({
     revision: async (signal) => (await order(this.channel, { op: 'tick' }, { signal })).revision,
     get: (id, signal) => this.get(id, { signal }),
@@ -113,6 +114,7 @@ export class SwarmTickets {
     this.swarmId = trust && swarmId(trust.primitives.hash, trust.genesis);
     this.originId = trust && originId(trust.primitives.hash, trust.genesis);
     this.channel = parts.channel;
+    this.senderFor = createSenders(parts.channel, trust?.genesis.table.batchBytesMax);
   }
 
   /** This client's id, as listed in policies, or undefined without a genesis. */
@@ -147,13 +149,7 @@ export class SwarmTickets {
     if (salt !== undefined)
       return (await order(this.channel, { ...request, digest: actionDigest(action) }, options)).ticket;
     const text = argumentsText(action.arguments);
-    const limits = callLimitsOf(options);
-    const sender: ArgumentsSender = {
-      hash: portableHash,
-      batchBytesMax: this.parts.checks?.trust.genesis.table.batchBytesMax,
-      execute: (each) => this.channel.execute(each, limits),
-    };
-    return (await askWithArguments(sender, checkedRequest(request) as Ask, text)).ticket;
+    return (await askWithArguments(this.senderFor(options), checkedRequest(request) as Ask, text)).ticket;
   }
 
   /**
