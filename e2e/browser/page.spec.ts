@@ -325,7 +325,7 @@ describe('the live page of a local swarm', () => {
     expect(await dialog.getByRole('button', { name: 'Approve' }).isDisabled()).toBe(true);
     await page.unrouteAll({ behavior: 'wait' });
     await dialog.getByRole('button', { name: 'Try again' }).click();
-    expect((await dialog.locator('figure pre').textContent()) === `${content}\n`).toBe(true);
+    expect((await dialog.locator('figure pre').textContent()) === content.replaceAll('\n', '↵\n')).toBe(true);
     await press(page, 'Approve');
     await dialog.getByText(`Ticket ${id} is granted`).waitFor();
 
@@ -334,7 +334,7 @@ describe('the live page of a local swarm', () => {
     await page.getByText('ticket 999999 does not exist').waitFor();
     await page.goto(ticketLink(swarm.servers, ended.id));
     await page.getByRole('heading', { name: 'Revoked' }).waitFor();
-    expect(await page.locator('figure pre').textContent()).toBe('a\n‹U+202E›b\n');
+    expect(await page.locator('figure pre').textContent()).toBe('a↵\n‹U+202E›b');
     expect(await page.evaluate<boolean>('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
     await page.evaluate(AXE);
     expect((await page.evaluate<Violations>('axe.run()')).violations).toEqual([]);

@@ -1,5 +1,5 @@
 import { askedTicket } from '../testing/tickets';
-import { argumentsText, shownAction } from './shown-action';
+import { argumentsText, shownAction, withLineEnds } from './shown-action';
 
 describe('the arguments that are shown', () => {
   it.each([
@@ -15,6 +15,10 @@ describe('the arguments that are shown', () => {
     ['a field', { 'a\u202e': null }, '{\n  "a\\u{202e}": null\n}'],
   ])('hide nothing: %s', (_, value, text) => {
     expect(argumentsText(value)).toBe(text);
+  });
+
+  it('mark real line breaks, and nothing else in the same way', () => {
+    expect(withLineEnds('a↵b\nc')).toBe('a‹U+21B5›b↵\nc');
   });
 
   it('are whole, on fewer lines, where they are long', () => {

@@ -1,4 +1,4 @@
-import { splitTextBlocks } from '@concordat/shared-state/text-blocks';
+import { markOf, splitTextBlocks } from '@concordat/shared-state/text-blocks';
 import type { Ticket } from './answers';
 import { visibleJson } from './state-text';
 
@@ -60,6 +60,9 @@ export function shownArguments(value: unknown): ReturnType<typeof splitTextBlock
   const { json, blocks } = splitTextBlocks(jsonText(value, LINES_MAX));
   return { json: visibleJson(json), blocks };
 }
+
+/** Marks each line break. Otherwise a command on a new line could look like the wrapped end of a comment. */
+export const withLineEnds = (text: string): string => text.replaceAll('↵', markOf).replaceAll('\n', '↵\n');
 
 /** Returns true if the requester kept the arguments out of the log. */
 export const isPrivate = (ticket: Ticket): boolean => ticket.arguments === null && ticket.arguments_bytes === undefined;

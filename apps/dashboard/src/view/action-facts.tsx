@@ -5,7 +5,14 @@ import { ask, Refused } from '../feed/requests';
 import type { Ticket } from '../model/answers';
 import { grouped } from '../model/format';
 import { RUNS_MAX } from '../model/letter-runs';
-import { isPrivate, type Pasted, type ShownAction, shownAction, shownArguments } from '../model/shown-action';
+import {
+  isPrivate,
+  type Pasted,
+  type ShownAction,
+  shownAction,
+  shownArguments,
+  withLineEnds,
+} from '../model/shown-action';
 import { bytesText, visible } from '../model/state-text';
 import { Fact, Readable, Whole } from './parts';
 
@@ -58,8 +65,7 @@ export function useAction(ticket: Ticket, isOpened: boolean, pasted?: Pasted): A
 /** Renders the result of `markedText` in a frame, which the text cannot leave. */
 export const FramedText = ({ text, runsMax }: { readonly text: string; readonly runsMax?: number }) => (
   <pre class="whole text">
-    {/* A browser does not draw the empty line after a final line break. */}
-    <Readable text={`${text}\n`} runsMax={runsMax} />
+    <Readable text={withLineEnds(text)} runsMax={runsMax} />
   </pre>
 );
 
