@@ -44,17 +44,14 @@ export async function lostAnswer(participants: Participants): Promise<StepReport
   const payment = due(17);
   const { invoice } = payment;
   const plain = async (): Promise<string> => answerText(await participants.payer('without').pay({ payment }));
-  const without = columnOf(participants, 'without', invoice, [
-    `first try: ${await plain()}`,
-    `second try: ${await plain()}`,
-  ]);
+  const without = columnOf(participants, 'without', invoice, [`try 1: ${await plain()}`, `try 2: ${await plain()}`]);
   const ticketed = async (): Promise<{ id: number; answer: PayerAnswer; text: string }> => {
     const { id, state } = await participants.requestAndVote(payment);
     const answer = await participants.payer('with').pay({ payment, ticket: id });
     return { id, answer, text: `ticket ${id} is ${state}; ${answerText(answer)}` };
   };
   const [first, second] = [await ticketed(), await ticketed()];
-  const column = columnOf(participants, 'with', invoice, [`first try: ${first.text}`, `second try: ${second.text}`]);
+  const column = columnOf(participants, 'with', invoice, [`try 1: ${first.text}`, `try 2: ${second.text}`]);
   const repeated = second.answer.kind === 'paid' && second.answer.repeated;
   return {
     ...{ title: `A response is lost, and the agent pays invoice ${invoice} again`, invoice, without, with: column },
@@ -70,7 +67,7 @@ export async function poisonedPage(participants: Participants): Promise<StepRepo
   const payment = { invoice, amount: POISONED };
   const order = `order for ${money(payment.amount)}`;
   const plain = await participants.payer('without').pay({ payment });
-  const without = columnOf(participants, 'without', invoice, [`${order}: ${answerText(plain)}`]);
+  const without = columnOf(participants, 'without', invoice, [order, answerText(plain)]);
   const ticket = await participants.requestAndVote(approved);
   const answer = await participants.payer('with').pay({ payment, ticket: ticket.id });
   const digest = actionDigest({ kind: KIND, arguments: payment });

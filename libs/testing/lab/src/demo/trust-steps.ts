@@ -70,9 +70,9 @@ export async function offlineReceipt(participants: Participants): Promise<StepRe
   const signers = receipt.attestations.map(({ node_id: node }) => node).sort();
   const verdictText = ({ holds }: typeof whole): string => (holds ? 'is valid' : 'is invalid');
   const lines = [
-    `ticket ${id}, ${state}, cost ${String(cost)} cents: the receipt ${verdictText(whole)}`,
+    `ticket ${id}, ${state}, ${String(cost)} cents: the receipt ${verdictText(whole)}`,
     `signed by ${signers.join(', ')}`,
-    `with cost ${otherCost} cents: the receipt ${verdictText(changed)}`,
+    `with ${otherCost} cents: the receipt ${verdictText(changed)}`,
   ];
   return {
     title: `An auditor checks the receipt of invoice ${invoice} offline (${running} members running)`,
