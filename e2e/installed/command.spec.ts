@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { LocalUp } from '../src/testing/local-up';
 import { until } from '../src/testing/until';
 import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
+import { describeMcpProxy } from './mcp-proxy';
 
 const PACKAGES_MAX = 40;
 const MEGABYTES_MAX = 70;
@@ -77,6 +78,9 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
         info: { version: VERSION },
       });
   });
+
+  // An MCP host starts the globally installed command.
+  if (args.includes('--global')) describeMcpProxy(() => folder);
 
   it('serves the live page', async () => {
     const [, script = 'no script'] =

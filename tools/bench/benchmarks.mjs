@@ -24,6 +24,12 @@ export const BENCHMARKS = {
     processes: true,
   },
   tickets: { file: 'swarm/tickets.ts', about: 'the latency and throughput of tickets', processes: true },
+  'mcp-proxy': {
+    file: 'swarm/mcp-proxy.ts',
+    about: 'the time that the MCP proxy adds to an unprotected call',
+    args: '[CALLS_PER_ROW]',
+    processes: true,
+  },
   ballots: { file: 'swarm/ballots.ts', about: 'each phase of a secret ballot on real members', processes: true },
   start: {
     file: 'swarm/start.ts',

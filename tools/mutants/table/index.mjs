@@ -23,6 +23,7 @@ import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
+import { MCP_PROXY } from './mcp-proxy.mjs';
 import { MODULES } from './modules.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
@@ -98,6 +99,7 @@ export const MUTANTS = [
   ...PARTIES,
   ...MAINTENANCE,
   ...MCP_AND_HOOK,
+  ...MCP_PROXY,
   ...AGENT_HOSTS,
   ...STATE_COMMANDS,
   ...CONTEXTS,

@@ -31,7 +31,8 @@ export interface RunningCommand {
   readonly stopForwarding: () => void;
 }
 
-function notStarted(file: string, thrown: unknown): CliError {
+/** Returns the error for a command that could not be spawned. */
+export function notStarted(file: string, thrown: unknown): CliError {
   const code = systemCode(thrown);
   if (code === 'ENOENT') return new CliError(EXIT.notFound, 'COMMAND_NOT_FOUND', `${cellText(file)} was not found.`);
   const message = `${cellText(file)} cannot be run (${code ?? messageOf(thrown)}).`;

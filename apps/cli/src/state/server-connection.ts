@@ -28,6 +28,9 @@ export interface ServerConnection {
   readonly sameClientOptions: () => readonly string[];
 }
 
+/** Returns the key file of a server that must not sign with the user's key. Only `--key` takes precedence. */
+type OwnKey = (genesisFile: string, genesis: Genesis) => string;
+
 /** Returns a string that changes when the file changes, or an empty string if the file does not exist. */
 function fileVersion(path: string): string {
   try {
@@ -52,9 +55,11 @@ class Locator {
     private readonly command: Command,
     private readonly aim: () => Promise<void>,
     private readonly session: Session,
+    private readonly ownKey: OwnKey | undefined,
   ) {
     this.genesisFile = command.opts<Partial<StateOptions>>().genesis;
-    this.keyFile = command.opts<StateOptions>().key ?? session.setting(KEY_SETTING);
+    this.keyFile =
+      command.opts<StateOptions>().key ?? (ownKey === undefined ? session.setting(KEY_SETTING) : undefined);
     this.key = this.keyFile === undefined ? undefined : readMemberKey(this.keyFile);
   }
 
@@ -69,6 +74,11 @@ class Locator {
     // Keep using this swarm from now on, even if another swarm later becomes the only running one.
     this.genesisFile = options.genesis;
     const scheme = genesis.table.signatureScheme;
+    const ownFile = this.ownKey?.(options.genesis, genesis);
+    if (ownFile !== undefined && options.key === undefined) {
+      this.keyFile = ownFile;
+      this.key = readMemberKey(ownFile);
+    }
     this.keyFile ??= clientKeyFile(options, scheme, this.session);
     this.key ??= readMemberKey(this.keyFile);
     const { privateKey } = keyForScheme(this.key, this.keyFile, scheme);
@@ -98,8 +108,9 @@ export async function openServerConnection(
   command: Command,
   aim: () => Promise<void>,
   session: Session,
+  ownKey?: OwnKey,
 ): Promise<ServerConnection> {
-  const locator = new Locator(command, aim, session);
+  const locator = new Locator(command, aim, session, ownKey);
   await locator.locate().catch((thrown: unknown) => {
     const code = thrown instanceof CliError ? thrown.code : 'INTERNAL';
     session.output.failure({ code, message: `${messageOf(thrown)} Each call that needs the swarm will try again.` });

@@ -1,7 +1,12 @@
 // The tools for agents: the MCP server's tools, and the hook that requires tickets for tool calls.
 export { openEndpoint, type CallLogEntry } from './hook/endpoint';
 export { Gate } from './hook/gate';
-export { readRules, unrestrictedTools } from './hook/rules';
+export { readRules, type Rule, unrestrictedTools } from './hook/rules';
 export { LastingConnection } from './lasting-connection';
 export { servedTools } from './mcp/served-tools';
 export type { serve } from './mcp/stdio.main';
+export { HttpUpstream } from './proxy/http-upstream';
+export type { ServerDescription } from './proxy/protected-calls';
+export { runProxy } from './proxy/relay';
+export { rulesForTools } from './proxy/screening';
+export { stdioUpstream, type Upstream } from './proxy/upstream';

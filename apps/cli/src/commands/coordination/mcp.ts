@@ -4,11 +4,13 @@ import { VERSION } from '@concordat/api';
 import { cellText, EXIT, mcpBundle, shortened, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { deferSwarm } from '../../discovery/swarm-option';
+import { isProxy, proxyOptions } from '../../mcp-proxy/proxy-options';
+import { serveProxy } from '../../mcp-proxy/serve-proxy';
 import { type Session } from '../../session';
 import { stateOptions, type StateOptions } from '../../state/connection';
 import { openServerConnection } from '../../state/server-connection';
 
-const HELP = `\nThe agent's MCP host starts this server, and communicates with it over standard input and output. The server exits\nwhen its input closes. Give each agent a separate key with --key, because policies identify an agent by its key.\nUse absolute paths, because the host chooses the working directory. While the swarm is down, the server keeps running\nand its tools return errors.`;
+const HELP = `\nThe agent's MCP host starts this server, and communicates with it over standard input and output. The server exits\nwhen its input closes. Give each agent a separate key with --key, because policies identify an agent by its key.\nUse absolute paths, because the host chooses the working directory. While the swarm is down, the server keeps running\nand its tools return errors.\n\nAs a proxy, it passes everything on to the other server, but a protected tool runs only after approval, and at most once.\nThe proxy creates its own key unless you pass --key. On a local swarm, it also creates a policy in which you approve:\n  concordat mcp --require-approval write_file edit_file -- npx -y @modelcontextprotocol/server-filesystem /srv/files`;
 
 const INSTRUCTIONS =
   'Concordat coordinates your work with other agents and people. Before a high-risk action, request approval with ticket_ask, then call ticket_wait. Once the ticket is granted, ' +
@@ -22,11 +24,13 @@ export function registerMcp(program: Command, session: Session): void {
   const command = program
     .command('mcp')
     .description(
-      'Run a Model Context Protocol (MCP) server that gives an agent tools for tickets, claims on tasks, and the shared state.',
+      'Run a Model Context Protocol (MCP) server that gives an agent tools for tickets, claims on tasks, and the shared state. Or require approval for the tools of another MCP server.',
     )
     .addHelpText('after', HELP);
   const resolveSwarm = deferSwarm(command, session);
-  stateOptions(command).action(session.action(() => serveMcp(command, resolveSwarm, session)));
+  stateOptions(proxyOptions(command)).action(
+    session.action(() => (isProxy(command) ? serveProxy : serveMcp)(command, resolveSwarm, session)),
+  );
 }
 
 async function serveMcp(command: Command, resolveSwarm: () => Promise<void>, session: Session): Promise<ExitCode> {

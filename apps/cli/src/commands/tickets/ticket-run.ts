@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { isAbsolute, join } from 'node:path';
+import { join } from 'node:path';
 import {
   fileStore,
   withTicket,
@@ -10,12 +10,12 @@ import {
   type TicketStore,
 } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
-import { normalizeText } from '@concordat/service/given';
 import { CliError, EXIT, messageOf, systemCode, usageError, withoutControls, type ExitCode } from '@concordat/tooling';
 import { type Command } from 'commander';
 import { checkVariableBytes } from '../../arguments/input-encoding';
 import { exitCodeOfSignal, onFatalSignal } from '../../lock/wrapper-process';
 import { type Session } from '../../session';
+import { stateFolder } from '../../state-folder';
 import { stateOptions, withSwarm } from '../../state/connection';
 import { requestTicket } from '../../ticket/request-ticket';
 import { askOf, askOptions, type AskOptions, waitOption } from '../../ticket/user-input';
@@ -88,9 +88,8 @@ function checkDashes(args: readonly string[], commandArgs: readonly string[]): v
  * user's state directory and not in the cache, because it must survive crashes and cache cleanup.
  */
 async function openStore({ store }: RunOptions, { env }: Session): Promise<TicketStore> {
-  const homes = [normalizeText(env['XDG_STATE_HOME'] ?? ''), join(normalizeText(env['HOME'] ?? ''), '.local', 'state')];
-  const home = homes.find((each) => isAbsolute(each));
-  const folder = store ?? (home && join(home, 'concordat', 'tickets'));
+  const home = stateFolder(env);
+  const folder = store ?? (home && join(home, 'tickets'));
   if (!folder)
     throw usageError('no directory is available for recording executed commands: pass --store, or set HOME.');
   return fileStore(folder).catch((thrown: unknown) => {

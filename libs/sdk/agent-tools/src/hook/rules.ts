@@ -26,7 +26,7 @@ const ticketTerms = z.strictObject({
   /** Input fields that are excluded from the approved action, because a model words them differently on each try. */
   ignore: z.array(z.string()).default([]),
   /** Whether a call that has already run may get another ticket in the same session. */
-  repeat: z.boolean().default(false),
+  repeat: z.boolean().optional(),
 });
 
 const rule = z

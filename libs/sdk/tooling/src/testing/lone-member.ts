@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { SwarmClient, UnreachableError } from '@concordat/client';
+import { SwarmClient, ticketReceipt, UnreachableError } from '@concordat/client';
 import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import {
   Committee,
@@ -42,7 +42,11 @@ export class LoneMember {
   private readonly genesis: Genesis;
   private readonly results = new Map<string, Result[]>();
 
-  constructor(protocol = PROTOCOL_VERSION) {
+  /** An executor compares receipts with its own clock, so it needs the current time as `logTimeMs`. */
+  constructor(
+    protocol = PROTOCOL_VERSION,
+    private readonly logTimeMs = 0,
+  ) {
     const operator = suite.generate();
     const members = [{ nodeId: nodeId('n0'), publicKey: this.key.publicKey }];
     const table = createEpochTable({ members, operators: [operator.publicKey], protocol });
@@ -71,7 +75,7 @@ export class LoneMember {
   /** Executes an operation that the member itself would order, such as the expiry of a lease. */
   order(request: StateOperation): void {
     const gateway = { signer: { kind: 'gateway', nodeId: 'n0' }, signerKey: 'g:n0' } as Envelope;
-    this.state.executorOf(gateway, 0)(encodeStateRequest(request));
+    this.state.executorOf(gateway, this.logTimeMs)(encodeStateRequest(request));
     this.state.endBatch();
   }
 
@@ -81,14 +85,23 @@ export class LoneMember {
     if (endpoint === 'state.watch') return this.watch(question as unknown as WatchQuestion, signal);
     if (endpoint === 'state.locks') return this.locks(String(question['prefix']));
     if (endpoint === 'state.leases') return this.leases(Number(question['after']));
+    if (endpoint === 'tickets.receipt') return this.receipt(Number(question['ticket']));
     const bytes = fromBase64Url(String(question['envelope']));
     const envelope = decodeEnvelope(nativeHash, bytes, wireLimits(this.genesis.table));
-    // Log time stays at 0, so a ticket expires only when a test expires it explicitly.
-    const execute = this.state.executorOf(envelope, 0);
+    // Log time does not advance, so a ticket expires only when a test expires it explicitly.
+    const execute = this.state.executorOf(envelope, this.logTimeMs);
     const results = this.results.get(envelope.id) ?? envelope.requests.map(({ value }) => execute(value));
     this.results.set(envelope.id, results);
     this.state.endBatch();
     return { results, ...this.attested({ envelope: envelope.id }, results) };
+  }
+
+  private receipt(id: number): Fields {
+    const ticket = this.state.tickets.registry.get(id);
+    if (ticket === undefined) throw new RangeError(`there is no ticket ${id}`);
+    const committee = new Committee(this.genesis.table, nativeHash);
+    const unsigned = ticketReceipt(swarmId(nativeHash, this.genesis), committee, ticket, []);
+    return { ...unsigned, ...this.attested({ ticket: id, revision: ticket.revision }, ticket) };
   }
 
   private locks(prefix: string): Fields {

@@ -1,0 +1,114 @@
+import { validateHeaderName, validateHeaderValue } from 'node:http';
+import { basename } from 'node:path';
+import { readRules, type Rule, rulesForTools, type ServerDescription } from '@concordat/agent-tools';
+import { cellText, usageError } from '@concordat/tooling';
+import { type Command, Option } from 'commander';
+import { duration } from '../arguments/duration';
+import { type Surroundings } from '../output/output';
+
+/** The options of `concordat mcp` that make it a proxy. */
+export interface ProxyFlags {
+  readonly requireApproval?: readonly string[];
+  readonly rules?: string;
+  readonly url?: string;
+  readonly header?: readonly string[];
+  readonly name?: string;
+  readonly wait: number;
+}
+
+export interface ProxyPlan {
+  readonly rules: readonly Rule[];
+  readonly requiredTools: readonly string[];
+  readonly server: ServerDescription;
+  readonly http?: { readonly url: URL; readonly headers: Readonly<Record<string, string>> };
+}
+
+/** With the default of `--timeout-ms`, a call ends before the timeout of the official MCP clients, which is 60 s. */
+const WAIT_MS = 45_000;
+const WAIT_MS_MAX = 24 * 3_600_000;
+const NAME_LENGTH_MAX = 100;
+const FLAGS: readonly (keyof ProxyFlags)[] = ['requireApproval', 'rules', 'url', 'header', 'name', 'wait'];
+
+export const proxyOptions = (command: Command): Command =>
+  command
+    .argument('[command...]', 'after --, the command that starts the MCP server behind the proxy')
+    .option(
+      '--require-approval <tool...>',
+      'act as a proxy for another MCP server, and require approval for these tools',
+    )
+    .option('--rules <file>', 'act as a proxy, with a rules file in the format of `concordat hook`')
+    .option('--url <url>', 'Streamable HTTP address of the MCP server behind the proxy, instead of a command')
+    .option('--header <header...>', "HTTP headers for --url, as 'Name: value'; ${NAME} inserts an environment variable")
+    .option('--name <name>', "the server's name in tickets (default: the name of its program or host)")
+    .addOption(
+      new Option('--wait <time>', 'how long the proxy waits for votes before it answers that the call is waiting')
+        .argParser(duration(0, WAIT_MS_MAX))
+        .default(WAIT_MS, '45s'),
+    );
+
+export const isProxy = (command: Command): boolean =>
+  command.args.length > 0 || FLAGS.some((flag) => command.getOptionValueSource(flag) === 'cli');
+
+// The errors below do not quote the URL or a header, which may contain credentials.
+
+const expanded = (text: string, env: Surroundings['env']): string =>
+  text.replace(/\$\{(\w+)\}/g, (_, name: string) => {
+    const value = env[name];
+    if (!value)
+      throw usageError(`the environment variable ${name} is not set: set it in the MCP host's configuration.`);
+    return value;
+  });
+
+function headerIn(text: string): [string, string] {
+  const [, name = '', value = ''] = /^([^:]*):(.*)$/s.exec(text) ?? [];
+  try {
+    validateHeaderName(name);
+    validateHeaderValue(name, value.trim());
+  } catch {
+    throw usageError("each --header must have the form 'Name: value', on one line.");
+  }
+  return [name.toLowerCase(), value.trim()];
+}
+
+function urlIn(text: string): URL {
+  if (!/^https?:\/\//i.test(text) || !URL.canParse(text))
+    throw usageError('--url must be an address that starts with http:// or https://.');
+  return new URL(text);
+}
+
+function rulesOf({ requireApproval, rules: file }: ProxyFlags): readonly Rule[] {
+  if ((requireApproval === undefined) === (file === undefined))
+    throw usageError('the proxy needs either --require-approval TOOL or --rules FILE, and not both.');
+  if (file === undefined) return rulesForTools(requireApproval ?? []);
+  const rules = readRules(file);
+  if (rules.some(({ ticket }) => ticket?.repeat === false))
+    throw usageError(
+      `remove "repeat": false from ${cellText(file)}: the proxy always requests a new ticket for a deliberate repeat.`,
+    );
+  return rules;
+}
+
+/** Validates the proxy's command line. Throws a CliError if it is invalid. */
+export function planProxy(flags: ProxyFlags, argv: readonly string[], env: Surroundings['env']): ProxyPlan {
+  const selection = { rules: rulesOf(flags), requiredTools: flags.requireApproval ?? [] };
+  const [program = ''] = argv;
+  if ((program === '') === (flags.url === undefined))
+    throw usageError(
+      "the proxy needs either the server's command after -- or --url, as in `concordat mcp --require-approval TOOL -- COMMAND`.",
+    );
+  if (flags.name === '' || (flags.name ?? '').length > NAME_LENGTH_MAX)
+    throw usageError(`--name must have 1 to ${NAME_LENGTH_MAX} characters.`);
+  if (flags.url === undefined) {
+    if (flags.header !== undefined) throw usageError('--header requires --url.');
+    // A relative path, in the command or in a call, names another file in another directory.
+    const shown = { name: flags.name ?? basename(program), cwd: process.cwd() };
+    return { ...selection, server: { shown, identity: JSON.stringify(argv) } };
+  }
+  const headers = Object.fromEntries((flags.header ?? []).map((header) => headerIn(expanded(header, env))));
+  const http = { url: urlIn(expanded(flags.url, env)), headers };
+  return {
+    ...selection,
+    http,
+    server: { shown: { name: flags.name ?? http.url.host }, identity: JSON.stringify(http) },
+  };
+}

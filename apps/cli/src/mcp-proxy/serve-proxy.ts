@@ -1,0 +1,60 @@
+import { HttpUpstream, runProxy } from '@concordat/agent-tools';
+import { cellText, CliError, commandLine, EXIT, type ExitCode, processLifetime } from '@concordat/tooling';
+import { type Command } from 'commander';
+import { type Session } from '../session';
+import { type StateOptions } from '../state/connection';
+import { openServerConnection } from '../state/server-connection';
+import { ProxyHome } from './proxy-home';
+import { planProxy, type ProxyFlags } from './proxy-options';
+import { startServer } from './server-process';
+
+/** Runs the proxy on standard input and output, until the host disconnects or the server stops. */
+export async function serveProxy(
+  command: Command,
+  resolveSwarm: () => Promise<void>,
+  session: Session,
+): Promise<ExitCode> {
+  const flags = command.opts<ProxyFlags & StateOptions>();
+  const { timeoutMs } = flags;
+  const { http, ...plan } = planProxy(flags, command.args, session.env);
+  const log = (message: string): void =>
+    session.output.event({ event: 'proxy', message }, `concordat: ${cellText(message)}`);
+  const home = new ProxyHome(session, command.args.slice(1), log);
+  const { swarm, linkOf, sameClientOptions } = await openServerConnection(
+    command,
+    resolveSwarm,
+    session,
+    (file, genesis) => home.open(file, genesis),
+  );
+  const { upstream, status } =
+    http === undefined
+      ? await startServer(command.args, session.env)
+      : { upstream: new HttpUpstream(http.url, http.headers), status: () => 'closed' };
+  const lifetime = processLifetime(process);
+  try {
+    const endedBy = await runProxy({
+      ...plan,
+      input: process.stdin,
+      output: process.stdout,
+      signal: lifetime.signal,
+      upstream,
+      swarm,
+      log,
+      timeoutMs,
+      waitMs: flags.wait,
+      storeFolder: () => home.storeFolder,
+      ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs),
+      howToVote: (id) => [`run \`${home.voteCommand(id)}\``, linkOf(id)].filter(Boolean).join(', or open '),
+      settleCommand: (id) => commandLine('ticket', 'settle', String(id), 'OUTCOME', ...sameClientOptions()),
+    });
+    if (endedBy === 'host') return EXIT.done;
+    throw new CliError(
+      EXIT.no,
+      'SERVER_STOPPED',
+      `the MCP server has stopped (${status()}): see its messages above, and restart it from the host.`,
+    );
+  } finally {
+    lifetime.end();
+    await swarm.close();
+  }
+}

@@ -1,0 +1,58 @@
+import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
+import { stdioUpstream, type Upstream } from '@concordat/agent-tools';
+import { cliMain } from '@concordat/tooling';
+import { notStarted } from '../lock/child';
+import { startSupervisor } from '../lock/supervisor';
+import { type Surroundings } from '../output/output';
+
+/** How long the server gets to exit after its input has closed, and again after SIGTERM. */
+const GRACE_MS = 1000;
+
+export interface ServerProcess {
+  readonly upstream: Upstream;
+  /** Returns the exit code or the signal, once the server has exited. */
+  readonly status: () => string;
+}
+
+/**
+ * Starts an MCP server. A supervisor stops the server and its descendants when the proxy ends, also by `kill -9`.
+ * Rejects with a CliError if the command cannot start.
+ */
+export async function startServer(
+  [program = '', ...args]: readonly string[],
+  env: Surroundings['env'],
+): Promise<ServerProcess> {
+  const mark = `CONCORDAT_HOLD_${randomBytes(8).toString('hex')}`;
+  const supervisor = startSupervisor(cliMain);
+  supervisor.update({ mark, graceMs: GRACE_MS, killAtMs: Number.MAX_SAFE_INTEGER });
+  // A tool may show its environment to the model, so the server does not get the swarm's token or the paths of keys.
+  const inherited = Object.entries(env).filter(([name]) => !/^CONCORDAT_(?!HOLD_)/.test(name));
+  const child = spawn(program, args, {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { ...Object.fromEntries(inherited), [mark]: '1' },
+    detached: process.platform !== 'win32',
+  });
+  if (child.pid !== undefined) supervisor.update({ pid: child.pid });
+  await once(child, 'spawn').catch((thrown: unknown) => {
+    supervisor.close();
+    throw notStarted(program, thrown);
+  });
+  // A descendant could otherwise keep the output open, and hide that the server has exited.
+  const exited = once(child, 'exit').then(() => supervisor.close());
+  const close = async (): Promise<void> => {
+    child.stdin.end();
+    await Promise.race([exited, pause(GRACE_MS, undefined, { ref: false })]);
+    supervisor.close();
+    await supervisor.outcome;
+    child.kill('SIGKILL');
+    await exited;
+    child.stdout.destroy();
+  };
+  return {
+    upstream: stdioUpstream(child.stdin, child.stdout, close),
+    status: () => child.signalCode ?? `exit code ${String(child.exitCode)}`,
+  };
+}

@@ -1,0 +1,124 @@
+import { type ChildProcess } from 'node:child_process';
+import { constants, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
+import { until } from '../src/testing/until';
+import { EmptyFolder } from './empty-folder';
+
+const PACKAGES = ['@modelcontextprotocol/server-filesystem@2026.8.31', '@modelcontextprotocol/sdk@1.32.3'];
+const DEADLINE_MS = 30_000;
+
+/** The official client, connected to an installed proxy. */
+interface McpHost {
+  readonly client: Client;
+  readonly process: ChildProcess;
+  readonly errors: () => string;
+  readonly kill: () => Promise<void>;
+}
+
+/** Defines the tests of the MCP proxy, for an installation whose swarm is running. */
+export function describeMcpProxy(installation: () => EmptyFolder): void {
+  describe('as a proxy for the official filesystem server', () => {
+    const clients: Client[] = [];
+    /** The user's home directory, with the server and its files. */
+    let home: EmptyFolder;
+    let swarm: string[];
+
+    beforeAll(async () => {
+      home = await new EmptyFolder().install('--ignore-scripts', ...PACKAGES);
+      Object.assign(home.env, { PATH: installation().env['PATH'], HOME: home.path, XDG_CONFIG_HOME: '' });
+      mkdirSync(home.file('files'));
+      swarm = ['--swarm', installation().file('.concordat/local')];
+    });
+    afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
+
+    async function startHost(options = swarm, cwd = '/', SdkClient = Client): Promise<McpHost> {
+      const server = [home.file('node_modules/.bin/mcp-server-filesystem'), home.file('files')];
+      const args = ['mcp', ...options, '--require-approval', 'write_file', 'edit_file', '--', ...server];
+      const env = { PATH: home.env['PATH'] ?? '', HOME: home.path };
+      const transport = new StdioClientTransport({ command: 'concordat', args, cwd, env, stderr: 'pipe' });
+      const client = new SdkClient({ name: 'a test', version: '1' });
+      let errors = '';
+      transport.stderr?.on('data', (text: Buffer) => (errors += text.toString()));
+      clients.push(client);
+      await client.connect(transport);
+      // From now on, the client validates results against the tools' output schemas.
+      await client.listTools();
+      const { _process: child } = transport as unknown as { _process: ChildProcess };
+      // The server shares the proxy's standard error, so `close` also shows that the server has ended.
+      const kill = (): Promise<void> => new Promise((resolve) => child.once('close', () => resolve()).kill('SIGKILL'));
+      return { client, process: child, errors: () => errors, kill };
+    }
+
+    const ticket = async (...args: string[]): Promise<string> =>
+      home.run('concordat', 'ticket', ...args, ...swarm, '--json');
+    const waitingTicket = ({ errors }: McpHost): Promise<string> =>
+      until('a ticket waits', DEADLINE_MS, () => Promise.resolve(/ticket (\d+) \S+ is waiting/.exec(errors())?.[1]));
+    /** Adds one `x` to a file each time it runs. Resolves with the answer or the error as text. */
+    const append = ({ client }: McpHost, name: string): Promise<string> =>
+      client
+        .callTool({ name: 'edit_file', arguments: { path: home.file(name), edits: [{ oldText: '.', newText: 'x.' }] } })
+        .then(JSON.stringify, String);
+
+    it('writes a file after one vote, without any set-up, for a client of SDK 1.x', async () => {
+      const sdk = createRequire(home.file('host.js'))('@modelcontextprotocol/sdk/client/index.js') as {
+        Client: typeof Client;
+      };
+      const host = await startHost([], installation().path, sdk.Client);
+      const content = 'a line\n'.repeat(5000);
+      const written = host.client.callTool({ name: 'write_file', arguments: { path: home.file('files/a'), content } });
+      const id = await waitingTicket(host);
+      expect(host.errors()).toContain('created the policy mcp.write_file');
+      expect(existsSync(home.file('files/a'))).toBe(false);
+      await ticket('vote', id, 'approve');
+      expect((await written).isError).toBeUndefined();
+      expect(home.read('files/a')).toBe(content);
+    });
+
+    it('runs the tool once despite kill -9 before and after the effect', async () => {
+      // The result quotes this line, and is too long for the pipe to a host that has stopped reading.
+      const long = '-'.repeat(1_000_000);
+      writeFileSync(home.file('files/b'), `.\n${long}\n`);
+      const first = await startHost();
+      void append(first, 'files/b');
+      const id = await waitingTicket(first);
+      await first.kill();
+      await ticket('vote', id, 'approve');
+      expect(home.read('files/b').slice(0, 3)).toBe('.\n-');
+
+      const second = await startHost();
+      const output = second.process.stdout?.pause();
+      const lost = append(second, 'files/b');
+      await until('the response begins', DEADLINE_MS, () => Promise.resolve(output?.readableLength || undefined));
+      await second.kill();
+      expect(await lost).toContain('Connection closed');
+
+      const third = await startHost([...swarm, '--wait', '0', '--timeout-ms', '50000']);
+      expect((await append(third, 'files/b')).replaceAll(long, '')).toContain(`"status":"stored","ticket":${id}`);
+      expect(await append(third, 'files/b')).toContain('"status":"waiting"');
+      expect(home.read('files/b').slice(0, 3)).toBe('x.\n');
+    });
+
+    it('reports unsure after kill -9 during the effect, and leaves no server behind', async () => {
+      // The server cannot finish reading a named pipe, and so cannot exit, while the test keeps the pipe open.
+      await home.run('mkfifo', 'files/c');
+      const first = await startHost();
+      void append(first, 'files/c');
+      const id = await waitingTicket(first);
+      await ticket('vote', id, 'approve');
+      const pipe = await until('the server reads', DEADLINE_MS, () =>
+        open(home.file('files/c'), constants.O_WRONLY | constants.O_NONBLOCK),
+      );
+      await first.kill();
+      await pipe.close();
+
+      const answer = await append(await startHost(), 'files/c');
+      expect(answer).toContain(`"status":"unsure","ticket":${id}`);
+      const [, settle = 'false'] = /`(.*?)`/.exec(answer) ?? [];
+      const line = `unset CONCORDAT_URL; ${settle.replace('OUTCOME', 'no_effect')}`;
+      expect(await installation().run('sh', '-c', line)).toMatch(/no.effect/);
+    });
+  });
+}

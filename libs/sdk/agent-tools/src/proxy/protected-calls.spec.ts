@@ -1,0 +1,268 @@
+import { mkdirSync, readdirSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from '@concordat/tooling/testing';
+import { parseRules } from '../hook/rules';
+import { DONE, ProxyScene } from '../testing/proxy-scene';
+import { CallRecords, RECORDS_MAX } from './call-records';
+import { CANCELLED, fieldsOf, PROGRESS } from './json-rpc';
+import { CALLS_MAX } from './protected-calls';
+
+let scene: ProxyScene;
+beforeEach(() => void (scene = new ProxyScene()));
+afterEach(() => scene.close());
+
+const VOTED = { rule: 1 };
+const CALL = 'tools/call';
+const MODERN = { _meta: { 'io.modelcontextprotocol/protocolVersion': '2026-07-28' } };
+const approve = async () => scene.approver.vote(await scene.ticket('asked'), true);
+
+describe('a protected call', () => {
+  it('waits for its vote, with progress that increases', async () => {
+    const proxy = await scene.proxy({}, VOTED);
+    proxy.result = undefined;
+    const id = proxy.start('on', { _meta: { progressToken: 'p' } });
+    await proxy.host.received(PROGRESS);
+    expect(proxy.calls).toEqual([]);
+    await approve();
+    const call = await proxy.server.received(CALL);
+    proxy.server.send({
+      method: PROGRESS,
+      params: { ...fieldsOf(call.params['_meta']), progress: 0, message: 'tool' },
+    });
+    proxy.server.respond(call, DONE);
+    expect((await proxy.response(id)).result).toEqual(DONE);
+    const steps = proxy.host.all(PROGRESS).map(({ params }) => params);
+    expect(steps).toMatchObject(steps.map((_, progress) => ({ progressToken: 'p', progress })));
+    expect(steps.at(-1)).toMatchObject({ message: 'tool' });
+  });
+
+  it('finds its ticket again, but not through another server', async () => {
+    const proxy = await scene.proxy({ waitMs: 0 }, VOTED);
+    const other = await scene.proxy({ waitMs: 0, server: { shown: { name: 'lamp' }, identity: 'other' } }, VOTED);
+    const { ticket } = await proxy.call();
+    expect(await proxy.call()).toMatchObject({ status: 'waiting', ticket });
+    expect(JSON.stringify(await approve())).not.toContain('hunter2');
+    expect((await other.call()).status).toBe('waiting');
+    expect((await proxy.call()).result).toEqual(DONE);
+  });
+
+  it('is a new ticket after its result was delivered', async () => {
+    const proxy = await scene.proxy();
+    for (const to of ['on', 'off', 'on']) await proxy.call(to);
+    expect(proxy.calls).toEqual([{ to: 'on' }, { to: 'off' }, { to: 'on' }]);
+    const second = await scene.proxy();
+    expect((await second.call()).result).toEqual(DONE);
+    await second.stop();
+    expect(readdirSync(join(scene.folder, 'calls'))).toEqual([]);
+  });
+
+  it('returns the stored result after a cancellation that crossed the response', async () => {
+    const proxy = await scene.proxy();
+    proxy.result = '{"content":[],"structuredContent":{"id":9007199254740993}}';
+    const id = proxy.start();
+    await proxy.response(id);
+    await eventually('the release', () => readdirSync(join(scene.folder, 'calls')).length === 0 || undefined);
+    await proxy.cancel(id);
+    await proxy.stop();
+    const { text, result } = await (await scene.proxy()).call();
+    expect(text).toMatch(/stored result.*"id":9007199254740993/);
+    expect(result['isError']).toBeUndefined();
+  });
+
+  it('says that later calls have overtaken a stored result', async () => {
+    const proxy = await scene.proxy();
+    await proxy.lose('on');
+    await proxy.call('off');
+    expect((await proxy.call('on')).text).toMatch(/may have undone.*"isError":true/);
+    expect(proxy.calls).toHaveLength(2);
+    await proxy.call('on');
+    expect(proxy.calls.at(-1)).toEqual({ to: 'on' });
+  });
+
+  it('runs once for concurrent calls through two proxies', async () => {
+    const proxies = [await scene.proxy({}, VOTED), await scene.proxy({}, VOTED)];
+    const calls = [...proxies, ...proxies].map((proxy) => proxy.call());
+    await eventually(
+      'four waits',
+      () => proxies.flatMap(({ log }) => log).filter((line) => line.includes('waiting'))[3],
+    );
+    await approve();
+    expect((await Promise.all(calls)).map(({ status }) => status).sort()).toEqual([
+      'stored',
+      'stored',
+      'stored',
+      undefined,
+    ]);
+    expect(proxies.flatMap((proxy) => proxy.calls)).toHaveLength(1);
+  });
+
+  it('does not start after its cancellation', async () => {
+    const proxy = await scene.proxy({}, VOTED);
+    const id = proxy.start();
+    await scene.ticket('asked');
+    await proxy.cancel(id);
+    await approve();
+    await Promise.all([proxy.call('off'), approve()]);
+    expect(await scene.states()).toEqual(['granted', 'done']);
+  });
+
+  it('has no effect if it is cancelled while its ticket starts', async () => {
+    const proxy = await scene.proxy();
+    const { tickets } = scene.client;
+    const start = tickets.start.bind(tickets);
+    tickets.start = (...args) => proxy.cancel(id).then(() => start(...args));
+    const id = proxy.start();
+    await eventually('the end', async () => (await scene.states()).find((state) => /done|no_effect/.test(state)));
+    expect(proxy.calls).toEqual([]);
+  });
+
+  it('outlasts a cancellation, a timeout and the host', async () => {
+    const proxy = await scene.proxy();
+    proxy.result = undefined;
+    const id = proxy.start();
+    const call = await proxy.server.received(CALL);
+    await proxy.cancel(id);
+    proxy.host.toProxy.end();
+    const second = await scene.proxy({ waitMs: 0 });
+    expect((await second.call()).status).toBe('running');
+    proxy.server.respond(call, DONE);
+    expect(await proxy.ended).toBe('host');
+    expect((await second.call()).status).toBe('stored');
+    expect(proxy.server.all(CANCELLED)).toEqual([]);
+  });
+
+  it('says that its tool is running, and reports the outcome after an outage', async () => {
+    const proxy = await scene.proxy({ waitMs: 1000, timeoutMs: 1000 });
+    proxy.result = undefined;
+    await eventually('the deadline', async () => (await proxy.call()).status === 'running' || undefined);
+    jest.spyOn(scene.client.tickets, 'finish').mockRejectedValueOnce(new Error('the swarm is down'));
+    proxy.server.respond(await proxy.server.received(CALL), DONE);
+    await scene.ticket('done');
+    expect(proxy.calls).toHaveLength(1);
+  });
+
+  it('returns the reason for a rejection, and then asks again', async () => {
+    const proxy = await scene.proxy({ waitMs: 0 }, VOTED);
+    await proxy.call();
+    await scene.approver.vote(await scene.ticket('asked'), false, { reason: 'too bright' });
+    await proxy.lose();
+    expect((await proxy.call()).text).toMatch(/too bright.*"rejected"/);
+    await proxy.call();
+    expect(await scene.states()).toEqual(['refused', 'asked']);
+  });
+
+  it("records a tool's error as failed, and keeps its text private", async () => {
+    const proxy = await scene.proxy();
+    proxy.result = { content: [{ type: 'text', text: 'no bulb' }], isError: true };
+    await proxy.lose();
+    expect((await proxy.call()).text).toMatch(/no bulb.*stored result/);
+    expect(JSON.stringify(await scene.ticket('failed'))).not.toContain('bulb');
+  });
+
+  it.each(['done', 'failed', 'no_effect'] as const)(
+    'is unsure after a crash until it is settled as %s',
+    async (outcome) => {
+      const proxy = await scene.proxy();
+      proxy.result = undefined;
+      const id = proxy.start();
+      await proxy.server.received(CALL);
+      proxy.server.toProxy.end();
+      const { ticket } = await proxy.response(id);
+      expect(await proxy.ended).toBe('server');
+      const second = await scene.proxy();
+      for (let retry = 0; retry < 2; retry++) expect(await second.call()).toMatchObject({ status: 'unsure', ticket });
+      await scene.client.tickets.finish(ticket, { outcome });
+      if (outcome !== 'no_effect') expect((await second.call()).status).toBe('settled');
+      expect((await second.call()).result).toEqual(DONE);
+    },
+  );
+
+  it('waits for a busy resource', async () => {
+    const rules = parseRules({ rules: [{ tool: 'set', ticket: { kind: 'mcp.set', resource: 'hall' } }] }, 'a test');
+    const proxy = await scene.proxy({ rules }, { exclusive: true });
+    proxy.result = undefined;
+    proxy.start();
+    const first = await proxy.server.received(CALL);
+    proxy.result = DONE;
+    const second = proxy.call('off');
+    expect((await (await scene.proxy({ rules, waitMs: 0 }, { exclusive: true })).call('dim')).status).toBe('waiting');
+    proxy.server.respond(first, DONE);
+    expect((await second).result).toEqual(DONE);
+  });
+
+  it('prints the command for operators if there is no policy', async () => {
+    const proxy = await scene.proxy({}, { kinds: [] });
+    expect((await proxy.call()).text).toContain(`ticket policy set mcp.set --requester ${scene.client.tickets.id!}`);
+  });
+
+  it('continues a round only with the state that the proxy gave out', async () => {
+    const proxy = await scene.proxy();
+    proxy.result = { resultType: 'input_required', inputRequests: { sure: {} }, requestState: 'of the server' };
+    const { result } = await proxy.call('on', MODERN);
+    proxy.result = DONE;
+    expect((await proxy.call('on', { ...MODERN, requestState: 'guessed' })).result).toEqual(result);
+    const round = { ...MODERN, requestState: result['requestState'], inputResponses: { sure: true } };
+    expect((await proxy.call('on', round)).result).toEqual({ ...DONE, resultType: 'complete' });
+    expect(proxy.server.all(CALL)[1]?.params).toMatchObject({ ...round, requestState: 'of the server' });
+    expect(await scene.states()).toEqual(['done']);
+  });
+
+  it('follows a task of 2025-11-25 to its result', async () => {
+    const proxy = await scene.proxy();
+    proxy.result = { task: { taskId: 't', status: 'working' } };
+    const id = proxy.start('on', { task: {} });
+    const waiting = await proxy.server.received('tasks/result');
+    expect(await scene.states()).toEqual(['started']);
+    proxy.server.respond(waiting, DONE);
+    const { taskId } = fieldsOf((await proxy.response(id)).result['task']);
+    expect((await proxy.response(proxy.request('tasks/get', { taskId }))).result['status']).toBe('completed');
+    expect((await proxy.response(proxy.request('tasks/result', { taskId }))).result).toMatchObject(DONE);
+  });
+
+  it.each([
+    ['completed', 'done'],
+    ['cancelled', 'unsure'],
+  ])('follows a task of 2026-07-28 until it is %s', async (status, state) => {
+    const proxy = await scene.proxy();
+    proxy.result = { resultType: 'task', taskId: 't' };
+    const id = proxy.start('on', MODERN);
+    proxy.server.respond(await proxy.server.received('tasks/get'), { status: 'working', pollIntervalMs: 1 });
+    proxy.server.respond(await proxy.server.received('tasks/get', 1), { status, result: DONE });
+    expect((await proxy.response(id)).text).toContain(state);
+    expect(await scene.states()).toEqual([state]);
+  });
+
+  it('is refused above the limit of concurrent calls', async () => {
+    const use = (_: unknown, signal?: AbortSignal): Promise<never> =>
+      new Promise((__, reject) => signal?.addEventListener('abort', () => reject(new Error('ended'))));
+    const proxy = await scene.proxy({ swarm: { use } });
+    for (let count = 0; count < CALLS_MAX; count++) proxy.start();
+    expect((await proxy.call()).text).toContain(`maximum of ${CALLS_MAX}`);
+    expect(proxy.host.messages).toHaveLength(1);
+  });
+});
+
+describe('the records of undelivered calls', () => {
+  it('keep a later call when an earlier one is released or restored', async () => {
+    const records = new CallRecords(scene.folder, '');
+    const earlier = await records.open('a');
+    earlier.release();
+    const { key } = await records.open('a');
+    earlier.release();
+    earlier.keep();
+    expect((await records.open('a')).key).toBe(key);
+    expect(key).not.toBe(earlier.key);
+  });
+
+  it('are limited in age and number', async () => {
+    await (await scene.proxy()).lose();
+    const files = (): string[] => readdirSync(scene.folder, { recursive: true, encoding: 'utf8' }).sort();
+    for (const file of files()) utimesSync(join(scene.folder, file), 0, 0);
+    const records = new CallRecords(scene.folder, '');
+    (await records.open('a')).release();
+    expect(files()).toEqual(['calls', 'secret', 'store-id']);
+    for (let count = 1; count < RECORDS_MAX; count++) mkdirSync(join(scene.folder, 'calls', String(count)));
+    await records.open('a');
+    await expect(records.open('b')).rejects.toThrow(`limit of ${RECORDS_MAX}`);
+  });
+});

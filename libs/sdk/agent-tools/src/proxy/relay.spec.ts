@@ -1,0 +1,119 @@
+import { eventually } from '@concordat/tooling/testing';
+import { parseRules } from '../hook/rules';
+import { DONE, ProxyScene } from '../testing/proxy-scene';
+import { MESSAGE_BYTES_MAX } from './lines';
+import { rulesForTools } from './screening';
+
+let scene: ProxyScene;
+beforeEach(() => void (scene = new ProxyScene()));
+afterEach(() => scene.close());
+
+const callWith = (params: string): string => `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":${params}}`;
+const SET = callWith('{"name":"set"}');
+const GET = { name: 'get' };
+
+describe('the relay of the MCP proxy', () => {
+  it('passes other messages unchanged in both directions, without the swarm', async () => {
+    const proxy = await scene.proxy({ swarm: { use: () => Promise.reject(new Error('no swarm')) } });
+    expect(await proxy.call()).toMatchObject({ status: 'error', result: { isError: true } });
+    expect(proxy.calls).toEqual([]);
+    proxy.result = undefined;
+    const lines = [
+      '{"id":9007199254740993, "method":"future/method","params":{"n":1e400,"ü":"\\u00fc"}}',
+      callWith('{"name":"get","arguments":{"n":12345678901234567890,"N":1.0}}'),
+      '{"method":"notifications/cancelled","params":{"requestId":1}}',
+      '{"method":"notifications/progress","params":{"progressToken":1,"progress":1}}',
+      '[{"id":2,"method":"ping"}, {"id":3,"method":"resources/list"}]',
+      '{"id":"a","result":{"roots":[]}}',
+    ];
+    for (const [from, to] of [
+      [proxy.host, proxy.server],
+      [proxy.server, proxy.host],
+    ] as const) {
+      for (const line of lines) from.send(line);
+      await eventually('the last line', () => to.lines.find((line) => line === lines.at(-1)));
+      expect(to.lines.slice(-lines.length)).toEqual(lines);
+    }
+  });
+
+  it.each([
+    ['a batch', `[${SET}]`],
+    ['a nested batch', `[[${SET}]]`],
+    ['a notification', SET.replace('"id":1,', '')],
+    ['a null id', SET.replace('"id":1', '"id":null')],
+    ['two messages in a line', `{}${SET}`],
+    ['a duplicate method', SET.replace(/}$/, ',"method":"ping"}')],
+    ['a field in another case', SET.replace('"method"', '"Method"')],
+    ['a field that folds to params', callWith('{"name":"get"},"paramſ":{"name":"set"}')],
+    ['a method in another case', SET.replace('tools/call', 'Tools/Call')],
+    ['a method in a list', SET.replace('"tools/call"', '["tools/call"]')],
+    ['a duplicate name', callWith('{"n\\u0061me":"set","name":"get"}')],
+    ['a name in another case', callWith('{"name":"SET"}')],
+    ['a name in a list', callWith('{"name":["set"]}')],
+    ['positional parameters', callWith('["set",{}]')],
+    ['a duplicate argument', callWith('{"name":"set","arguments":{"a":{"set":1,"set":2}}}')],
+    ['arguments that differ in case', callWith('{"name":"set","arguments":{"to":1,"To":2}}')],
+    ['a rounded number', callWith('{"name":"set","arguments":{"n":1.00000000000000000001}}')],
+    ['a large number', callWith('{"name":"set","arguments":{"n":9007199254740993}}')],
+  ])('refuses %s', async (_, line) => {
+    const proxy = await scene.proxy();
+    proxy.host.send(line);
+    await proxy.call('last');
+    expect(proxy.server.lines.filter((each) => /set/i.test(each))).toHaveLength(1);
+    expect([...proxy.host.lines, ...proxy.log].join()).toMatch(/"error"|"denied"|dropped/);
+    expect(await scene.states()).toEqual(['done']);
+  });
+
+  it('does not let a carriage return split a message', async () => {
+    const proxy = await scene.proxy();
+    proxy.host.send(`{"method":"note","params":\r${SET}\r}`);
+    await proxy.sync();
+    expect(proxy.calls).toEqual([]);
+  });
+
+  it('ends a waiting call whose id is used again', async () => {
+    const proxy = await scene.proxy({}, { rule: 1 });
+    const id = proxy.start();
+    await scene.ticket('asked');
+    proxy.host.send({ id, method: 'ping' });
+    expect((await proxy.response(id)).text).toContain('the same id');
+    expect(proxy.server.all('ping')).toEqual([]);
+  });
+
+  it('refuses all calls if a protected name is misspelt', async () => {
+    const proxy = await scene.proxy({ rules: rulesForTools(['sett']), requiredTools: ['sett'] });
+    expect((await proxy.call()).text).toMatch(/names sett, but.*get, set/);
+    expect(proxy.log.join()).toContain('names sett');
+    expect(proxy.calls).toEqual([]);
+  });
+
+  it('applies a rules file, and sends only the approved arguments', async () => {
+    const rules = [
+      { tool: 'set', input: { to: 'on' }, ticket: { kind: 'mcp.set', ignore: ['note'], cost: 5, resource: 'hall' } },
+      { tool: 'sett', deny: 'not here' },
+      { tool: 'set', pass: true },
+    ];
+    const proxy = await scene.proxy({ rules: parseRules({ rules }, 'a test'), requiredTools: [] });
+    await proxy.call('', { arguments: { to: 'on', note: 'unseen' }, requestState: 'unseen', inputResponses: 'unseen' });
+    expect((await proxy.call('off')).result).toEqual(DONE);
+    expect((await proxy.call('', { arguments: { To: 'on' } })).text).toContain('wrong case');
+    expect((await proxy.call('', { name: 'sett' })).text).toContain('not here');
+    expect((await proxy.call('', GET)).text).toContain('no rule');
+    expect(proxy.calls).toEqual([{ to: 'on' }, { to: 'off' }]);
+    expect(proxy.server.lines.join()).not.toContain('unseen');
+    expect(await scene.ticket('done')).toMatchObject({ cost: 5, resource: 'hall' });
+    expect(proxy.log.join()).toContain('rule 2 matches none');
+  });
+
+  it('names the unprotected tools that may write', async () => {
+    const proxy = await scene.proxy();
+    await proxy.call('', GET);
+    expect(proxy.log).toEqual([expect.stringMatching(/need no approval.*: get$/)]);
+  });
+
+  it('stops at a message above the limit', async () => {
+    const proxy = await scene.proxy();
+    proxy.host.toProxy.write(Buffer.alloc(MESSAGE_BYTES_MAX + 1));
+    expect(String(await proxy.ended)).toContain(`more than ${MESSAGE_BYTES_MAX} bytes`);
+  });
+});

@@ -1,0 +1,79 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { messageOf, shortened } from '@concordat/tooling';
+import { type Rule } from '../hook/rules';
+import { fieldsOf, itemsOf, type Message, paramsLike, resultOf } from './json-rpc';
+import { type OwnRequests } from './upstream';
+
+const PAGES_MAX = 1000;
+const LIST_MS = 30_000;
+const LIST_LENGTH_MAX = 1000;
+
+export interface ToolCheckOptions {
+  readonly rules: readonly Rule[];
+  /** The tools that the user has named. No call passes until the server lists them all. */
+  readonly requiredTools: readonly string[];
+  readonly log: (message: string) => void;
+}
+
+/**
+ * Compares the rules with the server's tools. A misspelt name would leave the real tool unprotected, and most hosts
+ * hide standard error, so a warning is not enough.
+ */
+export class ToolCheck {
+  hasPassed = false;
+  private running: Promise<string | undefined> | undefined;
+
+  constructor(
+    private readonly own: OwnRequests,
+    private readonly options: ToolCheckOptions,
+  ) {}
+
+  /** Resolves with the reason to refuse all tool calls, if there is one. `origin` provides the protocol version. */
+  run(origin: Message): Promise<string | undefined> {
+    const late = (): Promise<never> =>
+      pause(LIST_MS, undefined, { ref: false }).then(() => Promise.reject(new Error(`no response in ${LIST_MS} ms`)));
+    return (this.running ??= Promise.race([this.list(origin), late()])
+      .then(
+        (tools) => this.compare(tools),
+        (thrown: unknown) => `the server's tools cannot be listed to check the protected names: ${messageOf(thrown)}.`,
+      )
+      .then((problem) => {
+        if (problem !== undefined) this.options.log(problem);
+        this.running = undefined;
+        this.hasPassed = problem === undefined || this.options.requiredTools.length === 0;
+        return this.hasPassed ? undefined : problem;
+      }));
+  }
+
+  /** Resolves with the name of each tool, and whether the tool declares itself read-only. */
+  private async list(origin: Message): Promise<ReadonlyMap<string, boolean>> {
+    const tools = new Map<string, boolean>();
+    for (let page = 0, cursor: unknown; page === 0 || (Boolean(cursor) && page < PAGES_MAX); page++) {
+      const reply = await this.own.request('tools/list', paramsLike(origin, { cursor }));
+      if (reply.field === 'error') throw new Error(shortened(reply.text, LIST_LENGTH_MAX));
+      const result = resultOf(reply);
+      for (const { name, annotations } of itemsOf(result['tools']).map(fieldsOf))
+        tools.set(String(name), fieldsOf(annotations)['readOnlyHint'] === true);
+      cursor = result['nextCursor'];
+    }
+    return tools;
+  }
+
+  private compare(tools: ReadonlyMap<string, boolean>): string | undefined {
+    const { rules, requiredTools, log } = this.options;
+    const names = [...tools.keys()];
+    const listed = (some: readonly string[]): string => shortened(some.join(', '), LIST_LENGTH_MAX);
+    const missing = requiredTools.filter((name) => !tools.has(name));
+    if (missing.length > 0)
+      return (
+        `--require-approval names ${listed(missing)}, but the server has no such tool. All tool calls are refused ` +
+        `until the user corrects the host's configuration. The server's tools are: ${listed(names)}.`
+      );
+    for (const [index, { pass, tool }] of rules.entries())
+      if (pass === undefined && !names.some((name) => tool.test(name)))
+        log(`warning: rule ${index + 1} matches none of the server's tools, which are: ${listed(names)}`);
+    const open = names.filter((name) => !tools.get(name) && rules.find(({ tool }) => tool.test(name))?.pass);
+    if (open.length > 0) log(`warning: these tools need no approval, and are not marked as read-only: ${listed(open)}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,96 @@
+import { patch, test } from './build.mjs';
+
+/** Mutants of the guarantees of the MCP proxy. */
+export const MCP_PROXY = [
+  {
+    name: 'mcp-proxy-batch',
+    section: '15',
+    rule: 'A batch cannot carry a protected call.',
+    patches: [patch('agent-tools/proxy/relay', "this.check(message, problem).action !== 'pass'", 'false')],
+    killers: [test('agent-tools/proxy/relay', 'refuses a batch')],
+  },
+  {
+    name: 'mcp-proxy-ambiguous-field',
+    section: '15',
+    rule: 'A message that a server could read differently is refused.',
+    patches: [patch('agent-tools/proxy/screening', 'return isFound;', 'return false;')],
+    killers: [test('agent-tools/proxy/relay', 'refuses a duplicate name')],
+  },
+  {
+    name: 'mcp-proxy-carriage-return',
+    section: '15',
+    rule: 'One message reaches the server as one line.',
+    patches: [patch('agent-tools/proxy/lines', '/[\\r\\n]/g', '/\\n/g')],
+    killers: [test('agent-tools/proxy/relay', 'does not let a carriage return split a message')],
+  },
+  {
+    name: 'mcp-proxy-rounded-number',
+    section: '15',
+    rule: 'A call whose numbers would change is refused.',
+    patches: [patch('agent-tools/proxy/screening', ' || !isExactJson(inputText)', '')],
+    killers: [test('agent-tools/proxy/relay', 'refuses a rounded number')],
+  },
+  {
+    name: 'mcp-proxy-unapproved-arguments',
+    section: '15',
+    rule: 'The server receives only the approved arguments.',
+    patches: [patch('agent-tools/proxy/tool-run', 'arguments: input', "arguments: request.params['arguments']")],
+    killers: [test('agent-tools/proxy/relay', 'applies a rules file, and sends only the approved arguments')],
+  },
+  {
+    name: 'mcp-proxy-misspelt-tool',
+    section: '15',
+    rule: 'A misspelt name does not leave a tool unprotected.',
+    patches: [patch('agent-tools/proxy/tool-check', 'missing.length > 0', 'false')],
+    killers: [test('agent-tools/proxy/relay', 'refuses all calls if a protected name is misspelt')],
+  },
+  {
+    name: 'mcp-proxy-other-server',
+    section: '15',
+    rule: 'An approval is valid for one server.',
+    patches: [patch('agent-tools/proxy/call-records', '.update(serverIdentity)', '')],
+    killers: [test('agent-tools/proxy/protected-calls', 'finds its ticket again, but not through another server')],
+  },
+  {
+    name: 'mcp-proxy-repeat-is-retry',
+    section: '15',
+    rule: 'A call after a delivered result gets a new ticket.',
+    patches: [patch('agent-tools/proxy/host', 'delivery.record.release()', 'delivery.record.keep()')],
+    killers: [test('agent-tools/proxy/protected-calls', 'is a new ticket after its result was delivered')],
+  },
+  {
+    name: 'mcp-proxy-crossed-cancellation',
+    section: '15',
+    rule: 'A cancelled response is not delivered.',
+    patches: [patch('agent-tools/proxy/host', 'this.update(() => delivery.record.keep());', '')],
+    killers: [
+      test(
+        'agent-tools/proxy/protected-calls',
+        'returns the stored result after a cancellation that crossed the response',
+      ),
+    ],
+  },
+  {
+    name: 'mcp-proxy-cancelled-call-runs',
+    section: '15',
+    rule: 'A cancelled call does not reach the tool.',
+    patches: [patch('agent-tools/proxy/protected-calls', 'if (call.signal.aborted) throw', 'if (false) throw')],
+    killers: [test('agent-tools/proxy/protected-calls', 'has no effect if it is cancelled while its ticket starts')],
+  },
+  {
+    name: 'mcp-proxy-guessed-round',
+    section: '15',
+    rule: 'Only the answer to the open question continues a run.',
+    patches: [patch('agent-tools/proxy/tool-run', '=== this.question.state', '!== undefined')],
+    killers: [
+      test('agent-tools/proxy/protected-calls', 'continues a round only with the state that the proxy gave out'),
+    ],
+  },
+  {
+    name: 'mcp-proxy-timeout-without-effect',
+    section: '15',
+    rule: 'A call that the server may have processed is unsure.',
+    patches: [patch('agent-tools/proxy/http-exchange', '!REFUSALS.includes(statusCode)', 'false')],
+    killers: [test('agent-tools/proxy/http-upstream', 'records a gateway timeout as unsure')],
+  },
+];
