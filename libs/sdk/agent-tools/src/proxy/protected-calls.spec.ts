@@ -22,7 +22,7 @@ describe('a protected call', () => {
     proxy.result = undefined;
     const id = proxy.start('on', { _meta: { progressToken: 'p' } });
     await proxy.host.received(PROGRESS);
-    expect(proxy.calls).toEqual([]);
+    expect(proxy.calls).toHaveLength(0);
     await approve();
     const call = await proxy.server.received(CALL);
     proxy.server.send({
@@ -113,7 +113,7 @@ describe('a protected call', () => {
     tickets.start = (...args) => proxy.cancel(id).then(() => start(...args));
     const id = proxy.start();
     await eventually('the end', async () => (await scene.states()).find((state) => /done|no_effect/.test(state)));
-    expect(proxy.calls).toEqual([]);
+    expect(proxy.calls).toHaveLength(0);
   });
 
   it('outlasts a cancellation, a timeout and the host', async () => {

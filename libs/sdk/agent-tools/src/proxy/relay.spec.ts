@@ -16,7 +16,7 @@ describe('the relay of the MCP proxy', () => {
   it('passes other messages unchanged in both directions, without the swarm', async () => {
     const proxy = await scene.proxy({ swarm: { use: () => Promise.reject(new Error('no swarm')) } });
     expect(await proxy.call()).toMatchObject({ status: 'error', result: { isError: true } });
-    expect(proxy.calls).toEqual([]);
+    expect(proxy.calls).toHaveLength(0);
     proxy.result = undefined;
     const lines = [
       '{"id":9007199254740993, "method":"future/method","params":{"n":1e400,"ü":"\\u00fc"}}',
@@ -68,7 +68,7 @@ describe('the relay of the MCP proxy', () => {
     const proxy = await scene.proxy();
     proxy.host.send(`{"method":"note","params":\r${SET}\r}`);
     await proxy.sync();
-    expect(proxy.calls).toEqual([]);
+    expect(proxy.calls).toHaveLength(0);
   });
 
   it('ends a waiting call whose id is used again', async () => {
@@ -84,7 +84,7 @@ describe('the relay of the MCP proxy', () => {
     const proxy = await scene.proxy({ rules: rulesForTools(['sett']), requiredTools: ['sett'] });
     expect((await proxy.call()).text).toMatch(/names sett, but.*get, set/);
     expect(proxy.log.join()).toContain('names sett');
-    expect(proxy.calls).toEqual([]);
+    expect(proxy.calls).toHaveLength(0);
   });
 
   it('applies a rules file, and sends only the approved arguments', async () => {
