@@ -44,6 +44,8 @@ const REFUSED: Readonly<Record<string, string>> = {
   acquire_lock: 'LEASE_ENDED',
   release_lock: 'LEASE_ENDED',
   ask_ticket: 'NO_POLICY',
+  upload_arguments: 'NO_POLICY',
+  get_arguments: 'UNKNOWN_TICKET',
   revoke_ticket: 'UNKNOWN_TICKET',
   get_ticket: 'UNKNOWN_TICKET',
   get_receipt: 'UNKNOWN_TICKET',
