@@ -196,9 +196,36 @@ const forApp = (app) =>
 
 const NODE_CLIENT = forNode({ index: 'libs/sdk/client/src/index.ts' }, 'libs/sdk/client/tsconfig.json', 'dist/client');
 
+/** The client's subpaths for agent frameworks, each with the packages of its framework. */
+export const ADAPTERS = {
+  langchain: ['@langchain/core', '@langchain/langgraph'],
+  'ai-sdk': ['ai'],
+  'openai-agents': ['@openai/agents-core'],
+};
+
+/**
+ * Returns the configuration for an adapter in one module format. Each format has its own bundle, so that the adapter
+ * loads the same copy of the framework as the program does. Both use the client's single bundle.
+ */
+function forAdapter(name, format, extension) {
+  const client = { id: `./index.${extension}`, external: true };
+  return defineConfig({
+    ...NODE_CLIENT,
+    input: { [name]: `libs/sdk/client/src/frameworks/${name}.ts` },
+    external: [...external, ...ADAPTERS[name].map((peer) => new RegExp(`^${peer}(/|$)`))],
+    plugins: [{ name: 'shared-client', resolveId: (source) => (source === '../index' ? client : null) }],
+    output: { ...NODE_CLIENT.output, format, entryFileNames: `[name].${extension}`, dynamicImportInCjs: false },
+  });
+}
+
+const ADAPTER_BUNDLES = Object.keys(ADAPTERS).flatMap((name) => [
+  forAdapter(name, 'esm', 'mjs'),
+  forAdapter(name, 'cjs', 'cjs'),
+]);
+
 /** The bundles of each project, by the project's name. */
 export const PROJECTS = {
   ...Object.fromEntries(Object.keys(BUNDLES).map((app) => [basename(app), forApp(app)])),
   dashboard: [PAGE],
-  client: [VERIFIER, CLIENT, NODE_CLIENT],
+  client: [VERIFIER, CLIENT, NODE_CLIENT, ...ADAPTER_BUNDLES],
 };

@@ -325,6 +325,26 @@ export function ensurePythonTools() {
   );
 }
 
+/**
+ * Returns a Python that has LangGraph. Prefers conda-forge's build of the tested versions, and falls back to the PATH.
+ * Throws a SetupError if none is available.
+ *
+ * @returns {string}
+ */
+export function ensureLangGraphPython() {
+  const folder = ensureFromConda('python-langgraph', [
+    'python=3.12',
+    'langgraph=1.1.3',
+    'langgraph-checkpoint=4.0.1',
+    'langgraph-prebuilt=1.0.8',
+    'langchain-core=1.2.20',
+    'pydantic=2.14.1',
+  ]);
+  if (folder) return join(folder, 'bin', 'python');
+  if (spawnSync('python3', ['-c', 'import langgraph.prebuilt']).status === 0) return 'python3';
+  throw new SetupError('No Python with LangGraph was found: install micromamba, or run `pip install langgraph`.');
+}
+
 const CHROMIUM_NAMES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 
 /**

@@ -4,7 +4,8 @@ The tests run it against a real swarm, with mocks of both frameworks. It has als
 never with CrewAI itself.
 
 `agent` is a concordat_client.Swarm. `execute(ticket_id, payment)` calls the executor, which holds the credential and
-runs the payment under `with_ticket`. In production, the executor and the agent are separate processes.
+runs the payment under `with_ticket`. In production, the executor and the agent are separate processes. If one
+process may be both, use `concordat_client.langgraph` instead.
 """
 
 from concordat_client import StateError
@@ -12,15 +13,15 @@ from concordat_client import StateError
 
 def pay_with_ticket(agent, execute, wait=25):
     def pay(invoice: int, amount: int) -> str:
-        """Pays an invoice once it is approved. Calling it again is safe."""
+        """Pays an invoice once it is approved. The amount is in cents. Calling it again is safe."""
         payment = {"invoice": invoice, "amount": amount}
         try:
             # The ticket key depends only on the invoice, so a model that repeats the call gets the same ticket.
-            asked = agent.tickets.request("pay", f"invoice-{invoice}", payment, cost_max=amount)
-            if agent.tickets.wait(asked, wait=wait)["state"] == "asked":
-                return f"Ticket {asked['id']} waits for votes. Call again later."
-            return f"Paid: {execute(asked['id'], payment)}"
+            ticket = agent.tickets.await_approval("pay", f"invoice-{invoice}", payment, cost_max=amount, wait=wait)
+            return f"Paid: {execute(ticket['id'], payment)}"
         except StateError as error:
+            if error.code == "STILL_WAITING":
+                return f"Ticket {error.ticket['id']} waits for votes. Call again later."
             return str(error)
 
     return pay

@@ -1,12 +1,19 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLIENT_NATIVE } from '../../rolldown.config.mjs';
+import { ADAPTERS, CLIENT_NATIVE } from '../../rolldown.config.mjs';
 import { ROOT } from '../ensure.mjs';
 import { declarationsOf } from './declarations.mjs';
 import { MANIFEST, readText, VERSION } from './manifest.mjs';
 import { LICENSES, SBOM } from './third-party.mjs';
 
 const BROWSER = { types: './browser.d.mts', default: './browser.mjs' };
+const SUBPATHS = Object.keys(ADAPTERS);
+const PEERS = Object.values(ADAPTERS).flat();
+
+const nodeExports = (name) => ({
+  import: { types: `./${name}.d.mts`, default: `./${name}.mjs` },
+  default: { types: `./${name}.d.cts`, default: `./${name}.cjs` },
+});
 
 const CLIENT_MANIFEST = {
   name: '@concordat/client',
@@ -20,14 +27,15 @@ const CLIENT_MANIFEST = {
   main: './index.cjs',
   types: './index.d.cts',
   exports: {
-    '.': {
-      browser: BROWSER,
-      import: { types: './index.d.mts', default: './index.mjs' },
-      default: { types: './index.d.cts', default: './index.cjs' },
-    },
+    '.': { browser: BROWSER, ...nodeExports('index') },
+    ...Object.fromEntries(SUBPATHS.map((name) => [`./${name}`, nodeExports(name)])),
     './browser': BROWSER,
     './package.json': './package.json',
   },
+  // npm enforces the range of an optional peer too. A narrower range would block the installation for programs that use
+  // another version of a framework without the adapter.
+  peerDependencies: Object.fromEntries(PEERS.map((name) => [name, '*'])),
+  peerDependenciesMeta: Object.fromEntries(PEERS.map((name) => [name, { optional: true }])),
   optionalDependencies: Object.fromEntries(CLIENT_NATIVE.map((name) => [name, MANIFEST.dependencies[name]])),
 };
 
@@ -36,20 +44,27 @@ const CLIENT_MANIFEST = {
  */
 const built = (name) => readText(`dist/client/${name}`).replace(/^\/\/# sourceMappingURL=.*$/gm, '');
 
+const nodeFiles = (name, declarations) => ({
+  [`${name}.cjs`]: built(`${name}.cjs`),
+  [`${name}.mjs`]: built(`${name}.mjs`),
+  [`${name}.d.cts`]: declarations,
+  [`${name}.d.mts`]: `export * from './${name}.cjs';\n`,
+});
+
 /** Writes the package `@concordat/client` from the last build into an empty directory. */
 export async function stageClient(folder) {
-  const [node, browser] = await declarationsOf([
-    'libs/sdk/client/src/index.ts',
-    'libs/sdk/client/src/browser-client.ts',
-  ]);
+  const [node, browser, ...adapters] = await declarationsOf(
+    ['libs/sdk/client/src/index.ts', 'libs/sdk/client/src/browser-client.ts'],
+    SUBPATHS.map((name) => `libs/sdk/client/src/frameworks/${name}.ts`),
+  );
   const files = {
     'package.json': `${JSON.stringify(CLIENT_MANIFEST, null, 2)}\n`,
-    ...Object.fromEntries(['index.cjs', 'index.mjs', SBOM, LICENSES].map((name) => [name, built(name)])),
-    'index.d.cts': node,
-    'index.d.mts': "export * from './index.cjs';\n",
+    ...Object.fromEntries([SBOM, LICENSES].map((name) => [name, built(name)])),
+    ...nodeFiles('index', node),
     'browser.mjs': built('concordat-client.mjs'),
     'browser.d.mts': browser,
   };
+  for (const [at, name] of SUBPATHS.entries()) Object.assign(files, nodeFiles(name, adapters[at]));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   copyFileSync(join(ROOT, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(ROOT, 'libs/sdk/client/README.md'), join(folder, 'README.md'));

@@ -48,12 +48,17 @@ function statementOf(declaration) {
   return statement.parent && ts.isSourceFile(statement.parent) ? statement : undefined;
 }
 
-/** Copies all declarations that an entry's exports need into one scope. Throws if they depend on another package. */
-function flatten(program, entry) {
+/**
+ * Copies all declarations that an entry's exports need into one scope. Throws if they depend on another package. The
+ * exports of `main` are imported instead, because a copy of a class with private fields would be another type.
+ */
+function flatten(program, entry, main) {
   const checker = program.getTypeChecker();
   const resolved = (symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol);
   /** @type {Map<ts.Symbol, string>} The output name of each symbol. The map grows while it is iterated. */
   const names = new Map();
+  const exportsOf = (file) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)));
+  const imported = new Map((main ? exportsOf(main) : []).map((symbol) => [resolved(symbol), symbol.name]));
 
   function nameOf(symbol) {
     if (!names.has(symbol)) {
@@ -93,15 +98,17 @@ function flatten(program, entry) {
     return copied + text.slice(position, node.end);
   }
 
-  const exported = checker
-    .getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry)))
-    .map((symbol) => {
-      const name = nameOf(resolved(symbol));
-      const kind = symbol.declarations.some(ts.isTypeOnlyExportDeclaration) ? 'type ' : '';
-      return `${kind}${name === symbol.name ? name : `${name} as ${symbol.name}`}`;
-    });
+  const exported = exportsOf(entry).map((symbol) => {
+    const name = nameOf(resolved(symbol));
+    const kind = symbol.declarations.some(ts.isTypeOnlyExportDeclaration) ? 'type ' : '';
+    return `${kind}${name === symbol.name ? name : `${name} as ${symbol.name}`}`;
+  });
   const statements = [];
-  for (const { declarations } of names.keys()) statements.push(...declarations.map(statementOf).map(copy));
+  for (const [symbol, name] of names) {
+    if (imported.has(symbol))
+      statements.unshift(`import type { ${imported.get(symbol)} as ${name} } from './index.cjs';`);
+    else statements.push(...symbol.declarations.map(statementOf).map(copy));
+  }
   return `${statements.join('\n')}\n\nexport { ${exported.join(', ')} };\n`;
 }
 
@@ -109,10 +116,11 @@ function flatten(program, entry) {
  * Returns the text of a declaration file for each entry.
  *
  * @param {readonly string[]} paths the entry files, relative to the repository root
+ * @param {readonly string[]} [subpaths] further entries, which import the types that the first of `paths` exports
  * @returns {Promise<string[]>}
  */
-export function declarationsOf(paths) {
-  const entries = paths.map(absolute);
+export function declarationsOf(paths, subpaths = []) {
+  const entries = [...paths, ...subpaths].map(absolute);
   const sources = programOf([...entries, CALLS.probe], ['node'], (file) => (file === CALLS.probe ? PROBE : undefined));
   const declared = programOf(entries, [], (file) => {
     if (file === CALLS.api) return callTypes(sources, CALLS);
@@ -120,5 +128,6 @@ export function declarationsOf(paths) {
     return isOurs(file) && file.endsWith('.ts') ? emitted(sources, file) : undefined;
   });
   const style = { parser: 'typescript', printWidth: 120, singleQuote: true };
-  return Promise.all(entries.map((entry) => format(flatten(declared, entry), style)));
+  const texts = entries.map((entry, at) => flatten(declared, entry, at < paths.length ? undefined : entries[0]));
+  return Promise.all(texts.map((text) => format(text, style)));
 }

@@ -44,10 +44,9 @@ const EXPECTED = {
     ...NOTICES,
     'browser.d.mts',
     'browser.mjs',
-    'index.cjs',
-    'index.d.cts',
-    'index.d.mts',
-    'index.mjs',
+    ...['index', 'ai-sdk', 'langchain', 'openai-agents'].flatMap((name) =>
+      ['cjs', 'd.cts', 'd.mts', 'mjs'].map((extension) => `${name}.${extension}`),
+    ),
   ]),
   wheel: [
     ...PYTHON,

@@ -4,14 +4,21 @@ import { tool } from '@langchain/core/tools';
 /**
  * Returns a tool for LangChain and LangGraph that acts only with a ticket. `ask(input)` returns the ticket's `kind`,
  * `key` and `costMax`. `execute(id, input)` calls the executor's `withTicket` function.
+ *
+ * Use this file if the executor is a separate process. Otherwise, import `@concordat/client/langchain`.
  */
 export function ticketed(swarm, { name, description, schema, ask }, execute) {
   async function run(input, { signal }) {
-    const asked = await swarm.tickets.request({ ...ask(input), arguments: input }, { signal });
-    const { id, state, reason } = await swarm.tickets.wait(asked, { waitMs: 25_000, signal });
-    if (state === 'asked') return `Ticket ${id} waits for votes. Repeat this call to keep waiting.`;
-    if (!['granted', 'started', 'done'].includes(state)) return `Ticket ${id} is ${state}: ${reason}`;
-    const { result = null, warning } = await execute(id, input);
+    let ticket;
+    try {
+      ticket = await swarm.tickets.awaitApproval({ ...ask(input), arguments: input }, { waitMs: 25_000, signal });
+    } catch (error) {
+      if (error.code === 'STILL_WAITING')
+        return `Ticket ${error.ticket.id} waits for votes. Repeat this call to keep waiting.`;
+      if (error.code === 'REJECTED') return `Ticket ${error.ticket.id} is ${error.ticket.state}: ${error.message}`;
+      throw error;
+    }
+    const { result = null, warning } = await execute(ticket.id, input);
     // Do not throw if the result is not JSON. The action has already happened, and an error would make the model assume
     // that it failed.
     return warning ? `Done: ${inspect(result, { depth: 8 })} (${warning})` : JSON.stringify(result);

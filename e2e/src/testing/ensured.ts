@@ -22,6 +22,9 @@ export const ensuredPython = (): Python => ensured('ensurePython') as Python;
 /** Returns the command of a Python with mypy and ruff. Throws if none can be found or installed. */
 export const ensuredPythonTools = (): string => ensured('ensurePythonTools') as string;
 
+/** Returns the command of a Python with LangGraph. Throws if none can be found or installed. */
+export const ensuredLangGraphPython = (): string => ensured('ensureLangGraphPython') as string;
+
 /** Finds or installs systemd-analyze. Throws if that fails. */
 export const ensuredSystemdAnalyze = (): string => ensured('ensureSystemdAnalyze') as string;
 

@@ -1,4 +1,5 @@
 import { AGENT_HOSTS } from './agent-hosts.mjs';
+import { FRAMEWORKS } from './frameworks.mjs';
 import { AGGREGATES } from './aggregates.mjs';
 import { AGREEMENT } from './agreement.mjs';
 import { AUDIT_LOG } from './audit-log.mjs';
@@ -101,6 +102,7 @@ export const MUTANTS = [
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
   ...AGENT_HOSTS,
+  ...FRAMEWORKS,
   ...STATE_COMMANDS,
   ...CONTEXTS,
   ...PROCESSES,

@@ -1,6 +1,8 @@
-// Usage: `node adapter-agents.mjs FRAMEWORK SETTINGS`, in a copy of docs/examples/adapters with its dependencies
+// Usage: `node adapter-agents.mjs FRAMEWORK INPUTS`, in a copy of docs/examples/adapters with its dependencies
 // installed. Runs an agent of that framework with a scripted model that pays invoices. Prints the payments and the tool
 // results that the model received.
+import { readFileSync } from 'node:fs';
+import { connect, fileStore, guarded } from '@concordat/client';
 import { z } from 'zod';
 
 /**
@@ -57,12 +59,11 @@ const AGENTS = {
   },
 };
 
-const [kind, settings] = process.argv.slice(2);
-const { client, reach, executorKey, inputs } = JSON.parse(settings);
-const { connect, fileStore, guarded } = await import(client);
+const [kind, inputs] = process.argv.slice(2);
+const reach = JSON.parse(readFileSync('swarm.json', 'utf8'));
 const { ticketed } = await import(`./${kind}.mjs`);
 
-const [agent, executor] = [await connect(reach), await connect({ ...reach, privateKey: Uint8Array.from(executorKey) })];
+const [agent, executor] = [await connect(reach), await connect({ ...reach, keyFile: 'agent.json' })];
 const paid = [];
 const store = await fileStore(`store-${kind}`);
 const execute = guarded(
@@ -76,6 +77,6 @@ const described = {
   schema: z.object({ invoice: z.number(), amount: z.number() }),
   ask: ({ invoice, amount }) => ({ kind, key: `invoice-${invoice}`, costMax: amount }),
 };
-const reported = await AGENTS[kind](ticketed(agent, described, execute), inputs);
+const reported = await AGENTS[kind](ticketed(agent, described, execute), JSON.parse(inputs));
 await Promise.all([agent.close(), executor.close()]);
 console.log(JSON.stringify({ paid, told: reported }));

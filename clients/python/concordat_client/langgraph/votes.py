@@ -1,0 +1,70 @@
+"""Waits for the votes on the calls for which a graph has paused."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+from .. import StateError
+from .gate import ToolCall, ToolGate
+from .tool import ProtectedTool
+
+
+def _waiting_calls(paused: Any, tools: Iterable[object]) -> list[tuple[ToolGate, ToolCall]]:
+    gates = {tool.name: tool.gate for tool in tools if isinstance(tool, ProtectedTool)}
+    interrupts = paused.get("__interrupt__", ()) if isinstance(paused, Mapping) else getattr(paused, "interrupts", ())
+    calls = [call for each in interrupts if isinstance(each.value, dict) for call in each.value.get("concordat", ())]
+    for name in (call["tool"] for call in calls):
+        if name not in gates:
+            raise TypeError(f"tools: has no protected tool named {name}; pass the tools that require_approval returned")
+    return [(gates[call["tool"]], ToolCall(call["id"], call["input"])) for call in calls]
+
+
+def _remaining(wait: float | None) -> Iterator[float | None]:
+    """Yields `wait`, and then each time the part of it that is left."""
+    start = time.monotonic()
+    yield wait
+    while True:
+        yield None if wait is None else max(0, wait - (time.monotonic() - start))
+
+
+@contextlib.contextmanager
+def _ignoring_refusal() -> Iterator[None]:
+    """Suppresses the refusal of a call, which the resumed tool reports to the model."""
+    try:
+        yield
+    except StateError as error:
+        if error.code in ("STILL_WAITING", "UNKNOWN_OUTCOME"):
+            raise
+
+
+def wait_for_votes(paused: Any, tools: Iterable[object], *, wait: float | None = None) -> bool:
+    """Waits until the approvers have decided every call for which a graph has paused.
+
+    Args:
+        paused: The result of `graph.invoke` or, for example in a new process, of `graph.get_state`.
+        tools: The graph's tools.
+        wait: The time limit in seconds. 0 only checks. Default: the tool's `wait`, or no limit.
+
+    Returns:
+        False if there is no such call. Otherwise, resume the graph with `graph.invoke(None, config)`.
+
+    Raises:
+        StateError: STILL_WAITING after `wait`.
+    """
+    calls = _waiting_calls(paused, tools)
+    for (gate, call), left in zip(calls, _remaining(wait)):
+        with _ignoring_refusal():
+            gate.request(call, left)
+    return bool(calls)
+
+
+async def async_wait_for_votes(paused: Any, tools: Iterable[object], *, wait: float | None = None) -> bool:
+    """The awaitable form of `wait_for_votes`."""
+    calls = _waiting_calls(paused, tools)
+    for (gate, call), left in zip(calls, _remaining(wait)):
+        with _ignoring_refusal():
+            await gate.async_request(call, left)
+    return bool(calls)

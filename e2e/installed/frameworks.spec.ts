@@ -1,0 +1,212 @@
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import { connect, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
+import { genesisToJson } from '@concordat/protocol';
+import { CLI } from '../src/testing/command-line';
+import { ensuredLangGraphPython } from '../src/testing/ensured';
+import { Swarm } from '../src/testing/swarm';
+import { until } from '../src/testing/until';
+import { EmptyFolder, packed, ROOT } from './empty-folder';
+import { AgentProcess, ENV, type Script } from './frameworks/agent-process';
+import { TYPED_PROGRAM } from './frameworks/typed-program';
+
+const PAUSED = { isPaused: true };
+const matching = (pattern: RegExp): unknown => expect.stringMatching(pattern);
+const STORED_17 = matching(/^This action has already run \(ticket \d+\) and was not repeated.*: paid 17$/);
+
+let folder: EmptyFolder;
+let python: string;
+
+beforeAll(async () => {
+  folder = new EmptyFolder();
+  const filter = (path: string): boolean => basename(path) !== 'node_modules';
+  cpSync(join(ROOT, 'docs/examples/adapters'), folder.path, { recursive: true, filter });
+  cpSync(join(__dirname, 'frameworks'), folder.path, { recursive: true });
+  const installed = folder.install(packed('concordat-client'));
+  python = ensuredLangGraphPython();
+  await installed;
+  await folder.run(python, '-m', 'zipfile', '--extract', packed('concordat_client', '-py3-none-any.whl'), '.');
+});
+afterAll(() => EmptyFolder.removeAll());
+
+it("keeps the tools' types, and refuses other values, in ESM and CommonJS", async () => {
+  mkdirSync(folder.file('typed'));
+  const files = ['typed/program.mts', 'typed/program.cts'];
+  for (const name of files) writeFileSync(folder.file(name), TYPED_PROGRAM);
+  await folder.run(join(ROOT, 'node_modules/.bin/tsc'), '--strict', '--skipLibCheck', '--module', 'nodenext', ...files);
+  expect(await folder.run('node', 'typed/program.cjs')).toMatch(/^(TypeError: the first argument must be .*\n?){3}$/);
+});
+
+describe('with a swarm', () => {
+  let swarm: Swarm;
+  let operator: SwarmClient;
+  let executor: string;
+  let scripts = 0;
+
+  beforeAll(async () => {
+    swarm = await Swarm.start({});
+    const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
+    writeFileSync(folder.file('swarm.json'), JSON.stringify(reach));
+    operator = await connect({ ...reach, privateKey: swarm.operator.privateKey });
+    await folder.run('node', CLI, 'key', 'agent.json');
+    const agent = await connect({ ...reach, keyFile: folder.file('agent.json') });
+    executor = agent.tickets.id!;
+    await agent.close();
+  });
+  afterAll(async () => {
+    await operator.close();
+    await swarm.stop();
+  });
+
+  async function allow(kind: string, terms: Partial<PolicyTerms> = {}): Promise<void> {
+    const roles = { approvers: [{ id: operator.tickets.id!, name: 'finance' }], executors: [executor] };
+    await operator.tickets.setPolicy({ name: kind, kinds: [kind], requesters: 'anybody', rule: 1, ...roles, ...terms });
+  }
+
+  /** Returns a script with its own policy. Each turn lists the invoices of the model's calls. */
+  async function scripted(
+    turns: unknown[][],
+    fields: Partial<Script> = {},
+    terms: Partial<PolicyTerms> = {},
+  ): Promise<Script> {
+    const kind = `pay-${++scripts}`;
+    await allow(kind, terms);
+    writeFileSync(folder.file(`${kind}.paid`), '');
+    return { kind, turns: turns.map((turn) => turn.map((invoice) => ({ invoice }))), ...fields };
+  }
+
+  const paid = ({ kind }: Script): number[] => folder.read(`${kind}.paid`).split('\n').filter(Boolean).map(Number);
+  const ticketsOf = async ({ kind }: Pick<Script, 'kind'>): Promise<readonly Ticket[]> =>
+    (await operator.tickets.list({ kind })).tickets;
+  const states = async (script: Script): Promise<string[]> =>
+    (await ticketsOf(script)).map(({ state }) => state).sort();
+
+  async function vote(script: Pick<Script, 'kind'>, invoice: number, approve = true): Promise<Ticket> {
+    const ticket = await until(`a request for invoice ${invoice}`, 30_000, async () =>
+      (await ticketsOf(script)).find(
+        (each) => each.state === 'asked' && each.arguments?.includes(`"invoice":${invoice}`),
+      ),
+    );
+    return operator.tickets.vote(ticket, approve, { reason: approve ? '' : 'no such order' });
+  }
+
+  describe.each([
+    { name: 'LangGraph', args: ['agent.mjs', 'langchain', 'graph'] },
+    { name: 'LangChain', args: ['agent.mjs', 'langchain', 'agent'] },
+    { name: 'AI SDK 6', args: ['agent.mjs', 'ai-sdk', 'ai'] },
+    { name: 'AI SDK 7', args: ['agent.mjs', 'ai-sdk', 'ai7'] },
+    { name: 'OpenAI Agents', args: ['agent.mjs', 'openai-agents'] },
+    { name: 'LangGraph for Python', args: ['agent.py', 'sync'] },
+    { name: 'LangGraph for Python with asyncio', args: ['agent.py', 'async'] },
+  ])('the adapter for $name', ({ name, args }) => {
+    const isPython = name.includes('Python');
+    const launch = (): AgentProcess => new AgentProcess(isPython ? python : process.execPath, args, folder.path);
+    let agent: AgentProcess;
+    beforeAll(() => void (agent = launch()));
+    afterAll(() => agent.kill());
+
+    it('pauses, and requests again in a new process if the ticket has lapsed', async () => {
+      const script = await scripted([[17]], {}, { life_ms: 1000 });
+      expect(await agent.step(script, 'start')).toEqual(PAUSED);
+      await agent.kill();
+      agent = launch();
+      await allow(script.kind);
+      await until('the lapse', 30_000, async () => (await states(script)).find((state) => state === 'lapsed'));
+      expect(await agent.step(script, 'resume', 0)).toEqual({ error: 'STILL_WAITING' });
+      expect(await vote(script, 17)).toMatchObject({ arguments: '{"cents":1999,"invoice":17}', cost_max: 1999 });
+      expect(paid(script)).toEqual([]);
+
+      const paused = folder.file(`${script.kind}.state`);
+      cpSync(paused, `${paused}.copy`);
+      expect(await agent.step(script, 'resume')).toEqual({ told: ['paid 17'] });
+      // A process that crashed before it saved its state resumes a second time.
+      cpSync(`${paused}.copy`, paused);
+      expect(await agent.step(script, 'resume')).toEqual({ told: [STORED_17] });
+      expect(paid(script)).toEqual([17]);
+    });
+
+    it("does not accept the framework's approval in place of votes", async () => {
+      const script = await scripted([[17]]);
+      await agent.step(script, 'start');
+      const expected = name.startsWith('Lang') ? PAUSED : { told: [matching(/is waiting for approval/)] };
+      expect(await agent.step(script, 'approve')).toEqual(expected);
+      expect(paid(script)).toEqual([]);
+    });
+
+    it('requests parallel calls together, and tells the model why one was rejected', async () => {
+      const script = await scripted([[17, 18]]);
+      await agent.step(script, 'start');
+      expect(await states(script)).toEqual(['asked', 'asked']);
+      await vote(script, 18, false);
+      const [report] = await Promise.all([agent.step(script, 'resume'), vote(script, 17)]);
+      expect(report).toEqual({ told: ['paid 17', matching(/rejected by finance.*no such order/)] });
+      expect(paid(script)).toEqual([17]);
+    });
+
+    it('runs a deliberate repeat, without a pause if the policy needs no votes', async () => {
+      const script = await scripted([[17], [18], [17]], {}, { rule: 0 });
+      expect(await agent.step(script, 'start')).toEqual({ told: ['paid 17', 'paid 18', 'paid 17'] });
+      expect(paid(script)).toEqual([17, 18, 17]);
+    });
+
+    it('runs once per key, and marks the stored results', async () => {
+      const script = await scripted([[17, 17], [17]], { isKeyed: true });
+      await agent.step(script, 'start');
+      await vote(script, 17);
+      expect((await agent.step(script, 'resume')).told?.toSorted()).toEqual([STORED_17, STORED_17, 'paid 17']);
+      expect(paid(script)).toEqual([17]);
+    });
+
+    it('waits in the call if it cannot pause', async () => {
+      const script = await scripted([[17]], { cannotPause: true });
+      const [report] = await Promise.all([agent.step(script, 'start'), vote(script, 17)]);
+      expect(report).toEqual({ told: ['paid 17'] });
+    });
+
+    it('requests no ticket for invalid input, and records a tool that throws as unsure', async () => {
+      const script = await scripted([['seventeen'], [500]], {}, { rule: 0 });
+      const told = [matching(/schema|Invalid input/), matching(/may have had an effect/)];
+      expect(await agent.step(script, 'start')).toEqual(isPython ? { error: 'UNSURE' } : { told });
+      expect(await states(script)).toEqual(['unsure']);
+    });
+
+    // In these graphs, the tool returns a Command for invoice 300.
+    if (name.startsWith('LangGraph'))
+      it('finishes approved calls before it pauses again, and does not repeat them in the replayed node', async () => {
+        const script = await scripted([[18, 17, 300]]);
+        await agent.step(script, 'start');
+        await Promise.all([vote(script, 17), vote(script, 300)]);
+        expect(await agent.step(script, 'approve')).toEqual(PAUSED);
+        expect(await states(script)).toEqual(['asked', 'done', 'done']);
+        await vote(script, 18);
+        expect(await agent.step(script, 'resume')).toEqual({ told: ['paid 18', STORED_17, 'paid 300'] });
+        expect(paid(script).sort()).toEqual([17, 18, 300]);
+      });
+  });
+
+  it.each(['langchain', 'vercel-ai', 'openai-agents'])(
+    'the example %s pays an invoice once, and only as it was approved',
+    async (kind) => {
+      await allow(kind);
+      const payment = { invoice: 17, amount: 1999 };
+      const inputs = [payment, payment, { invoice: 17, amount: 900_000 }, { invoice: 18, amount: 900_000 }];
+      const args = ['adapter-agents.mjs', kind, JSON.stringify(inputs)];
+      const [{ stdout }] = await Promise.all([
+        promisify(execFile)(process.execPath, args, { cwd: folder.path, env: ENV }),
+        vote({ kind }, 17).then(() => vote({ kind }, 18, false)),
+      ]);
+      expect(JSON.parse(stdout)).toEqual({
+        paid: [payment],
+        told: [
+          '"payment 1"',
+          '"payment 1"',
+          matching(/which has different arguments/),
+          matching(/is refused.*no such order/),
+        ],
+      });
+      expect(await ticketsOf({ kind })).toMatchObject([{ state: 'refused' }, { state: 'done', cost: 1999 }]);
+    },
+  );
+});

@@ -1,0 +1,182 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { isGeneratorObject } from 'node:util/types';
+import { ToolMessage } from '@langchain/core/messages';
+import { StateError } from '../index';
+import { fromStored, type StoredOutput, toStored } from './langchain-results';
+import { SiblingCalls } from './sibling-calls';
+import {
+  GATE,
+  gateOf,
+  type ToolApprovalOptions,
+  type ToolCall,
+  ToolGate,
+  waitForAll,
+  type WaitForVotesOptions,
+} from './tool-gate';
+
+export type { ToolApprovalOptions, WaitForVotesOptions };
+
+/** A tool call that waits for votes. The value of the adapter's interrupt is `{ concordat: WaitingCall[] }`. */
+export interface WaitingCall extends ToolCall {
+  readonly tool: string;
+  readonly ticket: number;
+}
+
+type InputOf<Tool> = Tool extends { schema: { '~standard': { types?: { output: infer Input } | undefined } } }
+  ? Input
+  : Tool extends { func: (input: infer Input) => unknown }
+    ? Input
+    : unknown;
+
+interface CallConfig {
+  readonly signal?: AbortSignal;
+  readonly toolCall?: { readonly id?: string };
+  readonly configurable?: {
+    /** Identifies one execution of a node, and stays the same when the node is replayed. */
+    readonly checkpoint_ns?: string;
+    readonly __pregel_checkpointer?: unknown;
+    /** One object for each attempt to run a node. */
+    readonly __pregel_scratchpad?: object;
+  };
+}
+
+/** LangChain calls `_call` with these arguments after it has validated the input. */
+type CallArguments = [input: unknown, events?: { handleToolEvent(event: unknown): Promise<void> }, config?: CallConfig];
+
+interface StructuredTool {
+  readonly name: string;
+  readonly responseFormat?: string;
+  _call(...args: CallArguments): unknown;
+}
+
+interface PausedGraph {
+  readonly __interrupt__?: readonly { readonly value?: unknown }[];
+  readonly tasks?: readonly ({ readonly interrupts?: PausedGraph['__interrupt__'] } | null)[];
+}
+
+const siblingsByNode = new WeakMap<object, SiblingCalls<WaitingCall>>();
+/** Set during an effect. A protected tool that the effect calls must not pause, because the effect cannot resume. */
+const inEffect = new AsyncLocalStorage<true>();
+
+const hasArtifact = (tool: StructuredTool): boolean => tool.responseFormat === 'content_and_artifact';
+
+/** Runs the original tool to its end. The body of a generator would otherwise run after the ticket has finished. */
+async function outputOf(tool: StructuredTool, ...[input, events, config]: CallArguments): Promise<unknown> {
+  const output = await tool._call(input, events, config);
+  if (!isGeneratorObject(output)) return output;
+  for (;;) {
+    const step = await (output as unknown as AsyncGenerator<unknown, unknown>).next();
+    if (step.done === true) return step.value;
+    await events?.handleToolEvent(step.value);
+  }
+}
+
+/** Runs the tool under its ticket, and returns the value for LangChain. */
+async function runCall(
+  tool: StructuredTool,
+  gate: ToolGate,
+  call: ToolCall,
+  [, events, config]: CallArguments,
+): Promise<unknown> {
+  const toolCallId = config?.toolCall?.id;
+  let output: unknown;
+  async function effect(input: unknown): Promise<StoredOutput> {
+    output = await inEffect.run(true, () => outputOf(tool, input, events, config));
+    const [content, artifact] = hasArtifact(tool) && Array.isArray(output) ? (output as unknown[]) : [output];
+    return toStored(content, artifact, call.id);
+  }
+  function reply({ content, artifact, status = 'success', command }: StoredOutput): unknown {
+    const fields = { content, artifact, status, name: tool.name, tool_call_id: toolCallId };
+    const value = toolCallId && command === undefined ? new ToolMessage(fields) : content;
+    return hasArtifact(tool) ? [value, artifact] : value;
+  }
+  try {
+    const outcome = await gate.run(call, effect, config?.signal);
+    if (!outcome.repeated) return output;
+    // Without a tool call id, the result goes to a program, which expects the tool's own result type.
+    const stored = outcome.result as StoredOutput | null;
+    return reply(toolCallId || stored?.command ? await fromStored(outcome, call.id) : (stored ?? {}));
+  } catch (thrown) {
+    // Some agents end the run if a tool throws. That is right for the tool's own exception, but not for a rejection.
+    if (!(thrown instanceof StateError) || !toolCallId || (thrown.code === 'UNSURE' && thrown.cause !== undefined))
+      throw thrown;
+    return reply({ content: thrown.message, status: 'error' });
+  }
+}
+
+async function runOrPause(tool: StructuredTool, gate: ToolGate, args: CallArguments): Promise<unknown> {
+  const [input, , { configurable = {}, toolCall, signal } = {}] = args;
+  const call = { id: toolCall?.id || configurable.checkpoint_ns, input };
+  const node = configurable.__pregel_scratchpad;
+  if (!configurable.__pregel_checkpointer || !node || inEffect.getStore()) return runCall(tool, gate, call, args);
+
+  const siblings = siblingsByNode.get(node) ?? new SiblingCalls();
+  siblingsByNode.set(node, siblings);
+  const attempt = gate.waitingTicket(call, signal).then(async (ticket) => {
+    if (ticket === undefined) return { output: await runCall(tool, gate, call, args) };
+    siblings.waiting.push({ ...call, tool: tool.name, ticket });
+    return undefined;
+  });
+  const finished = await siblings.track(attempt);
+  if (finished !== undefined) return finished.output;
+  const { interrupt } = await import('@langchain/langgraph');
+  await siblings.idle();
+  // `interrupt` returns each resume value that the node has received, and then throws. No such value is a vote.
+  for (;;) interrupt({ concordat: siblings.waiting });
+}
+
+/** Counts the definitions of a method along the prototype chain. */
+const definitions = (owner: unknown, name: string): number =>
+  owner ? Number(Object.hasOwn(owner, name)) + definitions(Object.getPrototypeOf(owner), name) : 0;
+
+/**
+ * Returns a copy of a LangChain tool that runs only after the swarm's approval, and at most once per call. In a graph
+ * with a checkpointer, a call interrupts the graph until it has its votes. Elsewhere, the call itself waits.
+ *
+ * @example
+ * ```ts
+ * const tools = [requireApproval(pay, { key: ({ invoice }) => `invoice-${invoice}` })];
+ * ```
+ */
+export function requireApproval<Tool extends { readonly name: string; readonly schema: unknown }>(
+  tool: Tool,
+  options?: ToolApprovalOptions<InputOf<Tool>>,
+): Tool {
+  // A tool that overrides `invoke` could act without calling `_call`, and so without approval.
+  if (definitions(tool, '_call') === 0 || definitions(tool, 'invoke') !== 1)
+    throw new TypeError(
+      "the first argument must be the result of LangChain's tool(), or a StructuredTool that does not override invoke",
+    );
+  const gate = new ToolGate(tool, tool.name, options);
+  const call = (...args: CallArguments): Promise<unknown> => runOrPause(tool as Tool & StructuredTool, gate, args);
+  const copy = Object.create(Object.getPrototypeOf(tool) as object, Object.getOwnPropertyDescriptors(tool)) as Tool;
+  return Object.assign(copy, { [GATE]: gate, _call: call }, 'func' in tool && { func: call });
+}
+
+/**
+ * Waits until the approvers have decided every call for which a graph has paused. Resolves with false if there is no
+ * such call. `paused` is the result of `graph.invoke` or, for example in a new process, of `graph.getState`.
+ *
+ * @example
+ * ```ts
+ * while (await waitForVotes(result, tools)) result = await graph.invoke(null, config);
+ * ```
+ */
+export async function waitForVotes(
+  paused: object,
+  tools: readonly { readonly name: string }[],
+  options: WaitForVotesOptions = {},
+): Promise<boolean> {
+  const { __interrupt__: returned, tasks } = paused as PausedGraph;
+  // A graph's own state can also have a field named `tasks`.
+  const interrupts = returned ?? [tasks].flat().flatMap((task) => task?.interrupts ?? []);
+  const calls = interrupts.flatMap(({ value }) => (value as { concordat?: WaitingCall[] } | null)?.concordat ?? []);
+  const waits = calls.map((call) => {
+    const gate = gateOf(tools.find(({ name }) => name === call.tool));
+    if (gate !== undefined) return { gate, call };
+    throw new TypeError(
+      `tools: has no protected tool named ${call.tool}; pass the tools that requireApproval returned`,
+    );
+  });
+  return (await waitForAll(waits, options)).length > 0;
+}

@@ -1,0 +1,24 @@
+/**
+ * The protected calls that run in parallel in one LangGraph node. The first interrupt ends the node, and the program
+ * may then exit. So a call may interrupt only after its siblings have requested their tickets or finished their effects.
+ */
+export class SiblingCalls<Waiting> {
+  /** The calls that wait for votes. */
+  readonly waiting: Waiting[] = [];
+  private readonly active = new Set<Promise<unknown>>();
+
+  /** Counts a call as active until `work` settles. */
+  async track<T>(work: Promise<T>): Promise<T> {
+    this.active.add(work);
+    try {
+      return await work;
+    } finally {
+      this.active.delete(work);
+    }
+  }
+
+  /** Resolves as soon as no call is active. */
+  async idle(): Promise<void> {
+    while (this.active.size > 0) await Promise.allSettled(this.active);
+  }
+}

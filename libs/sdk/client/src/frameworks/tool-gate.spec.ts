@@ -1,0 +1,80 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ApprovalScene } from '../testing/approval-scene';
+import { PAYMENT } from '../testing/ticket-scene';
+import { SiblingCalls } from './sibling-calls';
+import { GATE, type ToolApprovalOptions, ToolGate, waitForAll } from './tool-gate';
+
+const CALL = { id: 'call-1', input: PAYMENT };
+
+describe('ToolGate', () => {
+  let scene: ApprovalScene;
+  let store: string;
+  const effect = jest.fn((input: unknown) => input);
+  const gateWith = (options: ToolApprovalOptions<unknown> = {}): ToolGate =>
+    new ToolGate({}, 'pay', { swarm: scene.payer, store, onWaiting: () => undefined, ...options });
+
+  beforeEach(() => {
+    scene = new ApprovalScene();
+    store = mkdtempSync(join(tmpdir(), 'concordat-gate-'));
+    effect.mockClear();
+  });
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await Promise.all([scene.agent.close(), scene.payer.close()]);
+    rmSync(store, { recursive: true });
+  });
+
+  it('has one ticket for each pair of call id and input', async () => {
+    const tickets = [];
+    for (const call of [CALL, { ...CALL, id: 'call-2' }, { ...CALL, input: 'other' }, CALL])
+      tickets.push(await gateWith().waitingTicket(call));
+    expect(tickets).not.toContain(undefined);
+    expect(tickets.map((id, _, all) => all.indexOf(id))).toEqual([0, 1, 2, 0]);
+  });
+
+  it("runs once for the user's key, whatever the call id", async () => {
+    const gate = gateWith({ key: 'invoice-17', onWaiting: scene.approve });
+    const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    await gate.run(CALL, effect);
+    expect(await gate.run({ ...CALL, id: 'call-2' }, effect)).toMatchObject({ result: PAYMENT, repeated: true });
+    expect(effect).toHaveBeenCalledTimes(1);
+    expect(write.mock.calls).toEqual([[expect.stringContaining('returns the stored result')]]);
+  });
+
+  it('reports an exceeded budget to the resumed call, instead of pausing again', async () => {
+    const gate = gateWith({ cost: 600 });
+    const id = await gate.waitingTicket(CALL);
+    await gateWith({ cost: 600, key: 'other', onWaiting: scene.approve }).run(CALL, effect);
+    expect(await scene.approve(await scene.agent.tickets.get(id!))).toMatchObject({ state: 'refused' });
+    expect(await gate.wait(CALL, {})).toMatch(/budget/);
+    expect(await gate.waitingTicket(CALL)).toBeUndefined();
+    await expect(gate.run(CALL, effect)).rejects.toMatchObject({ code: 'OVER_BUDGET' });
+    expect((await scene.agent.tickets.list()).tickets).toHaveLength(2);
+  });
+
+  it('ends every wait when one fails', async () => {
+    const patient = gateWith();
+    const wait = jest.spyOn(patient, 'wait');
+    const paused = [patient, gateWith({ waitMs: 0 })].map((gate) => ({ gate, call: CALL }));
+    await expect(waitForAll(paused, {})).rejects.toMatchObject({ code: 'STILL_WAITING' });
+    await expect(wait.mock.results[0]?.value).rejects.toMatchObject({ name: 'AbortError' });
+  });
+
+  it('refuses a misspelt option, and a tool that already has a gate', () => {
+    expect(() => gateWith({ keys: 'invoice-17' } as object)).toThrow('keys: unknown option');
+    expect(() => new ToolGate({ [GATE]: gateWith() }, 'pay')).toThrow('wrap it only once');
+  });
+});
+
+describe('SiblingCalls', () => {
+  it('is idle only after every call has ended, including one that began during the wait', async () => {
+    const siblings = new SiblingCalls();
+    let ended = 0;
+    const call = (): Promise<number> => siblings.track(new Promise(setImmediate).then(() => ++ended));
+    void siblings.track(call().then(() => void call()));
+    await siblings.idle();
+    expect(ended).toBe(2);
+  });
+});
