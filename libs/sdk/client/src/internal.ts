@@ -20,5 +20,4 @@ export { certificateVerifier } from './verifier';
 export { AttestedPages, type AttestedPagesOptions } from './state/attested-pages';
 export { ensureLocalPolicy, localIdentity, policyCommand, withPolicyAdvice } from './approvals/local-setup';
 export { type LocalSwarm, readLocalSwarm } from './approvals/local-swarm';
-export { runApproved } from './approvals/run-approved';
 export { type ArgumentsSender, askWithArguments, checkedArgumentsSize } from './tickets/large-arguments';

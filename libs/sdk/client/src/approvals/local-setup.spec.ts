@@ -53,6 +53,6 @@ it('selects the only running swarm of the working directory', () => {
 
 it('does not use a local swarm while the environment selects another', () => {
   addSwarm('local');
-  process.env['CONCORDAT_CONTEXT'] = 'prod';
+  jest.replaceProperty(process, 'env', { CONCORDAT_CONTEXT: 'prod' });
   expect(defaultSwarmFolder).toThrow('CONCORDAT_CONTEXT is set');
 });

@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path';
 const ROOT = resolve(__dirname, '../../../../..');
 
 const CLONE_COMMAND = /\bnpm (start|test|run)\b|\bnpx (concordat|nx)\b/;
-const CLONE_PATH = /(?<![\w/.-])(apps|libs|dist|docs|scripts|k8s|tools|e2e)\/\w/;
+/** `tools/call` and `tools/list` are methods of MCP. */
+const CLONE_PATH = /(?<![\w/.-])(?!tools\/(call|list)\b)(apps|libs|dist|docs|scripts|k8s|tools|e2e)\/\w/;
 const COMMENT = /^\s*(\/\*|\*|\/\/)/;
 const MARKDOWN_COMMENT = /^<!--.*-->$/;
 /** Matches files that are not shipped: tests, and the tools that generate the repository's own files. */
