@@ -10,6 +10,7 @@ import {
   toBase64Url,
   view,
 } from '@concordat/protocol';
+import { systemClock } from '../clocks/system-clock';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { type Approved } from '../control/approvals';
 import { FakeMember, MEMBER_KEYS, OPERATOR } from '../testing/fake-member';
@@ -39,7 +40,10 @@ describe('requests to a member', () => {
     const appointment = appoint(member.swarmId, guard, signerOf(OPERATOR));
     orchestrator = new NoteWriter(member.swarmId, signer, Date.now, appointment);
   });
-  afterEach(() => app.close());
+  afterEach(() => {
+    jest.restoreAllMocks();
+    return app.close();
+  });
 
   type Answer = { readonly status: number; readonly text: string; readonly approval: Approved | undefined };
   async function post(note: SignedNote | object): Promise<Answer> {
@@ -101,6 +105,8 @@ describe('requests to a member', () => {
   });
 
   it('get its approval of an isolation for a proof that convicts, and for no other', async () => {
+    // The member limits the time that it spends on proofs. A busy machine must not reach that limit.
+    jest.spyOn(systemClock, 'monotonicMs').mockReturnValue(systemClock.monotonicMs());
     const proof = toBase64Url(encodeEvidence(member.equivocation(3, 'commit', 7)));
     const isolate = { kind: 'approve-isolation', node_id: 'n3', proof } as const;
     const { approval } = await ask(isolate);
