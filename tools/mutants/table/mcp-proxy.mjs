@@ -48,8 +48,22 @@ export const MCP_PROXY = [
     name: 'mcp-proxy-other-server',
     section: '15',
     rule: 'An approval is valid for one server.',
-    patches: [patch('agent-tools/proxy/call-records', '.update(serverIdentity)', '')],
+    patches: [patch('agent-tools/proxy/call-records', 'keyedHash(serverIdentity)', "keyedHash('')")],
     killers: [test('agent-tools/proxy/protected-calls', 'finds its ticket again, but not through another server')],
+  },
+  {
+    name: 'mcp-proxy-other-environment',
+    section: '15',
+    rule: 'An approval for a server without a name is valid for one environment.',
+    patches: [patch('agent-tools/proxy/call-records', 'call + this.environment', 'call')],
+    killers: [test('agent-tools/proxy/environments', 'do not share an approval')],
+  },
+  {
+    name: 'mcp-proxy-restart-runs-again',
+    section: '15',
+    rule: 'A retry after a change of the environment does not run again.',
+    patches: [patch('agent-tools/proxy/protected-calls', "state === 'no_effect'", 'true')],
+    killers: [test('agent-tools/proxy/environments', 'share an unsure run until it is settled')],
   },
   {
     name: 'mcp-proxy-repeat-is-retry',

@@ -15,6 +15,26 @@ describe('the command line of the MCP proxy', () => {
     expect(plan({}, ['/bin/bank', 'hunter2']).server.shown).toEqual({ name: 'bank', cwd: process.cwd() });
   });
 
+  it.each([
+    ['npx -y @acme/bank@1.2 hunter2', 'npx @acme/bank@1.2'],
+    ['/usr/bin/python3 -m bank hunter2', 'python3 bank'],
+    ['node /srv/bank/index.js', 'node /srv/bank/index.js'],
+    ['docker run -i --rm -e KEY=hunter2 --env=A=hunter2 mcp/bank:1', 'docker mcp/bank:1'],
+    ['cmd /c npx -y bank', 'npx bank'],
+    ['npx --otp hunter2 bank', 'npx'],
+    ['uvx https://hunter2@bank.example/bank', 'uvx'],
+  ])('names the server of `%s`', (line, name) => {
+    expect(plan({}, line.split(' ')).server.shown.name).toBe(name);
+  });
+
+  it('binds the environment of a server without a name, except the variables of a session', () => {
+    const bound = (env: Record<string, string>, flags = {}) =>
+      planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, ['bank'], env).server.environment;
+    expect(bound({ DB: 'test' })).not.toBe(bound({ DB: 'live' }));
+    expect(bound({ A: '1', DB: 'test' })).toBe(bound({ DB: 'test', A: '1', SHLVL: '2', TERM_SESSION_ID: '7' }));
+    expect(bound({ DB: 'test' }, { name: 'bank' })).toBeUndefined();
+  });
+
   it.each<[Partial<ProxyFlags>, string[], string]>([
     [{}, [], 'after -- or --url'],
     [{ url }, ['bank'], 'after -- or --url'],

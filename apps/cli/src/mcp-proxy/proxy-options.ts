@@ -1,10 +1,10 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { basename } from 'node:path';
 import { readRules, type Rule, rulesForTools, type ServerDescription } from '@concordat/agent-tools';
 import { cellText, usageError } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { duration } from '../arguments/duration';
 import { type Surroundings } from '../output/output';
+import { describeCommand } from './server-description';
 
 /** The options of `concordat mcp` that make it a proxy. */
 export interface ProxyFlags {
@@ -100,9 +100,7 @@ export function planProxy(flags: ProxyFlags, argv: readonly string[], env: Surro
     throw usageError(`--name must have 1 to ${NAME_LENGTH_MAX} characters.`);
   if (flags.url === undefined) {
     if (flags.header !== undefined) throw usageError('--header requires --url.');
-    // A relative path, in the command or in a call, names another file in another directory.
-    const shown = { name: flags.name ?? basename(program), cwd: process.cwd() };
-    return { ...selection, server: { shown, identity: JSON.stringify(argv) } };
+    return { ...selection, server: describeCommand(argv, env, flags.name) };
   }
   const headers = Object.fromEntries((flags.header ?? []).map((header) => headerIn(expanded(header, env))));
   const http = { url: urlIn(expanded(flags.url, env)), headers };

@@ -23,14 +23,17 @@ export const stillRunning = (ticket: number): Reply =>
     ticket,
   );
 
+export const OVERTAKEN = 'Other calls have run since then, and may have undone its effect.';
+export const ELSEWHERE = 'That call went to a server with other environment variables, which may be another server.';
+
 /**
- * Adds to a stored reply that the tool did not run again. If the call was overtaken, the model may intend a new run, so
+ * Adds to a stored reply that the tool did not run again. If there is a `doubt`, the model may intend a new run, so
  * it must see this note. Some hosts show only the `structuredContent` of a success, so the reply then becomes an error.
  */
-export function storedReply({ field, text }: Reply, ticket: number, isOvertaken: boolean): Reply {
+export function storedReply({ field, text }: Reply, ticket: number, doubt: string | undefined): Reply {
   const note = [
     `this is the stored result of an identical earlier call (ticket ${ticket}). The tool ran then, and did not run again now.`,
-    ...(isOvertaken ? ['Other calls have run since then, and may have undone its effect.'] : []),
+    ...(doubt === undefined ? [] : [doubt]),
     'Repeat the call only if you want the tool to run a second time, which needs a new approval.',
   ].join(' ');
   if (field === 'error') {
@@ -42,5 +45,5 @@ export function storedReply({ field, text }: Reply, ticket: number, isOvertaken:
   const _meta = withFields(textAt(text, '_meta') ?? '{}', {
     [STATUS_KEY]: JSON.stringify({ status: 'stored', ticket }),
   });
-  return { field, text: withFields(text, { content, _meta, ...(isOvertaken && { isError: 'true' }) }) };
+  return { field, text: withFields(text, { content, _meta, ...(doubt !== undefined && { isError: 'true' }) }) };
 }

@@ -1,5 +1,6 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -70,9 +71,17 @@ export class CallRecord {
     unlessRaced(() => writeFileSync(this.file, isSent ? SENT : NOT_SENT, { flag: 'r+' }));
   }
 
-  /** Returns undefined if the record has been released. */
-  isSent(): boolean | undefined {
-    return unlessRaced(() => readFileSync(this.file, 'utf8') === SENT);
+  /** Prepares the record for a retry. Resolves with false if the record has been released. */
+  async resume(): Promise<boolean> {
+    // If the process that sent the result does not release the record in time, the delivery is in doubt.
+    for (let waitedMs = 0; waitedMs <= 2 * CONFIRM_MS; waitedMs += POLL_MS) {
+      const state = unlessRaced(() => readFileSync(this.file, 'utf8'));
+      if (state === undefined) return false;
+      if (state !== SENT) break;
+      await pause(POLL_MS);
+    }
+    this.markSent(false);
+    return true;
   }
 
   /** Records that the result was delivered, so that an identical call gets a new ticket. */
@@ -89,44 +98,61 @@ export class CallRecords {
   readonly fingerprint: string;
   private readonly calls: string;
   private readonly lastRun: string;
+  private readonly secret: Buffer;
   private prunedMs = -Infinity;
 
   constructor(
     private readonly folder: string,
     serverIdentity: string,
+    private readonly environment?: string,
   ) {
     this.calls = join(folder, 'calls');
     mkdirSync(this.calls, { recursive: true, mode: 0o700 });
     const secret = join(folder, 'secret');
     makeFile(secret, randomBytes(32));
-    this.fingerprint = createHmac('sha256', readFileSync(secret)).update(serverIdentity).digest('hex').slice(0, 32);
+    this.secret = readFileSync(secret);
+    this.fingerprint = this.keyedHash(serverIdentity);
     this.lastRun = join(folder, `${this.fingerprint}.last`);
   }
 
-  /** Returns the record of the call with this hash, and creates it if the call is not a retry. */
+  /** Returns the record of the call with this hash in this environment, and creates it if the call is not a retry. */
   async open(call: string): Promise<CallRecord> {
     if (performance.now() - this.prunedMs > DAY_MS) this.prune();
-    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-      const nonce = unlessRaced(() => readdirSync(join(this.calls, call)))?.[0];
-      const record = new CallRecord(this.calls, call, nonce ?? randomBytes(8).toString('hex'));
+    const name = this.nameOf(call);
+    for (;;) {
+      const nonce = unlessRaced(() => readdirSync(join(this.calls, name)))?.[0];
+      const record = new CallRecord(this.calls, name, nonce ?? randomBytes(8).toString('hex'));
       if (nonce === undefined) this.create(record);
-      const isSent = record.isSent();
-      // If the process that sent the result does not release the record in time, the delivery is in doubt.
-      if (isSent === false || (isSent && waitedMs > 2 * CONFIRM_MS)) {
-        record.markSent(false);
-        return record;
-      }
+      if (await record.resume()) return record;
       await pause(POLL_MS);
     }
   }
 
-  markRun({ key }: CallRecord): void {
+  /** Returns the call's undelivered run in another environment, unless this environment has a record of its own. */
+  async runElsewhere(call: string): Promise<{ readonly record: CallRecord; readonly ticket: number } | undefined> {
+    const last = unlessRaced(() => readFileSync(join(this.folder, `${call}.last`), 'utf8'));
+    if (last === undefined || existsSync(join(this.calls, this.nameOf(call)))) return undefined;
+    const [, name = '', nonce = '', ticket] = last.split('/');
+    const record = new CallRecord(this.calls, name, nonce);
+    return (await record.resume()) ? { record, ticket: Number(ticket) } : undefined;
+  }
+
+  markRun(call: string, { key }: CallRecord, ticket: number): void {
+    if (this.environment !== undefined) replaceFile(join(this.folder, `${call}.last`), `${key}/${ticket}`);
     replaceFile(this.lastRun, key);
   }
 
   /** Returns true if another protected call has reached the server after this one. */
   isOvertaken({ key }: CallRecord): boolean {
     return unlessRaced(() => readFileSync(this.lastRun, 'utf8')) !== key;
+  }
+
+  private nameOf(call: string): string {
+    return this.environment === undefined ? call : this.keyedHash(call + this.environment);
+  }
+
+  private keyedHash(text: string): string {
+    return createHmac('sha256', this.secret).update(text).digest('hex').slice(0, 32);
   }
 
   private create(record: CallRecord): void {

@@ -16,6 +16,7 @@ import { StdioServerTransport } from '@modelcontextprotocol/server/stdio';
 import { z } from 'zod';
 import { DONE, ProxyScene, type TestProxy } from '../testing/proxy-scene';
 import { HttpUpstream } from './http-upstream';
+import { MESSAGE_BYTES_MAX } from './lines';
 
 const CURRENT = '2026-07-28';
 const SET = { name: 'set', arguments: { to: 'grün' } };
@@ -172,6 +173,15 @@ describe('the proxy between the official client and an HTTP server', () => {
     expect(responses).toHaveBeenCalledTimes(1);
     expect((await proxy.call('', { name: 'hang' })).text).toContain('"error"');
     expect([...proxy.log, ...proxy.host.lines].join()).not.toContain('hunter2');
+  });
+
+  it.each(['application/json', 'text/event-stream'])('continues after an oversized response in %s', async (type) => {
+    const { proxy } = await connected();
+    const response = new Response(Buffer.alloc(MESSAGE_BYTES_MAX + 16, 'data:'), { headers: { 'content-type': type } });
+    override = (_, body) => (body.includes('"huge"') ? response : undefined);
+    expect((await proxy.call('huge')).text).toMatch(/is unsure.*more than 67108864 bytes/);
+    await proxy.call();
+    expect(await scene.states()).toEqual(['unsure', 'done']);
   });
 
   it('resumes an interrupted response', async () => {

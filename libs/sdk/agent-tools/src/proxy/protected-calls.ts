@@ -9,7 +9,7 @@ import {
 } from '@concordat/client';
 import { messageOf, sha256, systemCode } from '@concordat/tooling';
 import { type SwarmSource } from '../lasting-connection';
-import { notice, REPEAT, stillRunning, storedReply } from './answers';
+import { ELSEWHERE, notice, OVERTAKEN, REPEAT, stillRunning, storedReply } from './answers';
 import { type CallRecord, CallRecords } from './call-records';
 import { type HostCall } from './host-call';
 import { type Reply } from './json-rpc';
@@ -24,6 +24,8 @@ export interface ServerDescription {
   readonly shown: { readonly name: string; readonly cwd?: string };
   /** The command line, or the URL and the headers. It may contain credentials, so tickets contain only a keyed hash. */
   readonly identity: string;
+  /** The environment variables, if an approval is valid only for them. They may contain credentials too. */
+  readonly environment?: string;
 }
 
 export interface ProtectionOptions extends TicketOptions {
@@ -93,21 +95,24 @@ export class ProtectedCalls {
     const { server, storeFolder } = this.options;
     const store = await fileStore(storeFolder());
     if (this.opened?.storeId !== store.id)
-      this.opened = { storeId: store.id, records: new CallRecords(storeFolder(), server.identity) };
+      this.opened = { storeId: store.id, records: new CallRecords(storeFolder(), server.identity, server.environment) };
     const { records } = this.opened;
     const { tool, input, terms } = wanted;
     const approved = { server: { ...server.shown, fingerprint: records.fingerprint }, tool, input };
     const action = { kind: terms.kind, resource: terms.resource, arguments: approved };
-    const record = await records.open(
-      sha256(JSON.stringify([tickets.id, actionDigest(action), terms.cost])).slice(0, 32),
-    );
+    const hash = sha256(JSON.stringify([tickets.id, actionDigest(action), terms.cost])).slice(0, 32);
+    const foreign = await this.foreignRecord(tickets, records, hash);
+    const record = foreign ?? (await records.open(hash));
     const running = this.runs.get(record.key);
     running?.join(call);
     if (running !== undefined) return;
 
     let run: ToolRun | undefined;
-    const effect = (ticket: number): Promise<Reply> =>
-      (run = this.startRun(call, ticket, records, record)).run(call, wanted);
+    const effect = (ticket: number): Promise<Reply> => {
+      if (foreign !== undefined) throw new EffectError('no_effect', 'the ticket is for another environment');
+      run = this.startRun(call, ticket, record, () => records.markRun(hash, record, ticket));
+      return run.run(call, wanted);
+    };
     const request = {
       ...action,
       key: record.key,
@@ -117,12 +122,10 @@ export class ProtectedCalls {
     try {
       const ticketed = new TicketedCall({ tickets, store, request, call, endMs, effect }, this.options);
       const { reply, isFinal, resultOf, unreported } = await ticketed.answer();
+      const doubt = foreign === undefined ? (records.isOvertaken(record) ? OVERTAKEN : undefined) : ELSEWHERE;
       for (const [each, isRetry] of run?.calls ?? [[call, true] as const]) {
         const isStored = isRetry && resultOf !== undefined;
-        each.answer(
-          isStored ? storedReply(reply, resultOf, records.isOvertaken(record)) : reply,
-          isFinal ? record : undefined,
-        );
+        each.answer(isStored ? storedReply(reply, resultOf, doubt) : reply, isFinal ? record : undefined);
       }
       if (resultOf !== undefined && unreported !== undefined) void this.reportLater(resultOf, unreported);
     } catch (thrown) {
@@ -133,10 +136,30 @@ export class ProtectedCalls {
     }
   }
 
-  private startRun(call: HostCall, ticket: number, records: CallRecords, record: CallRecord): ToolRun {
+  /**
+   * A server with another environment may be the same server after a restart. Its approvals are not valid here, but a
+   * run whose result was lost must not be repeated. Returns the record of such a run.
+   */
+  private async foreignRecord(
+    tickets: SwarmTickets,
+    records: CallRecords,
+    hash: string,
+  ): Promise<CallRecord | undefined> {
+    const run = await records.runElsewhere(hash);
+    if (run === undefined) return undefined;
+    try {
+      const { state } = await tickets.get(run.ticket, { timeoutMs: this.options.timeoutMs });
+      return state === 'no_effect' ? undefined : run.record;
+    } catch (thrown) {
+      if (thrown instanceof StateError && thrown.code === 'UNKNOWN_TICKET') return undefined;
+      throw thrown;
+    }
+  }
+
+  private startRun(call: HostCall, ticket: number, record: CallRecord, markRun: () => void): ToolRun {
     if (call.signal.aborted) throw new EffectError('no_effect', 'the call was cancelled before it reached the tool');
     try {
-      records.markRun(record);
+      markRun();
     } catch (thrown) {
       throw new EffectError(
         'no_effect',

@@ -1,5 +1,4 @@
 import { type Readable, type Writable } from 'node:stream';
-import { setTimeout as pause } from 'node:timers/promises';
 import { aborted } from '@concordat/tooling';
 import { notice } from './answers';
 import { Host } from './host';
@@ -74,7 +73,7 @@ class Relay {
       this.endCalls((call) => call.runningTicket === undefined);
       const stopped = this.protectedCalls.stop();
       this.host.confirmAll();
-      await Promise.race([stopped, aborted(signal), pause(DRAIN_MS, undefined, { ref: false })]);
+      await Promise.race([stopped, aborted(signal), new Promise((resolve) => setTimeout(resolve, DRAIN_MS).unref())]);
       await upstream.close();
       this.own.end();
       await stopped;
