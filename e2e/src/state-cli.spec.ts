@@ -236,6 +236,12 @@ describe('concordat state', () => {
   });
 });
 
+it('reports an outage despite `lock --quiet`', async () => {
+  await Promise.all([2, 3].map((member) => swarm.member(member).end('SIGKILL')));
+  const quiet = lock(0, ['a', '--quiet', '--wait', '0', '--timeout-ms', '500'], 'echo ran');
+  expect(await quiet.finish()).toMatchObject({ exitCode: 3, out: '', err: containing('concordat: ') });
+});
+
 describe('a swarm of protocol 1', () => {
   it('says what it takes, and no command runs', async () => {
     await swarm.stop();

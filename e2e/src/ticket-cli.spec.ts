@@ -99,6 +99,12 @@ it('shows large arguments to the approver, and verifies them with the receipt', 
 });
 
 describe('concordat ticket run', () => {
+  it('runs a command line above 16 KiB', async () => {
+    await setPolicy('long');
+    const script = `text=${'x'.repeat(40_000)}; echo \${#text}`;
+    expect(await run('long', [], script).finish()).toMatchObject({ exitCode: 0, out: '40000\n' });
+  });
+
   it('waits for a busy resource, and runs once for two machines', async () => {
     await setPolicy('turns', { exclusive: true });
     const turn = (key: string, ...more: string[]): Shell =>

@@ -18,6 +18,7 @@ export function argumentAbove(args: readonly string[], folder: string, home = '~
 /** The directory of the proxy's key and store. It depends on the swarm, and never on the working directory. */
 export class ProxyHome {
   storeFolder = '';
+  private folder: string | undefined;
   private localFolder: string | undefined;
   private creating: Promise<unknown> = Promise.resolve();
 
@@ -39,7 +40,8 @@ export class ProxyHome {
     const { keyFile, storeFolder } = localIdentity({ folder, genesis: genesisToJson(genesis) }, 'mcp');
     if (storeFolder !== this.storeFolder) {
       this.log(`the proxy keeps its own key and its results in ${dirname(keyFile)}`);
-      for (const keys of [folder, configFolder(env)]) if (keys !== undefined) this.warnIfExposed(keys);
+      this.folder = folder;
+      this.warnIfExposed(this.serverArgs);
     }
     this.storeFolder = storeFolder;
     return keyFile;
@@ -62,12 +64,16 @@ export class ProxyHome {
       : commandLine(...vote, '--swarm', this.localFolder);
   }
 
-  private warnIfExposed(keys: string): void {
-    const path = argumentAbove(this.serverArgs, keys, this.session.env['HOME']);
-    if (path !== undefined)
-      this.log(
-        `warning: the server is given the directory ${path}, which contains the keys in ${keys}. A model that can ` +
-          'use those keys can approve its own calls: give the server a directory without them.',
-      );
+  /** Warns if one of the paths that the server receives contains keys. */
+  warnIfExposed(paths: readonly string[]): void {
+    const { env } = this.session;
+    for (const keys of [this.folder, configFolder(env)].filter((each) => each !== undefined)) {
+      const path = argumentAbove(paths, keys, env['HOME']);
+      if (path !== undefined)
+        this.log(
+          `warning: the server is given the directory ${path}, which contains the keys in ${keys}. A model that can ` +
+            'use those keys can approve its own calls: give the server a directory without them.',
+        );
+    }
   }
 }

@@ -42,6 +42,7 @@ export async function serveProxy(
       log,
       timeoutMs,
       waitMs: flags.wait,
+      onRoot: (path) => home.warnIfExposed([path]),
       storeFolder: () => home.storeFolder,
       ensurePolicy: (tickets, kind) => home.ensurePolicy(tickets, kind, timeoutMs),
       howToVote: (id) => [`run \`${home.voteCommand(id)}\``, linkOf(id)].filter(Boolean).join(', or open '),

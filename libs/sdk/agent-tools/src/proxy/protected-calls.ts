@@ -74,7 +74,8 @@ export class ProtectedCalls {
       .use(({ tickets }) => this.withTickets(tickets, call, wanted, endMs), call.signal)
       .catch((thrown: unknown) => {
         if (!call.signal.aborted) log(`a call of ${wanted.tool} failed: ${messageOf(thrown)}`);
-        call.answer(failure(messageOf(thrown)));
+        const isInvalid = thrown instanceof StateError && thrown.code === 'INVALID_FIELD';
+        call.answer(isInvalid ? notice('denied', thrown.message) : failure(messageOf(thrown)));
       })
       .finally(() => this.active.delete(handled));
     this.active.add(handled);

@@ -64,6 +64,20 @@ describe('the relay of the MCP proxy', () => {
     expect(await scene.states()).toEqual(['done']);
   });
 
+  it.each([1e21, '\ud800'])('does not ask for a retry of the invalid argument %j', async (to) => {
+    const { status, text } = await (await scene.proxy()).call('', { arguments: { to } });
+    expect(status).toBe('denied');
+    expect(text).not.toContain('Repeat');
+  });
+
+  it('reports the directories that the host offers as roots, in both protocol forms', async () => {
+    const onRoot = jest.fn();
+    const proxy = await scene.proxy({ onRoot });
+    proxy.host.send({ id: 1, result: { roots: [{ uri: 'file:///my%20work' }, { uri: 'other:a' }, null] } });
+    await proxy.call('', { ...GET, inputResponses: { where: { roots: [{ uri: 'file:///srv' }] } } });
+    expect(onRoot.mock.calls).toEqual([['/my work'], ['/srv']]);
+  });
+
   it('does not let a carriage return split a message', async () => {
     const proxy = await scene.proxy();
     proxy.host.send(`{"method":"note","params":\r${SET}\r}`);

@@ -18,6 +18,7 @@ import {
 } from './json-rpc';
 import { linesOf, relayLine } from './lines';
 import { CALLS_MAX, ProtectedCalls, type ProtectionOptions } from './protected-calls';
+import { rootsIn } from './roots';
 import { type ProtectedCall, Screen, type Screening, TOOL_CALL } from './screening';
 import { ToolCheck, type ToolCheckOptions } from './tool-check';
 import { OwnRequests, type Upstream, type UpstreamError } from './upstream';
@@ -26,6 +27,8 @@ export interface ProxyOptions extends ProtectionOptions, ToolCheckOptions {
   readonly input: Readable;
   readonly output: Writable;
   readonly upstream: Upstream;
+  /** Receives each directory that the host offers to the server as a root. */
+  readonly onRoot?: (path: string) => void;
   /** Stops the proxy without waiting for running tools. */
   readonly signal: AbortSignal;
 }
@@ -98,6 +101,7 @@ class Relay {
   private async onHostLine(line: string, messages: readonly Message[]): Promise<void> {
     const { held, toolCheck } = this;
     const [first] = messages;
+    for (const path of messages.flatMap(rootsIn)) this.options.onRoot?.(path);
     if (held.length >= CALLS_MAX) await this.released;
     const isCall = hasMethod(messages, TOOL_CALL);
     const mustWait = held.length > 0 ? isCall || hasMethod(messages, CANCELLED) : isCall && !toolCheck.hasPassed;
