@@ -72,6 +72,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
       await member.end('SIGTERM');
       member.install();
       await restart(member);
+      load.forgetResetsOf(member);
     }
     await load.more();
     await load.stop();
@@ -112,6 +113,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
       await member.end('SIGTERM');
       member.install();
       await restart(member);
+      load.forgetResetsOf(member);
     }
     for (const { url } of protocol < PROTOCOL_VERSION ? swarm.members : []) {
       if (protocol === 1)

@@ -119,11 +119,8 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
       member.install();
       member.start();
       await ready(member, 60_000);
+      load.forgetResetsOf(member);
     }
-    // A member that exits may close a connection just as a caller sends on it. The signed writer retries in that case.
-    // After the restarts, every proposal must get its response.
-    const duringRestarts = load.unanswered.splice(0);
-    expect(duringRestarts.filter((failure) => !/(UND_ERR_SOCKET|ECONNRESET)$/.test(failure))).toEqual([]);
     for (const [role, process] of guards) {
       await process.end('SIGTERM');
       process.install(programIn(ROOT, role));

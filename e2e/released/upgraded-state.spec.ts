@@ -60,6 +60,7 @@ describe.each(WITHOUT_STATE)('a swarm of $version with ballots, a member that jo
     for (const member of swarm.members) {
       await load.more();
       await restart(member, 'SIGTERM');
+      load.forgetResetsOf(member);
     }
     for (const member of swarm.members) {
       const { body } = await member.post('/api/v1/state/put', { key: 'early', value: 'no' });

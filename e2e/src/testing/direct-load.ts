@@ -38,6 +38,15 @@ export class DirectLoad {
     return until('decisions', 30_000, () => Promise.resolve(this.acknowledged.length > length + 10 || undefined));
   }
 
+  /**
+   * Forgets the broken connections to a member that has just been upgraded. When a released version exits, it may close
+   * a connection just as a caller sends on it.
+   */
+  forgetResetsOf({ name }: MemberProcess): void {
+    const isReset = (text: string): boolean => text.startsWith(`${name},`) && /(UND_ERR_SOCKET|ECONNRESET)$/.test(text);
+    this.unanswered.push(...this.unanswered.splice(0).filter((text) => !isReset(text)));
+  }
+
   /** Stops proposing and waits for the outstanding responses. */
   async stop(): Promise<void> {
     this.running = false;
