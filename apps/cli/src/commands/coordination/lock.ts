@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type HeldLock, StateError } from '@concordat/client';
 import { type StateClient } from '@concordat/client/internal';
 import { BOUNDS } from '@concordat/shared-state';
-import { cellText, CliError, cliMain, EXIT, usageError, type ExitCode } from '@concordat/tooling';
+import { cellText, CliError, cliMain, EXIT, messageOf, usageError, type ExitCode } from '@concordat/tooling';
 import { type Command, Option } from 'commander';
 import { checkVariableBytes } from '../../arguments/input-encoding';
 import { prepareSpawn } from '../../lock/command-process';
@@ -138,6 +138,10 @@ async function acquire(job: Job, swarm: StateClient, session: Session): Promise<
     if (!(thrown instanceof StateError)) throw thrown;
     if (thrown.code === 'LEASE_ENDED')
       throw new CliError(EXIT.lockLost, 'LOCK_LOST', `the command was not started: ${cellText(thrown.message)}.`);
+    if (thrown.code === 'UNKNOWN_OUTCOME') {
+      const message = `the command was not started, because the swarm did not confirm the request for the lock: ${cellText(messageOf(thrown.cause))}.`;
+      throw new CliError(EXIT.unreachable, thrown.code, message, { cause: thrown });
+    }
     if (thrown.code !== 'LOCK_TIMEOUT') throw thrown;
     if (quiet) {
       // The wait also times out during an outage, which must be reported. This read then fails.
