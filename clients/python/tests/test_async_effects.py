@@ -14,8 +14,9 @@ from unittest import mock
 
 from concordat_client import AsyncSwarm, EffectContext, StateError, sqlite_store, with_ticket
 from concordat_client.aio.call import AsyncCall
+from concordat_client.tickets.effects import _blocking_effects
 
-from .async_fakes import Gate, cancel, run
+from .async_fakes import Gate, cancel, eventually, run
 from .fakes import GENESIS, WAIT_SECONDS, Call
 from .test_ticket_executors import Executor
 from .ticket_fakes import PAYER, PAYMENT
@@ -129,6 +130,27 @@ class AsyncEffects(Executor):
         self.assertEqual(self.response(), ("no_effect", 0))
         with contextlib.closing(sqlite3.connect(self.folder / "bank.db")) as database:
             self.assertRaisesRegex(sqlite3.Error, "no such table", database.execute, "SELECT * FROM paid")
+
+    def test_effects_with_a_blocking_transaction_take_turns_but_can_nest(self) -> None:
+        """An effect that waited for the row lock of a suspended effect would stop the event loop forever."""
+        self.use(mock.Mock(id="pool", rolls_back=True, once=lambda _, work: work(None)))
+        is_suspended = threading.Event()
+
+        async def outer(*_: object) -> None:
+            await self.pay(self.effect)
+            is_suspended.set()
+            await eventually(lambda: self.runs > 1 or len(_blocking_effects._calls.get("pool", ())) > 1)
+            self.assertEqual(self.runs, 1)
+
+        async def concurrent() -> None:
+            await eventually(is_suspended.is_set)
+            await self.pay(self.effect)
+
+        async def main() -> None:
+            await asyncio.gather(self.pay(outer), concurrent())
+
+        run(main())
+        self.assertEqual(self.runs, 2)
 
     def test_a_fractional_cost_is_told_to_count_in_cents(self) -> None:
         tickets: Any = self.swarm.tickets

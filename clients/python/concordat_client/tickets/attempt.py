@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import functools
 import json
@@ -20,7 +21,7 @@ from .answers import OPEN_STATES, Ticket, TicketReceipt
 from .arguments import action_digest
 from .client import Tickets
 from .database_errors import is_constraint_violation, is_transient, is_value_too_long
-from .effects import check_finished
+from .effects import check_finished, effect_turn
 from .outcomes import NOT_STORED, done, failed, no_effect, without_result
 from .receipts import grant_error
 from .store_access import StoreAccess, store_failed
@@ -119,7 +120,7 @@ class Attempt:
         self._too_long: Exception | None = None
         self._unknown_failures = 0
 
-    def run(self, effect: Effect) -> Steps[TicketedResult]:
+    def run(self, effect: Effect, takes_turns: bool = False) -> Steps[TicketedResult]:
         access = self._access
         pool = self._tickets._session().pools.of_store(self._store.id)
         yield Switch(pool)
@@ -141,17 +142,24 @@ class Attempt:
             use_store = functools.partial(self._keep, ticket, no_effect(refused.message))
         else:
             receipt = self._tickets.receipt(ticket, timeout=access.timeout)
-            use_store = functools.partial(self._run_once, effect, ticket, receipt, asked)
+            use_store = functools.partial(self._run_once, effect, ticket, receipt, asked, takes_turns)
         # The effect may call other effects, so it must not occupy a thread that they need.
         yield Switch(UNLIMITED, is_required=True)
         stored = use_store()
         yield Switch(pool, is_required=True)
         return self._report(ticket, stored)
 
-    def _run_once(self, effect: Effect, ticket: Ticket, receipt: TicketReceipt, asked: float) -> StoredOutcome | None:
+    def _run_once(
+        self, effect: Effect, ticket: Ticket, receipt: TicketReceipt, asked: float, takes_turns: bool
+    ) -> StoredOutcome | None:
         access = self._access
+
+        def work(transaction: Any) -> StoredOutcome:
+            with effect_turn(self._store.id, access.timeout) if takes_turns else contextlib.nullcontext():
+                return self._act(effect, receipt, transaction, asked)
+
         try:
-            return access.once(ticket, lambda within: self._act(effect, receipt, within, asked), self._should_retry)
+            return access.once(ticket, work, self._should_retry)
         except Exception as raised:
             if not self._has_run or access.has_timed_out:
                 raise

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import contextlib
 import contextvars
 import functools
 import inspect
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from typing import Any
 
 from ..aio.call import AsyncCall, NotStarted
 from .stores import EffectError
+from .waiting import Calls
 
 CANCELLED = "the call was cancelled before the effect began"
 NOT_FINISHED = "the function must finish its work before it returns"
+
+_blocking_effects = Calls()
+# The effect within which the current task runs. The effects that it calls take turns only with each other.
+_outer_effect: contextvars.ContextVar[object] = contextvars.ContextVar("concordat_outer_effect", default=None)
 
 
 def _is(test: Callable[[object], bool], function: object) -> bool:
@@ -65,3 +72,26 @@ def bridged(call: AsyncCall, effect: Callable[..., object]) -> Callable[..., obj
             raise
 
     return in_task if is_async(effect) else in_thread
+
+
+@contextlib.contextmanager
+def effect_turn(store_id: str, timeout: float) -> Iterator[None]:
+    """Runs the `async def` effects of a database store one at a time.
+
+    Their queries block the event loop. If one waited for a row lock of a suspended effect, neither could continue.
+    """
+    with _blocking_effects.turn(_outer_effect.get() or store_id, timeout):
+        yield
+
+
+def nestable(effect: Callable[..., Any]) -> Callable[..., object]:
+    """Returns the `async def` effect in a form whose own calls of effects do not wait for its turn to end."""
+
+    async def outer(*args: object) -> object:
+        token = _outer_effect.set(object())
+        try:
+            return await effect(*args)
+        finally:
+            _outer_effect.reset(token)
+
+    return outer

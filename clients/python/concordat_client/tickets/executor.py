@@ -16,7 +16,7 @@ from .arguments import arguments_text, check_cost, check_identifier, id_of
 from .attempt import Action, Attempt, Effect
 from .attempt import EffectContext as EffectContext
 from .attempt import TicketedResult as TicketedResult
-from .effects import bridged, is_async
+from .effects import bridged, is_async, nestable
 from .receipts import CLOCK_ERROR_SECONDS
 from .store_access import StoreAccess
 from .stores import TicketStore
@@ -163,7 +163,9 @@ def with_ticket(
 
         async def awaited(ticket: Ticket | int | str, arguments: object, **options: Any) -> TicketedResult:
             running = AsyncCall(client._session.pools.of_store(store.id))
-            return await running.run(attempt(ticket, arguments, **options).run(bridged(running, effect)))
+            takes_turns = store.rolls_back and is_async(effect)
+            blocking = bridged(running, nestable(effect) if takes_turns else effect)
+            return await running.run(attempt(ticket, arguments, **options).run(blocking, takes_turns))
 
         return awaited if is_async(effect) or isinstance(swarm, AsyncSwarm) else call
 
