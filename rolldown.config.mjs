@@ -195,6 +195,8 @@ const forApp = (app) =>
   Object.keys(BUNDLES[app]).map((name) => (app === 'apps/cli' ? forCommand : forService)(app, name));
 
 const NODE_CLIENT = forNode({ index: 'libs/sdk/client/src/index.ts' }, 'libs/sdk/client/tsconfig.json', 'dist/client');
+// Without strict mode, a protected function that is called without a receiver would get the global object as `this`.
+NODE_CLIENT.output.strict = true;
 
 /** The client's subpaths for agent frameworks, each with the packages of its framework. */
 export const ADAPTERS = {

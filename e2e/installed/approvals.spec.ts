@@ -66,6 +66,15 @@ it.each([
   expect(await start(command, file).ended).toContain('returns the stored result');
 });
 
+it('does not pass the global object as `this`', async () => {
+  const call = `requireApproval(function unbound() { return 'this is ' + typeof this; })()`;
+  const imports = `import { requireApproval } from '@concordat/client';`;
+  writeFileSync(folder.file('unbound.mjs'), `${imports} console.log(await ${call});`);
+  const program = start('node', 'unbound.mjs');
+  await ticketCommand('vote', await program.ticket(), 'approve');
+  expect(await program.ended).toContain('this is undefined');
+});
+
 it('does not run a function again after its process was killed', async () => {
   const effect = `() => { appendFileSync('runs', 'x'); process.kill(process.pid, 'SIGKILL'); }`;
   const imports = `import { appendFileSync } from 'node:fs'; import { requireApproval } from '@concordat/client';`;

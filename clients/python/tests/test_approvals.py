@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import functools
 import inspect
+import io
 import json
 import threading
 import unittest
@@ -12,12 +14,13 @@ from typing import Any
 from unittest import mock
 from urllib.parse import parse_qsl, urlsplit
 
-from concordat_client import AsyncSwarm, StateError, SwarmError, require_approval, sqlite_store
+from concordat_client import AsyncSwarm, StateError, Swarm, SwarmError, require_approval, sqlite_store
 from concordat_client.approvals.options import Invocation
 
 from .async_fakes import eventually, run, workers
-from .fakes import Call, Member
-from .ticket_fakes import folder_of
+from .fakes import GENESIS, Call, Member
+from .test_ticket_executors import Executor
+from .ticket_fakes import PAYER, PAYMENT, folder_of
 
 
 class TicketMember(Member):
@@ -168,6 +171,10 @@ class Decorator(unittest.TestCase):
         self.assertEqual(Invocation(lambda cls: cls, "book", {}, ("first",), {}).arguments, {"cls": "first"})
         self.assertRaisesRegex(TypeError, "would hide", Invocation, Bank().pay, "pay", {}, ([1],), {"invoices": []})
 
+    def test_an_argument_does_not_take_the_place_of_self(self) -> None:
+        method: Any = Bank().protected
+        self.assertRaisesRegex(TypeError, "on the class", run, method.run([17], 2.0))
+
     def test_it_rejects_what_it_cannot_protect(self) -> None:
         cases: list[tuple[str, Any, Any]] = [
             ("unknown option", Bank.pay, {"costs": 1}),
@@ -187,3 +194,48 @@ class Decorator(unittest.TestCase):
         self.assertRaisesRegex(SwarmError, "run `concordat up`", run, pay.with_options(swarm=folder_of(self))([17]))
         with mock.patch.dict("os.environ", CONCORDAT_CONTEXT="production"):
             self.assertRaisesRegex(SwarmError, "CONCORDAT_CONTEXT is set", run, pay([17]))
+
+
+class RepeatedCalls(unittest.TestCase):
+    def setUp(self) -> None:
+        swarm = Swarm(Member(self).url, genesis=GENESIS, key=PAYER)
+        self.protect = require_approval(swarm=swarm, store=folder_of(self), wait=0)
+        self.ticket = {"id": 1, "kind": "pay", "state": "asked"}
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        stack.enter_context(mock.patch.object(type(swarm.tickets), "request", return_value=self.ticket))
+        self.printed = stack.enter_context(contextlib.redirect_stderr(io.StringIO()))
+
+    def assert_waits(self, call: Any) -> None:
+        self.assertRaisesRegex(StateError, "^STILL_WAITING", run, call)
+
+    def test_another_function_with_the_same_name_does_not_get_the_ticket(self) -> None:
+        async def pay(invoices: list[int], rate: float = 1.0) -> None: ...
+
+        for _ in range(2):
+            self.assert_waits(self.protect(pay)([1]))
+        self.assertRaisesRegex(TypeError, "its own option `kind`", run, self.protect(Bank().pay)([1]))
+
+    def test_another_instance_does_not_get_the_ticket(self) -> None:
+        pay, bank = self.protect(Bank.pay), Bank()
+        for call in pay(bank, [2]), pay(bank, [2]), pay(Bank(), [3]):
+            self.assert_waits(call)
+        for call in pay(Bank(), [2]), self.protect(Bank().pay)([2]), pay(Bank(), [3]):
+            self.assertRaisesRegex(TypeError, "another instance", run, call)
+        for _ in range(2):
+            self.assert_waits(pay.with_options(resource="savings")(Bank(), [2]))
+
+    def test_it_prints_how_to_vote_once_for_each_ticket(self) -> None:
+        pay = self.protect(Bank().pay)
+        for number in 2, 3, 2:
+            self.ticket["id"] = number
+            self.assert_waits(pay([4]))
+        self.assertEqual(self.printed.getvalue().count("concordat ticket vote"), 2)
+
+
+class StoredResults(Executor):
+    def test_each_call_says_that_the_stored_result_is_incomplete(self) -> None:
+        pay = require_approval(lambda **_: object(), kind="pay", key="a", swarm=self.swarm, store=self.store)
+        for _ in range(2):
+            with self.assertLogs("concordat_client", "WARNING"):
+                pay(**PAYMENT)

@@ -27,6 +27,22 @@ export const PROTECTED_FUNCTIONS = [
     ],
   },
   {
+    name: 'approved-call-of-another-function',
+    section: '15',
+    rule: 'Two functions with the same name do not share a ticket.',
+    patches: [patch('client/approvals/recent-calls', '(sources.get(action) ?? source) !== source', 'false')],
+    killers: [
+      test('client/approvals/require-approval', 'does not take the ticket of another function with the same name'),
+    ],
+  },
+  {
+    name: 'approved-call-of-another-instance',
+    section: '15',
+    rule: 'Identical calls on two instances do not share a ticket.',
+    patches: [patch('client/approvals/recent-calls', 'first.deref() !== receiver', 'false')],
+    killers: [test('client/approvals/require-approval', 'does not take the ticket of another instance')],
+  },
+  {
     name: 'approved-call-in-a-database-store',
     section: '15',
     rule: 'A protected function cannot use a store that runs it again after a rollback.',

@@ -27,6 +27,7 @@ from ..tickets.stores import TicketStore
 from ..tickets.ticket_wait import TicketWait
 from .local_swarm import LIFE_DAYS, LocalSwarm, local_swarm, notify, user_folder
 from .options import ApprovalOptions, Invocation
+from .recent_calls import check_same_callee, is_first_wait
 
 T = TypeVar("T")
 
@@ -80,6 +81,7 @@ class ApprovedCall:
             self._local = local_swarm(swarm)
             swarm = self._local.client
         self._tickets = swarm.tickets
+        check_same_callee(self._tickets.swarm_id, self._invocation, self._options)
         self._pool = swarm._session.pools.approvals
         self._waiting = TicketWait(swarm._session, self._options.get("wait"), None, self._timeout)
 
@@ -109,6 +111,8 @@ class ApprovedCall:
         return (yield from approval(request, self._waiting, self._options.get("on_waiting") or self._announce))
 
     def _announce(self, ticket: Ticket) -> None:
+        if not is_first_wait(self._tickets.swarm_id, ticket["id"]):
+            return
         command = f"concordat ticket vote {ticket['id']} approve"
         page = os.environ.get("CONCORDAT_PAGE_URL", "").strip() or (self._local.servers[0] if self._local else "")
         link = f"{page.partition('#')[0].rstrip('/')}/#ticket={ticket['id']}"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import inspect
+import logging
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar, overload
 
@@ -69,6 +70,8 @@ def _protect(function: Function, options: ApprovalOptions) -> Any:
 
     def result_of(call: ApprovedCall, effect: Function) -> Steps[object]:
         outcome = yield from call.run(effect)
+        if outcome["repeated"] and "warning" in outcome:
+            logging.getLogger("concordat_client").warning("ticket %s: %s", outcome["ticket"]["id"], outcome["warning"])
         if outcome["repeated"] and options.get("key") is None:
             notify(
                 f"{kind} has already run with these arguments (ticket {outcome['ticket']['id']}), so this call returns "

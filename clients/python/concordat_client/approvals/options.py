@@ -17,6 +17,8 @@ from ..tickets.approval import OnWaiting
 from ..tickets.arguments import action_digest, arguments_text, check_cost, check_identifier
 from ..tickets.stores import TicketStore
 
+JSON_TYPES = (type(None), bool, int, float, str, list, tuple, dict)
+
 
 class ApprovalOptions(TypedDict, total=False):
     """The options of `require_approval`, which describes them. None selects the default."""
@@ -88,6 +90,13 @@ class Invocation:
         bound.apply_defaults()
         receiver = _receiver_of(function, self._signature)
         self._receiver = {receiver: bound.arguments.pop(receiver)} if receiver else {}
+        self.name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"
+        self.instance = self._receiver[receiver] if receiver else getattr(function, "__self__", None)
+        if receiver and type(self.instance) in JSON_TYPES:
+            raise TypeError(
+                f"{self.name} received an argument in place of `{receiver}`: call `run`, `request` and "
+                "`with_options` on the class, as in Bank.pay.run(bank, 17)"
+            )
         # Validate before copying, because the error of `deepcopy` would not name the parameter.
         arguments_text(self._by_name(bound.arguments))
         self._values = copy.deepcopy(bound.arguments)

@@ -24,3 +24,4 @@ export { verifierPrimitives } from './verifier-primitives';
 export { loadBlsCommittee } from './bls/committee';
 export { isBlsRefusal } from './bls/refusal';
 export { configFolder, ensureKeyFile, userKeyFile } from './user-key';
+export { RecentCache } from './recent-cache';

@@ -61,8 +61,11 @@ const connections = new Map<string, LocalConnection>();
 
 async function withLocalSwarm<T>(path: string | undefined, use: (swarm: ApprovalSwarm) => Promise<T>): Promise<T> {
   const folder = resolve(path ?? defaultSwarmFolder());
-  const connection = connections.get(folder) ?? new LocalConnection(readLocalSwarm(folder));
-  connections.set(folder, connection);
+  const swarm = readLocalSwarm(folder);
+  // Since an earlier call began to wait, the swarm may have been replaced, or restarted on other ports.
+  const name = JSON.stringify(swarm);
+  const connection = connections.get(name) ?? new LocalConnection(swarm);
+  connections.set(name, connection);
   connection.calls++;
   const selector = path === undefined ? '' : ` --swarm ${shellWord(folder)}`;
   try {
@@ -74,7 +77,7 @@ async function withLocalSwarm<T>(path: string | undefined, use: (swarm: Approval
     });
   } finally {
     if (--connection.calls === 0) {
-      connections.delete(folder);
+      connections.delete(name);
       await (await connection.client).close();
     }
   }

@@ -63,6 +63,41 @@ describe('a protected function', () => {
       expect(await bank.pay(...args, undefined)).toBe(`bank ${JSON.stringify(args)}`);
   });
 
+  it('does not take the ticket of another function with the same name', async () => {
+    const options = { ...base(), kind: undefined, key: 'same-name' };
+    const byCard = () => requireApproval({ pay: () => 'by card' }.pay, options);
+    await byCard().request();
+    await expect(requireApproval({ pay: () => 'in cash' }.pay, options)()).rejects.toThrow('its own option `kind`');
+    expect(await byCard()()).toBe('by card');
+  });
+
+  it('does not take the ticket of another instance', async () => {
+    function transfer(this: { name: string }, currency: string) {
+      return `${this.name} ${currency}`;
+    }
+    const first = { name: 'first', pay: requireApproval(transfer, base()) };
+    const second = { ...first, name: 'second' };
+    expect([await first.pay('EUR'), await second.pay('USD')]).toEqual(['first EUR', 'second USD']);
+    await expect(second.pay('EUR')).rejects.toThrow('another instance');
+    expect(await second.pay.with({ resource: 'second' }).call(second, 'EUR')).toBe('second EUR');
+  });
+
+  it('says that a stored result is incomplete, also with a key', async () => {
+    const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
+    effect.mockReturnValue(1n);
+    await pay({ key: 'invoice-17' })(PAYMENT);
+    warned.mockClear();
+    await pay({ key: 'invoice-17' })(PAYMENT);
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('BigInt'), 'ConcordatWarning']]);
+  });
+
+  it('prints how to vote once for each ticket', async () => {
+    const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    for (const key of ['a', 'b', 'a'])
+      await expect(pay({ key, waitMs: 0, onWaiting: undefined })(PAYMENT)).rejects.toThrow('is waiting');
+    expect(printed).toHaveBeenCalledTimes(2);
+  });
+
   it('does not run again after it threw an error', async () => {
     const cause = new Error('timeout');
     effect.mockRejectedValueOnce(cause as never);

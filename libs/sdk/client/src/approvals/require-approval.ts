@@ -8,6 +8,7 @@ import type { TicketedResult } from '../tickets/with-ticket';
 import { checkOptions, type PerCall, type RequireApprovalOptions } from './approval-options';
 import { type ApprovalSwarm, notify, withApprovalSwarm } from './approval-swarm';
 import { withPolicyAdvice } from './local-setup';
+import { checkSameCallee, isFirstWait } from './recent-calls';
 import { runApproved } from './run-approved';
 
 /** The function that {@link requireApproval} returns. */
@@ -64,8 +65,10 @@ function onSwarm<T>(
   work: (swarm: ApprovalSwarm, waiting: AwaitApprovalOptions) => Promise<T>,
 ): Promise<T> {
   return withApprovalSwarm(options.swarm, (swarm) => {
-    const announce = ({ id }: Ticket): void =>
-      notify(`ticket ${id} (${kind}) is waiting for approval: ${swarm.howToVote(id)}`);
+    const announce = ({ id }: Ticket): void => {
+      if (isFirstWait(swarm.tickets.swarmId, id))
+        notify(`ticket ${id} (${kind}) is waiting for approval: ${swarm.howToVote(id)}`);
+    };
     const { waitMs, timeoutMs, signal, onWaiting = announce } = options;
     const attempt = (): Promise<T> => work(swarm, { waitMs, timeoutMs, signal, onWaiting });
     return attempt()
@@ -103,11 +106,13 @@ export function requireApproval<Arguments extends unknown[], Result>(
     throw new TypeError('the first argument must be a function that returns a value or a promise, and not a generator');
   const { kind = fn.name } = options;
   checkOptions(kind, options);
+  const source = String(fn);
 
   async function run(receiver: unknown, args: Arguments): Promise<TicketedResult<Result>> {
     const { request, copy } = describeCall(kind, options, args);
     const effect = async (): Promise<Result> => fn.apply(receiver, copy());
     return onSwarm(kind, options, async ({ tickets, storeFolder }, waiting) => {
+      checkSameCallee(tickets.swarmId, request, options, { source, receiver });
       const { store: given = storeFolder() } = options;
       const store = typeof given === 'string' ? await fileStore(given) : given;
       return runApproved(tickets, { request, store, effect }, waiting);
@@ -115,7 +120,8 @@ export function requireApproval<Arguments extends unknown[], Result>(
   }
 
   async function call(this: unknown, ...args: Arguments): Promise<Result> {
-    const { result, ticket, repeated } = await run(this, args);
+    const { result, ticket, repeated, warning } = await run(this, args);
+    if (repeated && warning) process.emitWarning(`ticket ${ticket.id}: ${warning}`, 'ConcordatWarning');
     if (repeated && options.key === undefined)
       notify(
         `${kind} has already run with these arguments (ticket ${ticket.id}), so this call returns the stored result: ` +
@@ -128,7 +134,10 @@ export function requireApproval<Arguments extends unknown[], Result>(
     run: (...args: Arguments) => run(undefined, args),
     async request(...args: Arguments): Promise<Ticket> {
       const { request } = describeCall(kind, options, args);
-      return onSwarm(kind, options, ({ tickets }, waiting) => tickets.awaitApproval(request, waiting));
+      return onSwarm(kind, options, ({ tickets }, waiting) => {
+        checkSameCallee(tickets.swarmId, request, options, { source, receiver: undefined });
+        return tickets.awaitApproval(request, waiting);
+      });
     },
     with(changed: RequireApprovalOptions<Arguments>): ProtectedFunction<Arguments, Result> {
       const defined = Object.entries(changed).filter(([, value]) => value !== undefined);

@@ -1,0 +1,52 @@
+import { RecentCache } from '@concordat/crypto';
+import type { TicketRequest } from '../tickets/types';
+import type { RequireApprovalOptions } from './approval-options';
+
+const ENTRIES_MAX = 10_000;
+
+const sources = new RecentCache<string>(ENTRIES_MAX);
+const receivers = new RecentCache<WeakRef<object>>(ENTRIES_MAX);
+const announced = new RecentCache<true>(ENTRIES_MAX);
+
+/** What a call runs. A ticket shows neither of these values. */
+export interface Callee {
+  /** The function's source text, which stays the same if a program creates the function again for each call. */
+  readonly source: string;
+  readonly receiver: unknown;
+}
+
+/**
+ * Throws a TypeError if the default kind or key gives a call the ticket of another function or instance. The call would
+ * otherwise use the other's approval, or return its result without running.
+ */
+export function checkSameCallee<Arguments extends unknown[]>(
+  swarmId: string | undefined,
+  { kind, key }: TicketRequest,
+  options: RequireApprovalOptions<Arguments>,
+  { source, receiver }: Callee,
+): void {
+  const action = JSON.stringify([swarmId, kind, key]);
+  if (options.kind === undefined) {
+    if ((sources.get(action) ?? source) !== source)
+      throw new TypeError(
+        `another function named ${kind} has made the same call, and they cannot share a ticket: give each its own option \`kind\``,
+      );
+    sources.set(action, source);
+  }
+  const isMethod = Object(receiver) === receiver && /\bthis\b/.test(source);
+  if (!isMethod || options.key !== undefined || options.resource !== undefined) return;
+  const first = receivers.get(action) ?? new WeakRef(receiver as object);
+  if (first.deref() !== receiver)
+    throw new TypeError(
+      `another instance has made the same call of ${kind}, and they cannot share a ticket: name the instance in the option \`resource\` or \`key\``,
+    );
+  receivers.set(action, first);
+}
+
+/** Returns true the first time that it receives a ticket. A program that polls or resumes waits for it several times. */
+export function isFirstWait(swarmId: string | undefined, id: number): boolean {
+  const ticket = JSON.stringify([swarmId, id]);
+  if (announced.get(ticket)) return false;
+  announced.set(ticket, true);
+  return true;
+}
