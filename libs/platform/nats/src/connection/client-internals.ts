@@ -2,7 +2,7 @@ import { type Socket } from 'node:net';
 import { type Deferred, type NatsConnection, type Subscription } from 'nats';
 import { type ProtocolHandler } from 'nats/lib/nats-base-client/protocol';
 import { toError } from '../deadline';
-import type { LeanTransport } from './lean-transport';
+import { LeanTransport } from './lean-transport';
 
 // Access to nats.js internals that the bus needs. The nats.js version is pinned, and the tests exercise each function
 // against a real server.
@@ -79,8 +79,8 @@ export function onFailedReconnect(connection: NatsConnection, listener: (server:
       // If the server closes the connection after its greeting, the client only throws a timeout. The cause is then the
       // server's -ERR message, or an error of the socket such as a TLS alert.
       const serverError = protocol.lastError === lastError ? undefined : protocol.lastError;
-      const dialed = protocol.transport === transport ? undefined : (protocol.transport as LeanTransport);
-      const socketError = dialed?.earlyError ?? dialed?.closeError;
+      const dialed = protocol.transport === transport ? undefined : protocol.transport;
+      const socketError = dialed instanceof LeanTransport ? (dialed.earlyError ?? dialed.closeError) : undefined;
       listener(server.listen, serverError ?? socketError ?? toError(thrown));
       throw thrown;
     }
