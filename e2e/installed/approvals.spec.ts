@@ -87,3 +87,14 @@ it('does not run a function again after its process was killed', async () => {
   expect(await ticketCommand('list', '--state', 'unsure')).toContain('crash');
   expect(folder.read('runs')).toBe('x');
 });
+
+// This test runs last, because it leaves a wrong genesis in the swarm's directory.
+it('ends a waiting call when the local swarm is replaced', async () => {
+  writeFileSync(folder.file('wait.mjs'), exampleOf('docs/approvals.md', 'js'));
+  writeFileSync(folder.file('wait.py'), exampleOf('docs/approvals.md', 'python'));
+  const programs = [start('node', 'wait.mjs'), start('python3', 'wait.py')];
+  for (const { ticket } of programs) await ticket();
+  const genesis = '.concordat/local/genesis.json';
+  writeFileSync(folder.file(genesis), folder.read(genesis).replace('"local"', '"other"'));
+  for (const { ended } of programs) expect(await ended).toContain('was replaced or has moved');
+});

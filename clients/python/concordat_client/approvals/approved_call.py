@@ -84,6 +84,7 @@ class ApprovedCall:
         check_same_callee(self._tickets.swarm_id, self._invocation, self._options)
         self._pool = swarm._session.pools.approvals
         self._waiting = TicketWait(swarm._session, self._options.get("wait"), None, self._timeout)
+        self._waiting.check_swarm = self._local.check_present if self._local else None
 
     def _default_store(self) -> Path:
         return self._local.store_folder if self._local else user_folder("XDG_STATE_HOME", ".local/state") / "tickets"

@@ -57,6 +57,21 @@ def _default_folder() -> Path:
     return swarms / running[0]
 
 
+def _read_swarm(folder: Path) -> tuple[Json, list[str]]:
+    """Returns the genesis and the members' addresses of a running swarm."""
+    if not (folder / ADDRESSES).exists():
+        problem = f"{folder} is not the directory of a running swarm, such as .concordat/local"
+        raise _no_swarm(f"{problem}: run `concordat up`, or {PASS_SWARM}")
+    try:
+        genesis = read(folder / "genesis.json")
+        servers = [node["url"] for node in read(folder / ADDRESSES)["nodes"]]
+    except (OSError, ValueError, LookupError, TypeError, AttributeError, VerificationError) as failed:
+        raise _no_swarm(f"cannot read genesis.json and {ADDRESSES} in {folder}: {failed}") from failed
+    if not servers:
+        raise _no_swarm(f"the swarm in {folder} is still starting: try again when it is up")
+    return genesis, servers
+
+
 def _ensure_key(file: Path) -> Key:
     """Reads a key file, and creates it if necessary. Processes that start together get the same key."""
     if not file.exists():
@@ -74,9 +89,20 @@ class LocalSwarm:
         own = folder / "approvals" / "functions"
         self.folder = folder
         self.servers = servers
+        self._genesis = genesis
         self.store_folder = own / "store"
         self.client = Swarm(*servers, genesis=genesis, key=_ensure_key(own / "key.json"))
         self._lock = threading.Lock()
+
+    def check_present(self) -> None:
+        """Raises NO_SWARM if the swarm was replaced or has moved, because a call would then wait for ever."""
+        try:
+            genesis, servers = _read_swarm(self.folder)
+        except SwarmError:  # The swarm is stopped, and may be started again.
+            return
+        if genesis != self._genesis or set(servers).isdisjoint(self.servers):
+            problem = f"the swarm in {self.folder} was replaced or has moved to other ports during this call"
+            raise _no_swarm(f"{problem}: a new call will use it")
 
     def ensure_policy(self, kind: str, timeout: float) -> None:
         """Creates a policy in which this client requests and executes, and the user's default key approves.
@@ -116,14 +142,7 @@ if hasattr(os, "register_at_fork"):
 def local_swarm(path: str | os.PathLike[str] | None) -> LocalSwarm:
     """Returns the swarm in a directory, by default the one that runs in the working directory."""
     folder = _default_folder() if path is None else Path(path).absolute()
-    if not (folder / ADDRESSES).exists():
-        problem = f"{folder} is not the directory of a running swarm, such as .concordat/local"
-        raise _no_swarm(f"{problem}: run `concordat up`, or {PASS_SWARM}")
-    try:
-        genesis = read(folder / "genesis.json")
-        servers = [node["url"] for node in read(folder / ADDRESSES)["nodes"]]
-    except (OSError, ValueError, LookupError, TypeError, AttributeError, VerificationError) as failed:
-        raise _no_swarm(f"cannot read genesis.json and {ADDRESSES} in {folder}: {failed}") from failed
+    genesis, servers = _read_swarm(folder)
     # Since the last call, the swarm may have been replaced, or restarted on other ports.
     name = json.dumps([str(folder), genesis, servers])
     return _opened.get(name) or _opened.setdefault(name, LocalSwarm(folder, genesis, servers))

@@ -8,7 +8,7 @@ import json
 import math
 import threading
 import time
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 
 from ..scope import CLOSED_POLL_SECONDS, interruptible
 from ..state.answers import Change
@@ -20,6 +20,8 @@ from ..steps import Pause, Signal, Steps
 from .answers import OPEN_STATES, TICKET_STATES, Ticket, TicketState
 from .arguments import id_of
 from .feed import Subscription
+
+CHECK_SECONDS = 5.0
 
 
 class TicketWait:
@@ -41,6 +43,8 @@ class TicketWait:
         self._timeout = timeout
         self._is_shared = is_shared
         self._closings = session.closings
+        # Called regularly during a pause. It raises an error if the wait can no longer succeed.
+        self.check_swarm: Callable[[], None] | None = None
 
     @property
     def left(self) -> float:
@@ -56,6 +60,9 @@ class TicketWait:
         end = time.monotonic() + seconds
         while (left := min(self.left, end - time.monotonic())) > 0 and not (signal and signal.is_set()):
             self.check_open()
+            if self.check_swarm:
+                self.check_swarm()
+                left = min(left, CHECK_SECONDS)
             yield Pause(min(left, CLOSED_POLL_SECONDS) if self._stop else left, signal)
 
     def until(self, ticket: Ticket | int | str, states: Collection[TicketState] | None = None) -> Steps[Ticket]:

@@ -1,4 +1,5 @@
 import { connect } from '../swarm/connect';
+import { SwarmError } from '../swarm/errors';
 import { withApprovalSwarm } from './approval-swarm';
 import { readLocalSwarm } from './local-swarm';
 
@@ -21,4 +22,28 @@ it.each([
     return withApprovalSwarm('local', () => Promise.resolve());
   });
   expect(close).toHaveBeenCalledTimes(connections);
+});
+
+describe('a waiting call', () => {
+  beforeEach(() => jest.useFakeTimers());
+  afterEach(() => jest.useRealTimers());
+
+  const stopped = () => {
+    throw new SwarmError('not running');
+  };
+
+  it.each([
+    ['continues if the swarm stops', stopped, false],
+    ['continues if a member is added', () => ({ ...SWARM, servers: ['member:1', 'member:2'] }), false],
+    ['ends if the swarm moves', () => ({ ...SWARM, servers: ['member:2'] }), true],
+    ['ends if the swarm is replaced', () => ({ ...SWARM, genesis: 'second' }), true],
+  ])('%s', async (_, read, isEnded) => {
+    jest.mocked(connect).mockResolvedValue({ close: jest.fn() } as never);
+    jest.mocked(readLocalSwarm).mockImplementation(read).mockReturnValueOnce(SWARM);
+    const aborted = await withApprovalSwarm('local', async ({ gone }) => {
+      await jest.advanceTimersByTimeAsync(5_000);
+      return gone?.aborted;
+    });
+    expect([aborted, jest.getTimerCount()]).toEqual([isEnded, 0]);
+  });
 });

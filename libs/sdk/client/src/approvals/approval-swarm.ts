@@ -1,7 +1,9 @@
 import { homedir } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { normalizeText, shellWord } from '@concordat/protocol';
 import { connect } from '../swarm/connect';
+import { SwarmError } from '../swarm/errors';
 import type { SwarmClient } from '../swarm/swarm-client';
 import type { SwarmTickets } from '../tickets/swarm-tickets';
 import { ticketLink } from '../tickets/ticket-id';
@@ -15,6 +17,8 @@ export interface ApprovalSwarm {
   readonly storeFolder: () => string;
   /** Creates the policy of a kind if the swarm allows that. Absent unless the swarm is local. */
   readonly ensurePolicy?: (kind: string) => Promise<void>;
+  /** Aborts if a local swarm is replaced or moves to other ports, after which a call would wait for ever. */
+  readonly gone?: AbortSignal;
   /** Returns the instruction that tells the user how to approve a ticket. */
   readonly howToVote: (id: number) => string;
 }
@@ -32,17 +36,41 @@ function userStoreFolder(): string {
   return join(isAbsolute(named) ? named : join(homedir(), '.local', 'state'), 'concordat', 'tickets');
 }
 
+const CHECK_MS = 5_000;
+
+function isGone({ folder, genesis, servers }: LocalSwarm): boolean {
+  try {
+    const now = readLocalSwarm(folder);
+    return !isDeepStrictEqual(now.genesis, genesis) || !now.servers.some((url) => servers.includes(url));
+  } catch (thrown) {
+    // The swarm is stopped, and may be started again.
+    if (thrown instanceof SwarmError) return false;
+    throw thrown;
+  }
+}
+
 /** The connection that concurrent calls share. The last call closes it, so that the process can exit. */
 class LocalConnection {
   calls = 0;
   readonly client: Promise<SwarmClient>;
   readonly storeFolder: string;
+  readonly gone = new AbortController();
+  private readonly timer: NodeJS.Timeout;
   private readonly policies = new Map<string, Promise<void>>();
 
   constructor(readonly swarm: LocalSwarm) {
     const { keyFile, storeFolder } = localIdentity(swarm, 'functions');
     this.storeFolder = storeFolder;
     this.client = connect({ servers: swarm.servers, genesis: swarm.genesis, keyFile });
+    const message = `the swarm in ${swarm.folder} was replaced or has moved to other ports during this call: a new call will use it`;
+    this.timer = setInterval(() => {
+      if (isGone(swarm)) this.gone.abort(new SwarmError(message));
+    }, CHECK_MS);
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.timer);
+    await (await this.client).close();
   }
 
   ensurePolicy(kind: string): Promise<void> {
@@ -72,13 +100,14 @@ async function withLocalSwarm<T>(path: string | undefined, use: (swarm: Approval
     return await use({
       tickets: (await connection.client).tickets,
       storeFolder: () => connection.storeFolder,
+      gone: connection.gone.signal,
       ensurePolicy: (kind) => connection.ensurePolicy(kind),
       howToVote: (id) => voteInstruction(id, selector, connection.swarm.servers[0]),
     });
   } finally {
     if (--connection.calls === 0) {
       connections.delete(name);
-      await (await connection.client).close();
+      await connection.close();
     }
   }
 }

@@ -47,6 +47,8 @@ it('selects the only running swarm of the working directory', () => {
   const swarm = addSwarm('a');
   expect(defaultSwarmFolder()).toBe(swarm);
   expect(() => readLocalSwarm(swarm)).toThrow(`addresses.json in ${swarm}`);
+  writeFileSync(join(swarm, 'addresses.json'), '{"nodes":[]}');
+  expect(() => readLocalSwarm(swarm)).toThrow('still starting');
   addSwarm('b');
   expect(defaultSwarmFolder).toThrow('(a, b)');
 });

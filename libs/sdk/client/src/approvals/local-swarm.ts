@@ -48,6 +48,7 @@ export function readLocalSwarm(path: string): LocalSwarm {
   try {
     const read = (name: string): unknown => fileJson(readFileSync(join(folder, name)));
     const { nodes } = read(ADDRESSES) as { readonly nodes: readonly { readonly url: string }[] };
+    if (nodes.length === 0) throw new Error('the swarm is still starting, so try again when it is up');
     return { folder, genesis: read('genesis.json'), servers: nodes.map(({ url }) => url) };
   } catch (cause) {
     throw new SwarmError(`cannot read genesis.json and ${ADDRESSES} in ${folder}: ${errorMessage(cause)}`, { cause });

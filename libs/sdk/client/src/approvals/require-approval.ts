@@ -1,6 +1,7 @@
 import { isGeneratorFunction } from 'node:util/types';
 import type { Ticket } from '@concordat/shared-state';
 import { hasCode, invalid } from '../state/state-error';
+import { underAny } from '../swarm/waiting';
 import { fileStore } from '../tickets/file-store';
 import { actionDigest, argumentsText } from '../tickets/swarm-tickets';
 import type { AwaitApprovalOptions, TicketRequest } from '../tickets/types';
@@ -69,8 +70,9 @@ function onSwarm<T>(
       if (isFirstWait(swarm.tickets.swarmId, id))
         notify(`ticket ${id} (${kind}) is waiting for approval: ${swarm.howToVote(id)}`);
     };
-    const { waitMs, timeoutMs, signal, onWaiting = announce } = options;
-    const attempt = (): Promise<T> => work(swarm, { waitMs, timeoutMs, signal, onWaiting });
+    const { waitMs, timeoutMs, onWaiting = announce } = options;
+    const attempt = (): Promise<T> =>
+      underAny([options.signal, swarm.gone], (signal) => work(swarm, { waitMs, timeoutMs, signal, onWaiting }));
     return attempt()
       .catch(async (thrown: unknown) => {
         if (!hasCode(thrown, 'NO_POLICY') || swarm.ensurePolicy === undefined) throw thrown;

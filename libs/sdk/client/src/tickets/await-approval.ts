@@ -16,8 +16,9 @@ export interface ApprovalParts {
 const REJECTIONS: readonly TicketState[] = ['refused', 'revoked'];
 const UNUSED: readonly TicketState[] = ['lapsed', 'no_effect'];
 
-/** Returns true if the swarm did not respond or has no quorum, so that the same ticket call may succeed later. */
-export const isOutage = (thrown: unknown): boolean => isTemporary(thrown) || hasCode(thrown, 'UNKNOWN_OUTCOME');
+/** Returns true if the swarm did not respond, is overloaded or has no quorum, so that the same call may succeed later. */
+export const isOutage = (thrown: unknown): boolean =>
+  isTemporary(thrown) || hasCode(thrown, 'UNKNOWN_OUTCOME') || hasCode(thrown, 'ENVELOPE_FULL');
 
 /** Returns the value of `performance.now()` at which a wait ends. Throws a RangeError for an invalid duration. */
 export function endOfWait(waitMs: unknown = Infinity): number {
