@@ -57,7 +57,7 @@ export function registerBallotOpen(ballot: Command, session: Session): void {
       'file of voters: one public key per line, or a JSON list with optional names, weights and tags',
     )
     .option(
-      '--duration, --duration-ms <ms>',
+      '--duration-ms <ms>',
       'time until the ballot closes, in milliseconds or with a unit, such as 3d; it closes earlier if all voters have voted',
       orDuration(1, integer(1_000, BALLOT_DURATION_MAX_MS)),
       3_600_000,
