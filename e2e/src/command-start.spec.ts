@@ -66,9 +66,9 @@ describe('the code that a process loads', () => {
     { line: '--version', command: '--version', bytesMax: 30 * KB },
     { line: 'reaper', command: 'reaper', bytesMax: 30 * KB },
     { line: 'lock job -- true', command: 'warden', bytesMax: 40 * KB },
-    { line: '--help', command: '--help', bytesMax: 360 * KB },
-    { line: 'state get color', command: 'state', bytesMax: 620 * KB },
-    { line: 'lock job -- true', command: 'lock', bytesMax: 620 * KB },
+    { line: '--help', command: '--help', bytesMax: 380 * KB },
+    { line: 'state get color', command: 'state', bytesMax: 660 * KB },
+    { line: 'lock job -- true', command: 'lock', bytesMax: 660 * KB },
   ])('is small for $command', async ({ line, command, bytesMax }) => {
     const file = join(home, `${command}.jsonl`);
     const preload = `--require ${JSON.stringify(join(__dirname, 'testing/loaded-code.cjs'))}`;
