@@ -32,7 +32,7 @@ describe('the sources of the Python package', () => {
     ['ruff check --no-cache --config pyproject.toml', /All checks passed/, ['.', BENCH]],
     ['ruff format --check --no-cache --config pyproject.toml', /\d+ files already formatted/, ['.', BENCH]],
     [`mypy --strict --cache-dir=${devNull}`, /no issues found/, ['.', BENCH]],
-    ['unittest', /Ran [1-9]\d* tests.*\s+OK\n/, []],
+    ['unittest discover -s tests -t .', /Ran [1-9]\d* tests.*\s+OK\n/, []],
   ])(
     'pass %s',
     async (line, said, paths) => {
