@@ -34,7 +34,7 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
   afterAll(() => incidents.stop());
 
   it.each(lines.filter(({ text }) => text in STEPS))('runs $page: $text', async ({ page, text, block }) => {
-    const { before, values = {}, isOffline = false, prints, after } = STEPS[text]!;
+    const { before, values = {}, isOffline = false, prints, harmlessError, after } = STEPS[text]!;
     await before?.(incidents);
     let line = text;
     for (const [placeholder, value] of Object.entries(values))
@@ -43,7 +43,8 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
         String(typeof value === 'string' ? value : await value(incidents)),
       );
     const ended = await incidents.shell.run(line, { session: `${page}-${block}`, isOffline });
-    expect(ended).toEqual({ exitCode: 0, out: expect.stringMatching(prints) as unknown, err: ended.err });
+    const exitCode = ended.exitCode === 1 && harmlessError?.test(ended.err) ? 1 : 0;
+    expect(ended).toEqual({ exitCode, out: expect.stringMatching(prints) as unknown, err: ended.err });
     await after?.(incidents);
   });
 

@@ -10,6 +10,8 @@ export interface Step {
   readonly isOffline?: boolean;
   /** What the line prints on standard output. */
   readonly prints: RegExp;
+  /** If this pattern matches the line's standard error, the exit code may also be 1. */
+  readonly harmlessError?: RegExp;
   readonly after?: (incidents: Incidents) => Promise<unknown>;
 }
 
@@ -66,7 +68,12 @@ export const STEPS: Readonly<Record<string, Step>> = {
     prints: /the agent/,
   },
   'concordat ticket budget set NAME LIMIT': { values: { NAME: 'travel', LIMIT: '200' }, prints: /travel\W+200/ },
-  'ls -l /proc/PID/fd': { values: { PID: (incidents) => incidents.process('node-0').pid }, prints: /socket:/ },
+  'ls -l /proc/PID/fd': {
+    values: { PID: (incidents) => incidents.process('node-0').pid },
+    prints: /socket:/,
+    // The member may close a descriptor while `ls` runs.
+    harmlessError: /^(ls: .*\/fd\/\d+.: No such file or directory\n)+$/,
+  },
   'ulimit -n': { prints: /^(\d+|unlimited)$/m },
   'concordat evidence': {
     before: async (incidents) => {
