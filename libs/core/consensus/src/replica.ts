@@ -462,6 +462,12 @@ export interface Replica {
   unknownVote(message: Verified): string | undefined;
   state(): ReplicaState;
   /**
+   * Returns the sequence that this member must have executed before it answers an unordered read that arrives now (Spec
+   * §14.11). Returns undefined if the member must not answer such reads: it does not vote, has halted, or knows that
+   * its epoch is ending. The barrier covers only state that the null batch leaves unchanged.
+   */
+  readBarrier(): Sequence | undefined;
+  /**
    * Returns the number of client entries that a checkpoint at this log time would remove. Scans the whole client table.
    */
   expiredClients(logTime: Millis): number;

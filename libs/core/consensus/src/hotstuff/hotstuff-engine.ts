@@ -71,6 +71,10 @@ export class HotstuffEngine implements Engine {
     this.reports = new Reports(context, this.chain, this.views, this.collector);
   }
 
+  get highestVoted(): Sequence {
+    return this.voter.highestBatch;
+  }
+
   admit({ kind, view, sequence, sender, digest }: Statement): Rejection | undefined {
     const { context } = this;
     switch (kind) {
@@ -340,6 +344,8 @@ export class HotstuffEngine implements Engine {
     );
     const proposals = [...recovered.proposals, ...ownProposals].sort((a, b) => a.view - b.view);
     for (const proposal of proposals) {
+      // The vote log has the proposal of every vote above the stable checkpoint, but recovers only the newest VOTE.
+      this.voter.raiseHighestBatch(proposal);
       this.noteFirst(proposal);
       this.views.learn(proposal);
     }

@@ -5,6 +5,7 @@ import {
   type Digest,
   type BlockProposal,
   type Rejection,
+  type Sequence,
   type Signed,
   type View,
 } from '@concordat/protocol';
@@ -21,6 +22,8 @@ export class Voter {
   private durableLock: View;
   /** The views in which this member has voted for a block. */
   private readonly known = new KnownVotes();
+  /** The greatest height of a block with a batch for which this member may have voted. */
+  highestBatch = 0 as Sequence;
 
   constructor(
     private readonly context: Context,
@@ -61,8 +64,17 @@ export class Voter {
     this.persistLock();
     safety.voted(view);
     this.known.add(view);
+    this.raiseHighestBatch(proposal);
     context.vote({ kind: 'vote', view, sequence, digest }, context.committee.leaderOf((view + 1) as View));
     return undefined;
+  }
+
+  /**
+   * Counts a block toward the read barrier (Spec §14.11). Empty blocks do not count: they change nothing that a read
+   * returns, and the last ones stay undecided for as long as the swarm is idle.
+   */
+  raiseHighestBatch({ sequence, batchDigest }: BlockProposal): void {
+    if (batchDigest !== NULL_DIGEST && sequence > this.highestBatch) this.highestBatch = sequence;
   }
 
   private refuse(proposal: BlockProposal, block: Block): Rejection | undefined {

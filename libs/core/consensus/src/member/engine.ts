@@ -96,6 +96,11 @@ export interface Connectivity {
 export interface Engine extends Decisions {
   readonly help: EngineCatchUp;
   /**
+   * An upper bound on the sequences at which this member has voted for a batch, in any view and also before a restart
+   * (Spec §14.11). It need not cover votes for the null batch, or votes up to the stable checkpoint.
+   */
+  readonly highestVoted: Sequence;
+  /**
    * Filters a consensus message before the expensive verification. Returns a rejection if the message cannot be useful.
    */
   admit(statement: Statement): Rejection | undefined;

@@ -104,6 +104,15 @@ export class MemberReplica implements Replica {
     return stateOf(context, engine.report(), catchUp.peerStates(), snapshotFetch.progress());
   }
 
+  readBarrier(): Sequence | undefined {
+    const { context, engine, reconfiguration } = this.components;
+    if (this.halted || !context.votes) return undefined;
+    // The next epoch may already be deciding writes, of which this epoch's votes show nothing.
+    if (context.boundary > 0 || reconfiguration.isOver) return undefined;
+    // The stable checkpoint replaces the votes up to its sequence, which a restart does not recover.
+    return Math.max(context.stable, engine.highestVoted) as Sequence;
+  }
+
   expiredClients(logTime: Millis): number {
     return this.components.context.ledger.expiredClients(logTime);
   }

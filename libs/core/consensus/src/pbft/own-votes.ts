@@ -53,6 +53,8 @@ export class OwnVotes {
    * votes from earlier views may be missing.
    */
   private startedIn = 0 as View;
+  /** The highest sequence of a vote that this member has cast or recovered, in any view. */
+  highest = 0 as Sequence;
   /** This member's newest signed VIEW-CHANGE and NEW-VIEW. */
   viewChange: Signed<ViewChange> | undefined;
   newView: Signed<NewView> | undefined;
@@ -221,6 +223,7 @@ export class OwnVotes {
 
   private set(kind: SlotKind, sequence: Sequence, vote: OwnVote): void {
     this.slots[kind].set(sequence, vote);
+    if (sequence > this.highest) this.highest = sequence;
     if (kind === 'commit') this.committed.add(sequence);
     if (kind === 'prepare') this.accepted.add(sequence);
   }

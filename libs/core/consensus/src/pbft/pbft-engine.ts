@@ -50,6 +50,10 @@ export class PbftEngine implements Engine {
     this.help = new PbftCatchUp(context, this.slots, this.viewChanges, this.ownVotes);
   }
 
+  get highestVoted(): Sequence {
+    return this.ownVotes.highest;
+  }
+
   admit(statement: Statement): Rejection | undefined {
     return statement.kind === 'viewChange' || statement.kind === 'newView'
       ? this.viewChanges.admit(statement)
