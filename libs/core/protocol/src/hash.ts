@@ -27,6 +27,8 @@ export type HashPurpose =
   | 'state-page'
   | 'initial-state'
   | 'state-answer'
+  | 'read-answer'
+  | 'read-statement'
   | 'ticket-arguments'
   | 'ticket-result'
   | 'checkpoint'

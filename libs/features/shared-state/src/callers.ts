@@ -40,7 +40,7 @@ const VERIFIED_MAX = 4096;
 export const delegationBytes = (swarmId: Digest, delegateId: string): Uint8Array =>
   concatBytes(DELEGATION_DOMAIN, digestBytes(swarmId), asciiBytes(delegateId));
 
-const WITHOUT_KEY: Caller = { id: '', isOperator: false };
+export const WITHOUT_KEY: Caller = { id: '', isOperator: false };
 
 /**
  * Determines the client on whose behalf a request acts. That client is the request's signer, unless the request carries

@@ -80,3 +80,14 @@ export {
   type PendingChange,
   type StateChange,
 } from './changes/types';
+export { type ReadResponse, verifyReadResponse } from './reads/acceptance';
+export {
+  createReadQuestion,
+  isUnorderedRead,
+  READ_BOUNDS,
+  type ReadQuestion,
+  type UnorderedRead,
+} from './reads/question';
+export { createReadGate, type ReadingReplica } from './reads/read-gate';
+export { type OwnStatement, ReadRound, type RoundStep } from './reads/read-round';
+export { type ReadBasis, type ReadStatement, statementBytes, statementContent } from './reads/statement';

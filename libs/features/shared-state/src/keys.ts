@@ -35,6 +35,9 @@ export const changes = ({ value, stored }: Write): boolean => value !== undefine
 
 /** The key-value operations on users' keys (Spec §14.3). */
 export class Keys {
+  /** No key was deleted after this revision. It is not part of the agreed state. */
+  lastDeletion = 0;
+
   constructor(private readonly parts: Parts) {}
 
   get(key: string): Entry | null {
@@ -139,6 +142,7 @@ export class Keys {
     if (lease !== null && leaseBefore !== lease) leases.attach(lease, storageKey);
     store.keys += Number(value !== undefined) - Number(before !== undefined);
     if (value === undefined) {
+      this.lastDeletion = store.revision;
       store.remove(storageKey);
       history.record('delete', storageKey.subarray(1));
       return;

@@ -1,7 +1,7 @@
 import type { Version } from '@concordat/page-tree';
 import { hasOperatorThreshold, utf8Text, type Envelope, type Reader, type Writer } from '@concordat/protocol';
 import { answerBytes, WorkLimit } from './work-limit';
-import { Callers, type Basis } from './callers';
+import { Callers, WITHOUT_KEY, type Basis } from './callers';
 import { ChangeHandler, type ChangeView } from './changes/change-handler';
 import { ChangeEffects } from './changes/effects';
 import { LoneOperators, THE_OPERATORS } from './changes/lone-operators';
@@ -14,7 +14,9 @@ import { Leases, type Lease } from './leases';
 import { LIMIT_NAMES, type Limits } from './limits';
 import { Locks } from './locks';
 import { forOperators, Namespaces, type Caller, type Namespace } from './namespaces';
-import { readStateRequest } from './read-request';
+import { readStateRequest, validateRequest } from './read-request';
+import { unchangedSince, writesOnlyKeys, type Evaluation } from './reads/evaluation';
+import { isUnorderedRead, type ReadQuestion, type UnorderedRead } from './reads/question';
 import type { Renewal } from './expiry';
 import type { List, StateOperation, StateRequest } from './requests';
 import { fail, isFailure, type Entry, type LockState, type Outcomes, type Result } from './results';
@@ -58,6 +60,11 @@ export interface StateView {
   changes(question: WatchQuestion): Changes | undefined;
   /** Like `changes`, but also returns the number of history bytes scanned. */
   scan(question: WatchQuestion): Scan | undefined;
+  /**
+   * Evaluates the questions of one round of unordered reads, and changes nothing. Each question has the work limit of
+   * an envelope, and the round has that of a batch.
+   */
+  evaluate(questions: readonly ReadQuestion[]): Evaluation[];
 }
 
 type Signed = Pick<Envelope, 'signer' | 'signerKey'>;
@@ -78,6 +85,8 @@ export class SharedState implements StateView {
   private readonly locks: Locks;
   private callers: Callers;
   private batchLimit = new WorkLimit('batch');
+  /** Only keys have changed after this revision. It is not part of the agreed state. */
+  private lastOtherChange = 0;
 
   /**
    * Creates an empty state, or a state that continues from the tree version `from`. The counters are stored outside the
@@ -112,6 +121,8 @@ export class SharedState implements StateView {
   static read(basis: Basis, reader: Reader, pages: Version, revision: number): SharedState {
     const state = new SharedState(basis, pages);
     state.store.revision = revision;
+    state.keys.lastDeletion = revision;
+    state.lastOtherChange = revision;
     state.store.read(reader);
     state.history.read(reader);
     return state;
@@ -171,15 +182,30 @@ export class SharedState implements StateView {
     return this.history.scan(question);
   }
 
+  evaluate(questions: readonly ReadQuestion[]): Evaluation[] {
+    const last = { revision: this.revision, keyDeleted: this.keys.lastDeletion, other: this.lastOtherChange };
+    const roundLimit = new WorkLimit('batch');
+    return questions.map(({ reads }) => {
+      const workLimits = [new WorkLimit('envelope'), roundLimit];
+      let since = 0;
+      const results = reads.map((read) => {
+        const result = this.readWithin(workLimits, read);
+        since = Math.max(since, unchangedSince(read, result, last));
+        return result;
+      });
+      return { results, since };
+    });
+  }
+
   /** Returns a function that executes the encoded requests of one envelope, one per call. `time` is the log time. */
   executorOf(envelope: Signed, time: number): (value: Uint8Array) => Result {
     const workLimit = new WorkLimit('envelope');
     const hasChanges = hasOperatorThreshold(this.basis.committee.table);
     return (value) => {
       const request = readStateRequest(value, hasChanges);
-      const outcome = isFailure(request)
-        ? request
-        : this.executeWithin([workLimit, this.batchLimit], envelope, request, time);
+      if (isFailure(request)) return { revision: this.revision, ...request };
+      const outcome = this.within([workLimit, this.batchLimit], request, () => this.execute(envelope, request, time));
+      if (!writesOnlyKeys(request) && !isUnorderedRead(request)) this.lastOtherChange = this.revision;
       return { revision: this.revision, ...outcome };
     };
   }
@@ -213,18 +239,21 @@ export class SharedState implements StateView {
     this.history.write(writer);
   }
 
-  private executeWithin(
-    workLimits: readonly WorkLimit[],
-    envelope: Signed,
-    request: StateRequest,
-    time: number,
-  ): object {
+  private readWithin(workLimits: readonly WorkLimit[], read: UnorderedRead): object {
+    const failure = validateRequest(read, hasOperatorThreshold(this.basis.committee.table));
+    if (failure !== undefined) return failure;
+    // The read comes from the network. Executing a write here would change only this member's state.
+    if (!isUnorderedRead(read)) return fail('INVALID_FIELD', 'op: must be a read that needs no ordering');
+    return this.within(workLimits, read, () => this.run(WITHOUT_KEY, read, 0));
+  }
+
+  private within(workLimits: readonly WorkLimit[], request: StateRequest, execute: () => object): object {
     for (const workLimit of workLimits) {
       const refusal = workLimit.refusal(request);
       if (refusal !== undefined) return refusal;
     }
     const before = this.store.steps;
-    const outcome = this.execute(envelope, request, time);
+    const outcome = execute();
     const cost = { bytes: answerBytes(outcome), steps: this.store.steps - before };
     for (const workLimit of workLimits) workLimit.spend(request, cost);
     return outcome;

@@ -1,0 +1,45 @@
+import type { StateOperation } from '../requests';
+import { isFailure, type Outcomes } from '../results';
+import type { UnorderedRead } from './question';
+
+/** One member's results for the reads of a question. The results contain no `revision` of the state. */
+export interface Evaluation {
+  readonly results: readonly object[];
+  /** The results were the same at every revision from this one to the member's current revision. */
+  readonly since: number;
+}
+
+/**
+ * Upper bounds for the revisions of the latest changes. They are not part of the agreed state: after a restart, they
+ * start at the restored revision.
+ */
+export interface LastChanges {
+  readonly revision: number;
+  readonly keyDeleted: number;
+  /** The latest change to anything other than keys. */
+  readonly other: number;
+}
+
+/** Returns true for writes that cannot change the result of a read of locks, tickets, policies or halts. */
+export const writesOnlyKeys = ({ op }: StateOperation): boolean =>
+  op === 'put' || op === 'delete' || op === 'delete_prefix' || op === 'txn';
+
+/** Returns a revision from which a read has always had its current result. It need not be the lowest such revision. */
+export function unchangedSince(read: UnorderedRead, result: object, last: LastChanges): number {
+  if (isFailure(result)) return last.other;
+  switch (read.op) {
+    case 'tick':
+      return 0;
+    case 'get':
+      return (result as Outcomes['get']).entry?.revision ?? last.keyDeleted;
+    case 'list': {
+      const { entries, more } = result as Outcomes['list'];
+      // `more` depends on a key outside the page, which any write may have created.
+      return more ? last.revision : Math.max(last.keyDeleted, ...entries.map(({ revision }) => revision));
+    }
+    case 'get_ticket':
+      return (result as Outcomes['get_ticket']).ticket.revision;
+    default:
+      return last.other;
+  }
+}
