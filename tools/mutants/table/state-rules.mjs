@@ -278,6 +278,21 @@ export const STATE_RULES = [
     killers: [test('node/api/attested', 'is executed once, also when too few have signed the first answer')],
   },
   {
+    name: 'signatures-requested-for-a-forgery',
+    section: '14',
+    rule: 'A member requests attestations only for an envelope that it has verified and admitted.',
+    patches: [
+      patch(
+        'node/api/node-api',
+        'this.submittedBytes += bytes.length;',
+        'this.submittedBytes += bytes.length; onAdmitted?.();',
+      ),
+    ],
+    killers: [
+      test('node/api/attested', 'causes no request for a signature if it is forged, or if the pool rejects it'),
+    ],
+  },
+  {
     name: 'signed-watch-falls-behind',
     section: '14',
     rule: 'A member responds to a signed watch before the other members compact the changes that they must attest.',

@@ -11,7 +11,7 @@ import {
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
-import { ATTEST_WAIT_MS, type Attested } from '../state/attesters';
+import { ATTEST_WAIT_MS, type Attested, type EarlyResponses } from '../state/attesters';
 import { LockTurns } from './lock-turns';
 import { type NodeApi } from './node-api';
 import { reachRevision, VERDICT_MS } from './reached';
@@ -40,10 +40,15 @@ export class AttestedApi {
     checkProtocol(this.member);
     const envelope = this.read(bytes, may);
     const { shared } = this.member;
+    const question = { envelope: envelope.id };
+    let early: EarlyResponses | undefined;
+    const onAdmitted = (): void => void (early = shared.attesters.askEarly(question));
     const status =
-      shared.resultsOf(envelope.id) === undefined ? (await this.proposals.submit(bytes, true)).status : 'decided';
+      shared.resultsOf(envelope.id) === undefined
+        ? (await this.proposals.submit(bytes, true, false, onAdmitted)).status
+        : 'decided';
     const results = shared.resultsOf(envelope.id);
-    if (results !== undefined) return { results, ...(await this.gather({ envelope: envelope.id }, results)) };
+    if (results !== undefined) return { results, ...(await this.gather(question, results, early)) };
     if (status === 'rejected' && this.member.state().clients >= this.member.committee.table.clientsMax)
       throw poolFull('the request was rejected because the client table filled up while it waited: retry later');
     throw status === 'decided'
@@ -122,8 +127,8 @@ export class AttestedApi {
     return found;
   }
 
-  private async gather(question: Question, answer: unknown): Promise<Attested> {
-    const attested = await this.member.shared.attesters.gather(question, answer);
+  private async gather(question: Question, answer: unknown, early?: EarlyResponses): Promise<Attested> {
+    const attested = await this.member.shared.attesters.gather(question, answer, early);
     if (attested === undefined) throw notAttested();
     return attested;
   }

@@ -1,7 +1,8 @@
 import 'reflect-metadata';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
-import { OUTCOMES } from '@concordat/protocol';
+import { OUTCOMES, reject } from '@concordat/protocol';
 import { attestedBytes, isAttested, type Question, type StateRequest } from '@concordat/shared-state';
+import { ATTEST_WAIT_MS } from '../state/attesters';
 import { OPERATOR } from '../testing/fake-member';
 import { refused, type StateAnswer, StateCalls, stateEnvelope } from '../testing/state-calls';
 
@@ -26,9 +27,9 @@ function holds({ body }: StateAnswer, question: Question, answer: unknown): bool
 describe("a client's envelope", () => {
   it.each([
     [{}, ['n2']],
-    [{ n2: 'lies' }, ['n2', 'n3', 'n0']],
+    [{ n2: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
     [{ n2: 'silent' }, ['n2', 'n3', 'n0']],
-    [{ n2: 'refuses', n3: 'lies' }, ['n2', 'n3', 'n0']],
+    [{ n2: 'refuses', n3: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
   ] as const)('is answered with the signatures of f + 1 members, beside %j', async (faults, asked) => {
     calls.member.sharing.faults = faults;
     const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
@@ -36,6 +37,38 @@ describe("a client's envelope", () => {
     expect(answer.body).toMatchObject({ epoch: 0, results: [{ revision: 1 }, { error: 'CONFLICT' }] });
     expect(holds(answer, { envelope: id }, answer.body['results'])).toBe(true);
     expect(calls.member.sharing.asked).toEqual(asked);
+  });
+
+  it('causes a request for a signature before it is decided, and none afterwards', async () => {
+    const { member } = calls;
+    member.decidesAtOnce = false;
+    const { answer } = await calls.waiting('state/submit', stateEnvelope(member, [PUT]).body);
+    expect(member.sharing.asked).toEqual(['n2']);
+    member.decide();
+    expect((await answer).body['attestations']).toMatchObject([{ node_id: 'n1' }, { node_id: 'n2' }]);
+    expect(member.sharing.asked).toEqual(['n2']);
+  });
+
+  it('causes no request for a signature if it is forged, or if the pool rejects it', async () => {
+    const { member } = calls;
+    const forged = Buffer.from(stateEnvelope(member, [PUT]).body.envelope, 'base64url');
+    forged.write('w', forged.indexOf('"v"') + 1);
+    expect(await calls.ask('state/submit', { envelope: forged.toString('base64url') })).toMatchObject(
+      refused(400, 'INAUTHENTIC_REQUEST'),
+    );
+    member.verdict = reject('pool_full', 'the pool is full');
+    expect((await submit(PUT)).status).toBe(429);
+    expect(member.sharing.asked).toHaveLength(0);
+  });
+
+  it('is signed after a slow decision by a member that had stopped waiting', async () => {
+    const { member } = calls;
+    member.decidesAtOnce = false;
+    member.sharing.faults = { n0: 'refuses', n3: 'lies' };
+    const { answer } = await calls.waiting('state/submit', stateEnvelope(member, [PUT]).body);
+    calls.pass(ATTEST_WAIT_MS);
+    member.decide();
+    expect((await answer).body['attestations']).toMatchObject([{ node_id: 'n1' }, { node_id: 'n2' }]);
   });
 
   it('does not wait a second time for a silent member', async () => {

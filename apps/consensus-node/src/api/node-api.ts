@@ -147,9 +147,14 @@ export class NodeApi {
 
   /**
    * Submits an envelope that a client has signed. With `wait`, responds when the envelope is decided. Submitting the
-   * same envelope again has no further effect.
+   * same envelope again has no further effect. `onAdmitted` is called if the envelope is valid and waits in the pool.
    */
-  async submit(bytes: Uint8Array, wait: boolean, certificate = false): Promise<AnswerOf<'submit_envelope'>> {
+  async submit(
+    bytes: Uint8Array,
+    wait: boolean,
+    certificate = false,
+    onAdmitted?: () => void,
+  ): Promise<AnswerOf<'submit_envelope'>> {
     checkCapacity(this.member, wait);
     if (this.submittedBytes >= SUBMITTED_BYTES_MAX)
       throw poolFull(
@@ -157,7 +162,7 @@ export class NodeApi {
       );
     this.submittedBytes += bytes.length;
     try {
-      return await this.takeEnvelope(bytes, wait, certificate);
+      return await this.takeEnvelope(bytes, wait, certificate, onAdmitted);
     } finally {
       this.submittedBytes -= bytes.length;
     }
@@ -167,12 +172,14 @@ export class NodeApi {
     bytes: Uint8Array,
     wait: boolean,
     certificate: boolean,
+    onAdmitted: (() => void) | undefined,
   ): Promise<AnswerOf<'submit_envelope'>> {
     const accepted = await this.member.gateway.submit(bytes).catch((thrown: unknown) => {
       throw translated(thrown);
     });
     if (isRejection(accepted)) throw refusalOf(accepted);
     const { submission, firstId, lastId } = accepted;
+    if (submission.executed === undefined) onAdmitted?.();
     const executed = wait
       ? await this.member.proposals.executionOf(submission, this.waitsUntil(submission))
       : submission.executed;

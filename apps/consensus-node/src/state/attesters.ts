@@ -13,6 +13,12 @@ export interface Attested {
   readonly attestations: readonly Attestation[];
 }
 
+/**
+ * The responses to requests that were sent before the result was known, by member. They are not verified yet. A failed
+ * request resolves with undefined.
+ */
+export type EarlyResponses = ReadonlyMap<NodeId, Promise<unknown>>;
+
 /** The dependencies of Attesters. */
 export interface AttesterPorts {
   readonly identity: Pick<SwarmIdentity, 'nodeId' | 'swarmId'> & { readonly keys: Pick<SwarmIdentity['keys'], 'in'> };
@@ -24,9 +30,14 @@ export interface AttesterPorts {
 export const ATTEST_WAIT_MS = 1_500;
 /**
  * A member first asks only f other members for their signatures. If they have not all signed within this time, it asks
- * the remaining members too.
+ * the remaining members too. The time counts from the member's own result, so it does not include the decision.
  */
 const ASK_ALL_AFTER_MS = 50;
+/**
+ * The limit on unanswered early requests to one member. That member checks each of them after every batch, and they
+ * count against its limit on waiting callers.
+ */
+export const EARLY_REQUESTS_MAX = 128;
 
 const [utf8, text] = [new TextEncoder(), new TextDecoder()];
 
@@ -49,6 +60,8 @@ export const askAttester =
 export class Attesters {
   /** The members whose signatures arrived in time, most recent last. They are asked first. */
   private readonly prompt = new Set<NodeId>();
+  /** The number of unanswered early requests, by member. */
+  private readonly unanswered = new Map<NodeId, number>();
   private signer:
     { readonly committee: Committee; readonly sign: ((bytes: Uint8Array) => Uint8Array) | undefined } | undefined;
 
@@ -59,25 +72,43 @@ export class Attesters {
     return this.sign(attestedBytes(nativeHash, this.ports.identity.swarmId, question, answer));
   }
 
+  /**
+   * Requests attestations for an envelope that is not executed yet. Each member responds when it has executed the
+   * envelope, which saves one message delay. Pass the responses to `gather`.
+   */
+  askEarly(question: Question): EarlyResponses {
+    const committee = this.ports.committee();
+    const self = committee.indexOf(this.ports.identity.nodeId);
+    const needed = self !== undefined && committee.isVoter(self) ? committee.f : committee.f + 1;
+    const responses = new Map<NodeId, Promise<unknown>>();
+    for (const node of this.othersInOrder(committee).slice(0, needed)) {
+      if ((this.unanswered.get(node) ?? 0) >= EARLY_REQUESTS_MAX) continue;
+      this.countUnanswered(node, 1);
+      responses.set(
+        node,
+        this.responseOf(node, question).finally(() => this.countUnanswered(node, -1)),
+      );
+    }
+    return responses;
+  }
+
   /** Collects the attestations of f + 1 members. Resolves with undefined if too few members sign. */
-  gather(question: Question, answer: unknown): Promise<Attested | undefined> {
-    const { identity, ask } = this.ports;
+  gather(question: Question, answer: unknown, early?: EarlyResponses): Promise<Attested | undefined> {
+    const { identity } = this.ports;
     const committee = this.ports.committee();
     const basis = { committee, verify: verifierPrimitives(committee.table.signatureScheme).verifySignature };
     const bytes = attestedBytes(nativeHash, identity.swarmId, question, answer);
     const signed = new Map<MemberIndex, Attestation>();
     const [own, self] = [this.sign(bytes), committee.indexOf(identity.nodeId)];
     if (own !== undefined && self !== undefined && committee.isVoter(self)) signed.set(self, own);
-    const unasked = this.othersInOrder(committee);
+    const others = this.othersInOrder(committee);
+    const unasked = others.filter((node) => early?.has(node) !== true);
     return new Promise((resolve) => {
       let [open, isOver] = [0, false];
       const askSome = (count: number): void => {
         for (const node of unasked.splice(0, count)) {
           open++;
-          void ask(node, question).then(
-            (response) => take(node, response),
-            () => take(node, undefined),
-          );
+          void this.responseOf(node, question).then((response) => take(node, response));
         }
         const isEnough = committee.hasHonest(signed.keys());
         if (!isEnough && open > 0) return;
@@ -85,7 +116,7 @@ export class Attesters {
         clearTimeout(timer);
         resolve(isEnough ? { epoch: committee.epoch, attestations: [...signed.values()] } : undefined);
       };
-      const take = (node: NodeId, response: unknown): void => {
+      const take = (node: NodeId, response: unknown, isEarly = false): void => {
         open--;
         if (isOver) return;
         const member = attesterOf(basis, bytes, response);
@@ -95,11 +126,29 @@ export class Attesters {
           this.prompt.add(node);
           signed.set(member, { node_id: node, signature: (response as Attestation).signature });
         }
+        // An honest member fails an early request if the decision takes longer than ATTEST_WAIT_MS, or signs it with
+        // the key of an epoch that has ended since. The member is therefore asked once more.
+        if (!isValid && isEarly) unasked.push(node);
         askSome(isValid ? 0 : Infinity);
       };
       const timer = setTimeout(() => askSome(Infinity), ASK_ALL_AFTER_MS);
-      askSome(committee.f + 1 - signed.size);
+      for (const [node, responding] of early ?? []) {
+        if (!others.includes(node)) continue;
+        open++;
+        void responding.then((response) => take(node, response, true));
+      }
+      askSome(Math.max(0, committee.f + 1 - signed.size - open));
     });
+  }
+
+  private responseOf(node: NodeId, question: Question): Promise<unknown> {
+    return this.ports.ask(node, question).catch(() => undefined);
+  }
+
+  private countUnanswered(node: NodeId, more: number): void {
+    const count = (this.unanswered.get(node) ?? 0) + more;
+    if (count === 0) this.unanswered.delete(node);
+    else this.unanswered.set(node, count);
   }
 
   /**

@@ -11,7 +11,7 @@ import {
   type Result,
 } from '@concordat/shared-state';
 import { type MemberPort } from '../member/member-port';
-import { Attesters } from '../state/attesters';
+import { ATTEST_WAIT_MS, Attesters } from '../state/attesters';
 import { MemberState } from '../state/member-state';
 import { SavedTimes } from '../state/saved-times';
 import { onlyModuleView } from './module-view';
@@ -113,12 +113,16 @@ export class FakeSharing {
     return 'ticket' in question ? this.state.tickets.registry.get(question.ticket) : this.state.changes(question);
   }
 
-  private answer(node: NodeId, question: Question): Promise<unknown> {
+  private async answer(node: NodeId, question: Question): Promise<unknown> {
     this.asked.push(node);
     const fault = this.faults[node];
     if (fault === 'silent') return new Promise(() => undefined);
     if (fault === 'refuses') return Promise.reject(new Error('refused'));
-    const truth = this.truthOf(question);
-    return Promise.resolve(new Attesters(this.portsOf(node)).attest(question, fault === 'lies' ? [] : truth));
+    if (
+      'envelope' in question &&
+      !(await this.member.until(() => this.truthOf(question) !== undefined, ATTEST_WAIT_MS))
+    )
+      throw new Error('behind');
+    return new Attesters(this.portsOf(node)).attest(question, fault === 'lies' ? [] : this.truthOf(question));
   }
 }
