@@ -17,6 +17,24 @@ export const BENCHMARKS = {
     args: '[ETCD_BINARY]',
     processes: true,
   },
+  reads: {
+    file: 'swarm/reads.ts',
+    about: 'the rate of reads, and the share of them that is not ordered',
+    args: '[pbft | hotstuff | both]',
+    processes: true,
+  },
+  delay: {
+    file: 'swarm/delay.ts',
+    about: 'the latency of each call with 20 ms of delay between members',
+    args: '[pbft | hotstuff | both] [decision,put,get,lock,ticket]',
+    processes: true,
+  },
+  sizes: {
+    file: 'swarm/sizes.ts',
+    about: 'latency, CPU time and messages by the number of members',
+    args: '[pbft | hotstuff | both] [4,7,10,16]',
+    processes: true,
+  },
   'state-size': {
     file: 'swarm/state-size.ts',
     about: 'the cost of a large shared state',

@@ -68,6 +68,16 @@ describe('Link', () => {
     await Promise.all([broker.receives(out), member.receives(back)]);
   }
 
+  it('keeps the order of bytes when the delay is lowered', async () => {
+    const { member, broker } = await join();
+    link.delayMs = 200;
+    member.socket.write(' first');
+    await until('the link reads the bytes', 5_000, () => Promise.resolve(link.forwarded.out > 5 || undefined));
+    link.delayMs = 0;
+    member.socket.write(' second');
+    await expect(broker.receives('hello first second')).resolves.toBe(true);
+  });
+
   it('carries bytes both ways, and counts them', async () => {
     await join();
     expect(link.forwarded).toEqual({ in: 5, out: 5 });

@@ -24,10 +24,7 @@ export class Link {
   broken = 0;
   /** The number of connections that were refused because the link was cut. */
   refused = 0;
-  /**
-   * The delay for data that the member sends. Tests must never lower the delay, because later data would then overtake
-   * earlier data.
-   */
+  /** The delay for data that the member sends. The data stays in order when the delay changes. */
   delayMs = 0;
   private readonly pairs = new Set<Pair>();
   private readonly swallowed = new Set<Direction>();
@@ -110,10 +107,13 @@ export class Link {
 
   /** Forwards data from one socket to the other, with backpressure. */
   private join(direction: Direction, from: Socket, to: Socket): void {
+    const delayed: Buffer[] = [];
     from.on('data', (chunk) => {
       this.forwarded[direction] += chunk.length;
-      if (direction === 'out' && this.delayMs > 0) setTimeout(() => to.write(chunk), this.delayMs);
-      else if (!to.write(chunk)) from.pause();
+      if (direction === 'out' && (this.delayMs > 0 || delayed.length > 0)) {
+        delayed.push(chunk);
+        setTimeout(() => to.write(delayed.shift() ?? ''), this.delayMs);
+      } else if (!to.write(chunk)) from.pause();
     });
     to.on('drain', () => {
       if (!this.swallowed.has(direction)) from.resume();

@@ -1,10 +1,11 @@
 import { connect } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { Swarm } from '../../../e2e/src/testing/swarm';
-import { quantile } from './quantile';
+import { VALUE } from './measured-swarm';
 import { startEtcd } from './stores/etcd';
 import { startNatsKv } from './stores/nats-kv';
 import type { Store } from './stores/store';
+import { type Figures, medianMs, mediansOf, spreadOf } from './timing';
 
 const ROUNDS = 5;
 const WARM_UP_ROUNDS = 2;
@@ -12,7 +13,6 @@ const CALLS = 200;
 const WRITERS = 256;
 const WRITE_MS = 2_000;
 const KEYS = 10_000;
-const VALUE = 'x'.repeat(100);
 
 /** Starts four members, and a NATS client that signs its requests and verifies every response. */
 async function startConcordat(): Promise<Store> {
@@ -29,17 +29,7 @@ async function startConcordat(): Promise<Store> {
 
 let names = 0;
 
-async function medianMs(call: (n: number) => Promise<unknown>): Promise<number> {
-  const times: number[] = [];
-  while (times.length < CALLS) {
-    const startMs = performance.now();
-    await call(times.length);
-    times.push(performance.now() - startMs);
-  }
-  return quantile(times, 0.5);
-}
-
-async function round(store: Store): Promise<Readonly<Record<string, number>>> {
+async function round(store: Store): Promise<Figures> {
   const startMs = performance.now();
   let writes = 0;
   const write = async (): Promise<void> => {
@@ -48,9 +38,20 @@ async function round(store: Store): Promise<Readonly<Record<string, number>>> {
   await Promise.all(Array.from({ length: WRITERS }, write));
   return {
     'writes/s': (1000 * writes) / (performance.now() - startMs),
-    'put, ms': await medianMs((n) => store.put(`key${n}`, VALUE)),
-    'get, ms': await medianMs((n) => store.get(`key${n}`)),
-    'lock and release, ms': await medianMs(() => store.lock(`lock${names++}`)),
+    'put, ms': await medianMs(CALLS, (n) => store.put(`key${n}`, VALUE)),
+    'get, ms': await medianMs(CALLS, (n) => store.get(`key${n}`)),
+    'lock and release, ms': await medianMs(CALLS, () => store.lock(`lock${names++}`)),
+  };
+}
+
+/** Returns ratios of latencies. Both sides of a ratio are from the same round. */
+function ratiosOf(own: readonly Figures[], etcd?: readonly Figures[]): Readonly<Record<string, Figures>> {
+  const ratio = (call: string, base: readonly Figures[], baseCall: string): Figures =>
+    spreadOf(own.map((each, index) => (each[`${call}, ms`] ?? NaN) / (base[index]?.[`${baseCall}, ms`] ?? NaN)));
+  return {
+    'get / put': ratio('get', own, 'put'),
+    'lock and release / put': ratio('lock and release', own, 'put'),
+    ...(etcd && { "get / etcd's get": ratio('get', etcd, 'get'), "put / etcd's put": ratio('put', etcd, 'put') }),
   };
 }
 
@@ -60,7 +61,7 @@ async function round(store: Store): Promise<Readonly<Record<string, number>>> {
  */
 export async function main(etcd?: string): Promise<void> {
   const stores = new Map<string, Store>();
-  const rounds = new Map<string, Readonly<Record<string, number>>[]>();
+  const rounds = new Map<string, Figures[]>();
   try {
     stores.set('Concordat', await startConcordat()).set('NATS KV', await startNatsKv());
     if (etcd !== undefined) stores.set('etcd', await startEtcd(etcd));
@@ -70,17 +71,6 @@ export async function main(etcd?: string): Promise<void> {
   } finally {
     for (const store of stores.values()) await store.stop();
   }
-  const medians = (all: readonly Readonly<Record<string, number>>[]): object =>
-    Object.fromEntries(
-      Object.keys(all[0] ?? {}).map((figure) => [
-        figure,
-        Number(
-          quantile(
-            all.map((each) => each[figure] ?? NaN),
-            0.5,
-          ).toPrecision(3),
-        ),
-      ]),
-    );
-  console.table(Object.fromEntries([...rounds].map(([name, all]) => [name, medians(all)])));
+  console.table(Object.fromEntries([...rounds].map(([name, all]) => [name, mediansOf(all)])));
+  console.table(ratiosOf(rounds.get('Concordat') ?? [], rounds.get('etcd')));
 }

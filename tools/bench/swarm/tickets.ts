@@ -1,7 +1,9 @@
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { Swarm } from '../../../e2e/src/testing/swarm';
-import { quantile } from './quantile';
+import { VALUE } from './measured-swarm';
+import { requestUntilGranted, startApprovers } from './quick-tickets';
+import { medianMs, mediansOf, spreadOf, timeOf } from './timing';
 
 const WARM_UP_ROUNDS = 3;
 const ROUNDS = 9;
@@ -10,7 +12,6 @@ const CALLERS = 256;
 const LOAD_MS = 1_500;
 const OPEN_TICKETS = 1_000;
 const BUDGETS = 100;
-const VALUE = 'x'.repeat(100);
 
 const clients: SwarmClient[] = [];
 
@@ -19,12 +20,6 @@ async function clientOf(swarm: Swarm, privateKey?: Uint8Array): Promise<SwarmCli
   const client = await connect({ servers: swarm.nats.url, genesis, ...(privateKey && { privateKey }) });
   clients.push(client);
   return client;
-}
-
-async function timeOf(call: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await call();
-  return performance.now() - startMs;
 }
 
 /**
@@ -39,49 +34,19 @@ async function compare(name: string, ...sides: [() => Promise<number>, () => Pro
     if (round >= WARM_UP_ROUNDS) rounds.push(pair);
   }
   const ratios = rounds.map(([base, own]) => own / base);
-  const at = (values: readonly number[], share = 0.5): number => Number(quantile(values, share).toPrecision(3));
-  const [base, own] = [at(rounds.map((pair) => pair[0])), at(rounds.map((pair) => pair[1]))];
-  return { name, base, own, ratio: at(ratios), least: at([Math.min(...ratios)]), most: at([Math.max(...ratios)]) };
-}
-
-/** Immediately approves every new ticket. */
-async function approveAll({ tickets }: SwarmClient, after: number): Promise<void> {
-  const seen = new Set<number>();
-  for await (const change of tickets.watch({ after }))
-    if ('ticket' in change && seen.size < seen.add(change.ticket.id).size) await tickets.vote(change.ticket, true);
+  return { name, ...mediansOf(rounds.map(([base, own]) => ({ base, own }))), ...spreadOf(ratios) };
 }
 
 async function askToGrant(swarm: Swarm): Promise<object> {
   const operator = await clientOf(swarm, swarm.operator.privateKey);
   const [agent, ...approvers] = [await clientOf(swarm), await clientOf(swarm), await clientOf(swarm)];
-  const named = approvers.map(({ tickets }) => ({ id: tickets.id ?? '' }));
-  await operator.tickets.setPolicy({
-    name: 'quick',
-    kinds: ['quick'],
-    requesters: 'anybody',
-    approvers: named,
-    rule: 2,
-    executors: [],
-  });
-  const { revision } = await agent.tickets.list();
-  const approving = approvers.map((approver) => approveAll(approver, revision));
-  let keys = 0;
-  const granted = async (): Promise<void> => {
-    const asked = await agent.tickets.request({ kind: 'quick', key: String(keys++), arguments: VALUE });
-    const { state } = await agent.tickets.wait(asked);
-    if (state !== 'granted') throw new Error(`a ticket is ${state}`);
-  };
-  const medianMs = (call: () => Promise<unknown>) => async (): Promise<number> => {
-    const times: number[] = [];
-    while (times.length < CALLS) times.push(await timeOf(call));
-    return quantile(times, 0.5);
-  };
+  const stopApprovers = await startApprovers(operator, approvers);
   const figures = await compare(
     'ms: one decision, ticket request to grant',
-    medianMs(() => agent.decide(VALUE)),
-    medianMs(granted),
+    () => medianMs(CALLS, () => agent.decide(VALUE)),
+    () => medianMs(CALLS, () => requestUntilGranted(agent)),
   );
-  await Promise.all([...approvers.map((approver) => approver.close()), ...approving]);
+  await stopApprovers();
   return figures;
 }
 
