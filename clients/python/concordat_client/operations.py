@@ -50,6 +50,8 @@ OPERATIONS = {
     "submit_state": Route("POST /api/v1/state/submit", idempotent=True, waits=True),
     "submit_state_reads": Route("POST /api/v1/state/read", idempotent=True, waits=True),
     "attest_state": Route("POST /api/v1/state/attest", idempotent=True),
+    "read_state": Route("POST /api/v1/state/read/{nonce}", idempotent=True),
+    "attest_reads": Route("POST /api/v1/state/attest/{epoch}", idempotent=True),
     "ask_ticket": Route("POST /api/v1/tickets/ask", idempotent=True, waits=True),
     "upload_arguments": Route("POST /api/v1/tickets/upload", idempotent=True, waits=True),
     "revoke_ticket": Route("POST /api/v1/tickets/revoke", idempotent=True, waits=True),

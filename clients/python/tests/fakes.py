@@ -91,11 +91,8 @@ class _Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "{}")
         call = Call(self.path, unbase64(body.get("envelope", "")), self.connection, body)
-        is_about_epochs = self.path.startswith("/api/v1/cluster/epochs")
-        if not is_about_epochs:
-            self.server.calls.append(call)
         try:
-            status, answer = 200, (self.server.about_epochs if is_about_epochs else self.server.answer)(call)
+            status, answer = 200, self.server.route(call)
         except SwarmError as refused:
             error = {"code": refused.code, "message": refused.message, "details": refused.details}
             status, answer = refused.status, {"error": error}
@@ -126,6 +123,8 @@ class Member(ThreadingHTTPServer):
         # `changes` and `confirm` serve the requests about epochs, which are not recorded in `calls`.
         self.changes: list[Any] = []
         self.confirm: Callable[[str], Any] = confirmation
+        # Answers the question of an unordered read, which is not recorded in `calls`. Without it, reads are ordered.
+        self.read: Callable[[Any], Any] | None = None
         self.executed: dict[str, tuple[bytes, int, str]] = {}
         threading.Thread(target=self.serve_forever, args=(0.01,)).start()
         test.addCleanup(self.stop)
@@ -133,6 +132,16 @@ class Member(ThreadingHTTPServer):
     def stop(self) -> None:
         self.shutdown()
         self.server_close()
+
+    def route(self, call: Call) -> Any:
+        if call.path.startswith("/api/v1/cluster/epochs"):
+            return self.about_epochs(call)
+        if not call.path.startswith("/api/v1/state/read/"):
+            self.calls.append(call)
+            return self.answer(call)
+        if self.read is None:
+            raise SwarmError(409, "NO_READ_QUORUM", "no quorum returned equal results")
+        return self.read({"nonce": call.path.split("/")[-1], **call.body})
 
     def about_epochs(self, call: Call) -> Any:
         if "/confirm/" in call.path:

@@ -15,6 +15,7 @@ import {
 import { type MemberPort } from '../member/member-port';
 import { type OrderedFields, orderState } from './order-state';
 import { reachRevision } from './reached';
+import { ReadsApi } from './reads-api';
 import { behind, checkedRequest, checkProtocol, failed, futureRevision } from './state-refusals';
 
 /** How long a read waits to be ordered, or for this member to reach the requested revision or a stable checkpoint. */
@@ -48,7 +49,11 @@ function conditionOf({ if_revision: requested }: Conditional, { header }: Call):
  * member to sign their requests. All methods throw ApiErrors.
  */
 export class StateApi {
-  constructor(private readonly member: MemberPort) {}
+  private readonly reads: ReadsApi;
+
+  constructor(private readonly member: MemberPort) {
+    this.reads = new ReadsApi(member);
+  }
 
   /** Signs a request on behalf of the caller, orders it, and returns its result. */
   order<Op extends StateOperationName>(op: Op, fields: OrderedFields): Promise<AtRevision & Outcomes[Op]> {
@@ -106,7 +111,8 @@ export class StateApi {
     fields: OrderedFields,
     atLeast = 0,
   ): Promise<AtRevision & Outcomes[Op]> {
-    const answer = await this.order(op, { ...fields, timeout_ms: READ_MS });
+    const answer =
+      (await this.reads.readUnsigned(op, fields)) ?? (await this.order(op, { ...fields, timeout_ms: READ_MS }));
     if (answer.revision < atLeast) throw futureRevision(atLeast, answer.revision);
     return answer;
   }

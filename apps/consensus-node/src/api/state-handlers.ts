@@ -3,6 +3,7 @@ import { type Handlers } from '@concordat/service';
 import { type MemberPort } from '../member/member-port';
 import { AttestedApi } from './attested-api';
 import { type NodeApi } from './node-api';
+import { ReadsApi } from './reads-api';
 import { StateApi } from './state-api';
 import { StateViews } from './state-views';
 import { TicketsApi } from './tickets-api';
@@ -17,6 +18,7 @@ export type StateCallName = {
 /** Returns the handlers of the shared-state operations. */
 export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'submit'>): Handlers<StateCallName> {
   const [state, views, attested] = [new StateApi(member), new StateViews(member), new AttestedApi(member, proposals)];
+  const reads = new ReadsApi(member);
   const tickets = new TicketsApi(member, state);
   return {
     get_key: (request, call) => state.get(request, call),
@@ -38,6 +40,8 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     submit_state: ({ envelope }) => attested.submit(envelope, 'write'),
     submit_state_reads: ({ envelope }) => attested.submit(envelope, 'read'),
     attest_state: (request) => attested.attest(request),
+    read_state: (request) => reads.read(request),
+    attest_reads: (request) => reads.attest(request),
 
     ask_ticket: (request) => tickets.ask(request),
     upload_arguments: (request) => state.order('upload_arguments', request),

@@ -48,7 +48,7 @@ export const behind = (what: string): ApiError => new ApiError(503, 'BEHIND', `$
 
 /**
  * Returns a 400 error for a requested revision that the swarm has not reached. `current` is the swarm's latest
- * revision, as returned by an ordered read.
+ * revision, as returned by a linearizable read.
  */
 export const futureRevision = (wanted: number, current: number): ApiError =>
   new ApiError(

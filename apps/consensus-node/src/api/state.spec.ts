@@ -72,12 +72,16 @@ describe('keys over REST', () => {
     ['/key?key=a&read=latest&at_least=0', 1],
     ['/key?key=a&read=any', 0],
     ['/keys?at_least=0', 0],
-  ])('are read by %s with %i decisions', async (path, decisions) => {
+  ])('are read by %s without a decision, or with %i if no quorum answers', async (path, decisions) => {
+    expect((await ask(path)).status).toBe(200);
+    expect(calls.member.decisions.records).toHaveLength(0);
+    calls.member.sharing.faults = { n2: 'refuses', n3: 'lies' };
     expect((await ask(path)).status).toBe(200);
     expect(calls.member.decisions.records).toHaveLength(decisions);
   });
 
   it('are read again when the reads of others have filled the envelope', async () => {
+    calls.member.readers.barrier = undefined;
     await put({ value: 'x'.repeat(65_536) });
     const execute = jest.spyOn(calls.member.sharing, 'execute');
     execute.mockImplementationOnce(([first]) => [

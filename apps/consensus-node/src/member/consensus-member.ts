@@ -38,6 +38,7 @@ import { createOrder } from '../requests/order-request';
 import { askAttester } from '../state/attesters';
 import { askToConfirm, EpochConfirmations } from '../state/epoch-confirmations';
 import { MemberState } from '../state/member-state';
+import { askReader, UnorderedReads } from '../state/unordered-reads';
 import { SavedTimes } from '../state/saved-times';
 import { askForPart } from '../swarm-key/ask-for-part';
 import { SwarmKeys } from '../swarm-key/swarm-keys';
@@ -80,6 +81,7 @@ export class ConsensusMember implements MemberPort {
   readonly askValidator: AskValidator;
   readonly ballots: MemberBallots;
   readonly shared: MemberState;
+  readonly reads: UnorderedReads;
   readonly confirmations: EpochConfirmations;
   readonly control: Control;
   readonly live: MemberPort['live'];
@@ -165,6 +167,17 @@ export class ConsensusMember implements MemberPort {
       ask: askAttester(bus, genesis.swarm),
       clock: () => systemClock.now(),
       savedTimes,
+    });
+    this.reads = new UnorderedReads({
+      swarmId,
+      committee: () => this.committee,
+      self: () => this.self,
+      replica: () => this.host.runtime.replica,
+      isRunning: () => this.host.state === 'running',
+      view: () => this.shared.view,
+      sign: (bytes) => this.shared.attesters.sign(bytes),
+      ask: askReader(bus, genesis.swarm),
+      counts: metrics.state.unorderedReads,
     });
     this.confirmations = new EpochConfirmations(this, askToConfirm(bus, genesis.swarm));
     this.clientSweeper = buildSweeper(this, order, (time) => this.host.runtime.replica.expiredClients(time));
@@ -401,6 +414,7 @@ export class ConsensusMember implements MemberPort {
       ...{ nodeId, traffic, phases, traces, events, clocks, timeOrigin, proposals, bus, metrics, logger, onHalted },
       fastPath: this.fastPath,
       shared: this.shared,
+      onProgress: () => this.reads.signer.onProgress(),
       swarm: this.genesis.swarm,
       engine: this.genesis.table.engine,
       committee: () => this.committee,

@@ -37,6 +37,7 @@ import { type SwarmIdentity } from '../identity/read-swarm';
 import { type AskValidator } from '../requests/ask-validator';
 import { type EpochConfirmations } from '../state/epoch-confirmations';
 import { type MemberState } from '../state/member-state';
+import { type UnorderedReads } from '../state/unordered-reads';
 import { type SwarmKeys } from '../swarm-key/swarm-keys';
 import { type MemberLogger } from '../telemetry/member-log';
 import { type ProposalTraces } from '../telemetry/proposal-traces';
@@ -139,6 +140,8 @@ export interface MemberPort {
     MemberState,
     'hasStopped' | 'look' | 'view' | 'resultsOf' | 'leftMs' | 'until' | 'stable' | 'attesters'
   >;
+  /** Answers reads without ordering them. */
+  readonly reads: UnorderedReads;
   /** Confirms the current epoch to clients. */
   readonly confirmations: EpochConfirmations;
   /** Handles the commands of guards and operators. */

@@ -50,6 +50,7 @@ function observing(engine: EngineName) {
       onView: (left: number, leader: string) => told.push(`view ${left} ${leader}`),
       onProof: () => told.push('proof'),
     },
+    onProgress: () => undefined,
     shared: { onExecuted: () => undefined },
     timeOrigin: { onExecuted: () => undefined },
     clocks: { onDecided: () => undefined, onRefusedTime: () => undefined },

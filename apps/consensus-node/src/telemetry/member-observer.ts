@@ -25,6 +25,8 @@ export interface ObserverOptions {
   /** Returns the committee of the host's current epoch. */
   readonly committee: () => Committee;
   readonly onStable: NonNullable<HostObserver['stable']>;
+  /** Called after a batch is executed or a state is installed. */
+  readonly onProgress: () => void;
   /** Called when a change of the member table is decided. */
   readonly onChangeDecided: () => void;
   /** Called when a ballot request or a ballot key request is executed. */
@@ -110,6 +112,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
       if (isAboutBallots(block)) options.onBallots();
       totals().onCommitted(block);
       options.shared.onExecuted(block);
+      options.onProgress();
       options.gateway().onCommitted(block);
       proposals.onCommitted(block, durationsMs);
       options.events.onExecuted(block, decided);
@@ -160,6 +163,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
     installed({ from, sequence, totalDecided, envelopes }) {
       metrics.snapshotsInstalled.inc();
       stateCounts.onInstalled();
+      options.onProgress();
       metrics.gapSequences.inc(sequence - from + 1);
       totals().onInstalled(sequence, totalDecided);
       // These envelopes were ordered in the sequences that the state transfer skipped, so this member does not know

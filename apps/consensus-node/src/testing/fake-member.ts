@@ -35,6 +35,7 @@ import { LiveEvents } from '../events/live-events';
 import { type MemberPort, type ViewCounts } from '../member/member-port';
 import { createRelay } from '../member/network-port';
 import { EpochConfirmations } from '../state/epoch-confirmations';
+import { FakeReaders } from './fake-readers';
 import { FakeSharing } from './fake-sharing';
 
 const NOW = millis(1_700_000_000_000);
@@ -256,6 +257,8 @@ export class FakeMember implements MemberPort {
   };
 
   readonly sharing = new FakeSharing(this, MEMBER_KEYS);
+  readonly readers = new FakeReaders(this, this.sharing, MEMBER_KEYS);
+  readonly reads = this.readers.reads;
   readonly confirmations: EpochConfirmations = new EpochConfirmations(this, (node, nonce) =>
     this.sharing.confirm(node, nonce),
   );

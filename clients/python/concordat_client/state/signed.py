@@ -23,6 +23,7 @@ from .canonical import canonical
 from .epoch_confirmer import EpochConfirmer, OwnEnvelope, now
 from .errors import StateError, refusal, unknown_outcome
 from .plain_messages import plain_message
+from .quorum_reads import UNORDERED_READS, QuorumReads
 from .requests import READS
 from .turns import MEMBER_TIMEOUT_SECONDS, ROUND_PAUSE_SECONDS, Turns
 
@@ -34,7 +35,7 @@ REQUEST_HEAD_BYTES = 17
 # Error codes that mean that a member has no result for an envelope, and may never have one.
 WITHOUT_RESULT = ("NONCE_USED", "BEHIND", "NOT_EXECUTED")
 # A minimal read whose value is ignored. The client sends it to get a certificate, or to test whether members support
-# the shared state.
+# the shared state. It is always ordered.
 SMALLEST_READ = {"op": "get", "key": "~epoch"}
 SHARED_STATE_PROTOCOL = 2
 # The idempotent operations that operators must be able to execute while members admit no other clients.
@@ -72,6 +73,7 @@ class SignedRequests:
         take_nonce: Callable[[], int] | None,
     ) -> None:
         self._confirmer = confirmer
+        self._quorum_reads = QuorumReads(members, proofs, confirmer)
         self._key, self._take_nonce = key, take_nonce
         self._members, self._proofs, self._turns, self._genesis = members, proofs, turns, genesis
         self._swarm_id, self._session_key = swarm_id_of(genesis), Key()
@@ -100,6 +102,10 @@ class SignedRequests:
         data = self._encoded(request)
         deadline = time.monotonic() + timeout
         self._confirmer.prepare(timeout)
+        if request["op"] in UNORDERED_READS and request is not SMALLEST_READ:
+            result = self._quorum_reads.read(request, min(member_timeout, (deadline - time.monotonic()) / 2))
+            if result is not None:
+                return result
         if request["op"] not in READS and self._proofs.epochs.known.protocol < SHARED_STATE_PROTOCOL:
             # The swarm's protocol may be too old for the shared state. Test this with a read first, because the client
             # cannot verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.

@@ -48,8 +48,8 @@ export interface Operation {
    */
   readonly ignoresQuery?: true;
   /**
-   * The name of the NATS request/reply endpoint. A list operation and its single-item operation may share an endpoint:
-   * a request that contains the item's path fields selects the item.
+   * The name of the NATS request/reply endpoint. Two operations may share an endpoint, such as a list and its single
+   * item: a request that contains the second operation's path fields selects the second operation.
    */
   readonly verb?: string;
   /**

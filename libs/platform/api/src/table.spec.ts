@@ -69,6 +69,8 @@ describe('the table of operations', () => {
     expect(posts('reader').filter((name) => !name.includes('validat'))).toEqual([
       'submit_state_reads',
       'attest_state',
+      'read_state',
+      'attest_reads',
       'override_protection',
     ]);
   });

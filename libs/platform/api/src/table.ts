@@ -15,11 +15,13 @@ import { STATE } from './operations/state';
 import { EPOCH_CONFIRMATION, EPOCHS, SWARM } from './operations/swarm';
 import { SWARM_KEY } from './operations/swarm-key';
 import { TICKETS } from './operations/tickets';
+import { UNORDERED_READS } from './operations/unordered-reads';
 
 /** Every operation of every service, by name. Run `npm run generate` after a change. */
 export const OPERATIONS = {
   ...PROPOSALS,
   ...STATE,
+  ...UNORDERED_READS,
   ...TICKETS,
   ...SWARM,
   ...EPOCHS,

@@ -83,7 +83,7 @@ describe('createMetrics', () => {
 
   it('documents every metric', async () => {
     const described = await node().registry.getMetricsAsJSON();
-    expect(described).toHaveLength(67);
+    expect(described).toHaveLength(68);
     for (const { help } of described) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 

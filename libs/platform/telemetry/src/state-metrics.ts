@@ -48,6 +48,12 @@ export function createStateMetrics({
       'result',
       STATE_RESULTS,
     ),
+    unorderedReads: closed(
+      'state_unordered_reads_total',
+      'Reads that this member tried to answer without ordering, by result: `ok`, or `no_quorum` if they had to be ordered.',
+      'result',
+      ['ok', 'no_quorum'] as const,
+    ),
     leasesExpired: counter('state_leases_expired_total', 'Leases that expired because they were not renewed.'),
     sample(view: Pick<StateView, 'revision' | 'usage' | 'limits'>): void {
       const { usage, limits } = view;

@@ -28,8 +28,6 @@ export const writesOnlyKeys = ({ op }: StateOperation): boolean =>
 export function unchangedSince(read: UnorderedRead, result: object, last: LastChanges): number {
   if (isFailure(result)) return last.other;
   switch (read.op) {
-    case 'tick':
-      return 0;
     case 'get':
       return (result as Outcomes['get']).entry?.revision ?? last.keyDeleted;
     case 'list': {

@@ -16,7 +16,6 @@ const UNORDERED_READS = [
   'get',
   'list',
   'get_lock',
-  'tick',
   'get_ticket',
   'get_arguments',
   'find_ticket',

@@ -1,4 +1,12 @@
-import { ANSWER_HEADER, CERTIFICATE_HEADER, fields, fromText, httpParts, type Operation } from '@concordat/api';
+import {
+  ANSWER_HEADER,
+  CERTIFICATE_HEADER,
+  fields,
+  fromText,
+  httpParts,
+  type Operation,
+  selectOperation,
+} from '@concordat/api';
 import { JsonText, memberTexts } from '@concordat/protocol';
 import { type z } from 'zod';
 import { invalidFields, parsed } from '../parsed';
@@ -62,7 +70,7 @@ function readEnvelope(envelope: unknown, header: Call['header']): ReadRequest {
 /**
  * Returns a function that parses an operation's request from a NATS payload. A list operation may share its NATS
  * endpoint with an operation that returns a single item. In that case, pass the latter as `item`, so that its fields
- * are also accepted.
+ * are also accepted. Two POST operations on one endpoint have no fields in common, so only one schema applies.
  */
 export function natsReader(
   operation: Operation,
@@ -70,6 +78,12 @@ export function natsReader(
 ): (payload: unknown, header: Call['header'], written: Uint8Array) => ReadRequest {
   const own = (operation.request ?? fields({})) as z.ZodObject;
   if (operation.raw === 'envelope') return readEnvelope;
+  if (item?.http?.startsWith('POST') === true) {
+    const readOwn = natsReader(operation);
+    const readItem = natsReader(item);
+    return (payload, ...rest) =>
+      (selectOperation([operation, item], payload) === item ? readItem : readOwn)(payload, ...rest);
+  }
   if (operation.document === undefined) {
     const schema = item === undefined ? own : own.extend((item.request as z.ZodObject).partial().shape);
     return (payload, _header, written) => ({ request: parsed(schema, withTexts(operation, payload, written)) });

@@ -28,6 +28,11 @@ export interface FailoverOptions extends CallLimits {
 export const leftMs = ({ startMs, timeoutMs }: CallLimits): number => startMs + timeoutMs - performance.now();
 
 const FIRST_TRY = { share: 1 / 5, leastMs: 200, growth: 1.5 };
+
+/** Returns how long the first member may take to respond to a call with this timeout. */
+export const firstTryMs = (timeoutMs: number): number =>
+  Math.min(TRY_MS, Math.max(FIRST_TRY.leastMs, timeoutMs * FIRST_TRY.share));
+
 /**
  * How long to keep retrying when responses fail verification. Just after an epoch change, honest responses fail too,
  * until the client has fetched the new epoch. The client fetches epochs at most four times a second.
@@ -61,7 +66,7 @@ export class Members {
   withFailover<T>(failover: FailoverOptions, ask: (options: LinkOptions) => Promise<T>): Promise<T> {
     return underAny([failover.signal, this.closed], async (signal) => {
       const verdicts: (string | undefined)[] = [];
-      let tryMs = Math.max(FIRST_TRY.leastMs, failover.timeoutMs * FIRST_TRY.share);
+      let tryMs = firstTryMs(failover.timeoutMs);
       let pausedMs = 0;
       for (let pauseMs = 0; ; pauseMs = Math.min(Math.max(PAUSE_MS.first, 2 * pauseMs), PAUSE_MS.most)) {
         const switchMember = this.link.leaver?.();

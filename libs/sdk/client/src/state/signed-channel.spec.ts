@@ -192,7 +192,7 @@ describe('the shared state of a client with a genesis', () => {
   it('signs anew what stood behind large answers', async () => {
     await settled(state.put('large', 'x'.repeat(65_536)));
     const reads = Array.from({ length: 5 }, () => state.get('large'));
-    expect((await settled(Promise.all([...reads, state.put('a', '1')]))).at(-1)).toBe(2);
+    expect((await settled(Promise.all([...reads, state.put('large', 'y'.repeat(65_536))]))).at(-1)).toBe(2);
     expect(link.executed.map(({ requests }) => requests.length)).toEqual([1, 6, 3, 1]);
   });
 

@@ -21,8 +21,8 @@ import {
   encodeStateRequest,
   isAttested,
   isFailure,
-  plainMessage,
   isRead,
+  isUnorderedRead,
   type Question,
   type Result,
   type StateOperation,
@@ -39,11 +39,13 @@ import { call, type SwarmLink } from '../swarm/links/link';
 import type { Proofs } from '../swarm/proofs';
 import { Submitter } from '../swarm/submitter';
 import type { Trust } from '../swarm/trust';
-import { unlessAborted } from '../swarm/waiting';
+import { afterTurn, unlessAborted } from '../swarm/waiting';
 import { type Channel, callLimitsOf } from './channel';
 import { hedged } from './hedged';
 import { leftMs, Members, type CallLimits } from './members';
-import { invalid, StateError, unknownOutcome } from './state-error';
+import { QuorumReader } from './quorum-reader';
+import { ReadQueue } from './read-queue';
+import { invalid, StateError, stateErrorOf, unknownOutcome } from './state-error';
 import type { KeyAnswer } from './types';
 
 /** The dependencies of a SignedChannel. `submitter` and `nonces` belong to the client's own key. */
@@ -111,15 +113,6 @@ const NOTHING = new Uint8Array(0);
 /** The encoded requests that only read the state. */
 const reads = new WeakSet<Uint8Array>();
 
-/**
- * Runs the callback at the end of the current event-loop iteration. `setTimeout` would add a millisecond to each call.
- */
-const afterTurn = (callback: () => void): void => {
-  const { setImmediate: soon } = globalThis as { readonly setImmediate?: (work: () => void) => unknown };
-  if (soon === undefined) queueMicrotask(callback);
-  else soon(callback);
-};
-
 /** Signs requests, and accepts a response only with the signatures of f + 1 members or a valid proof (Spec §14.7). */
 export class SignedChannel implements Channel {
   readonly id: string;
@@ -127,6 +120,7 @@ export class SignedChannel implements Channel {
   readonly confirmer: EpochConfirmer;
   readonly renewalMaxMs: number;
   private readonly swarmId: Digest;
+  private readonly readQueue: ReadQueue;
   private usual: Lane | undefined;
   /**
    * The separate signing key and queue for lease renewals, which let renewals overtake a burst of writes. With a shared
@@ -141,21 +135,32 @@ export class SignedChannel implements Channel {
     this.id = clientId(trust.primitives.hash, trust.signer.publicKey);
     this.swarmId = swarmId(trust.primitives.hash, trust.genesis);
     this.members = new Members(link, closed, () => proofs.epochs.newest);
-    const orderRead = (): Promise<unknown> => this.execute(SMALLEST_READ, callLimitsOf({ timeoutMs: HARMLESS_MS }));
+    const orderRead = (): Promise<unknown> => this.order(SMALLEST_READ, callLimitsOf({ timeoutMs: HARMLESS_MS }));
     const survey = new EpochSurvey(link, trust, proofs, closed, () => this.confirmer.wake());
     this.confirmer = new EpochConfirmer({ survey, proofs, orderRead, closed });
     this.renewalMaxMs = trust.genesis.table.requestLifetimeMaxMs / RENEWALS_PER_LIFETIME;
+    const reader = new QuorumReader({ link, trust, proofs, closed, swarmId: this.swarmId, confirmer: this.confirmer });
+    this.readQueue = new ReadQueue({
+      unordered: (unordered, timeoutMs) => reader.read(unordered, timeoutMs),
+      ordered: (read, limits) => this.order(read, limits),
+    });
+  }
+
+  execute(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
+    if (isUnorderedRead(operation)) return this.readQueue.read(operation, limits);
+    if (!isRead(operation)) this.readQueue.onWrite(operation);
+    return this.order(operation, limits);
   }
 
   /**
-   * Executes a request.
+   * Executes a request through the log.
    *
    * Lease renewals normally use a separate signing key. However, members forget idle keys, and reject unknown keys
    * while their client table is full (Spec §9.5). If either key has not been used recently, the renewal is therefore
    * sent with both keys. The lease then survives if members reject the renewal key, and the main key stays in the table
    * for later writes.
    */
-  async execute(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
+  private async order(operation: StateOperation, limits: CallLimits): Promise<AtRevision> {
     const lane = this.laneOf(operation);
     const usual = this.usualLane();
     if (OF_OPERATORS.has(operation.op) && usual.as !== undefined)
@@ -186,7 +191,7 @@ export class SignedChannel implements Channel {
     if (isReading) reads.add(value);
     // The swarm's protocol may be too old for the shared state. Test this with a read first, because the client cannot
     // verify a rejection, and so would have to report a rejected write as UNKNOWN_OUTCOME.
-    else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.execute(SMALLEST_READ, limits);
+    else if (!hasSharedState(this.parts.proofs.epochs.newest.table)) await this.order(SMALLEST_READ, limits);
     for (let terms = { ...limits, wait: true }; ;) {
       const { outcome, index } = await envelopes.add(this.requestOf(operation, value, leftMs(terms)), terms);
       const result = 'results' in outcome ? (outcome.results[index] ?? null) : null;
@@ -194,8 +199,7 @@ export class SignedChannel implements Channel {
       if (result !== null && !isFailure(result)) return result;
       if (result?.error === 'THRESHOLD_REQUIRED')
         return approveRequest(this, this.parts.trust, { operation, refusal: result }, limits);
-      if (result !== null && result.error !== 'ENVELOPE_FULL')
-        throw new StateError(result.error, plainMessage(result), result);
+      if (result !== null && result.error !== 'ENVELOPE_FULL') throw stateErrorOf(result);
       const doubt = 'doubt' in outcome ? outcome.doubt : new UnreachableError('members have no result for the request');
       // Retry a write only if f + 1 members have signed that it was not executed. The retry has a new nonce, so the
       // write could otherwise be executed twice.

@@ -117,3 +117,7 @@ export function checkRevision(field: string, revision: number | undefined): void
   if (revision !== undefined && !(Number.isSafeInteger(revision) && revision >= 0))
     throw invalid(field, 'must be a non-negative integer');
 }
+
+/** Converts a verified failure to the error that the caller receives. */
+export const stateErrorOf = (failure: Failure): StateError =>
+  new StateError(failure.error, plainMessage(failure), failure);

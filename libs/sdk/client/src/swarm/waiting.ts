@@ -70,3 +70,12 @@ export const SLACK_MS = 2_500;
 
 /** The default timeout of a proposal or call. */
 export const TIMEOUT_MS = 30_000;
+
+/**
+ * Runs the callback at the end of the current event-loop iteration. `setTimeout` would add a millisecond to each call.
+ */
+export const afterTurn = (callback: () => void): void => {
+  const { setImmediate: soon } = globalThis as { readonly setImmediate?: (work: () => void) => unknown };
+  if (soon === undefined) queueMicrotask(callback);
+  else soon(callback);
+};

@@ -26,9 +26,12 @@ import {
   readStateRequest,
   type Result,
   SharedState,
+  statementBytes,
+  statementContent,
   type StateOperation,
   type StateRequest,
   type Ticket,
+  type UnorderedRead,
   type WatchQuestion,
 } from '@concordat/shared-state';
 import { RefusedRequest } from '../ask-members';
@@ -67,10 +70,10 @@ export const OPERATOR = suite.generate();
 const signerOf = (privateKey = suite.generate().privateKey): ReturnType<typeof createClientSigner> =>
   createClientSigner({ suite, privateKey, hash: nativeHash, swarmId: HISTORY.swarmId });
 
-/** Returns the state requests in the envelope that `question` contains, or an empty array if it has no envelope. */
+/** Returns the state requests that `question` contains, in an envelope or as unordered reads. */
 export const requestsIn = (question: Fields): StateRequest[] =>
   question['envelope'] === undefined
-    ? []
+    ? ((question['reads'] as StateRequest[] | undefined) ?? [])
     : envelopeIn(question).requests.map(({ value }) => readStateRequest(value) as StateRequest);
 
 export const envelopeIn = (question: Fields): Envelope =>
@@ -155,6 +158,24 @@ export class StateLink implements SwarmLink {
       signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
     }));
     return { epoch, signatures };
+  }
+
+  /** Answers unordered reads with statements that are signed with the keys of an epoch. By default, a quorum signs. */
+  read(fields: Fields, epoch = this.epoch, members = [0, 1, 2, ...(epoch > 1 ? [4] : [])]): Fields {
+    const questions = [{ nonce: digest(String(fields['nonce'])), reads: fields['reads'] as UnorderedRead[] }];
+    const { revision } = this.state;
+    const evaluations = this.state.evaluate(questions);
+    const content = statementContent(nativeHash, questions, revision, evaluations);
+    const bytes = statementBytes(
+      { hash: nativeHash, swarmId: HISTORY.swarmId, committee: HISTORY.committee(epoch) },
+      content,
+    );
+    const statements = members.map((member) => ({
+      ...content,
+      node_id: `n${member}`,
+      signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
+    }));
+    return { epoch, revision, results: evaluations[0]?.results, statements };
   }
 
   private async behave(
@@ -258,6 +279,7 @@ export class StateLink implements SwarmLink {
     switch (endpoint) {
       case 'state.submit':
       case 'state.read':
+        if (question['nonce'] !== undefined) return this.read(question);
         return this.submit(envelopeIn(question));
       case 'state.watch':
         if (question['lease'] !== undefined) return this.turn(question, signal);

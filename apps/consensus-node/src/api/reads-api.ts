@@ -1,0 +1,71 @@
+import { randomBytes } from 'node:crypto';
+import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
+import { digest } from '@concordat/protocol';
+import { invalidFields } from '@concordat/service';
+import {
+  type AtRevision,
+  createReadQuestion,
+  isFailure,
+  isUnorderedRead,
+  type Outcomes,
+  READ_BOUNDS,
+  type ReadQuestion,
+  type StateOperation,
+  type UnorderedRead,
+} from '@concordat/shared-state';
+import { type MemberPort } from '../member/member-port';
+import { checkCapacity } from './proposed';
+import { behind, checkedRequest, checkProtocol } from './state-refusals';
+
+function checkedRead(input: object): UnorderedRead {
+  const read = checkedRequest(input) as StateOperation;
+  if (isUnorderedRead(read)) return read;
+  throw invalidFields([{ field: 'op', message: `"${read.op}" must be ordered: send it in a signed envelope` }]);
+}
+
+const checkedQuestion = ({ nonce, reads }: InputOf<'read_state'>): ReadQuestion => ({
+  nonce: digest(nonce),
+  reads: reads.map(checkedRead),
+});
+
+/** Serves linearizable reads without ordering them (Spec §14.10). All methods throw ApiErrors. */
+export class ReadsApi {
+  constructor(private readonly member: MemberPort) {}
+
+  /** Returns the results with the statements that prove them. */
+  async read(input: InputOf<'read_state'>): Promise<AnswerOf<'read_state'>> {
+    this.checkServing();
+    const response = await this.member.reads.read(checkedQuestion(input));
+    if (response !== undefined) return response;
+    throw new ApiError(409, 'NO_READ_QUORUM', 'no quorum returned equal results: send the reads in a signed envelope');
+  }
+
+  /** Reads on behalf of a caller that trusts this member. Resolves with undefined if the read must be ordered. */
+  async readUnsigned<Op extends 'get' | 'list'>(
+    op: Op,
+    fields: object,
+  ): Promise<(AtRevision & Outcomes[Op]) | undefined> {
+    this.checkServing();
+    const response = await this.member.reads.read(createReadQuestion([checkedRead({ op, ...fields })], randomBytes));
+    const result = response?.results[0];
+    if (response === undefined || result === undefined || isFailure(result)) return undefined;
+    return { revision: response.revision, ...(result as Outcomes[Op]) };
+  }
+
+  /** Returns this member's statement on another member's questions. */
+  async attest({ epoch, questions }: InputOf<'attest_reads'>): Promise<AnswerOf<'attest_reads'>> {
+    checkProtocol(this.member);
+    if (questions.reduce((sum, { reads }) => sum + reads.length, 0) > READ_BOUNDS.reads)
+      throw invalidFields([
+        { field: 'questions', message: `must contain at most ${READ_BOUNDS.reads} reads in total` },
+      ]);
+    const own = await this.member.reads.signer.answer(epoch, questions.map(checkedQuestion));
+    if (own === undefined) throw behind(`this member cannot answer unordered reads in epoch ${epoch} at the moment`);
+    return own.statement;
+  }
+
+  private checkServing(): void {
+    checkProtocol(this.member);
+    checkCapacity(this.member, false);
+  }
+}

@@ -1,0 +1,99 @@
+import { randomBytes } from 'node:crypto';
+import { createReadQuestion, READ_BOUNDS } from '@concordat/shared-state';
+import { FakeMember } from '../testing/fake-member';
+import { BARRIER_WAIT_MS, BARRIER_WAITERS_MAX } from './read-signer';
+
+let member: FakeMember;
+beforeEach(() => {
+  jest.useFakeTimers();
+  member = new FakeMember();
+});
+afterEach(() => jest.useRealTimers());
+
+const question = (length = 1) =>
+  createReadQuestion(
+    Array.from({ length }, () => ({ op: 'get', key: 'a' })),
+    randomBytes,
+  );
+const PENDING = 'pending';
+const after = async <T>(ms: number, work: Promise<T>) => {
+  await jest.advanceTimersByTimeAsync(ms);
+  return Promise.race([work, Promise.resolve(PENDING)]);
+};
+const ANSWERED = { revision: 0, results: [{ entry: null }] };
+
+describe('a member that signs reads', () => {
+  const answer = () => member.reads.signer.answer(0, [question()]);
+  const progress = (executed: number, barrier: number | undefined) => {
+    Object.assign(member.readers, { executed, barrier });
+    member.reads.signer.onProgress();
+  };
+
+  it('waits for the votes that it cast before the question, and not for later ones', async () => {
+    progress(0, 2);
+    const answering = answer();
+    progress(1, 3);
+    expect(await after(0, answering)).toBe(PENDING);
+    progress(2, 4);
+    expect(await after(0, answering)).toHaveProperty('statement');
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('refuses if it does not execute its votes in time', async () => {
+    progress(0, 1);
+    expect(await after(BARRIER_WAIT_MS, answer())).toBeUndefined();
+  });
+
+  it('refuses if it learns of an epoch boundary before it signs', async () => {
+    progress(0, 1);
+    const answering = answer();
+    progress(1, 1);
+    progress(2, undefined);
+    expect(await after(0, answering)).toBeUndefined();
+  });
+
+  it('refuses after its host has halted', async () => {
+    member.readers.isRunning = false;
+    expect(await answer()).toBeUndefined();
+  });
+
+  it('refuses to wait beyond its limit, and recovers', async () => {
+    progress(0, 1);
+    const waiting = Array.from({ length: BARRIER_WAITERS_MAX }, answer);
+    expect(await after(0, Promise.race(waiting))).toBe(PENDING);
+    expect(await after(0, answer())).toBeUndefined();
+    progress(0, undefined);
+    await Promise.all(waiting);
+    progress(0, 1);
+    expect(await after(0, answer())).toBe(PENDING);
+  });
+});
+
+describe('a member that is asked for unordered reads', () => {
+  const read = (length = 1) => member.reads.read(question(length));
+  const rounds = () =>
+    member.readers.asked.filter(({ node }) => node === 'n3').map(({ questions }) => questions.length);
+
+  it.each(['silent', 'lies', 'refuses'] as const)('does not wait for a member with the fault "%s"', async (fault) => {
+    member.sharing.faults = { n2: fault };
+    expect(await after(0, read())).toMatchObject(ANSWERED);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it.each([
+    [{ n2: 'refuses', n3: 'refuses' }, 0],
+    [{ n2: 'lies', n3: 'silent' }, 50],
+    [{ n2: 'silent', n3: 'silent' }, 1_000],
+  ] as const)('gives up with the faults %j after %i ms', async (faults, ms) => {
+    member.sharing.faults = faults;
+    expect(await after(ms, read(2))).toBeUndefined();
+    expect(member.readers.counted).toEqual({ ok: 0, no_quorum: 2 });
+  });
+
+  it('lets the questions of one turn share rounds, within the limits', async () => {
+    const reads = [...Array.from({ length: READ_BOUNDS.questions + 2 }, () => read()), read(READ_BOUNDS.reads)];
+    await after(0, Promise.all(reads));
+    expect(rounds()).toEqual([READ_BOUNDS.questions, 2, 1]);
+    expect(member.readers.counted).toEqual({ ok: READ_BOUNDS.questions + 2 + READ_BOUNDS.reads, no_quorum: 0 });
+  });
+});

@@ -1,0 +1,114 @@
+import { askMembers } from '@concordat/client';
+import { nativeHash, verifierPrimitives } from '@concordat/crypto';
+import { type Bus } from '@concordat/nats';
+import { type MemberIndex, type NodeId } from '@concordat/protocol';
+import { READ_BOUNDS, type ReadQuestion, type ReadResponse, ReadRound, type RoundStep } from '@concordat/shared-state';
+import { type NodeMetrics } from '@concordat/telemetry';
+import { BARRIER_WAIT_MS, ReadSigner, type ReadSignerPorts } from './read-signer';
+
+/** Requests another member's statement. Rejects if the member returns none. The response is not yet verified. */
+export type AskReader = (node: NodeId, epoch: number, questions: readonly ReadQuestion[]) => Promise<unknown>;
+
+/** The dependencies of UnorderedReads. */
+export interface UnorderedReadPorts extends ReadSignerPorts {
+  readonly self: () => MemberIndex;
+  readonly ask: AskReader;
+  readonly counts: Pick<NodeMetrics['state']['unorderedReads'], 'inc'>;
+}
+
+/** A response, and the epoch of its signers. */
+export type ProvenRead = ReadResponse & { readonly epoch: number };
+
+interface Caller {
+  readonly question: ReadQuestion;
+  readonly resolve: (response: ProvenRead | undefined) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** The maximum duration of a round, with all of its attempts. */
+const ROUND_MS = BARRIER_WAIT_MS + 500;
+/** How long a round waits for the remaining members after a quorum's last statements have proved nothing. */
+const SLOW_MEMBER_MS = 50;
+
+/** Returns a function that requests statements over the bus. */
+export const askReader =
+  (bus: Pick<Bus, 'request'>, swarm: string): AskReader =>
+  (node, epoch, questions) =>
+    askMembers(bus, swarm)('state.attest', { epoch, questions }, { node, timeoutMs: ROUND_MS });
+
+/**
+ * Answers reads with the statements of a quorum, without ordering them (Spec §14.10). The questions that arrive in one
+ * turn of the event loop share a round, and therefore its messages and signatures.
+ */
+export class UnorderedReads {
+  readonly signer: ReadSigner;
+  private callers: Caller[] = [];
+  private reads = 0;
+
+  constructor(private readonly ports: UnorderedReadPorts) {
+    this.signer = new ReadSigner(ports);
+  }
+
+  /** Resolves with undefined if the reads must be ordered instead. */
+  async read(question: ReadQuestion): Promise<ProvenRead | undefined> {
+    const { length } = question.reads;
+    if (this.callers.length === READ_BOUNDS.questions || this.reads + length > READ_BOUNDS.reads) this.startRound();
+    if (this.callers.length === 0) setImmediate(() => this.startRound());
+    this.reads += length;
+    const response = await new Promise<ProvenRead | undefined>((resolve, reject) =>
+      this.callers.push({ question, resolve, reject }),
+    );
+    this.ports.counts.inc(response === undefined ? 'no_quorum' : 'ok', length);
+    return response;
+  }
+
+  private startRound(): void {
+    const { callers } = this;
+    if (callers.length === 0) return;
+    this.callers = [];
+    this.reads = 0;
+    this.runRound(callers).then(
+      () => callers.forEach(({ resolve }) => resolve(undefined)),
+      (error: unknown) => callers.forEach(({ reject }) => reject(error)),
+    );
+  }
+
+  /** Responds to each caller as soon as its results are proven. Resolves when the round has ended. */
+  private async runRound(callers: readonly Caller[]): Promise<void> {
+    const { swarmId, ask } = this.ports;
+    const committee = this.ports.committee();
+    const self = this.ports.self();
+    if (!committee.isVoter(self)) return;
+    const { epoch, table } = committee;
+    const questions = callers.map(({ question }) => question);
+    const verify = verifierPrimitives(table.signatureScheme).verifySignature;
+    const round = new ReadRound({ hash: nativeHash, swarmId, committee, verify }, self, questions.length);
+    const timers: NodeJS.Timeout[] = [];
+    let isOver = false;
+    await new Promise<void>((resolve, reject) => {
+      const perform = ({ answered, next }: RoundStep): void => {
+        for (const [index, response] of answered) callers[index]?.resolve({ epoch, ...response });
+        if (next === 'ask') askAll(round.attempt);
+        if (next === 'wait-briefly') timers.push(setTimeout(resolve, SLOW_MEMBER_MS));
+        isOver = next === 'end';
+        if (isOver) resolve();
+      };
+      const take = <T>(arriving: Promise<T>, step: (arrived: T) => RoundStep): void =>
+        void arriving.then((arrived) => isOver || perform(step(arrived))).catch(reject);
+      const askAll = (attempt: number): void => {
+        for (const voter of committee.voters) {
+          const node = committee.member(voter)?.nodeId;
+          if (voter === self || node === undefined) continue;
+          const asking = ask(node, epoch, questions).catch(() => undefined);
+          take(asking, (response) => round.onResponse(attempt, voter, response));
+        }
+        take(this.signer.answer(epoch, questions), (own) => round.onOwn(attempt, own));
+      };
+      timers.push(setTimeout(resolve, ROUND_MS));
+      askAll(round.attempt);
+    }).finally(() => {
+      isOver = true;
+      for (const timer of timers) clearTimeout(timer);
+    });
+  }
+}

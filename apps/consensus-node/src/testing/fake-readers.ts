@@ -1,0 +1,60 @@
+import { signatureSuite } from '@concordat/crypto';
+import { type NodeId, toBase64Url } from '@concordat/protocol';
+import { type ReadQuestion } from '@concordat/shared-state';
+import { type MemberPort } from '../member/member-port';
+import { ReadSigner, type ReadSignerPorts } from '../state/read-signer';
+import { UnorderedReads } from '../state/unordered-reads';
+import { type FakeSharing } from './fake-sharing';
+
+/** The real unordered reads for a fake member, with simulated peers that have the same state. */
+export class FakeReaders {
+  readonly reads: UnorderedReads;
+  /** The requests that the member has sent to its peers. */
+  readonly asked: { readonly node: NodeId; readonly questions: readonly ReadQuestion[] }[] = [];
+  readonly counted = { ok: 0, no_quorum: 0 };
+  /** The progress of the member's own replica. The peers can always answer immediately. */
+  barrier: number | undefined = 0;
+  executed = 0;
+  isRunning = true;
+
+  /** `keys` contains the keys of all members, in the order of the member table. */
+  constructor(
+    private readonly owner: Pick<MemberPort, 'nodeId' | 'swarmId' | 'committee' | 'self'>,
+    private readonly sharing: Pick<FakeSharing, 'state' | 'faults'>,
+    private readonly keys: readonly { readonly privateKey: Uint8Array }[],
+  ) {
+    const replica = { readBarrier: () => this.barrier, state: () => this };
+    this.reads = new UnorderedReads({
+      ...this.portsOf(owner.nodeId),
+      replica: () => replica,
+      isRunning: () => this.isRunning,
+      self: () => owner.self,
+      ask: (...request) => this.answer(...request),
+      counts: { inc: (result, reads = 1) => void (this.counted[result] += reads) },
+    });
+  }
+
+  private portsOf(node: NodeId): ReadSignerPorts {
+    const { owner } = this;
+    const key = this.keys[owner.committee.indexOf(node) ?? -1];
+    const sign = key && signatureSuite('ed25519').prepareSigner(key.privateKey);
+    const replica = { readBarrier: () => 0, state: () => ({ executed: 0 }) };
+    return {
+      swarmId: owner.swarmId,
+      committee: () => owner.committee,
+      replica: () => replica,
+      isRunning: () => true,
+      view: () => this.sharing.state,
+      sign: (bytes) => sign && { node_id: node, signature: toBase64Url(sign(bytes)) },
+    };
+  }
+
+  private async answer(node: NodeId, epoch: number, questions: readonly ReadQuestion[]): Promise<unknown> {
+    this.asked.push({ node, questions });
+    const fault = this.sharing.faults[node];
+    if (fault === 'silent') return new Promise(() => undefined);
+    if (fault === 'refuses') throw new Error('refused');
+    const answered = fault === 'lies' ? questions.map(({ nonce }) => ({ nonce, reads: [] })) : questions;
+    return (await new ReadSigner(this.portsOf(node)).answer(epoch, answered))?.statement;
+  }
+}

@@ -1,0 +1,79 @@
+from __future__ import annotations
+
+import unittest
+from collections.abc import Callable
+from typing import Any
+from unittest import mock
+
+from concordat_client import Swarm, SwarmError
+from concordat_client.encoding import base64url
+from concordat_client.state.quorum_reads import answer_digest, statement_bytes
+
+from .fakes import EPOCH, GENESIS, Member
+from .state_fakes import SIGNERS, executing
+
+RESULTS = [{"entry": None}]
+ORDERED = 99
+# The signer's index, and the first and last revision at which it states that the results held.
+QUORUM = [(0, 0, 5), (1, 0, 5), (2, 0, 5)]
+
+
+def response(question: Any, claims: list[tuple[int, int, int]], revision: int = 5) -> dict[str, Any]:
+    statements = []
+    for index, since, reached in claims:
+        name, key = SIGNERS[index]
+        content = {"revision": reached, "answers": [{"digest": answer_digest(question, RESULTS), "since": since}]}
+        signature = base64url(key.sign(statement_bytes(EPOCH, content)))
+        statements.append({**content, "node_id": name, "signature": signature})
+    return {"epoch": 0, "revision": revision, "results": RESULTS, "statements": statements}
+
+
+def forged(question: Any) -> Any:
+    answer = response(question, QUORUM)
+    answer["statements"][2]["node_id"] = "n3"
+    return answer
+
+
+LIES: dict[str, Callable[[Any], Any]] = {
+    "f + 1 signers": lambda question: response(question, QUORUM[:2]),
+    "one signer twice": lambda question: response(question, [*QUORUM[:2], (1, 0, 4)]),
+    "a forged signature": forged,
+    "a stale revision": lambda question: response(question, [*QUORUM[:2], (2, 0, 9)]),
+    "a revision with one witness": lambda question: response(question, [*QUORUM[:2], (2, 0, 9)], 9),
+    "a revision between two changes": lambda question: response(question, [*QUORUM[:2], (2, 0, 7), (3, 9, 9)], 7),
+    "other results": lambda question: {**response(question, QUORUM), "results": [{"entry": None, "more": True}]},
+    "another question": lambda question: response({**question, "reads": []}, QUORUM),
+    "no object": lambda _: [],
+    "no quorum": mock.Mock(side_effect=SwarmError(409, "NO_READ_QUORUM", "")),
+}
+
+
+class QuorumReads(unittest.TestCase):
+    def setUp(self) -> None:
+        self.member = Member(self)
+        self.member.answer = executing(lambda _: {"revision": ORDERED, "entry": None})
+        self.swarm = Swarm(self.member.url, genesis=GENESIS)
+        self.addCleanup(self.swarm.close)
+
+    def revision(self) -> int:
+        return self.swarm.state.get("a")["revision"]
+
+    def test_a_read_is_not_ordered_although_the_revisions_differ(self) -> None:
+        self.member.read = lambda question: response(question, [(0, 0, 3), (1, 0, 4), (2, 0, 5), (0, 0, 8)])
+        self.assertEqual(self.revision(), 5)
+        self.assertEqual(self.member.calls, [])
+
+    def test_after_a_lie_the_read_is_ordered(self) -> None:
+        for name, lie in LIES.items():
+            with self.subTest(name):
+                self.member.read = asked = mock.Mock(side_effect=lie)
+                self.assertEqual((self.revision(), asked.call_count), (ORDERED, 1))
+
+    def test_the_response_to_an_earlier_question_is_rejected(self) -> None:
+        first: dict[str, Any] = {}
+        self.member.read = lambda question: first.setdefault("response", response(question, QUORUM))
+        self.assertEqual([self.revision(), self.revision()], [5, ORDERED])
+
+    def test_an_older_member_is_not_asked_again_immediately(self) -> None:
+        self.member.read = asked = mock.Mock(side_effect=SwarmError(404, "NOT_FOUND", ""))
+        self.assertEqual([self.revision(), self.revision(), asked.call_count], [ORDERED, ORDERED, 1])

@@ -1,0 +1,136 @@
+import { READ_BOUNDS } from '@concordat/shared-state';
+import { RefusedRequest } from '../ask-members';
+import type { SwarmClient } from '../swarm/swarm-client';
+import { settled } from '../testing/fake-time';
+import { type MemberBehavior, requestsIn, StateLink } from '../testing/state-link';
+import { UNSUPPORTED_MS } from './quorum-reader';
+import { QUESTIONS_IN_FLIGHT_MAX, ReadQueue } from './read-queue';
+import type { SwarmState } from './swarm-state';
+
+let link: StateLink;
+let client: SwarmClient;
+let state: SwarmState;
+beforeEach(() => {
+  jest.useFakeTimers();
+  link = new StateLink();
+  link.run({ op: 'put', key: 'a', value: 'old' });
+  client = link.client();
+  ({ state } = client);
+});
+afterEach(() => jest.useRealTimers());
+
+const value = async () => (await state.get('a')).entry?.value;
+const sent = () =>
+  link.asked
+    .filter(({ verb }) => verb.startsWith('state.'))
+    .map(({ question, member }) => `${'nonce' in question ? 'unordered' : 'ordered'} ${member}`);
+const sizes = () => link.asked.map(({ question }) => requestsIn(question).length);
+const onUnordered = (conduct: MemberBehavior) =>
+  link.all((asked) => ('nonce' in asked.question ? conduct(asked) : asked.honest()));
+const refusing = (status: number, code: string) => () => Promise.reject(new RefusedRequest(status, code, code));
+
+describe('the reads of a client with a genesis', () => {
+  it('share one question, and are not ordered', async () => {
+    const calls = [value(), state.list(''), state.holders('a'), client.tickets.get(9)];
+    expect(await settled(Promise.allSettled(calls))).toMatchObject([
+      { value: 'old' },
+      { value: { revision: 1, entries: [{ key: 'a' }] } },
+      { value: { held: 0 } },
+      { reason: { name: 'StateError', code: 'UNKNOWN_TICKET' } },
+    ]);
+    expect(sent()).toEqual(['unordered 0']);
+  });
+
+  it('are split at the limit of a question', async () => {
+    await settled(Promise.all(Array.from({ length: READ_BOUNDS.reads + 1 }, value)));
+    expect(sizes()).toEqual([READ_BOUNDS.reads, 1]);
+  });
+
+  it('are asked again if large results have filled the response', async () => {
+    link.run({ op: 'put', key: 'a', value: 'x'.repeat(65_536) });
+    await settled(Promise.all(Array.from({ length: 5 }, value)));
+    expect(sizes()).toEqual([5, 3, 1]);
+    expect(link.executed).toHaveLength(0);
+  });
+
+  it('keep the order of their calls relative to a write of the same turn that affects them', async () => {
+    const calls = [value(), state.get('b'), state.put('a', 'new'), value(), state.list('a'), state.list('b')];
+    expect(await settled(Promise.all(calls))).toMatchObject(['old', {}, 2, 'new', { revision: 2 }, {}]);
+    expect(link.executed.map(({ requests }) => requests.length)).toEqual([4]);
+    await settled(value());
+    expect(link.executed).toHaveLength(1);
+  });
+
+  it.each<[string, MemberBehavior, number]>([
+    ['no quorum agrees', refusing(409, 'NO_READ_QUORUM'), 0],
+    ['the member is silent', ({ silence }) => silence(), 1],
+    ['only f + 1 members sign', ({ question }) => Promise.resolve(link.read(question, 0, [0, 1])), 1],
+    ['the results are changed', async ({ honest }) => ({ ...(await honest()), results: [{ entry: null }] }), 1],
+    ['the revision is changed', async ({ honest }) => ({ ...(await honest()), revision: 2 }), 1],
+    ['another key was read', ({ honest }) => honest({ reads: [{ op: 'get', key: 'b' }] }), 1],
+    ['the response is no object', () => Promise.resolve(null), 1],
+  ])('are ordered if %s', async (_, conduct, member) => {
+    onUnordered(conduct);
+    expect(await settled(state.get('a'))).toMatchObject({ revision: 1, entry: { value: 'old' } });
+    expect(sent()).toEqual(['unordered 0', `ordered ${member}`]);
+  });
+
+  it('reject the response to an earlier question', async () => {
+    let first: Promise<unknown> | undefined;
+    onUnordered(({ honest }) => (first ??= honest()));
+    await settled(value());
+    link.run({ op: 'put', key: 'a', value: 'new' });
+    expect(await settled(value())).toBe('new');
+  });
+
+  it('follow the swarm into a new epoch', async () => {
+    await settled(value());
+    link.epoch = 2;
+    await settled(value());
+    expect(sent()).toEqual(['unordered 0', 'unordered 0']);
+  });
+
+  it('reject a quorum of an ended epoch that another address reveals', async () => {
+    link.epoch = 2;
+    onUnordered(({ question }) => Promise.resolve(link.read(question, 0)));
+    for (const member of [0, 1, 2, 3])
+      link.surveyConduct[member] = ({ honest }) => new Promise((resolve) => setTimeout(() => resolve(honest()), 100));
+    await settled(link.client().state.get('a'));
+    expect(sent()).toEqual(['unordered 0', 'ordered 1']);
+  });
+
+  it.each([400, 404])('are ordered for a while after an older member responds with %i', async (status) => {
+    onUnordered(refusing(status, ''));
+    await settled(value());
+    link.all(undefined);
+    await settled(value());
+    await jest.advanceTimersByTimeAsync(UNSUPPORTED_MS);
+    await settled(value());
+    expect(sent()).toEqual(['unordered 0', 'ordered 0', 'ordered 0', 'unordered 0']);
+  });
+
+  it('end when their own signal aborts, without affecting the others', async () => {
+    const abort = new AbortController();
+    link.all(({ honest }) => (abort.abort('stop'), honest()));
+    const calls = [state.get('a', { signal: abort.signal }), value()];
+    expect(await settled(Promise.allSettled(calls))).toMatchObject([{ reason: 'stop' }, { value: 'old' }]);
+  });
+});
+
+describe('a read queue', () => {
+  it('orders reads while the maximum number of questions is in flight, and recovers', async () => {
+    const queue = new ReadQueue({
+      unordered: () => new Promise((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),
+      ordered: () => Promise.resolve({ revision: 2 }),
+    });
+    const read = async () =>
+      (await queue.read({ op: 'list_halts' }, { startMs: 0, timeoutMs: 1e9, signal: undefined })).revision;
+    const reads = [];
+    while (reads.length <= QUESTIONS_IN_FLIGHT_MAX) {
+      reads.push(read());
+      await jest.advanceTimersByTimeAsync(1);
+    }
+    expect((await settled(Promise.all(reads))).indexOf(2)).toBe(QUESTIONS_IN_FLIGHT_MAX);
+    expect(await settled(read())).toBe(1);
+  });
+});
