@@ -27,8 +27,9 @@ function forgedResult(request: StateRequest): Json | undefined {
 }
 
 /**
- * A proxy that makes a member look like release 0.2.0, which lacks `confirm_epoch`. If it is given members' signing
- * keys (`keys`), the proxy is also Byzantine: it hides all epoch changes, and signs forged results for epoch 0.
+ * A proxy that makes a member look like release 0.2.0, which lacks `confirm_epoch` and `read_state`. If it is given
+ * members' signing keys (`keys`), the proxy is also Byzantine: it hides all epoch changes, and signs forged results
+ * for epoch 0.
  */
 export class OldMemberProxy {
   /** The number of responses with a forged result. */
@@ -66,7 +67,8 @@ export class OldMemberProxy {
 
   private async answer(request: IncomingMessage): Promise<[number, unknown]> {
     const path = request.url ?? '';
-    if (path.startsWith('/api/v1/cluster/epochs/')) return [404, { error: { code: 'NOT_FOUND', message: 'no route' } }];
+    if (/^\/api\/v1\/(cluster\/epochs|state\/read)\//.test(path))
+      return [404, { error: { code: 'NOT_FOUND', message: 'no route' } }];
     const body = await text(request);
     const posted = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
     const response = await fetch(`${this.member}${path}`, request.method === 'POST' ? posted : {});

@@ -14,6 +14,7 @@ import { CONTEXTS } from './contexts.mjs';
 import { CONTROL } from './control.mjs';
 import { DURABILITY } from './durability.mjs';
 import { EPOCH_CONFIRMATION } from './epoch-confirmation.mjs';
+import { UNORDERED_READS } from './unordered-reads.mjs';
 import { EPOCHS } from './epochs.mjs';
 import { EVIDENCE } from './evidence.mjs';
 import { EXECUTION } from './execution.mjs';
@@ -111,6 +112,7 @@ export const MUTANTS = [
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
   ...EPOCH_CONFIRMATION,
+  ...UNORDERED_READS,
   ...STATE_FRAMES,
   ...STATE_WAITING,
   ...LARGE_ARGUMENTS,

@@ -60,6 +60,7 @@ describe('who may call a member with tokens', () => {
     ['GET', '/api/v1/state/key', 'reader'],
     ['GET', '/api/v1/state/watch', 'reader'],
     ['POST', '/api/v1/state/read', 'reader'],
+    ['POST', '/api/v1/state/read/00', 'reader'],
     ['POST', '/api/v1/state/attest', 'reader'],
     ['POST', '/api/v1/state/put', 'proposer'],
     ['POST', '/api/v1/state/delete', 'proposer'],
