@@ -26,18 +26,23 @@ describe.each(['pbft', 'hotstuff'] as const)('unordered reads in a running %s sw
   async function expectUnordered(options: Partial<ConnectOptions>): Promise<void> {
     const revision = await (await clientOf()).state.put('a', 'ü');
     const { state, tickets } = await clientOf(options);
+    const attempts: Promise<unknown>[] = [];
     await until('reads that execute no request', 15_000, async () => {
       const before = await executed();
-      expect(await Promise.all([state.get('a'), state.list('a'), state.holders('l'), tickets.list()])).toMatchObject([
+      const reading = Promise.all([state.get('a'), state.list('a'), state.holders('l'), tickets.list()]);
+      attempts.push(reading);
+      await reading;
+      // This read makes member 0 execute any ordered read that another member has answered.
+      await swarm.member(0).get('/api/v1/state/key?key=a');
+      return (await executed()) === before ? true : undefined;
+    });
+    for (const results of await Promise.all(attempts))
+      expect(results).toMatchObject([
         { revision, entry: { value: 'ü' } },
         { revision, entries: [{ key: 'a' }] },
         { held: 0 },
         { tickets: [] },
       ]);
-      // This read makes member 0 execute any ordered read that another member has answered.
-      await swarm.member(0).get('/api/v1/state/key?key=a');
-      return (await executed()) === before ? true : undefined;
-    });
   }
 
   it.each<[string, () => Partial<ConnectOptions>]>([

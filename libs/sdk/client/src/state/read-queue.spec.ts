@@ -13,6 +13,7 @@ let state: SwarmState;
 beforeEach(() => {
   jest.useFakeTimers();
   link = new StateLink();
+  link.answersUnordered = true;
   link.run({ op: 'put', key: 'a', value: 'old' });
   client = link.client();
   ({ state } = client);
@@ -97,6 +98,12 @@ describe('the reads of a client with a genesis', () => {
       link.surveyConduct[member] = ({ honest }) => new Promise((resolve) => setTimeout(() => resolve(honest()), 100));
     await settled(link.client().state.get('a'));
     expect(sent()).toEqual(['unordered 0', 'ordered 1']);
+  });
+
+  it('are not sent before the pinned epoch is verified', async () => {
+    const reading = link.client(undefined, { epoch: 1 }).state.get('a', { timeoutMs: 1_000 });
+    await expect(settled(reading)).rejects.toThrow('the pinned epoch 1 cannot be verified');
+    expect(sent()).toHaveLength(0);
   });
 
   it.each([400, 404])('are ordered for a while after an older member responds with %i', async (status) => {

@@ -140,7 +140,7 @@ describe('a client of honest members', () => {
     await settled(Promise.all([client.state.get('a'), client.state.get('a')]));
     await read();
     await jest.advanceTimersByTimeAsync(10 * CONFIRMATION_MS);
-    expect([nonces().length, link.executed.length, jest.getTimerCount()]).toEqual([1, 0, 0]);
+    expect([nonces().length, link.executed.length, jest.getTimerCount()]).toEqual([1, 2, 0]);
   });
 
   it('does not wait for a silent address once a quorum has confirmed', async () => {

@@ -93,6 +93,8 @@ export class StateLink implements SwarmLink {
   readonly surveyed: Pick<Asked, 'verb' | 'question' | 'member'>[] = [];
   /** The executed envelopes, in order and without duplicates. */
   readonly executed: Envelope[] = [];
+  /** If false, unordered reads are refused before they reach `conduct` or `asked`, so that the client orders them. */
+  answersUnordered = false;
   /** The epoch in which the members sign. */
   epoch = 0;
   /** How far log time is ahead of the clock. */
@@ -133,6 +135,7 @@ export class StateLink implements SwarmLink {
   async ask(endpoint: ClientEndpoint, question: Fields, options: AskingOptions): Promise<unknown> {
     const { signal, aside } = options;
     signal?.throwIfAborted();
+    if ('reads' in question && !this.answersUnordered) throw new RefusedRequest(409, 'NO_READ_QUORUM', 'no quorum');
     const member = (this.current + (aside === undefined ? 0 : 1 + (aside % (MEMBERS - 1)))) % MEMBERS;
     this.asked.push({ verb: endpoint, question, member });
     return this.behave(this.conduct[member], { verb: endpoint, question, member }, options);
