@@ -47,8 +47,10 @@ export const runSpecs = (run) => countsOf(run, runScript(commandOf(run), run.env
  * Starts Jest in the background at the lowest CPU priority, so that it uses only the CPU time that other test runs
  * leave idle. The specs must not depend on timing.
  *
+ * The duration is taken from Jest's report, because this process notices the exit only after the foreground runs.
+ *
  * @param {SpecsRun} run
- * @returns {Promise<Counts>}
+ * @returns {Promise<Counts & { readonly durationMs?: number }>}
  */
 export async function runSpecsBeside(run) {
   const child = spawn(process.execPath, commandOf(run), {
@@ -58,8 +60,12 @@ export async function runSpecsBeside(run) {
   });
   if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const [status] = await once(child, 'exit');
-  return countsOf(run, status);
+  const results = reportIn(run.report);
+  return { ...countsOf(run, status), durationMs: results && durationMsOf(results) };
 }
+
+const durationMsOf = ({ startTime, testResults }) =>
+  Math.max(startTime, ...testResults.map(({ endTime }) => endTime)) - startTime;
 
 /** Counts the results of a Jest run. A suite that fails to load or is not found, and a crash, count as failures. */
 function countsOf({ specs, report }, status) {

@@ -86,7 +86,7 @@ async function runParts(parts) {
         const env = { ...shared, [QUICK]: part === 'quick' && name !== 'mutants' ? 'true' : '' };
         const count = (counts) => {
           for (const key of Object.keys(total)) total[key] += counts[key];
-          const seconds = Math.round((performance.now() - startedMs) / 1000);
+          const seconds = Math.round((counts.durationMs ?? performance.now() - startedMs) / 1000);
           times.push(`${part} ${name}: ${counts.passed} passed, ${counts.failed} failed, ${seconds} s`);
         };
         const outcome = run({ ...options, env, report: join(folder, `${part}-${name}.json`) });
