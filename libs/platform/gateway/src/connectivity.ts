@@ -61,6 +61,8 @@ export interface ConnectivityInput {
   readonly idle: ReadonlySet<MemberIndex>;
 }
 
+type BrokenPairs = ReadonlyMap<MemberIndex, ReadonlySet<MemberIndex>>;
+
 const ascending = (members: Iterable<MemberIndex>): MemberIndex[] => [...members].sort((a, b) => a - b);
 
 /** Computes the connectivity of the swarm. The peers' reports are unverified, so the result is only for display. */
@@ -83,12 +85,6 @@ export function viewConnectivity({ committee, self, peers, idle }: ConnectivityI
     known.filter((member) => !idle.has(member)),
     apart,
   );
-  const without = (lost: MemberIndex): MemberIndex[] =>
-    ableTogether(
-      committee,
-      able.filter((member) => member !== lost),
-      apart,
-    );
   return {
     inReach: ascending(
       [self, ...peers.map(({ member }) => member)].filter((member) => reports.get(member)?.has(self) !== true),
@@ -98,13 +94,13 @@ export function viewConnectivity({ committee, self, peers, idle }: ConnectivityI
     groups: groups.sort((a, b) => Number(b === own) - Number(a === own) || b.weight - a.weight),
     silent,
     able,
-    canLoseOneMore: committee.n - able.length < committee.f && able.every((member) => without(member).length > 0),
+    canLoseOneMore: committee.n - able.length < committee.f && toleratesAnyLoss(committee, able, apart),
     othersMayDecide: committee.isQuorum(outside),
   };
 }
 
 /** Returns the pairs of members between which at least one direction is down, as a symmetric adjacency map. */
-function brokenPairs(down: readonly Link[]): ReadonlyMap<MemberIndex, ReadonlySet<MemberIndex>> {
+function brokenPairs(down: readonly Link[]): BrokenPairs {
   const apart = new Map<MemberIndex, Set<MemberIndex>>();
   const add = (one: MemberIndex, other: MemberIndex): void => {
     const others = apart.get(one) ?? new Set();
@@ -118,10 +114,7 @@ function brokenPairs(down: readonly Link[]): ReadonlyMap<MemberIndex, ReadonlySe
 }
 
 /** Returns the connected components of the graph in which all members are linked except the pairs in `apart`. */
-function groupsOf(
-  members: readonly MemberIndex[],
-  apart: ReadonlyMap<MemberIndex, ReadonlySet<MemberIndex>>,
-): MemberIndex[][] {
+function groupsOf(members: readonly MemberIndex[], apart: BrokenPairs): MemberIndex[][] {
   const left = new Set(members);
   const groups: MemberIndex[][] = [];
   for (const first of members) {
@@ -143,19 +136,36 @@ function groupsOf(
  * Returns the largest set of members in which every member can reach a quorum of members of that set. It repeatedly
  * removes the members that cannot, until none is left to remove.
  */
-function ableTogether(
-  committee: Committee,
-  members: readonly MemberIndex[],
-  apart: ReadonlyMap<MemberIndex, ReadonlySet<MemberIndex>>,
-): MemberIndex[] {
+function ableTogether(committee: Committee, members: readonly MemberIndex[], apart: BrokenPairs): MemberIndex[] {
   let able = members;
   for (;;) {
-    const within = new Set(able);
-    const weight = committee.weightOf(within);
-    const reach = (member: MemberIndex): number =>
-      weight - committee.weightOf([...(apart.get(member) ?? [])].filter((other) => within.has(other)));
+    const reach = reachWithin(committee, able, apart);
     const next = able.filter((member) => reach(member) >= committee.quorumWeight);
     if (next.length === able.length) return ascending(able);
     able = next;
   }
+}
+
+/** Returns a function that gives the weight of those `members` that one of them can reach, including itself. */
+function reachWithin(
+  committee: Committee,
+  members: readonly MemberIndex[],
+  apart: BrokenPairs,
+): (member: MemberIndex) => number {
+  const within = new Set(members);
+  const weight = committee.weightOf(within);
+  return (member) => weight - committee.weightOf([...(apart.get(member) ?? [])].filter((other) => within.has(other)));
+}
+
+/**
+ * Returns true if a quorum remains after the loss of any one member of `able`. A search for each member takes quadratic
+ * time, so the search is skipped if every member reaches enough spare weight to cover that loss.
+ */
+function toleratesAnyLoss(committee: Committee, able: readonly MemberIndex[], apart: BrokenPairs): boolean {
+  const spareWeight = Math.min(...able.map(reachWithin(committee, able, apart))) - committee.quorumWeight;
+  return able.every((lost) => {
+    if (committee.weightOf([lost]) <= spareWeight) return true;
+    const others = able.filter((member) => member !== lost);
+    return ableTogether(committee, others, apart).length > 0;
+  });
 }
