@@ -267,6 +267,29 @@ export function ensureNginx() {
   throw new SetupError('nginx was not found: install it so that it is on the PATH.');
 }
 
+/**
+ * Returns the path of the model checker Spin, from the PATH or from Debian's package, which is unpacked into this
+ * repository. Throws a SetupError if Spin is not available, or if gcc, which Spin needs, is not on the PATH.
+ *
+ * @returns {string}
+ */
+export function ensureSpin() {
+  if (spawnSync('gcc', ['--version']).status !== 0) {
+    throw new SetupError('Spin needs a C compiler, but gcc was not found: install it so that it is on the PATH.');
+  }
+  const fetched = join(TOOLS, 'spin', 'usr', 'bin', 'spin');
+  // Several unrelated programs are also called `spin`.
+  const isSpin = (path) => path && spawnSync(path, ['-V'], { encoding: 'utf8' }).stdout?.startsWith('Spin Version');
+  const present = [findOnPath('spin'), fetched].find(isSpin);
+  if (present) return present;
+  if (findOnPath('apt-get')) {
+    log('fetching spin (apt-get)');
+    fromApt(join(TOOLS, 'spin'), ['download', 'spin']);
+  }
+  if (isSpin(fetched)) return fetched;
+  throw new SetupError('Spin was not found: install it (https://spinroot.com) so that it is on the PATH.');
+}
+
 const PYTHON_PACKAGES = ['httpx', 'websockets'];
 const PYTHON = join(TOOLS, 'python');
 

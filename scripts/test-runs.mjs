@@ -80,13 +80,12 @@ function countsOf({ specs, report }, status) {
 }
 
 /**
- * Runs the mutation tests. A mutant (a deliberately injected bug) counts as a failure unless a test assertion or a
- * simulator rule detects it.
+ * Runs a script that writes its numbers of passed and failed checks to the file given by `--report`.
  *
  * @returns {Counts}
  */
-export function runMutants({ args = [], env, report }) {
-  const status = runScript([join(ROOT, 'tools/mutants/main.mjs'), '--report', report, ...args], env, 'inherit');
+export function runCounted({ script, args = [], env, report }) {
+  const status = runScript([join(ROOT, script), '--report', report, ...args], env, 'inherit');
   const counts = reportIn(report);
   return counts === undefined ? BROKEN : withHiddenFailures({ ...counts, skipped: 0 }, status);
 }

@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { buildableReleases } from '../releases/build.mjs';
 import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode } from './ensure.mjs';
 import { planTests, QUICK } from '../libs/testing/conformance/test-plan.mjs';
-import { runCheck, runMutants, runSpecs, runSpecsBeside } from './test-runs.mjs';
+import { runCheck, runCounted, runSpecs, runSpecsBeside } from './test-runs.mjs';
 
 /**
  * Maps each command-line option to the parts of the test suite that it runs. Each entry is `[part]`, or `[part, kind]`
@@ -35,9 +35,10 @@ const SPECS = {
 
 /** The tests that are not Jest specs. */
 const OTHERS = {
-  quick: [{ name: 'mutants', run: runMutants, args: ['--sample'] }],
+  quick: [{ name: 'mutants', run: runCounted, script: 'tools/mutants/main.mjs', args: ['--sample'] }],
   longer: [
-    { name: 'mutants', run: runMutants },
+    { name: 'mutants', run: runCounted, script: 'tools/mutants/main.mjs' },
+    { name: 'model', run: runCounted, script: 'tools/model/main.mjs' },
     { name: 'rules and dashboards', run: runCheck, script: 'observability/test.mjs' },
   ],
 };

@@ -8,21 +8,21 @@ import patchModule from './patch.cjs';
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 /**
- * Bundles the simulator and the production engine with the given patches applied, without changing the work tree.
- * Rejects if a patched file does not parse, or if the simulator does not load a patched file, because that patch would
- * have no effect.
+ * Bundles a source file and its imports with the given patches applied, without changing the work tree. Rejects if a
+ * patched file does not parse, or if the bundle does not load a patched file, because that patch would have no effect.
  *
+ * @param {{ readonly name: string, readonly project: string, readonly file: string }} entry
  * @param {readonly import('./types').Patch[]} patches
  * @param {string} folder the output directory
  * @returns {Promise<string>} the path of the bundle
  */
-export async function bundleSimulator(patches, folder) {
+export async function bundlePatched({ name, project, file: input }, patches, folder) {
   const used = new Set();
   const bundle = await rolldown({
     cwd: ROOT,
-    input: 'libs/testing/simulator/src/index.ts',
+    input: `${project}/${input}`,
     platform: 'node',
-    tsconfig: resolve(ROOT, 'libs/testing/simulator/tsconfig.json'),
+    tsconfig: resolve(ROOT, project, 'tsconfig.json'),
     transform: { target: 'node20' },
     logLevel: 'silent',
     plugins: [
@@ -38,11 +38,20 @@ export async function bundleSimulator(patches, folder) {
     ],
   });
   try {
-    await bundle.write({ dir: folder, format: 'cjs', entryFileNames: 'simulator.cjs', keepNames: true });
+    await bundle.write({ dir: folder, format: 'cjs', entryFileNames: `${name}.cjs`, keepNames: true });
   } finally {
     await bundle.close();
   }
   const unused = patches.filter(({ file }) => !used.has(file));
-  if (unused.length > 0) throw new Error(`the simulator does not load ${unused.map(({ file }) => file).join(', ')}`);
-  return resolve(folder, 'simulator.cjs');
+  if (unused.length > 0) throw new Error(`the ${name} does not load ${unused.map(({ file }) => file).join(', ')}`);
+  return resolve(folder, `${name}.cjs`);
 }
+
+/**
+ * Bundles the simulator and the production engine with the given patches applied.
+ *
+ * @param {readonly import('./types').Patch[]} patches
+ * @param {string} folder the output directory
+ */
+export const bundleSimulator = (patches, folder) =>
+  bundlePatched({ name: 'simulator', project: 'libs/testing/simulator', file: 'src/index.ts' }, patches, folder);

@@ -67,7 +67,7 @@ const KINDS = [
   { kind: 'chart', folder: /^k8s\/check\/src\// },
   { kind: 'schedules', folder: /^e2e\/src\/simulation\.spec\.ts$/ },
   { kind: 'e2e', folder: /^e2e\/src\// },
-  { kind: 'unit', folder: /^(libs\/[^/]+\/[^/]+|apps\/[^/]+|tools\/mutants|observability|releases)\/src\// },
+  { kind: 'unit', folder: /^(libs\/[^/]+\/[^/]+|apps\/[^/]+|tools\/(model|mutants)|observability|releases)\/src\// },
 ];
 
 /**

@@ -1,3 +1,5 @@
+export { Safety } from '../hotstuff/safety';
+export { createTree, ROOT_REFERENCE } from './blocks';
 export { Driver } from './driver';
 export {
   envelopeOf,

@@ -53,6 +53,12 @@ describe('what a fresh clone needs', () => {
     );
   });
 
+  it('includes a C compiler for Spin, whose absence is reported', () => {
+    expect(() => ensure('await e.withSetupErrors(e.ensureSpin)', { PATH: folder })).toThrow(
+      'concordat: Spin needs a C compiler, but gcc was not found',
+    );
+  });
+
   it('is asked of a container by the settings that its service has', async () => {
     const server = createServer((request, response) => response.end(request.url));
     await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
