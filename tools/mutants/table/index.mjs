@@ -37,6 +37,7 @@ import { PROTECTED_FUNCTIONS } from './protected-functions.mjs';
 import { RECOVERY } from './recovery.mjs';
 import { SIGNATURES } from './signatures.mjs';
 import { SIMULATED_OPERATORS } from './simulated-operators.mjs';
+import { SIMULATED_READS } from './simulated-reads.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
@@ -123,6 +124,7 @@ export const MUTANTS = [
   ...PAGE_TREE,
   ...HOSTILE_OPERATORS,
   ...SIMULATED_OPERATORS,
+  ...SIMULATED_READS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,
 ];

@@ -36,6 +36,7 @@ export {
   type SweepResult,
 } from './schedules/sweep';
 export { type OperatorsSwept } from './operators/reach';
+export { type ReadCounts } from './reads/reach';
 export { TICKET_EVENTS, type TicketsSwept } from './tickets/reach';
 export { type Fit } from './messages/fit';
 export { MESSAGE_SIZES, measureMessages, messageFit, type MessageCost } from './messages/measure';

@@ -45,6 +45,13 @@ describe('concordat simulate', () => {
     expect(err).toContain(`pass --tickets or ${flag}, not both.`);
   });
 
+  it('adds unordered reads with --unordered-reads, which needs clients that write', async () => {
+    const { exitCode, out } = await run(['simulate', '--seed', '11', '--shared-state', '--unordered-reads']);
+    expect(exitCode).toBe(EXIT.done);
+    expect(out).toMatch(/ accepted +│ [1-9]/);
+    expect((await run(['simulate', '--unordered-reads'])).err).toContain('requires --shared-state or --tickets.');
+  }, 60_000);
+
   it('lets operators act with --operators, and shows what they reached', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
     expect(exitCode).toBe(EXIT.done);

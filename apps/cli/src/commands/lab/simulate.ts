@@ -17,6 +17,7 @@ interface SimulateOptions {
   readonly sharedState?: true;
   readonly tickets?: true;
   readonly operators?: true;
+  readonly unorderedReads?: true;
   readonly messages?: true;
   readonly members?: readonly number[];
 }
@@ -71,6 +72,10 @@ export function registerSimulate(program: Command, session: Session): void {
     .option('--tickets', 'add f Byzantine members, and clients that request, approve and execute tickets')
     .option('--operators', 'add f Byzantine members, and honest and hostile operators that act under a threshold')
     .option(
+      '--unordered-reads',
+      'with --shared-state or --tickets: add unordered reads, and f members that attack them',
+    )
+    .option(
       '--messages',
       'instead of simulating faults, count the messages per decision for each engine and swarm size',
     )
@@ -83,6 +88,8 @@ async function simulate(options: SimulateOptions, session: Session): Promise<Exi
     throw usageError('pass --count or --minutes, not both.');
   const [mode, other] = MODES.filter(([name]) => options[name]).map(([, flag]) => flag);
   if (mode !== undefined && other !== undefined) throw usageError(`pass ${mode} or ${other}, not both.`);
+  if (options.unorderedReads === true && mode !== '--shared-state' && mode !== '--tickets')
+    throw usageError('--unordered-reads requires --shared-state or --tickets.');
   if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
   if (options.members !== undefined) throw usageError('--members requires --messages.');
   const engine = options.protocol;
@@ -90,6 +97,7 @@ async function simulate(options: SimulateOptions, session: Session): Promise<Exi
     sharedState: options.sharedState === true,
     tickets: options.tickets === true,
     operators: options.operators === true,
+    unorderedReads: options.unorderedReads === true,
   };
   const firstSeed = options.seed ?? randomInt(FRESH_MAX);
   const count =

@@ -8,6 +8,7 @@ import {
   type Clients,
   type OperatorsSwept,
   type ProtocolStep,
+  type ReadCounts,
   type ScheduleResult,
   type StateSwept,
   type SweepFailure,
@@ -50,6 +51,8 @@ export interface SimulateReport {
   readonly tickets?: TicketsSwept;
   /** Only present with --operators. For each case, the number of schedules that reached it. */
   readonly operators?: OperatorsSwept;
+  /** Only present with --unordered-reads. How often each case occurred. */
+  readonly unordered_reads?: ReadCounts;
   readonly canary: CanaryResult | null;
   /** How often each fault was injected at each protocol step. Impossible combinations are omitted. */
   readonly coverage: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -130,6 +133,7 @@ export function reportOf({
     ...(clients.sharedState === true ? { shared_state: swept.state } : {}),
     ...(clients.tickets === true ? { tickets: swept.tickets } : {}),
     ...(clients.operators === true ? { operators: swept.operators } : {}),
+    ...(clients.unorderedReads === true ? { unordered_reads: swept.reads } : {}),
     canary: canary ?? null,
     coverage: Object.fromEntries(
       faults.map((fault) => [
@@ -166,12 +170,15 @@ export function describeSimulation(report: SimulateReport): string {
     ['violations', violations.length],
   ]);
   const matrix = report.schedules > 1 ? `${coverageTable(report)}\n` : '';
-  const reach = reachTable('tickets', report.tickets) + reachTable('operators', report.operators);
+  const reach =
+    reachTable('tickets', report.tickets) +
+    reachTable('operators', report.operators) +
+    reachTable('unordered reads', report.unordered_reads, 'times');
   return `${matrix}${reach}${fields}${violations.map(violationText).join('')}`;
 }
 
-const reachTable = (title: string, counts: Readonly<Record<string, number>> | undefined): string =>
-  counts ? `${renderTable([title, 'schedules'], Object.entries(counts))}\n` : '';
+const reachTable = (title: string, counts: Readonly<Record<string, number>> | undefined, unit = 'schedules'): string =>
+  counts ? `${renderTable([title, unit], Object.entries(counts))}\n` : '';
 
 const stateText = ({ answered, unknown, holds, expired, paged, crossed }: StateSwept): string =>
   `${answered} operations answered, ${unknown} unanswered, ${holds} lock acquisitions; a lease expired in ${expired} schedules, a state was transferred in ${paged}, and an epoch ended in ${crossed}`;

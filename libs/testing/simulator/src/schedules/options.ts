@@ -45,6 +45,7 @@ export const CALM: ScheduleOptions = {
   sharedState: false,
   tickets: false,
   operators: false,
+  unorderedReads: false,
   replica: {
     ...DEFAULT_REPLICA_CONFIG,
     phaseTimeoutMs: 150,
@@ -116,6 +117,7 @@ const SHAPES: Readonly<Record<Exclude<Profile, 'epochs'>, Shape>> = {
 
 /** Derives all options of a run from its seed, except those in `overrides`. The engine is never chosen at random. */
 export function optionsOf(seed: number, overrides: Partial<ScheduleOptions> = {}): ScheduleOptions {
+  if (overrides.unorderedReads === true) return readOptions(seed, overrides);
   if (overrides.operators === true) return operatorOptions(seed, overrides);
   if (overrides.tickets === true) return ticketOptions(seed, overrides);
   if (overrides.sharedState !== true) return drawnOptions(seed, overrides);
@@ -128,6 +130,16 @@ function ticketOptions(seed: number, overrides: Partial<ScheduleOptions>): Sched
   if (overrides.sharedState === true) throw new RangeError('a schedule has tickets or sharedState, not both');
   const random = new Random(seed ^ 0x71c4e7).fork();
   const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), ...overrides });
+  return { ...drawn, ...ticketHardships(random, drawn), ...overrides };
+}
+
+/** Returns the options of a schedule with tickets, which has f Byzantine members, with more faults and epoch changes. */
+function readOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {
+  if ((overrides.sharedState === true) === (overrides.tickets === true) || overrides.operators === true)
+    throw new RangeError('a schedule with unorderedReads needs either sharedState or tickets, and no operators');
+  const random = new Random(seed ^ 0x4ead5).fork();
+  const profile = random.pick(['standard', 'harsh', 'epochs', 'epochs'] as const);
+  const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), profile, ...overrides });
   return { ...drawn, ...ticketHardships(random, drawn), ...overrides };
 }
 

@@ -11,6 +11,10 @@ import type { OperatorEvent } from '../operators/reach';
 import { optionsOf } from './options';
 import { quickHash } from '../keys/quick-hash';
 import { Random } from '../random';
+import type { ReadCounts } from '../reads/reach';
+import { ReadLog } from '../reads/read-log';
+import { ReadStage } from '../reads/read-stage';
+import { UnorderedReads } from '../reads/unordered-reads';
 import type { ScheduleOptions } from './schedule';
 import { settle } from './settle';
 import { StateLog } from '../state/state-log';
@@ -63,6 +67,8 @@ export interface ScheduleResult {
   readonly tickets?: readonly TicketEvent[];
   /** The cases that the run reached, if the schedule has operators. */
   readonly operators?: readonly OperatorEvent[];
+  /** How often each case occurred, if the schedule has unordered reads. */
+  readonly reads?: ReadCounts;
   /** How often each fault hit each protocol step. */
   readonly coverage: FaultCoverage;
   /**
@@ -85,8 +91,10 @@ export function runSchedule(
   const stateLog = options.sharedState ? new StateLog() : undefined;
   const ticketLog = options.tickets ? new TicketLog(() => cluster.elapsedMs) : undefined;
   const operatorLog = options.operators ? new OperatorLog() : undefined;
-  const log = stateLog ?? ticketLog ?? operatorLog;
-  const cluster: Cluster = new Cluster(seed, options, hash, log === undefined ? [] : [log], keyScheme);
+  const readLog = options.unorderedReads ? new ReadLog() : undefined;
+  const logs = [stateLog, ticketLog, operatorLog, readLog].filter((log) => log !== undefined);
+  const cluster: Cluster = new Cluster(seed, options, hash, logs, keyScheme);
+  const reads = readLog && new UnorderedReads(new ReadStage(cluster, new Random(seed ^ 0x4ead5), hash), readLog);
   const state = stateLog && new StateTraffic(cluster, stateLog, new Random(seed ^ 0x57a7e), hash, keyScheme);
   // Only a third of the schedules have large arguments, because they take longer to simulate.
   const hasLargeArguments = options.protocol >= 3 && seed % 3 === 1;
@@ -94,6 +102,7 @@ export function runSchedule(
     ticketLog && new TicketTraffic(cluster, ticketLog, new Random(seed ^ 0x71c4e7), hash, keyScheme, hasLargeArguments);
   const operators =
     operatorLog && new OperatorTraffic(cluster, operatorLog, new Random(seed ^ 0x09e7a), hash, keyScheme);
+  if (reads !== undefined) (state ?? tickets)?.addReads(reads);
   const traffic = state ?? tickets ?? operators;
   const workload = new Workload(hash, new Random(seed ^ 0x5eed), cluster.signatures, START, options.workload);
   const nodes = cluster.members.map(({ index }) => index);
@@ -108,11 +117,13 @@ export function runSchedule(
   settle(cluster, probes, () => workload.ofClient(cluster.elapsedMs, { text: 'beat' }));
   if (!cluster.failed) cluster.evidence.finish();
   if (!cluster.failed) traffic?.finish();
+  if (!cluster.failed) reads?.checker.finish();
   return {
     ...resultOf(seed, cluster),
     ...(state && { state: state.figures }),
     ...(tickets && { tickets: tickets.reached }),
     ...(operators && { operators: operators.reached }),
+    ...(reads && { reads: reads.stage.counts }),
   };
 }
 

@@ -257,6 +257,11 @@ export interface ScheduleOptions {
    * combined with `sharedState` or `tickets`.
    */
   readonly operators: boolean;
+  /**
+   * Whether clients read without ordering, while f Byzantine members attack these reads. This option must be set
+   * explicitly, together with `sharedState` or `tickets`.
+   */
+  readonly unorderedReads: boolean;
   readonly replica: ReplicaConfig;
   /**
    * The modules that every node runs; STANDARD_MODULES if absent. The options `ballots`, `sharedState`, `tickets` and

@@ -2,6 +2,7 @@ import type { EngineName } from '@concordat/protocol';
 import { FaultCoverage } from './fault-coverage';
 import { STUBS, type Cryptography } from '../keys/key-scheme';
 import { operatorsSweptOf, type OperatorsSwept } from '../operators/reach';
+import { noReads, type ReadCounts } from '../reads/reach';
 import { runSchedule, type ScheduleResult } from './run-schedule';
 import type { Profile, ScheduleOptions } from './schedule';
 import { ticketsSweptOf, type TicketsSwept } from '../tickets/reach';
@@ -10,7 +11,7 @@ import { ticketsSweptOf, type TicketsSwept } from '../tickets/reach';
 export const REAL_INTERVAL = 200;
 
 /** The optional workloads that clients run in addition to plain proposals. */
-export type Clients = Partial<Pick<ScheduleOptions, 'sharedState' | 'tickets' | 'operators'>>;
+export type Clients = Partial<Pick<ScheduleOptions, 'sharedState' | 'tickets' | 'operators' | 'unorderedReads'>>;
 
 /** Statistics summed over many schedules. */
 export interface SweepFigures {
@@ -77,6 +78,7 @@ export interface SweepResult {
   readonly state: StateSwept;
   readonly tickets: TicketsSwept;
   readonly operators: OperatorsSwept;
+  readonly reads: ReadCounts;
   readonly profiles: Record<Profile, number>;
   readonly failures: SweepFailure[];
   /** The cell counts of a FaultCoverage. */
@@ -119,6 +121,7 @@ export const nothingSwept = (): SweepResult => ({
   state: { ...NO_STATE },
   tickets: ticketsSweptOf(),
   operators: operatorsSweptOf(),
+  reads: noReads(),
   profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0 },
   failures: [],
   coverage: new FaultCoverage().counts,
@@ -196,6 +199,7 @@ function sweptOf(result: ScheduleResult, real?: Cryptography): SweepResult {
     state: stateSweptOf(result),
     tickets: ticketsSweptOf(result.tickets),
     operators: operatorsSweptOf(result.operators),
+    reads: result.reads ?? noReads(),
     profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0, [options.profile]: 1 },
     failures: first === undefined ? [] : [{ seed, ...first, traceHash, report }],
     coverage: coverage.counts,
@@ -224,6 +228,7 @@ export function addSwept(a: SweepResult, b: SweepResult): SweepResult {
     state: sum({ ...a.state }, { ...b.state }) as unknown as StateSwept,
     tickets: sum(a.tickets, b.tickets) as TicketsSwept,
     operators: sum(a.operators, b.operators) as OperatorsSwept,
+    reads: sum(a.reads, b.reads) as ReadCounts,
     profiles: sum(a.profiles, b.profiles),
     failures: [...a.failures, ...b.failures].sort((one, other) => one.seed - other.seed),
     coverage: coverage.counts,

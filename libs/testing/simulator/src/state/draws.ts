@@ -28,6 +28,16 @@ export function shapeOf(random: Random): StateShape {
   };
 }
 
+/** The workload beside unordered reads. It is small, so that many reads find no concurrent write of their keys. */
+export const SHAPE_WITH_READS: StateShape = {
+  clients: 2,
+  keys: ['k/0', 'k/1', 'k/2'],
+  valueBytesMax: 0,
+  ballast: [],
+  holders: 1,
+  permits: 1,
+};
+
 /** Returns the base options for a schedule with shared state. The run lasts longer than a lease. */
 export const stateBasis = (random: Random): Partial<ScheduleOptions> => ({
   protocol: PROTOCOL_VERSION,

@@ -1,6 +1,6 @@
 import { sharedStateModule } from '@concordat/modules';
 import type { Hash } from '@concordat/protocol';
-import { BOUNDS, isFailure, type Change } from '@concordat/shared-state';
+import { BOUNDS, isFailure, type Change, type Result } from '@concordat/shared-state';
 import { LocksChecker, SWARM } from '../checkers/locks';
 import { StateChecker } from '../checkers/shared-state';
 import type { Cluster } from '../world/cluster';
@@ -9,8 +9,10 @@ import { findAnomaly } from '../linearizability/check';
 import type { KeyAnswer, KeyCall, KeyOperation } from '../linearizability/history';
 import { RandomCalls } from '../linearizability/random-calls';
 import type { Random } from '../random';
+import { readState } from '../reads/readers';
+import type { UnorderedReads } from '../reads/unordered-reads';
 import { stubKey } from '../keys/stub-keys';
-import { shapeOf, type StateShape } from './draws';
+import { SHAPE_WITH_READS, shapeOf, type StateShape } from './draws';
 import { LeaseCounters } from './lease-counters';
 import { LockHolder } from './lock-holder';
 import { StateHandler, type Acting } from './state-handler';
@@ -35,7 +37,9 @@ export interface StateFigures {
 const INTERVAL_MS = 5;
 /** How long clients keep working after the faults have ended. */
 const CALM_MS = 400;
+const CALM_WITH_READS_MS = 150;
 const WATCHERS = 2;
+const READERS = 3;
 
 interface Watcher {
   after: number;
@@ -52,6 +56,7 @@ export class StateTraffic {
   private readonly history: KeyOperation[] = [];
   private readonly watchers = Array.from({ length: WATCHERS }, (): Watcher => ({ after: 0, changes: [] }));
   private actors: Acting[];
+  private reads: UnorderedReads | undefined;
 
   /** `log` must be registered as a listener of the cluster. */
   constructor(
@@ -61,7 +66,7 @@ export class StateTraffic {
     hash: Hash,
     scheme: KeyScheme,
   ) {
-    const shape = (this.shape = shapeOf(random));
+    const shape = (this.shape = cluster.options.unorderedReads ? SHAPE_WITH_READS : shapeOf(random));
     const locks = (this.locks = new LocksChecker(cluster.blame, shape.permits));
     this.checker = new StateChecker(cluster.blame);
     const handler = (this.handler = new StateHandler(cluster, random, this.checker));
@@ -74,6 +79,12 @@ export class StateTraffic {
       ),
       ...this.watchers.map((watcher) => this.watch(watcher)),
     ];
+  }
+
+  /** Lets the key clients try each get without ordering first, and adds clients that only read. */
+  addReads(reads: UnorderedReads): void {
+    this.reads = reads;
+    this.actors.push(...Array.from({ length: READERS }, () => readState(reads, this.shape.keys, this.history)));
   }
 
   get figures(): StateFigures {
@@ -101,6 +112,11 @@ export class StateTraffic {
     const { durationMs, settleMs } = cluster.options;
     this.runUntil(durationMs);
     cluster.heal();
+    if (this.reads !== undefined) {
+      // The schedules without unordered reads check that leases end, which doubles the length of a run.
+      this.runUntil(durationMs + CALM_WITH_READS_MS);
+      return;
+    }
     this.runUntil(durationMs + CALM_MS);
     this.actors = [];
     const withLease = () =>
@@ -137,6 +153,7 @@ export class StateTraffic {
       for (const answer of this.log.answers.splice(0)) this.handler.onResult(answer);
       for (const member of cluster.members) this.counters.tick(member);
       for (const actor of this.actors) actor.next();
+      this.reads?.tick();
     }
   }
 
@@ -170,10 +187,11 @@ export class StateTraffic {
    * response arrives.
    */
   private *perform(publicKey: Uint8Array, call: KeyCall): Acting<KeyOperation> {
-    const { handler, history } = this;
+    const { handler, history, reads } = this;
     const open: KeyOperation = { call, startMs: handler.nowMs, endMs: Infinity, answer: 'unknown' };
     const position = history.push(open) - 1;
-    const result = yield* handler.call(publicKey, call);
+    const order = (): Acting<Result | undefined> => handler.call(publicKey, call);
+    const result = yield* reads !== undefined && call.op === 'get' ? reads.readOrOrder(call, order) : order();
     if (result === undefined) return open;
     const answer = isFailure(result) && result.error !== 'CONFLICT' ? 'refused' : (result as KeyAnswer);
     return (history[position] = { ...open, endMs: handler.nowMs, answer });

@@ -18,9 +18,9 @@ export class Scene implements Checker {
   private readonly workload: Workload;
   private submitted = 0;
 
-  constructor(options: Partial<ScheduleOptions> = {}, seed = 1) {
+  constructor(options: Partial<ScheduleOptions> = {}, seed = 1, listeners: readonly Checker[] = []) {
     const all = { ...CALM, ...options };
-    this.cluster = new Cluster(seed, all, portableHash, [this]);
+    this.cluster = new Cluster(seed, all, portableHash, [this, ...listeners]);
     this.workload = new Workload(portableHash, new Random(seed), this.cluster.signatures, START, all.workload);
     this.cluster.start();
   }

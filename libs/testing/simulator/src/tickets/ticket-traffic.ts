@@ -9,6 +9,8 @@ import { isOpen, TicketsChecker } from '../checkers/tickets';
 import type { Cluster } from '../world/cluster';
 import type { KeyScheme } from '../keys/key-scheme';
 import type { Random } from '../random';
+import { readTickets } from '../reads/readers';
+import type { UnorderedReads } from '../reads/unordered-reads';
 import type { Acting } from '../state/state-handler';
 import { StateSigner } from '../state/state-signer';
 import { stubKey } from '../keys/stub-keys';
@@ -44,7 +46,8 @@ export class TicketTraffic {
   private readonly tickets: TicketsChecker;
   private readonly times: TimesChecker;
   private readonly effects: EffectsChecker;
-  private readonly watchers: readonly Acting[];
+  private readonly watchers: Acting[];
+  private reads: UnorderedReads | undefined;
   private readonly actors = new Set<Acting>();
   /** The number of crashes, snapshots and epoch changes at the last check. */
   private readonly upheavals = { open_at_crash: 0, open_at_snapshot: 0, open_at_epoch: 0 };
@@ -100,6 +103,12 @@ export class TicketTraffic {
     spawn(this.begin(hasLargeArguments ? [requestLarge(stage, hash)] : []));
   }
 
+  /** Adds a client that reads tickets without ordering. */
+  addReads(reads: UnorderedReads): void {
+    this.reads = reads;
+    this.watchers.push(readTickets(reads, () => this.tickets.followed.keys()));
+  }
+
   get reached(): readonly TicketEvent[] {
     return [...this.stage.reached];
   }
@@ -149,6 +158,7 @@ export class TicketTraffic {
       this.check();
       for (const answer of this.log.answers.splice(0)) calls.onResults(answer);
       for (const watcher of this.watchers) watcher.next();
+      this.reads?.tick();
       for (const actor of actors) if (actor.next().done === true) actors.delete(actor);
       if (this.moments % ROUND_MOMENTS === 0) calls.round();
       if (this.moments++ % COUNT_MOMENTS === 0) for (const member of cluster.members) this.counters.tick(member);

@@ -26,6 +26,12 @@ const LINKS_PER_MEMBER = 1024;
 const faultOf = (delayMs: NetworkRule['delayMs']): CountedFault =>
   delayMs === 'lost' ? 'loss' : delayMs === 'held' ? 'clog' : 'delay';
 
+const coversLink = (filter: MessageFilter, from: MemberIndex, to: MemberIndex): boolean =>
+  filter.from?.includes(from) !== false && filter.to?.includes(to) !== false;
+
+const coversAllMessages = ({ kinds, view, sequence }: MessageFilter): boolean =>
+  kinds === undefined && view === undefined && sequence === undefined;
+
 /** Counts of the packets that were sent, lost and duplicated. */
 export interface NetworkStats {
   sent: number;
@@ -101,6 +107,21 @@ export class SimulatedNetwork {
       this.note('repeat', from, to, packet);
       this.deliver(from, to, packet, random.between(0, options.slowMs));
     }
+  }
+
+  /**
+   * Returns the delay of a request or response between members that is not a protocol message. The rules for whole
+   * links apply, and a clogged link loses the call. `random` is the caller's, so that packets are not affected.
+   */
+  delayOfCall(from: MemberIndex, to: MemberIndex, random: Random): number | 'lost' {
+    const { lossRate, slowRate, slowMs, latencyMinMs, latencyMaxMs } = this.options;
+    let extraMs = random.chance(slowRate) ? random.between(0, slowMs) : 0;
+    for (const rule of this.rules) {
+      if (!coversLink(rule, from, to) || !coversAllMessages(rule)) continue;
+      if (typeof rule.delayMs !== 'number') return 'lost';
+      extraMs = Math.max(extraMs, rule.delayMs);
+    }
+    return random.chance(lossRate) ? 'lost' : extraMs + random.between(latencyMinMs * 4, latencyMaxMs * 4) / 4;
   }
 
   /** Records a packet's arrival, and counts a reordering if a later packet on the same link arrived first. */
@@ -188,8 +209,8 @@ export class SimulatedNetwork {
   }
 
   private matches(filter: MessageFilter, from: MemberIndex, to: MemberIndex, packet: Packet): boolean {
-    if (filter.from?.includes(from) === false || filter.to?.includes(to) === false) return false;
-    if (filter.kinds === undefined && filter.view === undefined && filter.sequence === undefined) return true;
+    if (!coversLink(filter, from, to)) return false;
+    if (coversAllMessages(filter)) return true;
     const frame = this.messageVerifier.frame(packet);
     if (isRejection(frame)) return false;
     const { kind, view, sequence } = frame.statement;

@@ -1,0 +1,51 @@
+import { PROTOCOL_VERSION } from '@concordat/protocol';
+import { CALM, optionsOf } from '../schedules/options';
+import { runSchedule } from '../schedules/run-schedule';
+import type { ScheduleOptions } from '../schedules/schedule';
+import { addSwept, runSweep } from '../schedules/sweep';
+import type { ReadEvent } from './reach';
+
+const IS_QUICK = Boolean(process.env['QUICK_TEST']);
+const SEEDS = IS_QUICK ? 2 : 8;
+const WITH_STATE = { sharedState: true, unorderedReads: true };
+const WITH_TICKETS = { tickets: true, unorderedReads: true };
+
+/** An epoch ends early in this schedule. A few random schedules would reach the next epoch's cases only by chance. */
+const EARLY_EPOCH: Partial<ScheduleOptions> = {
+  ...CALM,
+  ...WITH_STATE,
+  protocol: PROTOCOL_VERSION,
+  durationMs: 600,
+  liars: [{ member: 3, strategy: 'bad-supplier' }],
+  membership: {
+    ...CALM.membership,
+    weights: [5, 5, 6, 5],
+    changes: [{ kind: 'rotate', node: 1, atMs: 10, to: 0, by: 'operator' }],
+  },
+};
+
+describe.each(['pbft', 'hotstuff'] as const)('schedules with unordered reads, with %s', (engine) => {
+  it('break no rule, and reach every case', () => {
+    const { reads, failures } = addSwept(
+      runSweep(1, SEEDS, engine, undefined, WITH_STATE),
+      runSweep(1, SEEDS / 2, engine, undefined, WITH_TICKETS),
+    );
+    const early = runSchedule(1, { ...EARLY_EPOCH, engine });
+    expect([...failures, ...early.violations]).toEqual([]);
+    expect(reads.accepted).toBeGreaterThan(SEEDS);
+    const required = IS_QUICK ? [] : (Object.keys(reads) as ReadEvent[]);
+    expect(required.filter((event) => reads[event] + (early.reads?.[event] ?? 0) === 0)).toEqual([]);
+  }, 180_000);
+});
+
+describe('a schedule with unordered reads', () => {
+  it('follows from its seed, and from its options when they are given back', () => {
+    const { options, traceHash, reads } = runSchedule(3, WITH_STATE);
+    expect(options.liars).toHaveLength(options.f);
+    expect(runSchedule(3, options)).toMatchObject({ traceHash, reads });
+  }, 60_000);
+
+  it('needs clients that write', () => {
+    expect(() => optionsOf(1, { unorderedReads: true })).toThrow('needs either sharedState or tickets');
+  });
+});
