@@ -33,8 +33,8 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
   };
 
   /** Tests a stored key and a contended lock, using two clients that `connectTo` creates. */
-  const useSharedState = async (connectTo: typeof connect, name: string): Promise<void> => {
-    const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
+  const useSharedState = async (connectTo: typeof connect, name: string, more: object = {}): Promise<void> => {
+    const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis), ...more };
     const [first, second] = await Promise.all([connectTo(options), connectTo(options)]);
     try {
       const revision = await first.state.put(name, 'written');
@@ -61,7 +61,10 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
         expect(decisions.map(({ value }) => value)).toEqual([1, 2, 3]);
       }
     }
-    if (protocol >= 2) await useSharedState(connect, 'before');
+    if (protocol < 2) return;
+    await useSharedState(connect, 'before');
+    await useSharedState(connect, 'unsigned', { genesis: undefined });
+    await useSharedState(connect, 'nats', { genesis: undefined, servers: swarm.nats.url, swarm: swarm.genesis.swarm });
   });
 
   it('decide all the while, as two of four are upgraded on their data', async () => {
@@ -85,6 +88,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
       const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
       await useSharedState(released.connect, 'released');
       await useSharedState(connect, 'current');
+      await useSharedState(connect, 'unsigned', { genesis: undefined });
     });
 
   it('need each other: whoever is killed, the leader too, the rest decides, and it votes again after its restart', async () => {
@@ -130,6 +134,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
     await until(`a client verifies ${signed}`, 60_000, async () =>
       signed in (await agent.decide('after')).certificate ? true : undefined,
     ).finally(() => agent.close());
+    await useSharedState(connect, 'upgraded');
   });
 
   it('tell the same decisions in the same order, and accuse nobody', async () => {

@@ -85,7 +85,10 @@ class Locks(unittest.TestCase):
             return self.member.respond(call)
 
         self.member.answer = answer
-        for step in "grant", "acquire", "put", "revoke":
+        for step in "acquire", "put", "revoke", "grant", "acquire":
+            if step == "grant":
+                # Only with an older member does the client create the lease in a separate request.
+                self.member.knows_lease = False
             gate = Gate()
             run(gate.cancel_at(self.take_turn()))
             self.assertEqual(self.member.leases, set(), step)

@@ -25,6 +25,7 @@ class LockMember(Member):
         self.acquired: list[dict[str, Any]] = []
         self.refusal: SwarmError | None = None
         self.lies = 0
+        self.lease_of_call: dict[str, int] = {}
 
     def respond(self, call: Call) -> Any:
         url = urlsplit(call.path)
@@ -36,6 +37,8 @@ class LockMember(Member):
             return {"revision": self.revision, **answer}
 
     def execute(self, op: str, fields: Any) -> Any:
+        if "call_id" in fields:
+            return self.execute_call(op, fields)
         if op == "renew":
             return {"ended": [each for each in fields["leases"] if each not in self.leases]}
         if op == "key":
@@ -56,6 +59,18 @@ class LockMember(Member):
             self.acquired.append({"kind": "acquired", "key": "a", "lease": self.queue[0], "revision": self.revision})
         self.changed.notify_all()
         return {"fence": self.holders().get(lease)}
+
+    def execute_call(self, op: str, fields: Any) -> Any:
+        if not self.knows_lease:
+            raise SwarmError(400, "INVALID_FIELD", "call_id: is unknown")
+        if op == "release":
+            lease = self.lease_of_call.pop(fields["call_id"], None)
+            return self.execute("revoke", {"lease": lease}) if lease in self.leases else {}
+        if self.queue and not fields["queue"]:
+            return {"lease": None, "fence": None}
+        granted = self.execute("grant", {})
+        self.lease_of_call[fields["call_id"]] = granted["lease"]
+        return {**granted, **self.execute("acquire", granted)}
 
     def holders(self) -> dict[int, int]:
         return {each["lease"]: each["revision"] for each in self.acquired[-1:] if each["lease"] in self.leases}
@@ -105,6 +120,36 @@ class Waiters(unittest.TestCase):
     def test_each_needs_a_constant_number_of_requests_at_a_member_of_0_2_0(self) -> None:
         self.start(knows_lease=False)
         self.check_linear()
+
+    def requests(self) -> list[str]:
+        return [call.path.split("/")[-1] for call in self.member.calls]
+
+    def test_one_request_takes_a_free_lock_or_finds_it_held(self) -> None:
+        self.start()
+        with self.assertRaisesRegex(StateError, "was not free"):
+            self.take_turn(wait=0)
+        self.assertEqual(self.requests(), ["acquire", "acquire"])
+
+    def test_a_member_of_0_2_0_is_asked_for_a_lease_first(self) -> None:
+        self.start(knows_lease=False)
+        self.first.release()
+        self.take_turn()
+        self.assertEqual(self.requests(), ["acquire", *["grant", "acquire", "revoke"] * 2])
+
+    def test_a_lost_response_leaves_no_lease(self) -> None:
+        def answer(call: Call) -> Any:
+            response = self.member.respond(call)
+            if call.path.endswith("acquire") and "call_id" in call.body:
+                raise SwarmError(503, "NOT_EXECUTED", "")
+            return response
+
+        self.start()
+        self.first.release()
+        self.member.answer = answer
+        with self.assertRaisesRegex(StateError, "may have been executed"):
+            self.take_turn(wait=0)
+        self.take_turn()
+        self.assertEqual(self.member.leases, set())
 
     def test_a_false_hint_gives_no_lock(self) -> None:
         self.start()

@@ -19,6 +19,8 @@ function forgedResult(request: StateRequest): Json | undefined {
       return { revision, entry: { key: request.key, value: 'forged', revision, created: 1, version: 1, lease: null } };
     case 'acquire':
       return { revision, fence: revision, ahead: null };
+    case 'lock':
+      return { revision, lease: revision - 1, fence: revision, ahead: null };
     case 'start':
       return { revision, ticket: { id: request.ticket, state: 'started', fence: revision, revision } };
     default:

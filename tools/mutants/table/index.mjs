@@ -41,6 +41,7 @@ import { SIMULATED_READS } from './simulated-reads.mjs';
 import { SLOW_SUPPLIERS } from './slow-suppliers.mjs';
 import { STATE_COMMANDS } from './state-commands.mjs';
 import { STATE_CLIENT } from './state-client.mjs';
+import { LOCK_REQUESTS } from './lock-requests.mjs';
 import { STATE_FRAMES } from './state-frames.mjs';
 import { STATE_SCHEDULES } from './state-schedules.mjs';
 import { STATE_RULES } from './state-rules.mjs';
@@ -112,6 +113,7 @@ export const MUTANTS = [
   ...FOUNDING_OPERATORS,
   ...TICKET_COMMANDS,
   ...STATE_CLIENT,
+  ...LOCK_REQUESTS,
   ...EPOCH_CONFIRMATION,
   ...UNORDERED_READS,
   ...STATE_FRAMES,

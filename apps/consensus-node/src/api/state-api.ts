@@ -1,7 +1,7 @@
-import { type AnswerOf, type InputOf } from '@concordat/api';
+import { type AnswerOf, ApiError, type InputOf } from '@concordat/api';
 import { keyProof } from '@concordat/client';
 import { nativeHash } from '@concordat/crypto';
-import { invariant } from '@concordat/protocol';
+import { hasLockRequest, invariant } from '@concordat/protocol';
 import { type Call, invalidFields } from '@concordat/service';
 import {
   type AtRevision,
@@ -84,9 +84,10 @@ export class StateApi {
   /** Acquires a lock or joins its queue, and then waits up to `wait_ms` for the lock. */
   async acquire({ wait_ms: waitMs, ...request }: InputOf<'acquire_lock'>): Promise<AnswerOf<'acquire_lock'>> {
     const { member } = this;
-    const { name, lease } = request;
-    const joined = await this.order('acquire', request);
-    if (joined.ahead === null) return joined;
+    const { name } = request;
+    const joined: AnswerOf<'acquire_lock'> = await this.order(this.isLockCall(request) ? 'lock' : 'acquire', request);
+    const lease = joined.lease ?? request.lease;
+    if (joined.ahead === null || lease === undefined) return joined;
     const currentFence = () => member.shared.view.fenceOf(name, lease);
     await member.shared.until(() => member.isLeaving || currentFence() !== 0, waitMs);
     const [fence, { revision, leases }] = [currentFence(), member.shared.view];
@@ -96,7 +97,29 @@ export class StateApi {
         error: 'LEASE_ENDED',
         message: `lease ${lease} ended while it was waiting for the lock`,
       });
-    return fence === 0 ? joined : { revision, fence: fence ?? null, ahead: null };
+    return fence === 0 ? joined : { ...joined, revision, fence: fence ?? null, ahead: null };
+  }
+
+  release(request: InputOf<'release_lock'>): Promise<AnswerOf<'release_lock'>> {
+    return this.order(this.isLockCall(request) ? 'cancel_lock' : 'release', request);
+  }
+
+  /** Returns whether a request identifies its lease by a call id. Throws if the swarm does not support that. */
+  private isLockCall({
+    lease,
+    call_id: callId,
+    ttl_ms: ttlMs,
+  }: Pick<InputOf<'acquire_lock'>, 'lease' | 'call_id' | 'ttl_ms'>): boolean {
+    if (callId === undefined && ttlMs === undefined) return false;
+    if (lease !== undefined)
+      throw invalidFields([{ field: 'lease', message: 'cannot be combined with call_id or ttl_ms' }]);
+    checkProtocol(this.member);
+    if (hasLockRequest(this.member.committee.table)) return true;
+    throw new ApiError(
+      400,
+      'NOT_SUPPORTED',
+      'call_id requires protocol 3, but this swarm uses protocol 2: pass a lease, or see `concordat upgrade`',
+    );
   }
 
   private async entry({ key, read, at_least: atLeast }: InputOf<'get_key'>): Promise<AnswerOf<'get_key'>> {

@@ -32,7 +32,7 @@ export function stateHandlers(member: MemberPort, proposals: Pick<NodeApi, 'subm
     renew_leases: (request) => state.order('renew', request),
     revoke_lease: (request) => state.order('revoke', request),
     acquire_lock: (request) => state.acquire(request),
-    release_lock: (request) => state.order('release', request),
+    release_lock: (request) => state.release(request),
     explain_lock: (request) => views.lock(request),
     list_locks: (request) => views.locks(request),
     list_leases: (request) => views.leases(request),

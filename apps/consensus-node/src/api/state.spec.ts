@@ -129,6 +129,33 @@ describe('a lock over REST', () => {
     expect((await answer).body).toEqual({ revision: 5, fence: 5, ahead: null });
   });
 
+  const CALL = { name: 'l', call_id: '0b9f6c1e-8f0a-4c57-9d3b-6a1f2e7c5d40' };
+
+  it('creates its lease in the same request, and is released by the id of that call', async () => {
+    const { answer } = await calls.waiting('state/acquire', { ...CALL, ttl_ms: 9000, wait_ms: 5000 });
+    await ask('/revoke', { lease: 1 });
+    expect((await answer).body).toEqual({ revision: 6, lease: 4, fence: 6, ahead: null });
+    expect((await ask('/release', CALL)).body).toMatchObject({ released: true });
+    expect(await ask('/acquire', { ...CALL, ttl_ms: 9000 })).toMatchObject(refused(404, 'LEASE_ENDED'));
+  });
+
+  it.each([
+    [{ name: 'l' }, 'lease is required'],
+    [CALL, 'ttl_ms is required'],
+    [{ name: 'l', ttl_ms: 9000 }, 'call_id is required'],
+    [{ ...CALL, lease: 2 }, 'lease cannot be combined with call_id or ttl_ms'],
+  ])('is refused for %j', async (request, message) => {
+    expect(await ask('/acquire', request)).toMatchObject(refused(400, 'INVALID_FIELD', { message }));
+  });
+
+  it('needs a lease in protocol 2', async () => {
+    const { table } = calls.member.committee;
+    const members = table.members.map((member) => ({ ...member, protocol: 2 }));
+    Object.assign(calls.member.committee, { table: { ...table, members } });
+    expect(await ask('/acquire', { ...CALL, ttl_ms: 9000 })).toMatchObject(refused(400, 'NOT_SUPPORTED'));
+    expect(await ask('/release', CALL)).toMatchObject(refused(400, 'NOT_SUPPORTED'));
+  });
+
   it('keeps its waiter in the queue when the wait is over', async () => {
     const { answer } = await calls.waiting('state/acquire', SECOND);
     calls.pass(5000);

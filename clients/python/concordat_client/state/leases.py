@@ -128,12 +128,20 @@ class Leases:
         self.grants = 0
 
     def grant(self, ttl: float, timeout: float) -> Lease:
+        result, lost = self.request({"op": "grant"}, ttl, timeout)
+        return self.adopt(result["lease"], ttl, lost)
+
+    def request(self, request: Json, ttl: float, timeout: float) -> tuple[Any, Lost]:
+        """Sends a request that creates a lease. Returns its result, and the event for `adopt`."""
         check_seconds("ttl", ttl, TTL_SECONDS_MIN, TTL_SECONDS_MAX)
         # Count the ttl from before the request is sent. Members start counting later, so the lease always expires on
         # the client first.
         lost = Lost(time.monotonic() + ttl)
-        request = {"op": "grant", "ttl_ms": math.ceil(ttl * 1000)}
-        number = self._run(request, timeout, min(MEMBER_TIMEOUT_SECONDS, ttl / RENEWALS_PER_TTL))["lease"]
+        request = {**request, "ttl_ms": math.ceil(ttl * 1000)}
+        return self._run(request, timeout, min(MEMBER_TIMEOUT_SECONDS, ttl / RENEWALS_PER_TTL)), lost
+
+    def adopt(self, number: int, ttl: float, lost: Lost) -> Lease:
+        """Starts to renew a new lease. Raises LEASE_ENDED if the lease may have expired."""
         if lost.is_set():
             raise refusal("LEASE_ENDED", f"creating lease {number} took longer than its ttl of {ttl} s")
         with self._changed:

@@ -8,13 +8,14 @@ from __future__ import annotations
 import contextlib
 import math
 import time
-from typing import cast
+from typing import Any, cast
 
 from ..answers import Json
 from ..errors import SwarmError, VerificationError
 from ..steps import Pause, Steps
 from .errors import StateError, UnprovenError, refusal
 from .leases import Lease
+from .lock_request import LockRequest
 from .requests import TIMEOUT_SECONDS, check_name, check_seconds, request_of
 from .session import Session
 from .turns import MEMBER_TIMEOUT_SECONDS_MAX, ROUND_PAUSE_SECONDS
@@ -69,6 +70,7 @@ def acquire(
     is_retry = False
     pause = ROUND_PAUSE_SECONDS
     grants = session.leases.grants
+    first = LockRequest(session, request)
     while True:
         # Allow a minimum time for the requests, so that a free lock is acquired however short `wait` is.
         seconds = min(timeout, max(deadline - time.monotonic(), ROUND_PAUSE_SECONDS)) if is_retry else timeout
@@ -77,18 +79,23 @@ def acquire(
                 # The old lease may still be in the queue, where it would block other waiters for one ttl.
                 lease.revoke(timeout=min(seconds, MEMBER_TIMEOUT_SECONDS_MAX))
                 lease = None
-            lease = session.leases.grant(ttl, seconds)
+            first.cancel(min(seconds, MEMBER_TIMEOUT_SECONDS_MAX))
+            lease, joined = (None, None) if is_retry else first.send(ttl, seconds)
+            if joined is None:
+                lease = session.leases.grant(ttl, seconds)
+            if lease is None:
+                break
             if session.closings != closings:
                 raise refusal("LEASE_ENDED", f'the client was closed while it waited for the lock "{name}"')
-            fence = yield from _fence_of(session, {**request, "lease": lease.id}, lease, deadline, seconds)
+            fence = yield from _fence_of(session, {**request, "lease": lease.id}, lease, joined, deadline, seconds)
             if fence is not None and not lease.lost.is_set():
                 return Held(name, fence, lease)
             if lease.lost.is_set():
                 raise refusal("LEASE_ENDED", f'lease {lease.id} was lost while it waited for the lock "{name}"')
             break
         except BaseException as failed:
-            has_granted = session.leases.grants != grants
-            if wait == 0 or session.closings != closings or not _is_transient(failed, is_retry, has_granted):
+            is_reachable = session.leases.grants != grants or first.is_cancelled
+            if wait == 0 or session.closings != closings or not _is_transient(failed, is_retry, is_reachable):
                 if lease is not None:
                     lease.abandon()
                 raise
@@ -109,26 +116,28 @@ def acquire(
     raise StateError(408, "LOCK_TIMEOUT", f'the lock "{name}" was not free within {wait} s')
 
 
-def _is_transient(failed: BaseException, is_retry: bool, has_granted: bool) -> bool:
+def _is_transient(failed: BaseException, is_retry: bool, is_reachable: bool) -> bool:
     """Returns whether an outage or overload may have caused the failure, so that the waiter should retry.
 
     A connection failure is retried only on a later attempt (`is_retry`), or if members have granted this client a
-    lease since the call began (`has_granted`). Otherwise the cause may be a wrong address.
+    lease or confirmed a cancellation since the call began (`is_reachable`). Otherwise the address may be wrong.
     """
     code = failed.code if isinstance(failed, SwarmError) else None
-    if code == "LEASE_ENDED":
+    if code in ("LEASE_ENDED", "ENVELOPE_FULL"):
         return True
     if code == "STATE_FULL":
         # STATE_FULL can be temporary on a retry: just after an outage, abandoned leases still count against the limits
         # until they expire.
         return is_retry
-    is_transient = code in ("UNKNOWN_OUTCOME", "ENVELOPE_FULL") or isinstance(failed, UnprovenError)
-    return (is_retry or has_granted) and (is_transient or (isinstance(failed, SwarmError) and failed.is_retryable))
+    is_transient = code == "UNKNOWN_OUTCOME" or isinstance(failed, UnprovenError)
+    return (is_retry or is_reachable) and (is_transient or (isinstance(failed, SwarmError) and failed.is_retryable))
 
 
-def _fence_of(session: Session, request: Json, lease: Lease, deadline: float, timeout: float) -> Steps[int | None]:
-    """Joins the lock's queue and waits for the fence. Returns None at the deadline, or if the lease is lost."""
-    joined = session.run(request, timeout)
+def _fence_of(
+    session: Session, request: Json, lease: Lease, joined: Any, deadline: float, timeout: float
+) -> Steps[int | None]:
+    """Joins the queue if necessary, and waits for the fence. Returns None at the deadline, or if the lease is lost."""
+    joined = joined or session.run(request, timeout)
     if joined["fence"] is not None:
         return cast(int, joined["fence"])
     waiter = Waiter(lease.id, lease.lost, joined["revision"], lambda: session.run(request, timeout))

@@ -78,6 +78,8 @@ class Session:
         self.ticket_feed = TicketFeed(self.poll)
         # Counts the calls of `close`, so that a waiter whose lease was ended by `close` does not queue again.
         self.closings = 0
+        # Without a genesis: the time until which the client assumes that members do not support the `lock` request.
+        self.lock_unsupported_until = -math.inf
         # A revision that the swarm is known to have reached.
         self._reached = 0
 

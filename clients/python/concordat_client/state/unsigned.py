@@ -22,6 +22,8 @@ SENT_ONCE = {
     "delete_prefix": "delete_prefix",
     "txn": "run_transaction",
     "grant": "grant_lease",
+    # A delayed copy could take the lock again after its lease was revoked.
+    "lock": "acquire_lock",
     "revoke": "revoke_lease",
 }
 TICKET_WRITES = {"ask": "ask_ticket", "revoke_ticket": "revoke_ticket"}
@@ -50,6 +52,8 @@ class UnsignedRequests:
             return self._view(op, fields, timeout)
         if op in TICKET_WRITES:
             return self._ticket_write(op, fields, timeout)
+        if op == "cancel_lock":
+            return self._repeated(op, "release_lock", fields, timeout, member_timeout)
         if op in ("renew", "acquire"):
             return self._repeated(op, REPEATABLE[op], fields, timeout, member_timeout)
         if op in REPEATABLE:

@@ -117,6 +117,7 @@ export {
 } from './epochs/operators';
 export {
   hasFastPath,
+  hasLockRequest,
   hasOperatorThreshold,
   hasSharedState,
   PROTOCOL_VERSION,

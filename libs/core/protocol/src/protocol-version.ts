@@ -32,6 +32,9 @@ export function unknownRules(table: Pick<EpochTable, 'epoch' | 'members'>): stri
  */
 export const hasSharedState = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 2;
 
+/** Returns true if one request can create a lease and acquire a lock with it (Spec §14.5). */
+export const hasLockRequest = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
+
 /**
  * Returns true if an epoch supports an operator threshold, pending changes, and guards in the member table (Spec §16).
  */

@@ -85,13 +85,14 @@ export class Leases {
     return lease.owner === caller.id ? lease : fail('NOT_PERMITTED', `lease ${id} is another client's`);
   }
 
-  grant({ id: owner }: Caller, ttlMs: number): { readonly lease: number } | Failure {
+  /** Creates a lease, if the state has room for it and for `moreBytes` that the same request will add. */
+  grant({ id: owner }: Caller, ttlMs: number, moreBytes = 0): { readonly lease: number } | Failure {
     const { store } = this;
     const { leases, owner_leases: ofOne } = store.limits;
     if (this.byId.size >= leases) return full('leases', leases);
     if ((this.ofOwner.get(owner) ?? 0) >= ofOne) return full('owner_leases', ofOne);
     const lease = { id: store.revision + 1, owner, ttlMs, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
-    const lack = store.lackOfRoom(leaseKey(lease.id).length + encodeLease(lease).length);
+    const lack = store.lackOfRoom(leaseKey(lease.id).length + encodeLease(lease).length + moreBytes);
     if (lack !== undefined) return lack;
     store.revision++;
     this.count(owner, 1);

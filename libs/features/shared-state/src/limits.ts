@@ -22,6 +22,8 @@ export const BOUNDS = {
   queue: 4096,
   /** The maximum number of holders, and of waiters, that a result lists. */
   queueShown: 100,
+  /** The number of cancelled `lock` requests that members remember. */
+  cancelledCalls: 4096,
   namespaces: 256,
   writers: 1000,
   /**

@@ -1,52 +1,33 @@
-import { invariant, Reader, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
+import { invariant, utf8Bytes, utf8Text, Writer } from '@concordat/protocol';
+import { CancelledCalls } from './cancelled-calls';
 import { encodeHolder } from './history';
 import { inSpace, later, storageKeyOf } from './layout';
-import { attachmentBytes } from './leases';
+import type { Lease } from './leases';
 import { BOUNDS } from './limits';
 import type { Caller } from './namespaces';
 import type { Parts } from './parts';
-import type { Acquire } from './requests';
+import type { Acquire, CancelLock, Lock } from './requests';
 import { fail, full, isFailure, type Claim, type Failure, type LockState, type Outcomes } from './results';
-
-/**
- * One lease's entry in a lock's queue, as it is stored. The storage key consists of the lock's storage key, a zero
- * byte, and the revision at which the lease joined the queue. The entries of a lock therefore sort in arrival order.
- */
-interface Stored {
-  readonly storageKey: Uint8Array;
-  readonly lease: number;
-  readonly permits: number;
-  /** The holder's fencing token, or 0 while the lease is still waiting for the lock. */
-  readonly fence: number;
-  readonly value: Uint8Array;
-}
-
-/**
- * Returns a writer that contains the storage key prefix of all entries in the queue of `lock`. The prefix ends with a
- * zero byte, which no lock name may contain, so it cannot match the entries of another lock.
- */
-const queueOf = (lock: Uint8Array): Writer => new Writer(lock.length + 9).raw(lock).u8(0);
-
-const encodeClaim = ({ lease, permits, fence, value }: Stored): Uint8Array =>
-  new Writer(18 + value.length).u64(lease).u16(permits).u64(fence).raw(value).bytes();
-
-function decodeClaim(storageKey: Uint8Array, stored: Uint8Array): Stored {
-  const reader = new Reader(stored);
-  return {
-    storageKey,
-    lease: reader.u64(),
-    permits: reader.u16(),
-    fence: reader.u64(),
-    value: reader.raw(reader.left),
-  };
-}
+import {
+  claimBytes,
+  createClaim,
+  decodeClaim,
+  encodeClaim,
+  queueOf,
+  type StoredClaim,
+  type Terms,
+} from './stored-claim';
 
 /**
  * Implements locks, elections and semaphores. Each is a queue of leases in which the first `permits` leases are the
  * holders (Spec §14.5).
  */
 export class Locks {
-  constructor(private readonly parts: Parts) {}
+  private readonly cancelled: CancelledCalls;
+
+  constructor(private readonly parts: Parts) {
+    this.cancelled = new CancelledCalls(parts.store);
+  }
 
   /** Acquires the lock or joins its queue. Repeating the request with the same lease is idempotent. */
   acquire(
@@ -58,28 +39,49 @@ export class Locks {
     if (isFailure(lease)) return lease;
     const lock = storageKeyOf('queue', name);
     const claims = this.claims(lock);
-    const theirs = claims[0]?.permits ?? permits;
-    if (theirs !== permits) return fail('CONFLICT', `${name} is held with ${theirs} permits, not ${permits}`);
+    const conflict = conflictOf(name, claims, permits);
+    if (conflict !== undefined) return conflict;
     const index = claims.findIndex((claim) => claim.lease === id);
     if (index >= 0) return acquireOutcome(claims[index]?.fence ?? 0, index - permits);
     if (claims.length >= permits && !queue) return { fence: null, ahead: null };
     if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
-    const revision = store.revision + 1;
-    const claim = {
-      storageKey: queueOf(lock).u64(revision).bytes(),
-      lease: id,
-      permits,
-      fence: 0,
-      value: utf8Bytes(value),
-    };
-    const bytes = claim.storageKey.length + encodeClaim(claim).length + attachmentBytes(lock) + 8;
-    const lack = leases.lackOfRoom(lease, 1) ?? store.lackOfRoom(bytes);
-    if (lack !== undefined) return lack;
-    store.revision = revision;
-    leases.attach(id, lock, new Writer(8).u64(revision).bytes());
-    if (claims.length < permits) this.grantTo(lock, claim);
-    else store.set(claim.storageKey, encodeClaim(claim));
-    return acquireOutcome(claims.length < permits ? revision : 0, claims.length - permits);
+    const terms = { permits, callId: undefined, value: utf8Bytes(value) };
+    return (
+      leases.lackOfRoom(lease, 1) ?? store.lackOfRoom(claimBytes(lock, terms)) ?? this.join(lock, claims, id, terms)
+    );
+  }
+
+  /** Creates a lease that acquires the lock or joins its queue. A repeated request renews and returns the same lease. */
+  lock(
+    caller: Caller,
+    { name, ttl_ms: ttlMs, call_id: callId, permits = 1, value = '', queue = true }: Lock,
+  ): Outcomes['lock'] | Failure {
+    const { leases, namespaces } = this.parts;
+    const forbidden = namespaces.refusal(caller, name);
+    if (forbidden !== undefined) return forbidden;
+    if (this.cancelled.has(caller, callId)) return fail('LEASE_ENDED', `the lock call ${callId} was cancelled`);
+    const lock = storageKeyOf('queue', name);
+    const claims = this.claims(lock);
+    const conflict = conflictOf(name, claims, permits);
+    if (conflict !== undefined) return conflict;
+    const earlier = this.claimOfCall(claims, caller, callId);
+    if (earlier !== undefined) {
+      // The caller cannot know which copy created the lease, so it must be able to count the ttl from this one.
+      leases.renew(caller, [earlier.lease]);
+      return { lease: earlier.lease, ...acquireOutcome(earlier.fence, claims.indexOf(earlier) - permits) };
+    }
+    if (claims.length >= permits && !queue) return { lease: null, fence: null, ahead: null };
+    if (claims.length >= BOUNDS.queue) return full('queue', BOUNDS.queue);
+    const terms = { permits, callId, value: utf8Bytes(value) };
+    const granted = leases.grant(caller, ttlMs, claimBytes(lock, terms));
+    return isFailure(granted) ? granted : { ...granted, ...this.join(lock, claims, granted.lease, terms) };
+  }
+
+  /** Makes later copies of a `lock` request fail. Returns the lease that an earlier copy created, which must be ended. */
+  cancel(caller: Caller, { name, call_id: callId }: CancelLock): Lease | undefined {
+    this.cancelled.add(caller, callId);
+    const claim = this.claimOfCall(this.claims(storageKeyOf('queue', name)), caller, callId);
+    return claim && this.parts.leases.all.get(claim.lease);
   }
 
   /** Releases a lock, or removes a waiting lease from the lock's queue. */
@@ -134,7 +136,7 @@ export class Locks {
     const claims = this.claims(storageKeyOf('queue', name));
     const permits = claims[0]?.permits ?? 0;
     const [holders, waiters] = [claims.slice(0, permits), claims.slice(permits)];
-    const shown = (some: readonly Stored[]): Claim[] =>
+    const shown = (some: readonly StoredClaim[]): Claim[] =>
       some.slice(0, BOUNDS.queueShown).map((claim) => this.toClaim(claim));
     return {
       name,
@@ -161,27 +163,45 @@ export class Locks {
     }
   }
 
-  private grantTo(lock: Uint8Array, claim: Stored): void {
+  /** Appends a lease to the queue `claims`, at a new revision. */
+  private join(lock: Uint8Array, claims: readonly StoredClaim[], lease: number, terms: Terms): Outcomes['acquire'] {
+    const { store, leases } = this.parts;
+    const { permits } = terms;
+    const revision = ++store.revision;
+    const claim = createClaim(lock, revision, lease, terms);
+    leases.attach(lease, lock, new Writer(8).u64(revision).bytes());
+    if (claims.length < permits) this.grantTo(lock, claim);
+    else store.set(claim.storageKey, encodeClaim(claim));
+    return acquireOutcome(claims.length < permits ? revision : 0, claims.length - permits);
+  }
+
+  /** Call ids are visible in the log, so they identify a claim only together with its owner. */
+  private claimOfCall(claims: readonly StoredClaim[], caller: Caller, callId: string): StoredClaim | undefined {
+    const { all } = this.parts.leases;
+    return claims.find((claim) => claim.callId === callId && all.get(claim.lease)?.owner === caller.id);
+  }
+
+  private grantTo(lock: Uint8Array, claim: StoredClaim): void {
     const { store, history } = this.parts;
     store.set(claim.storageKey, encodeClaim({ ...claim, fence: store.revision }));
     history.record('acquired', lock.subarray(1), encodeHolder(claim.lease, claim.value));
   }
 
-  private claimOf(lock: Uint8Array, id: number): Stored | undefined {
+  private claimOf(lock: Uint8Array, id: number): StoredClaim | undefined {
     const arrival = this.parts.leases.attachmentData(id, lock);
     const storageKey = arrival && queueOf(lock).raw(arrival).bytes();
     const stored = storageKey && this.parts.store.tree.get(storageKey);
     return storageKey && stored && decodeClaim(storageKey, stored);
   }
 
-  private claims(lock: Uint8Array, most = Infinity): Stored[] {
-    const claims: Stored[] = [];
+  private claims(lock: Uint8Array, most = Infinity): StoredClaim[] {
+    const claims: StoredClaim[] = [];
     for (const [storageKey, stored] of this.parts.store.below(queueOf(lock).bytes()))
       if (claims.push(decodeClaim(storageKey, stored)) >= most) break;
     return claims;
   }
 
-  private toClaim({ lease, fence, value }: Stored): Claim {
+  private toClaim({ lease, fence, value }: StoredClaim): Claim {
     const owner = this.parts.leases.all.get(lease)?.owner ?? '';
     return { lease, owner, value: utf8Text(value), fence: fence === 0 ? null : fence };
   }
@@ -189,3 +209,8 @@ export class Locks {
 
 const acquireOutcome = (fence: number, ahead: number): Outcomes['acquire'] =>
   fence === 0 ? { fence: null, ahead } : { fence, ahead: null };
+
+function conflictOf(name: string, claims: readonly StoredClaim[], permits: number): Failure | undefined {
+  const theirs = claims[0]?.permits ?? permits;
+  return theirs === permits ? undefined : fail('CONFLICT', `${name} is held with ${theirs} permits, not ${permits}`);
+}

@@ -10,6 +10,7 @@ import {
   isObject,
   key,
   list,
+  matching,
   must,
   object,
   oneOf,
@@ -61,7 +62,17 @@ const branch: Check = (input) => {
 const writers = list(BOUNDS.writers, clientIdText);
 const limits = Object.fromEntries(LIMIT_NAMES.map((name) => [name, count]));
 
-const SHAPES: Readonly<Record<Exclude<OperationName, (ChangeOperation | ArgumentsOperation)['op']>, Shape>> = {
+const ttl = integer(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax);
+const lockOptions = { permits: integer(1, BOUNDS.permits), value: text(BOUNDS.lockValueBytes), queue: flag };
+const callId = matching(/^[\w-]{16,64}$/, '16 to 64 letters, digits, hyphens or underscores');
+const LOCK_SHAPES = {
+  lock: [{ name: key, ttl_ms: ttl, call_id: callId }, lockOptions],
+  cancel_lock: [{ name: key, call_id: callId }],
+} as const;
+
+const SHAPES: Readonly<
+  Record<Exclude<OperationName, (ChangeOperation | ArgumentsOperation)['op'] | keyof typeof LOCK_SHAPES>, Shape>
+> = {
   get: [{ key }],
   list: [{ prefix }, { after: key, limit: integer(1, BOUNDS.keysAtOnce), keys_only: flag }],
   put: [
@@ -71,13 +82,10 @@ const SHAPES: Readonly<Record<Exclude<OperationName, (ChangeOperation | Argument
   delete: [{ key }, { if_revision: count }],
   delete_prefix: [{ prefix }],
   txn: [{}, { if: list(BOUNDS.txnSteps, comparison), then: branch, else: branch }],
-  grant: [{ ttl_ms: integer(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax) }],
+  grant: [{ ttl_ms: ttl }],
   renew: [{ leases: list(BOUNDS.leasesAtOnce, lease) }],
   revoke: [{ lease }],
-  acquire: [
-    { name: key, lease },
-    { permits: integer(1, BOUNDS.permits), value: text(BOUNDS.lockValueBytes), queue: flag },
-  ],
+  acquire: [{ name: key, lease }, lockOptions],
   release: [{ name: key, lease }],
   get_lock: [{ name: key }],
   set_limits: [{}, { ...limits, value_bytes: integer(0, BOUNDS.valueBytes) }],
@@ -94,11 +102,14 @@ const SHAPES: Readonly<Record<Exclude<OperationName, (ChangeOperation | Argument
 
 const delegation = { as: object({ key: base64Url, signature: base64Url }) };
 /**
- * Protocol 2 has no pending changes and no large arguments. Its error for an unknown operation lists the known ones,
- * and members sign it.
+ * Protocol 2 has no pending changes, no large arguments and no `lock`. Its error for an unknown operation lists the
+ * known ones, and members sign it.
  */
 const ofProtocol2 = operation(SHAPES, delegation);
-const ofProtocol3 = operation({ ...SHAPES, ...changeShapes(SHAPES), ...LARGE_ARGUMENT_SHAPES }, delegation);
+const ofProtocol3 = operation(
+  { ...SHAPES, ...changeShapes(SHAPES), ...LARGE_ARGUMENT_SHAPES, ...LOCK_SHAPES },
+  delegation,
+);
 
 /**
  * Validates a JSON value as a request. Returns a failure that names the first invalid field, or undefined if the

@@ -83,6 +83,19 @@ export interface Acquire {
   readonly queue?: boolean;
 }
 
+/** A `grant` and an `acquire` in one request. Requires protocol 3. */
+export interface Lock extends Omit<Acquire, 'op' | 'lease'> {
+  readonly op: 'lock';
+  readonly ttl_ms: number;
+  /** A unique id that the caller chooses. It identifies the lease until the caller has learned the lease's id. */
+  readonly call_id: string;
+}
+
+/** Ends the lease of a `lock` request, and makes that request fail if it is executed later. Requires protocol 3. */
+export interface CancelLock extends Pick<Lock, 'name' | 'call_id'> {
+  readonly op: 'cancel_lock';
+}
+
 /** Any operation on the shared state. */
 export type StateOperation =
   | Get
@@ -95,6 +108,8 @@ export type StateOperation =
   | { readonly op: 'renew'; readonly leases: readonly number[] }
   | { readonly op: 'revoke'; readonly lease: number }
   | Acquire
+  | Lock
+  | CancelLock
   | { readonly op: 'release'; readonly name: string; readonly lease: number }
   | { readonly op: 'get_lock'; readonly name: string }
   | ({ readonly op: 'set_limits' } & Partial<Limits>)

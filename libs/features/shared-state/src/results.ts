@@ -95,6 +95,9 @@ export interface Outcomes
    * the queue.
    */
   acquire: { readonly fence: number | null; readonly ahead: number | null };
+  /** `lease` is null if the lock is held and the caller did not join the queue. */
+  lock: Outcomes['acquire'] & { readonly lease: number | null };
+  cancel_lock: Outcomes['release'];
   release: { readonly released: boolean };
   get_lock: { readonly lock: LockState };
   set_limits: { readonly limits: Limits };

@@ -22,6 +22,8 @@ function scriptOf(seed: number, model: Model) {
     const steps = () => [...new Map([step(), step(), step()].map((each) => [each.key, each])).values()];
     const known = key();
     const lock = { name: pick(LOCKS), lease };
+    const call = { name: lock.name, call_id: `call-of-the-model-${lock.name.length}-${model.revision >> 6}` };
+    const locking = { op: 'lock', ...call, ttl_ms: 500, permits: lock.name === 'm' ? 2 : 1 } as const;
     return pick<[string, StateOperation]>([
       [name, step()],
       [name, step()],
@@ -35,6 +37,7 @@ function scriptOf(seed: number, model: Model) {
       [name, { op: 'acquire', ...lock, permits: lock.name === 'm' || below(20) === 0 ? 2 : 1 }],
       [name, { op: 'acquire', ...lock, permits: lock.name === 'm' ? 2 : 1 }],
       [name, { op: 'release', ...lock }],
+      [name, below(4) === 0 ? { op: 'cancel_lock', ...call } : locking],
     ]);
   }
   return { below, next };
@@ -52,7 +55,7 @@ function watched(state: StateView, from: number): Change[] {
 }
 
 function expectSums({ state }: Bench): void {
-  const entries = [...state.commit()!.entries()];
+  const entries = [...state.commit()!.entries()].filter(([place]) => place[0] !== SPACES.cancelledCall);
   const history = entries.filter(([place]) => place[0] === SPACES.history);
   expect(state.usage).toMatchObject({
     bytes: entries.reduce(

@@ -309,6 +309,13 @@ export class SharedState implements StateView {
         return this.revoke(caller, request.lease);
       case 'acquire':
         return locks.acquire(caller, request);
+      case 'lock':
+        return locks.lock(caller, request);
+      case 'cancel_lock': {
+        const lease = locks.cancel(caller, request);
+        if (lease !== undefined) this.end(lease);
+        return { released: lease !== undefined };
+      }
       case 'release':
         return locks.release(caller, request.name, request.lease);
       case 'get_lock':

@@ -8,7 +8,7 @@ import { full, type Failure } from './results';
  * The work that one write counts toward the work limits, in tree steps. A write costs more than a read, because it
  * copies a whole page while a read inspects one entry.
  */
-const WRITE_STEPS = 8;
+export const WRITE_STEPS = 8;
 
 /** The tree of the shared state, together with its revision, usage counters and limits. */
 export class Store {

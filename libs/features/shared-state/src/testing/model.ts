@@ -1,4 +1,4 @@
-import type { Delete, Put, StateOperation, Step } from '../requests';
+import type { CancelLock, Delete, Lock, Put, StateOperation, Step } from '../requests';
 import type { Change, Entry } from '../results';
 
 interface ModelLease {
@@ -10,6 +10,8 @@ interface ModelLease {
 interface ModelClaim {
   readonly lease: number;
   readonly permits: number;
+  /** The owner and call id of a `lock` request. */
+  readonly call: string | undefined;
   fence: number | null;
 }
 
@@ -24,6 +26,7 @@ export class Model {
   readonly queues = new Map<string, ModelClaim[]>();
   /** The changes to keys, in order. */
   readonly changes: Change[] = [];
+  private readonly cancelled = new Set<string>();
   private readonly renewed = new Set<number>();
 
   /** Executes a request as the caller `name`. The names n0, n1, ... are gateways, and all other names are clients. */
@@ -74,6 +77,10 @@ export class Model {
         return {};
       case 'acquire':
         return this.acquire(request.name, request.lease, request.permits ?? 1);
+      case 'lock':
+        return this.lock(owner, request);
+      case 'cancel_lock':
+        return this.cancel(owner, request);
       case 'release': {
         const released = this.queues.get(request.name)?.some(({ lease }) => lease === request.lease) === true;
         if (released) this.revision++;
@@ -135,13 +142,32 @@ export class Model {
     return {};
   }
 
-  private acquire(name: string, lease: number, permits: number): object {
+  private lock(owner: string, { name, call_id: id, permits = 1 }: Lock): object {
+    const call = `${owner} ${id}`;
+    const queue = this.queues.get(name) ?? [];
+    if (this.cancelled.has(call)) return { error: 'LEASE_ENDED' };
+    if ((queue[0]?.permits ?? permits) !== permits) return { error: 'CONFLICT' };
+    const lease = queue.find((claim) => claim.call === call)?.lease ?? ++this.revision;
+    if (!this.renew(owner, lease)) this.leases.set(lease, { owner, renewals: 0, said: new Set() });
+    return { lease, ...this.acquire(name, lease, permits, call) };
+  }
+
+  private cancel(owner: string, { name, call_id: id }: CancelLock): object {
+    const call = `${owner} ${id}`;
+    if (!this.cancelled.has(call)) this.revision++;
+    this.cancelled.add(call);
+    const claim = this.queues.get(name)?.find((each) => each.call === call);
+    if (claim !== undefined) this.end(claim.lease);
+    return { released: claim !== undefined };
+  }
+
+  private acquire(name: string, lease: number, permits: number, call?: string): object {
     const queue = this.queues.get(name) ?? [];
     if ((queue[0]?.permits ?? permits) !== permits) return { error: 'CONFLICT' };
     if (!queue.some((claim) => claim.lease === lease)) {
       this.revision++;
       this.queues.set(name, queue);
-      queue.push({ lease, permits, fence: queue.length < permits ? this.revision : null });
+      queue.push({ lease, permits, call, fence: queue.length < permits ? this.revision : null });
     }
     const place = queue.findIndex((claim) => claim.lease === lease);
     return { fence: queue[place]?.fence, ahead: place < permits ? null : place - permits };

@@ -40,6 +40,8 @@ const conditions = {
   'If-Match': 'An alternative to `if_revision`: the `ETag` that `get_key` returned.',
   'If-None-Match': 'Send `*` to apply the change only if the key is absent.',
 };
+const ttl = integer(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax);
+const leaseOfLock = lease.optional().describe('The id of a lease. Required without `call_id`.');
 const of = oneOf(WATCHED).default('keys');
 const limits = named(
   'Limits',
@@ -209,7 +211,7 @@ export const STATE = topic('Shared state', ['member'], {
     summary: 'Creates a lease. The lease is owned jointly by all callers that have no signing key.',
     http: 'POST /api/v1/state/grant',
     verb: 'state.grant',
-    request: fields({ ttl_ms: integer(BOUNDS.ttlMsMin, BOUNDS.ttlMsMax), timeout_ms: timeout }),
+    request: fields({ ttl_ms: ttl, timeout_ms: timeout }),
     example: { ttl_ms: 10_000 },
     answer: atRevision({ lease: whole }),
     errors: ['STATE_FULL', ...ORDERED],
@@ -241,12 +243,21 @@ export const STATE = topic('Shared state', ['member'], {
   },
   acquire_lock: {
     ...ordered,
-    summary: 'Acquires a lock, election or semaphore for a lease, or joins its queue. The call is idempotent.',
+    summary:
+      'Acquires a lock, election or semaphore for an existing or new lease, or joins its queue. The call is idempotent.',
     http: 'POST /api/v1/state/acquire',
     verb: 'state.acquire',
     request: fields({
       name: key,
-      lease,
+      lease: leaseOfLock,
+      ttl_ms: ttl
+        .optional()
+        .describe('With `call_id`: the time to live of the new lease, in milliseconds. Since 0.3.0.'),
+      call_id: anyText
+        .optional()
+        .describe(
+          'Instead of `lease`: a random id of 16 to 64 characters, such as a UUID. The call then creates the lease, and a repeated call renews that lease. Requires protocol 3. Since 0.3.0.',
+        ),
       permits: integer(1, BOUNDS.permits).default(1).describe('The maximum number of concurrent holders.'),
       value: anyText
         .default('')
@@ -258,9 +269,15 @@ export const STATE = topic('Shared state', ['member'], {
       wait_ms: waitMs(
         'How long to wait for the lock before responding, in milliseconds. The lease stays in the queue afterwards.',
       ),
+      timeout_ms: timeout.describe('How long the request may wait to be ordered, in milliseconds. Since 0.3.0.'),
     }),
     example: { name: 'deploy', lease: 999_999 },
     answer: atRevision({
+      lease: added(
+        '0.3.0',
+        whole.nullable(),
+        'Only with `call_id`: the new lease. Null if `queue` is false and the lock is held.',
+      ),
       fence: whole
         .nullable()
         .describe(
@@ -280,7 +297,16 @@ export const STATE = topic('Shared state', ['member'], {
     summary: "Releases a lock, or removes the lease from the lock's queue.",
     http: 'POST /api/v1/state/release',
     verb: 'state.release',
-    request: fields({ name: key, lease, timeout_ms: timeout }),
+    request: fields({
+      name: key,
+      lease: leaseOfLock,
+      call_id: anyText
+        .optional()
+        .describe(
+          'Instead of `lease`: ends the lease of the `acquire_lock` call with this id, and rejects later copies of that call. Requires protocol 3. Since 0.3.0.',
+        ),
+      timeout_ms: timeout,
+    }),
     example: { name: 'deploy', lease: 999_999 },
     answer: atRevision({ released: yesNo }),
     errors: ['NOT_PERMITTED', 'LEASE_ENDED', ...ORDERED],

@@ -1,16 +1,16 @@
 import { pause } from '../swarm/waiting';
-import { compacted, type MemberBehavior, requestsIn, StateLink } from '../testing/state-link';
+import { compacted, linkOfProtocol, type MemberBehavior, requestsIn, type StateLink } from '../testing/state-link';
 import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import type { SwarmState } from './swarm-state';
 
-describe('leases and locks of a client', () => {
+describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol) => {
   let link: StateLink;
   let client: SwarmClient;
   let state: SwarmState;
   beforeEach(() => {
     jest.useFakeTimers();
-    link = new StateLink();
+    link = linkOfProtocol(protocol);
     client = link.client();
     ({ state } = client);
   });
@@ -183,7 +183,12 @@ describe('leases and locks of a client', () => {
 
   it('never resolves with a lock whose lease is lost', async () => {
     const now = jest.spyOn(performance, 'now');
-    link.all(at('acquire', ({ honest }) => honest().finally(() => now.mockReturnValue(10_100))));
+    link.all(async ({ question, honest }) => {
+      const answer = await honest();
+      if (requestsIn(question).some(({ op }) => op === 'acquire' || op === 'lock'))
+        now.mockReturnValue(performance.now() + 10_100);
+      return answer;
+    });
     await expect(settled(state.lock('a', { waitMs: 0 }))).rejects.toMatchObject({ code: 'LEASE_ENDED' });
     now.mockRestore();
   });

@@ -17,6 +17,9 @@ const CLOSE_MS = 2_000;
  */
 const inSteps = (ms: number): number => (ms < 1_000 ? ms : ms - (ms % 1_000));
 
+/** Returns the timeout for ending a lease. Waiting longer than the ttl is pointless, because the lease expires anyway. */
+export const revocationMs = (ttlMs: number): number => Math.min(TIMEOUT_MS, Math.max(CLOSE_MS, ttlMs));
+
 interface TrackedLease {
   readonly id: number;
   readonly ttlMs: number;
@@ -53,10 +56,24 @@ export class Leases {
       const { lease: id } = await order(this.channel, { op: 'grant', ttl_ms: ttlMs }, { ...options, timeoutMs });
       // It is safe to abandon the new lease here: it has no keys or locks yet, and will expire.
       this.closing.throwIfAborted();
-      const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + this.intervalMs(ttlMs) };
-      if (performance.now() < times.endMs) return this.keep({ id, ttlMs, ended: new AbortController(), ...times });
+      const lease = this.adopt(id, ttlMs, askedMs);
+      if (lease !== undefined) return lease;
     }
     throw new StateError('LEASE_ENDED', `the swarm did not grant a lease within its ttl of ${ttlMs} ms`);
+  }
+
+  /** Starts to renew a lease that was requested at `askedMs`. Returns undefined if the lease may have expired. */
+  adopt(id: number, ttlMs: number, askedMs: number): HeldLease | undefined {
+    const times = { endMs: askedMs + ttlMs, renewalMs: askedMs + this.intervalMs(ttlMs) };
+    return performance.now() < times.endMs
+      ? this.keep({ id, ttlMs, ended: new AbortController(), ...times })
+      : undefined;
+  }
+
+  /** Makes `close` wait for a request that ends a lease. */
+  finishBeforeClose(ending: Promise<unknown>): void {
+    const settled: Promise<unknown> = ending.catch(() => undefined).then(() => this.revoking.delete(settled));
+    this.revoking.add(settled);
   }
 
   /** Revokes all leases. Never rejects. */
@@ -103,8 +120,7 @@ export class Leases {
   }
 
   private async revoke(lease: TrackedLease, { timeoutMs, signal }: CallOptions): Promise<void> {
-    // Waiting longer than the ttl is pointless, because the lease expires anyway.
-    const limits = callLimitsOf({ timeoutMs: timeoutMs ?? Math.min(TIMEOUT_MS, Math.max(CLOSE_MS, lease.ttlMs)) });
+    const limits = callLimitsOf({ timeoutMs: timeoutMs ?? revocationMs(lease.ttlMs) });
     if (lease.revoked === undefined) {
       const wasHeld = this.isHeld(lease);
       // Do not pass the caller's signal: aborting the wait must not cancel the revocation.
@@ -114,8 +130,7 @@ export class Leases {
           if (wasHeld && !hasCode(thrown, 'LEASE_ENDED')) throw thrown;
         },
       );
-      const settled: Promise<unknown> = lease.revoked.catch(() => undefined).then(() => this.revoking.delete(settled));
-      this.revoking.add(settled);
+      this.finishBeforeClose(lease.revoked);
       this.end(lease, 'was revoked');
     }
     await unlessAborted(lease.revoked, signal);

@@ -1,16 +1,16 @@
 import { RefusedRequest } from '../ask-members';
 import { pause } from '../swarm/waiting';
 import { settled } from '../testing/fake-time';
-import { type MemberBehavior, requestsIn, StateLink } from '../testing/state-link';
+import { linkOfProtocol, type MemberBehavior, requestsIn, type StateLink } from '../testing/state-link';
 import type { SwarmState } from './swarm-state';
 import type { HeldLock } from './types';
 
-describe('waiters of a lock', () => {
+describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
   let link: StateLink;
   let state: SwarmState;
   beforeEach(() => {
     jest.useFakeTimers();
-    link = new StateLink();
+    link = linkOfProtocol(protocol);
     ({ state } = link.client());
   });
   afterEach(() => jest.useRealTimers());
@@ -56,7 +56,9 @@ describe('waiters of a lock', () => {
   it("join a long queue in portions that fit into an envelope's budget", async () => {
     void Promise.allSettled(Array.from({ length: 60 }, () => state.lock('a')));
     await pass(100);
-    const joins = link.asked.map(({ question }) => requestsIn(question).filter(({ op }) => op === 'acquire').length);
+    const joins = link.asked.map(
+      ({ question }) => requestsIn(question).filter(({ op }) => op === 'acquire' || op === 'lock').length,
+    );
     expect([link.state.lock('a').waiting, Math.max(...joins)]).toEqual([59, 24]);
   });
 
@@ -151,7 +153,9 @@ describe('waiters of a lock', () => {
     link.operate({ op: 'set_limits', bytes: link.state.usage.bytes - 500 });
     link.expire(waitingLease());
     await pass(10_000);
-    const joins = link.asked.flatMap(({ question }) => requestsIn(question)).filter(({ op }) => op === 'acquire');
+    const joins = link.asked
+      .flatMap(({ question }) => requestsIn(question))
+      .filter(({ op }) => op === 'acquire' || op === 'lock');
     expect(joins.length).toBeLessThan(20);
     link.operate({ op: 'set_limits', bytes: 1_000_000 });
     await pass(2_000);

@@ -1,59 +1,26 @@
+import { hasLockRequest } from '@concordat/protocol';
 import { BOUNDS } from '@concordat/shared-state';
-import { RefusedRequest } from '../ask-members';
-import { disposal } from '../swarm/disposal';
-import { isTemporary, UnprovenError } from '../swarm/errors';
 import { SendWindow } from '../swarm/send-window';
-import { pause, PAUSE_MS, timerMs, underAny } from '../swarm/waiting';
+import { pause, PAUSE_MS, underAny } from '../swarm/waiting';
 import { type Channel, order, type Outcome } from './channel';
 import type { Leases } from './leases';
+import { heldLock, isTransient, leaveQueue, type LockCall, timedOut, within } from './lock-call';
 import { LockQueue } from './lock-queue';
-import { checkedRequest, hasCode, invalid, StateError, type StateErrorCode } from './state-error';
-import type { HeldLease, HeldLock, LockOptions } from './types';
+import { isUnsupported, LockRequest, type Started } from './lock-request';
+import { checkedRequest, hasCode, invalid } from './state-error';
+import type { CallOptions, HeldLease, HeldLock, LockOptions } from './types';
 
 const TTL_MS = 10_000;
-/** How long a failed lock call waits for its lease to be revoked. The revocation then continues in the background. */
-const REVOKE_MS = 2_000;
 /**
  * The limit on concurrent `acquire` requests for one lock. Members read the lock's whole queue for each request. More
  * concurrent requests would exceed the work limit of one envelope, and would delay lease renewals.
  */
 const JOINING = { requestsMax: Math.floor(BOUNDS.envelopeSteps / BOUNDS.queue), bytesMax: Infinity, spanMax: Infinity };
-const TRANSIENT: readonly StateErrorCode[] = ['LEASE_ENDED', 'UNKNOWN_OUTCOME', 'ENVELOPE_FULL'];
+/** How long a client without a genesis sends no `lock` request after a member has rejected one as unsupported. */
+const UNSUPPORTED_MS = 60_000;
 
-/** The parameters of one call of `Locks.take`. */
-interface LockCall {
-  readonly request: { readonly op: 'acquire'; readonly name: string; readonly queue: boolean };
-  readonly ttlMs: number;
-  readonly timeoutMs: number | undefined;
-  /** The caller's abort signal. */
-  readonly signal: AbortSignal | undefined;
-  /** Aborts with LOCK_TIMEOUT after `waitMs`. */
-  readonly deadline: AbortSignal;
-}
-
-const timedOut = (name: string, waitMs: number): StateError =>
-  new StateError(
-    'LOCK_TIMEOUT',
-    waitMs === 0 ? `the lock "${name}" is already held` : `the lock "${name}" was not free within ${waitMs} ms`,
-  );
-
-/** Returns whether an outage or an overload may have caused the failure. */
-const isTransient = (thrown: unknown): boolean =>
-  isTemporary(thrown) ||
-  thrown instanceof UnprovenError ||
-  (thrown instanceof RefusedRequest && thrown.status >= 500) ||
-  TRANSIENT.some((code) => hasCode(thrown, code));
-
-/** Runs `work` with a signal that aborts with `reason()` after `ms` milliseconds. */
-async function within<T>(ms: number, reason: () => Error, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const over = new AbortController();
-  const timer = ms === Infinity ? undefined : setTimeout(() => over.abort(reason()), timerMs(Math.max(0, ms)));
-  try {
-    return await work(over.signal);
-  } finally {
-    clearTimeout(timer);
-  }
-}
+/** Removes what an earlier attempt may have left in a lock's queue. */
+type Undo = (options: CallOptions) => Promise<unknown>;
 
 /** Acquires locks, elections and semaphores for one client. */
 export class Locks {
@@ -61,6 +28,7 @@ export class Locks {
   private readonly joining = new Map<string, { readonly window: SendWindow; calls: number }>();
   /** The number of lock calls that got a lease at the first attempt. An increase shows that the swarm is reachable. */
   private grants = 0;
+  private unsupportedUntilMs = 0;
 
   constructor(
     private readonly channel: Channel,
@@ -74,6 +42,7 @@ export class Locks {
     if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalid('waitMs', 'must be a non-negative number');
     const request = { op: 'acquire', name, permits, value, queue: waitMs > 0 } as const;
     checkedRequest({ ...request, lease: 1 });
+    checkedRequest({ op: 'grant', ttl_ms: ttlMs });
     return within(
       waitMs,
       () => timedOut(name, waitMs),
@@ -87,12 +56,12 @@ export class Locks {
    */
   private async hold(wanted: LockCall): Promise<HeldLock> {
     const { request, signal } = wanted;
-    let lease = await this.firstLease(wanted);
+    let { lease, joined } = await this.start(wanted);
     for (let retries = 0; ; retries++) {
       const isFirst = retries === 0;
       try {
         // The first request ignores the deadline, so that a free lock is acquired however short `waitMs` is.
-        const fence = await this.fenceOf(wanted, lease, isFirst ? undefined : wanted.deadline);
+        const fence = await this.fenceOf(wanted, { lease, joined }, isFirst ? undefined : wanted.deadline);
         lease.signal.throwIfAborted();
         return heldLock(request.name, fence, lease);
       } catch (thrown) {
@@ -107,8 +76,43 @@ export class Locks {
       // Stop renewing the old lease. Errors can be ignored here, because `replace` retries the revocation until members
       // confirm it.
       lease.revoke().catch(() => undefined);
-      lease = await this.replace(wanted, lease.id, retries);
+      const revoke = { op: 'revoke', lease: lease.id } as const;
+      lease = await this.replace(wanted, (options) => order(this.channel, revoke, options), retries);
+      joined = undefined;
     }
+  }
+
+  /** Gets the first lease of a call. If possible, the same request also acquires the lock or joins its queue. */
+  private async start(wanted: LockCall): Promise<Started> {
+    const { request, signal } = wanted;
+    if (!this.maySendLock(request.name)) return { lease: await this.firstLease(wanted) };
+    const { grants } = this;
+    const sent = new LockRequest(this.channel, this.leases, this.closing, wanted);
+    try {
+      const started = await underAny([signal, this.closing], (until) =>
+        this.inTurn(request.name, until, () => sent.send(until)),
+      );
+      this.grants++;
+      return started;
+    } catch (thrown) {
+      const isCancelled = await sent.abandon();
+      signal?.throwIfAborted();
+      if (isUnsupported(thrown)) this.unsupportedUntilMs = performance.now() + UNSUPPORTED_MS;
+      // LEASE_ENDED means that the response took longer than the ttl. Even a call that does not wait then tries again.
+      if (isUnsupported(thrown) || (isCancelled && hasCode(thrown, 'LEASE_ENDED')))
+        return { lease: await this.firstLease(wanted) };
+      const isReachable =
+        isCancelled || this.grants !== grants || hasCode(thrown, 'LEASE_ENDED') || hasCode(thrown, 'ENVELOPE_FULL');
+      if (!isReachable || !request.queue || !isTransient(thrown)) throw thrown;
+      return { lease: await this.replace(wanted, (options) => sent.cancel(options), 0) };
+    }
+  }
+
+  private maySendLock(name: string): boolean {
+    // The wait for a turn has no timeout. A call that must wait therefore gets a lease first, which fails in an outage.
+    if ((this.joining.get(name)?.calls ?? 0) >= JOINING.requestsMax) return false;
+    const table = this.channel.members.committee?.().table;
+    return table === undefined ? performance.now() >= this.unsupportedUntilMs : hasLockRequest(table);
   }
 
   /**
@@ -129,20 +133,24 @@ export class Locks {
     }
   }
 
-  private replace(wanted: LockCall, lost: number | undefined, retries: number): Promise<HeldLease> {
+  private replace(wanted: LockCall, undo: Undo | undefined, retries: number): Promise<HeldLease> {
     return underAny([wanted.signal, wanted.deadline, this.closing], (signal) =>
-      this.grantAgain(wanted, lost, retries, signal),
+      this.grantAgain(wanted, undo, retries, signal),
     );
   }
 
-  private fenceOf(wanted: LockCall, lease: HeldLease, joinDeadline: AbortSignal | undefined): Promise<number> {
+  private fenceOf(
+    wanted: LockCall,
+    { lease, joined }: Started,
+    joinDeadline: AbortSignal | undefined,
+  ): Promise<number> {
     const { request, timeoutMs, signal, deadline } = wanted;
     const acquire = (until: AbortSignal): Promise<Outcome<'acquire'>> =>
       this.inTurn(request.name, until, () =>
         order(this.channel, { ...request, lease: lease.id }, { timeoutMs, signal: until }),
       );
     return underAny([signal, lease.signal, joinDeadline], async (wanting) => {
-      const { fence, revision, ahead } = await acquire(wanting);
+      const { fence, revision, ahead } = joined ?? (await acquire(wanting));
       if (fence !== null) return fence;
       if (!request.queue) throw timedOut(request.name, 0);
       return underAny([wanting, deadline], (waiting) => {
@@ -158,16 +166,16 @@ export class Locks {
    */
   private async grantAgain(
     { ttlMs, timeoutMs }: LockCall,
-    lost: number | undefined,
+    undo: Undo | undefined,
     retries: number,
     signal: AbortSignal,
   ): Promise<HeldLease> {
-    let isRevoked = lost === undefined;
+    let isRevoked = false;
     for (let failures = retries; ; failures++) {
       await pause(Math.min(PAUSE_MS.first * 2 ** failures, PAUSE_MS.most), signal);
       try {
         if (!isRevoked)
-          await order(this.channel, { op: 'revoke', lease: lost }, { timeoutMs, signal }).catch((thrown: unknown) => {
+          await undo?.({ timeoutMs, signal }).catch((thrown: unknown) => {
             if (!hasCode(thrown, 'LEASE_ENDED')) throw thrown;
           });
         isRevoked = true;
@@ -196,23 +204,3 @@ export class Locks {
     return queue;
   }
 }
-
-const heldLock = (name: string, fence: number, lease: HeldLease): HeldLock => ({
-  name,
-  fence,
-  lease: lease.id,
-  get signal() {
-    return lease.signal;
-  },
-  leftMs: () => lease.leftMs(),
-  release: (options) => lease.revoke(options),
-  ...disposal(() => lease.revoke().catch(() => undefined)),
-});
-
-/** Revokes a waiter's lease and ignores errors. The client no longer renews the lease, so it expires anyway. */
-const leaveQueue = (name: string, lease: HeldLease): Promise<void> =>
-  within(
-    REVOKE_MS,
-    () => timedOut(name, REVOKE_MS),
-    (over) => lease.revoke({ signal: over }),
-  ).catch(() => undefined);

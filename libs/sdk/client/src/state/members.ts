@@ -56,7 +56,7 @@ export class Members {
     readonly link: SwarmLink,
     private readonly closed: AbortSignal,
     /** Returns the newest known committee. If absent, the client trusts every member's rejection. */
-    private readonly committee?: () => Pick<Committee, 'n' | 'f'>,
+    readonly committee?: () => Pick<Committee, 'n' | 'f' | 'table'>,
   ) {}
 
   /**

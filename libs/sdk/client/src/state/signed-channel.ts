@@ -249,7 +249,7 @@ export class SignedChannel implements Channel {
 
   private requestOf(operation: StateOperation, value: Uint8Array, timeoutMs: number): Request {
     const { requestLifetimeMaxMs, logTimeBoundMs } = this.parts.proofs.epochs.newest.table;
-    const isHarmless = isRead(operation) || operation.op === 'renew' || operation.op === 'revoke';
+    const isHarmless = isRead(operation) || ['renew', 'revoke', 'cancel_lock'].includes(operation.op);
     // Members limit how far ahead a request's deadline may be. Use at most half of that limit, in case this machine's
     // clock is ahead.
     const reachMs = Math.max(1, (requestLifetimeMaxMs - logTimeBoundMs) / 2);

@@ -30,6 +30,8 @@ const CALLS: Partial<Record<StateOperationName, CallName>> = {
   renew: 'renew_leases',
   revoke: 'revoke_lease',
   acquire: 'acquire_lock',
+  lock: 'acquire_lock',
+  cancel_lock: 'release_lock',
   ask: 'ask_ticket',
   upload_arguments: 'upload_arguments',
   revoke_ticket: 'revoke_ticket',
@@ -50,11 +52,15 @@ const VIEWS = [
   'list_halts',
   'list_changes',
 ] as const;
-/** Idempotent writes, which can safely be sent twice. */
+/**
+ * Idempotent writes, which can safely be sent twice. A delayed copy of `lock` could take the lock again after its lease
+ * was revoked.
+ */
 const REPEATABLE: ReadonlySet<StateOperationName> = new Set([
   'renew',
   'revoke',
   'acquire',
+  'cancel_lock',
   'ask',
   'upload_arguments',
   'revoke_ticket',
@@ -131,7 +137,10 @@ export class UnsignedChannel implements Channel {
       const timeoutMs = Math.min(GATEWAY_MS.most, Math.max(GATEWAY_MS.least, options.timeoutMs));
       const question = isOnce ? { ...fields, timeout_ms: timeoutMs } : fields;
       try {
-        return (await this.link.ask(routeOf(name).verb as ClientEndpoint, question, options)) as AtRevision;
+        return (await this.link.ask(routeOf(name).verb as ClientEndpoint, question, {
+          ...options,
+          idempotent: !isOnce,
+        })) as AtRevision;
       } catch (thrown) {
         if (!wasNotAccepted(thrown)) doubt = thrown;
         throw thrown;

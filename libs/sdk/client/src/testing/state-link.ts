@@ -67,8 +67,10 @@ export const HISTORY = new EpochHistory('a', 2);
 /** The key pair of a test operator. The shared state accepts this operator, although the genesis does not list it. */
 export const OPERATOR = suite.generate();
 
-const signerOf = (privateKey = suite.generate().privateKey): ReturnType<typeof createClientSigner> =>
-  createClientSigner({ suite, privateKey, hash: nativeHash, swarmId: HISTORY.swarmId });
+const signerOf = (
+  { swarmId }: EpochHistory,
+  privateKey = suite.generate().privateKey,
+): ReturnType<typeof createClientSigner> => createClientSigner({ suite, privateKey, hash: nativeHash, swarmId });
 
 /** Returns the state requests that `question` contains, in an envelope or as unordered reads. */
 export const requestsIn = (question: Fields): StateRequest[] =>
@@ -103,13 +105,16 @@ export class StateLink implements SwarmLink {
   private readonly results = new Map<string, Result[]>();
   private readonly watchers = new Set<() => void>();
 
-  /** `protocol` selects the rules of the shared state. */
-  constructor(protocol = 2) {
-    const members = HISTORY.genesis.table.members.map((member) => ({ ...member, protocol }));
+  /** `protocol` selects the rules of the shared state. Clients know only the protocol of `history`. */
+  constructor(
+    protocol = 2,
+    private readonly history = HISTORY,
+  ) {
+    const members = this.history.genesis.table.members.map((member) => ({ ...member, protocol }));
     this.state = new SharedState({
       hash: nativeHash,
-      swarmId: HISTORY.swarmId,
-      committee: new Committee({ ...HISTORY.genesis.table, members, operators: [OPERATOR.publicKey] }, nativeHash),
+      swarmId: this.history.swarmId,
+      committee: new Committee({ ...this.history.genesis.table, members, operators: [OPERATOR.publicKey] }, nativeHash),
       verify: (...signed) => suite.verify(...signed),
     });
   }
@@ -117,13 +122,13 @@ export class StateLink implements SwarmLink {
   /** Returns a client on this link that trusts the genesis. */
   client(privateKey?: Uint8Array, pin?: EpochPin): SwarmClient {
     const keys = {
-      signer: signerOf(privateKey),
-      createSession: () => signerOf(),
+      signer: signerOf(this.history, privateKey),
+      createSession: () => signerOf(this.history),
       isKeyShared: privateKey !== undefined,
     };
     return new SwarmClient({
       link: this,
-      trust: { genesis: HISTORY.genesis, pin, primitives: verifierPrimitives('ed25519'), ...keys },
+      trust: { genesis: this.history.genesis, pin, primitives: verifierPrimitives('ed25519'), ...keys },
     });
   }
 
@@ -155,10 +160,10 @@ export class StateLink implements SwarmLink {
    * epoch's keys. By default, a quorum signs.
    */
   confirm(nonce: unknown, epoch = this.epoch, members = [0, 1, 2, ...(epoch > 1 ? [4] : [])]): Fields {
-    const bytes = confirmationBytes(HISTORY.swarmId, HISTORY.committee(epoch), digest(String(nonce)));
+    const bytes = confirmationBytes(this.history.swarmId, this.history.committee(epoch), digest(String(nonce)));
     const signatures = members.map((member) => ({
       node_id: `n${member}`,
-      signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
+      signature: toBase64Url(this.history.signBytes(epoch, member, bytes)),
     }));
     return { epoch, signatures };
   }
@@ -170,13 +175,13 @@ export class StateLink implements SwarmLink {
     const evaluations = this.state.evaluate(questions);
     const content = statementContent(nativeHash, questions, revision, evaluations);
     const bytes = statementBytes(
-      { hash: nativeHash, swarmId: HISTORY.swarmId, committee: HISTORY.committee(epoch) },
+      { hash: nativeHash, swarmId: this.history.swarmId, committee: this.history.committee(epoch) },
       content,
     );
     const statements = members.map((member) => ({
       ...content,
       node_id: `n${member}`,
-      signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
+      signature: toBase64Url(this.history.signBytes(epoch, member, bytes)),
     }));
     return { epoch, revision, results: evaluations[0]?.results, statements };
   }
@@ -237,15 +242,15 @@ export class StateLink implements SwarmLink {
   /** Returns a receipt for an arbitrary ticket, signed with the keys of an epoch. */
   receipt(ticket: Ticket, members = [0, 1], epoch = this.epoch): TicketReceipt {
     const attestations = this.attest({ ticket: ticket.id, revision: ticket.revision }, ticket, members, epoch);
-    return ticketReceipt(HISTORY.swarmId, HISTORY.committee(epoch), ticket, attestations);
+    return ticketReceipt(this.history.swarmId, this.history.committee(epoch), ticket, attestations);
   }
 
   /** Returns members' attestations of a result, signed with the keys of an epoch. */
   attest(question: Question, answer: unknown, members = [0, 1], epoch = this.epoch): Attestation[] {
-    const bytes = attestedBytes(nativeHash, HISTORY.swarmId, question, answer);
+    const bytes = attestedBytes(nativeHash, this.history.swarmId, question, answer);
     return members.map((member) => ({
       node_id: `n${member}`,
-      signature: toBase64Url(HISTORY.signBytes(epoch, member, bytes)),
+      signature: toBase64Url(this.history.signBytes(epoch, member, bytes)),
     }));
   }
 
@@ -254,7 +259,7 @@ export class StateLink implements SwarmLink {
     const version = this.state.commit();
     const shared = version && { shared: { pages: version.digest, revision: this.state.revision } };
     const shape = { bytes: 1, root: digest('7'.repeat(64)), ...shared };
-    const committee = HISTORY.committee(this.epoch);
+    const committee = this.history.committee(this.epoch);
     const at = sequence(committee.table.baseSequence + committee.table.checkpointInterval);
     const content = { stateDigest: stateDigest(nativeHash, shape), boundary: sequence(0), nextTableHash: ZERO_DIGEST };
     const statement = {
@@ -266,14 +271,14 @@ export class StateLink implements SwarmLink {
     } as const;
     const signatures = signers.map(memberIndex).map((sender) => ({
       sender,
-      signature: HISTORY.sign(
+      signature: this.history.sign(
         { ...statement, sender },
         committee,
         committee.member(sender)?.publicKey ?? new Uint8Array(0),
       ),
     }));
     const certificate = { sequence: at, content, signatures };
-    return keyProof(HISTORY, { certificate, shape }, key, version === undefined ? [] : proveKey(version, key));
+    return keyProof(this.history, { certificate, shape }, key, version === undefined ? [] : proveKey(version, key));
   }
 
   private async answer(endpoint: ClientEndpoint, question: Fields, signal: AbortSignal | undefined): Promise<Fields> {
@@ -302,11 +307,13 @@ export class StateLink implements SwarmLink {
       }
       case 'cluster.epochs':
         if (question['nonce'] !== undefined) return this.confirm(question['nonce']);
-        return { ...HISTORY.chain(Number(question['after']), Math.max(0, this.epoch - Number(question['after']))) };
+        return {
+          ...this.history.chain(Number(question['after']), Math.max(0, this.epoch - Number(question['after']))),
+        };
       case 'consensus': {
         const envelope = this.executed.find((each) => proposalId(each, 0) === question['proposal_id']);
         if (envelope === undefined) throw new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'there is no such proposal');
-        return { status: 'decided', certificate: HISTORY.decision(this.epoch, { envelope }) };
+        return { status: 'decided', certificate: this.history.decision(this.epoch, { envelope }) };
       }
       default:
         throw new RangeError(`nobody here answers ${endpoint}`);
@@ -374,3 +381,6 @@ export class StateLink implements SwarmLink {
 /** Returns the error for a watch that starts at a compacted revision. */
 export const compacted = (least: number): RefusedRequest =>
   new RefusedRequest(410, 'COMPACTED', 'state.watch: too late', 'too late', { compacted: least });
+
+/** Returns a link to a swarm whose genesis has the given protocol. */
+export const linkOfProtocol = (protocol: number): StateLink => new StateLink(protocol, new EpochHistory('a', protocol));

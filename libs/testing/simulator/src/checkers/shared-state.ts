@@ -15,6 +15,8 @@ interface Promised {
   untilMs: number;
   /** The key that is attached to the lease. */
   key?: string;
+  /** An earlier lease of the same `lock` call, which must have ended. */
+  readonly replaces?: number;
 }
 
 /** A change to a key. `value` is absent for a delete. */
@@ -52,6 +54,8 @@ export class StateChecker {
    * at a revision that no client request shows.
    */
   private readonly leased = new Set<string>();
+  /** The latest lease of each `lock` call. */
+  private readonly calls = new Map<string, number | 'cancelled'>();
   private readonly written: Written[] = [];
 
   constructor(private readonly blame: Blame) {}
@@ -82,7 +86,9 @@ export class StateChecker {
    * `executed`.
    */
   check(member: MemberIndex, view: StateView, nowMs: number): void {
-    for (const [id, { untilMs, key }] of this.leases) {
+    for (const [id, { untilMs, key, replaces }] of this.leases) {
+      if (replaces !== undefined && view.leases.has(replaces) && view.leases.has(id))
+        this.blame('lease-outlives', member, `one lock call has the leases ${replaces} and ${id}`);
       if (id > view.revision || view.leases.has(id)) continue;
       if (nowMs < untilMs) this.blame('lease-early', member, `lease ${id} ended ${untilMs - nowMs} ms early`);
       if (key !== undefined && view.get(key) !== null) this.blame('lease-keys', member, `${key} outlives its lease`);
@@ -117,7 +123,13 @@ export class StateChecker {
     const { revision } = result;
     if (operation.op === 'grant')
       this.leases.set(revision, { ttlMs: operation.ttl_ms, untilMs: atMs + operation.ttl_ms });
-    else if (operation.op === 'revoke') this.leases.delete(operation.lease);
+    else if (operation.op === 'lock' && 'lease' in result && result.lease !== null)
+      this.noteLock(operation.call_id, result.lease, { ttlMs: operation.ttl_ms, untilMs: atMs + operation.ttl_ms });
+    else if (operation.op === 'cancel_lock') {
+      const lease = this.calls.get(operation.call_id);
+      if (typeof lease === 'number') this.leases.delete(lease);
+      this.calls.set(operation.call_id, 'cancelled');
+    } else if (operation.op === 'revoke') this.leases.delete(operation.lease);
     else if (operation.op === 'renew' && 'ended' in result) {
       for (const id of operation.leases) {
         const lease = result.ended.includes(id) ? undefined : this.leases.get(id);
@@ -127,6 +139,18 @@ export class StateChecker {
       const steps = (result.succeeded ? operation.then : operation.else) ?? [];
       for (const [at, step] of steps.entries()) this.noteWrite(step, { ...result.results[at], revision });
     } else this.noteWrite(operation, result);
+  }
+
+  private noteLock(call: string, id: number, { ttlMs, untilMs }: Promised): void {
+    const earlier = this.calls.get(call) ?? id;
+    if (earlier === 'cancelled') this.blame('lease-outlives', SWARM, `the cancelled call ${call} got lease ${id}`);
+    else this.calls.set(call, id);
+    const known = this.leases.get(id) ?? {
+      ttlMs,
+      untilMs,
+      ...(typeof earlier === 'number' && earlier !== id && { replaces: earlier }),
+    };
+    this.leases.set(id, { ...known, untilMs: Math.max(untilMs, known.untilMs) });
   }
 
   private noteWrite(operation: StateOperation, result: { readonly revision: number; readonly deleted?: number }): void {

@@ -247,6 +247,8 @@ export interface ScheduleOptions {
    * Setting it produces a different schedule for the same seed.
    */
   readonly sharedState: boolean;
+  /** With `sharedState` in protocol 3: whether all lock holders but one use the requests `lock` and `cancel_lock`. */
+  readonly lockRequests?: boolean;
   /**
    * Whether clients request, approve and execute tickets. This option must be set explicitly, and cannot be combined
    * with `sharedState`.

@@ -1,4 +1,5 @@
-import { isFailure } from '@concordat/shared-state';
+import { toHex } from '@concordat/protocol';
+import { isFailure, type AtRevision, type Outcomes } from '@concordat/shared-state';
 import type { Belief, LocksChecker } from '../checkers/locks';
 import type { Random } from '../random';
 import type { Acting, StateHandler } from './state-handler';
@@ -9,6 +10,8 @@ export interface HolderParts {
   readonly random: Random;
   readonly locks: LocksChecker;
   readonly publicKey: Uint8Array;
+  /** Whether the holder creates its lease with a `lock` request, which needs protocol 3. */
+  readonly usesLockRequest: boolean;
 }
 
 const NAME = 'lock';
@@ -16,6 +19,8 @@ const NAME = 'lock';
 const RENEW_MS = 120;
 /** The fraction of holders that pause until after their lease has expired. */
 const PAUSE_RATE = 0.35;
+/** The fraction of responses to `lock` that a holder treats as lost. */
+const LOST_RATE = 0.25;
 
 /**
  * A client that repeatedly acquires the lock, each time with a new lease. It either releases the lock, or pauses until
@@ -23,6 +28,7 @@ const PAUSE_RATE = 0.35;
  */
 export class LockHolder {
   private lease = 0;
+  private calls = 0;
   private ttlMs = 0;
   private renewAtMs = 0;
   private belief: Belief = { fence: 0, untilMs: 0 };
@@ -33,6 +39,10 @@ export class LockHolder {
     const { handler, random, publicKey } = this.parts;
     for (;;) {
       yield* handler.wait(random.between(1, 60));
+      if (this.parts.usesLockRequest) {
+        if (yield* this.lock()) yield* this.hold();
+        continue;
+      }
       if (!(yield* this.grant())) continue;
       if (random.chance(0.5))
         yield* handler.call(publicKey, { op: 'put', key: `l/${this.lease}`, value: '', lease: this.lease });
@@ -50,10 +60,32 @@ export class LockHolder {
     this.ttlMs = random.between(500, 550);
     const granted = yield* handler.call(publicKey, { op: 'grant', ttl_ms: this.ttlMs });
     if (granted === undefined || isFailure(granted)) return false;
-    this.lease = granted.lease;
+    this.keep(granted.lease, askedMs);
+    return true;
+  }
+
+  /** Requests the lease and the lock together. Without a response, the holder repeats or cancels the request. */
+  private *lock(): Acting<boolean> {
+    const { handler, random, locks, publicKey } = this.parts;
+    const { highestFence, permits } = locks;
+    const call = { name: NAME, call_id: `${toHex(publicKey.subarray(-8))}-${++this.calls}` };
+    this.ttlMs = random.between(500, 550);
+    do {
+      const askedMs = handler.nowMs;
+      const joined = yield* handler.call(publicKey, { op: 'lock', ...call, ttl_ms: this.ttlMs, permits });
+      if (joined === undefined || random.chance(LOST_RATE)) continue;
+      if (isFailure(joined) || joined.lease === null) return false;
+      this.keep(joined.lease, askedMs);
+      return yield* this.awaitTurn(joined, highestFence);
+    } while (random.chance(0.5));
+    yield* handler.call(publicKey, { op: 'cancel_lock', ...call });
+    return false;
+  }
+
+  private keep(lease: number, askedMs: number): void {
+    this.lease = lease;
     this.belief = { fence: 0, untilMs: askedMs + this.ttlMs };
     this.renewAtMs = askedMs + RENEW_MS;
-    return true;
   }
 
   /**
@@ -78,6 +110,12 @@ export class LockHolder {
     const { highestFence, permits } = locks;
     const queued = yield* handler.call(publicKey, { op: 'acquire', name: NAME, lease, permits });
     if (queued === undefined || isFailure(queued)) return false;
+    return yield* this.awaitTurn(queued, highestFence);
+  }
+
+  private *awaitTurn(queued: AtRevision & Outcomes['acquire'], highestFence: number): Acting<boolean> {
+    const { handler, locks } = this.parts;
+    const { lease } = this;
     let { fence, revision: after } = queued;
     while (fence === null && this.isAlive) {
       yield* this.keepAlive();

@@ -14,6 +14,13 @@ describe.each(['pbft', 'hotstuff'] as const)('schedules with shared state, with 
     const rarer = process.env['QUICK_TEST'] ? [] : (['fenced', 'misled', 'crossed'] as const);
     expect((['unknown', 'paged', 'deep', ...rarer] as const).filter((name) => state[name] === 0)).toEqual([]);
   }, 120_000);
+
+  it('break no rule when locks are taken in one request', () => {
+    const options = { sharedState: true, lockRequests: true };
+    const { state, failures } = runSweep(1, 3, engine, undefined, options);
+    expect(failures).toEqual([]);
+    expect(state.holds).toBeGreaterThan(0);
+  }, 120_000);
 });
 
 describe('a schedule with shared state', () => {

@@ -74,8 +74,14 @@ export class StateTraffic {
     const key = (): Uint8Array => cluster.signatures.addClient(stubKey(hash, random, scheme));
     this.actors = [
       ...Array.from({ length: shape.clients }, (_, index) => this.client(index, key())),
-      ...Array.from({ length: shape.holders }, () =>
-        new LockHolder({ handler, random, locks, publicKey: key() }).run(),
+      ...Array.from({ length: shape.holders }, (_, index) =>
+        new LockHolder({
+          handler,
+          random,
+          locks,
+          publicKey: key(),
+          usesLockRequest: index > 0 && cluster.options.lockRequests === true,
+        }).run(),
       ),
       ...this.watchers.map((watcher) => this.watch(watcher)),
     ];

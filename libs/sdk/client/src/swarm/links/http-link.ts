@@ -84,7 +84,7 @@ export class HttpLink implements SwarmLink {
       invalidField,
     );
     // A non-idempotent write would be executed twice if two members accepted it.
-    const isOnce = call.body !== undefined && route.idempotent !== true;
+    const isOnce = call.body !== undefined && (route.idempotent !== true || options.idempotent === false);
     options.signal?.throwIfAborted();
     const endMs = performance.now() + timerMs(options.timeoutMs);
     const kind = { isOnce: isOnce || options.once === true, isWrite: isWrite(route) };

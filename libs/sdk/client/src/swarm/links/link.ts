@@ -33,6 +33,8 @@ export interface AskingOptions extends LinkOptions {
    * and the caller would wrongly conclude that it was not executed.
    */
   readonly once?: boolean;
+  /** If false, the link treats a write as non-idempotent, even if its operation is idempotent. */
+  readonly idempotent?: boolean;
   /** Called before each request with the receiving member, or with undefined if the broker chooses the member. */
   readonly onSend?: (member: string | undefined) => void;
 }

@@ -1,0 +1,43 @@
+import { Reader, Writer } from '@concordat/protocol';
+import { inSpace } from './layout';
+import { BOUNDS } from './limits';
+import type { Caller } from './namespaces';
+import { WRITE_STEPS, type Store } from './store';
+
+const COUNT_KEY = inSpace('cancelledCall').u8(0).bytes();
+const slotKey = (count: number): Uint8Array =>
+  inSpace('cancelledCall')
+    .u8(1)
+    .u16(count % BOUNDS.cancelledCalls)
+    .bytes();
+const callKey = ({ id }: Caller, callId: string): Uint8Array =>
+  inSpace('cancelledCall').u8(2).text(id).text(callId).bytes();
+
+/**
+ * A ring buffer of the most recently cancelled `lock` requests (Spec §14.5). A cancellation can be ordered before its
+ * request, which would then take the lock for a caller that has stopped waiting.
+ *
+ * The entries do not count toward the limits of the state, so that a caller can cancel while the state is full.
+ */
+export class CancelledCalls {
+  constructor(private readonly store: Store) {}
+
+  has(caller: Caller, callId: string): boolean {
+    return this.store.tree.get(callKey(caller, callId)) !== undefined;
+  }
+
+  add(caller: Caller, callId: string): void {
+    if (this.has(caller, callId)) return;
+    const { tree } = this.store;
+    const stored = tree.get(COUNT_KEY);
+    const count = stored === undefined ? 0 : new Reader(stored).u64();
+    const oldest = tree.get(slotKey(count));
+    if (oldest !== undefined) tree.delete(oldest.slice());
+    const key = callKey(caller, callId);
+    tree.put(key, new Uint8Array(0));
+    tree.put(slotKey(count), key);
+    tree.put(COUNT_KEY, new Writer(8).u64(count + 1).bytes());
+    this.store.steps += 4 * WRITE_STEPS;
+    this.store.revision++;
+  }
+}
