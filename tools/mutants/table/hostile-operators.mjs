@@ -74,7 +74,7 @@ export const HOSTILE_OPERATORS = [
   mutant(
     'orchestrator-limits-operators',
     "An orchestrator's rate limit does not apply to the keys of operators and members.",
-    patch('gateway/gateway', 'envelope.requests.length, envelope.signer)', 'envelope.requests.length)'),
+    patch('gateway/gateway', 'envelope.summary.count, envelope.signer)', 'envelope.summary.count)'),
     'does not apply to the own key of an operator or a member',
     'node/control/client-limit',
   ),

@@ -7,7 +7,7 @@ import {
   isRejection,
   MEMBER_CATEGORIES,
   merged,
-  noOutcomes,
+  countOutcomes,
   ORDINARY_CATEGORIES,
   OUTCOME_NAMES,
   parseCursor,
@@ -183,7 +183,7 @@ export class NodeApi {
     const executed = wait
       ? await this.member.proposals.executionOf(submission, this.waitsUntil(submission))
       : submission.executed;
-    const answer = this.submitAnswer(firstId, lastId, submission.envelope.requests.length, executed);
+    const answer = this.submitAnswer(firstId, lastId, submission.envelope.summary.count, executed);
     return certificate && executed !== undefined
       ? merged(answer, {
           byzantine_detected: this.member.swarm().byzantine,
@@ -249,7 +249,7 @@ export class NodeApi {
   }
 
   private waitsUntil({ envelope }: Submission): number {
-    const latest = Math.max(...envelope.requests.map(({ expiresAt }) => expiresAt));
+    const latest = envelope.summary.latestDeadline;
     const { member } = this;
     return member.monotonicMs() + Math.min(latest - member.now() + WAIT_SLACK_MS, SUBMIT_WAIT_MAX_MS);
   }
@@ -262,13 +262,8 @@ export class NodeApi {
   ): AnswerOf<'submit_envelope'> {
     const answer = { first_proposal_id: firstId, last_proposal_id: lastId, requests, ...this.progressFields() };
     if (executed === undefined) return { ...answer, status: 'active' };
-    const outcomes = noOutcomes();
-    const statuses = new Set<ReturnType<typeof statusOf>>();
-    for (const outcome of executed.outcomes) {
-      const name = OUTCOME_NAMES[outcome];
-      if (name !== undefined) outcomes[name]++;
-      statuses.add(statusOf(outcome));
-    }
+    const outcomes = countOutcomes(executed.outcomes);
+    const statuses = new Set(OUTCOME_NAMES.flatMap((name, code) => (outcomes[name] > 0 ? statusOf(code) : [])));
     const [status] = statuses.size === 1 ? statuses : ['partial' as const];
     const { certificate, sequence } = executed.block;
     return merged(answer, {

@@ -54,7 +54,7 @@ export class SnapshotApi {
     if (next > sequence) return pagesFrom(state, next - sequence - 1);
     const decisions = await this.member.decisions.read(next, sequence, RESPONSE_BYTES);
     if (decisions.length === 0) throw gone(`decision ${next}`);
-    return decisions.map(encodeDecision);
+    return decisions.map((record) => encodeDecision(record));
   }
 
   private keep(base: number, state: SnapshotBase): void {

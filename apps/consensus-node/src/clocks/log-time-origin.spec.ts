@@ -17,7 +17,7 @@ const envelope = (nonce: number): Envelope =>
     signer: { kind: 'gateway', nodeId: nodeId('n0') satisfies NodeId, acceptedView: view(0) },
     signerKey: 'g:n0',
     firstNonce: BigInt(nonce),
-    requests: [{}, {}],
+    summary: { count: 2 },
     id: digest('a'.repeat(64)),
   }) as unknown as Envelope;
 

@@ -9,7 +9,7 @@ type OrderedBatch = Pick<CommittedBlock, 'batch' | 'logTime' | 'outcomes'>;
 function decidedIn({ batch, outcomes }: OrderedBatch): string | undefined {
   let offset = 0;
   for (const envelope of batch?.envelopes ?? []) {
-    for (const index of envelope.requests.keys())
+    for (let index = 0; index < envelope.summary.count; index++)
       if (outcomes[offset++] === OUTCOMES.decided) return proposalId(envelope, index);
   }
   return undefined;

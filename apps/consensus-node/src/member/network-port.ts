@@ -24,6 +24,8 @@ import { type MemberPort } from './member-port';
 
 /** The size limit of the subject cache. It exceeds the number of subjects that the largest swarm uses. */
 const NAMES_MAX = 16_384;
+/** A received message is queued without a copy if it fills at least this fraction of its buffer. */
+const FILLED_SHARE_MIN = 0.98;
 
 /**
  * Adapts the bus to the host's NetworkPort. It maps message kinds to subjects, and does not throw if a message cannot
@@ -95,9 +97,9 @@ export class BusNetwork implements NetworkPort {
         );
         // The broker also delivers this member's own broadcasts.
         if (via === this.self || isRouteProbe(bytes)) return;
-        // If `bytes` is a slice of a larger buffer, copy it. Otherwise the whole buffer that was read from the socket
-        // would stay in memory while the message is queued.
-        receive(bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes), via);
+        // If `bytes` is a slice of a much larger buffer, copy it. Otherwise the whole buffer that was read from the
+        // socket would stay in memory while the message is queued.
+        receive(bytes.byteLength >= FILLED_SHARE_MIN * bytes.buffer.byteLength ? bytes : new Uint8Array(bytes), via);
       };
     this.bus.subscribe(this.subjects.allConsensus, take(3));
     this.bus.subscribe(this.subjects.allDirect(this.self), take(4));

@@ -1,7 +1,7 @@
 import { type CommittedBlock } from '@concordat/consensus';
 import { encodeEvidence } from '@concordat/evidence';
 import { announce, type Bus } from '@concordat/nats';
-import { type Committee, type EngineName, noOutcomes, OUTCOME_NAMES, subjectsOf } from '@concordat/protocol';
+import { type Committee, type EngineName, countOutcomes, OUTCOME_NAMES, subjectsOf } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
 import { type DecidedTotals, type Gateway, type Proposals } from '@concordat/gateway';
 import { type HostObserver } from '@concordat/replica-host';
@@ -59,8 +59,8 @@ export interface ObserverOptions {
 
 const utf8 = new TextEncoder();
 const isAboutBallots = ({ batch }: CommittedBlock): boolean =>
-  batch?.envelopes.some(({ requests }) =>
-    requests.some(({ category }) => category === 'ballot' || category === 'ballot_key'),
+  batch?.envelopes.some(({ summary }) =>
+    summary.categories.some((category) => category === 'ballot' || category === 'ballot_key'),
   ) ?? false;
 /**
  * The minimum interval between log lines about failed views. With HotStuff, a member that is down causes several failed
@@ -89,11 +89,7 @@ export function observeHost(options: ObserverOptions): HostObserver {
     if (block.certificate.unanimous === true) metrics.fastRounds.inc();
     options.fastPath.onDecided(block.certificate);
     for (const duration of durationsMs) if (duration !== DURATION_UNKNOWN) metrics.latencyMs.observe(duration);
-    const counts = noOutcomes();
-    for (const outcome of block.outcomes) {
-      const name = OUTCOME_NAMES[outcome];
-      if (name !== undefined) counts[name]++;
-    }
+    const counts = countOutcomes(block.outcomes);
     for (const name of OUTCOME_NAMES) if (counts[name] > 0) metrics.requests.inc(name, counts[name]);
     if (block.outcomes.length > 0) metrics.batchRequests.observe(block.outcomes.length);
     stateCounts.onExecuted(block);

@@ -13,6 +13,7 @@ function envelope(node: string, priority: Priority, ...requests: readonly StateR
   const all = requests.map((request) => ({ category: 'state', priority, value: encodeStateRequest(request) }));
   return {
     ...{ id: `${node}/${JSON.stringify(requests)}`, signer: { kind: 'gateway', nodeId: node }, signerKey: `g:${node}` },
+    summary: { categories: [all.length > 0 ? 'state' : 'general'] },
     requests: all.length > 0 ? all : [{ category: 'general', priority, value: new Uint8Array() }],
   } as unknown as Envelope;
 }

@@ -27,11 +27,11 @@ export class StateCounts {
     const results = resultsOf(sharedStateModule, block);
     if (results.length === 0) return;
     let at = 0;
-    for (const { id, requests } of block.batch?.envelopes ?? []) {
+    for (const envelope of block.batch?.envelopes ?? []) {
       const executed = results[at];
-      if (executed?.envelope !== id) continue;
+      if (executed?.envelope !== envelope.id) continue;
       at++;
-      for (const [index, request] of requests.entries()) {
+      for (const [index, request] of envelope.requests.entries()) {
         const result = executed.results[index];
         if (result !== undefined && result !== null) this.count(request, result);
       }

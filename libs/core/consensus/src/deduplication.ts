@@ -13,6 +13,10 @@ class Client {
     /** The log time after which all requests that the signer has signed so far have expired. */
     public forgetAfter: Millis,
   ) {}
+
+  setBit(at: number): void {
+    this.used[at >>> 5] = (this.used[at >>> 5] ?? 0) | (1 << (at & 31));
+  }
 }
 
 /** The result of checking a nonce against its signer's window. */
@@ -78,9 +82,25 @@ export class Deduplication {
     }
     const at = this.bitIndexOf(nonce);
     this.advance(client, nonce, at);
-    client.used[at >>> 5] = (client.used[at >>> 5] ?? 0) | (1 << (at & 31));
+    client.setBit(at);
     if (forgetAfter > client.forgetAfter) client.forgetAfter = forgetAfter;
     client.record = undefined;
+  }
+
+  /** Returns true if the nonce is above every executed nonce of the signer. All higher nonces are then fresh too. */
+  isAboveAll(signerKey: string, nonce: bigint): boolean {
+    const client = this.clients.get(signerKey);
+    return client === undefined || nonce > client.highest;
+  }
+
+  /** Has the same effect as `mark` for `count` consecutive nonces. `isAboveAll` must be true for the first. */
+  markRange(signerKey: string, first: bigint, count: number, forgetAfter: Millis): void {
+    this.mark(signerKey, first, forgetAfter);
+    const client = this.clients.get(signerKey);
+    invariant(client?.highest === first, 'a range of nonces must start above every executed nonce');
+    const start = this.bitIndexOf(first);
+    for (let index = 1; index < count; index++) client.setBit((start + index) % this.window);
+    client.highest += BigInt(count - 1);
   }
 
   /**

@@ -202,7 +202,7 @@ export class Ledger {
     for (const envelope of batch?.envelopes ?? []) this.executeEnvelope(envelope, gathered);
     this.modules.endBatch();
     const { outcomes, changes, results } = gathered;
-    const result = Uint8Array.from(outcomes);
+    const result = new Uint8Array(outcomes);
     const outcomesHash = purposeHash(this.hash, 'outcomes', new Writer(8).u64(this.time).bytes(), result);
     this.head = purposeDigest(
       this.hash,
@@ -324,12 +324,33 @@ export class Ledger {
   }
 
   private executeEnvelope(envelope: Envelope, gathered: Gathered): void {
+    if (this.isDecidedWhole(envelope)) {
+      const { count } = envelope.summary;
+      this.deduplication.markRange(envelope.signerKey, envelope.firstNonce, count, this.forgetAfter());
+      this.decidedCount += count;
+      for (let index = 0; index < count; index++) gathered.outcomes.push(OUTCOMES.decided);
+      return;
+    }
     envelope.requests.forEach((request, index) => {
       let outcome = this.spendNonce(envelope.signerKey, envelope.firstNonce + BigInt(index), request);
       if (outcome === OUTCOMES.decided) outcome = this.apply(request, envelope, index, gathered);
       if (outcome === OUTCOMES.decided) this.decidedCount++;
       gathered.outcomes.push(outcome);
     });
+  }
+
+  /**
+   * Returns true if the summary shows that `spendNonce` and `apply` would decide every request, and that no module
+   * would see one. The ledger executes such an envelope without decoding its requests.
+   */
+  private isDecidedWhole({ signerKey, firstNonce, summary }: Envelope): boolean {
+    return (
+      summary.categories.every((category) => ORDINARY.has(category) && !this.modules.claimantOf(category)) &&
+      summary.earliestDeadline >= this.time &&
+      summary.latestDeadline <= this.time + this.table.requestLifetimeMaxMs &&
+      this.deduplication.hasRoomFor(signerKey) &&
+      this.deduplication.isAboveAll(signerKey, firstNonce)
+    );
   }
 
   /** Applies a request that passed deduplication, and returns the outcome code `decided` or `invalid`. */
@@ -360,11 +381,17 @@ export class Ledger {
     // nonces has been removed, so it could be executed a second time.
     if (request.expiresAt > this.time + this.table.requestLifetimeMaxMs) return OUTCOMES.refused;
     if (verdict === 'below-window' || !this.deduplication.hasRoomFor(signerKey)) return OUTCOMES.refused;
-    // Remember the signer's nonces until all retries that it has signed so far have expired. That takes at most one
-    // request lifetime on the signer's clock, so add the allowed clock skew.
-    const { requestLifetimeMaxMs, logTimeBoundMs } = this.table;
-    this.deduplication.mark(signerKey, nonce, (this.time + requestLifetimeMaxMs + logTimeBoundMs) as Millis);
+    this.deduplication.mark(signerKey, nonce, this.forgetAfter());
     return OUTCOMES.decided;
+  }
+
+  /**
+   * Returns the log time by which all retries that a signer has signed so far have expired. That takes at most one
+   * request lifetime on the signer's clock, plus the allowed clock skew. The signer's nonces are kept until then.
+   */
+  private forgetAfter(): Millis {
+    const { requestLifetimeMaxMs, logTimeBoundMs } = this.table;
+    return (this.time + requestLifetimeMaxMs + logTimeBoundMs) as Millis;
   }
 }
 
@@ -373,7 +400,7 @@ export class Ledger {
  * window.
  */
 export function isExecuted(ledger: Ledger, envelope: Envelope): boolean {
-  return envelope.requests.every(
-    (_, index) => ledger.verdict(envelope.signerKey, envelope.firstNonce + BigInt(index)) !== 'fresh',
-  );
+  for (let index = 0; index < envelope.summary.count; index++)
+    if (ledger.verdict(envelope.signerKey, envelope.firstNonce + BigInt(index)) === 'fresh') return false;
+  return true;
 }

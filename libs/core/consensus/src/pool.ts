@@ -1,6 +1,5 @@
 import {
   BATCH_OVERHEAD_BYTES,
-  envelopePriority,
   PRIORITIES,
   reject,
   type Authentic,
@@ -177,10 +176,10 @@ export class Pool {
     const tryTake = (entry: Entry, requestLimit: number): boolean => {
       const { envelope } = entry;
       const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.envelope;
-      if (bytes + size > bytesMax || (taken.length > 0 && requests + envelope.requests.length > requestLimit))
+      if (bytes + size > bytesMax || (taken.length > 0 && requests + envelope.summary.count > requestLimit))
         return false;
       taken.push(envelope);
-      requests += envelope.requests.length;
+      requests += envelope.summary.count;
       bytes += size;
       this.propose(entry, sequence);
       return true;
@@ -256,7 +255,7 @@ export class Pool {
   }
 
   private insert(envelope: Envelope, origin: MemberIndex | undefined): Entry {
-    const entry: Entry = { envelope, priority: envelopePriority(envelope), origin, proposedAt: undefined };
+    const entry: Entry = { envelope, priority: envelope.summary.priority, origin, proposedAt: undefined };
     this.entries.set(envelope.id, entry);
     this.common.add(envelope.id);
     this.queue(entry);
@@ -280,7 +279,7 @@ export class Pool {
   private queue(entry: Entry): void {
     entry.proposedAt = undefined;
     this.unproposed[entry.priority]?.set(entry.envelope.id, entry);
-    this.unproposedRequests += entry.envelope.requests.length;
+    this.unproposedRequests += entry.envelope.summary.count;
     this.unproposedBytes += entry.envelope.bytes.length;
   }
 
@@ -288,7 +287,7 @@ export class Pool {
   private dequeue({ envelope, priority }: Entry): void {
     this.overdue.delete(envelope.id);
     if (this.unproposed[priority]?.delete(envelope.id) !== true) return;
-    this.unproposedRequests -= envelope.requests.length;
+    this.unproposedRequests -= envelope.summary.count;
     this.unproposedBytes -= envelope.bytes.length;
   }
 }

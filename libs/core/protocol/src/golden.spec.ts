@@ -31,7 +31,7 @@ import { decodeTransportFrame, packMessage, unpackFrame } from './messages/packi
 import { timeoutDigest } from './certificates/quorum-certificates';
 import { listedSignatures } from './certificates/quorum-signatures';
 import { isRejection } from './messages/rejection';
-import { encodeEnvelopeBody, proposalId, type Envelope } from './log/request';
+import { encodeEnvelopeBody, proposalId, type Envelope } from './log/envelope';
 import { envelopeSigningBytes, sharedStatementBytes, statementBytes } from './messages/statement';
 import { goldenBls } from './testing/golden-bls';
 import { linearSamples } from './testing/linear-samples';

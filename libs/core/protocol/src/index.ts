@@ -141,42 +141,44 @@ export {
 export { PREDECESSOR_SNAPSHOT, type Predecessor } from './epochs/predecessor';
 export { Epochs } from './epochs/epochs';
 export { checkEpochChange, type EpochChange } from './epochs/epoch-change';
-export { noOutcomes, OUTCOME_NAMES, OUTCOMES, type Outcome, type OutcomeName } from './log/outcomes';
+export { countOutcomes, noOutcomes, OUTCOME_NAMES, OUTCOMES, type Outcome, type OutcomeName } from './log/outcomes';
 export { BROKER_PAYLOAD_BYTES } from './transport/broker';
 export { wireLimits } from './limits';
 export {
-  CATEGORIES,
-  CLIENT_CATEGORIES,
   clientId,
   decodeEnvelope,
   encodeEnvelopeBody,
   envelopeBodyHash,
-  envelopePriority,
-  MEMBER_CATEGORIES,
-  ORDINARY_CATEGORIES,
-  METADATA_BYTES_MAX,
   parseProposalId,
-  PRIORITIES,
   proposalId,
   assembleEnvelope,
   signerKey,
   isAboutState,
-  STATE_REQUEST_BYTES_MAX,
-  VALUE_BYTES_MAX,
-  type Category,
   type Envelope,
   type EnvelopeBody,
   type KnownEnvelopes,
-  type Priority,
   type ProposalKey,
-  type Request,
   type Signer,
+} from './log/envelope';
+export {
+  CATEGORIES,
+  CLIENT_CATEGORIES,
+  MEMBER_CATEGORIES,
+  ORDINARY_CATEGORIES,
+  METADATA_BYTES_MAX,
+  PRIORITIES,
+  STATE_REQUEST_BYTES_MAX,
+  VALUE_BYTES_MAX,
+  type Category,
+  type Priority,
+  type Request,
 } from './log/request';
 export {
   BATCH_OVERHEAD_BYTES,
   createBatch,
   decodeBatch,
   encodeBatch,
+  sharedBatchBytes,
   writeBatch,
   proveEnvelope,
   requestCount,

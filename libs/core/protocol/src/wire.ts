@@ -14,8 +14,9 @@ export class Writer {
   private buffer: Uint8Array;
   private length = 0;
 
-  constructor(sizeHint = 256) {
-    this.buffer = new Uint8Array(sizeHint);
+  /** `initial` is the size of the first buffer, or a buffer to overwrite. */
+  constructor(initial: number | Uint8Array = 256) {
+    this.buffer = typeof initial === 'number' ? new Uint8Array(initial) : initial;
   }
 
   private reserve(extra: number): number {
@@ -142,7 +143,8 @@ export class Reader {
     return this.buffer.length - this.at;
   }
 
-  private take(count: number): number {
+  /** Advances by `count` bytes, and returns the offset of the first of them. */
+  skip(count: number): number {
     if (count > this.left)
       throw new LayoutError(
         `the data is truncated: ${String(count)} bytes are needed at offset ${String(this.at)}, but only ${String(this.left)} remain`,
@@ -159,7 +161,7 @@ export class Reader {
   private unsigned(count: number): number {
     const { buffer } = this;
     let value = 0;
-    for (let at = this.take(count); at < this.at; at++) value = value * 256 + (buffer[at] ?? 0);
+    for (let at = this.skip(count); at < this.at; at++) value = value * 256 + (buffer[at] ?? 0);
     return value;
   }
 
@@ -187,7 +189,7 @@ export class Reader {
   }
 
   raw(count: number): Uint8Array {
-    const at = this.take(count);
+    const at = this.skip(count);
     // Return a shared empty array for empty fields. Most requests have no metadata, and a separate empty view would use
     // more memory than the rest of the request.
     return count === 0 ? NO_BYTES : this.buffer.subarray(at, at + count);
@@ -207,6 +209,7 @@ export class Reader {
 
   text(max = 0xff): string {
     const bytes = this.raw(this.bounded(this.u8(), max));
+    if (bytes.length === 0) return '';
     try {
       return asciiText(bytes);
     } catch {
@@ -239,7 +242,8 @@ export class Reader {
     if (this.left !== 0) throw new LayoutError(`${String(this.left)} unexpected bytes follow the end of the data`);
   }
 
-  private bounded(value: number, max: number): number {
+  /** Validates a length that was already read, and returns it. */
+  bounded(value: number, max: number): number {
     if (value > max)
       throw new LayoutError(`length ${String(value)} at offset ${String(this.at)} exceeds the limit of ${String(max)}`);
     return value;

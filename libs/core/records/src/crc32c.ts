@@ -1,37 +1,32 @@
 /** The Castagnoli polynomial in reflected form (RFC 3720, appendix B.4). */
 const POLYNOMIAL = 0x82f63b78;
 
-/**
- * The lookup tables for the slicing-by-8 algorithm. `tables[k]` gives the contribution of a byte that is followed by k
- * more bytes.
- */
-const tables = buildTables();
+/** The number of bytes that one step of the slicing algorithm processes. */
+const STEP_BYTES = 16;
 
-function buildTables(): Int32Array[] {
-  const first = new Int32Array(256);
+/** The entry at `256 * k + byte` is the contribution of a byte that is followed by k more bytes. */
+const TABLE = buildTable();
+
+function buildTable(): Int32Array {
+  const table = new Int32Array(256 * STEP_BYTES);
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte;
     for (let bit = 0; bit < 8; bit++) crc = (crc & 1) === 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
-    first[byte] = crc;
+    table[byte] = crc;
   }
-  const all = [first];
-  for (let k = 1; k < 8; k++) {
-    const previous = all[k - 1] ?? first;
-    all.push(previous.map((crc) => (crc >>> 8) ^ (first[crc & 0xff] ?? 0)));
+  for (let at = 256; at < table.length; at++) {
+    const crc = table[at - 256] ?? 0;
+    table[at] = (crc >>> 8) ^ (table[crc & 0xff] ?? 0);
   }
-  return all;
+  return table;
 }
 
-const [T0, T1, T2, T3, T4, T5, T6, T7] = tables as unknown as readonly [
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-  Int32Array,
-];
+/** Returns the contribution of a little-endian word that is followed by `following` more bytes. */
+const contribution = (word: number, following: number): number =>
+  (TABLE[256 * (following + 3) + (word & 0xff)] ?? 0) ^
+  (TABLE[256 * (following + 2) + ((word >>> 8) & 0xff)] ?? 0) ^
+  (TABLE[256 * (following + 1) + ((word >>> 16) & 0xff)] ?? 0) ^
+  (TABLE[256 * following + (word >>> 24)] ?? 0);
 
 /**
  * Returns the CRC-32C of `bytes[start..end)` as a u32. To checksum data in pieces, pass the checksum so far as
@@ -40,21 +35,17 @@ const [T0, T1, T2, T3, T4, T5, T6, T7] = tables as unknown as readonly [
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length, previous = 0): number {
   let crc = ~previous;
   let at = start;
-  for (const last = end - 8; at <= last; at += 8) {
-    // Combine the first four bytes up front, so that the eight lookups below do not depend on each other.
-    const low =
-      crc ^
-      ((bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24));
-    crc =
-      (T7[low & 0xff] ?? 0) ^
-      (T6[(low >>> 8) & 0xff] ?? 0) ^
-      (T5[(low >>> 16) & 0xff] ?? 0) ^
-      (T4[low >>> 24] ?? 0) ^
-      (T3[bytes[at + 4] ?? 0] ?? 0) ^
-      (T2[bytes[at + 5] ?? 0] ?? 0) ^
-      (T1[bytes[at + 6] ?? 0] ?? 0) ^
-      (T0[bytes[at + 7] ?? 0] ?? 0);
+  if (end - start >= STEP_BYTES) {
+    const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    for (const last = Math.min(end, bytes.length) - STEP_BYTES; at <= last; at += STEP_BYTES) {
+      // Only the last term depends on the previous step, so the processor can compute the others ahead.
+      crc =
+        contribution(words.getInt32(at + 12, true), 0) ^
+        contribution(words.getInt32(at + 8, true), 4) ^
+        contribution(words.getInt32(at + 4, true), 8) ^
+        contribution(words.getInt32(at, true) ^ crc, 12);
+    }
   }
-  for (; at < end; at++) crc = (T0[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0) ^ (crc >>> 8);
+  for (; at < end; at++) crc = (TABLE[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0) ^ (crc >>> 8);
   return ~crc >>> 0;
 }

@@ -79,8 +79,14 @@ function contradiction({ sequence, batch, certificate, outcomes, durationsMs }: 
   return undefined;
 }
 
-/** Encodes a decision. Throws a RangeError if the record is inconsistent or a field is out of range. */
-export function encodeDecision(record: DecisionRecord): Uint8Array {
+/**
+ * Encodes a decision in a buffer from `allocate`. Throws a RangeError if the record is inconsistent or a field is out
+ * of range.
+ */
+export function encodeDecision(
+  record: DecisionRecord,
+  allocate = (length: number): Uint8Array => new Uint8Array(length),
+): Uint8Array {
   const wrong = contradiction(record);
   if (wrong !== undefined) throw new RangeError(`decision ${String(record.sequence)}: ${wrong}`);
   const { batch, outcomes, durationsMs } = record;
@@ -92,8 +98,8 @@ export function encodeDecision(record: DecisionRecord): Uint8Array {
   writeCommitCertificate(head, record.certificate);
   const headBytes = head.u32(batch?.size ?? 0).bytes();
   // Allocate the exact size, so that the batch is copied only once.
-  const writer = new Writer(headBytes.length + (batch?.size ?? 0) + 4 + outcomes.length + 2 + 4 * durationsMs.length);
-  writer.raw(headBytes);
+  const length = headBytes.length + (batch?.size ?? 0) + 4 + outcomes.length + 2 + 4 * durationsMs.length;
+  const writer = new Writer(allocate(length)).raw(headBytes);
   if (batch !== undefined) writeBatch(writer, batch);
   writer.long(outcomes).u16(durationsMs.length);
   for (const duration of durationsMs) writer.u32(duration);

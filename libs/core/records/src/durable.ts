@@ -1,10 +1,10 @@
 import type { DurableRecord } from '@concordat/consensus';
 import { encodeEvidence } from '@concordat/evidence';
 import {
-  encodeBatch,
   encodeEpochTable,
   encodeMessage,
   writeCheckpointCertificate,
+  sharedBatchBytes,
   Writer,
   writePreparedCertificate,
   type MessageKind,
@@ -66,7 +66,7 @@ export function encodeOwnVote(message: Signed): LogRecord {
 export function encodeDurableRecord(record: DurableRecord): LogRecord {
   switch (record.kind) {
     case 'batch':
-      return { kind: DURABLE_KINDS.batch, sequence: record.sequence, payload: encodeBatch(record.batch) };
+      return { kind: DURABLE_KINDS.batch, sequence: record.sequence, payload: sharedBatchBytes(record.batch) };
     case 'prepared': {
       const writer = new Writer(512);
       writePreparedCertificate(writer, record.certificate);

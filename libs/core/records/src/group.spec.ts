@@ -80,3 +80,12 @@ describe('a group', () => {
     expect(() => encodeGroup(PLACE, [{ ...record, payload: new Uint8Array(0) }])).toThrow(RangeError);
   });
 });
+
+it('overwrites every byte of a reused buffer', () => {
+  const reused = (length: number): Uint8Array => new Uint8Array(length + 3).fill(0xff).subarray(3);
+  fc.assert(
+    fc.property(place, records, (position, group) => {
+      expect(encodeGroup(position, group, reused)).toEqual(encodeGroup(position, group));
+    }),
+  );
+});

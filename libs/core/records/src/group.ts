@@ -77,17 +77,22 @@ const getU64 = (data: DataView, at: number): number => data.getUint32(at) * 0x1_
 const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 /**
- * Encodes the records of one group commit as a group. Throws a RangeError if a field is out of range.
+ * Encodes the records of one group commit as a group, in a buffer from `allocate`. Throws a RangeError if a field is
+ * out of range.
  *
  * Each record has a checksum that continues from the previous checksum in the group. Each byte is therefore processed
  * only once, and a record that was copied from another group fails the check.
  */
-export function encodeGroup(position: GroupPosition, records: readonly LogRecord[]): Uint8Array {
+export function encodeGroup(
+  position: GroupPosition,
+  records: readonly LogRecord[],
+  allocate = (length: number): Uint8Array => new Uint8Array(length),
+): Uint8Array {
   let bodyBytes = 0;
   for (const { payload } of records) bodyBytes += RECORD_OVERHEAD_BYTES + payload.length;
   if (bodyBytes > 0xffffffff)
     throw new RangeError(`${String(bodyBytes)} bytes of records exceed the 4 GiB limit of a record group`);
-  const bytes = new Uint8Array(GROUP_HEADER_BYTES + bodyBytes);
+  const bytes = allocate(GROUP_HEADER_BYTES + bodyBytes);
   const data = viewOf(bytes);
   data.setUint32(0, MAGIC);
   data.setUint8(4, ROLES.indexOf(position.role));

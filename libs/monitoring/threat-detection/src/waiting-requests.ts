@@ -1,4 +1,4 @@
-import { envelopePriority, type Batch, type Digest, type Envelope, type Status, dropOldest } from '@concordat/protocol';
+import { type Batch, type Digest, type Envelope, type Status, dropOldest } from '@concordat/protocol';
 import { REMEMBERED_MAX, keep } from './bounded';
 import type { SwarmModel } from './swarm-model';
 import type { ObservedMessage } from './observed-message';
@@ -38,7 +38,7 @@ export class WaitingRequests {
       if (this.waiting.has(envelope.id) || this.proposed.has(envelope.id)) continue;
       this.waiting.set(envelope.id, {
         sinceMs: this.mentioned.get(envelope.id) ?? atMs,
-        priority: envelopePriority(envelope),
+        priority: envelope.summary.priority,
         reportedMs: undefined,
         passedOver: 0,
       });

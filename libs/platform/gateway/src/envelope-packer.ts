@@ -54,10 +54,6 @@ interface Outstanding {
   readonly expiresAt: Millis;
 }
 
-/** Returns the latest deadline among an envelope's requests. */
-export const lastDeadline = ({ requests }: Envelope): Millis =>
-  requests.reduce((last, { expiresAt }) => Math.max(last, expiresAt), 0) as Millis;
-
 /**
  * Tracks the nonces that this gateway has signed and that are not executed yet. The difference between the highest and
  * the lowest such nonce must stay below the nonce window of the member table. Otherwise the members could reject the
@@ -92,9 +88,9 @@ export class NonceSpan {
 
   /** Starts tracking a submitted envelope. */
   open(envelope: Envelope): void {
-    const { id, firstNonce, requests } = envelope;
-    this.outstanding.set(id, { firstNonce, expiresAt: lastDeadline(envelope) });
-    const last = firstNonce + BigInt(requests.length - 1);
+    const { id, firstNonce, summary } = envelope;
+    this.outstanding.set(id, { firstNonce, expiresAt: summary.latestDeadline });
+    const last = firstNonce + BigInt(summary.count - 1);
     // Keep the map sorted by nonce. Envelopes normally arrive in nonce order. Only an envelope that was signed again
     // after a key change can arrive out of order.
     if (last < this.last) this.outstanding = new Map([...this.outstanding].sort(([, a], [, b]) => compare(a, b)));

@@ -163,10 +163,10 @@ export class Gateway {
     if (isRejection(envelope)) return envelope;
     const unfit = this.validateContent(envelope);
     if (unfit !== undefined) return unfit;
-    if (!this.ports.admits(envelope.requests.length, envelope.signer)) return limited();
+    if (!this.ports.admits(envelope.summary.count, envelope.signer)) return limited();
     const submission = this.proposals.open(envelope);
     const rejection = await this.submitToPool(envelope);
-    const ids = { firstId: proposalId(envelope, 0), lastId: proposalId(envelope, envelope.requests.length - 1) };
+    const ids = { firstId: proposalId(envelope, 0), lastId: proposalId(envelope, envelope.summary.count - 1) };
     if (rejection === undefined) return merged(ids, { submission });
     // A client that lost the response may submit the identical envelope again, and must then receive the earlier
     // outcome. The pool rejects such a retry as `nonce_used` if the requests were decided. If they expired or were
@@ -195,12 +195,12 @@ export class Gateway {
    * Validates the content of a client's envelope. Members order values without inspecting them, so the gateway rejects
    * content that readers of the decision could not parse.
    */
-  private validateContent({ signer, requests }: Authentic): Rejection | undefined {
+  private validateContent(envelope: Authentic): Rejection | undefined {
     // Reject an envelope that a gateway signed. Gateways put their envelopes directly into the pool, so such an
     // envelope from an API caller can only be a replay.
-    if (signer.kind === 'gateway')
+    if (envelope.signer.kind === 'gateway')
       return reject('inauthentic_request', 'the envelope is signed by a gateway, not by a client');
-    for (const [index, { value, metadata }] of requests.entries()) {
+    for (const [index, { value, metadata }] of envelope.decodeRequests().entries()) {
       if (!this.ports.isJson(value, 'value'))
         return reject('malformed', `the value of request ${String(index)} is not JSON`);
       if (metadata.length > 0 && !this.ports.isJson(metadata, 'object'))

@@ -93,8 +93,8 @@ export const statusOf = (outcome: number | undefined): FinalStatus =>
 /** Returns the outcome codes of one envelope in a block. */
 export function outcomesOf({ batch, outcomes }: DecisionRecord, envelopeIndex: number): Uint8Array {
   let start = 0;
-  for (const { requests } of batch?.envelopes.slice(0, envelopeIndex) ?? []) start += requests.length;
-  return outcomes.subarray(start, start + (batch?.envelopes[envelopeIndex]?.requests.length ?? 0));
+  for (const { summary } of batch?.envelopes.slice(0, envelopeIndex) ?? []) start += summary.count;
+  return outcomes.subarray(start, start + (batch?.envelopes[envelopeIndex]?.summary.count ?? 0));
 }
 
 /**

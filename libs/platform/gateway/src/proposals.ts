@@ -1,7 +1,6 @@
 import type { CommittedBlock, RequestedChange } from '@concordat/consensus';
 import type { Digest, Envelope, Millis, ProposalKey, View } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
-import { lastDeadline } from './envelope-packer';
 
 /** An envelope that this member has decided and executed. */
 export interface ExecutedEnvelope {
@@ -58,17 +57,15 @@ class OpenSubmission implements Submission {
   readonly expiresAt: Millis;
 
   constructor(readonly envelope: Envelope) {
-    this.expiresAt = lastDeadline(envelope);
+    this.expiresAt = envelope.summary.latestDeadline;
   }
 }
 
 /** The weight of the latest block in the moving average of the time to decide. */
 const NEWEST_SHARE = 0.2;
 
-const proposersOf = ({ requests }: Envelope): string | string[] => {
-  const first = requests[0]?.proposer ?? '';
-  return requests.every(({ proposer }) => proposer === first) ? first : requests.map(({ proposer }) => proposer);
-};
+const proposersOf = (envelope: Envelope): string | string[] =>
+  envelope.summary.proposer ?? envelope.decodeRequests().map(({ proposer }) => proposer);
 
 /**
  * Tracks the undecided proposals that this member has seen, and the callers that wait for them. The numbers of
@@ -111,10 +108,10 @@ export class Proposals {
    * that.
    */
   track(envelope: Envelope): void {
-    const { id, signerKey, signer, firstNonce, requests } = envelope;
+    const { id, signerKey, signer, firstNonce, summary } = envelope;
     if (this.seen.has(id)) return;
     const acceptedView = signer.kind === 'gateway' ? signer.acceptedView : undefined;
-    const entry = { id, signerKey, firstNonce, count: requests.length, acceptedView, proposers: proposersOf(envelope) };
+    const entry = { id, signerKey, firstNonce, count: summary.count, acceptedView, proposers: proposersOf(envelope) };
     this.seen.set(id, entry);
     const ofSigner = this.bySigner.get(signerKey);
     if (ofSigner === undefined) this.bySigner.set(signerKey, new Map([[id, entry]]));
@@ -174,8 +171,8 @@ export class Proposals {
     let start = 0;
     let sum = 0;
     let known = 0;
-    for (const [envelopeIndex, { id, requests }] of (block.batch?.envelopes ?? []).entries()) {
-      const end = start + requests.length;
+    for (const [envelopeIndex, { id, summary }] of (block.batch?.envelopes ?? []).entries()) {
+      const end = start + summary.count;
       const duration = durationsMs[envelopeIndex] ?? DURATION_UNKNOWN;
       const durationMs = duration === DURATION_UNKNOWN ? undefined : duration;
       if (durationMs !== undefined) {

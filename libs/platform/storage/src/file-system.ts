@@ -7,7 +7,10 @@ export const untilSynced = (sync: (done: Synced) => void): Promise<void> =>
 
 /** An open file. Every method fails with the raw platform error, which the caller converts to a StorageFailure. */
 export interface StorageFile {
-  /** Writes at `offset` and returns the number of bytes written. As with write(2), the write may be partial. */
+  /**
+   * Writes at `offset` and returns the number of bytes written. As with write(2), the write may be partial, and the
+   * caller may reuse `bytes` afterwards.
+   */
   write(bytes: Uint8Array, offset: number): number;
   /** Like `write`, but does not block the event loop. The bytes must not change until the promise settles. */
   writeLater(bytes: Uint8Array, offset: number): Promise<number>;

@@ -3,6 +3,7 @@ import { encodeGroup, type GroupRole, type LogRecord, type SegmentScan } from '@
 import { StorageFailure } from './errors';
 import type { FailureLatch } from './failure-latch';
 import type { FileSystem, StorageFile, Synced } from './file-system';
+import { ScratchBuffer } from './scratch-buffer';
 import type { SegmentName } from './segment-names';
 
 /** The name of a new file, and its relation to the earlier files of the log. */
@@ -19,6 +20,8 @@ export interface Span {
   readonly offset: number;
   readonly length: number;
 }
+
+const scratch = new ScratchBuffer();
 
 const drawSalt = (): number => randomBytes(6).readUIntBE(0, 6);
 
@@ -108,7 +111,7 @@ export class Segment {
       previousBytes: this.previousBytes,
       oldestSegment: oldest,
     };
-    const group = encodeGroup(position, records);
+    const group = encodeGroup(position, records, scratch.take);
     const offset = this.end;
     this.write(group);
     return { offset, length: group.length };

@@ -1,4 +1,4 @@
-import { noOutcomes, OUTCOME_NAMES, sumOf, type OutcomeName } from '@concordat/protocol';
+import { countOutcomes, noOutcomes, OUTCOME_NAMES, sumOf, type OutcomeName } from '@concordat/protocol';
 import { DURATION_UNKNOWN, type DecisionRecord } from '@concordat/records';
 
 /**
@@ -30,11 +30,7 @@ export interface DecisionStatistics {
 
 /** Returns a block's contribution to the statistics. */
 export function countBlock({ view, outcomes, durationsMs }: DecisionRecord): BlockCounts {
-  const requests = noOutcomes();
-  for (const outcome of outcomes) {
-    const name = OUTCOME_NAMES[outcome];
-    if (name !== undefined) requests[name]++;
-  }
+  const requests = countOutcomes(outcomes);
   const known = durationsMs.filter((duration) => duration !== DURATION_UNKNOWN);
   return {
     view,

@@ -77,9 +77,10 @@ export class Admission {
         'not_a_member',
         'this node is not currently a member of the swarm: send the request to another member',
       );
-    const own = envelope.requests.find(({ category }) => (MEMBER_CATEGORIES as readonly Category[]).includes(category));
+    const { categories, earliestDeadline, latestDeadline } = envelope.summary;
+    const own = categories.find((category) => (MEMBER_CATEGORIES as readonly Category[]).includes(category));
     if (envelope.signer.kind === 'client' && own !== undefined)
-      return reject('inauthentic_request', `only members may submit requests of category ${own.category}`);
+      return reject('inauthentic_request', `only members may submit requests of category ${own}`);
     if (isAboutState(envelope) && !hasSharedState(committee.table))
       return reject(
         'malformed',
@@ -87,13 +88,14 @@ export class Admission {
       );
     const { requestLifetimeMaxMs, logTimeBoundMs, batchRequestsMax, batchBytesMax } = committee.table;
     const size = envelope.bytes.length + BATCH_OVERHEAD_BYTES.batch + BATCH_OVERHEAD_BYTES.envelope;
-    if (envelope.requests.length > batchRequestsMax || size > batchBytesMax) {
-      const what = `${String(envelope.requests.length)} requests and ${String(size)} bytes`;
+    if (envelope.summary.count > batchRequestsMax || size > batchBytesMax) {
+      const what = `${String(envelope.summary.count)} requests and ${String(size)} bytes`;
       return reject('batch_too_large', `the envelope exceeds the batch limits: it has ${what}`);
     }
     // Log time may lag behind this member's clock by up to `logTimeBoundMs`. Subtract that bound from the latest
     // allowed deadline, so that a deadline accepted here is also accepted at execution.
     const latest = time + Math.max(1, requestLifetimeMaxMs - logTimeBoundMs);
+    if (earliestDeadline > time && latestDeadline <= latest) return undefined;
     for (const { expiresAt } of envelope.requests) {
       if (expiresAt > time && expiresAt <= latest) continue;
       const off = expiresAt <= time ? `${String(time - expiresAt)} ms ago` : `${String(expiresAt - time)} ms ahead`;
@@ -143,6 +145,6 @@ export class Admission {
   private isForgotten(envelope: Envelope): boolean {
     const { ledger, committee } = this.context;
     const before = ledger.logTime - committee.table.requestLifetimeMaxMs;
-    return envelope.requests.every(({ expiresAt }) => expiresAt < before);
+    return envelope.summary.latestDeadline < before;
   }
 }

@@ -58,7 +58,7 @@ export class Executor {
     for (const envelope of batch?.envelopes ?? []) {
       context.pool.remove(envelope.id);
       this.decisions.onExecuted(envelope.id);
-      const own = outcomes.subarray(at, (at += envelope.requests.length));
+      const own = outcomes.subarray(at, (at += envelope.summary.count));
       if (own.some((outcome) => outcome === OUTCOMES.expired || outcome === OUTCOMES.refused))
         this.remember(envelope.id);
     }

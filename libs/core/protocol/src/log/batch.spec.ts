@@ -4,6 +4,7 @@ import {
   createBatch,
   decodeBatch,
   encodeBatch,
+  sharedBatchBytes,
   proveEnvelope,
   requestCount,
   verifyEnvelopeInBatch,
@@ -12,7 +13,8 @@ import {
 import { portableHash } from '../portable-hash';
 import { digestBytes } from '../hash';
 import { millis } from '../ids';
-import type { Envelope } from './request';
+import type { Envelope } from './envelope';
+import { alteredEnvelope } from '../testing/altered-envelope';
 import { someBatch } from '../testing/samples';
 import { createSwarm, someDigest, someRequest } from '../testing/swarm';
 import { LayoutError, Writer } from '../wire';
@@ -68,7 +70,7 @@ it('has a digest over time, count and envelope ids', () => {
     createBatch(portableHash, millis(5), [b, a]),
     createBatch(portableHash, millis(5), [a]),
     createBatch(portableHash, millis(5), [a, a]),
-    createBatch(portableHash, millis(5), [a, { ...b, id: someDigest('other signature') }]),
+    createBatch(portableHash, millis(5), [a, alteredEnvelope(b, { id: someDigest('other signature') })]),
   ].map((batch) => batch.digest);
   expect(new Set(digests).size).toBe(digests.length);
 });
@@ -187,4 +189,14 @@ it('takes envelopes that are known instead of reading them again', () => {
   expect(read).toEqual(batch);
   expect(read.envelopes[0]).toBe(first);
   expect(read.envelopes[1]).not.toBe(batch.envelopes[1]);
+});
+
+it('keeps the bytes of a decoded batch only if one of its envelopes refers to them', () => {
+  const envelope = createSwarm().gatewayEnvelope(0, 1n, [someRequest('a')]);
+  const bytes = encodeBatch(createBatch(portableHash, millis(5), [envelope]));
+  const limits = { requestsMax: 1, envelopeBytesMax: bytes.length, batchBytesMax: bytes.length };
+  expect(sharedBatchBytes(decodeBatch(portableHash, bytes, limits))).toBe(bytes);
+  const encodedAgain = sharedBatchBytes(decodeBatch(portableHash, bytes, limits, () => envelope));
+  expect(encodedAgain).not.toBe(bytes);
+  expect(encodedAgain).toEqual(bytes);
 });

@@ -1,7 +1,7 @@
 import { digestBytes, digestOfBytes, type Hash } from '../hash';
 import type { Digest, Millis } from '../ids';
 import { merklePath, merkleRoot, verifyMerklePath } from './merkle';
-import { decodeEnvelope, type Envelope, type EnvelopeLimits, type KnownEnvelopes } from './request';
+import { decodeEnvelope, type Envelope, type EnvelopeLimits, type KnownEnvelopes } from './envelope';
 import { LayoutError, Reader, Writer } from '../wire';
 
 /** The envelopes that are ordered at one sequence. */
@@ -11,10 +11,7 @@ export interface Batch {
   readonly envelopes: readonly Envelope[];
   /** The Merkle root over the time, the envelope count and the envelope ids. */
   readonly digest: Digest;
-  /**
-   * The size of the encoded batch in bytes. The encoded bytes are not kept, because they would mostly duplicate the
-   * envelopes.
-   */
+  /** The size of the encoded batch in bytes. */
   readonly size: number;
 }
 
@@ -24,6 +21,9 @@ export interface BatchLimits extends EnvelopeLimits {
 }
 
 const LAYOUT = 1;
+
+/** The bytes from which a batch was decoded, if one of its envelopes keeps those bytes in memory anyway. */
+const encodings = new WeakMap<Batch, Uint8Array>();
 
 const headerLeaf = (time: Millis, count: number): Uint8Array => new Writer(10).u64(time).u16(count).bytes();
 
@@ -49,19 +49,27 @@ export function createBatch(hash: Hash, time: Millis, envelopes: readonly Envelo
   };
 }
 
-/** Appends the canonical encoding of a batch, which is `size` bytes long. */
-export function writeBatch(writer: Writer, { time, envelopes }: Batch): Writer {
-  writer.u8(LAYOUT).u64(time).u16(envelopes.length);
+/** Appends the number of envelopes, and then each envelope with its length. */
+export function writeEnvelopes(writer: Writer, envelopes: readonly Envelope[]): Writer {
+  writer.u16(envelopes.length);
   for (const envelope of envelopes) writer.long(envelope.bytes);
   return writer;
+}
+
+/** Appends the canonical encoding of a batch, which is `size` bytes long. */
+export function writeBatch(writer: Writer, { time, envelopes }: Batch): Writer {
+  return writeEnvelopes(writer.u8(LAYOUT).u64(time), envelopes);
 }
 
 /** Returns the canonical encoding of a batch. */
 export const encodeBatch = (batch: Batch): Uint8Array => writeBatch(new Writer(batch.size), batch).bytes();
 
+/** Like `encodeBatch`, but may return the bytes from which the batch was decoded. The caller must not change them. */
+export const sharedBatchBytes = (batch: Batch): Uint8Array => encodings.get(batch) ?? encodeBatch(batch);
+
 /** Returns the number of requests in a batch. */
 export const requestCount = (batch: Pick<Batch, 'envelopes'>): number =>
-  batch.envelopes.reduce((sum, envelope) => sum + envelope.requests.length, 0);
+  batch.envelopes.reduce((sum, envelope) => sum + envelope.summary.count, 0);
 
 /**
  * Decodes a batch that fills all of `bytes`. Throws a LayoutError on malformed input. Does not verify the envelopes'
@@ -80,16 +88,21 @@ export function decodeBatch(hash: Hash, bytes: Uint8Array, limits: BatchLimits, 
   if (count === 0) throw new LayoutError('the batch contains no envelopes');
   const envelopes: Envelope[] = [];
   let requests = 0;
+  let keepsBytes = false;
   for (let i = 0; i < count; i++) {
-    const envelope = decodeEnvelope(hash, reader.long(limits.envelopeBytesMax), limits, known);
-    requests += envelope.requests.length;
+    const view = reader.long(limits.envelopeBytesMax);
+    const envelope = decodeEnvelope(hash, view, limits, known);
+    keepsBytes ||= envelope.bytes === view;
+    requests += envelope.summary.count;
     if (requests > limits.requestsMax)
       throw new LayoutError(`the batch exceeds the limit of ${String(limits.requestsMax)} requests`);
     envelopes.push(envelope);
   }
   reader.end();
   const size = bytes.length;
-  return { time, envelopes, size, digest: digestOfBytes(merkleRoot(hash, leavesOf({ time, envelopes }))) };
+  const batch = { time, envelopes, size, digest: digestOfBytes(merkleRoot(hash, leavesOf({ time, envelopes }))) };
+  if (keepsBytes) encodings.set(batch, bytes);
+  return batch;
 }
 
 /** A Merkle proof that an envelope is in a batch, as used in a decision certificate (Spec §9.8). */

@@ -22,5 +22,17 @@ export const noOutcomes = (): Record<OutcomeName, number> => ({
   refused: 0,
   invalid: 0,
 });
+/** Returns the number of requests with each outcome. Ignores unknown codes. */
+export function countOutcomes(codes: Uint8Array): Record<OutcomeName, number> {
+  const counts = noOutcomes();
+  // Count runs of equal codes, because most batches consist of one run.
+  for (let start = 0, end = 0; start < codes.length; start = end) {
+    const code = codes[start] ?? 0;
+    while (end < codes.length && codes[end] === code) end++;
+    const name = OUTCOME_NAMES[code];
+    if (name !== undefined) counts[name] += end - start;
+  }
+  return counts;
+}
 /** The numeric code of an outcome. */
 export type Outcome = (typeof OUTCOMES)[OutcomeName];

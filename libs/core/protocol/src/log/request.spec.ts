@@ -4,26 +4,27 @@ import { portableHash } from '../portable-hash';
 import { purposeDigest, purposeHash } from '../hash';
 import { millis, nodeId, view, type Millis } from '../ids';
 import {
-  CATEGORIES,
-  CLIENT_CATEGORIES,
   clientId,
   decodeEnvelope,
   encodeEnvelopeBody,
   envelopeBodyHash,
-  envelopePriority,
-  METADATA_BYTES_MAX,
   parseProposalId,
-  PRIORITIES,
   proposalId,
   assembleEnvelope,
   signerKey,
-  VALUE_BYTES_MAX,
-  type Category,
   type Envelope,
   type EnvelopeBody,
+  type Signer,
+} from './envelope';
+import {
+  CATEGORIES,
+  CLIENT_CATEGORIES,
+  METADATA_BYTES_MAX,
+  PRIORITIES,
+  VALUE_BYTES_MAX,
+  type Category,
   type Priority,
   type Request,
-  type Signer,
 } from './request';
 import { createSwarm, someRequest } from '../testing/swarm';
 import { LayoutError, Writer } from '../wire';
@@ -65,6 +66,25 @@ it('reads what was sealed', () => {
     fc.property(anyBody, fc.uint8Array({ maxLength: 512 }), (body, signature) => {
       const envelope = sealed(body, signature);
       expect(decode(envelope.bytes)).toEqual(envelope);
+      expect(decode(envelope.bytes).requests).toEqual(body.requests);
+    }),
+  );
+});
+
+it('summarizes its requests', () => {
+  fc.assert(
+    fc.property(anyBody, (body) => {
+      const { requests } = body;
+      const deadlines = requests.map(({ expiresAt }) => expiresAt);
+      const proposers = [...new Set(requests.map(({ proposer }) => proposer))];
+      expect(decode(sealed(body).bytes).summary).toEqual({
+        count: requests.length,
+        categories: [...new Set(requests.map(({ category }) => category))],
+        priority: Math.max(...requests.map(({ priority }) => PRIORITIES.indexOf(priority))),
+        earliestDeadline: Math.min(...deadlines),
+        latestDeadline: Math.max(...deadlines),
+        proposer: proposers.length === 1 ? proposers[0] : undefined,
+      });
     }),
   );
 });
@@ -333,13 +353,11 @@ describe('proposal ids', () => {
 it('is as urgent as its most urgent request', () => {
   const swarm = createSwarm();
   const of = (...priorities: Priority[]): number =>
-    envelopePriority(
-      swarm.gatewayEnvelope(
-        0,
-        1n,
-        priorities.map((priority) => someRequest('a', { priority })),
-      ),
-    );
+    swarm.gatewayEnvelope(
+      0,
+      1n,
+      priorities.map((priority) => someRequest('a', { priority })),
+    ).summary.priority;
   expect([of('low'), of('normal'), of('low', 'critical', 'normal'), of('high', 'low')]).toEqual([0, 1, 3, 2]);
 });
 

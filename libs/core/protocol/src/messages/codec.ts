@@ -1,5 +1,5 @@
 import { BROKER_PAYLOAD_BYTES } from '../transport/broker';
-import { decodeBatch, encodeBatch, type Batch } from '../log/batch';
+import { BATCH_OVERHEAD_BYTES, decodeBatch, encodeBatch, writeBatch, writeEnvelopes, type Batch } from '../log/batch';
 import { blockDigest } from '../log/block';
 import { ANY_EPOCH_LIMITS, readChunk, readFetch, readSnapshot, readStatus, writeCatchUp } from './catch-up-codec';
 import { checkpointDigest } from '../certificates/certificates';
@@ -30,7 +30,7 @@ import {
 } from './messages';
 import { timeoutDigest } from '../certificates/quorum-certificates';
 import { reject, type Rejection } from './rejection';
-import { decodeEnvelope, type KnownEnvelopes } from '../log/request';
+import { decodeEnvelope, type Envelope, type KnownEnvelopes } from '../log/envelope';
 import { LayoutError, Reader, Writer } from '../wire';
 import { HEADER_BYTES, type WireLimits } from './wire-limits';
 
@@ -42,6 +42,10 @@ const KIND_OF_CODE = new Map<number, MessageKind>(
 );
 
 const EMPTY = new Uint8Array(0);
+
+/** Returns the size in bytes of the payload of a REQUESTS message. */
+const requestsSize = (envelopes: readonly Envelope[]): number =>
+  envelopes.reduce((sum, { bytes }) => sum + BATCH_OVERHEAD_BYTES.envelope + bytes.length, 2);
 
 /** Encodes the payload of a message, which follows the signature (Spec §A.3). */
 export function encodePayload(message: Content): Uint8Array {
@@ -55,13 +59,15 @@ export function encodePayload(message: Content): Uint8Array {
       return message.batch === undefined ? EMPTY : encodeBatch(message.batch);
     case 'batch':
       return encodeBatch(message.batch);
+    case 'requests':
+      return writeEnvelopes(new Writer(requestsSize(message.envelopes)), message.envelopes).bytes();
     default:
       return encodeComposite(message);
   }
 }
 
 function encodeComposite(
-  message: Exclude<Content, { kind: 'prepare' | 'commit' | 'vote' | 'prePrepare' | 'batch' }>,
+  message: Exclude<Content, { kind: 'prepare' | 'commit' | 'vote' | 'prePrepare' | 'batch' | 'requests' }>,
 ): Uint8Array {
   const writer = new Writer(512);
   switch (message.kind) {
@@ -103,18 +109,24 @@ function encodeComposite(
     case 'stable':
       writeLinear(writer, message);
       break;
-    case 'requests':
-      writer.u16(message.envelopes.length);
-      for (const envelope of message.envelopes) writer.long(envelope.bytes);
-      break;
   }
   return writer.bytes();
 }
 
 /** Returns the canonical encoding of a signed message (Spec §A.1). */
 export function encodeMessage(message: Signed): Uint8Array {
+  // Write the large payloads of the normal case directly into the message, so that their envelopes are copied once.
+  if (message.kind === 'prePrepare' && message.batch !== undefined)
+    return writeBatch(beginMessage(message, message.batch.size), message.batch).bytes();
+  if (message.kind === 'requests')
+    return writeEnvelopes(beginMessage(message, requestsSize(message.envelopes)), message.envelopes).bytes();
   const payload = encodePayload(message);
-  return new Writer(HEADER_BYTES + 2 + message.signature.length + payload.length)
+  return beginMessage(message, payload.length).raw(payload).bytes();
+}
+
+/** Returns a writer that contains the header and the signature, and has room for the payload. */
+function beginMessage(message: Signed, payloadBytes: number): Writer {
+  return new Writer(HEADER_BYTES + 2 + message.signature.length + payloadBytes)
     .u8(WIRE_VERSION)
     .u8(MESSAGE_KINDS[message.kind])
     .u64(message.epoch)
@@ -122,9 +134,7 @@ export function encodeMessage(message: Signed): Uint8Array {
     .u64(message.view)
     .u64(message.sequence)
     .digest(message.digest)
-    .short(message.signature)
-    .raw(payload)
-    .bytes();
+    .short(message.signature);
 }
 
 /**
@@ -337,7 +347,7 @@ function readPayload(
       const envelopes = [];
       // Copy each envelope, so that one long-lived envelope does not keep the whole message in memory.
       for (let i = 0; i < count; i++) {
-        envelopes.push(decodeEnvelope(hash, reader.long(limits.envelopeBytesMax).slice(), limits));
+        envelopes.push(decodeEnvelope(hash, reader.long(limits.envelopeBytesMax).slice(), limits, known));
       }
       reader.end();
       return merged(statement, { kind: 'requests', envelopes });

@@ -19,7 +19,7 @@ import type { Statement } from './kinds';
 import { merged } from '../merged';
 import type { BlockProposal, StableProof, SyncInfo, Timeout } from './messages';
 
-import type { KnownEnvelopes } from '../log/request';
+import type { KnownEnvelopes } from '../log/envelope';
 import { LayoutError, type Reader, type Writer } from '../wire';
 import type { WireLimits } from './wire-limits';
 

@@ -9,7 +9,7 @@ import type {
 import type { EpochChange } from '../epochs/epoch-change';
 import type { Digest, MemberIndex, NodeId, Sequence, View } from '../ids';
 import type { MessageKind, Statement } from './kinds';
-import type { Envelope } from '../log/request';
+import type { Envelope } from '../log/envelope';
 import type { ViewProof } from '../certificates/linear-certificates';
 import type { StateShape } from './state-chunks';
 

@@ -5,6 +5,7 @@ import { portableHash } from '../portable-hash';
 import { NULL_DIGEST } from '../hash';
 import { epoch, memberIndex, nodeId, sequence, view, type Digest } from '../ids';
 import { MESSAGE_KINDS, type ContentOf, type MessageKind, type Signed, type Statement } from './messages';
+import { alteredEnvelope } from '../testing/altered-envelope';
 import { sampleMessage, sampleMessages, someBatch } from '../testing/samples';
 import { createSwarm, someContent, someDigest, someRequest, type TestSwarm } from '../testing/swarm';
 import { checkContent, checkMembership, envelopesIn } from './validity';
@@ -113,14 +114,19 @@ describe('checkContent', () => {
     ],
     [
       'a batch with an envelope that its gateway did not sign',
-      { ...prePrepare, batch: { ...batch, envelopes: [client!, { ...gateway!, signature: client!.signature }] } },
+      {
+        ...prePrepare,
+        batch: { ...batch, envelopes: [client!, alteredEnvelope(gateway!, { signature: client!.signature })] },
+      },
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
     [
       'an envelope of a gateway that is no member',
       {
         ...requests,
-        envelopes: [{ ...gateway!, signer: { kind: 'gateway', nodeId: nodeId('n4'), acceptedView: view(0) } }],
+        envelopes: [
+          alteredEnvelope(gateway!, { signer: { kind: 'gateway', nodeId: nodeId('n4'), acceptedView: view(0) } }),
+        ],
       },
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
@@ -128,7 +134,9 @@ describe('checkContent', () => {
       'an envelope that another member signed in its name',
       {
         ...requests,
-        envelopes: [{ ...gateway!, signature: swarm.gatewayEnvelope(2, 1n, gateway!.requests).signature }],
+        envelopes: [
+          alteredEnvelope(gateway!, { signature: swarm.gatewayEnvelope(2, 1n, gateway!.requests).signature }),
+        ],
       },
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
@@ -141,7 +149,7 @@ describe('checkContent', () => {
       'a batch that was asked for by its digest, with an envelope that nobody signed',
       {
         ...supply,
-        batch: { ...batch, envelopes: [{ ...gateway!, signature: new Uint8Array(64) }] },
+        batch: { ...batch, envelopes: [alteredEnvelope(gateway!, { signature: new Uint8Array(64) })] },
       },
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
@@ -301,7 +309,7 @@ describe('checkContent in the linear engine', () => {
     ],
     [
       'a proposal with an envelope that nobody signed',
-      { ...proposal, batch: { ...batch, envelopes: [{ ...gateway!, signature: new Uint8Array(64) }] } },
+      { ...proposal, batch: { ...batch, envelopes: [alteredEnvelope(gateway!, { signature: new Uint8Array(64) })] } },
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
     [

@@ -26,7 +26,7 @@ import { hasSharedState } from '../protocol-version';
 import { checkProposal, checkTimeout, checkViewProof } from '../certificates/quorum-certificates';
 import type { CertificateVerifier } from '../certificates/quorum-signatures';
 import { reject, type Rejection } from './rejection';
-import { isAboutState, type Envelope } from '../log/request';
+import { isAboutState, type Envelope } from '../log/envelope';
 import { stateDigest } from './state-chunks';
 
 /** Returns true if an envelope's signature is valid. A host may cache the results by envelope id. */

@@ -1,3 +1,4 @@
+export { alteredEnvelope } from './altered-envelope';
 export {
   approvedBy,
   isolateOf,

@@ -20,14 +20,8 @@ import { epoch, memberIndex, millis, nodeId, OBSERVER, sequence, view, type Dige
 import { wireLimits } from '../limits';
 import type { MessageKind, Signed, Statement } from '../messages/messages';
 import { rootOf, timeoutDigest } from '../certificates/quorum-certificates';
-import {
-  encodeEnvelopeBody,
-  envelopeBodyHash,
-  assembleEnvelope,
-  type Envelope,
-  type Request,
-  type Signer,
-} from '../log/request';
+import { encodeEnvelopeBody, envelopeBodyHash, assembleEnvelope, type Envelope, type Signer } from '../log/envelope';
+import { type Request } from '../log/request';
 import { signMessage, type Draft } from '../messages/sign-message';
 import type {
   AggregateSignature,

@@ -23,7 +23,7 @@ export const digestOf = (text: string): Digest => digest(toHex(asciiBytes(text))
 
 /** Returns a client's envelope with only the fields that detectors read. */
 export const request = (name: string): Envelope =>
-  ({ id: digestOf(name), requests: [{ priority: 'normal' }] }) as unknown as Envelope;
+  ({ id: digestOf(name), summary: { priority: 1 } }) as unknown as Envelope;
 
 const batchOf = (...names: string[]): Batch => ({
   time: millis(0),

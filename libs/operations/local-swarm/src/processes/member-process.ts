@@ -38,8 +38,13 @@ const STOP_TIMEOUT_MS = 10_000;
 /**
  * V8 flags for members that share a machine. A small young generation saves about 40 MB per member, because most
  * garbage is buffers. Parallel garbage collection is off, because its threads would take cores from the other members.
+ * Without a minimum size for the old generation, V8 collects the whole heap after every few MB of received batches.
  */
-export const MEMBER_FLAGS: readonly string[] = ['--max-semi-space-size=4', '--single-threaded-gc'];
+export const MEMBER_FLAGS: readonly string[] = [
+  '--max-semi-space-size=4',
+  '--initial-old-space-size=80',
+  '--single-threaded-gc',
+];
 
 /**
  * Returns a function that spawns members from a bundle. Each member gets a separate process group, so that only the

@@ -4,6 +4,7 @@ import { hostPort } from 'nats/lib/nats-base-client/servers';
 import { NodeTransport } from 'nats/lib/src/node_transport';
 import { acceptedHosts } from './broker-identity';
 import { openBrokerSocket } from './broker-socket';
+import { MessageAssembler } from './message-assembler';
 
 /** The NATS client's options, which the client passes to the transport unchanged. */
 export interface TransportOptions extends ConnectionOptions {
@@ -102,8 +103,10 @@ export class LeanTransport extends NodeTransport {
   }
 
   override async *iterate(): AsyncIterableIterator<Uint8Array> {
+    const assembler = new MessageAssembler();
     for (;;) {
-      for (let chunk = this.yields.shift(); chunk !== undefined; chunk = this.yields.shift()) yield chunk;
+      for (let chunk = this.yields.shift(); chunk !== undefined; chunk = this.yields.shift())
+        for (const ready of assembler.push(chunk)) yield ready;
       if (this.done) return;
       this.signal = deferred();
       await this.signal;

@@ -15,6 +15,7 @@ import type { FoundRequest } from './find-request';
 import { indexedBlock } from './index-layout';
 import { nodeFileSystem } from '../node-file-system';
 import type { Level } from '../level';
+import { ScratchBuffer } from '../scratch-buffer';
 import type { DecisionStatistics } from '../statistics';
 
 /** The location and limits of a decision store. */
@@ -58,6 +59,7 @@ export const RECENT_MAX = 1000;
  * that needs the disk fails with the same StorageFailure.
  */
 export class DecisionStore {
+  private readonly scratch = new ScratchBuffer();
   private timer: NodeJS.Timeout | undefined;
   private readonly indexing = new Coalesced(() => this.writeIndex());
 
@@ -175,7 +177,8 @@ export class DecisionStore {
     if (this.index.pendingEntries >= this.pendingEntriesMax) {
       throw new BufferFull(join(this.folder, 'index'), this.pendingEntriesMax, 'entries');
     }
-    const location = this.files.append({ sequence: record.sequence, payload: encodeDecision(record) });
+    const payload = encodeDecision(record, this.scratch.take);
+    const location = this.files.append({ sequence: record.sequence, payload });
     if (this.index.gaps.last?.from === record.sequence) this.index.voidGap(record.sequence);
     this.index.add(indexedBlock(record, location));
     if (this.index.pendingEntries >= Math.min(INDEXED_AT_ONCE, this.pendingEntriesMax / 4)) this.indexSoon();

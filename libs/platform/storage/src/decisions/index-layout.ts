@@ -35,8 +35,8 @@ export interface IndexHead {
 export function indexedBlock(record: DecisionRecord, location: BlockLocation): IndexedBlock {
   const { sequence } = record;
   let first = 0;
-  const envelopes = (record.batch?.envelopes ?? []).map(({ signerKey, firstNonce, requests }, envelopeIndex) => {
-    const outcomes = record.outcomes.slice(first, (first += requests.length));
+  const envelopes = (record.batch?.envelopes ?? []).map(({ signerKey, firstNonce, summary }, envelopeIndex) => {
+    const outcomes = record.outcomes.slice(first, (first += summary.count));
     return { signerKey, firstNonce, sequence, envelopeIndex, outcomes };
   });
   return { sequence, location, envelopes, counts: countBlock(record) };

@@ -9,7 +9,6 @@ import {
   toHex,
   verifyMerklePath,
   wireLimits,
-  type Batch,
   type CommitCertificate,
   type Committee,
   type Digest,
@@ -20,7 +19,7 @@ import {
   type Millis,
   type View,
 } from '@concordat/protocol';
-import { batchHeaderLeaf, batchTree } from './batch-tree';
+import { batchHeaderLeaf, batchTree, type PlainBatch } from './batch-tree';
 import { quorumToJson, readChain, signedFieldOf, type DecisionChain } from './decision-format';
 import { CertificateError, Fields } from '../json/json-fields';
 import { committeeOf } from '../epochs/named-epoch';
@@ -74,9 +73,9 @@ export interface DecidedBatch {
  */
 const HEADS_BYTES_MAX = 256 * 1024;
 
-const containsOnlyHeads = ({ envelopes }: Pick<Batch, 'envelopes'>): boolean =>
+const containsOnlyHeads = ({ envelopes }: Pick<PlainBatch, 'envelopes'>): boolean =>
   envelopes.every(({ requests }) => requests.every(({ category }) => category === 'log_head'));
-const bytesOf = ({ envelopes }: Pick<Batch, 'envelopes'>): number =>
+const bytesOf = ({ envelopes }: Pick<PlainBatch, 'envelopes'>): number =>
   envelopes.reduce((sum, { bytes }) => sum + bytes.length, 0);
 
 /**
@@ -87,7 +86,7 @@ export function batchCertificate(
   hash: Hash,
   committee: Committee,
   certificate: CommitCertificate,
-  batch: Batch | undefined,
+  batch: PlainBatch | undefined,
 ): BatchCertificate {
   const { view, sequence, digest } = certificate;
   const { epoch, hash: tableHash } = committee;

@@ -3,15 +3,13 @@ import {
   proposalId,
   toBase64Url,
   toHex,
-  type Batch,
   type CommitCertificate,
   type Committee,
   type Digest,
-  type Envelope,
   type Hash,
   type MerkleTree,
 } from '@concordat/protocol';
-import { batchTree } from './batch-tree';
+import { batchTree, type PlainBatch, type PlainEnvelope } from './batch-tree';
 import { DECISION_FORMAT, quorumToJson, type DecisionCertificate, type DecisionPosition } from './decision-format';
 
 /** The input of {@link buildDecisionCertificate}. */
@@ -20,7 +18,7 @@ export interface DecisionParts {
   readonly committee: Committee;
   readonly swarmId: Digest;
   readonly certificate: CommitCertificate;
-  readonly batch: Batch;
+  readonly batch: PlainBatch;
   /** The index of the envelope in the batch. */
   readonly envelopeIndex: number;
   /** The index of the request in the envelope. */
@@ -31,8 +29,8 @@ export interface DecisionParts {
  * Caches for the data that all certificates of one batch share. They save work when many callers request certificates
  * for the same batch.
  */
-const trees = new WeakMap<Batch, MerkleTree>();
-const envelopeTexts = new WeakMap<Envelope, string>();
+const trees = new WeakMap<PlainBatch, MerkleTree>();
+const envelopeTexts = new WeakMap<PlainEnvelope, string>();
 
 function cached<K extends object, V>(cache: WeakMap<K, V>, key: K, make: () => V): V {
   let value = cache.get(key);

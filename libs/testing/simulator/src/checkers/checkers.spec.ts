@@ -12,6 +12,7 @@ import {
   type View,
   type VoteSignature,
 } from '@concordat/protocol';
+import { alteredEnvelope } from '@concordat/protocol/testing';
 import { CALM, Cluster, quickHash, Random, START, Workload } from '../index';
 import type { Append } from '../world/append';
 import { AgreementChecker } from './agreement';
@@ -243,7 +244,11 @@ describe('RequestsChecker', () => {
       rules: [],
     },
     { name: 'outcomes for nobody', blocks: [block(1, A, batchOf(genuine), [0, 0])], rules: ['validity'] },
-    { name: 'signed by nobody', blocks: [block(1, A, batchOf({ ...genuine, id: B }), [0])], rules: ['validity'] },
+    {
+      name: 'signed by nobody',
+      blocks: [block(1, A, batchOf(alteredEnvelope(genuine, { id: B })), [0])],
+      rules: ['validity'],
+    },
   ];
   it.each(rows)('$name', ({ blocks, rules }) => {
     const found = broken((blame) => {
