@@ -2,6 +2,7 @@ import { connect } from '@concordat/client';
 import { type EngineName, genesisToJson } from '@concordat/protocol';
 import { concordat } from './testing/command-line';
 import { freePort } from './testing/free-port';
+import { untilQuiet } from './testing/quiet';
 import { ReloadableServer } from './testing/reloadable-server';
 import { type MemberProcess, Swarm } from './testing/swarm';
 import { until } from './testing/until';
@@ -95,8 +96,9 @@ describe('a swarm with PBFT on three NATS servers', () => {
       Promise.resolve(onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn) || undefined),
     );
 
-  it('decides when a server is cut off: members and guards leave it', async () => {
+  it('decides when a server of a quiet swarm is cut off: members and guards leave it', async () => {
     await untilOnFirst(true);
+    await untilQuiet(cluster.first, cluster.swarm.genesis);
     await cluster.drop({ routed: ['bft.>', '_INBOX.>'] });
     expect(await cluster.decides()).toBe('decided');
     await untilOnFirst(false);

@@ -55,6 +55,12 @@ export const BENCHMARKS = {
     args: '[CHECKOUT]',
     processes: true,
   },
+  idle: {
+    file: 'swarm/idle.ts',
+    about: 'the messages and CPU time of an idle `concordat up`, and its first request afterwards (Linux)',
+    args: '[CHECKOUT [PAUSES]]',
+    processes: true,
+  },
   validator: {
     file: 'validator/latency.mjs',
     about: "the validator's response time and message rate",

@@ -41,9 +41,10 @@ export interface MemoryLoggerOptions {
 
 const MEBIBYTE = 1 << 20;
 const SCHEDULES = {
-  decisions: { periodMs: 1_000, restMs: 100 },
-  tickets: { periodMs: 1_000, restMs: 100 },
-  changes: { periodMs: 5_000, restMs: 500 },
+  // A decision wakes these three tasks. They poll in case a notice was lost, or a member withheld data.
+  decisions: { periodMs: 1_000, periodMaxMs: 5_000, restMs: 100 },
+  tickets: { periodMs: 1_000, periodMaxMs: 30_000, restMs: 100 },
+  changes: { periodMs: 5_000, periodMaxMs: 30_000, restMs: 500 },
   heads: { periodMs: 10_000 },
   firstHead: { periodMs: 60_000, restMs: 1_000 },
   proofs: { periodMs: 10_000 },
@@ -187,7 +188,10 @@ export class MemoryLogger implements LoggerPort {
           await this.journal.flush();
           await savePosition(this.files, at);
         },
-        onFailed: (reason) => logger.warn({ reason }, 'could not log decisions'),
+        onFailed: (reason) => {
+          logger.warn({ reason }, 'could not log decisions');
+          this.running.get('decisions')?.resetBackoff();
+        },
       },
       position,
     );
@@ -208,9 +212,7 @@ export class MemoryLogger implements LoggerPort {
     this.repeat('heads', () => this.witnessHeads(), { restMs: this.options.settings.HEAD_INTERVAL_MS });
     this.repeat('decisions', async () => {
       if (!this.gate.isOpen || !(await feed.pull())) return false;
-      this.wake('decisions');
-      this.wake('tickets');
-      this.wake('changes');
+      this.wakeFeeds();
       return true;
     });
     this.followHistory('tickets');
@@ -256,7 +258,10 @@ export class MemoryLogger implements LoggerPort {
         await rememberRevision(files, revision, of);
         if (hasNoChanges) await rememberRevision(files, revision, 'changes');
       },
-      onFailed: (reason) => this.options.logger.warn({ reason, of }, 'could not log changes of the shared state'),
+      onFailed: (reason) => {
+        this.options.logger.warn({ reason, of }, 'could not log changes of the shared state');
+        this.running.get(of)?.resetBackoff();
+      },
     });
     this.repeat(of, async () => {
       const hasMoved = await feed.pull();
@@ -277,6 +282,12 @@ export class MemoryLogger implements LoggerPort {
 
   private wake(name: keyof typeof SCHEDULES, isUrgent = false): void {
     this.running.get(name)?.wake(isUrgent);
+  }
+
+  private wakeFeeds(): void {
+    this.wake('decisions');
+    this.wake('tickets');
+    this.wake('changes');
   }
 
   private record(...[event, critical]: Parameters<Gate['pass']>): void {
@@ -301,8 +312,10 @@ export class MemoryLogger implements LoggerPort {
     this.contradiction = fault && (await this.recover(fault));
     if (this.contradiction === undefined) {
       await this.restores.confirm();
-      if (!this.gate.isOpen) this.gate.open();
-      this.wake('decisions');
+      if (!this.gate.isOpen) {
+        this.gate.open();
+        this.wakeFeeds();
+      }
       return this.witness.propose();
     }
     this.gate.close();

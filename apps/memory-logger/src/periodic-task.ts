@@ -2,6 +2,8 @@
 export interface Schedule {
   /** The delay between two runs, unless the task is woken earlier. */
   readonly periodMs: number;
+  /** If set, the delay doubles after each run without work, up to this limit. */
+  readonly periodMaxMs?: number;
   /** The minimum delay after a run that did some work. */
   readonly restMs?: number;
 }
@@ -9,6 +11,7 @@ export interface Schedule {
 /** Runs a task periodically, or earlier when `wake` is called. Runs never overlap. */
 export class PeriodicTask {
   private readonly ended: Promise<void>;
+  private delayMs: number;
   private isAwake = false;
   private isUrgent = false;
   private isStopped = false;
@@ -19,6 +22,7 @@ export class PeriodicTask {
     private readonly task: () => Promise<boolean>,
     private readonly schedule: Schedule,
   ) {
+    this.delayMs = schedule.periodMs;
     this.ended = this.run();
   }
 
@@ -29,6 +33,11 @@ export class PeriodicTask {
     this.wakeUp();
   }
 
+  /** Makes the next delay `periodMs` again. Call this when a run fails, because work may be waiting. */
+  resetBackoff(): void {
+    this.delayMs = this.schedule.periodMs;
+  }
+
   /** Stops the task. Resolves when the current run has finished. */
   stop(): Promise<void> {
     this.isStopped = true;
@@ -37,11 +46,16 @@ export class PeriodicTask {
   }
 
   private async run(): Promise<void> {
-    const { periodMs, restMs = 0 } = this.schedule;
+    const { periodMs, periodMaxMs = periodMs, restMs = 0 } = this.schedule;
     while (!this.isStopped) {
+      if (this.isAwake) this.resetBackoff();
       [this.isAwake, this.isUrgent] = [false, false];
-      if (await this.task()) await this.sleep(restMs, () => this.isUrgent);
-      await this.sleep(periodMs, () => this.isAwake);
+      if (await this.task()) {
+        this.resetBackoff();
+        await this.sleep(restMs, () => this.isUrgent);
+      }
+      await this.sleep(this.delayMs, () => this.isAwake);
+      this.delayMs = Math.min(2 * this.delayMs, periodMaxMs);
     }
   }
 

@@ -26,7 +26,7 @@ const THRESHOLDS = {
   DETECT_PATIENCE_MS: 'leaderTimeoutMs',
   /**
    * Milliseconds of silence after which members report a peer as unreachable. Set it to ten times the members' longest
-   * heartbeat interval, and to at least 1,000.
+   * configured heartbeat interval, and to at least 1,000.
    */
   DETECT_SILENCE_MS: 'silenceMs',
   /** Length in milliseconds of the window over which the monitor counts messages. */

@@ -1,18 +1,17 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { freePort } from '../../../e2e/src/testing/free-port';
 import { LocalUp } from '../../../e2e/src/testing/local-up';
 import { ROOT } from '../../../e2e/src/testing/swarm';
-import { until } from '../../../e2e/src/testing/until';
 import { quantile } from './quantile';
+import { processesOf } from './up-processes';
 
 /** These rounds fill the command's code cache, and let the members optimize their code. */
 const WARM_UP_ROUNDS = 5;
 const ROUNDS = 21;
 const COMMANDS = ['--version', 'state get color', 'lock job -- true'];
-const GUARDS = ['validator', 'security-monitor', 'memory-logger', 'orchestrator'];
 
 /** Prints each command's median time, and its ratio to that of `node -e 0`. The commands run in turns. */
 function printTimes(cli: string, cwd: string, env: NodeJS.ProcessEnv): void {
@@ -33,19 +32,9 @@ function printTimes(cli: string, cwd: string, env: NodeJS.ProcessEnv): void {
   }
 }
 
-/** Returns a short name for a process: its app and first argument, or its program. */
-function nameOf([program = '', ...args]: readonly string[]): string {
-  const at = args.findIndex((argument) => argument.endsWith('main.cjs'));
-  return at < 0 ? basename(program) : `${basename(dirname(args[at] ?? ''))} ${args[at + 1] ?? ''}`;
-}
-
 /** Prints the resident memory of `concordat up` and its children. */
-function printMemory(up: number): void {
-  const rows = execFileSync('ps', ['-A', '-ww', '-o', 'pid=,ppid=,rss=,args='], { encoding: 'utf8' })
-    .split('\n')
-    .map((line) => line.trim().split(/\s+/))
-    .filter(([pid, parent]) => [pid, parent].includes(String(up)))
-    .map(([, , kilobytes, ...commandLine]) => ({ name: nameOf(commandLine), megabytes: Number(kilobytes) / 1024 }));
+async function printMemory(up: LocalUp): Promise<void> {
+  const rows = await processesOf(up);
   const total = { name: 'all processes', megabytes: rows.reduce((sum, { megabytes }) => sum + megabytes, 0) };
   for (const { name, megabytes } of [...rows, total])
     console.log(`  ${name.padEnd(20)}${megabytes.toFixed(0).padStart(6)} MB`);
@@ -59,9 +48,8 @@ export async function main(checkout = ROOT): Promise<void> {
   const ports = ['--nats-port', String(await freePort())];
   const up = await LocalUp.launch({ command: process.execPath, args: [cli], cwd, env }, join(cwd, 'swarm'), ports);
   try {
-    for (const guard of GUARDS) await until(`the ${guard} listens`, 60_000, () => fetch(`${up.urlOf(guard)}/livez`));
     console.log(`Resident memory of \`concordat up\` once its guards listen, with Node.js ${process.versions.node}:`);
-    printMemory((JSON.parse(readFileSync(join(up.folder, 'addresses.json'), 'utf8')) as { pid: number }).pid);
+    await printMemory(up);
     execFileSync(process.execPath, [cli, 'state', 'put', 'color', 'blue'], { cwd, env });
     console.log(`Median of ${ROUNDS} runs:`);
     printTimes(cli, cwd, env);

@@ -24,6 +24,7 @@ import { HOST } from './host.mjs';
 import { HOSTILE_OPERATORS } from './hostile-operators.mjs';
 import { LINEAR } from './linear.mjs';
 import { MAINTENANCE } from './maintenance.mjs';
+import { QUIET } from './quiet.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MCP_PROXY } from './mcp-proxy.mjs';
 import { MODULES } from './modules.mjs';
@@ -102,6 +103,7 @@ export const MUTANTS = [
   ...BROKER,
   ...PARTIES,
   ...MAINTENANCE,
+  ...QUIET,
   ...MCP_AND_HOOK,
   ...MCP_PROXY,
   ...AGENT_HOSTS,

@@ -49,6 +49,7 @@ describe('settings', () => {
       viewChangeTimeoutMs: 1000,
       viewChangeTimeoutMaxMs: 4000,
       statusIntervalMs: 100,
+      quietAfterMs: 8_000,
       batchSize: 500,
       pipelineDepth: 8,
       eagerDepth: 1,
@@ -85,6 +86,7 @@ describe('settings', () => {
     const { local, replica } = settle({ ...needed, ...env });
     expect(local).toMatchObject({ COMPRESSION_ENABLED: true, NATS_PING_INTERVAL_MS: 15_000 });
     expect(replica).toMatchObject({ statusIntervalMs: 250, idleStatusIntervalMs: 500, batchSize: 100 });
+    expect(replica).not.toHaveProperty('quietAfterMs');
     expect(settle(needed).replica).not.toHaveProperty('idleStatusIntervalMs');
     expect(settle({ ...needed, ...env, COMPRESSION_ENABLED: 'false' }).local.COMPRESSION_ENABLED).toBe(false);
   });

@@ -49,7 +49,7 @@ export const LOCAL = {
   STATUS_INTERVAL_MS: integer(10, 60_000),
   /**
    * Interval between heartbeats while the member is idle or making progress. Must be below a third of
-   * `PHASE_TIMEOUT_MS`. 0 means `STATUS_INTERVAL_MS`.
+   * `PHASE_TIMEOUT_MS`. 0 means `STATUS_INTERVAL_MS`, and 1 s in a quiet swarm.
    */
   IDLE_STATUS_INTERVAL_MS: integer(0, 60_000),
   /** Interval between pings to the broker. After two unanswered pings the member reconnects. */
@@ -189,7 +189,7 @@ export const DEFAULTS: Readonly<Record<LocalName, string>> = {
   DRAIN_TIMEOUT_MS: '2000',
   TRACES_URL: '',
   TRACES_RATIO: '0.01',
-  EVENT_LOOP_SAMPLE_MS: '10',
+  EVENT_LOOP_SAMPLE_MS: '100',
   COMPRESSION_ENABLED: 'false',
   COMPRESSION_MIN_BYTES: '256',
   EDGE_OPTIMIZED: 'false',

@@ -1,4 +1,4 @@
-import { type ReplicaConfig } from '@concordat/consensus';
+import { QUIET_AFTER_MS, type ReplicaConfig } from '@concordat/consensus';
 import { type EpochTable } from '@concordat/protocol';
 import { type SettingProblem, SettingsError } from '@concordat/service';
 import { type LoadedSettings } from './load-settings';
@@ -101,6 +101,7 @@ export function settleSettings(
       viewChangeTimeoutMaxMs: local.VIEW_CHANGE_TIMEOUT_MAX_MS,
       statusIntervalMs: local.STATUS_INTERVAL_MS,
       ...(idleStatusIntervalMs === undefined ? {} : { idleStatusIntervalMs }),
+      ...(local.IDLE_STATUS_INTERVAL_MS === 0 ? { quietAfterMs: QUIET_AFTER_MS } : {}),
       batchSize,
       pipelineDepth,
       eagerDepth: local.EAGER_DEPTH,

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { connectBus, findNatsServer, type NatsBus, type NatsServer, startNatsServer } from '@concordat/nats';
 import { type Committee, memberIndex, OBSERVER } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
-import { DecisionStream, isTurnOf } from './decision-stream';
+import { DecisionStream, isTurnOf, rarelyWhileQuiet } from './decision-stream';
 
 describe('turns of publishing decisions', () => {
   it.each([
@@ -173,4 +173,15 @@ describe('the stream of decisions', () => {
       rmSync(copy, { recursive: true });
     },
   );
+});
+
+it('checks for lost messages under load, after a reconnect, and every twelfth time in a quiet swarm', () => {
+  let turn = 0;
+  const isDue = rarelyWhileQuiet(
+    () => turn >= 2,
+    () => (turn >= 20 ? 1 : 0),
+  );
+  const checked: number[] = [];
+  for (; turn < 35; turn++) if (isDue()) checked.push(turn);
+  expect(checked).toEqual([0, 1, 13, 20, 32]);
 });

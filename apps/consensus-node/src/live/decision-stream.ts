@@ -24,6 +24,8 @@ export interface DecisionStreamOptions {
   readonly bytesMax: number;
   /** The delay before a retry while the broker cannot store the stream. The default is 5,000. */
   readonly againAfterMs?: number;
+  /** Returns false if a periodic check for lost messages can be skipped. By default, none is skipped. */
+  readonly isCheckDue?: () => boolean;
   readonly logger: { warn(fields: Readonly<Record<string, unknown>>, message: string): void };
 }
 
@@ -31,6 +33,22 @@ const AGAIN_AFTER_MS = 5_000;
 /** The maximum number of past sequences that this member goes back to publish decisions that the stream lacks. */
 const BEHIND_MAX = 100_000;
 const AGE_MAX_MS = 7 * DAY_MS;
+const SKIPPED_CHECKS_MAX = 11;
+
+/**
+ * Returns an `isCheckDue` that skips most checks in a quiet swarm. It never skips the check after a reconnect, because
+ * the broker may have restarted.
+ */
+export function rarelyWhileQuiet(isQuiet: () => boolean, reconnects: () => number): () => boolean {
+  let skipped = 0;
+  let reconnectsBefore = reconnects();
+  return () => {
+    const isDue = !isQuiet() || reconnects() !== reconnectsBefore || skipped >= SKIPPED_CHECKS_MAX;
+    reconnectsBefore = reconnects();
+    skipped = isDue ? 0 : skipped + 1;
+    return isDue;
+  };
+}
 
 /**
  * Returns whether this member publishes the decision at a sequence. Each decision is published by f + 1 members in
@@ -122,6 +140,10 @@ export class DecisionStream implements Channel {
 
   /** Periodically checks for lost messages, because the broker can restart with fewer messages without reporting it. */
   private look(stream: DurableStream): void {
+    if (this.options.isCheckDue?.() === false) {
+      this.later(() => this.look(stream));
+      return;
+    }
     stream.hasLost().then(
       (hasLost) => {
         if (stream !== this.stream) return;

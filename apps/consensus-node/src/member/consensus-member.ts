@@ -89,6 +89,8 @@ export class ConsensusMember implements MemberPort {
   readonly traces: MemberPort['traces'] & MemberOptions['traces'];
   readonly subscriptions: MemberPort['subscriptions'];
   readonly problems: MemberPort['problems'];
+  /** True if this member's last message announced the quiet interval. */
+  isQuiet = false;
   /** The monotonic time of the latest heartbeat in which another member reported envelopes waiting to be ordered. */
   workReportedMs = -Infinity;
   willStop = false;
@@ -389,7 +391,10 @@ export class ConsensusMember implements MemberPort {
         if (message.kind === 'status' && message.waiting.length > 0) this.workReportedMs = this.monotonicMs();
         this.events.onReceived(message);
       },
-      onSent: (message) => this.events.onSent(message),
+      onSent: (message) => {
+        this.isQuiet = message.kind === 'status' && message.quietIntervalMs !== undefined;
+        this.events.onSent(message);
+      },
     });
     this.swarmKeys.begin(runtime);
     this.ballots.begin(runtime);

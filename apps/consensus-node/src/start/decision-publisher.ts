@@ -1,7 +1,7 @@
 import { NatsBus } from '@concordat/nats';
 import { CONFIG, LOGGER, type Logger } from '@concordat/service';
 import { type BeforeApplicationShutdown, Inject, Injectable, type OnApplicationBootstrap } from '@nestjs/common';
-import { DecisionStream } from '../live/decision-stream';
+import { DecisionStream, rarelyWhileQuiet } from '../live/decision-stream';
 import { ConsensusMember } from '../member/consensus-member';
 import { type NodeConfig } from './configure';
 
@@ -17,7 +17,11 @@ export class DecisionPublisher implements OnApplicationBootstrap, BeforeApplicat
     bus: NatsBus,
   ) {
     const bytesMax = settings.local.DECISION_STREAM_BYTES;
-    this.stream = bytesMax > 0 ? new DecisionStream({ bus, member, bytesMax, logger }) : undefined;
+    const isCheckDue = rarelyWhileQuiet(
+      () => member.isQuiet,
+      () => bus.stats().reconnects,
+    );
+    this.stream = bytesMax > 0 ? new DecisionStream({ bus, member, bytesMax, isCheckDue, logger }) : undefined;
   }
 
   onApplicationBootstrap(): void {

@@ -10,9 +10,12 @@ import { GenesisWatch } from '../member/genesis-watch';
 import { absentBecause } from '../member/unready';
 import { type NodeConfig } from './configure';
 
+/** The interval between checks in a quiet swarm. A caller's timeout can be noticed this much too late. */
+const QUIET_CHECK_INTERVAL_MS = 500;
+
 /**
- * Runs the member's periodic checks once per idle heartbeat interval, and watches its NATS server. The checks continue
- * during the drain.
+ * Runs the member's periodic checks once per heartbeat interval or more often, and watches its NATS server. The checks
+ * continue during the drain.
  */
 @Injectable()
 export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplicationShutdown {
@@ -39,14 +42,23 @@ export class PeriodicChecks implements OnApplicationBootstrap, BeforeApplication
     const { replica } = this.config.settings;
     // Listening is the last step of the start that can fail. Until then the node must not serve the shared subjects.
     this.http.listen$.subscribe(() => {
-      this.timer = setInterval(() => this.check(), heartbeatMaxMs(replica));
+      this.scheduleCheck();
       this.stopWatchingServers = watchServers(this.member, this.bus, replica, this.logger);
     });
   }
 
   beforeApplicationShutdown(): void {
     this.stopWatchingServers?.();
-    clearInterval(this.timer);
+    clearTimeout(this.timer);
+  }
+
+  private scheduleCheck(): void {
+    const leastMs = this.member.isQuiet ? QUIET_CHECK_INTERVAL_MS : 0;
+    const delayMs = Math.max(leastMs, heartbeatMaxMs(this.config.settings.replica));
+    this.timer = setTimeout(() => {
+      this.scheduleCheck();
+      this.check();
+    }, delayMs);
   }
 
   /**

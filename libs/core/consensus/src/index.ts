@@ -29,7 +29,14 @@ export {
   type RequestedChange,
   type TimerId,
 } from './replica';
-export { DEFAULT_REPLICA_CONFIG, heartbeatMaxMs, pacedFor, silenceMaxMs, type ReplicaConfig } from './replica-config';
+export {
+  DEFAULT_REPLICA_CONFIG,
+  heartbeatMaxMs,
+  pacedFor,
+  QUIET_AFTER_MS,
+  silenceMaxMs,
+  type ReplicaConfig,
+} from './replica-config';
 export { createReplica } from './create-replica';
 export type { ReplicaOptions } from './member/replica-options';
 export { ReplayFilter } from './member/replay-filter';

@@ -18,6 +18,11 @@ export interface ReplicaConfig {
    * notices the silence before it starts a view change.
    */
   readonly idleStatusIntervalMs?: number;
+  /**
+   * The time without work after which the member announces the quiet interval (Spec §10.1). The member never announces
+   * it if this is omitted, or if `idleStatusIntervalMs` is set.
+   */
+  readonly quietAfterMs?: number;
   /** The maximum number of requests in a batch. At most the member table's `batchRequestsMax`. */
   readonly batchSize: number;
   /** The maximum number of sequences that are proposed but not yet executed. */
@@ -96,12 +101,16 @@ export function pacedFor(
   return { ...paced, phaseTimeoutMs: Math.max(phaseTimeoutMs, INTERVALS_PER_PHASE_TIMEOUT * heartbeatMaxMs(paced)) };
 }
 
+/** The default of `quietAfterMs`. */
+export const QUIET_AFTER_MS = 8_000;
+
 /** The default settings of a member. See docs/operating/settings.md. */
 export const DEFAULT_REPLICA_CONFIG: ReplicaConfig = {
   phaseTimeoutMs: 500,
   viewChangeTimeoutMs: 1000,
   viewChangeTimeoutMaxMs: 4000,
   statusIntervalMs: 100,
+  quietAfterMs: QUIET_AFTER_MS,
   batchSize: 500,
   pipelineDepth: 8,
   eagerDepth: 1,

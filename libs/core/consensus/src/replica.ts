@@ -380,6 +380,10 @@ export interface RunningTimer {
 export interface PeerState {
   readonly member: MemberIndex;
   readonly receivedAt: Millis;
+  /** The quiet interval that the peer announced, if any. */
+  readonly quietIntervalMs?: number;
+  /** With a quiet interval: the time from which the peer's silence counts, instead of `receivedAt`. */
+  readonly silentFrom?: Millis;
   readonly view: View;
   readonly executed: Sequence;
   readonly stable: Sequence;

@@ -28,6 +28,7 @@ export function wireLimits(table: EpochTable): WireLimits {
   // enough for that vote.
   const preparedCertificate = 8 + 8 + 32 + 2 + signature + listed;
   const checkpointCertificate = 8 + 32 + 8 + 32 + signatures;
+  const statusLists = 2 + SLOTS_IN_STATUS_MAX * 9 + 2 + WAITING_IN_STATUS_MAX * 32 + 2 + n * 10;
   const messageBytesMax = Math.max(
     head + table.batchBytesMax + commitCertificate,
     ...(chained
@@ -40,7 +41,7 @@ export function wireLimits(table: EpochTable): WireLimits {
     head + checkpointCertificate + 8 + 32,
     head + 4 + 4 + STATE_CHUNK_BYTES + 1 + CHUNK_PATH_MAX * 32,
     head + 4 + encodeEpochTable(table).length + checkpointCertificate,
-    head + 4 * 8 + 32 + 2 + SLOTS_IN_STATUS_MAX * 9 + 2 + WAITING_IN_STATUS_MAX * 32 + 2 + n * 10 + memberSetBytes(n),
+    head + 4 * 8 + 32 + statusLists + memberSetBytes(n) + 2,
   );
   return {
     requestsMax: table.batchRequestsMax,

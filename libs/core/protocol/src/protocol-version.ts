@@ -39,3 +39,6 @@ export const hasLockRequest = (table: Pick<EpochTable, 'members'>): boolean => p
  * Returns true if an epoch supports an operator threshold, pending changes, and guards in the member table (Spec §16).
  */
 export const hasOperatorThreshold = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;
+
+/** Returns true if a STATUS of this epoch may announce the quiet interval (Spec §10.1). */
+export const hasQuietMode = (table: Pick<EpochTable, 'members'>): boolean => protocolOf(table) >= 3;

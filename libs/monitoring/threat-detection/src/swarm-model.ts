@@ -30,6 +30,8 @@ interface Member {
   known: TimedStatus;
   next: TimedStatus;
   sentAtMs: number;
+  /** The time from which the member's silence counts. It is later than `sentAtMs` in a quiet swarm (Spec §10.1). */
+  silentFromMs: number;
   /** The time of the member's first message after its last silence. */
   returnedAtMs: number;
 }
@@ -38,6 +40,8 @@ interface Member {
 export class SwarmModel {
   private readonly members = new Map<string, Member>();
   private readonly stalls: Stalls;
+  /** The members whose last message announced the quiet interval, if no member has had work since. */
+  private readonly quiet = new Set<Member>();
 
   constructor(
     private readonly epochs: Epochs,
@@ -63,9 +67,13 @@ export class SwarmModel {
     if (message.epoch !== this.committee.epoch) return;
     this.stalls.onMessage(by, atMs);
     const known = this.members.get(by);
+    const quietMs = message.kind === 'status' ? (message.quietIntervalMs ?? 0) : 0;
+    if (quietMs === 0) this.endQuiet(atMs);
     if (known !== undefined) {
-      if (atMs - known.sentAtMs > this.silenceMs) known.returnedAtMs = atMs;
+      if (atMs - known.silentFromMs > this.silenceMs) known.returnedAtMs = atMs;
       known.sentAtMs = atMs;
+      known.silentFromMs = atMs + quietMs;
+      if (quietMs > 0) this.quiet.add(known);
     }
     if (message.kind !== 'status') return;
     // If the member reports more than f peers as unreachable, treat it as disconnected, even though the monitor
@@ -73,7 +81,14 @@ export class SwarmModel {
     if (known !== undefined && message.unheard.length > this.committee.f) known.returnedAtMs = atMs;
     const received = { status: message, atMs };
     if (known === undefined) {
-      this.members.set(by, { latest: received, known: received, next: received, sentAtMs: atMs, returnedAtMs: atMs });
+      this.members.set(by, {
+        latest: received,
+        known: received,
+        next: received,
+        sentAtMs: atMs,
+        silentFromMs: atMs,
+        returnedAtMs: atMs,
+      });
       // Remove the nodes that are no longer in the member table.
       for (const name of this.members.keys()) if (this.committee.indexOf(name) === undefined) this.members.delete(name);
       this.stalls.keepOnly(this.names);
@@ -83,6 +98,13 @@ export class SwarmModel {
     if (atMs - known.next.atMs < KNOWN_AFTER_MS) return;
     known.known = known.next;
     known.next = received;
+  }
+
+  private endQuiet(atMs: number): void {
+    for (const member of this.quiet) {
+      member.silentFromMs = Math.min(member.silentFromMs, atMs);
+      this.quiet.delete(member);
+    }
   }
 
   /** Records that the monitor missed messages, so that no member is blamed for seeming silent. */
@@ -102,9 +124,9 @@ export class SwarmModel {
     return [member.next, member.known].find((received) => atMs - received.atMs >= KNOWN_AFTER_MS);
   }
 
-  /** Returns the members from which a message was received in the last `withinMs`. */
+  /** Returns the members that have been silent for at most `withinMs`. */
   recentSenders(atMs: number, withinMs: number): readonly string[] {
-    return this.names.filter((name) => atMs - (this.members.get(name)?.sentAtMs ?? -Infinity) <= withinMs);
+    return this.names.filter((name) => atMs - (this.members.get(name)?.silentFromMs ?? -Infinity) <= withinMs);
   }
 
   /**

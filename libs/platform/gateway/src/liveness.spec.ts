@@ -29,6 +29,11 @@ const states = ({ members }: SwarmView): string[] => members.map((member) => mem
 const all = [peer(1), peer(2), peer(3)];
 
 describe('the swarm as a member sees it', () => {
+  it('counts the silence of a quiet peer from the end of its interval', () => {
+    const quiet = state(all.map((each) => ({ ...each, silentFrom: millis(2_000) })));
+    expect([3_000, 3_001].map((now) => look(quiet, now).health)).toEqual(['healthy', 'partitioned']);
+  });
+
   const rows: readonly [string, ReplicaState, number, Partial<SwarmView>][] = [
     [
       'all are heard',

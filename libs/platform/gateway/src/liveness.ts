@@ -100,7 +100,9 @@ export function viewSwarm(state: ReplicaState, now: Millis, options: LivenessOpt
   const apart = options.clocksApart?.() ?? new Map<MemberIndex, number>();
   const proven = new Set(state.proven);
   const peersByMember = new Map(
-    state.peers.filter(({ receivedAt }) => now - receivedAt <= silenceMaxMs).map((peer) => [peer.member, peer]),
+    state.peers
+      .filter(({ receivedAt, silentFrom = receivedAt }) => now - silentFrom <= silenceMaxMs)
+      .map((peer) => [peer.member, peer]),
   );
   const executedOf = (member: MemberIndex): number | undefined =>
     member === self ? state.executed : peersByMember.get(member)?.executed;

@@ -1,4 +1,4 @@
-import { OBSERVER, protocolOf, type Digest, type Millis } from '@concordat/protocol';
+import { OBSERVER, protocolOf, QUIET_INTERVAL_MS, type Digest, type Millis } from '@concordat/protocol';
 import type { Context } from './context';
 
 /**
@@ -10,12 +10,16 @@ import type { Context } from './context';
  * With `idleStatusIntervalMs`, a member that is idle or makes progress sends STATUS only at that longer interval, and
  * an idle member also ticks only that often. A stuck member always sends STATUS at every short tick, so lost messages
  * are recovered just as quickly.
+ *
+ * While all members announce the quiet interval, a member ticks and sends STATUS only at that interval.
  */
 export class Heartbeat {
   private sentAt: Millis | undefined;
   private oldestAtLastTick: Digest | undefined;
   /** True if the timer was set to the long interval, because the member was idle at that time. */
   private isIdle = false;
+  /** When the timer fires, if it was set for the quiet interval. */
+  private quietUntil: number | undefined;
 
   /** True if votes count as heartbeats. In HotStuff they cannot, because each vote reaches only one member. */
   readonly votesCountAsHeartbeats: boolean;
@@ -28,6 +32,7 @@ export class Heartbeat {
   /** Records that a STATUS is being sent. */
   onSent(): void {
     this.sentAt = this.context.at;
+    this.quietUntil = undefined;
   }
 
   /**
@@ -53,6 +58,27 @@ export class Heartbeat {
     const delayMs = isBusy ? statusIntervalMs : Math.max(statusIntervalMs, this.untilRegularMs());
     this.isIdle = delayMs > statusIntervalMs;
     this.context.emit({ kind: 'startTimer', timer: 'status', delayMs });
+  }
+
+  /** Sets the timer to the end of the quiet interval, or to `deadline` if that is earlier. */
+  startQuietTimer(deadline: number): void {
+    const { at, config } = this.context;
+    const sentAt = this.sentAt ?? at;
+    // The lower bound keeps a peer from raising this member's rate above the usual one.
+    const until = Math.max(sentAt + config.statusIntervalMs, Math.min(sentAt + QUIET_INTERVAL_MS, deadline));
+    // Restarting an expired timer would cancel its tick, so a peer could suppress every tick by changing the deadline.
+    if (until === this.quietUntil || (this.quietUntil ?? Infinity) <= at) return;
+    this.quietUntil = until;
+    this.context.emit({ kind: 'startTimer', timer: 'status', delayMs: Math.max(0, until - at) });
+  }
+
+  /**
+   * Brings the next tick forward to one status interval from now, at the latest. An immediate STATUS would compete with
+   * the first request for CPU time.
+   */
+  endQuietTimer(): void {
+    const { at, config } = this.context;
+    this.startQuietTimer(Math.min(this.quietUntil ?? Infinity, at + config.statusIntervalMs));
   }
 
   /** Runs after every event. Switches to the short interval if the member has become busy. */

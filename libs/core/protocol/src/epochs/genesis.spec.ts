@@ -229,6 +229,7 @@ describe('wireLimits', () => {
         headDigest: NULL_DIGEST,
         slots: Array.from({ length: SLOTS_IN_STATUS_MAX }, (_, i) => ({ sequence: sequence(i + 1), flags: 7 })),
         waiting: digests(WAITING_IN_STATUS_MAX),
+        quietIntervalMs: 1_000,
         viewChangesHeld: all.map((index) => ({ sender: memberIndex(index), view: view(7) })),
         unheard: all.map(memberIndex),
       }),

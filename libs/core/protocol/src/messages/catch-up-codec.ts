@@ -12,6 +12,7 @@ import {
   FETCH_CHUNKS_MAX,
   FETCH_ITEMS_MAX,
   FETCH_PAGES_MAX,
+  QUIET_INTERVAL_MS,
   SLOTS_IN_STATUS_MAX,
   WAITING_IN_STATUS_MAX,
   type Fetch,
@@ -50,6 +51,7 @@ export function writeCatchUp(writer: Writer, message: Status | Fetch | SnapshotO
       writer.u16(message.viewChangesHeld.length);
       for (const { sender, view } of message.viewChangesHeld) writer.u16(sender).u64(view);
       writeMemberSet(writer, message.unheard);
+      if (message.quietIntervalMs !== undefined) writer.u16(message.quietIntervalMs);
       break;
     case 'fetch':
       writer.bigU64(message.number).text(message.origin);
@@ -103,6 +105,7 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
   for (let i = 0; i < held; i++)
     viewChangesHeld.push({ sender: reader.u16() as MemberIndex, view: reader.u64() as View });
   const unheard = readMemberSet(reader, limits.membersMax);
+  const announced = reader.left === 0 ? {} : { quietIntervalMs: readQuietInterval(reader) };
   reader.end();
   return merged(statement, {
     number,
@@ -114,7 +117,15 @@ export function readStatus(reader: Reader, statement: Statement<'status'>, limit
     waiting,
     viewChangesHeld,
     unheard,
+    ...announced,
   });
+}
+
+function readQuietInterval(reader: Reader): number {
+  const intervalMs = reader.u16();
+  if (intervalMs === 0 || intervalMs > QUIET_INTERVAL_MS)
+    throw new LayoutError(`the quiet interval must be 1 to ${String(QUIET_INTERVAL_MS)} ms, not ${String(intervalMs)}`);
+  return intervalMs;
 }
 
 /** Decodes the payload of a FETCH. Throws a LayoutError on malformed input. */

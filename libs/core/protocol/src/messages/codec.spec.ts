@@ -452,6 +452,13 @@ describe('payloads that lie or do not fit', () => {
     expect(codeOf(openPayload(statement('decided', place), commitHead().u16(0).bytes()))).toBe('malformed'),
   );
 
+  it('rejects a quiet interval outside 1 to 1,000 ms', () => {
+    const codes = [0, 1, 1_000, 1_001].map((ms) =>
+      codeOf(openPayload(statement('status', {}), silentOf(1).u16(ms).bytes())),
+    );
+    expect(codes).toEqual(['malformed', 'accepted', 'accepted', 'malformed']);
+  });
+
   it('CHECKPOINT with a view', () => {
     const message = sampleMessage(swarm, 'checkpoint');
     expect(codeOf(open(encodeMessage({ ...message, view: view(1) })))).toBe('malformed');

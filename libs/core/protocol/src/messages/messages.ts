@@ -130,6 +130,8 @@ export interface Status extends Statement<'status'> {
   readonly viewChangesHeld: readonly ViewChangeHeld[];
   /** The members from which the sender has received nothing for too long, in ascending order. */
   readonly unheard: readonly MemberIndex[];
+  /** From protocol 3: the sender is idle, and may wait this long before its next STATUS. At most QUIET_INTERVAL_MS. */
+  readonly quietIntervalMs?: number;
 }
 
 /** An entry in a STATUS: the view of the newest VIEW-CHANGE received from `sender`. */
@@ -138,6 +140,8 @@ export interface ViewChangeHeld {
   readonly view: View;
 }
 
+/** The interval between the heartbeats of a quiet swarm, and the longest interval that a STATUS may announce. */
+export const QUIET_INTERVAL_MS = 1_000;
 /** The maximum number of slots in a STATUS. */
 export const SLOTS_IN_STATUS_MAX = 64;
 /** The maximum number of waiting envelopes in a STATUS. */

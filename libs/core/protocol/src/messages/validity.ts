@@ -7,6 +7,7 @@ import { ROOT_VIEW } from '../log/block';
 import type { Committee } from '../epochs/committee';
 import type { EngineName } from '../epochs/epoch-table';
 import type { Hash } from '../hash';
+import { hasQuietMode } from '../protocol-version';
 import type {
   Checkpoint,
   Commit,
@@ -169,9 +170,13 @@ export function checkContent(context: ValidityContext, message: Signed): Rejecti
       return checkSnapshot(context, message);
     case 'batch':
       return checkEnvelopes(context, message.batch.envelopes);
+    case 'status':
+      return message.quietIntervalMs === undefined ||
+        hasQuietMode((context.epochs.of(message.epoch) ?? context.committee).table)
+        ? undefined
+        : reject('malformed', 'a STATUS must not announce a quiet interval before protocol 3');
     // A chunk is verified later, against the offer to which it belongs.
     case 'chunk':
-    case 'status':
     case 'fetch':
       return undefined;
   }

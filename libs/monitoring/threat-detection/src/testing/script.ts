@@ -38,6 +38,7 @@ interface MemberState {
   readonly sequence?: number;
   readonly unheard?: readonly number[];
   readonly waiting?: readonly string[];
+  readonly quietIntervalMs?: number;
 }
 
 /** The interval between two STATUS messages of a member. */
@@ -84,7 +85,11 @@ export class Script {
   status(sender: number): Content {
     const { view = this.view, sequence = this.executed, unheard = [], waiting = [] } = this.states.get(sender) ?? {};
     const content = { view, sequence, stableSequence: 0, unheard, waiting: waiting.map(digestOf), slots: [] };
-    return this.send('status', sender, { ...content, digest: digestOf(`beat ${String(this.beats++)}`) });
+    return this.send('status', sender, {
+      ...this.states.get(sender),
+      ...content,
+      digest: digestOf(`beat ${String(this.beats++)}`),
+    });
   }
 
   /** Advances time, while every member that is not quiet sends its periodic STATUS. */

@@ -4,6 +4,8 @@ import { type LocalMemberStatus, statusesOf } from './member-status';
 import { missingOf, type Missing } from './missing';
 
 const STEP_MS = 1_000;
+/** The interval between polls while all members are ready. */
+const READY_STEP_MS = 5_000;
 /** How long a member must be unavailable before it is reported. A restart or a membership change takes less time. */
 const STAYS_OUT_MS = 10_000;
 
@@ -41,7 +43,10 @@ export class MemberWatch {
       // Members that exit after the abort are being stopped on purpose.
       if (signal.aborted) return;
       this.compare(statuses, performance.now());
-      await pause(STEP_MS, undefined, { signal }).catch(() => undefined);
+      const stepMs = this.options.swarm.members.some(({ nodeId }) => this.outSinceMs.has(nodeId))
+        ? STEP_MS
+        : READY_STEP_MS;
+      await pause(stepMs, undefined, { signal }).catch(() => undefined);
     }
   }
 

@@ -28,6 +28,8 @@ export interface ServerWatchOptions {
 }
 
 const TICK_MS = 250;
+/** With a single known server, a tick only checks whether that server has advertised another one. */
+const SINGLE_SERVER_TICK_MS = 2_000;
 /**
  * The maximum number of NATS servers that are probed in one comparison. A limit is needed because a server can
  * advertise any number of other servers.
@@ -41,7 +43,7 @@ export const PROBES_MAX = 8;
  */
 export class ServerWatch {
   private readonly choice: ServerChoice;
-  private readonly timer: NodeJS.Timeout;
+  private timer: NodeJS.Timeout | undefined;
   /** The probe connections. They stay open while a symptom lasts. */
   private readonly probes = new Map<string, NatsConnection>();
   private isSurveying = false;
@@ -56,17 +58,23 @@ export class ServerWatch {
       guessAfterMs,
       random: Math.random,
     });
-    this.timer = setInterval(() => this.tick(), TICK_MS).unref();
+    this.scheduleTick();
   }
 
   /** Stops watching and closes the separate connections. */
   stop(): void {
     this.isStopped = true;
-    clearInterval(this.timer);
+    clearTimeout(this.timer);
     this.closeProbes();
   }
 
+  private scheduleTick(): void {
+    const delayMs = this.options.bus.servers().length < 2 ? SINGLE_SERVER_TICK_MS : TICK_MS;
+    this.timer = setTimeout(() => this.tick(), delayMs).unref();
+  }
+
   private tick(): void {
+    this.scheduleTick();
     const { bus } = this.options;
     if (bus.status() !== 'connected' || bus.servers().length < 2) return;
     const trouble = this.options.trouble();

@@ -110,17 +110,20 @@ export const replay: ForgeryAttack = (keys, strength) => {
   );
   const endRecording = (): void => subscriptions.forEach((subscription) => subscription.unsubscribe());
   let endReplay = (): void => undefined;
-  const timer = setTimeout(() => {
+  const timer = setInterval(() => {
+    // A member of a quiet swarm may send nothing for a whole second.
+    if (recorded.length === 0) return;
+    clearInterval(timer);
     // Stop recording first, or the replayed messages would be recorded too.
     endRecording();
     let next = 0;
     endReplay = sendAtRate(keys.slice(0, 1), strength * RATES.replay, (key) => {
-      const old = recorded[next++ % Math.max(1, recorded.length)];
+      const old = recorded[next++ % recorded.length];
       if (old !== undefined) key.repeat(old.subject, old.bytes);
     });
   }, RECORDED.forMs);
   return () => {
-    clearTimeout(timer);
+    clearInterval(timer);
     endRecording();
     endReplay();
   };

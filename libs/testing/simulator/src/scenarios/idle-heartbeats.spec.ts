@@ -15,3 +15,19 @@ describe('schedules whose members speak rarely while nothing is under way', () =
     expect(decided).toBeGreaterThan(5 * seeds.length);
   });
 });
+
+describe.each(['pbft', 'hotstuff'] as const)(
+  'schedules with %s whose members become quiet at every pause',
+  (engine) => {
+    it('break no rule, and decide', () => {
+      const results = Array.from({ length: 15 }, (_, index) => {
+        const seed = 4100 + index;
+        const { replica, workload } = optionsOf(seed);
+        const sparse = { replica: { ...replica, quietAfterMs: 1 }, workload: { ...workload, envelopes: 6 } };
+        return runSchedule(seed, { engine, protocol: 3, ...sparse });
+      });
+      expect(results.map(({ report }) => report).join('')).toBe('');
+      expect(results.reduce((sum, { stats }) => sum + stats.decided, 0)).toBeGreaterThan(results.length);
+    });
+  },
+);

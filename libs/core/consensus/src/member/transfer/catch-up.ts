@@ -1,5 +1,6 @@
 import {
   OBSERVER,
+  QUIET_INTERVAL_MS,
   WAITING_IN_STATUS_MAX,
   type Digest,
   type Fetch,
@@ -20,6 +21,7 @@ import { DecidedFetch } from './decided-fetch';
 import type { EngineCatchUp, Connectivity } from '../engine';
 import { fetchDraft, type Wanted } from './fetch-draft';
 import { Heartbeat } from '../heartbeat';
+import { QuietMode } from '../quiet-mode';
 import type { SnapshotFetch } from './snapshot-fetch';
 import type { Snapshots } from './snapshots';
 import type { Reconfiguration, Supplier } from '../reconfiguration';
@@ -86,6 +88,7 @@ export class CatchUp implements Connectivity {
   private listeningSince: Millis | undefined;
   private readonly rateLimit = new FetchRateLimit();
   private readonly heartbeat: Heartbeat;
+  private readonly quiet: QuietMode;
   private readonly decidedFetch: DecidedFetch;
 
   constructor(
@@ -97,12 +100,15 @@ export class CatchUp implements Connectivity {
     private readonly snapshotFetch: SnapshotFetch,
   ) {
     this.heartbeat = new Heartbeat(context);
+    this.quiet = new QuietMode(context);
     this.decidedFetch = new DecidedFetch(context);
   }
 
   /** Returns the last STATUS received from each member, sorted by member index. */
   peerStates(): PeerState[] {
-    return [...this.peers.values()].sort((a, b) => a.member - b.member);
+    return [...this.peers.values()]
+      .map((peer) => (peer.quietIntervalMs === undefined ? peer : { ...peer, silentFrom: this.quiet.silentFrom(peer) }))
+      .sort((a, b) => a.member - b.member);
   }
 
   /** Broadcasts this member's STATUS. An observer sends none. */
@@ -125,6 +131,7 @@ export class CatchUp implements Connectivity {
         waiting: context.pool.oldestIds(WAITING_IN_STATUS_MAX),
         viewChangesHeld: this.help.viewChangesHeld(),
         unheard: this.unheard(),
+        ...(this.quiet.isAnnounced ? { quietIntervalMs: QUIET_INTERVAL_MS } : {}),
       },
     });
   }
@@ -135,9 +142,13 @@ export class CatchUp implements Connectivity {
    */
   private unheard(): MemberIndex[] {
     const { committee, self, at, config } = this.context;
-    const since = this.listeningSince ?? at;
-    const silence = (member: MemberIndex): number => at - (this.peers.get(member)?.receivedAt ?? since);
+    const silence = (member: MemberIndex): number => at - this.silentFrom(member);
     return committee.indexesInOrder.filter((member) => member !== self && silence(member) > silenceMaxMs(config));
+  }
+
+  private silentFrom(member: MemberIndex): Millis {
+    const peer = this.peers.get(member);
+    return peer === undefined ? (this.listeningSince ?? this.context.at) : this.quiet.silentFrom(peer);
   }
 
   /** Returns true if this member requested the envelope because a peer's last STATUS listed it as waiting. */
@@ -177,7 +188,7 @@ export class CatchUp implements Connectivity {
   /** Returns false if no message has arrived from the member for several heartbeat intervals. */
   isReachable(member: MemberIndex): boolean {
     const { self, at, config } = this.context;
-    const statusAt = this.peers.get(member)?.receivedAt ?? this.listeningSince ?? at;
+    const statusAt = this.silentFrom(member);
     const unheardMs = at - Math.max(statusAt, this.lastVotes.get(member)?.at ?? statusAt);
     return member === self || unheardMs <= UNHEARD_INTERVALS * heartbeatMaxMs(config);
   }
@@ -206,7 +217,10 @@ export class CatchUp implements Connectivity {
   onTick(): void {
     const { executed } = this.context.ledger;
     const isBusy = this.isBusy();
-    if (this.heartbeat.isDue(isBusy, this.executedAtLastTick !== executed)) this.announce();
+    const hasMoved = this.executedAtLastTick !== executed;
+    if (isBusy || hasMoved) this.quiet.onWork();
+    this.quiet.onTick(() => this.context.committee.indexesInOrder.every((member) => this.isReachable(member)));
+    if (this.heartbeat.isDue(isBusy, hasMoved)) this.announce();
     const suppliers = this.suppliers();
     const isStuck = suppliers.length > 0 && this.executedAtLastTick === executed;
     this.stuckTicks = isStuck ? this.stuckTicks + 1 : 0;
@@ -220,7 +234,8 @@ export class CatchUp implements Connectivity {
     this.fetchDecided(this.decidedFetch.onTick(suppliers, progress > 0));
     this.asked.clear();
     this.fetchMissing();
-    this.heartbeat.startTimer(isBusy);
+    if (this.quiet.isAnnounced) this.heartbeat.startQuietTimer(this.quietDeadline());
+    else this.heartbeat.startTimer(isBusy);
   }
 
   /** Starts the timer of the first tick. */
@@ -230,7 +245,23 @@ export class CatchUp implements Connectivity {
 
   /** Runs after every event. Shortens the wait for the next tick if this member has become busy. */
   update(): void {
-    this.heartbeat.update(() => this.isBusy());
+    if (!this.quiet.isAnnounced) this.heartbeat.update(() => this.isBusy());
+    else if (this.isBusy() || this.executedAtLastTick !== this.context.ledger.executed) {
+      this.quiet.onWork();
+      this.heartbeat.endQuietTimer();
+    } else this.heartbeat.startQuietTimer(this.quietDeadline());
+  }
+
+  /**
+   * Returns the time at which the first peer becomes unreachable. Returns a time in the past unless all peers announce
+   * the quiet interval.
+   */
+  private quietDeadline(): number {
+    const { committee, config } = this.context;
+    const announcing = [...this.peers.values()].filter((peer) => peer.quietIntervalMs !== undefined);
+    if (announcing.length < committee.n - 1) return -Infinity;
+    const dueAt = Math.min(...announcing.map((peer) => this.quiet.silentFrom(peer)));
+    return dueAt + UNHEARD_INTERVALS * heartbeatMaxMs(config) + 1;
   }
 
   /** Returns true if work is in progress that a lost message could stall. */
@@ -261,6 +292,7 @@ export class CatchUp implements Connectivity {
       oldest: message.oldestSequence,
       headDigest: message.headDigest,
       unheard: message.unheard,
+      ...(message.quietIntervalMs === undefined ? {} : { quietIntervalMs: message.quietIntervalMs }),
     });
     const answered = this.answeredAt.get(sender);
     if (answered !== undefined && context.at - answered < ANSWER_INTERVAL_MS) return;

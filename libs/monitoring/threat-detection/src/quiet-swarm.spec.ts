@@ -1,0 +1,45 @@
+import { Script } from './testing/script';
+
+const MEMBERS = [0, 1, 2, 3];
+
+/** Returns a swarm that has been quiet for a while, and whose next heartbeats are due. */
+function quietSwarm(): Script {
+  const script = new Script();
+  for (const member of MEMBERS) script.states.set(member, { quietIntervalMs: 1_000 });
+  for (let second = 0; second < 20; second++) {
+    for (const member of MEMBERS) script.status(member);
+    script.atMs += 1_005;
+    expect(script.threats()).toHaveLength(0);
+  }
+  script.states.clear();
+  return script;
+}
+
+function decideWithoutMember3(script: Script): string[] {
+  for (let index = 0; index < 9; index++) script.decide([String(index)], { member: 3, tookMs: 150 });
+  script.pass(2_000);
+  return script.threats();
+}
+
+describe('the monitor of a quiet swarm', () => {
+  it('accuses a member that floods between two heartbeats', () => {
+    const script = quietSwarm();
+    for (let index = 0; index < 400; index++) script.send('commit', 3, { sequence: 1_000 + index });
+    expect(script.threats()).toEqual(['message-flooding n3']);
+  });
+
+  it('counts withheld votes from the first request on', () => {
+    expect(decideWithoutMember3(quietSwarm())).toEqual(['selective-participation (n3)']);
+  });
+
+  it('does not blame a member that was paused when the work began', () => {
+    const script = quietSwarm();
+    script.states.set(3, { quietIntervalMs: 1_000 });
+    script.status(3);
+    script.states.clear();
+    script.quiet.add(3);
+    script.pass(600);
+    script.quiet.clear();
+    expect(decideWithoutMember3(script)).toHaveLength(0);
+  });
+});

@@ -1,0 +1,28 @@
+import { patch, test } from './build.mjs';
+
+const SWARM = 'simulator/attack/quiet-swarm';
+
+/** Mutants of the quiet interval. */
+export const QUIET = [
+  {
+    name: 'quiet-interval-under-load',
+    section: '10.1',
+    rule: 'A member with work ignores the quiet interval that a peer announces.',
+    patches: [patch('member/quiet-mode', '? Infinity : this.endedAt', '? Infinity : Infinity')],
+    killers: [test(SWARM, 'does not hide silence from members that have work')],
+  },
+  {
+    name: 'quiet-interval-unbounded',
+    section: '10.1',
+    rule: 'A STATUS announces at most 1 s.',
+    patches: [patch('protocol/messages/catch-up-codec', ' || intervalMs > QUIET_INTERVAL_MS', '')],
+    killers: [test('protocol/messages/codec', 'rejects a quiet interval outside 1 to 1,000 ms')],
+  },
+  {
+    name: 'quiet-interval-in-protocol-2',
+    section: '10.1',
+    rule: 'A member announces no quiet interval before protocol 3.',
+    patches: [patch('member/quiet-mode', 'hasQuietMode(context.committee.table) &&', '')],
+    killers: [test(SWARM, 'is not used in protocol 2')],
+  },
+];
