@@ -22,34 +22,31 @@ export async function runChecks(checks: readonly Check[], tools: Tools): Promise
   const waiting = checks.values();
   const work = async (): Promise<void> => {
     for (const check of waiting) {
-      const findings = await runCheck(check, tools).catch((error: unknown) => [{ passed: false, text: String(error) }]);
-      for (const { passed, text } of findings) {
+      const record = ({ passed, text }: Finding): void => {
         counts[passed ? 'passed' : 'failed']++;
         console.log(`${passed ? 'ok  ' : 'FAIL'} ${check.name.padEnd(26)}${text}`);
-      }
+      };
+      await runCheck(check, tools, record).catch((error: unknown) => record({ passed: false, text: String(error) }));
     }
   };
   await Promise.all(Array.from({ length: CONCURRENT_CHECKS }, work));
   return counts;
 }
 
-async function runCheck(check: Check, tools: Tools): Promise<Finding[]> {
+async function runCheck(check: Check, tools: Tools, record: (finding: Finding) => void): Promise<void> {
   const startedMs = performance.now();
   const result = await runSearch(check, tools, check.expected === 'verified');
-  const findings = [searchFinding(check, result, performance.now() - startedMs)];
-  if (result.outcome !== check.expected) return findings;
+  record(searchFinding(check, result, performance.now() - startedMs));
+  if (result.outcome !== check.expected) return;
   for (const name of check.matches ?? []) {
     const rule = RULES[name];
+    record(comparisonFinding(name, compare(rule, result.cases), 'same'));
     const mutated = (await tools.loadMutant(rule.mutant))[name];
-    findings.push(
-      comparisonFinding(name, compare(rule, result.cases), 'same'),
-      comparisonFinding(`${name} with the mutant ${rule.mutant}`, compare(mutated, result.cases), 'different'),
-    );
+    record(comparisonFinding(`${name} with the mutant ${rule.mutant}`, compare(mutated, result.cases), 'different'));
   }
   for (const name of check.differs ?? [])
-    findings.push(comparisonFinding(name, compare(RULES[name], result.cases), 'different'));
-  if (check.confirmsLockstep === true) findings.push(await confirmLockstep(check, result, tools));
-  return findings;
+    record(comparisonFinding(name, compare(RULES[name], result.cases), 'different'));
+  if (check.confirmsLockstep === true) record(await confirmLockstep(check, result, tools));
 }
 
 function searchFinding({ bounds, expected }: Check, result: SearchResult, elapsedMs: number): Finding {

@@ -68,7 +68,7 @@ function writeModel({ model, bounds, patch, only }: Search, { sources, patched }
 async function build(command: string, args: readonly string[], cwd: string): Promise<void> {
   // Spin prints errors to standard output, and exits with 0 after some of them.
   const { stdout } = await promisify(execFile)(command, args, { cwd }).catch((cause: unknown) => {
-    throw new Error(`${String(cause)}${(cause as { stdout?: string }).stdout ?? ''}`, { cause });
+    throw new Error(`${(cause as Error).message}${(cause as { stdout?: string }).stdout ?? ''}`, { cause });
   });
   if (/error/i.test(stdout)) throw new Error(`${command} failed:\n${stdout}`);
 }
