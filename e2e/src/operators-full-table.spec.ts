@@ -17,7 +17,11 @@ it('an operator halts and removes a member while the client table is full', asyn
   ]);
   try {
     await unsigned.state.put('key', 'the gateway takes the only entry');
-    await expect(agent.state.get('key', { timeoutMs: 2_000 })).rejects.toThrow();
+    await expect(agent.state.put('key', 'rejected', { timeoutMs: 2_000 })).rejects.toThrow();
+    // An unordered read needs no entry in the client table.
+    await expect(agent.state.get('key')).resolves.toMatchObject({
+      entry: { value: 'the gateway takes the only entry' },
+    });
     await expect(operator.tickets.halt('all')).resolves.toMatchObject({ scope: 'all' });
     await expect(operator.changes.approve({ kind: 'leave', node_id: 'node-3', f: 0 })).resolves.toMatchObject({
       status: 'applied',
