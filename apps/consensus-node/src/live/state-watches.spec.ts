@@ -1,7 +1,7 @@
 import { setImmediate as aTurn } from 'node:timers/promises';
 import { errorReply } from '@concordat/api';
 import { nativeHash } from '@concordat/crypto';
-import { clientId, Committee, type Envelope } from '@concordat/protocol';
+import { clientId, Committee } from '@concordat/protocol';
 import { type Change, encodeStateRequest, type StateRequest } from '@concordat/shared-state';
 import { pastDecisions } from '../api/past-decisions';
 import { FakeMember, OPERATOR } from '../testing/fake-member';
@@ -15,7 +15,10 @@ interface Told {
   readonly changes?: readonly Change[];
 }
 
-const BY_OPERATOR = { signer: { kind: 'client' }, signerKey: `c:${clientId(nativeHash, OPERATOR.publicKey)}` };
+const BY_OPERATOR = {
+  signer: { kind: 'client', publicKey: OPERATOR.publicKey },
+  signerKey: `c:${clientId(nativeHash, OPERATOR.publicKey)}`,
+} as const;
 /** A value so large that three of them fill a frame. */
 const LARGE = 'x'.repeat(60_000);
 
@@ -48,7 +51,7 @@ class Scene {
   /** Makes the member execute one batch. */
   execute(...requests: readonly StateRequest[]): void {
     const { state } = this.member.sharing;
-    for (const request of requests) state.executorOf(BY_OPERATOR as Envelope, 0)(encodeStateRequest(request));
+    for (const request of requests) state.executorOf(BY_OPERATOR, 0)(encodeStateRequest(request));
     state.endBatch();
     this.member.shared.look();
   }

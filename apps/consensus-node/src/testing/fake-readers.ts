@@ -30,7 +30,7 @@ export class FakeReaders {
       isRunning: () => this.isRunning,
       self: () => owner.self,
       ask: (...request) => this.answer(...request),
-      counts: { inc: (result, reads = 1) => void (this.counted[result] += reads) },
+      counts: { inc: (result, reads?: number) => void (this.counted[result] += reads ?? 1) },
     });
   }
 

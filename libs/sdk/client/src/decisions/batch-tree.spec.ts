@@ -1,10 +1,12 @@
 import { nativeHash } from '@concordat/crypto';
-import { createBatch, digest, millis, proveEnvelope, type Envelope } from '@concordat/protocol';
+import { assembleEnvelope, createBatch, millis, proveEnvelope, type Envelope } from '@concordat/protocol';
 import { batchTree } from './batch-tree';
+
+const BODY = { signer: { kind: 'client', publicKey: new Uint8Array(32) }, firstNonce: 1n, requests: [] } as const;
 
 /** Returns a stub envelope. A batch's tree uses only the id and the bytes. */
 const envelopeOf = (index: number): Envelope =>
-  ({ id: digest(index.toString(16).padStart(64, '0')), bytes: Uint8Array.of(index) }) as Envelope;
+  assembleEnvelope(nativeHash, BODY, Uint8Array.of(index), new Uint8Array(64));
 
 describe("a batch's tree", () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 31, 32, 33, 100])('has the paths of RFC 9162 with %i envelopes', (count) => {

@@ -81,7 +81,10 @@ export class ReadQueue {
   }
 
   private add(queued: Queued): void {
-    if (queued.limits.signal?.aborted === true) return queued.reject(queued.limits.signal.reason as Error);
+    if (queued.limits.signal?.aborted === true) {
+      queued.reject(queued.limits.signal.reason as Error);
+      return;
+    }
     if (this.queued.length === READ_BOUNDS.reads) void this.send();
     if (this.queued.length === 0) afterTurn(() => void this.send());
     this.queued.push(queued);
@@ -90,7 +93,10 @@ export class ReadQueue {
   private async send(): Promise<void> {
     const batch = this.queued.splice(0);
     if (batch.length === 0) return;
-    if (this.inFlight === QUESTIONS_IN_FLIGHT_MAX) return batch.forEach((each) => this.order(each));
+    if (this.inFlight === QUESTIONS_IN_FLIGHT_MAX) {
+      for (const each of batch) this.order(each);
+      return;
+    }
     this.inFlight++;
     const results = await this.paths.unordered(
       batch.map(({ read }) => read),

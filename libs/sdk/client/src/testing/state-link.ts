@@ -8,6 +8,7 @@ import {
   type Envelope,
   fromBase64Url,
   memberIndex,
+  nodeId,
   proposalId,
   sequence,
   stateDigest,
@@ -212,7 +213,10 @@ export class StateLink implements SwarmLink {
 
   /** Executes a request that a member has signed. */
   run(request: StateOperation, node = 'n0'): Result {
-    const gateway = { signer: { kind: 'gateway', nodeId: node }, signerKey: `g:${node}` } as Envelope;
+    const gateway = {
+      signer: { kind: 'gateway', nodeId: nodeId(node), acceptedView: view(0) },
+      signerKey: `g:${node}`,
+    } as const;
     const result = this.state.executorOf(gateway, Date.now() + this.aheadMs)(encodeStateRequest(request));
     this.endBatch();
     return result;
@@ -227,8 +231,11 @@ export class StateLink implements SwarmLink {
   /** Executes a request that the operator has signed. */
   operate(request: StateOperation): Result {
     const { publicKey } = OPERATOR;
-    const signed = { signer: { kind: 'client', publicKey }, signerKey: `c:${clientId(nativeHash, publicKey)}` };
-    const result = this.state.executorOf(signed as Envelope, Date.now() + this.aheadMs)(encodeStateRequest(request));
+    const signed = {
+      signer: { kind: 'client', publicKey },
+      signerKey: `c:${clientId(nativeHash, publicKey)}`,
+    } as const;
+    const result = this.state.executorOf(signed, Date.now() + this.aheadMs)(encodeStateRequest(request));
     this.endBatch();
     return result;
   }

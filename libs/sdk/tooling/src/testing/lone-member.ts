@@ -6,13 +6,13 @@ import {
   createEpochTable,
   decodeEnvelope,
   digest,
-  type Envelope,
   fromBase64Url,
   type Genesis,
   nodeId,
   PROTOCOL_VERSION,
   swarmId,
   toBase64Url,
+  view,
   wireLimits,
   ZERO_DIGEST,
 } from '@concordat/protocol';
@@ -74,7 +74,10 @@ export class LoneMember {
 
   /** Executes an operation that the member itself would order, such as the expiry of a lease. */
   order(request: StateOperation): void {
-    const gateway = { signer: { kind: 'gateway', nodeId: 'n0' }, signerKey: 'g:n0' } as Envelope;
+    const gateway = {
+      signer: { kind: 'gateway', nodeId: nodeId('n0'), acceptedView: view(0) },
+      signerKey: 'g:n0',
+    } as const;
     this.state.executorOf(gateway, this.logTimeMs)(encodeStateRequest(request));
     this.state.endBatch();
   }

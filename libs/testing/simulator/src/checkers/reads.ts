@@ -1,6 +1,6 @@
 import { resultsOf } from '@concordat/consensus';
 import { sharedStateModule } from '@concordat/modules';
-import { canonicalJson, type Committee, type Envelope } from '@concordat/protocol';
+import { canonicalJson, type Committee, view } from '@concordat/protocol';
 import { encodeStateRequest, SharedState, type Result, type UnorderedRead } from '@concordat/shared-state';
 import type { ReadLog } from '../reads/read-log';
 import type { Cluster } from '../world/cluster';
@@ -12,7 +12,7 @@ interface Accepted {
   readonly result: Result;
 }
 
-const READER = { signer: { kind: 'gateway', nodeId: nodeName(0) }, signerKey: '' } as Envelope;
+const READER = { signer: { kind: 'gateway', nodeId: nodeName(0), acceptedView: view(0) }, signerKey: '' } as const;
 const TEXT_SHOWN = 300;
 
 const textOf = (value: object): string => JSON.stringify(value).slice(0, TEXT_SHOWN);
@@ -83,7 +83,8 @@ export class ReadsChecker {
         state.beginEpoch({ ...signatures.basis, committee });
       }
       for (const { envelope: id, results } of resultsOf(sharedStateModule, block)) {
-        const envelope = batch?.envelopes.find((each) => each.id === id) as Envelope;
+        const envelope = batch?.envelopes.find((each) => each.id === id);
+        if (envelope === undefined) throw new Error(`the batch at sequence ${sequence} has no envelope ${id}`);
         const execute = state.executorOf(envelope, time);
         for (const [index, { value }] of envelope.requests.entries()) {
           if (results[index] === null) continue;
