@@ -245,7 +245,7 @@ export const STATE_RULES = [
   {
     name: 'latest-without-a-barrier',
     section: '14',
-    rule: 'A `latest` read is ordered through the log.',
+    rule: 'A read without `read` and `at_least` is linearizable: a quorum answers it, or it is ordered.',
     patches: [
       patch(
         'node/api/state-api',
@@ -253,7 +253,7 @@ export const STATE_RULES = [
         "read === 'latest'",
       ),
     ],
-    killers: [test('node/api/state', 'are read by /key?key=a with 1 decisions')],
+    killers: [test('node/api/state', 'are read by /key?key=a without a decision, or with 1 if no quorum answers')],
   },
   {
     name: 'lease-by-time-of-day',
