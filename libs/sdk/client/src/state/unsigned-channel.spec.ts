@@ -1,5 +1,6 @@
 import { RefusedRequest } from '../ask-members';
 import { SwarmClient } from '../swarm/swarm-client';
+import { pause } from '../swarm/waiting';
 import { settled } from '../testing/fake-time';
 import { type MemberBehavior, StateLink } from '../testing/state-link';
 import type { SwarmState } from './swarm-state';
@@ -18,6 +19,23 @@ describe('the shared state of a client without a genesis', () => {
     (status: number, code: string, details?: object): MemberBehavior =>
     () =>
       Promise.reject(new RefusedRequest(status, code, `state.put: ${code}`, code, details));
+
+  it('starts a watch before a write that follows it, even if the read of the revision is slow', async () => {
+    link.all(({ verb, honest }) => (verb === 'state.get' ? pause(100, undefined).then(() => honest()) : honest()));
+    const changes = state.watch('k');
+    await settled(state.put('k1', ''));
+    await jest.advanceTimersByTimeAsync(200);
+    link.run({ op: 'put', key: 'k2', value: '' });
+    expect(await settled(changes.next())).toMatchObject({ value: { key: 'k1' } });
+  });
+
+  it('sends a write within its timeout if an earlier watch gets no revision', async () => {
+    link.all(({ verb, honest, silence }) => (verb === 'state.get' ? silence() : honest()));
+    state.watch('k');
+    const startMs = performance.now();
+    expect(await settled(state.put('k1', '', { timeoutMs: 2_000 }))).toBe(1);
+    expect(performance.now() - startMs).toBeLessThan(2_000);
+  });
 
   it('has no id, and refuses what takes a key or a genesis', async () => {
     expect(state.id).toBeUndefined();

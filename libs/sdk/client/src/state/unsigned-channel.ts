@@ -14,6 +14,7 @@ import { RefusedRequest } from '../ask-members';
 import { UnknownOutcomeError, UnreachableError } from '../swarm/errors';
 import { call, type ClientEndpoint, type LinkOptions, type SwarmLink } from '../swarm/links/link';
 import { SendWindow } from '../swarm/send-window';
+import { unlessAborted } from '../swarm/waiting';
 import { isInDoubt } from '../swarm/write-outcome';
 import type { Channel, Outcome } from './channel';
 import { leftMs, Members, type CallLimits } from './members';
@@ -38,8 +39,7 @@ const CALLS: Partial<Record<StateOperationName, CallName>> = {
 };
 /**
  * Reads that a member serves from its local state, which may be stale. To make them linearizable, the client first gets
- * the current revision with a read that goes through the log. It then accepts only responses from that revision or
- * later.
+ * the current revision with a linearizable read. It then accepts only responses from that revision or later.
  */
 const VIEWS = [
   'get_ticket',
@@ -69,7 +69,7 @@ const REPEATABLE: ReadonlySet<StateOperationName> = new Set([
 const IN_FLIGHT = { requestsMax: 256, bytesMax: Infinity, spanMax: Infinity };
 /** The range of `timeout_ms` that a gateway accepts. */
 const GATEWAY_MS = { least: 1_000, most: 60_000 };
-/** A read of an arbitrary key that goes through the log. The client uses it only to learn the current revision. */
+/** A linearizable read of an arbitrary key. The client uses it only to learn the current revision. */
 const BARRIER = { op: 'get', key: '~' } as const;
 
 /**
@@ -97,6 +97,8 @@ export class UnsignedChannel implements Channel {
   readonly id = undefined;
   readonly members: Members;
   private readonly window = new SendWindow(IN_FLIGHT);
+  /** The requests for the current revision that are in flight. */
+  private readonly ticks = new Set<Promise<unknown>>();
 
   constructor(
     private readonly link: SwarmLink,
@@ -106,17 +108,39 @@ export class UnsignedChannel implements Channel {
   }
 
   execute(request: StateOperation, limits: CallLimits): Promise<AtRevision> {
-    if (request.op === 'tick') return this.execute(BARRIER, limits);
+    if (request.op === 'tick') return this.tick(limits);
     if (request.op === 'get_lock') return this.lock(request.name, limits);
     const view = VIEWS.find((name) => name === request.op);
     if (view !== undefined) return this.view(view, request, limits);
     if (request.op === 'renew') return this.send(request, limits);
-    const load = { requests: 1, bytes: 0, timeoutMs: leftMs(limits), signal: limits.signal };
-    return this.window.run(load, () => this.send(request, limits));
+    if (isRead(request) || this.ticks.size === 0) return this.sendInTurn(request, limits);
+    return this.afterTicks(limits).then(() => this.sendInTurn(request, limits));
   }
 
   verifyChanges(_: WatchQuestion, answer: Changes): Promise<Changes> {
     return Promise.resolve(answer);
+  }
+
+  private tick(limits: CallLimits): Promise<AtRevision> {
+    const tick = this.sendInTurn(BARRIER, limits);
+    this.ticks.add(tick);
+    return tick.finally(() => this.ticks.delete(tick));
+  }
+
+  /**
+   * Delays a write until earlier watches have their starting revision, for at most half of the write's timeout. Members
+   * do not order the read of that revision, so it could include the write, and the watch would then skip the write.
+   */
+  private afterTicks(limits: CallLimits): Promise<unknown> {
+    let timer: ReturnType<typeof setTimeout>;
+    const late = new Promise((resolve) => (timer = setTimeout(resolve, leftMs(limits) / 2)));
+    const waiting = Promise.race([Promise.allSettled(this.ticks), late]);
+    return unlessAborted(waiting, limits.signal).finally(() => clearTimeout(timer));
+  }
+
+  private sendInTurn(request: StateOperation, limits: CallLimits): Promise<AtRevision> {
+    const load = { requests: 1, bytes: 0, timeoutMs: leftMs(limits), signal: limits.signal };
+    return this.window.run(load, () => this.send(request, limits));
   }
 
   private async send(request: StateOperation, limits: CallLimits): Promise<AtRevision> {
@@ -194,7 +218,7 @@ export class UnsignedChannel implements Channel {
 
   /**
    * Reads a lock linearizably. A member serves this read from its local state, which may be stale. The client therefore
-   * first gets the current revision through the log, and rejects older responses.
+   * first gets the current revision, and rejects older responses.
    */
   private async lock(name: string, limits: CallLimits): Promise<Outcome<'get_lock'>> {
     const barrier = await this.execute(BARRIER, limits);
