@@ -130,6 +130,14 @@ class Waiters(unittest.TestCase):
             self.take_turn(wait=0)
         self.assertEqual(self.requests(), ["acquire", "acquire"])
 
+    def test_an_invalid_ttl_does_not_disable_the_single_request(self) -> None:
+        self.start()
+        self.first.release()
+        with self.assertRaisesRegex(StateError, "ttl: must be"):
+            self.take_turn(ttl=0.1)
+        self.take_turn()
+        self.assertEqual(self.requests(), ["acquire", "revoke"] * 2)
+
     def test_a_member_of_0_2_0_is_asked_for_a_lease_first(self) -> None:
         self.start(knows_lease=False)
         self.first.release()

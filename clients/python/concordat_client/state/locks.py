@@ -14,7 +14,7 @@ from ..answers import Json
 from ..errors import SwarmError, VerificationError
 from ..steps import Pause, Steps
 from .errors import StateError, UnprovenError, refusal
-from .leases import Lease
+from .leases import TTL_SECONDS_MAX, TTL_SECONDS_MIN, Lease
 from .lock_request import LockRequest
 from .requests import TIMEOUT_SECONDS, check_name, check_seconds, request_of
 from .session import Session
@@ -62,6 +62,7 @@ def acquire(
     """
     wait = math.inf if wait is None else wait
     check_name("name", name)
+    check_seconds("ttl", ttl, TTL_SECONDS_MIN, TTL_SECONDS_MAX)
     check_seconds("wait", wait)
     check_seconds("timeout", timeout)
     request = request_of("acquire", name=name, permits=permits, value=value, queue=wait > 0)
