@@ -49,6 +49,16 @@ describe('unordered reads over REST', () => {
     expect(await read(gets(READ_BOUNDS.reads))).toMatchObject({ status: 200, body: { revision: 0 } });
   });
 
+  it("count toward an orchestrator's limit on clients, except when another member asks", async () => {
+    const { member } = calls;
+    jest.spyOn(member.control.clients, 'take').mockImplementation((requests) => requests <= 2);
+    expect(await read(gets(2))).toMatchObject({ status: 200 });
+    expect(await read(gets(3))).toMatchObject(refused(429, 'RATE_LIMITED'));
+    jest.spyOn(member.control.clients, 'take').mockReturnValue(false);
+    expect(await calls.ask('state/key?key=a')).toMatchObject(refused(429, 'RATE_LIMITED'));
+    expect(await attest(0, [GET])).toMatchObject({ status: 200 });
+  });
+
   it("are signed only for the member's current epoch", async () => {
     expect(await attest(0, [GET])).toMatchObject({ status: 200, body: { node_id: calls.member.nodeId } });
     expect(await attest(1, [GET])).toMatchObject(refused(503, 'BEHIND'));

@@ -34,7 +34,7 @@ export class ReadsApi {
 
   /** Returns the results with the statements that prove them. */
   async read(input: InputOf<'read_state'>): Promise<AnswerOf<'read_state'>> {
-    this.checkServing();
+    this.checkServing(input.reads.length);
     const response = await this.member.reads.read(checkedQuestion(input));
     if (response !== undefined) return response;
     throw new ApiError(409, 'NO_READ_QUORUM', 'no quorum returned equal results: send the reads in a signed envelope');
@@ -45,7 +45,7 @@ export class ReadsApi {
     op: Op,
     fields: object,
   ): Promise<(AtRevision & Outcomes[Op]) | undefined> {
-    this.checkServing();
+    this.checkServing(1);
     const response = await this.member.reads.read(createReadQuestion([checkedRead({ op, ...fields })], randomBytes));
     const result = response?.results[0];
     if (response === undefined || result === undefined || isFailure(result)) return undefined;
@@ -64,8 +64,15 @@ export class ReadsApi {
     return own.statement;
   }
 
-  private checkServing(): void {
+  private checkServing(reads: number): void {
     checkProtocol(this.member);
     checkCapacity(this.member, false);
+    // Every read causes work at all members, so it counts toward an orchestrator's limit (Spec §12.4).
+    if (!this.member.control.admits(reads))
+      throw new ApiError(
+        429,
+        'RATE_LIMITED',
+        'this member is temporarily limiting the request rate: retry in a second',
+      );
   }
 }

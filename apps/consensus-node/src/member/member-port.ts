@@ -145,7 +145,7 @@ export interface MemberPort {
   /** Confirms the current epoch to clients. */
   readonly confirmations: EpochConfirmations;
   /** Handles the commands of guards and operators. */
-  readonly control: Pick<Control, 'obey'>;
+  readonly control: Pick<Control, 'obey' | 'admits'>;
   /** Records traces of proposals. Undefined if tracing is disabled. */
   readonly traces?: Pick<ProposalTraces, 'answered'> | undefined;
   /** The state of this member's subscriptions at the broker. */
