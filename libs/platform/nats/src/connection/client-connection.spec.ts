@@ -5,12 +5,14 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
+import { NatsError } from 'nats';
 import { type NatsBusOptions } from '../bus/bus-options';
 import { connectBus } from '../bus/connect-bus';
 import { type NatsBus } from '../bus/nats-bus';
 import { startBroker } from '../testing/broker';
 import { issueCertificate, type TestCertificate } from '../testing/certificates';
 import { eventually } from '../testing/eventually';
+import { connectClient } from './client-connection';
 
 it('finds a broker by its name without a name server, and comes back to it, whichever of its addresses answers', async () => {
   const questions = [jest.spyOn(dns, 'resolve4'), jest.spyOn(dns, 'resolve6')];
@@ -23,6 +25,22 @@ it('finds a broker by its name without a name server, and comes back to it, whic
   for (const question of questions) expect(question).not.toHaveBeenCalled();
   await bus.close();
   await second.stop();
+});
+
+it('completes a request without creating an error, and forgets the request', async () => {
+  const broker = await startBroker();
+  const connection = await connectClient({ servers: `nats://127.0.0.1:${broker.port}`, noAsyncTraces: true });
+  try {
+    connection.subscribe('echo', { callback: (_, message) => void message.respond(message.data) });
+    const errors = jest.spyOn(NatsError, 'errorForCode');
+    expect((await connection.request('echo', 'text')).string()).toBe('text');
+    expect(errors).not.toHaveBeenCalled();
+    await expect(connection.request('nobody')).rejects.toMatchObject({ code: '503' });
+    expect(connection).toHaveProperty('protocol.muxSubscriptions.reqs.size', 0);
+  } finally {
+    await connection.close();
+    await broker.stop();
+  }
 });
 
 describe('a broker with a certificate', () => {

@@ -1,6 +1,7 @@
 import { type NatsConnection } from 'nats';
 import { NatsConnectionImpl } from 'nats/lib/nats-base-client/nats';
 import { setTransportFactory } from 'nats/lib/nats-base-client/transport';
+import { skipUnusedRequestErrors } from './client-internals';
 import { HostAddresses } from './host-addresses';
 import { LeanTransport, type TransportOptions } from './lean-transport';
 
@@ -13,7 +14,9 @@ const addresses = new HostAddresses();
  * `resolve: false` is not an option, because a TLS broker would then not receive the server name. The client has no
  * setting for a custom resolver, so the resolver is installed through the transport factory.
  */
-export function connectClient(options: TransportOptions): Promise<NatsConnection> {
+export async function connectClient(options: TransportOptions): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new LeanTransport(), dnsResolveFn: (host) => addresses.of(host) });
-  return NatsConnectionImpl.connect(options);
+  const connection = await NatsConnectionImpl.connect(options);
+  skipUnusedRequestErrors(connection);
+  return connection;
 }

@@ -1,6 +1,7 @@
 import { type Socket } from 'node:net';
-import { type Deferred, type NatsConnection, type Subscription } from 'nats';
+import { type Deferred, type Msg, type NatsConnection, type Subscription } from 'nats';
 import { type ProtocolHandler } from 'nats/lib/nats-base-client/protocol';
+import { RequestOne } from 'nats/lib/nats-base-client/request';
 import { toError } from '../deadline';
 import { LeanTransport } from './lean-transport';
 
@@ -41,6 +42,29 @@ export function openInbox(connection: NatsConnection): Subscription {
   const protocol = protocolOf(connection);
   (protocol as unknown as { initMux(): void }).initMux();
   return protocol.subscriptions.getMux() as Subscription;
+}
+
+/**
+ * Completes successful requests without creating an error. The NATS client cancels each request after its reply, and
+ * captures a stack trace for a cancellation error that nobody receives.
+ */
+export function skipUnusedRequestErrors(connection: NatsConnection): void {
+  const protocol = protocolOf(connection);
+  const register = protocol.request.bind(protocol);
+  protocol.request = (request) => {
+    if (request instanceof RequestOne) request.resolver = resolveRequest;
+    return register(request);
+  };
+}
+
+function resolveRequest(this: RequestOne, error: Error | null, reply: Msg): void {
+  if (error !== null) {
+    RequestOne.prototype.resolver.call(this, error, reply);
+    return;
+  }
+  this.timer.cancel();
+  this.mux.cancel(this);
+  this.deferred.resolve(reply);
 }
 
 /**
