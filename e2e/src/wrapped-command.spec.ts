@@ -109,6 +109,7 @@ it('the command inherits what it inherits from flock', async () => {
   expect(reference).toEqual(
     expect.arrayContaining(['substituted', '+', '[\uFFFD][][*]', 'same group', 'file', 'high', 'left for the caller']),
   );
+  expect(reference).toContain('3 7 8 9 40 ');
   expect(seen).toEqual([reference, reference]);
 });
 

@@ -101,7 +101,8 @@ def inheritance():
     """Reports what the command inherits: descriptors, input, variables, arguments, group and a non-UTF-8 cwd."""
     script = """
         read -r first; echo "$first"; echo file >&3; echo high >&40; cat <&7; printf + >&9; head -c1 <&8; echo
-        for n in $(seq 3 63); do [ -e /proc/$$/fd/$n ] && readlink /proc/$$/fd/$n; done | grep -v lock-file | cut -d: -f1 | grep -c .
+        # No pipeline here: the shell would briefly hold its pipes, and they would be listed too.
+        for n in {3..63}; do [[ -e /proc/$$/fd/$n && $(readlink /proc/$$/fd/$n) != *lock-file ]] && printf '%s ' $n; done; echo
         grep -h flags /proc/$$/fdinfo/[012]; grep SigIgn /proc/$$/status
         tr '\\0' '\\n' </proc/$$/environ | grep -Ev '^(CONCORDAT_(HOLD|LOCK|LEASE|TICKET)|FENCE=)' | sort | cksum
         basename "$(pwd -P)" | od -An -tx1; printf '[%s]' "$@"; echo
