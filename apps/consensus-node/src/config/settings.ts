@@ -68,7 +68,7 @@ export const LOCAL = {
     .string()
     .regex(/^(0(\.\d{1,9})?|1(\.0{1,9})?)$/, 'must be a number from 0 to 1')
     .transform(Number),
-  /** Interval at which the member samples the event loop's lag. Each sample wakes the process. */
+  /** Interval at which the member samples the event loop's lag. An idle member samples at most once a second. */
   EVENT_LOOP_SAMPLE_MS: integer(10, 60_000),
   /** Compress messages to other members if that makes them smaller. Every member can read compressed messages. */
   COMPRESSION_ENABLED: flag,

@@ -1,20 +1,50 @@
 import { Registry } from 'prom-client';
-import { createMeters } from './meters';
+import { LAG_P99, meterEventLoop } from './event-loop-lag';
 
-const mockDelays = { enable: jest.fn(), reset: jest.fn(), percentile: jest.fn() };
-jest.mock('node:perf_hooks', () => ({
-  ...jest.requireActual<object>('node:perf_hooks'),
-  monitorEventLoopDelay: () => mockDelays,
-}));
+let nowMs: number;
+let utilization: number;
+let timers: { fire: () => void; delayMs: number }[];
+
+beforeEach(() => {
+  [nowMs, utilization, timers] = [0, 1, []];
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  jest.spyOn(performance, 'eventLoopUtilization').mockImplementation(() => ({ idle: 0, active: 0, utilization }));
+  jest.spyOn(globalThis, 'setTimeout').mockImplementation(((fire: () => void, delayMs: number) => {
+    timers.push({ fire, delayMs });
+    return { unref: () => undefined };
+  }) as never);
+});
+afterEach(() => jest.restoreAllMocks());
+
+/** Fires the sampler's timer `lateMs` after it is due, and returns the delay of the next timer. */
+function sample(lateMs = 0): number | undefined {
+  const timer = timers.shift();
+  nowMs += (timer?.delayMs ?? NaN) + lateMs;
+  timer?.fire();
+  return timers[0]?.delayMs;
+}
 
 it.each([
+  [-0.5, 0],
   [0, 0],
-  [1_000, 0],
-  [1_250, 0.25],
-])('reports %i ms between samples that are due every second as %d s of lag', async (recordedMs, lagSeconds) => {
+  [250, 0.25],
+])('reports a sample that is %d ms late as %d s of lag, until the next scrape', async (lateMs, lagSeconds) => {
   const registry = new Registry();
-  createMeters(registry, { eventLoopSampleMs: 1_000 });
-  mockDelays.percentile.mockReturnValue(recordedMs * 1e6);
-  const metric = await registry.getSingleMetric('nodejs_eventloop_lag_p99_seconds')?.get();
-  expect(metric?.values[0]?.value).toBe(lagSeconds);
+  const scrape = async () => (await registry.getSingleMetric(LAG_P99)?.get())?.values[0]?.value;
+  meterEventLoop(registry, 1_000);
+  sample(lateMs);
+  expect(await scrape()).toBeCloseTo(lagSeconds, 3);
+  expect(await scrape()).toBe(0);
+});
+
+it.each([
+  [100, 1_000],
+  [5_000, 5_000],
+])('with an interval of %i ms, samples every %i ms while the process is idle', (sampleMs, idleMs) => {
+  meterEventLoop(new Registry(), sampleMs);
+  const delays = [1, 0.01, 0.01, 0.2].map((share) => {
+    utilization = share;
+    return sample();
+  });
+  expect(delays).toEqual([sampleMs, idleMs, idleMs, sampleMs]);
 });

@@ -1,19 +1,18 @@
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
 import { ClosedCounter, ClosedGauge } from './closed-counter';
+import { LAG_P99, meterEventLoop } from './event-loop-lag';
 import { createHistogram } from './histograms';
 
 export interface MeterOptions {
   /** Whether to add process metrics, such as memory, CPU and event-loop lag. Default: true. */
   readonly processMetrics?: boolean;
-  /** The interval between samples of the event-loop lag in milliseconds. Each sample wakes the process. Default: 100. */
+  /** The interval between samples of the event-loop lag in a busy process, in milliseconds. Default: 100. */
   readonly eventLoopSampleMs?: number;
 }
 
 const EVENT_LOOP_SAMPLE_MS = 100;
 /** The interval of prom-client's own lag sampler, which is not used and cannot be turned off. */
 const UNUSED_SAMPLE_MS = 3_600_000;
-const LAG_P99 = 'nodejs_eventloop_lag_p99_seconds';
 
 /**
  * The default metrics of prom-client that dashboards and alerts use. The others are removed, because they lengthen each
@@ -31,21 +30,6 @@ export const PROCESS_METRICS: readonly string[] = [
   'nodejs_heap_size_total_bytes',
   'nodejs_heap_size_used_bytes',
 ];
-
-/** Node.js records the whole time between two samples. Only the part beyond the interval is lag. */
-function meterEventLoop(registry: Registry, sampleMs: number): void {
-  const delays = monitorEventLoopDelay({ resolution: sampleMs });
-  delays.enable();
-  const lag: Gauge = new Gauge({
-    name: LAG_P99,
-    help: 'The 99th percentile of the recorded event loop delays.',
-    registers: [registry],
-    collect: () => {
-      lag.set(Math.max(0, delays.percentile(99) / 1e9 - sampleMs / 1e3));
-      delays.reset();
-    },
-  });
-}
 
 function meterProcess(registry: Registry, eventLoopSampleMs: number): void {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: UNUSED_SAMPLE_MS });
