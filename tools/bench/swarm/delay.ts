@@ -10,14 +10,14 @@ import { requestUntilGranted, startApprovers } from './quick-tickets';
 import { type Figures, mediansOf, timeOf } from './timing';
 
 const DELAY_MS = 20;
-const ROUNDS = 5;
+const ROUNDS = 9;
 const WARM_UP_CALLS = 60;
 
 /**
  * The member that the client asks, as a distance from the current leader in the member table. HotStuff changes its
- * leader during every decision, so a fixed distance is needed for calls to be comparable.
+ * leader during every decision, and the number of delays depends on this distance.
  */
-const ASKED = { leader: 0, follower: 2 };
+const ASKED = { leader: 0, 'follower 1': 1, 'follower 2': 2, 'follower 3': 3 };
 
 /** Makes one call, and returns its durations in milliseconds. */
 type Call = (client: SwarmClient) => Promise<Figures>;
