@@ -13,6 +13,8 @@ import { processesOf } from './up-processes';
 const IDLE_AFTER_MS = 15_000;
 /** Long enough to include the orchestrator's status report. */
 const WINDOW_S = 30;
+/** The first window includes the full garbage collections with which V8 shrinks the heap of an idle process, once. */
+const WINDOWS = 2;
 const WARM_UP_REQUESTS = 200;
 const SAMPLES = 15;
 /** A pause after which the processes wait for input, but the swarm is not quiet. */
@@ -39,7 +41,6 @@ const cpuMsOf = (pid: number): number =>
 
 async function printIdleCost(up: LocalUp, servers: string): Promise<void> {
   const processes = await processesOf(up);
-  await pause(IDLE_AFTER_MS);
   const messages: Totals = new Map();
   const cpuMs: Totals = new Map();
   const listener = await connectNats({ servers });
@@ -71,7 +72,11 @@ async function measure(up: LocalUp, servers: string, pauses: number): Promise<vo
     await time(WARM_UP_REQUESTS, 0);
     const busy = await time(SAMPLES, 0);
     const spaced = await time(SAMPLES, SHORT_PAUSE_MS);
-    await printIdleCost(up, servers);
+    await pause(IDLE_AFTER_MS);
+    for (let window = 0; window < WINDOWS; window++) {
+      console.log(`From ${IDLE_AFTER_MS / 1_000 + window * WINDOW_S} s after the last request, for ${WINDOW_S} s:`);
+      await printIdleCost(up, servers);
+    }
     const first = [...(await time(1, 0)), ...(await time(pauses - 1, IDLE_AFTER_MS))];
     const median = (times: readonly number[]): string => quantile(times, 0.5).toFixed(1);
     console.log('Median milliseconds per decision:');
