@@ -18,8 +18,12 @@ const PARTS = {
   '--quick-e2e': [['quick', 'e2e']],
 };
 
-/** A larger young generation saves garbage collections, because unit tests allocate many short-lived objects. */
-const UNITS = { flags: ['--max-semi-space-size=64'], args: ['--ignoreProjects', 'e2e', '--maxWorkers', '2'] };
+/**
+ * A large young generation saves garbage collections, because unit tests allocate many short-lived objects. Parallel
+ * collection is off, because both cores are busy anyway.
+ */
+const UNIT_FLAGS = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--single-threaded-gc'];
+const UNITS = { flags: UNIT_FLAGS, args: ['--ignoreProjects', 'e2e', '--maxWorkers', '2'] };
 
 /** How each kind of spec is run. `--forceExit` makes Jest exit even if a failed test left processes or sockets open. */
 const SPECS = {
@@ -55,13 +59,13 @@ function* specsBelow(folder) {
 }
 
 /**
- * Returns the test runs of the quick or the longer part, in order. The pure specs and the simulated schedules start in
- * the background, before runs that spend much of their time waiting.
+ * Returns the test runs of the quick or the longer part, in order. The pure specs and the simulated schedules start
+ * first, in the background, so that they can use the idle CPU time of all other runs.
  */
 function runsOf(part) {
   const plan = planTests([...specsBelow(ROOT)].sort(), (spec) => readFileSync(join(ROOT, spec), 'utf8'));
   const kinds = Object.entries(plan[part]).filter(([kind]) => SPECS[kind].isPossible?.() ?? true);
-  const place = ([kind]) => (kind === 'pure' && part === 'quick' ? -2 : ['pure', 'schedules', 'e2e'].indexOf(kind));
+  const place = ([kind]) => ({ pure: -2, schedules: -1, e2e: 1 })[kind] ?? 0;
   kinds.sort((a, b) => place(a) - place(b));
   return [...kinds.map(([kind, specs]) => ({ name: kind, run: runSpecs, specs, ...SPECS[kind] })), ...OTHERS[part]];
 }

@@ -13,7 +13,7 @@ const FIRST_SEED = Number(process.env['CONCORDAT_SEED'] ?? 1);
 const SCHEDULES = { pbft: 9_000, hotstuff: 1_000 };
 const TICKET_SCHEDULES = { pbft: 150, hotstuff: 50 };
 /** A generous timeout, because the simulation may share the CPU with other suites. */
-const SEARCH_TIMEOUT_MS = 3_000_000;
+const SEARCH_TIMEOUT_MS = 6_000_000;
 
 interface Report {
   readonly schedules: number;
