@@ -1,5 +1,9 @@
+import { performance } from 'node:perf_hooks';
+import { setTimeout } from 'node:timers';
 import { Registry } from 'prom-client';
 import { LAG_P99, meterEventLoop } from './event-loop-lag';
+
+jest.mock('node:timers', () => ({ setTimeout: jest.fn() }));
 
 let nowMs: number;
 let utilization: number;
@@ -9,7 +13,7 @@ beforeEach(() => {
   [nowMs, utilization, timers] = [0, 1, []];
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
   jest.spyOn(performance, 'eventLoopUtilization').mockImplementation(() => ({ idle: 0, active: 0, utilization }));
-  jest.spyOn(globalThis, 'setTimeout').mockImplementation(((fire: () => void, delayMs: number) => {
+  jest.mocked(setTimeout).mockImplementation(((fire: () => void, delayMs: number) => {
     timers.push({ fire, delayMs });
     return { unref: () => undefined };
   }) as never);

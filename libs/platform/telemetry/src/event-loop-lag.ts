@@ -1,4 +1,6 @@
-import { createHistogram } from 'node:perf_hooks';
+// Import the clock and the timer: the sampler never stops, so it must not run on a test's fake timers.
+import { createHistogram, performance } from 'node:perf_hooks';
+import { setTimeout } from 'node:timers';
 import { Gauge, type Registry } from 'prom-client';
 
 export const LAG_P99 = 'nodejs_eventloop_lag_p99_seconds';
