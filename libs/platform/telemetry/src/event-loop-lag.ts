@@ -5,7 +5,7 @@ import { Gauge, type Registry } from 'prom-client';
 
 export const LAG_P99 = 'nodejs_eventloop_lag_p99_seconds';
 
-/** The shortest interval between samples in an idle process, where sampling would cause most of the wake-ups. */
+/** The shortest interval between samples in an idle process. Each sample wakes the process, which costs CPU time. */
 const IDLE_SAMPLE_MS = 1_000;
 /** A process is idle if its event loop has worked for less than this share of the time since the last sample. */
 const IDLE_UTILIZATION = 0.05;
