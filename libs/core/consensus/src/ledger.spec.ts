@@ -16,23 +16,23 @@ function outcomes(ledger: Ledger, ...batches: (ReturnType<typeof batchAt> | unde
   return batches.map((batch) => [...ledger.execute((ledger.executed + 1) as Sequence, batch).outcomes]);
 }
 
-describe('execution', () => {
+describe('ledger execution', () => {
   it.each([
     ['a fresh request is decided', [batchAt(1000, ['A'])], [[0]]],
     [
-      'the same nonce again is a duplicate, whatever its content',
+      'a reused nonce is a duplicate, even with different content',
       [batchAt(1000, ['A']), batchAt(1000, ['A', { text: 'other' }])],
       [[0], [1]],
     ],
     [
-      'an envelope partly executed before is decided for the rest',
+      'only the new requests of a partly executed envelope are decided',
       [batchAt(1000, ['A']), batchAt(1000, ['A', { count: 3 }])],
       [[0], [1, 0, 0]],
     ],
     ['a request past its deadline in log time is expired', [batchAt(2000, ['A', { expiresAt: 1999 }])], [[2]]],
-    ['a deadline is met at its very millisecond', [batchAt(2000, ['A', { expiresAt: 2000 }])], [[0]]],
+    ['a request exactly at its deadline is decided', [batchAt(2000, ['A', { expiresAt: 2000 }])], [[0]]],
     [
-      'an expired nonce may be used again',
+      'the nonce of an expired request can be used again',
       [batchAt(2000, ['A', { expiresAt: 1999 }]), batchAt(2000, ['A'])],
       [[2], [0]],
     ],
@@ -47,25 +47,29 @@ describe('execution', () => {
       [batchAt(1000, ['A', { nonce: 100n }]), batchAt(1000, ['A', { nonce: 37n }])],
       [[0], [0]],
     ],
-    ['a client beyond the cap is refused', [batchAt(1000, ['A'], ['B'], ['C'], ['D'])], [[0, 0, 0, 3]]],
+    [
+      'a new client is refused when the client table is full',
+      [batchAt(1000, ['A'], ['B'], ['C'], ['D'])],
+      [[0, 0, 0, 3]],
+    ],
     ['the null batch has no outcomes', [undefined], [[]]],
   ])('%s', (_, batches, expected) => {
     expect(outcomes(newLedger(), ...batches)).toEqual(expected);
   });
 
-  it('never lets log time go back', () => {
+  it('never moves log time backwards', () => {
     const ledger = newLedger();
     outcomes(ledger, batchAt(5000, ['A']), batchAt(4000, ['B']));
     expect(ledger.logTime).toBe(5000);
   });
 
-  it('takes the next sequence only', () => {
+  it('throws when a sequence is skipped', () => {
     expect(() => newLedger().execute(2 as Sequence, undefined)).toThrow(
       'sequence 2 must directly follow the last executed sequence, 0',
     );
   });
 
-  it('chains what was executed: order, content, outcome and time all matter', () => {
+  it('changes the head digest with the order, content and time of the batches', () => {
     const heads = [
       [batchAt(1000, ['A']), batchAt(1000, ['B'])],
       [batchAt(1000, ['B']), batchAt(1000, ['A'])],
@@ -80,8 +84,8 @@ describe('execution', () => {
   });
 });
 
-describe('state', () => {
-  it('is the same after a restart, bit for bit', () => {
+describe('ledger state', () => {
+  it('is identical after encoding and restoring', () => {
     const ledger = newLedger();
     outcomes(ledger, batchAt(1000, ['A', { nonce: 70n, count: 3 }], ['B']), batchAt(2000, ['A', { nonce: 10n }]));
     const copy = newLedger();
@@ -96,7 +100,7 @@ describe('state', () => {
     ]);
   });
 
-  it('has one digest whatever order its clients came in', () => {
+  it('encodes the client table independently of the order in which clients arrived', () => {
     const one = newLedger();
     const two = newLedger();
     outcomes(one, batchAt(1000, ['A'], ['B']));
@@ -107,7 +111,7 @@ describe('state', () => {
     expect(one.checkpoint().content.stateDigest).not.toBe(two.checkpoint().content.stateDigest);
   });
 
-  it('is what a restart finds after each checkpoint, while clients come and go', () => {
+  it('restores to the same checkpoint while clients are added and evicted', () => {
     const ledger = newLedger();
     const later = (time: number): EnvelopeOptions => ({ expiresAt: time + 1000 });
     for (const [time, name] of [
@@ -123,7 +127,7 @@ describe('state', () => {
     }
   });
 
-  it('forgets a client at a checkpoint once nothing that it signed can be executed any more, and stays closed to replays', () => {
+  it('evicts a client at a checkpoint after its requests expire, and still rejects replays', () => {
     const ledger = newLedger();
     outcomes(
       ledger,
@@ -142,7 +146,7 @@ describe('state', () => {
     ).toEqual([[2, 1]]);
   });
 
-  it('knows an envelope of which nothing can be decided any more', () => {
+  it('reports an envelope as executed only if all its requests are executed', () => {
     const ledger = newLedger();
     outcomes(ledger, batchAt(1000, ['A']));
     expect(isExecuted(ledger, envelopeOf('A'))).toBe(true);
@@ -151,8 +155,8 @@ describe('state', () => {
   });
 });
 
-describe('a batch of the tests', () => {
-  it('is the same each time', () => {
+describe('batchOf test fixture', () => {
+  it('returns the same digest for the same name', () => {
     expect(batchOf('A').digest).toBe(batchOf('A').digest);
   });
 });

@@ -15,7 +15,7 @@ function poolOf(...entries: readonly [string, Priority][]): Pool {
 }
 
 describe('the request pool', () => {
-  it('takes urgent envelopes first, and a share of the oldest whatever their priority', () => {
+  it('selects envelopes by priority, but reserves part of each batch for the oldest', () => {
     const pool = poolOf(
       ['low1', 'low'],
       ['low2', 'low'],
@@ -29,7 +29,7 @@ describe('the request pool', () => {
     expect(pool.hasUnproposed).toBe(false);
   });
 
-  it('keeps what it takes over from a pool with larger shares, and lets that member bring nothing new until it has room', () => {
+  it("keeps migrated envelopes above a member's quota, and rejects new ones until there is room", () => {
     const pool = new Pool({ envelopesMax: 4, bytesMax: 1 << 20, members: 2 });
     const held = ['a', 'b', 'c'].map((id) => envelopeOf(id));
     for (const envelope of held) pool.takeOver(envelope, self);
@@ -41,13 +41,13 @@ describe('the request pool', () => {
     expect(pool.admit(envelopeOf('d'), self)).toBeUndefined();
   });
 
-  it('never lets a low priority starve', () => {
+  it('does not starve a low-priority envelope', () => {
     const pool = poolOf(['low', 'low']);
     for (let i = 0; i < 50; i++) pool.admit(envelopeOf(`urgent${String(i)}`, { priority: 'critical' }), self);
     expect(pool.take(first, 4, 1 << 20).map(name)[0]).toBe('low');
   });
 
-  it('lets nothing starve behind what a member says to miss, and that not behind old large ones', () => {
+  it('starves neither normal nor expedited envelopes when the other kind floods the pool', () => {
     const pool = new Pool({ envelopesMax: 10_000, bytesMax: 1 << 24, members: 1 });
     const missed = (index: number): void => {
       const envelope = envelopeOf(`flood${String(index)}`, { count: 10 });
@@ -71,7 +71,7 @@ describe('the request pool', () => {
     expect([1, 2, 3].flatMap((at) => large.take(at as Sequence, 10, 1 << 20).map(name))).toContain('overdue');
   });
 
-  it('keeps to the bounds of a batch, but takes an envelope larger than the request bound alone', () => {
+  it('respects the batch limits, but puts an envelope with too many requests in its own batch', () => {
     const pool = new Pool({ envelopesMax: 100, bytesMax: 1 << 20, members: 1 });
     const large = envelopeOf('large', { count: 20 });
     pool.admit(large, self);
@@ -85,18 +85,18 @@ describe('the request pool', () => {
   });
 
   it.each<[string, (pool: Pool) => ReturnType<Pool['admit']>, string]>([
-    ['an envelope that waits already', (pool) => pool.admit(envelopeOf('A'), other), 'redundant'],
+    ['an envelope that is already pending', (pool) => pool.admit(envelopeOf('A'), other), 'redundant'],
     [
-      'more envelopes of one member than its share',
+      "envelopes above a member's count quota",
       (pool) => ['B', 'C', 'D', 'E'].map((id) => pool.admit(envelopeOf(id), self)).at(-1),
       'pool_full',
     ],
     [
-      'more bytes of one member than its share',
+      "envelopes above a member's byte quota",
       (pool) => pool.admit(envelopeOf('A', { nonce: 9n, text: 'x'.repeat(3000) }), self),
       'pool_full',
     ],
-  ])('refuses %s', (_, admit, code) => {
+  ])('rejects %s', (_, admit, code) => {
     const pool = new Pool({ envelopesMax: 8, bytesMax: 4096, members: 2 });
     expect(pool.admit(envelopeOf('A'), self)).toBeUndefined();
     expect(admit(pool)?.code).toBe(code);
@@ -104,7 +104,7 @@ describe('the request pool', () => {
     expect(pool.admit(envelopeOf('Z'), other)).toBeUndefined();
   });
 
-  it('has room again in a share when what was brought is executed', () => {
+  it("frees a member's quota when an envelope is removed", () => {
     const pool = new Pool({ envelopesMax: 2, bytesMax: 4096, members: 2 });
     expect(pool.admit(envelopeOf('A'), self)).toBeUndefined();
     expect(pool.admit(envelopeOf('B'), self)?.code).toBe('pool_full');
@@ -112,7 +112,7 @@ describe('the request pool', () => {
     expect(pool.admit(envelopeOf('B'), self)).toBeUndefined();
   });
 
-  it('times the longest waiting envelope, proposed or not, and starts over in a new view', () => {
+  it('tracks the oldest envelope, and makes proposed envelopes available again for a new view', () => {
     const pool = poolOf(['A', 'normal'], ['B', 'normal']);
     const [taken] = pool.take(first, 1, 1 << 20);
     expect(pool.oldest()).toBe(taken?.id);
@@ -126,7 +126,7 @@ describe('the request pool', () => {
     expect([pool.size, pool.bytes, pool.oldest()]).toEqual([0, 0, undefined]);
   });
 
-  it('takes in what stands in a proposal even when it is full: it waits for its execution all the same', () => {
+  it('accepts an envelope from a proposal even when full', () => {
     const pool = new Pool({ envelopesMax: 1, bytesMax: 4096, members: 2 });
     pool.admit(envelopeOf('A'), self);
     const proposed: Authentic = envelopeOf('B');
@@ -135,7 +135,7 @@ describe('the request pool', () => {
     expect(pool.size).toBe(2);
   });
 
-  it('offers anew what was proposed where everything is over now, and only that', () => {
+  it('makes only the envelopes proposed up to a given sequence available again', () => {
     const pool = poolOf(['A', 'normal'], ['B', 'normal'], ['C', 'normal']);
     for (const sequence of [1, 2, 3]) pool.take(sequence as Sequence, 1, 1 << 20);
     expect(pool.hasUnproposed).toBe(false);

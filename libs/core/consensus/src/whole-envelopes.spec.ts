@@ -41,7 +41,7 @@ it('executes ordinary requests without decoding them', () => {
   expect(decodeRequests).not.toHaveBeenCalled();
 });
 
-it('gives one unusual request in an envelope its own outcome', () => {
+it('gives an expired, invalid or duplicate request its own outcome within an envelope', () => {
   const { decided, expired, refused, invalid, duplicate } = OUTCOMES;
   const around = (unusual: EnvelopeOptions): number[] => outcomesOf([envelopeWith({}, unusual, {})]);
   expect(around({ expiresAt: 999 })).toEqual([decided, expired, decided]);
@@ -51,7 +51,7 @@ it('gives one unusual request in an envelope its own outcome', () => {
   expect(outcomesOf(overlapping)).toEqual([decided, decided, duplicate, decided]);
 });
 
-it('marks a range of nonces exactly as it marks them one by one', () => {
+it('marking a range of nonces as used equals marking them one by one', () => {
   const encoded = (table: Deduplication): Uint8Array => {
     const writer = new Writer();
     table.write(writer);

@@ -36,10 +36,10 @@ const pair = (first: SignedStatement, second: SignedStatement, accused = 2): Evi
   second,
 });
 
-describe('two statements of one member', () => {
+describe('equivocation evidence', () => {
   const LINEAR = ['proposal', 'vote', 'timeout'];
 
-  it.each(EVIDENCE_KINDS)('with two contents convict for a %s', (kind) => {
+  it.each(EVIDENCE_KINDS)('is valid for two conflicting %s messages', (kind) => {
     const engine: EngineName = LINEAR.includes(kind) ? 'hotstuff' : 'pbft';
     const swarm = new TestSwarm({ engine });
     const at = { view: 1, sequence: 8 };
@@ -61,78 +61,90 @@ describe('two statements of one member', () => {
 
   /** False evidence that an attacker can assemble from an honest member's real signatures. */
   const framed: readonly [string, Evidence, string][] = [
-    ['twice the same', pair(says('A'), says('A')), 'both statements have the same digest'],
-    ['of two views', pair(says('A'), says('B', { view: 2 })), 'the two statements differ in their view'],
-    ['of two sequences', pair(says('A'), says('B', { sequence: 6 })), 'the two statements differ in their sequence'],
-    ['of two epochs', pair(says('A'), says('B', { epoch: 1 })), 'the two statements differ in their epoch'],
+    ['two identical statements', pair(says('A'), says('A')), 'both statements have the same digest'],
     [
-      'of two kinds',
+      'statements for different views',
+      pair(says('A'), says('B', { view: 2 })),
+      'the two statements differ in their view',
+    ],
+    [
+      'statements for different sequences',
+      pair(says('A'), says('B', { sequence: 6 })),
+      'the two statements differ in their sequence',
+    ],
+    [
+      'statements for different epochs',
+      pair(says('A'), says('B', { epoch: 1 })),
+      'the two statements differ in their epoch',
+    ],
+    [
+      'statements of different kinds',
       pair(says('A'), swarm.statement('prepare', 2, { ...at, says: 'B' })),
       'the two statements differ in their kind',
     ],
     [
-      'of two members',
+      'statements from different members',
       pair(says('A'), swarm.statement('commit', 3, { ...at, says: 'B' })),
       'the two statements differ in their sender',
     ],
     [
-      'that bind it to nothing',
+      'STATUS messages, which are not votes',
       pair(swarm.statement('status', 2, { says: 'A' }), swarm.statement('status', 2, { says: 'B' })),
       "two messages of kind 'status' cannot prove equivocation",
     ],
     [
-      'one of them from another swarm in which it has the same key',
+      'a statement signed with the same key in another swarm',
       pair(says('A'), other.statement('commit', 2, { ...at, says: 'B' })),
       'member 2 did not sign this commit',
     ],
     [
-      'one of them from another epoch, and told to be from this one',
+      'a signature copied from another epoch',
       pair(says('A'), under(says('B', { epoch: 1 }), says('B'))),
       'member 2 did not sign this commit',
     ],
     [
-      'one of them from another view, and told to be from this one',
+      'a signature copied from another view',
       pair(says('A'), under(says('B', { view: 2 }), says('B'))),
       'member 2 did not sign this commit',
     ],
     [
-      'one of them a PREPARE, and told to be a COMMIT',
+      'a PREPARE signature presented as a COMMIT',
       pair(says('A'), under(swarm.statement('prepare', 2, { ...at, says: 'B' }), says('B'))),
       'member 2 did not sign this commit',
     ],
     [
-      'one of them with the signature of the other',
+      'one signature used for both statements',
       pair(says('A'), under(says('A'), says('B'))),
       'member 2 did not sign this commit',
     ],
     [
-      'one of them signed by somebody else',
+      'a statement signed by another member',
       pair(under(swarm.statement('commit', 3, { ...at, says: 'B' }), says('B')), says('A')),
       'member 2 did not sign this commit',
     ],
     [
-      'of an epoch that nobody knows',
+      'statements for an unknown epoch',
       pair(says('A', { epoch: 7 }), says('B', { epoch: 7 })),
       'the member table of epoch 7 is unknown or not accepted',
     ],
     [
-      'of a member that the epoch does not have',
+      'statements from a non-member',
       pair(swarm.statement('commit', 9, { ...at, says: 'A' }), swarm.statement('commit', 9, { ...at, says: 'B' }), 9),
       'epoch 0 has no member 9',
     ],
   ];
 
-  describe('convict nobody', () => {
-    it.each(framed)('%s', (_, evidence, reason) => expect(judged(swarm, evidence)).toBe(reason));
+  describe('false evidence', () => {
+    it.each(framed)('is rejected with %s', (_, evidence, reason) => expect(judged(swarm, evidence)).toBe(reason));
   });
 
-  it('convict nobody but the one who signed them', () => {
+  it('is rejected if the accused member is not the signer', () => {
     const verdict = evaluateEvidence(swarm.basis, () => swarm.committee, pair(says('A'), says('B'), 1));
     expect(verdict).toEqual({ holds: false, reason: 'the statements are not from member 1' });
   });
 });
 
-describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
+describe('evidence of a NEW-VIEW that contradicts its VIEW-CHANGEs', () => {
   const swarm = new TestSwarm();
   const AT = { view: view(1), sequence: sequence(0) };
   const asks = (sender: number, ...letters: readonly string[]): Signed<ViewChange> => {
@@ -168,27 +180,27 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
   const twin = asks(2, 'C');
 
   it.each([
-    ['leaves out what was prepared', ['A']],
-    ['has the null batch where something was prepared', ['A', '']],
-    ['has more than was prepared', ['A', 'B', 'C']],
-    ['has something else', ['A', 'C']],
-  ])('convicts its leader when it %s', (_, letters) =>
+    ['omits a prepared batch', ['A']],
+    ['replaces a prepared batch with the null batch', ['A', '']],
+    ['adds a batch that was not prepared', ['A', 'B', 'C']],
+    ['replaces a prepared batch with another batch', ['A', 'C']],
+  ])('is valid if the NEW-VIEW %s', (_, letters) =>
     expect(judged(swarm, proof(starts(parts, ...letters), parts))).toBe('convicts n1'),
   );
 
   const NOT_NAMED = 'the VIEW-CHANGEs are not the ones that the NEW-VIEW references';
   const framed: readonly [string, Evidence, string][] = [
-    ['as it must be', proof(honest, parts), 'the NEW-VIEW is consistent with the VIEW-CHANGEs that it references'],
-    ['one of them left out', proof(honest, parts.slice(0, 2)), NOT_NAMED],
+    ['a correct NEW-VIEW', proof(honest, parts), 'the NEW-VIEW is consistent with the VIEW-CHANGEs that it references'],
+    ['a missing VIEW-CHANGE', proof(honest, parts.slice(0, 2)), NOT_NAMED],
     [
-      'one of them twice',
+      'a duplicate VIEW-CHANGE',
       proof(honest, [first, second, second]),
       'the proof is malformed: the VIEW-CHANGEs are not sorted by sender',
     ],
-    ['one of them exchanged for another of the same member', proof(honest, [first, second, twin]), NOT_NAMED],
-    ['one of them altered', proof(honest, [first, second, altered(third, { prepared: [] })]), NOT_NAMED],
+    ['a substituted VIEW-CHANGE from the same member', proof(honest, [first, second, twin]), NOT_NAMED],
+    ['an altered VIEW-CHANGE', proof(honest, [first, second, altered(third, { prepared: [] })]), NOT_NAMED],
     [
-      'itself altered to name another one',
+      'a NEW-VIEW altered to reference another VIEW-CHANGE',
       proof(
         altered(honest, {
           viewChanges: [...honest.viewChanges.slice(0, 2), { sender: twin.sender, digest: twin.digest }],
@@ -198,12 +210,12 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
       'member 1 did not sign this newView',
     ],
     [
-      'itself altered to start with less',
+      'a NEW-VIEW whose entries were removed',
       proof(altered(honest, { entries: [] }), parts),
       'member 1 did not sign this newView',
     ],
     [
-      'and in them one that nobody sent',
+      'a forged VIEW-CHANGE',
       (() => {
         const invented = altered(third, { prepared: [] });
         return proof(starts([first, second, invented], 'A', 'B'), [first, second, invented]);
@@ -212,11 +224,11 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
     ],
   ];
 
-  describe('convicts nobody', () => {
-    it.each(framed)('%s', (_, evidence, reason) => expect(judged(swarm, evidence)).toBe(reason));
+  describe('false evidence', () => {
+    it.each(framed)('is rejected with %s', (_, evidence, reason) => expect(judged(swarm, evidence)).toBe(reason));
   });
 
-  it('convicts nobody when a content is not the one under the digest that was signed', () => {
+  it('is rejected if a message does not match its signed digest', () => {
     const committeeOf = () => swarm.committee;
     const hollow = { ...third, prepared: [] };
     const verdict = evaluateEvidence(swarm.basis, committeeOf, proof(honest, [first, second, hollow]));
@@ -226,7 +238,7 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
     });
   });
 
-  it('convicts nobody for a VIEW-CHANGE of another view, or another member’s NEW-VIEW', () => {
+  it('is rejected with a VIEW-CHANGE for another view, or a NEW-VIEW from another member', () => {
     const later = swarm.signMessage(2, { kind: 'viewChange', ...AT, view: view(2), stable: undefined, prepared: [] });
     const mixed = [first, second, later];
     expect(judged(swarm, proof(starts(mixed, 'A'), mixed))).toBe(
@@ -242,7 +254,7 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
   it.each([
     [1, 'a VIEW-CHANGE reports votes in an epoch without the fast path'],
     [2, 'convicts n1'],
-  ])('is a proof with votes in it only where there is a fast path: protocol %i', (protocol, verdict) => {
+  ])('may contain last votes only in a protocol with the fast path: protocol %i', (protocol, verdict) => {
     const own = new TestSwarm({ protocol });
     const votes = [{ view: view(0), sequence: sequence(1), digest: digestOf('A') }];
     const part = own.signMessage(1, { kind: 'viewChange', ...AT, stable: undefined, prepared: [], votes });
@@ -254,7 +266,7 @@ describe('a NEW-VIEW with the VIEW-CHANGEs that it names', () => {
   });
 });
 
-it('bytes that are no proof convict nobody', () => {
+it('rejects malformed evidence bytes', () => {
   const swarm = new TestSwarm();
   expect(evaluateProof(swarm.basis, () => swarm.committee, Uint8Array.of(9))).toEqual({
     holds: false,
@@ -262,7 +274,7 @@ it('bytes that are no proof convict nobody', () => {
   });
 });
 
-it('a proof isolates until the end of the next epoch, and then only tells of the past', () => {
+it('evidence can isolate a member only until the end of the next epoch, but stays verifiable', () => {
   const swarm = new TestSwarm();
   const says = (letter: string): SignedStatement =>
     swarm.statement('commit', 2, { view: 1, sequence: 5, says: letter });

@@ -110,15 +110,15 @@ function contradictionIn(inEpoch: number, at: number): Evidence {
 
 const read = (bytes: Uint8Array): Evidence => decodeEvidence(portableHash, new Reader(bytes), limitsOf);
 
-describe('proofs in the vote log', () => {
+describe('evidence encoding', () => {
   it.each([
     ['equivocation', equivocation],
     ['a contradictory NEW-VIEW', contradiction],
-  ])('%s is read as it was written', (_, evidence) => {
+  ])('round-trips evidence of %s', (_, evidence) => {
     expect(read(encodeEvidence(evidence))).toEqual(evidence);
   });
 
-  it('a lie about what was prepared before the first stable checkpoint of a later epoch is read by that epoch’s bounds', () => {
+  it('decodes evidence with the sequence window of the epoch that it belongs to', () => {
     const later = contradictionIn(1, BASE + 1);
     expect(read(encodeEvidence(later))).toEqual(later);
     expect(() => read(encodeEvidence(contradictionIn(0, BASE + 1)))).toThrow(
@@ -130,20 +130,20 @@ describe('proofs in the vote log', () => {
   it.each([
     ['equivocation', equivocation],
     ['a contradictory NEW-VIEW', contradiction],
-  ])('%s that is cut anywhere is refused', (_, evidence) => {
+  ])('rejects truncated evidence of %s', (_, evidence) => {
     const bytes = encodeEvidence(evidence);
     for (let length = 0; length < bytes.length; length++)
       expect(() => read(bytes.subarray(0, length))).toThrow(LayoutError);
   });
 
-  it('have one form, whichever part came first', () => {
+  it('produces the same bytes for any order of the messages', () => {
     const { first, second } = equivocation;
     expect(encodeEvidence({ ...equivocation, first: second, second: first })).toEqual(encodeEvidence(equivocation));
     const backwards = { ...contradiction, viewChanges: contradiction.viewChanges.toReversed() };
     expect(encodeEvidence(backwards)).toEqual(encodeEvidence(contradiction));
   });
 
-  it('in any other form are refused', () => {
+  it('rejects unsorted or duplicate messages', () => {
     const bytes = encodeEvidence(equivocation);
     const half = (bytes.length - 1) / 2;
     const swapped = concatBytes(bytes.subarray(0, 1), bytes.subarray(1 + half), bytes.subarray(1, 1 + half));
@@ -152,7 +152,7 @@ describe('proofs in the vote log', () => {
     expect(() => read(encodeEvidence(twice))).toThrow('the VIEW-CHANGEs are not sorted by sender');
   });
 
-  it('an unknown sort of proof is refused', () => {
+  it('rejects an unknown evidence kind', () => {
     expect(() => read(Uint8Array.of(9))).toThrow('unknown proof kind 9');
   });
 });

@@ -46,7 +46,7 @@ describe.each([
   { name: 'small entries', seed: 1, prefix: 0, sizes: [0, 1, 100, 300] },
   { name: 'the longest keys', seed: 2, prefix: KEY_BYTES_MAX - 4, sizes: [0, 10] },
   { name: 'values larger than a page among small ones', seed: 3, prefix: 300, sizes: [0, 10, 100, 100, 3000, 9000] },
-])('a tree with $name that grows and shrinks', ({ seed, prefix, sizes }) => {
+])('a page tree with $name under random puts and deletes', ({ seed, prefix, sizes }) => {
   const draw = numbers(seed);
   const named = (n: number) => `${'k'.repeat(prefix)}${n}`;
   const rounds = [9, 9, 9, 9, 5, 5, 1, 1, 0, 0].map((putsOfTen) =>
@@ -62,7 +62,7 @@ describe.each([
       else tree.put(asciiBytes(key), value);
   };
 
-  it('has what a map has, in pages of the right size, and leaves earlier versions as they were', () => {
+  it('matches a Map, keeps valid page sizes, and leaves earlier versions unchanged', () => {
     const [tree, model] = [new PageTree(hash), new Map<string, string>()];
     const kept = rounds.map((changes) => {
       apply(tree, changes);
@@ -78,7 +78,7 @@ describe.each([
     expect(kept.at(-1)!.version.digest).toBe(new PageTree(hash).commit().digest);
   });
 
-  it('comes to the same digest however often it is committed and loaded', () => {
+  it('has the same digest regardless of how often it is committed and reloaded', () => {
     const [once, stored] = [new PageTree(hash), new Map<Digest, Uint8Array>()];
     let often = new PageTree(hash);
     let last: Version | undefined;
@@ -92,7 +92,7 @@ describe.each([
     expect(often.commit().digest).toBe(once.commit().digest);
   });
 
-  it('comes to the same digest when it is committed after each change', () => {
+  it('has the same digest whether committed once or after each change', () => {
     const [once, often] = [new PageTree(hash), new PageTree(hash)];
     for (const change of rounds.slice(0, 8).flat()) {
       for (const tree of [once, often]) apply(tree, [change]);
@@ -101,7 +101,7 @@ describe.each([
     expect(often.commit().digest).toBe(once.commit().digest);
   });
 
-  it('tells exactly the pages that another version lacks, whichever is higher', () => {
+  it('lists exactly the pages that an older or newer version lacks', () => {
     const tree = new PageTree(hash);
     const versions = [tree.commit(), ...rounds.map((changes) => (apply(tree, changes), tree.commit()))];
     for (const one of versions)
@@ -113,8 +113,8 @@ describe.each([
   });
 });
 
-describe('a tree', () => {
-  it('writes the pages on the way to a changed key, and none without a change', () => {
+describe('PageTree', () => {
+  it('writes only the pages on the path to a changed key', () => {
     const tree = filled(5000);
     const first = tree.commit();
     expect(first.pagesBeyond().length).toBeGreaterThan(150);
@@ -126,7 +126,7 @@ describe('a tree', () => {
     expect(pages).toHaveLength(3);
   });
 
-  it('lists from a key on, present or not', () => {
+  it('lists entries from a start key, whether or not that key exists', () => {
     const tree = filled(500, 2);
     for (const from of [399, 400])
       expect(Array.from(tree.entries(keyOf(from)), ([key]) => asciiText(key))).toEqual(
@@ -134,7 +134,7 @@ describe('a tree', () => {
       );
   });
 
-  it('takes the empty key and the largest value, and refuses more without a change', () => {
+  it('accepts an empty key and a maximum-size value, and rejects oversized keys and values', () => {
     const tree = filled(100);
     tree.put(new Uint8Array(0), new Uint8Array(ENTRY_BYTES_MAX));
     const before = tree.commit();
@@ -145,7 +145,7 @@ describe('a tree', () => {
     expect([tree.get(new Uint8Array(0))?.length, tree.commit().pagesBeyond(before)]).toEqual([ENTRY_BYTES_MAX, []]);
   });
 
-  it('is not loaded from a missing or a changed page', () => {
+  it('fails to load if a page is missing or corrupted', () => {
     const version = filled(100).commit();
     const pages = version.pagesBeyond();
     const { digest: first, bytes } = pages[1]!;
@@ -158,14 +158,14 @@ describe('a tree', () => {
   });
 });
 
-describe('a proof', () => {
+describe('a Merkle proof for a key', () => {
   const tree = filled(5000, 2);
   const before = tree.commit();
   tree.put(keyOf(400), valueOf(7));
   const version = tree.commit();
   const pages = version.prove(keyOf(400));
 
-  it('shows each value and each absence', () => {
+  it('proves the value of an existing key and the absence of a missing key', () => {
     for (let n = 0; n <= 10_001; n += 7) {
       const verdict = verifyProof(hash, before.digest, keyOf(n), before.prove(keyOf(n)));
       expect(verdict.holds && verdict.value && text(verdict.value)).toBe(
@@ -175,20 +175,20 @@ describe('a proof', () => {
   });
 
   it.each([
-    ['an earlier version', before.prove(keyOf(400))],
-    ['an earlier leaf', pages.with(-1, before.prove(keyOf(400)).at(-1)!)],
-    ['the way to another key, whose leaf lacks this one', version.prove(keyOf(600))],
+    ['the pages of an earlier version', before.prove(keyOf(400))],
+    ['an outdated leaf', pages.with(-1, before.prove(keyOf(400)).at(-1)!)],
+    ['the path to a different leaf', version.prove(keyOf(600))],
     ['an empty leaf', pages.with(-1, Uint8Array.of(0))],
     ['no leaf', pages.slice(0, -1)],
     ['no root', pages.slice(1)],
-    ['a page behind the leaf', [...pages, pages.at(-1)!]],
+    ['an extra page after the leaf', [...pages, pages.at(-1)!]],
     ['no page', []],
-  ])('is refused with %s', (_, shown) => {
+  ])('is rejected with %s', (_, shown) => {
     expect(verifyProof(hash, version.digest, keyOf(400), shown).holds).toBe(false);
   });
 });
 
-describe('an assembly', () => {
+describe('rebuilding a tree from fetched pages', () => {
   const tree = filled(5000);
   const before = tree.commit();
   tree.put(keyOf(400), valueOf(7));
@@ -207,32 +207,32 @@ describe('an assembly', () => {
     return taken;
   }
 
-  it('asks for each page once, and gives the version', () => {
+  it('requests each page once, and restores all entries', () => {
     const assembly = new Assembly(hash, version.digest);
     expect(serve(assembly, version)).toBe(version.nodes.length);
     expect(listed(assembly.version().entries())).toEqual(listed(version.entries()));
   });
 
-  it('asks for no page that the reader has, and shares those', () => {
+  it('reuses local pages instead of requesting them', () => {
     const assembly = new Assembly(hash, version.digest, { own: before });
     expect(serve(assembly, version)).toBe(3);
     expect(assembly.version().pagesBeyond(before)).toEqual(version.pagesBeyond(before));
   });
 
-  it('keeps what came for a version that was given up', () => {
+  it('reuses the pages of an abandoned transfer', () => {
     const earlier = new Assembly(hash, before.digest);
     serve(earlier, before, 100);
     expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
   });
 
-  it('keeps that also when the next one is given up before it has come to the leaves', () => {
+  it('keeps fetched pages across two abandoned transfers in a row', () => {
     const first = new Assembly(hash, before.digest);
     serve(first, before, 100);
     const earlier = new Assembly(hash, version.digest, { earlier: first });
     expect(serve(new Assembly(hash, version.digest, { earlier }), version)).toBe(version.nodes.length - 97);
   });
 
-  it('takes no page of another version', () => {
+  it('rejects a page of another version, and recognizes a duplicate page', () => {
     const assembly = new Assembly(hash, version.digest);
     expect(assembly.take(before.root.bytes)).toBeUndefined();
     expect([assembly.take(version.root.bytes), assembly.take(version.root.bytes)]).toEqual([0, 'known']);

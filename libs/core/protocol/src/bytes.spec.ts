@@ -18,7 +18,7 @@ const anyBytes = fc.uint8Array({ maxLength: 70 });
 const plain = (bytes: Uint8Array): number[] => Array.from(bytes);
 
 describe('hexadecimal text', () => {
-  it('is what Node makes, and comes back', () => {
+  it('matches the Node.js encoding, and round-trips', () => {
     fc.assert(
       fc.property(anyBytes, (bytes) => {
         expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
@@ -28,12 +28,12 @@ describe('hexadecimal text', () => {
     );
   });
 
-  it.each(['0', '0g', 'g0', '0x', ' 00', '00\n', '000', 'é0', '００'])('refuses %j', (text) =>
+  it.each(['0', '0g', 'g0', '0x', ' 00', '00\n', '000', 'é0', '００'])('rejects %j', (text) =>
     expect(() => fromHex(text)).toThrow(RangeError),
   );
 });
 
-it('writes long texts as it writes short ones', () => {
+it('encodes 10,000 bytes as hex and base64url exactly as Node.js does', () => {
   const bytes = Uint8Array.from({ length: 10_000 }, (_, n) => (n * 31) >> 3);
   expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
   expect(toBase64Url(bytes)).toBe(Buffer.from(bytes).toString('base64url'));
@@ -53,14 +53,14 @@ describe('base64url text', () => {
     ['fooba', 'Zm9vYmE'],
     ['foobar', 'Zm9vYmFy'],
   ];
-  it.each(rows)('of %j is %j', (text, encoded) => {
+  it.each(rows)('encodes %j as %j, and decodes it again', (text, encoded) => {
     expect(toBase64Url(asciiBytes(text))).toBe(encoded);
     expect(asciiText(fromBase64Url(encoded))).toBe(text);
   });
 
-  it('has - and _ for 62 and 63', () => expect(toBase64Url(Uint8Array.of(0xfb, 0xff))).toBe('-_8'));
+  it('uses - and _ for the values 62 and 63', () => expect(toBase64Url(Uint8Array.of(0xfb, 0xff))).toBe('-_8'));
 
-  it('is what Node makes, and comes back', () => {
+  it('matches the Node.js encoding, and round-trips', () => {
     fc.assert(
       fc.property(anyBytes, (bytes) => {
         const text = toBase64Url(bytes);
@@ -70,7 +70,7 @@ describe('base64url text', () => {
     );
   });
 
-  it('has one text for any bytes: whatever else is read, is refused', () => {
+  it('accepts only the canonical encoding', () => {
     const alphabet = fc.constantFrom(
       ...'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_+/= \n'.split(''),
     );
@@ -90,13 +90,13 @@ describe('base64url text', () => {
   });
 
   it.each(['A', 'AAAAA', 'Zh', 'Zm9=', 'Zg==', 'Zm 9', 'Zm+v', 'Zm/v', 'AB', 'AAB', 'é', '😀', 'Zg\n'])(
-    'refuses %j',
+    'rejects %j',
     (text) => expect(() => fromBase64Url(text)).toThrow(RangeError),
   );
 });
 
 describe('ASCII text', () => {
-  it('comes back', () => {
+  it('round-trips through bytes', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(0x7f), { maxLength: 40 }), (codes) => {
         const text = String.fromCharCode(...codes);
@@ -106,14 +106,14 @@ describe('ASCII text', () => {
     );
   });
 
-  it.each(['\u0080', 'ü', 'a😀'])('refuses %j', (text) => expect(() => asciiBytes(text)).toThrow(RangeError));
+  it.each(['\u0080', 'ü', 'a😀'])('rejects %j', (text) => expect(() => asciiBytes(text)).toThrow(RangeError));
 
-  it('refuses every byte above 0x7f', () => {
+  it('rejects every byte above 0x7f', () => {
     for (let byte = 0x80; byte <= 0xff; byte++) expect(() => asciiText(Uint8Array.of(0x61, byte))).toThrow(RangeError);
   });
 });
 
-it('concatBytes puts parts together in an array of its own', () => {
+it('concatBytes copies its arguments into a new array', () => {
   fc.assert(
     fc.property(fc.array(anyBytes, { maxLength: 5 }), (parts) => {
       const whole = concatBytes(...parts);
@@ -123,7 +123,7 @@ it('concatBytes puts parts together in an array of its own', () => {
   );
 });
 
-it('equalBytes tells any difference', () => {
+it('equalBytes detects any difference in content or length', () => {
   fc.assert(
     fc.property(anyBytes, anyBytes, fc.nat(), (a, b, place) => {
       expect(equalBytes(a, b)).toBe(Buffer.compare(a, b) === 0);
@@ -137,7 +137,7 @@ it('equalBytes tells any difference', () => {
 });
 
 describe('UTF-8', () => {
-  it('is what the platform makes of any text', () => {
+  it('matches the Node.js encoding for any text, and round-trips', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = utf8Bytes(text);
@@ -147,7 +147,7 @@ describe('UTF-8', () => {
     );
   });
 
-  it('refuses bytes exactly where the platform does', () => {
+  it('rejects the same random bytes as TextDecoder', () => {
     const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
     const mixed = fc.array(
       fc.constantFrom(0x41, 0x80, 0xbf, 0xc0, 0xc3, 0xe2, 0x82, 0xac, 0xed, 0xa0, 0xf0, 0x9f, 0xf5),
@@ -168,14 +168,14 @@ describe('UTF-8', () => {
     );
   });
 
-  it.each(['c080', 'e080af', 'eda080', 'f4908080', 'e282', 'ff'])('refuses %s', (hex) =>
+  it.each(['c080', 'e080af', 'eda080', 'f4908080', 'e282', 'ff'])('rejects the bytes %s', (hex) =>
     expect(() => utf8Text(fromHex(hex))).toThrow('not UTF-8'),
   );
 
-  it('refuses half of a surrogate pair', () => expect(() => utf8Bytes('a\ud800')).toThrow(RangeError));
+  it('rejects an unpaired surrogate', () => expect(() => utf8Bytes('a\ud800')).toThrow(RangeError));
 });
 
-describe('UTF-8, against the platform', () => {
+describe('UTF-8 boundary cases', () => {
   const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const outcomeOf = (read: () => string): string | undefined => {
     try {
@@ -185,7 +185,7 @@ describe('UTF-8, against the platform', () => {
     }
   };
 
-  it('writes and reads the first and the last of every 128 code points', () => {
+  it('round-trips the first and last code point of every block of 128', () => {
     const codes = Array.from({ length: 0x11_0000 / 64 }, (_, n) => 64 * n + (n % 2) * 63).filter(
       (code) => code >> 11 !== 0x1b,
     );
@@ -194,7 +194,7 @@ describe('UTF-8, against the platform', () => {
     expect([Buffer.from(text).equals(bytes), utf8Text(bytes) === text]).toEqual([true, true]);
   });
 
-  it('refuses the same bytes, at each edge of each form', () => {
+  it('agrees with TextDecoder at the boundaries of each multi-byte form', () => {
     const firsts = [0x7f, 0x80, 0xbf, 0xc0, 0xc1, 0xc2, 0xdf, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0xf5, 0xf8, 0xfc, 0xff];
     const seconds = [0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0];
     const tails = [[], [0x7f], [0x80], [0xbf], [0xc0], [0x80, 0x7f], [0x80, 0x80], [0xbf, 0xbf], [0x80, 0x80, 0x80]];

@@ -549,13 +549,13 @@ beforeAll(() => {
 const stored = (file: string): unknown => JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
 
 describe('golden files', () => {
-  it('are these and no others', () => {
+  it('the directory contains exactly the expected files', () => {
     expect(existsSync(FOLDER) ? readdirSync(FOLDER).sort() : []).toEqual(goldens.map(([file]) => file).sort());
   });
 
-  it.each(goldens)('%s is what this code makes', (file, golden) => expect(stored(file)).toEqual(golden));
+  it.each(goldens)('%s matches the generated content', (file, golden) => expect(stored(file)).toEqual(golden));
 
-  it.each(goldens.filter(([, golden]) => 'signatures' in golden))('%s: its signatures hold', (file) => {
+  it.each(goldens.filter(([, golden]) => 'signatures' in golden))('%s has valid signatures', (file) => {
     const { signatures } = stored(file) as { signatures: GoldenSignature[] };
     expect(signatures.length).toBeGreaterThan(0);
     for (const { signer, signing_bytes, signature } of signatures)
@@ -563,7 +563,7 @@ describe('golden files', () => {
   });
 
   it.each(samples.map((sample) => [`message-${fileOf(sample.name)}`, sample] as const))(
-    '%s: its bytes open to a valid message',
+    '%s decodes to a valid message',
     (file, { message, by }) => {
       const frame = decodeFrame(fromHex((stored(file) as { hex: string }).hex), by.limits);
       if (isRejection(frame)) throw new Error(frame.reason);
@@ -586,7 +586,7 @@ describe('golden files', () => {
     ['genesis.json', swarm],
     ['genesis-hotstuff.json', linear],
     ['genesis-local.json', { genesis: local, id: swarmId(portableHash, local) }],
-  ])('%s reads as the swarm that everything is signed for', (file, by) => {
+  ])('%s parses to the expected genesis and swarm id', (file, by) => {
     const { fields, swarm_id } = stored(file) as { fields: unknown; swarm_id: string };
     const read = genesisFromJson(fields);
     expect(read).toEqual(by.genesis);
@@ -594,7 +594,7 @@ describe('golden files', () => {
     expect(digestOfBytes(fromHex(swarm_id))).toBe(by.id);
   });
 
-  it('certificate-commit-chained.json holds', () => {
+  it('certificate-commit-chained.json contains a valid certificate', () => {
     const { hex } = stored('certificate-commit-chained.json') as { hex: string };
     const certificate = readCommitCertificate(new Reader(fromHex(hex)), linear.limits);
     const check = checkCommitCertificate(linear.committee, portableHash, certificate, linear.context);

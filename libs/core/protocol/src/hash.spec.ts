@@ -39,7 +39,7 @@ const sha256 = (...parts: (string | Uint8Array)[]): string => {
   return hash.digest('hex');
 };
 
-it('is SHA-256', () => {
+it('portableHash computes SHA-256', () => {
   expect(toHex(portableHash(asciiBytes('abc')))).toBe(
     'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
   );
@@ -48,7 +48,7 @@ it('is SHA-256', () => {
   );
 });
 
-it.each(PURPOSES)('puts its purpose in front: %s', (purpose) => {
+it.each(PURPOSES)('prefixes the hash input with the domain separator for %s', (purpose) => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 4 }), (parts) => {
       const expected = sha256(`concordat/1 ${purpose}\n`, ...parts);
@@ -59,12 +59,12 @@ it.each(PURPOSES)('puts its purpose in front: %s', (purpose) => {
   );
 });
 
-it('hashes nothing for two purposes alike: no prefix begins another', () => {
+it('no hash domain separator is a prefix of another', () => {
   const prefixes = PURPOSES.map((purpose) => `concordat/1 ${purpose}\n`);
   for (const a of prefixes) for (const b of prefixes) expect(a !== b && a.startsWith(b)).toBe(false);
 });
 
-it('names the null batch and the absent digest', () => {
+it('NULL_DIGEST and ZERO_DIGEST have their specified values', () => {
   expect(NULL_DIGEST).toBe(sha256('concordat/1 null-batch\n'));
   expect(NULL_DIGEST).toBe('99b40e40ecb831be43f9bfa15d34cde400262ad4f0c1d9579b465e8a1d405f7c');
   expect(ZERO_DIGEST).toBe(digest('00'.repeat(32)));

@@ -35,7 +35,7 @@ function fullBatch(swarm: TestSwarm): Batch {
   return batch;
 }
 
-describe.each([4, 31, 100])('the largest messages of the linear engine, with %s members', (n) => {
+describe.each([4, 31, 100])('the largest HotStuff messages with %s members', (n) => {
   const swarm = createSwarm({ n, engine: 'hotstuff', table: { batchBytesMax: 1024 } });
   const { limits } = swarm;
   const everybody = Array.from({ length: n }, (_, index) => index);
@@ -83,7 +83,7 @@ describe.each([4, 31, 100])('the largest messages of the linear engine, with %s 
     swarm.signMessage(draft.kind === 'proposal' ? swarm.committee.leaderOf(view(9)) : 1, draft),
   ]);
 
-  it.each(sealed)('%s is within the bound, and is read', (_, message) => {
+  it.each(sealed)('%s fits the size limit and round-trips', (_, message) => {
     const bytes = encodeMessage(message);
     expect(bytes.length).toBeLessThanOrEqual(limits.messageBytesMax);
     const frame = decodeFrame(bytes, limits);
@@ -91,17 +91,17 @@ describe.each([4, 31, 100])('the largest messages of the linear engine, with %s 
     expect(decodePayload(portableHash, frame, limits)).toEqual(message);
   });
 
-  it('the bound is that of a decision on as many undecided blocks as there may be, to the byte', () =>
+  it('the size limit equals the size of the largest possible message', () =>
     expect(Math.max(...sealed.map(([, message]) => encodeMessage(message).length))).toBe(limits.messageBytesMax));
 
-  it('a proposal has room beside the largest batch for both certificates', () => {
+  it('a proposal with the largest batch and both certificates has the expected size', () => {
     const signature = 2 + 64;
     const certificates = 1 + (48 + 2 + n * (2 + signature)) + (8 + 2 + n * (2 + 40 + signature));
     expect(encodeMessage(sealed[0]![1])).toHaveLength(HEADER_BYTES + signature + 40 + 32 + certificates + 1024);
     expect(blockDigest(portableHash, { ...proposal, batch: batch.digest })).toBe(proposal.digest);
   });
 
-  it('a broker carries them with the batches that a genesis has by default', () => {
+  it("fit the broker's payload limit with the default batch size", () => {
     const members = memberNames(n).map((name) => ({ nodeId: nodeId(name), publicKey: toyKeys.publicKey(name) }));
     const { messageBytesMax } = wireLimits(createEpochTable({ engine: 'hotstuff', members }));
     expect(messageBytesMax).toBeLessThanOrEqual(BROKER_PAYLOAD_BYTES);
@@ -115,12 +115,12 @@ it.each([
   [4, 524_736],
   [31, 526_572],
   [100, 531_264],
-])('PBFT with %s members: at most %s bytes', (n, bytes) => {
+])('the PBFT message size limit for %s members is %s bytes', (n, bytes) => {
   const members = memberNames(n).map((name) => ({ nodeId: nodeId(name), publicKey: toyKeys.publicKey(name) }));
   expect(wireLimits(createEpochTable({ members }))).toMatchObject({ messageBytesMax: bytes, chained: false });
 });
 
-it('a proposal is not encoded without the batch that its header names, for nobody could read it', () => {
+it('encoding a proposal throws if the batch named in its header is missing', () => {
   const swarm = createSwarm({ engine: 'hotstuff' });
   const draft = proposalOf({
     view: view(1),

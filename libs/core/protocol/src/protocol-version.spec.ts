@@ -9,16 +9,16 @@ const known = (...protocols: readonly number[]) => ({
   members: protocols.map((protocol) => ({ ...first!, protocol })),
 });
 
-it('new swarms follow the newest rules', () => {
+it('a new swarm uses the latest protocol version', () => {
   const members = [first!, ...others].map(({ nodeId, publicKey }) => ({ nodeId, publicKey }));
   expect(protocolOf(createEpochTable({ members }))).toBe(PROTOCOL_VERSION);
 });
 
-it('an epoch follows the newest rules that all its members know', () => {
+it('an epoch uses the highest protocol version that all its members support', () => {
   expect(protocolOf(known(4, 2, 3, 9))).toBe(2);
 });
 
-it('rules are unknown only once they hold', () => {
+it('reports an unsupported protocol version only once all members have upgraded to it', () => {
   const next = PROTOCOL_VERSION + 1;
   expect(unknownRules(known(next, next, next, PROTOCOL_VERSION))).toBeUndefined();
   expect(unknownRules(known(next, next, next + 1, next))).toBe(

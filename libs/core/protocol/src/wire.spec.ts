@@ -81,7 +81,7 @@ function sizeOf(field: Field): number {
 
 const comparable = (value: unknown): unknown => (value instanceof Uint8Array ? Array.from(value) : value);
 
-it('reads what was written, in any order and from any buffer size', () => {
+it('Reader returns the fields that Writer wrote, for any field order and initial buffer size', () => {
   fc.assert(
     fc.property(fc.array(anyField, { maxLength: 20 }), fc.integer({ min: 1, max: 600 }), (fields, hint) => {
       const writer = new Writer(hint);
@@ -96,7 +96,7 @@ it('reads what was written, in any order and from any buffer size', () => {
   );
 });
 
-it('reads a view, wherever its buffer begins', () => {
+it('Reader stays within a slice of a larger buffer', () => {
   const buffer = Uint8Array.from([9, 9, 0x01, 0x02, 0x03, 0x04, 9]);
   const reader = new Reader(buffer.subarray(2, 6));
   expect(reader.u16()).toBe(0x0102);
@@ -104,7 +104,7 @@ it('reads a view, wherever its buffer begins', () => {
   expect(() => reader.u8()).toThrow(LayoutError);
 });
 
-it('throws a LayoutError, and moves no further, at every length that is too short', () => {
+it('Reader throws LayoutError on truncated input, and does not read past the end', () => {
   fc.assert(
     fc.property(fc.array(anyField, { minLength: 1, maxLength: 5 }), fc.nat(), (fields, place) => {
       const writer = new Writer();
@@ -120,7 +120,7 @@ it('throws a LayoutError, and moves no further, at every length that is too shor
   );
 });
 
-describe('big-endian, known bytes', () => {
+describe('Writer byte layout', () => {
   const rows: [name: string, writer: Writer, hex: string][] = [
     ['u8', new Writer().u8(0xab), 'ab'],
     ['u16', new Writer().u16(0x0102), '0102'],
@@ -128,52 +128,54 @@ describe('big-endian, known bytes', () => {
     ['u64', new Writer().u64(Number.MAX_SAFE_INTEGER), '001fffffffffffff'],
     ['u64 above 2^32', new Writer().u64(0x1_0000_0002), '0000000100000002'],
     ['bigU64', new Writer().bigU64(U64_MAX), 'ffffffffffffffff'],
-    ['short', new Writer().short(Uint8Array.of(7)), '000107'],
-    ['long', new Writer().long(Uint8Array.of(7)), '0000000107'],
+    ['bytes with a 16-bit length prefix', new Writer().short(Uint8Array.of(7)), '000107'],
+    ['bytes with a 32-bit length prefix', new Writer().long(Uint8Array.of(7)), '0000000107'],
     ['text', new Writer().text('n0'), '026e30'],
     ['digest', new Writer().digest(digest('ab'.repeat(32))), 'ab'.repeat(32)],
   ];
-  it.each(rows)('%s', (_, writer, hex) => expect(Buffer.from(writer.bytes()).toString('hex')).toBe(hex));
+  it.each(rows)('writes the expected big-endian bytes for %s', (_, writer, hex) =>
+    expect(Buffer.from(writer.bytes()).toString('hex')).toBe(hex),
+  );
 });
 
-describe('what a field cannot hold', () => {
+describe('Writer range checks', () => {
   const rows: [name: string, act: () => Writer][] = [
-    ['u8 above', () => new Writer().u8(0x100)],
-    ['u8 below', () => new Writer().u8(-1)],
-    ['u8 between', () => new Writer().u8(0.5)],
-    ['u8 not a number', () => new Writer().u8(Number.NaN)],
-    ['u16 above', () => new Writer().u16(0x10000)],
-    ['u32 above', () => new Writer().u32(0x1_0000_0000)],
+    ['a u8 of 256', () => new Writer().u8(0x100)],
+    ['a negative u8', () => new Writer().u8(-1)],
+    ['a fractional u8', () => new Writer().u8(0.5)],
+    ['NaN as a u8', () => new Writer().u8(Number.NaN)],
+    ['a u16 of 2^16', () => new Writer().u16(0x10000)],
+    ['a u32 of 2^32', () => new Writer().u32(0x1_0000_0000)],
     ['u64 above 2^53-1', () => new Writer().u64(Number.MAX_SAFE_INTEGER + 1)],
-    ['u64 infinite', () => new Writer().u64(Number.POSITIVE_INFINITY)],
-    ['bigU64 above', () => new Writer().bigU64(U64_MAX + 1n)],
-    ['bigU64 below', () => new Writer().bigU64(-1n)],
-    ['short of 65536 bytes', () => new Writer().short(new Uint8Array(0x10000))],
+    ['an infinite u64', () => new Writer().u64(Number.POSITIVE_INFINITY)],
+    ['a bigU64 of 2^64', () => new Writer().bigU64(U64_MAX + 1n)],
+    ['a negative bigU64', () => new Writer().bigU64(-1n)],
+    ['65536 bytes with a 16-bit length prefix', () => new Writer().short(new Uint8Array(0x10000))],
     ['text of 256 characters', () => new Writer().text('x'.repeat(256))],
-    ['text beyond ASCII', () => new Writer().text('ü')],
+    ['non-ASCII text', () => new Writer().text('ü')],
   ];
-  it.each(rows)('%s', (_, act) => expect(act).toThrow(RangeError));
+  it.each(rows)('rejects %s', (_, act) => expect(act).toThrow(RangeError));
 });
 
-describe('what a reader refuses', () => {
+describe('Reader range checks', () => {
   const bytes = (...values: number[]): Reader => new Reader(Uint8Array.from(values));
   const rows: [name: string, act: () => unknown][] = [
     ['u64 of 2^53', () => bytes(0, 0x20, 0, 0, 0, 0, 0, 0).u64()],
     ['u64 of 2^53 + 1, which a double rounds', () => bytes(0, 0x20, 0, 0, 0, 0, 0, 1).u64()],
     ['u64 of all ones', () => bytes(...new Array<number>(8).fill(0xff)).u64()],
-    ['text beyond ASCII', () => bytes(1, 0x80).text()],
-    ['text above its bound', () => bytes(2, 0x61, 0x61).text(1)],
-    ['short above its bound', () => bytes(0, 2, 1, 1).short(1)],
-    ['long above its bound', () => bytes(0, 0, 0, 2, 1, 1).long(1)],
-    ['long beyond the end', () => bytes(0xff, 0xff, 0xff, 0xff).long(0xffff_ffff)],
-    ['count above its bound', () => bytes(0, 2, 1, 1).count(1, 1)],
+    ['non-ASCII text', () => bytes(1, 0x80).text()],
+    ['text above the length limit', () => bytes(2, 0x61, 0x61).text(1)],
+    ['a 16-bit length above the limit', () => bytes(0, 2, 1, 1).short(1)],
+    ['a 32-bit length above the limit', () => bytes(0, 0, 0, 2, 1, 1).long(1)],
+    ['a length beyond the end of the input', () => bytes(0xff, 0xff, 0xff, 0xff).long(0xffff_ffff)],
+    ['a count above the limit', () => bytes(0, 2, 1, 1).count(1, 1)],
     ['count of 65535 with 3 bytes left', () => bytes(0xff, 0xff, 1, 2, 3).count(0xffff, 1)],
-    ['count whose items take more than is left', () => bytes(0, 2, 1, 2, 3).count(9, 2)],
+    ['a count whose items exceed the remaining bytes', () => bytes(0, 2, 1, 2, 3).count(9, 2)],
     ['trailing bytes', () => bytes(1).end()],
   ];
-  it.each(rows)('%s', (_, act) => expect(act).toThrow(LayoutError));
+  it.each(rows)('rejects %s', (_, act) => expect(act).toThrow(LayoutError));
 
-  it('and lets pass what is at the bound', () => {
+  it('accepts values exactly at the limit', () => {
     expect(bytes(0, 0x1f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff).u64()).toBe(Number.MAX_SAFE_INTEGER);
     expect(bytes(1, 0x7f).text(1)).toBe('\u007f');
     expect(bytes(0, 1, 5).short(1)).toEqual(Uint8Array.of(5));
@@ -183,7 +185,7 @@ describe('what a reader refuses', () => {
   });
 });
 
-it('bytes() is a copy: writing on does not change it', () => {
+it('Writer.bytes() returns a copy that later writes do not change', () => {
   const writer = new Writer(64).u8(1);
   const before = writer.bytes();
   writer.u8(2);

@@ -59,7 +59,7 @@ function decision(batch: Batch | undefined, overrides: Partial<DecisionRecord> =
 const BATCH = createBatch(portableHash, millis(1200), [envelope(1n, 2), envelope(9n, 1)]);
 
 describe('a decision record', () => {
-  it('comes back as it was written', () => {
+  it('round-trips through its encoding', () => {
     const shape = fc.record({
       sizes: fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }),
       outcome: fc.nat(4),
@@ -83,7 +83,7 @@ describe('a decision record', () => {
     );
   });
 
-  describe('with a chain of blocks', () => {
+  describe('with a HotStuff block chain', () => {
     const chained = (above: number): DecisionRecord => {
       const whole = decision(BATCH);
       const chain = {
@@ -96,14 +96,14 @@ describe('a decision record', () => {
       return { ...whole, certificate: { ...whole.certificate, chain } };
     };
 
-    it.each([2, 3, 2048])('comes back as it was written, with %s blocks above', (above) => {
+    it.each([2, 3, 2048])('round-trips with %s descendant blocks', (above) => {
       const written = chained(above);
       const bytes = encodeDecision(written);
       expect(bytes[0]).toBe(2);
       expect(decodeDecision(portableHash, bytes)).toEqual(written);
     });
 
-    it('has a layout of its own, and one without keeps the first', () => {
+    it('uses layout version 2, while a record without a chain uses version 1', () => {
       const [plain, withChain] = [encodeDecision(decision(BATCH)), encodeDecision(chained(2))];
       expect(plain[0]).toBe(1);
       expect(withChain.length - plain.length).toBe(8 + 32 + 2 + 2 * 40);
@@ -111,14 +111,14 @@ describe('a decision record', () => {
         expect(() => decodeDecision(portableHash, bytes)).toThrow(LayoutError);
     });
 
-    it('is refused with a LayoutError at every other length, and with trailing bytes', () => {
+    it('is rejected when truncated or followed by trailing bytes', () => {
       const bytes = encodeDecision(chained(3));
       for (let length = 0; length < bytes.length; length++)
         expect(() => decodeDecision(portableHash, bytes.subarray(0, length))).toThrow(LayoutError);
       expect(() => decodeDecision(portableHash, Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
     });
 
-    it('is read as it was written, or refused, whatever single byte changes', () => {
+    it('is rejected or re-encodes to the same bytes after any single-byte change', () => {
       const bytes = encodeDecision(chained(3));
       for (let at = 0; at < bytes.length; at++) {
         const damaged = bytes.with(at, bytes[at]! ^ 0x81);
@@ -134,15 +134,15 @@ describe('a decision record', () => {
     });
   });
 
-  it('holds the null batch', () => {
+  it('round-trips with the null batch', () => {
     const written = decision(undefined);
     expect(decodeDecision(portableHash, encodeDecision(written))).toEqual(written);
   });
 
   it.each([
-    { name: 'outcomes for other requests', record: decision(BATCH, { outcomes: new Uint8Array(2) }) },
+    { name: 'the wrong number of outcomes', record: decision(BATCH, { outcomes: new Uint8Array(2) }) },
     { name: 'an unknown outcome', record: decision(BATCH, { outcomes: Uint8Array.of(0, 0, 5) }) },
-    { name: 'durations for other envelopes', record: decision(BATCH, { durationsMs: [1] }) },
+    { name: 'the wrong number of durations', record: decision(BATCH, { durationsMs: [1] }) },
     { name: 'a certificate for another sequence', record: decision(BATCH, { sequence: sequence(8) }) },
     {
       name: 'a certificate for another batch',
@@ -152,9 +152,9 @@ describe('a decision record', () => {
       name: 'no batch where one is certified',
       record: decision(BATCH, { batch: undefined, outcomes: new Uint8Array(0), durationsMs: [] }),
     },
-  ])('is not written with $name', ({ record }) => expect(() => encodeDecision(record)).toThrow(RangeError));
+  ])('cannot be encoded with $name', ({ record }) => expect(() => encodeDecision(record)).toThrow(RangeError));
 
-  it('is refused with a LayoutError at every other length, and with trailing bytes', () => {
+  it('is rejected when truncated or followed by trailing bytes', () => {
     const bytes = encodeDecision(decision(BATCH));
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodeDecision(portableHash, bytes.subarray(0, length))).toThrow(LayoutError);
@@ -162,7 +162,7 @@ describe('a decision record', () => {
     expect(() => decodeDecision(portableHash, Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
   });
 
-  it('is refused with a LayoutError, or reads as another sound record, whatever single byte changes', () => {
+  it('is rejected or re-encodes to the same bytes after any single-byte change', () => {
     const bytes = encodeDecision(decision(BATCH));
     for (let at = 0; at < bytes.length; at++) {
       const damaged = bytes.slice();

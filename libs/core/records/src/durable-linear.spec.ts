@@ -172,20 +172,20 @@ function errorOf(records: readonly LogRecord[], options = OPTIONS): RecoveryErro
   throw new Error('the log was read');
 }
 
-describe('a member’s own vote in the linear engine', () => {
+describe("recovery of a member's own HotStuff votes", () => {
   it.each([
     { name: 'proposal', own: proposal(5, 9, { batch: BATCH }), sequence: 9 },
     { name: 'proposal of the null batch', own: proposal(5, 9), sequence: 9 },
     { name: 'vote', own: vote(5, 9), sequence: 9 },
     { name: 'TIMEOUT', own: timeout(6), sequence: 0 },
-  ])('$name comes back to the byte, under its height', ({ own, sequence: expected }) => {
+  ])('restores a $name byte for byte from a record keyed by height', ({ own, sequence: expected }) => {
     const record = encodeOwnVote(own);
     expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
     expect(recovered(record)).toEqual({ ...NOTHING, votes: [own] });
     expect(recovered(record).votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
   });
 
-  it('is the newest of its kind, in whatever order the log has them', () => {
+  it('keeps only the newest vote of each kind, in any log order', () => {
     const all = [vote(5, 9), vote(6, 9), vote(7, 8), timeout(4), timeout(8), timeout(6)];
     fc.assert(
       fc.property(fc.shuffledSubarray(all, { minLength: all.length }), (shuffled) => {
@@ -198,7 +198,7 @@ describe('a member’s own vote in the linear engine', () => {
     );
   });
 
-  it('binds in its view whatever height is stable: heights say nothing about views', () => {
+  it('keeps the newest votes even if their height is below the stable checkpoint', () => {
     const own = [proposal(7, 8, { batch: BATCH }), vote(7, 8), timeout(7)];
     const older = proposal(5, 7);
     const records = [older, ...own].map(encodeOwnVote);
@@ -209,7 +209,7 @@ describe('a member’s own vote in the linear engine', () => {
       expect(new Set(recovered(...log).votes)).toEqual(new Set(own));
   });
 
-  it('is there once, though a newer file repeats it', () => {
+  it('returns a vote once if the log repeats it', () => {
     const own = [proposal(7, 8), vote(7, 8), timeout(7)];
     const records = [...own, ...own].map(encodeOwnVote);
     expect(recovered(...records, stableAt(16)).votes).toHaveLength(3);
@@ -221,7 +221,7 @@ describe('a member’s own vote in the linear engine', () => {
     { name: 'proposals', first: proposal(5, 9), second: proposal(5, 9, { batch: BATCH }) },
     { name: 'proposals at two heights', first: proposal(5, 9), second: proposal(5, 10) },
     { name: 'TIMEOUTs', first: timeout(6), second: timeout(6, { ...parent, view: view(3) }) },
-  ])('two $name of one view are no log to start on', ({ first, second }) => {
+  ])('rejects a log with two conflicting $name in one view', ({ first, second }) => {
     expect(errorOf([first, second].map(encodeOwnVote))).toMatchObject({
       code: 'contradictory',
       kind: 'vote',
@@ -236,25 +236,25 @@ describe('a member’s own vote in the linear engine', () => {
   it.each([
     { name: 'proposal', own: proposal(5, 9, { sender: OTHER }) },
     { name: 'vote', own: sealed({ kind: 'vote', view: view(1), sequence: sequence(1), digest: NULL_DIGEST }, OTHER) },
-  ])('is no other member’s $name', ({ own }) =>
+  ])("rejects another member's $name", ({ own }) =>
     expect(errorOf([encodeOwnVote(own)])).toMatchObject({ code: 'foreign', kind: 'vote' }),
   );
 });
 
-describe('a block that was voted for', () => {
-  it('comes back whole, under its height, whoever proposed it', () => {
+describe('recovery of blocks that a member voted for', () => {
+  it("restores another member's proposal together with its batch", () => {
     const message = proposal(5, 9, { batch: BATCH, sender: OTHER });
     const record = votedFor(message);
     expect(record).toMatchObject({ kind: DURABLE_KINDS.proposal, sequence: 9 });
     expect(recovered(record)).toEqual({ ...NOTHING, proposals: [message] });
   });
 
-  it('keeps its place, and is there once, though a newer file repeats it', () => {
+  it('keeps the order of blocks and removes duplicates', () => {
     const all = [proposal(5, 9, { sender: OTHER }), proposal(6, 9), proposal(7, 10, { batch: BATCH })];
     expect(recovered(...[...all, ...all.toReversed()].map(votedFor)).proposals).toEqual(all);
   });
 
-  it('ends with the stable checkpoint, wherever that stands', () => {
+  it('drops blocks up to the stable checkpoint, in any log order', () => {
     const records = [proposal(5, 16), proposal(6, 17), proposal(7, 18)].map(votedFor).concat(stableAt(17));
     fc.assert(
       fc.property(fc.shuffledSubarray(records, { minLength: records.length }), (shuffled) =>
@@ -263,7 +263,7 @@ describe('a block that was voted for', () => {
     );
   });
 
-  it('of an older epoch is passed over, and of a later one refused', () => {
+  it('skips records of an older epoch, and rejects those of a later epoch', () => {
     const later = { ...OPTIONS, epoch: epoch(1) };
     const own = [votedFor(proposal(5, 9)), lock(5), ...[vote(5, 9), timeout(6), proposal(5, 9)].map(encodeOwnVote)];
     expect(recover(own, later)).toEqual(NOTHING);
@@ -272,14 +272,14 @@ describe('a block that was voted for', () => {
     expect(errorOf([encodeOwnVote(vote(5, 9, 'a', 1))])).toMatchObject({ code: 'foreign', kind: 'vote' });
   });
 
-  it('is nothing else', () => {
+  it('rejects a proposal record that contains another message kind', () => {
     const record = { ...encodeOwnVote(vote(5, 9)), kind: DURABLE_KINDS.proposal };
     expect(errorOf([record])).toMatchObject({ code: 'undecodable', kind: 'proposal', index: 0 });
   });
 });
 
-describe('a lock', () => {
-  it('is the one of the highest view', () => {
+describe('recovery of the locked block', () => {
+  it('restores the lock with the highest view', () => {
     expect(lock(5)).toMatchObject({ kind: DURABLE_KINDS.lock, sequence: 0 });
     expect(recovered(lock(5)).locked).toEqual({ view: 5, digest: 'c'.repeat(64) });
     for (const log of [
@@ -293,11 +293,11 @@ describe('a lock', () => {
 describe.each([
   ['abstention', 'abstained'],
   ['reservation', 'reserved'],
-] as const)('an %s of views', (kind, field) => {
+] as const)('recovery of %s records', (kind, field) => {
   const record = (through: number, inEpoch = 0) =>
     encodeDurableRecord({ kind, epoch: epoch(inEpoch), through: view(through) });
 
-  it('is the highest of its epoch, and of a later one refused', () => {
+  it('restores the highest view, skips an older epoch, and rejects a later epoch', () => {
     expect(recovered(record(9), record(12), record(10), stableAt(16))).toEqual({
       ...recovered(stableAt(16)),
       [field]: 12,
@@ -317,7 +317,7 @@ it.each([
   { kind: 'vote', record: encodeOwnVote(proposal(5, 9, { batch: BATCH })) },
   { kind: 'vote', record: encodeOwnVote(vote(5, 9)) },
   { kind: 'vote', record: encodeOwnVote(timeout(6)) },
-])('a $kind record that is cut anywhere, or longer, is named', ({ kind, record }) => {
+])('recovery reports the kind and index of a truncated or overlong $kind record', ({ kind, record }) => {
   const longer = { ...record, payload: Uint8Array.of(...record.payload, 0) };
   expect(errorOf([stableAt(1), longer])).toMatchObject({ code: 'undecodable', kind, index: 1 });
   for (let length = 0; length < record.payload.length; length++)

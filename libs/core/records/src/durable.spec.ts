@@ -176,8 +176,8 @@ const KINDS = [
   { name: 'NEW-VIEW', vote: newView(5), sequence: 0 },
 ];
 
-describe('a member’s own vote', () => {
-  it.each(KINDS)('$name comes back to the byte, under its sequence', ({ vote: own, sequence: expected }) => {
+describe("recovery of a member's own PBFT votes", () => {
+  it.each(KINDS)('restores a $name byte for byte', ({ vote: own, sequence: expected }) => {
     const record = encodeOwnVote(own);
     expect(record).toMatchObject({ kind: DURABLE_KINDS.vote, sequence: expected });
     const { votes } = recovered(record);
@@ -185,19 +185,19 @@ describe('a member’s own vote', () => {
     expect(votes.map(encodeMessage)).toEqual([encodeMessage(own)]);
   });
 
-  it('keeps its place among the others', () => {
+  it('keeps the order of the votes', () => {
     const own = KINDS.map((row) => row.vote);
     expect(recovered(...own.map(encodeOwnVote)).votes).toEqual(own);
   });
 
-  it('finds the batch that was recorded apart from it, for the same slot only', () => {
+  it('attaches a separately stored batch only to the PRE-PREPARE with the same sequence', () => {
     const bare = encodeOwnVote({ ...prePrepare(5), batch: undefined } as Signed);
     expect(recovered(batchRecord(5), bare).votes).toEqual([prePrepare(5)]);
     expect(recovered(batchRecord(6), bare).votes).toEqual([{ ...prePrepare(5), batch: undefined }]);
   });
 });
 
-describe('what votes rest on', () => {
+describe('vote log records other than votes', () => {
   it.each([
     { name: 'a batch', record: batchRecord(5), sequence: 5, found: { batches: [{ sequence: 5, batch: BATCH }] } },
     {
@@ -219,12 +219,12 @@ describe('what votes rest on', () => {
       found: { state: { sequence: 64, bytes: Uint8Array.of(1, 2, 3) } },
     },
     { name: 'a stable checkpoint', record: stableRecord(64), sequence: 0, found: { stable: stableAt(64) } },
-  ])('$name comes back as it was', ({ record, sequence: expected, found }) => {
+  ])('$name is recovered unchanged', ({ record, sequence: expected, found }) => {
     expect(record.sequence).toBe(expected);
     expect(recovered(record)).toEqual({ ...NOTHING, ...found });
   });
 
-  it('gives every sort a number of its own', () => {
+  it('each record kind has its own code', () => {
     const records = [
       encodeOwnVote(checkpoint(64)),
       batchRecord(1),
@@ -237,10 +237,10 @@ describe('what votes rest on', () => {
   });
 });
 
-describe('recover', () => {
+describe('vote log recovery', () => {
   it('finds nothing in an empty log', () => expect(recovered()).toEqual(NOTHING));
 
-  it('chooses the highest of each, in whatever order it finds them', () => {
+  it('selects the newest state, checkpoint and prepared certificates, in any log order', () => {
     const records = [
       stateRecord(128, 2),
       stateRecord(64, 1),
@@ -261,7 +261,7 @@ describe('recover', () => {
     expect(recovered(stateRecord(64, 1), stateRecord(64, 2)).state?.bytes).toEqual(Uint8Array.of(2));
   });
 
-  it('drops what the stable checkpoint covers, wherever it stands, and nothing above', () => {
+  it('drops only the records that the stable checkpoint covers, in any log order', () => {
     const above = [prePrepare(65), vote('prepare', 66), vote('commit', 67), checkpoint(64), viewChange(3), newView(3)];
     const covered = [prePrepare(63), vote('prepare', 64), vote('commit', 1), checkpoint(32)];
     const slotRecords = [
@@ -283,12 +283,12 @@ describe('recover', () => {
     );
   });
 
-  it('holds a batch for each slot that it was proposed for, once', () => {
+  it('returns a batch once for each sequence at which it was proposed', () => {
     const found = recovered(batchRecord(5), batchRecord(6), batchRecord(5));
     expect(found.batches.map((held) => held.sequence)).toEqual([5, 6]);
   });
 
-  it('keeps none of the file that it reads', () => {
+  it('copies data instead of keeping references to the file buffer', () => {
     const file = new Uint8Array(1 << 16);
     const record = batchRecord(5);
     file.set(record.payload, 100);
@@ -299,13 +299,13 @@ describe('recover', () => {
     expect(held!.batch.envelopes[0]!.bytes.buffer).not.toBe(file.buffer);
   });
 
-  it('passes over what an older epoch bound', () => {
+  it('skips the view change records of an older epoch', () => {
     const options = { ...OPTIONS, epoch: epoch(1) };
     const old = [encodeOwnVote(viewChange(7)), durable({ kind: 'newView', message: newView(7) })];
     expect(recover(old, options)).toEqual(NOTHING);
   });
 
-  it('passes over certificates of an older epoch, which had more members than this one', () => {
+  it('skips the certificates of an older epoch that had more members', () => {
     const seven = { ...LIMITS, membersMax: 7 };
     const five = [0, 1, 2, 4, 6].map((i) => ({ sender: memberIndex(i), signature: new Uint8Array(64).fill(i) }));
     const old = [
@@ -318,7 +318,7 @@ describe('recover', () => {
     expect(found).toEqual({ ...NOTHING, prepared: [preparedAt(66, 0)], stable: stableAt(65) });
   });
 
-  it('reads what it kept in an epoch with more members, and passes over it', () => {
+  it('skips the batches of an older, larger membership, and keeps those of the current epoch', () => {
     const smaller = { ...LIMITS, membersMax: signatures.length - 1, baseSequence: sequence(64) };
     const options = { ...OPTIONS, limits: smaller, epoch: epoch(1) };
     const log = [batchRecord(63), preparedRecord(preparedAt(63, 0)), stableRecord(64)];
@@ -335,19 +335,19 @@ describe('recover', () => {
       ),
     },
     {
-      name: 'a vote of an epoch to come',
+      name: 'a vote from a future epoch',
       own: sealed({ kind: 'prepare', view: view(0), sequence: sequence(1), digest: NULL_DIGEST }, { epoch: epoch(1) }),
     },
-  ])('refuses $name as foreign', ({ own }) => {
+  ])('rejects $name', ({ own }) => {
     expect(errorOf([stateRecord(1), encodeOwnVote(own)])).toMatchObject({ code: 'foreign', kind: 'vote', index: 1 });
   });
 
-  it('refuses a kind that it does not know', () => {
+  it('rejects an unknown record kind', () => {
     const record = { kind: 99, sequence: 0, payload: new Uint8Array(0) };
     expect(errorOf([stableRecord(64), record])).toMatchObject({ code: 'unknown_kind', kind: 99, index: 1 });
   });
 
-  it('refuses a NEW-VIEW record that holds something else', () => {
+  it('rejects a NEW-VIEW record that contains another message kind', () => {
     const record = { ...encodeOwnVote(viewChange(1)), kind: DURABLE_KINDS.newView };
     expect(errorOf([record])).toMatchObject({ code: 'undecodable', kind: 'newView', index: 0 });
   });
@@ -358,7 +358,7 @@ describe('recover', () => {
     { name: 'prepared certificate', kind: 'prepared', record: preparedRecord(preparedAt(5, 1)) },
     { name: 'entered NEW-VIEW', kind: 'newView', record: durable({ kind: 'newView', message: newView(1) }) },
     { name: 'stable checkpoint', kind: 'stable', record: stableRecord(64) },
-  ])('names kind and place of a damaged $name', ({ kind, record }) => {
+  ])('reports the record kind and index of a damaged $name', ({ kind, record }) => {
     const longer = { ...record, payload: Uint8Array.of(...record.payload, 0) };
     expect(errorOf([stateRecord(1), longer])).toMatchObject({ code: 'undecodable', kind, index: 1 });
     // Exactly one truncated length is valid: a PRE-PREPARE that is cut just before its batch. That form means that the
@@ -378,7 +378,7 @@ describe('recover', () => {
     }
   });
 
-  it('reads whatever was damaged as a RecoveryError or as another sound record, never as another error', () => {
+  it('throws only RecoveryError for randomly corrupted records', () => {
     const records = [
       ...KINDS.map(({ vote: own }) => encodeOwnVote(own)),
       batchRecord(5),
@@ -399,7 +399,7 @@ describe('recover', () => {
     );
   });
 
-  it('has checkpoints whose digest is the content’s', () => {
+  it('restores a CHECKPOINT whose digest matches its content', () => {
     const [own] = recovered(encodeOwnVote(checkpoint(64))).votes;
     expect(own!.digest).toBe(checkpointDigest(portableHash, sequence(64), content));
   });

@@ -26,8 +26,8 @@ const PLACE: GroupPosition = {
   oldestSegment: 1,
 };
 
-describe('a group', () => {
-  it('comes back as it was written, wherever it stands', () => {
+describe('a group of log records', () => {
+  it('round-trips at any file offset', () => {
     fc.assert(
       fc.property(place, records, fc.nat(9), (header, written, offset) => {
         const bytes = encodeGroup(header, written);
@@ -47,7 +47,7 @@ describe('a group', () => {
     );
   });
 
-  it('is refused after any change of one bit, and when cut anywhere', () => {
+  it('is rejected after any bit flip or truncation', () => {
     const bytes = encodeGroup(PLACE, [
       { kind: 1, sequence: 5, payload: Uint8Array.of(1, 2, 3) },
       { kind: 2, sequence: 6, payload: new Uint8Array(0) },
@@ -61,7 +61,7 @@ describe('a group', () => {
       expect(decodeGroup(bytes.subarray(0, length))).toBeUndefined();
   });
 
-  it('is refused when a record of another group stands in it', () => {
+  it('is rejected if it contains a record copied from another group', () => {
     const record = { kind: 1, sequence: 5, payload: Uint8Array.of(1, 2, 3) };
     const bytes = encodeGroup(PLACE, [record]);
     const stale = encodeGroup({ ...PLACE, durableOffset: 99 }, [record]);
@@ -76,12 +76,12 @@ describe('a group', () => {
     { name: 'kind', record: { kind: 0.5, sequence: 0 } },
     { name: 'sequence', record: { kind: 1, sequence: -1 } },
     { name: 'sequence', record: { kind: 1, sequence: 2 ** 53 } },
-  ])('is not written with a $name that its field cannot hold', ({ record }) => {
+  ])('cannot be encoded with an out-of-range $name', ({ record }) => {
     expect(() => encodeGroup(PLACE, [{ ...record, payload: new Uint8Array(0) }])).toThrow(RangeError);
   });
 });
 
-it('overwrites every byte of a reused buffer', () => {
+it('encodeGroup overwrites every byte of a reused buffer', () => {
   const reused = (length: number): Uint8Array => new Uint8Array(length + 3).fill(0xff).subarray(3);
   fc.assert(
     fc.property(place, records, (position, group) => {

@@ -49,14 +49,14 @@ function flipped(bytes: Uint8Array, bit: number): Uint8Array {
 }
 
 describe('scanSegment', () => {
-  it('reads a sound file whole', () => {
+  it('reads all records of an intact log file', () => {
     const scan = scanSegment(FILE.bytes, { segment: SEGMENT, durableBytes: 'all' });
     expect(scan).toMatchObject({ verdict: 'clean', validBytes: FILE.bytes.length });
     expect(scan.groups.map(({ offset }) => offset)).toEqual(FILE.offsets.slice(0, -1));
     expect(plain(scan.records)).toEqual(plain(FILE.records.flat()));
   });
 
-  it('finds every single flipped bit: corrupt where a later group proves durability, else exactly the last group goes', () => {
+  it('reports a bit flip as a torn write in the last record group, and as corruption elsewhere', () => {
     const lastOffset = FILE.offsets.at(-2)!;
     for (let bit = 0; bit < FILE.bytes.length * 8; bit++) {
       const hit = FILE.offsets.findLast((offset) => offset <= bit >> 3);
@@ -69,7 +69,7 @@ describe('scanSegment', () => {
     }
   });
 
-  it('finds every single flipped bit when a later file proves that all was durable', () => {
+  it('reports any bit flip as corruption if the whole file is known to be durable', () => {
     for (let bit = 0; bit < FILE.bytes.length * 8; bit++) {
       for (const durableBytes of ['all', FILE.bytes.length] as const) {
         const scan = scanSegment(flipped(FILE.bytes, bit), { segment: SEGMENT, durableBytes });
@@ -78,7 +78,7 @@ describe('scanSegment', () => {
     }
   });
 
-  it('yields whole groups for every length that a file is cut to', () => {
+  it('returns only complete record groups from a file truncated at any length', () => {
     for (let length = 0; length <= FILE.bytes.length; length++) {
       const whole = FILE.offsets.filter((offset) => offset <= length).length - 1;
       const scan = scanSegment(FILE.bytes.subarray(0, length), { segment: SEGMENT });
@@ -93,7 +93,7 @@ describe('scanSegment', () => {
     }
   });
 
-  it('takes the header of a torn last group as proof of what came before it', () => {
+  it('uses the header of a torn last group as proof that earlier groups were durable', () => {
     const start = FILE.offsets.at(-2)!;
     const torn = FILE.bytes.slice(0, start + GROUP_HEADER_BYTES);
     expect(scanSegment(torn, { segment: SEGMENT })).toMatchObject({ verdict: 'torn-tail', badOffset: start });
@@ -104,14 +104,14 @@ describe('scanSegment', () => {
     });
   });
 
-  it('calls a lost group torn when the sound one behind it does not say that it was durable', () => {
+  it('reports a lost group as a torn write if no later group marks it as durable', () => {
     const { bytes, offsets } = write([[], [record(1, 1)], [record(2, 2)]], { durableOffset: 0 });
     expect(scanSegment(bytes, { segment: SEGMENT }).verdict).toBe('clean');
     bytes.fill(0, offsets[1], offsets[2]);
     expect(scanSegment(bytes, { segment: SEGMENT })).toMatchObject({ verdict: 'torn-tail', badOffset: offsets[1] });
   });
 
-  it('cuts zeros that a crash left behind the last group', () => {
+  it('treats zeros after the last record group as a torn write', () => {
     const longer = new Uint8Array(FILE.bytes.length + 4096);
     longer.set(FILE.bytes);
     expect(scanSegment(longer, { segment: SEGMENT })).toMatchObject({
@@ -120,7 +120,7 @@ describe('scanSegment', () => {
     });
   });
 
-  it('is not misled by a group that a client hid in a payload, for want of the salt', () => {
+  it('ignores a fake record group inside a payload if its salt is wrong', () => {
     const place = { role: 'records', segment: SEGMENT, previousBytes: 0, oldestSegment: 1 } as const;
     const hidden = encodeGroup({ ...place, salt: SALT + 1, durableOffset: GROUP_HEADER_BYTES + 1 }, []);
     const { bytes } = write([[], [{ kind: 1, sequence: 1, payload: hidden }]]);
@@ -134,20 +134,20 @@ describe('scanSegment', () => {
     expect(scanSegment(forged, { segment: SEGMENT }).verdict).toBe('corrupt');
   });
 
-  it('refuses the file of another number, and a file that does not begin with a base', () => {
+  it('reports corruption for a wrong segment number or a missing first group', () => {
     expect(scanSegment(FILE.bytes, { segment: SEGMENT + 1 })).toMatchObject({ verdict: 'corrupt', badOffset: 0 });
     const headless = FILE.bytes.subarray(FILE.offsets[1]);
     expect(scanSegment(headless, { segment: SEGMENT })).toMatchObject({ verdict: 'corrupt', badOffset: 0 });
   });
 
-  it('takes linear time for a file full of beginnings of groups', () => {
+  it('finishes scanning 4 MiB of incomplete group headers', () => {
     const header = FILE.bytes.subarray(FILE.offsets[3], FILE.offsets[3]! + GROUP_HEADER_BYTES - 1);
     const hostile = new Uint8Array(4 << 20);
     for (let at = 0; at + header.length < hostile.length; at += header.length) hostile.set(header, at);
     expect(scanSegment(hostile, { segment: SEGMENT })).toMatchObject({ verdict: 'torn-tail', validBytes: 0 });
   });
 
-  it('never throws, and never reads records beyond what is sound', () => {
+  it('never throws on random damage, and returns only the intact prefix of the records', () => {
     const edit = fc.record({ at: fc.nat(FILE.bytes.length - 1), value: fc.nat(255) });
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 12 }), fc.nat(FILE.bytes.length), (edits, length) => {

@@ -34,8 +34,8 @@ async function begin(bench: Bench): Promise<void> {
   await bench.settle();
 }
 
-describe('the end of an epoch', () => {
-  it('is durable before the next one begins, and its replica hears nothing more', async () => {
+describe('epoch change in the replica host', () => {
+  it('stops the old replica, and starts the next epoch only after the state is durable', async () => {
     const bench = ending();
     bench.host.receive(prepareFrom(2, 1));
     await bench.settle();
@@ -49,7 +49,7 @@ describe('the end of an epoch', () => {
     ]);
   });
 
-  it('lets envelopes that it surprises into the next, in their order', async () => {
+  it('passes envelopes submitted during the change to the next epoch, in order', async () => {
     const bench = ending();
     const before = bench.submit(envelopeOf(1));
     await bench.settle();
@@ -66,7 +66,7 @@ describe('the end of an epoch', () => {
     ]);
   });
 
-  it('refuses an envelope whose gateway has another key in the next: nobody would order it', async () => {
+  it('rejects an envelope whose gateway has a different key in the next epoch', async () => {
     const bench = ending({ keyChanges: true });
     const answer = bench.submit(envelopeOf(1));
     await begin(bench);
@@ -74,7 +74,7 @@ describe('the end of an epoch', () => {
     expect(bench.take()).not.toContain('step submit 1');
   });
 
-  it('leads to no next one in a host that stops, which tells who waits', async () => {
+  it('does not start the next epoch during shutdown, and rejects pending submissions', async () => {
     const bench = ending();
     const told = expect(bench.submit(envelopeOf(1))).rejects.toBeInstanceOf(HostStoppedError);
     await bench.settle();

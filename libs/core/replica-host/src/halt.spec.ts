@@ -28,9 +28,9 @@ interface Row {
 const receive = (bench: Bench, n: number): void => bench.host.receive(prepareFrom(0, n));
 
 const faults: Row[] = [
-  { name: 'a failed sync', code: 'storage', fault: (bench) => bench.log.syncs.let(new Error('EIO')) },
+  { name: 'a failed disk sync', code: 'storage', fault: (bench) => bench.log.syncs.let(new Error('EIO')) },
   {
-    name: 'a failed append',
+    name: 'a failed log append',
     code: 'storage',
     fault: (bench) => {
       bench.log.appendFails = true;
@@ -39,7 +39,7 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'a decision that cannot be kept',
+    name: 'a failure to store a decision',
     code: 'storage',
     fault: (bench) => {
       bench.decisions.appendFails = true;
@@ -58,7 +58,7 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'an InvariantError while opening',
+    name: 'an InvariantError during message verification',
     code: 'invariant',
     fault: (bench) => {
       bench.beforeOpen = () => {
@@ -86,7 +86,7 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'an envelope that gets no answer',
+    name: 'a submission that the replica does not respond to',
     code: 'invariant',
     fault: (bench) => {
       bench.replica.on('submit 4');
@@ -94,7 +94,7 @@ const faults: Row[] = [
     },
   },
   {
-    name: 'an answer that nobody waits for',
+    name: 'a response without a matching submission',
     code: 'invariant',
     fault: (bench) => {
       bench.replica.on('prepare 2 of 0', { kind: 'admitted', envelope: envelopeOf(4) });
@@ -103,8 +103,8 @@ const faults: Row[] = [
   },
 ];
 
-describe('the host halts', () => {
-  it.each(faults)('at $name: no further step, and nothing more leaves', async ({ code, fault }) => {
+describe('the replica host halts', () => {
+  it.each(faults)('on $name, and sends nothing more', async ({ code, fault }) => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1), statusOf(1), {
@@ -134,7 +134,7 @@ describe('the host halts', () => {
     await expect(bench.submit(envelopeOf(1))).rejects.toBeInstanceOf(HostStoppedError);
   });
 
-  it('at a failed blocking sync', async () => {
+  it('on a failed blocking disk sync', async () => {
     const bench = new Bench({ groupCommit: 'sync' }).started();
     bench.log.syncNowFails = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1));
@@ -144,7 +144,7 @@ describe('the host halts', () => {
     expect(bench.take().filter((line) => LEAVES.test(line))).toEqual([]);
   });
 
-  it('at a store of decisions that fails while it lags', async () => {
+  it('when a lagging decision store fails to flush', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.decisions.append = () => (bench.decisions.isLagging = true);
@@ -156,7 +156,7 @@ describe('the host halts', () => {
     expect([bench.take(), bench.halts]).toMatchObject([['halted'], [{ code: 'storage', message: 'EIO' }]]);
   });
 
-  it('in its first step, and takes no second', async () => {
+  it('after the start event if the replica requests it, and processes no further event', async () => {
     const bench = new Bench();
     bench.replica.on('start', { kind: 'halt', reason: 'state differs' });
     bench.host.start();
@@ -164,7 +164,7 @@ describe('the host halts', () => {
     expect(bench.take()).toEqual(['step start', 'halted']);
   });
 
-  it('before it feeds a message with a vote of its own that its data do not know', async () => {
+  it('before processing a message with its own vote that is missing from its vote log', async () => {
     const bench = new Bench().started();
     bench.replica.unknownVote = () => 'its key has voted';
     receive(bench, 1);
@@ -173,7 +173,7 @@ describe('the host halts', () => {
     expect(bench.halts).toEqual([{ code: 'unknown-vote', message: 'its key has voted' }]);
   });
 
-  it('when an observer throws', async () => {
+  it('when an observer callback throws', async () => {
     const bench = new Bench(
       {},
       {
@@ -200,8 +200,16 @@ describe('a vote that contradicts an earlier one', () => {
       second: voteFor('commit', 5, { content: digestOf('b') }),
     },
     { name: 'another batch for a slot', first: propose(5, batchOf(1)), second: propose(5, batchOf(2)) },
-    { name: 'a view below an entered one', first: enterView(2), second: voteFor('commit', 5, { inView: 1 }) },
-    { name: 'a view that was left', first: askForView(2), second: voteFor('commit', 5, { inView: 1 }) },
+    {
+      name: 'a vote for a view before the current one',
+      first: enterView(2),
+      second: voteFor('commit', 5, { inView: 1 }),
+    },
+    {
+      name: 'a vote for a view that the member has left',
+      first: askForView(2),
+      second: voteFor('commit', 5, { inView: 1 }),
+    },
   ])('is never signed: $name', async ({ first, second }) => {
     let sealed = 0;
     const bench = new Bench(
@@ -223,7 +231,7 @@ describe('a vote that contradicts an earlier one', () => {
     expect(bench.halts).toMatchObject([{ code: 'invariant' }]);
   });
 
-  it('is never signed after a restart either', async () => {
+  it('halts the host even if the earlier vote was signed before a restart', async () => {
     const votes = [signAs({ kind: 'commit', view: 0 as never, sequence: 5 as never, digest: digestOf('a') })];
     const bench = new Bench({}, { recovered: { ...NOTHING_RECOVERED, votes } }).started();
     bench.replica.on('prepare 1 of 0', voteFor('commit', 5, { content: digestOf('b') }));
@@ -233,8 +241,8 @@ describe('a vote that contradicts an earlier one', () => {
   });
 });
 
-describe('stop', () => {
-  it('makes durable what was promised, lets it leave, flushes the decisions, and takes nothing more', async () => {
+describe('replica host shutdown', () => {
+  it('syncs and sends pending votes, flushes decisions, and accepts no new input', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1), decide(1), {
@@ -259,7 +267,7 @@ describe('stop', () => {
     expect([bench.host.state, bench.clock.timersRunning, bench.halts]).toEqual(['stopped', 0, []]);
   });
 
-  it('is not cut short by an answer that calls the host', async () => {
+  it('completes all steps even if a response callback calls back into the host', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on(
@@ -276,7 +284,7 @@ describe('stop', () => {
     expect(bench.take().slice(-4)).toEqual(['broadcast: status 0', 'flush begins', 'flush ends', 'stopped']);
   });
 
-  it('tells of a failure on the way', async () => {
+  it('reports a storage failure during the final flush', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.replica.on('prepare 1 of 0', decide(1));
@@ -289,7 +297,7 @@ describe('stop', () => {
     expect(bench.halts).toMatchObject([{ code: 'storage', message: 'EIO' }]);
   });
 
-  it('ends a host that never started, which then cannot start', async () => {
+  it('stops a host that never started, and prevents a later start', async () => {
     const bench = new Bench();
     await bench.stop();
     expect(bench.host.state).toBe('stopped');

@@ -38,8 +38,8 @@ const entered = signAs({
   entries: [],
 }) as Signed<NewView>;
 
-describe('the order of effects', () => {
-  it('holds back a vote, and everything after it, until it is durable', async () => {
+describe('order of writes and sends in the replica host', () => {
+  it('delays a vote and all later output until the vote is durable', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', statusOf(7), voteFor('commit', 5), statusOf(8), decide(4));
@@ -65,7 +65,7 @@ describe('the order of effects', () => {
     ]);
   });
 
-  it('lets a proposal go before it is durable, behind the reservation of its view, and syncs it with the vote for it', async () => {
+  it('sends a proposal before syncing it, once the reservation of its view is durable', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     const reservation = { kind: 'reservation', epoch: epoch(0), through: view(2) } as const;
@@ -95,7 +95,7 @@ describe('the order of effects', () => {
   it.each([
     { name: 'a batch', effect: persistBatch(5, batchOf(1)) },
     { name: 'an entered view', effect: { kind: 'persist', record: { kind: 'newView', message: entered } } as const },
-  ])('holds back what follows $name', async ({ effect }) => {
+  ])('delays later output until the record of $name is durable', async ({ effect }) => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', effect, { kind: 'viewEntered', view: view(3), leader: memberIndex(3) });
@@ -107,7 +107,7 @@ describe('the order of effects', () => {
     expect(bench.take()).toEqual(['sync ends', 'entered 3 led by 3']);
   });
 
-  it('runs on while a sync is under way, and what a later turn says waits for a sync of its own', async () => {
+  it('processes events during a disk sync, and delays their votes until the next sync', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', voteFor('commit', 5));
@@ -137,7 +137,7 @@ describe('the order of effects', () => {
     ]);
   });
 
-  it('makes what one turn promises durable with one sync', async () => {
+  it('persists all votes of one event loop turn with a single sync', async () => {
     const bench = new Bench().started();
     for (const n of [5, 6, 7]) {
       bench.replica.on(`prepare ${String(n)} of 0`, voteFor('commit', n));
@@ -147,7 +147,7 @@ describe('the order of effects', () => {
     expect(bench.take().filter((line) => line === 'sync begins')).toHaveLength(1);
   });
 
-  it('answers a client in the order of effects too', async () => {
+  it('delays a client response until earlier votes are durable', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     const envelope = envelopeOf(9);
@@ -161,7 +161,7 @@ describe('the order of effects', () => {
     expect(answer).toBeUndefined();
   });
 
-  it('tells a client why it is refused', async () => {
+  it('returns the rejection reason to the client', async () => {
     const bench = new Bench().started();
     const rejection = { rejected: true, code: 'nonce_used', reason: 'used' } as const;
     bench.replica.on('submit 9', { kind: 'refused', id: envelopeOf(9).id, rejection });
@@ -170,7 +170,7 @@ describe('the order of effects', () => {
     expect(await answer).toBe(rejection);
   });
 
-  it('writes a proposal’s batch once, and sends it whole', async () => {
+  it("writes a proposal's batch to disk once, and includes it in the sent proposal", async () => {
     const bench = new Bench().started();
     const batch = batchOf(1, 2);
     bench.replica.on('drained', persistBatch(5, batch), propose(5, batch));
@@ -195,7 +195,7 @@ describe('the order of effects', () => {
     expect(bench.network.sentBytes.map((bytes) => bytes.length)).toEqual([together, together]);
   });
 
-  it('sends a vote for one member to that member alone, once it is durable, and returns it', async () => {
+  it('sends a durable HotStuff vote only to its recipient, and passes it back to the replica', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', voteForBlock(7, 9, digestOf('a'), 3), statusOf(7));
@@ -215,7 +215,7 @@ describe('the order of effects', () => {
     expect(messageOf(sent!)).toMatchObject({ kind: 'vote', view: 7, sequence: 9, sender: SELF });
   });
 
-  it('sends a vote for itself to nobody, and returns it once it is durable', async () => {
+  it('delivers a self-addressed vote locally once it is durable, without sending it', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 5 of 0', voteForBlock(7, 9, digestOf('a'), SELF));
@@ -228,7 +228,7 @@ describe('the order of effects', () => {
     expect(bench.network.sentBytes).toEqual([]);
   });
 
-  it('broadcasts blocks and TIMEOUTs, and what a vote rests on is in the log before it', async () => {
+  it('logs the block and the lock before the vote, and sends messages only after the sync', async () => {
     const bench = new Bench().started();
     const message = signAs(draftOf(proposeBlock(7, 9, batchOf(1))), memberIndex(3)) as Signed<BlockProposal>;
     const locked = { view: view(5), digest: digestOf('c') };
@@ -255,7 +255,7 @@ describe('the order of effects', () => {
     expect(lines.indexOf('sync ends')).toBeLessThan(lines.indexOf(left[0]!));
   });
 
-  it('stops before a second vote in one view is signed', async () => {
+  it('halts instead of sending a second vote in one view', async () => {
     const bench = new Bench().started();
     bench.replica.on('prepare 5 of 0', voteForBlock(7, 9, digestOf('a'), 3));
     bench.replica.on('prepare 6 of 0', voteForBlock(7, 10, digestOf('b'), 2));
@@ -267,7 +267,7 @@ describe('the order of effects', () => {
     expect(bench.network.sentBytes).toHaveLength(1);
   });
 
-  it('performs everything else in order as well', async () => {
+  it('performs notifications, sends and accusations in the order given', async () => {
     const bench = new Bench().started();
     bench.replica.on(
       'prepare 5 of 0',
@@ -305,7 +305,7 @@ describe('the order of effects', () => {
     expect(bench.rejections).toEqual(['redundant of 2']);
   });
 
-  it('feeds start, and then drained, before anything else', async () => {
+  it('delivers the start and drained events before any message', async () => {
     const bench = new Bench();
     bench.host.receive(prepareFrom(0, 5));
     await bench.settle();
@@ -323,7 +323,7 @@ describe('the order of effects', () => {
   });
 
   describe('with a blocking sync', () => {
-    it('ends each turn with one, and nothing leaves before', () => {
+    it('syncs at the end of the event loop turn, before sending the vote', () => {
       const bench = new Bench({ groupCommit: 'sync' }).started();
       bench.replica.on('prepare 5 of 0', statusOf(1), voteFor('commit', 5), statusOf(2));
       bench.host.receive(prepareFrom(0, 5));
@@ -341,7 +341,7 @@ describe('the order of effects', () => {
       expect(bench.take()).toEqual(['step commit 5 of 1', 'step drained']);
     });
 
-    it('flushes decisions first where a CHECKPOINT needs it', async () => {
+    it('flushes decisions before it syncs and sends a CHECKPOINT', async () => {
       const bench = new Bench({ groupCommit: 'sync' }).started();
       bench.decisions.flushes.held = true;
       bench.replica.on('prepare 5 of 0', decide(64), checkpointAt(64));
@@ -360,7 +360,7 @@ describe('the order of effects', () => {
     });
   });
 
-  it('signs a NEW-VIEW’s entries, and remembers them as proposals', async () => {
+  it('halts on a proposal that conflicts with an entry of its own NEW-VIEW', async () => {
     const bench = new Bench().started();
     bench.replica.on('prepare 5 of 0', startView(1, digestOf('a'), digestOf('b')));
     bench.replica.on('prepare 6 of 0', propose(2, batchOf(1), 1));

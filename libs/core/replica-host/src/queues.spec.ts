@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { FairQueue, Fifo } from './queues';
 
 describe('Fifo', () => {
-  it('gives back in order what was put in, however they mix', () => {
+  it('returns items in insertion order for any mix of push and shift', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.constant('take' as const), fc.nat(2000)), { maxLength: 40 }), (moves) => {
         const fifo = new Fifo<number>();
@@ -23,7 +23,7 @@ describe('Fifo', () => {
     );
   });
 
-  it('keeps nothing alive that was taken', () => {
+  it('keeps no references to removed items', () => {
     const fifo = new Fifo<object>();
     for (let i = 0; i < 5000; i++) {
       fifo.push({});
@@ -38,7 +38,7 @@ describe('Fifo', () => {
 describe('FairQueue', () => {
   const queueOf = (itemsMax: number, bytesMax: number) => new FairQueue<string>(() => ({ itemsMax, bytesMax }));
 
-  it('takes one of each member in turn, and each member’s in order', () => {
+  it("serves members round-robin, and each member's items in order", () => {
     const queue = queueOf(10, 100);
     for (const item of ['a1', 'a2', 'a3']) queue.push(memberIndex(0), item, 1);
     queue.push(memberIndex(1), 'b1', 1);
@@ -47,7 +47,7 @@ describe('FairQueue', () => {
     expect(Array.from({ length: 7 }, () => queue.take())).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3', undefined]);
   });
 
-  it('bounds messages and bytes of each member, but takes a single one of any size', () => {
+  it('limits messages and bytes per member, but accepts one message of any size', () => {
     const queue = queueOf(2, 10);
     expect([queue.push(memberIndex(0), 'huge', 50), queue.push(memberIndex(0), 'more', 1)]).toEqual([true, false]);
     expect(['x', 'y', 'z'].map((item) => queue.push(memberIndex(1), item, 5))).toEqual([true, true, false]);
@@ -56,7 +56,7 @@ describe('FairQueue', () => {
     expect(queue.push(memberIndex(0), 'again', 10)).toBe(true);
   });
 
-  it('never holds more than the bounds, and loses nothing that it took in', () => {
+  it('never exceeds its limits, and never loses an accepted item', () => {
     const move = fc.oneof(
       fc.constant(undefined),
       fc.record({ member: fc.nat(3), bytes: fc.integer({ min: 1, max: 6 }) }),

@@ -51,25 +51,30 @@ function recovering(records: LogRecord[], lastSequence: number, kept: number[] =
 
 describe('recovery of a member', () => {
   it.each([
-    { name: 'a state that the decisions reach', last: 64, kept: [], writes: [] },
-    { name: 'a state and the decisions above it', last: 66, kept: [65, 66], writes: [] },
+    { name: 'a state at the last stored decision', last: 64, kept: [], writes: [] },
+    { name: 'a state and the decisions after it', last: 66, kept: [65, 66], writes: [] },
     {
-      name: 'a state that is ahead of the decisions, and says what is missing',
+      name: 'a state ahead of the stored decisions, and records the gap',
       last: 50,
       kept: [],
       writes: ['gap 51..64'],
     },
-    { name: 'below a gap whose state did not become durable', last: 128, kept: [65], writes: ['reopen 66'] },
-  ])('goes on from $name', ({ last, kept, writes }) => {
+    {
+      name: 'the older state if a transferred state did not become durable',
+      last: 128,
+      kept: [65],
+      writes: ['reopen 66'],
+    },
+  ])('resumes from $name', ({ last, kept, writes }) => {
     const recovered = { state: { sequence: 64 }, decided: kept.map((n) => ({ sequence: n })) };
     expect(recovering([state(64)], last, kept)).toMatchObject({ outcomes: [{ recovered }], writes });
   });
 
-  it('tells of a store that cannot be read, and changes nothing in it', () => {
+  it('reports an unreadable decision store, and does not modify it', () => {
     expect(recovering([state(64)], 66, [65, 66], true)).toEqual({ outcomes: [new Error('EIO')], writes: [] });
   });
 
-  it('refuses a state of an epoch that it knows nothing of', () => {
+  it('rejects a state from an unknown epoch', () => {
     const strange = stateBytes.slice();
     strange[20] = (strange[20] ?? 0) ^ 1;
     const record = encodeDurableRecord({ kind: 'state', sequence: sequence(64), state: strange });

@@ -23,7 +23,7 @@ const stable = [
 ] as const;
 
 describe('a CHECKPOINT', () => {
-  it('leaves only after the decisions below it are durable, and the state; both before the log’s sync', async () => {
+  it('is sent only after the decisions are flushed and then the state is synced', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
@@ -47,7 +47,7 @@ describe('a CHECKPOINT', () => {
     expect(bench.take().slice(0, 3)).toEqual(['sync ends', 'broadcast: checkpoint 64', 'broadcast: status 1']);
   });
 
-  it('whose state came while decisions were flushed waits for another flush', async () => {
+  it('waits for a second flush if its state was stored during a running flush', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.replica.on('prepare 5 of 0', decide(64), persistState(64));
@@ -73,7 +73,7 @@ describe('a CHECKPOINT', () => {
     expect(bench.take()).not.toContain('flush begins');
   });
 
-  it('holds nothing back that was promised before it was', async () => {
+  it('does not delay earlier votes', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.decisions.flushes.held = true;
@@ -90,8 +90,8 @@ describe('a CHECKPOINT', () => {
   });
 });
 
-describe('a state that was taken over', () => {
-  it('is durable only after the store knows what will never come, and nothing leaves before', async () => {
+describe('a state received by state transfer', () => {
+  it('is synced after the gap in the decisions is flushed, and before any message is sent', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
@@ -117,8 +117,8 @@ describe('a state that was taken over', () => {
   });
 });
 
-describe('decisions that were dropped', () => {
-  it('are told to the replica before it says where it stands, and again when more go', async () => {
+describe('pruned decisions', () => {
+  it('are reported to the replica before it starts, and again after each pruning', async () => {
     const bench = new Bench();
     bench.decisions.oldestSequence = 5;
     bench.replica.on('start', { kind: 'startTimer', timer: 'status', delayMs: 10 });
@@ -138,7 +138,7 @@ describe('decisions that were dropped', () => {
 });
 
 describe('a stable checkpoint', () => {
-  it('gives old files up once it and the decisions are durable', async () => {
+  it('deletes old log files once the checkpoint and the decisions are durable', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
@@ -154,7 +154,7 @@ describe('a stable checkpoint', () => {
     expect(bench.take()).toEqual(['flush ends', 'drop below 64']);
   });
 
-  it('begins a new file when the old one is full: decisions, base, and only then older files go', async () => {
+  it('flushes decisions and rotates a full log file before deleting older files', async () => {
     const bench = new Bench().started();
     bench.log.isSegmentFull = true;
     bench.decisions.flushes.held = true;
@@ -168,7 +168,7 @@ describe('a stable checkpoint', () => {
     expect(bench.take()).toEqual(['flush ends', 'rotate [state, viewChange 2]', 'drop below 64']);
   });
 
-  it('stands still while it begins a new file: its base is the state of that moment', async () => {
+  it('pauses event processing during log rotation', async () => {
     const bench = new Bench().started();
     bench.log.isSegmentFull = true;
     bench.decisions.flushes.held = true;
@@ -191,7 +191,7 @@ describe('a stable checkpoint', () => {
     ]);
   });
 
-  it('carries votes over that the replica does not have back yet', async () => {
+  it('copies votes that are not yet synced into the new log file', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.log.isSegmentFull = true;
@@ -218,7 +218,7 @@ describe('a stable checkpoint', () => {
     ]);
   });
 
-  it('drops nothing when the new file cannot be made', async () => {
+  it('deletes no log file and halts the host if log rotation fails', async () => {
     const bench = new Bench().started();
     bench.log.isSegmentFull = true;
     bench.log.rotate = () => {
@@ -232,8 +232,8 @@ describe('a stable checkpoint', () => {
   });
 });
 
-describe('a store of decisions that lags', () => {
-  it('is waited for', async () => {
+describe('a lagging decision store', () => {
+  it('pauses event processing until the store is flushed', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.decisions.append = () => (bench.decisions.isLagging = true);

@@ -35,15 +35,15 @@ function ask(bench: Bench, n: number, ...effects: Extract<Effect, { kind: 'suppl
   bench.host.receive(prepareFrom(0, n));
 }
 
-describe('supply', () => {
-  it('sends decided sequences in order, as far as they are there', async () => {
+describe('serving decisions to lagging peers', () => {
+  it('sends the requested decisions in order, up to the last stored one', async () => {
     const bench = benchWith(7);
     ask(bench, 1, supply(2, 3, 20));
     await bench.settle();
     expect(sentTo(bench.take(), 2)).toEqual([3, 4, 5, 6, 7]);
   });
 
-  it('keeps no more under way than the bounds, for each member and for all, each in its turn', async () => {
+  it('limits the bytes in flight per member and in total, and serves members in turn', async () => {
     const bench = benchWith(9);
     bench.network.flushes.held = true;
     ask(bench, 1, supply(0, 1, 9), supply(2, 1, 9), supply(3, 1, 9));
@@ -63,7 +63,7 @@ describe('supply', () => {
     ]);
   });
 
-  it('does not hold up the loop', async () => {
+  it('does not block voting while it reads from disk', async () => {
     const bench = benchWith(2);
     bench.decisions.reads.held = true;
     ask(bench, 1, supply(2, 1, 2));
@@ -77,7 +77,7 @@ describe('supply', () => {
     expect(sentTo(bench.take(), 2)).toEqual([1, 2]);
   });
 
-  it('begins only behind what was said before it', async () => {
+  it('starts only after earlier votes are durable', async () => {
     const bench = benchWith(2);
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1), supply(2, 1, 2), statusOf(1));
@@ -89,7 +89,7 @@ describe('supply', () => {
     expect(sentTo(bench.take(), 2)).toEqual([1, 2]);
   });
 
-  it('goes on where it stands for a member that asks again, and skips what that one no longer needs', async () => {
+  it('continues from its position on a repeated request, and skips decisions no longer needed', async () => {
     const bench = benchWith(8);
     bench.network.flushes.held = true;
     ask(bench, 1, supply(2, 1, 4));
@@ -111,7 +111,7 @@ describe('supply', () => {
     expect(sentTo(bench.take(), 2)).toEqual([7, 8]);
   });
 
-  it('has one part for all observers together, whatever they call themselves', async () => {
+  it('gives all observers one shared quota, regardless of their names', async () => {
     const bench = benchWith(9);
     bench.network.flushes.held = true;
     const observers = Array.from({ length: 40 }, (_, i) => ({
@@ -133,7 +133,7 @@ describe('supply', () => {
     expect(new Set(strangers)).toEqual(new Set(['send to stranger-0']));
   });
 
-  it('serves whoever asks after all were served', async () => {
+  it('serves a new request after all earlier requests are complete', async () => {
     const bench = benchWith(2);
     for (const n of [1, 2]) {
       ask(bench, n, supply(2, n, n));
@@ -142,7 +142,7 @@ describe('supply', () => {
     }
   });
 
-  it('gives up when nobody is reached, and serves the next request', async () => {
+  it('abandons a request after a network failure, and serves the next one', async () => {
     const bench = benchWith(8);
     bench.network.flushes.held = true;
     ask(bench, 1, supply(2, 1, 8));
@@ -166,7 +166,7 @@ describe('supply', () => {
     expect(bench.halts).toMatchObject([{ code: 'storage', message: 'EIO' }]);
   });
 
-  it('halts the host at a read that throws, which can be stopped then', async () => {
+  it('halts the host if a read throws, and still allows shutdown', async () => {
     const bench = benchWith(1);
     bench.decisions.read = () => {
       throw new Error('EIO');
@@ -177,7 +177,7 @@ describe('supply', () => {
     expect(bench.halts).toMatchObject([{ code: 'storage', message: 'EIO' }]);
   });
 
-  it('sends nothing once the host stops, which waits for the read under way', async () => {
+  it('delays shutdown until a running read ends, and does not send its result', async () => {
     const bench = benchWith(1);
     bench.decisions.reads.held = true;
     ask(bench, 1, supply(2, 1, 1));

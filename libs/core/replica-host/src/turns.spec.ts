@@ -37,8 +37,8 @@ const steps = (bench: Bench): string[] =>
     .filter((line) => line.startsWith('step '))
     .map((line) => line.slice(5));
 
-describe('a turn', () => {
-  it("judges deadlines by the clock that is given for them, and what members propose by the machine's own", async () => {
+describe('an event loop turn of the replica host', () => {
+  it('uses the deadline clock only for client submissions, and the local clock for all other events', async () => {
     const deadlineClock = (): Millis => 9_000_000 as Millis;
     const bench = new Bench({}, { deadlineClock }).started();
     const step = jest.spyOn(bench.replica, 'step');
@@ -54,14 +54,14 @@ describe('a turn', () => {
     expect(events.filter(({ clock }) => clock > 1_000_000)).toEqual([]);
   });
 
-  it('takes what arrived together, then says drained once', async () => {
+  it('processes all queued messages, then emits one drained event', async () => {
     const bench = new Bench().started();
     for (const n of [1, 2, 3]) bench.host.receive(prepareFrom(0, n));
     await bench.settle();
     expect(steps(bench)).toEqual(['prepare 1 of 0', 'prepare 2 of 0', 'prepare 3 of 0', 'drained']);
   });
 
-  it('ends after its share of events, says drained then too, and another follows', () => {
+  it('ends at the event limit, and leaves the remaining events to the next turn', () => {
     const bench = new Bench({ eventsPerTurnMax: 2 }).started();
     for (const n of [1, 2, 3]) bench.host.receive(prepareFrom(0, n));
     bench.clock.turn();
@@ -70,7 +70,7 @@ describe('a turn', () => {
     expect(steps(bench)).toEqual(['prepare 3 of 0', 'drained']);
   });
 
-  it('ends when its time is over, after one event at least', () => {
+  it('ends at the time limit, but processes at least one event', () => {
     const bench = new Bench({ turnMs: 8 }).started();
     bench.clock.costMs = 3;
     for (const n of [1, 2, 3]) bench.host.receive(prepareFrom(0, n));
@@ -81,7 +81,7 @@ describe('a turn', () => {
     expect(steps(bench)).toEqual(['prepare 3 of 0', 'drained']);
   });
 
-  it('says drained only when something was stepped', async () => {
+  it('emits no drained event if no message reached the replica', async () => {
     const bench = new Bench().started();
     bench.beforeOpen = () => {
       throw new RangeError('a decoder stumbles');
@@ -92,7 +92,7 @@ describe('a turn', () => {
     expect(bench.rejections).toEqual(['malformed of 0']);
   });
 
-  it('takes no further event while too much waits for the disk', async () => {
+  it('pauses while too many outgoing messages wait for a disk sync', async () => {
     const bench = new Bench({ outboxEffectsMax: 2 }).started();
     bench.log.syncs.held = true;
     for (const n of [1, 2, 3]) {
@@ -106,7 +106,7 @@ describe('a turn', () => {
     expect(steps(bench)).toEqual(['commit 1 of 1', 'commit 2 of 1', 'prepare 3 of 0', 'drained']);
   });
 
-  it('takes no further event while too many bytes wait for the disk', async () => {
+  it('pauses while too many bytes wait for a disk sync', async () => {
     const bench = new Bench({ unsyncedBytesMax: 100 }).started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1));
@@ -119,8 +119,8 @@ describe('a turn', () => {
   });
 });
 
-describe('the inbox', () => {
-  it('puts consensus ahead of requests, whatever came first, and lets neither starve', async () => {
+describe("the replica host's inbox", () => {
+  it('prioritizes consensus messages over client requests, without starving either', async () => {
     const bench = new Bench({ consensusPerClient: 2 }).started();
     for (const nonce of [1, 2]) bench.host.receive(relayFrom(2, nonce));
     for (const n of [1, 2, 3, 4, 5]) bench.host.receive(prepareFrom(0, n));
@@ -137,7 +137,7 @@ describe('the inbox', () => {
     ]);
   });
 
-  it('puts this member’s own votes ahead of all', async () => {
+  it("processes the member's own votes first", async () => {
     const bench = new Bench({ eventsPerTurnMax: 1 }).started();
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1));
     for (const n of [1, 2]) bench.host.receive(prepareFrom(0, n));
@@ -153,7 +153,7 @@ describe('the inbox', () => {
     ]);
   });
 
-  it('drops the newest of a member beyond its share, and nobody else’s', async () => {
+  it('drops the newest messages of a member over its quota, without affecting other members', async () => {
     const bench = new Bench({ inboxPerMemberMessagesMax: 2 }).started();
     for (const n of [1, 2, 3, 4]) bench.host.receive(prepareFrom(0, n));
     bench.host.receive(prepareFrom(2, 1));
@@ -162,7 +162,7 @@ describe('the inbox', () => {
     expect(bench.overflows).toEqual(['consensus of 0', 'consensus of 0']);
   });
 
-  it('leaves members their shares when a stranger speaks in their names on a subject of its own', async () => {
+  it("does not charge a member's quota for messages that a non-member sends in its name", async () => {
     const bench = new Bench({ inboxPerMemberMessagesMax: 2 }).started();
     for (const n of [1, 2, 3]) bench.host.receive(prepareFrom(0, n), OBSERVER);
     for (const n of [4, 5]) bench.host.receive(prepareFrom(0, n));
@@ -171,7 +171,7 @@ describe('the inbox', () => {
     expect(steps(bench).sort()).toEqual(['drained', ...[1, 2, 4, 5].map((n) => `prepare ${String(n)} of 0`)]);
   });
 
-  it('uses the share of whoever brought a message, where the broker vouches for that', async () => {
+  it('charges the quota of the broker-authenticated sender, not of the signer', async () => {
     const bench = new Bench({ inboxPerMemberMessagesMax: 1 }).started();
     bench.host.receive(prepareFrom(0, 1), memberIndex(3));
     bench.host.receive(prepareFrom(0, 2), memberIndex(3));
@@ -181,7 +181,7 @@ describe('the inbox', () => {
     expect(bench.overflows).toEqual(['consensus of 3']);
   });
 
-  it('refuses an envelope at once when as many wait as may', async () => {
+  it('rejects a submission immediately when the queue is full', async () => {
     const bench = new Bench({ submitsMax: 1 }).started();
     bench.replica.on('submit 1', { kind: 'admitted', envelope: envelopeOf(1) });
     const first = bench.submit(envelopeOf(1));
@@ -190,7 +190,7 @@ describe('the inbox', () => {
     expect(await first).toBeUndefined();
   });
 
-  it('refuses without opening: what is no frame, of another epoch, of a stranger, and proposals of who does not lead', async () => {
+  it('rejects bad frames, wrong epochs, non-members and non-leader proposals before verification', async () => {
     const bench = new Bench().started();
     bench.beforeOpen = () => {
       throw new Error('opened');
@@ -222,7 +222,7 @@ describe('the inbox', () => {
     ]);
   });
 
-  it('passes over this member’s own votes when others bring them', async () => {
+  it("ignores the member's own votes received from the network", async () => {
     const bench = new Bench().started();
     bench.host.receive(prepareFrom(1, 1));
     await bench.settle();
@@ -230,7 +230,7 @@ describe('the inbox', () => {
     expect(bench.rejections).toEqual([]);
   });
 
-  it('takes this member’s own block from others: it may have crashed before that was durable', async () => {
+  it("accepts the member's own block from a peer, because a crash may have lost it", async () => {
     const committee = new Committee({ ...COMMITTEE.table, engine: 'hotstuff' }, portableHash);
     const bench = new Bench({}, { committee }).started();
     const inView = [1, 2, 3, 4, 5].find((each) => committee.leaderOf(view(each)) === SELF)!;
@@ -239,7 +239,7 @@ describe('the inbox', () => {
     expect(steps(bench)).toEqual(['proposal 1 of 1', 'drained']);
   });
 
-  it('opens a message only when its turn comes', async () => {
+  it('verifies a message when it is processed, not when it arrives', async () => {
     const bench = new Bench().started();
     const opened: number[] = [];
     bench.beforeOpen = (statement) => opened.push(statement.sequence);
@@ -249,7 +249,7 @@ describe('the inbox', () => {
     expect(opened).toEqual([1]);
   });
 
-  it('reports what the opener refuses', async () => {
+  it('reports a message that fails verification', async () => {
     const bench = new Bench({}, { verify: () => reject('bad_signature', '') }).started();
     bench.host.receive(prepareFrom(2, 1));
     await bench.settle();
@@ -260,7 +260,7 @@ describe('the inbox', () => {
 describe('timers', () => {
   const start = (timer: 'status' | 'progress', delayMs: number) => ({ kind: 'startTimer', timer, delayMs }) as const;
 
-  it('come once, after what had arrived by then', async () => {
+  it('fire once, after the messages that have already arrived', async () => {
     const bench = new Bench();
     bench.replica.on('start', start('progress', 100));
     bench.started();
@@ -276,7 +276,7 @@ describe('timers', () => {
     expect(steps(bench)).toEqual([]);
   });
 
-  it('are replaced by a start, and ended by a cancel', async () => {
+  it('are reset by startTimer and stopped by cancelTimer', async () => {
     const bench = new Bench();
     bench.replica.on('start', start('progress', 100), start('status', 100));
     bench.replica.on('prepare 1 of 0', start('progress', 100), { kind: 'cancelTimer', timer: 'status' });
@@ -293,7 +293,7 @@ describe('timers', () => {
     expect(steps(bench)).toEqual(['timer progress', 'drained']);
   });
 
-  it('that ran out do not come when a message that arrived before cancels or restarts them', async () => {
+  it('do not fire after expiry if an earlier queued message cancels or restarts them', async () => {
     const bench = new Bench();
     bench.replica.on('start', start('progress', 100), start('status', 100));
     bench.replica.on('prepare 1 of 0', { kind: 'cancelTimer', timer: 'progress' }, start('status', 50));
@@ -307,7 +307,7 @@ describe('timers', () => {
     expect(steps(bench)).toEqual(['timer status', 'drained']);
   });
 
-  it('act at once, not behind a barrier', async () => {
+  it('start immediately, without waiting for a disk sync', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     bench.replica.on('prepare 1 of 0', voteFor('commit', 1), start('progress', 10));
@@ -317,8 +317,8 @@ describe('timers', () => {
   });
 });
 
-describe('durations', () => {
-  it('are from an envelope’s first arrival to its decision, known or not', async () => {
+describe('decision latency', () => {
+  it("runs from an envelope's first arrival to its decision, and is unknown without an arrival", async () => {
     const bench = new Bench({ arrivalsMax: 2 }).started();
     bench.replica.on('submit 1', { kind: 'admitted', envelope: envelopeOf(1) });
     void bench.submit(envelopeOf(1));
@@ -337,7 +337,7 @@ describe('durations', () => {
   it.each([
     { what: 'a PRE-PREPARE', engine: 'pbft', proposal: propose(1, batchOf(1, 2)), next: voteFor('commit', 1) },
     { what: 'a block', engine: 'hotstuff', proposal: proposeBlock(1, 1, batchOf(1, 2)), next: voteForBlock(1, 1) },
-  ] as const)('begin with $what where nobody relayed the envelope before', async ({ engine, proposal, next }) => {
+  ] as const)('starts at the arrival of $what if the envelope was not relayed', async ({ engine, proposal, next }) => {
     const committee = new Committee({ ...COMMITTEE.table, engine }, portableHash);
     const epochs = new Epochs(portableHash, committee.table);
     const bench = new Bench({}, { committee, epochs }).started();
@@ -351,7 +351,7 @@ describe('durations', () => {
     expect(bench.decisions.durations).toEqual([[12, 12]]);
   });
 
-  it('are bounded: the oldest arrivals are forgotten, and a clock that is set back gives 0', async () => {
+  it('is unknown for evicted arrival times, and 0 if the clock was set back', async () => {
     const bench = new Bench({ arrivalsMax: 2 }).started();
     for (const nonce of [1, 2, 3]) bench.host.receive(relayFrom(0, nonce));
     await bench.settle();
@@ -363,7 +363,7 @@ describe('durations', () => {
   });
 });
 
-it('counts what waits', async () => {
+it('the replica host reports the number of queued messages', async () => {
   const bench = new Bench().started();
   bench.host.receive(prepareFrom(0, 1));
   expect(bench.host.waiting).toBe(1);

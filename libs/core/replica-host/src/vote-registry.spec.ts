@@ -29,13 +29,13 @@ const B = digestOf('b');
 const rows: { readonly name: string; readonly sealed: Effect[]; readonly next: Effect; readonly sound: boolean }[] = [
   { name: 'the same vote again', sealed: [voteFor('prepare', 5)], next: voteFor('prepare', 5), sound: true },
   {
-    name: 'another digest',
+    name: 'another digest for the same slot',
     sealed: [voteFor('prepare', 5)],
     next: voteFor('prepare', 5, { content: B }),
     sound: false,
   },
   {
-    name: 'another digest of another kind',
+    name: 'another digest in another phase',
     sealed: [voteFor('prepare', 5)],
     next: voteFor('commit', 5, { content: B }),
     sound: true,
@@ -58,33 +58,48 @@ const rows: { readonly name: string; readonly sealed: Effect[]; readonly next: E
     next: voteFor('commit', 5),
     sound: false,
   },
-  { name: 'a second proposal', sealed: [propose(5, batchOf(1))], next: propose(5, batchOf(2)), sound: false },
-  { name: 'the same CHECKPOINT', sealed: [checkpointAt(64)], next: checkpointAt(64), sound: true },
-  { name: 'another CHECKPOINT', sealed: [checkpointAt(64)], next: checkpointAt(64, 'c'), sound: false },
   {
-    name: 'a vote below an asked view',
+    name: 'a second proposal for the same slot',
+    sealed: [propose(5, batchOf(1))],
+    next: propose(5, batchOf(2)),
+    sound: false,
+  },
+  { name: 'the same CHECKPOINT', sealed: [checkpointAt(64)], next: checkpointAt(64), sound: true },
+  { name: 'a conflicting CHECKPOINT', sealed: [checkpointAt(64)], next: checkpointAt(64, 'c'), sound: false },
+  {
+    name: 'a vote after requesting a later view',
     sealed: [askForView(2)],
     next: voteFor('commit', 5, { inView: 1 }),
     sound: false,
   },
-  { name: 'a vote in an asked view', sealed: [askForView(2)], next: voteFor('commit', 5, { inView: 2 }), sound: true },
-  { name: 'a VIEW-CHANGE below an asked view', sealed: [askForView(2)], next: askForView(1), sound: false },
-  { name: 'the same VIEW-CHANGE', sealed: [askForView(2)], next: askForView(2), sound: true },
-  { name: 'a NEW-VIEW below an asked view', sealed: [askForView(2)], next: startView(1), sound: false },
   {
-    name: 'a vote below a started view',
+    name: 'a vote in the requested view',
+    sealed: [askForView(2)],
+    next: voteFor('commit', 5, { inView: 2 }),
+    sound: true,
+  },
+  { name: 'a VIEW-CHANGE after requesting a later view', sealed: [askForView(2)], next: askForView(1), sound: false },
+  { name: 'the same VIEW-CHANGE', sealed: [askForView(2)], next: askForView(2), sound: true },
+  { name: 'a NEW-VIEW after requesting a later view', sealed: [askForView(2)], next: startView(1), sound: false },
+  {
+    name: 'a vote after starting a later view',
     sealed: [startView(2)],
     next: voteFor('commit', 5, { inView: 1 }),
     sound: false,
   },
-  { name: 'another NEW-VIEW', sealed: [startView(2, A)], next: startView(2, A, B), sound: false },
+  { name: 'a conflicting NEW-VIEW', sealed: [startView(2, A)], next: startView(2, A, B), sound: false },
   {
-    name: 'a proposal against a NEW-VIEW’s entry',
+    name: 'a proposal that conflicts with a NEW-VIEW entry',
     sealed: [startView(2, A)],
     next: propose(1, batchOf(1), 2),
     sound: false,
   },
-  { name: 'a NEW-VIEW against a proposal', sealed: [propose(1, batchOf(1), 2)], next: startView(2, A), sound: false },
+  {
+    name: 'a NEW-VIEW that conflicts with a proposal',
+    sealed: [propose(1, batchOf(1), 2)],
+    next: startView(2, A),
+    sound: false,
+  },
   {
     name: 'a proposal above a NEW-VIEW’s entries',
     sealed: [startView(2, A)],
@@ -92,14 +107,29 @@ const rows: { readonly name: string; readonly sealed: Effect[]; readonly next: E
     sound: true,
   },
   { name: 'the same block', sealed: [proposeBlock(5, 9)], next: proposeBlock(5, 9), sound: true },
-  { name: 'another block', sealed: [proposeBlock(5, 9)], next: proposeBlock(5, 9, batchOf(1)), sound: false },
-  { name: 'another block at another height', sealed: [proposeBlock(5, 9)], next: proposeBlock(5, 10), sound: false },
+  {
+    name: 'a second block in one view',
+    sealed: [proposeBlock(5, 9)],
+    next: proposeBlock(5, 9, batchOf(1)),
+    sound: false,
+  },
+  {
+    name: 'a second block in one view, at another height',
+    sealed: [proposeBlock(5, 9)],
+    next: proposeBlock(5, 10),
+    sound: false,
+  },
   { name: 'a block in a later view', sealed: [proposeBlock(5, 9)], next: proposeBlock(6, 9, batchOf(1)), sound: true },
   { name: 'a block in an earlier view', sealed: [proposeBlock(5, 9)], next: proposeBlock(4, 8), sound: false },
   { name: 'the same vote for a block', sealed: [voteForBlock(5, 9)], next: voteForBlock(5, 9), sound: true },
-  { name: 'a vote for another block', sealed: [voteForBlock(5, 9)], next: voteForBlock(5, 9, B), sound: false },
   {
-    name: 'a vote for another block at another height',
+    name: 'a vote for a second block in one view',
+    sealed: [voteForBlock(5, 9)],
+    next: voteForBlock(5, 9, B),
+    sound: false,
+  },
+  {
+    name: 'a vote for a second block in one view, at another height',
     sealed: [voteForBlock(5, 9)],
     next: voteForBlock(5, 10, B),
     sound: false,
@@ -121,62 +151,77 @@ const rows: { readonly name: string; readonly sealed: Effect[]; readonly next: E
   { name: 'a TIMEOUT of a later view', sealed: [timeoutEffect(5)], next: timeoutEffect(6), sound: true },
   { name: 'a TIMEOUT of an earlier view', sealed: [timeoutEffect(5)], next: timeoutEffect(4), sound: false },
   { name: 'a TIMEOUT after a vote in its view', sealed: [voteForBlock(5, 9)], next: timeoutEffect(5), sound: true },
-  { name: 'a vote in a view that was given up', sealed: [timeoutEffect(5)], next: voteForBlock(5, 9), sound: false },
-  { name: 'a vote below a view that was given up', sealed: [timeoutEffect(5)], next: voteForBlock(4, 9), sound: false },
-  { name: 'a vote above a view that was given up', sealed: [timeoutEffect(5)], next: voteForBlock(6, 9), sound: true },
-  { name: 'a block in a view that was given up', sealed: [timeoutEffect(5)], next: proposeBlock(5, 9), sound: false },
-  { name: 'a block above a view that was given up', sealed: [timeoutEffect(5)], next: proposeBlock(6, 9), sound: true },
+  { name: 'a vote in a timed-out view', sealed: [timeoutEffect(5)], next: voteForBlock(5, 9), sound: false },
   {
-    name: 'the vote that was sealed before its view was given up',
+    name: 'a vote for a view before a timed-out view',
+    sealed: [timeoutEffect(5)],
+    next: voteForBlock(4, 9),
+    sound: false,
+  },
+  {
+    name: 'a vote for a view after a timed-out view',
+    sealed: [timeoutEffect(5)],
+    next: voteForBlock(6, 9),
+    sound: true,
+  },
+  { name: 'a block in a timed-out view', sealed: [timeoutEffect(5)], next: proposeBlock(5, 9), sound: false },
+  {
+    name: 'a block for a view after a timed-out view',
+    sealed: [timeoutEffect(5)],
+    next: proposeBlock(6, 9),
+    sound: true,
+  },
+  {
+    name: 'the same vote again after its view timed out',
     sealed: [voteForBlock(5, 9), timeoutEffect(5)],
     next: voteForBlock(5, 9),
     sound: true,
   },
   {
-    name: 'another vote than the one before the view was given up',
+    name: 'a different vote after the view timed out',
     sealed: [voteForBlock(5, 9), timeoutEffect(5)],
     next: voteForBlock(5, 9, B),
     sound: false,
   },
   {
-    name: 'a block on its own vote in that view',
+    name: 'a block proposal after a vote in the same view',
     sealed: [voteForBlock(5, 9)],
     next: proposeBlock(5, 10),
     sound: true,
   },
-  { name: 'a CHECKPOINT, whatever view was given up', sealed: [timeoutEffect(5)], next: checkpointAt(64), sound: true },
-  { name: 'a CHECKPOINT, whatever view was promised', sealed: [askForView(2)], next: checkpointAt(64), sound: true },
+  { name: 'a CHECKPOINT after a TIMEOUT', sealed: [timeoutEffect(5)], next: checkpointAt(64), sound: true },
+  { name: 'a CHECKPOINT after a VIEW-CHANGE', sealed: [askForView(2)], next: checkpointAt(64), sound: true },
 ];
 
-describe('the vote book', () => {
-  it.each(rows)('$name: sound $sound', ({ sealed: before, next, sound }) => {
+describe('double-signing protection', () => {
+  it.each(rows)('$name (allowed: $sound)', ({ sealed: before, next, sound }) => {
     const book = new VoteRegistry(100);
     for (const effect of before) seal(book, effect);
     if (sound) expect(() => seal(book, next)).not.toThrow();
     else expect(() => seal(book, next)).toThrow(InvariantError);
   });
 
-  it.each(rows)('after a restart, $name: sound $sound', ({ sealed: before, next, sound }) => {
+  it.each(rows)('after a restart, $name (allowed: $sound)', ({ sealed: before, next, sound }) => {
     const book = new VoteRegistry(100);
     for (const effect of before) book.recall(sealed(effect));
     if (sound) expect(() => seal(book, next)).not.toThrow();
     else expect(() => seal(book, next)).toThrow(InvariantError);
   });
 
-  it('checks slot votes before they are sealed', () => {
+  it('rejects a conflicting PBFT vote before it is signed', () => {
     const book = new VoteRegistry(100);
     seal(book, voteFor('prepare', 5));
     expect(() => book.check(draftOf(voteFor('prepare', 5, { content: B })))).toThrow(InvariantError);
   });
 
-  it('seals nothing below a view that was entered', () => {
+  it('rejects a vote for a view before the current one', () => {
     const book = new VoteRegistry(100);
     book.promise(view(3));
     expect(() => seal(book, voteFor('prepare', 5, { inView: 2 }))).toThrow(InvariantError);
     expect(() => seal(book, voteFor('prepare', 5, { inView: 3 }))).not.toThrow();
   });
 
-  it('no longer lets be sealed what it forgets, and lets be sealed what cannot contradict it', () => {
+  it('rejects votes for pruned sequences, unless they cannot conflict with a pruned vote', () => {
     const book = new VoteRegistry(100);
     seal(book, voteFor('prepare', 5));
     seal(book, checkpointAt(64));
@@ -190,7 +235,7 @@ describe('the vote book', () => {
     expect(() => seal(book, checkpointAt(63))).toThrow(InvariantError);
   });
 
-  it('is bounded: beyond its bound it forgets the oldest, which then cannot be sealed', () => {
+  it('evicts the oldest vote at its size limit, and still rejects a conflict with that vote', () => {
     const book = new VoteRegistry(2);
     for (const n of [5, 6, 7]) seal(book, voteFor('commit', n));
     expect(() => seal(book, voteFor('commit', 5, { content: B }))).toThrow(InvariantError);
@@ -199,7 +244,7 @@ describe('the vote book', () => {
     expect(() => seal(book, voteFor('commit', 8))).not.toThrow();
   });
 
-  it('takes up votes that a log’s base repeats after newer ones, and refuses a log that contradicts itself', () => {
+  it('restores out-of-order votes from the log, and rejects a log with conflicting votes', () => {
     const book = new VoteRegistry(100);
     for (const vote of [
       voteFor('commit', 5, { inView: 2, content: B }),
@@ -213,7 +258,7 @@ describe('the vote book', () => {
     expect(() => book.recall(sealed(voteFor('commit', 5, { inView: 2 })))).toThrow(InvariantError);
   });
 
-  it('keeps what binds for a view however much is stable, and seals it again', () => {
+  it('remembers the latest HotStuff votes after pruning at a stable checkpoint', () => {
     const book = new VoteRegistry(1);
     for (const effect of [proposeBlock(5, 9), voteForBlock(5, 9), timeoutEffect(5)]) seal(book, effect);
     book.forgetThrough(sequence(64));
@@ -223,7 +268,7 @@ describe('the vote book', () => {
       expect(() => seal(book, effect)).toThrow(InvariantError);
   });
 
-  it('takes up the newest of each, in whatever order a log has them', () => {
+  it('restores the newest HotStuff vote of each kind, in any log order', () => {
     const book = new VoteRegistry(100);
     for (const effect of [
       timeoutEffect(5),
@@ -243,13 +288,13 @@ describe('the vote book', () => {
     { name: 'blocks', first: proposeBlock(5, 9), second: proposeBlock(5, 10) },
     { name: 'votes', first: voteForBlock(5, 9), second: voteForBlock(5, 10, B) },
     { name: 'TIMEOUTs', first: timeoutEffect(5), second: timeoutEffect(5, { view: view(4), digest: A }) },
-  ])('refuses a log with two $name of one view', ({ first, second }) => {
+  ])('rejects a log with two different $name in one view', ({ first, second }) => {
     const book = new VoteRegistry(100);
     book.recall(sealed(first));
     expect(() => book.recall(sealed(second))).toThrow(InvariantError);
   });
 
-  it('checks votes of the linear engine before they are sealed', () => {
+  it('rejects a conflicting HotStuff vote before it is signed', () => {
     const book = new VoteRegistry(100);
     seal(book, voteForBlock(5, 9));
     expect(() => book.check(draftOf(voteForBlock(5, 9, B)))).toThrow(InvariantError);
@@ -257,7 +302,7 @@ describe('the vote book', () => {
     expect(() => book.check(draftOf(voteForBlock(6, 10)))).toThrow(InvariantError);
   });
 
-  it('knows only what binds', () => {
+  it('throws when asked to record a message that is not a vote', () => {
     const status = signAs({
       kind: 'fetch',
       origin: nodeId('n1'),

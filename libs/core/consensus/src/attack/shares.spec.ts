@@ -10,7 +10,7 @@ import { LinearDriver } from '../testing/linear-driver';
  */
 const spoiled = (message: Signed): Signed => ({ ...message, share: new Uint8Array(96) }) as Signed;
 
-it('COMMITs whose shares were spoiled on their way count when they come again', () => {
+it('counts a resent COMMIT after its BLS share was corrupted in transit', () => {
   const member = new Driver(3, { committee: aggregateCommittee() }).prePrepare('A').prepare(1, 'A').prepare(2, 'A');
   const [commit] = [1].map((sender) => {
     const { view, sequence, digest } = member.signed.find(({ kind }) => kind === 'commit')!;
@@ -21,7 +21,7 @@ it('COMMITs whose shares were spoiled on their way count when they come again', 
   expect(member.receive(commit!).takeEffects()).toEqual(['execute 1 A [0]']);
 });
 
-it('votes for a block whose shares were spoiled on their way count when they come again', () => {
+it('counts a resent HotStuff vote after its BLS share was corrupted in transit', () => {
   // Votes of view 1 go to the leader of view 2.
   const leader = new LinearDriver(1, { committee: aggregateCommittee(4, { engine: 'hotstuff' }) });
   const [block] = leader.row(1);
@@ -32,7 +32,7 @@ it('votes for a block whose shares were spoiled on their way count when they com
   expect(leader.receive(vote).drained().takeEffects()).toContainEqual(expect.stringMatching(/^proposal 2\/2 /));
 });
 
-it('a liar that spoils its share is not free to vote once more: both votes are a proof', () => {
+it('reports a double vote even if the first vote had an invalid BLS share', () => {
   const leader = new LinearDriver(1, { committee: aggregateCommittee(4, { engine: 'hotstuff' }) });
   const [block] = leader.row(1);
   leader.propose(block!).takeEffects();
@@ -42,7 +42,7 @@ it('a liar that spoils its share is not free to vote once more: both votes are a
   expect(leader.voteOf(2, leader.block('rival', 1)).takeEffects()).toEqual(['persist evidence', 'accuse 2']);
 });
 
-it('a CHECKPOINT whose share was spoiled on its way counts when it comes again', () => {
+it('counts a resent CHECKPOINT after its BLS share was corrupted in transit', () => {
   const member = new Driver(3, { committee: aggregateCommittee(4, { checkpointInterval: 1, windowSize: 2 }) });
   member.prePrepare('A').prepare(1, 'A').prepare(2, 'A').commit(0, 'A').commit(1, 'A');
   const own = member.signed.find(({ kind }) => kind === 'checkpoint')!;

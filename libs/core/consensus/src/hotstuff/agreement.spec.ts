@@ -93,8 +93,8 @@ function gamesUntilSplit(defect: Defect, max: number): number {
   return max;
 }
 
-describe('one of four members votes for everything, and the network does what it likes', () => {
-  it('nobody decides apart from the others', () => {
+describe('HotStuff with one Byzantine member of four on an asynchronous network', () => {
+  it('never decides conflicting blocks in 6000 random runs', () => {
     let decided = 0;
     for (let seed = 1; seed <= 6000; seed++) {
       const game = play(seed, 'none');
@@ -105,7 +105,7 @@ describe('one of four members votes for everything, and the network does what it
   }, 120_000);
 
   it.each<Defect>(['no-lock', 'locks-too-late', 'votes-twice', 'any-three-in-a-row'])(
-    'with one rule less they do: %s',
+    'decides conflicting blocks when a safety rule is broken on purpose: %s',
     (defect) => {
       expect(gamesUntilSplit(defect, 20_000)).toBeLessThan(20_000);
     },

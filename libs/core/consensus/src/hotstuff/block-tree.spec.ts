@@ -8,10 +8,10 @@ const treeOf = (...blocks: readonly Block[]): BlockTree => {
   return tree;
 };
 
-describe('a block', () => {
+describe('block digest', () => {
   const block = blockOn(undefined, 1);
 
-  it('is named by all of its header', () => {
+  it('changes with every field of the block header', () => {
     const changed = [
       { ...block, view: 2 as View },
       { ...block, sequence: 2 as Sequence },
@@ -22,19 +22,19 @@ describe('a block', () => {
     expect(new Set([block.digest, ...changed]).size).toBe(6);
   });
 
-  it('stands on the root of its own epoch', () => {
+  it('differs for the root blocks of different epochs', () => {
     expect(rootDigest(portableHash, block.digest)).not.toBe(ROOT.digest);
   });
 });
 
-describe('the tree', () => {
+describe('block tree', () => {
   const [a, b] = rowOf(1, 2) as [Block, Block];
 
   it.each([
     { what: 'an unknown parent', block: b, misfit: 'unknown-parent' },
-    { what: 'another height', block: { ...a, sequence: 2 as Sequence }, misfit: 'wrong-height' },
+    { what: 'the wrong height', block: { ...a, sequence: 2 as Sequence }, misfit: 'wrong-height' },
     {
-      what: 'another view of its parent',
+      what: 'the wrong parent view',
       block: { ...a, parent: { ...a.parent, view: 1 as View } },
       misfit: 'wrong-parent-view',
     },
@@ -44,19 +44,19 @@ describe('the tree', () => {
       misfit: 'view-not-above-parent',
     },
     { what: 'a height that is committed', block: { ...a, sequence: 0 as Sequence }, misfit: 'below-committed' },
-  ])('refuses $what: $misfit', ({ block, misfit }) => {
+  ])('rejects a block with $what: $misfit', ({ block, misfit }) => {
     const tree = createTree();
     expect(tree.add(block)).toBe(misfit);
     expect(tree.size).toBe(0);
   });
 
-  it('holds a block once', () => {
+  it('stores a block once when it is added twice', () => {
     const tree = treeOf(a, b, a);
     expect(tree.size).toBe(2);
     expect(tree.get(b.digest)).toBe(b);
   });
 
-  it('knows what stands on what', () => {
+  it('reports whether one block extends another', () => {
     const rival = blockOn(a, 3);
     const tree = treeOf(a, b, rival);
     expect(tree.extends(b.digest, a.digest)).toBe(true);
@@ -67,7 +67,7 @@ describe('the tree', () => {
   });
 });
 
-describe('what a certificate decides', () => {
+describe('HotStuff commit rule', () => {
   it.each([
     { views: [1], decided: 0 },
     { views: [1, 2], decided: 0 },
@@ -77,18 +77,18 @@ describe('what a certificate decides', () => {
     { views: [1, 3, 4], decided: 0 },
     { views: [1, 3, 4, 5], decided: 2 },
     { views: [1, 2, 3, 5, 6, 7], decided: 4 },
-  ])('views $views: the first $decided', ({ views, decided }) => {
+  ])('decides $decided blocks of a certified chain with views $views', ({ views, decided }) => {
     const row = rowOf(...views);
     const last = row.at(-1);
     if (last === undefined) throw new Error('no block');
     expect(treeOf(...row).decidedBy(last.digest)).toEqual(row.slice(0, decided));
   });
 
-  it('is nothing for a block that is not here', () => {
+  it('decides nothing for a certificate of an unknown block', () => {
     expect(createTree().decidedBy(blockOn(undefined, 1).digest)).toEqual([]);
   });
 
-  it('is nothing twice', () => {
+  it('does not decide a committed block again', () => {
     const row = rowOf(1, 2, 3, 4) as [Block, Block, Block, Block];
     const tree = treeOf(...row);
     expect(tree.decidedBy(row[2].digest)).toEqual([row[0]]);
@@ -98,12 +98,12 @@ describe('what a certificate decides', () => {
   });
 });
 
-describe('dropping', () => {
+describe('block tree pruning', () => {
   const row = rowOf(1, 2, 3, 4) as [Block, Block, Block, Block];
   const rival = blockOn(row[0], 5);
   const upper = blockOn(rival, 6);
 
-  it('leaves what stands on the committed block', () => {
+  it('keeps only the descendants of the committed block', () => {
     const tree = treeOf(...row, rival, upper);
     tree.commit(row[1].digest);
     expect(tree.committed).toEqual({ view: 2, digest: row[1].digest, sequence: 2 });
@@ -112,7 +112,7 @@ describe('dropping', () => {
     expect(tree.add(rival)).toBe('below-committed');
   });
 
-  it('leaves what is below a tip', () => {
+  it('keeps only the retained blocks and their ancestors', () => {
     const tree = treeOf(...row, rival, upper);
     tree.retain([row[1].digest, rival.digest]);
     expect(tree.size).toBe(3);
@@ -120,7 +120,7 @@ describe('dropping', () => {
     expect(tree.get(upper.digest)).toBeUndefined();
   });
 
-  it('makes room: a leader that proposes without end fills no memory', () => {
+  it('rejects new blocks while the tree is full, and accepts them after pruning', () => {
     const tree = createTree(4);
     expect(row.map((block) => tree.add(block))).toEqual(Array(4).fill(undefined));
     expect([rival, row[3]].map((block) => tree.add(block))).toEqual(['full', undefined]);
@@ -129,7 +129,7 @@ describe('dropping', () => {
     expect(tree.size).toBe(4);
   });
 
-  it('refuses to commit what is not here', () => {
+  it('throws when asked to commit an unknown block', () => {
     expect(() => createTree().commit(row[0].digest)).toThrow(/in the tree/);
   });
 });

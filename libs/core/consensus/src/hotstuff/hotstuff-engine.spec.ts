@@ -15,22 +15,22 @@ interface Row {
 
 const rows: Row[] = [
   {
-    name: 'votes for a block, which is durable first, to the leader of the next view',
+    name: 'persists a proposed block, then sends its vote to the next leader',
     run: (m) => m.propose(m.block('A', 1)),
     effects: ['persist proposal', 'vote 1/1 A to 1'],
   },
   {
-    name: 'votes once for a block that comes twice',
+    name: 'votes once for a block that it receives twice',
     run: (m) => m.propose(m.block('A', 1), m.block('A', 1)),
     effects: ['persist proposal', 'vote 1/1 A to 1'],
   },
   {
-    name: 'gives a rival in the same view no vote, and its leader away',
+    name: 'accuses a leader that proposes two blocks in one view, and votes only for the first',
     run: (m) => m.propose(m.block('A', 1), m.block('B', 1)),
     effects: ['persist proposal', 'vote 1/1 A to 1', 'persist evidence', 'accuse 0'],
   },
   {
-    name: 'gives a leader away for a second block of its view after the first was decided',
+    name: 'accuses a leader of a second block in one view, even after the first is decided',
     run: (m) => {
       m.propose(...m.row(1, 2, 3, 4));
       m.takeEffects();
@@ -41,7 +41,7 @@ const rows: Row[] = [
     effects: ['persist evidence', 'accuse 0', 'reject redundant'],
   },
   {
-    name: 'locks the lower of two certified blocks in a row, durably, before the vote that shows it',
+    name: 'persists a lock on the first of two consecutive certified blocks before it votes',
     run: (m) => m.propose(...m.row(1, 2, 3)),
     effects: [
       'persist proposal',
@@ -63,7 +63,7 @@ const rows: Row[] = [
     effects: ['persist proposal', 'persist lock', 'vote 4/4 D to 2', 'execute 1 A [0]'],
   },
   {
-    name: 'decides nothing by three blocks with a view between them, and all of it by the next three',
+    name: 'does not decide a chain with a view gap until three consecutive views are certified',
     run: (m) => {
       m.propose(...m.row(1, 2, 4, 5));
       m.takeEffects();
@@ -77,7 +77,7 @@ const rows: Row[] = [
     effects: [],
   },
   {
-    name: 'gives no vote to a block that stands on an older certificate than its lock',
+    name: 'rejects a block whose certificate is older than the locked block',
     run: (m) => {
       const [a, b, c] = m.row(1, 2, 3);
       m.propose(a!, b!, c!);
@@ -87,7 +87,7 @@ const rows: Row[] = [
     effects: ['enter view 5', 'reject conflicting_proposal'],
   },
   {
-    name: 'votes off its lock for a block with a newer certificate',
+    name: 'votes for a block on a fork whose certificate is newer than the locked block',
     run: (m) => {
       const [a, b, c] = m.row(1, 2, 3);
       m.propose(a!, b!, c!);
@@ -99,7 +99,7 @@ const rows: Row[] = [
     effects: ['persist proposal', 'vote 5/3 Y to 3'],
   },
   {
-    name: 'votes for no block with a batch above its window',
+    name: 'rejects a non-empty block above the sequence window',
     run: (m) => {
       const row = m.row(1, 2, 3, 4, 5, 6, 7, 8);
       m.propose(...row);
@@ -109,7 +109,7 @@ const rows: Row[] = [
     effects: ['reject outside_window', 'execute 6 F [0]'],
   },
   {
-    name: 'votes for one without a batch there, which only carries certificates',
+    name: 'votes for an empty block above the sequence window',
     run: (m) => {
       const row = m.row(1, 2, 3, 4, 5, 6, 7, 8);
       m.propose(...row);
@@ -119,7 +119,7 @@ const rows: Row[] = [
     effects: ['persist proposal', 'persist lock', 'vote 9/9 null to 1', 'execute 6 F [0]'],
   },
   {
-    name: 'votes for no block whose time is far from its clock',
+    name: 'rejects a block whose timestamp is far from the local clock',
     run: (m) => {
       m.now = 100_000;
       m.propose(m.block('A', 1));
@@ -127,7 +127,7 @@ const rows: Row[] = [
     effects: ['reject time_out_of_bounds'],
   },
   {
-    name: 'asks for the block below one that it cannot place, and votes when it comes',
+    name: 'fetches the missing parent of a block, and votes when the parent arrives',
     run: (m) => {
       const [a, b] = m.row(1, 2);
       m.receive(m.proposal(b!, a!));
@@ -137,7 +137,7 @@ const rows: Row[] = [
     effects: ['persist proposal', 'vote 2/2 B to 1'],
   },
   {
-    name: 'forwards a block that another one asks for, as its leader sealed it',
+    name: "forwards the leader's signed proposal to a peer that requests the block",
     run: (m) => {
       const a = m.block('A', 1);
       m.propose(a);
@@ -157,7 +157,7 @@ const rows: Row[] = [
     effects: ['forward proposal to 2'],
   },
   {
-    name: 'votes no more in a view that it gave up',
+    name: 'does not vote in a view after timing out in that view',
     run: (m) => {
       m.submit(envelopeOf('waits'));
       for (const peer of [0, 1, 2]) m.status(peer);
@@ -168,22 +168,22 @@ const rows: Row[] = [
     effects: [],
   },
   {
-    name: 'gives a view up with f + 1 others, though its own time is not over',
+    name: 'times out early when f + 1 other members have timed out',
     run: (m) => m.timeoutOf(0, 1).timeoutOf(1, 1),
     effects: ['leave view 1: joined', expect.stringMatching(/^timeout 1\/0/) as string, 'enter view 2'],
   },
   {
-    name: 'does not give a view up with f others',
+    name: 'does not time out when only f other members have timed out',
     run: (m) => m.timeoutOf(1, 1),
     effects: [],
   },
   {
-    name: 'gives a view up with its leader, which brings it to no end',
+    name: 'times out early when the leader of the view has timed out',
     run: (m) => m.timeoutOf(0, 1),
     effects: ['leave view 1: joined', expect.stringMatching(/^timeout 1\/0/) as string],
   },
   {
-    name: 'accuses who gives one view up twice with different certificates',
+    name: 'accuses a member that sends two different TIMEOUTs for one view',
     run: (m) => {
       const a = m.block('A', 1);
       m.propose(a, m.block('B', 2, a));
@@ -194,12 +194,12 @@ const rows: Row[] = [
     effects: ['persist evidence', 'accuse 0'],
   },
   {
-    name: 'goes on to the view of a proposal that proves it',
+    name: 'enters a later view when a proposal proves that the view has started',
     run: (m) => m.receive(m.proposal(m.block('A', 4), m.root)),
     effects: ['enter view 4', 'persist proposal', 'vote 4/1 A to 2'],
   },
   {
-    name: 'as the next leader, proposes on the block for which a quorum voted, itself included',
+    name: 'as the next leader, extends a block once a quorum, including itself, has voted for it',
     self: 1,
     run: (m) => {
       m.propose(m.block('A', 1));
@@ -216,7 +216,7 @@ const rows: Row[] = [
     ],
   },
   {
-    name: 'counts a repeated vote once, and the second of a liar for nothing',
+    name: 'counts a repeated vote once, and accuses the sender of a conflicting vote',
     self: 1,
     run: (m) => {
       const [a, b] = [m.block('A', 1), m.block('B', 1)];
@@ -227,13 +227,13 @@ const rows: Row[] = [
     effects: ['reject redundant', 'persist evidence', 'accuse 2'],
   },
   {
-    name: 'takes no vote on its way to another leader',
+    name: 'rejects a vote when it is not the leader of the next view',
     self: 2,
     run: (m) => m.voteOf(0, m.block('A', 1)),
     effects: ['reject not_the_leader'],
   },
   {
-    name: 'as the leader of view 1, proposes what waits, once',
+    name: 'as the leader of view 1, proposes only one block for pending requests',
     self: 0,
     run: (m) => {
       m.submit(envelopeOf('one')).drained();
@@ -247,7 +247,7 @@ const rows: Row[] = [
     ],
   },
   {
-    name: 'as a leader, is silent while nothing waits and everybody knows what was decided',
+    name: 'as a leader, proposes nothing while no request is pending or undecided',
     self: 1,
     run: (m) => {
       const nothing = m.block('null', 1);
@@ -258,7 +258,7 @@ const rows: Row[] = [
     effects: [],
   },
   {
-    name: 'follows a decision that others bring, and votes on top of it',
+    name: 'executes a decision received from a peer, and votes for blocks that extend it',
     run: (m) => {
       const [a, b, c, d] = m.row(1, 2, 3, 4);
       m.decided(0, a!, b!, c!);
@@ -269,7 +269,7 @@ const rows: Row[] = [
     effects: [],
   },
   {
-    name: 'executes all that one certificate decides, however far above what is executed',
+    name: 'executes a long chain of blocks that one certificate decides',
     run: (m) => {
       const row = m.row(1, 2, 4, 5, 7, 8, 10, 11);
       let top = row[7]!;
@@ -281,7 +281,7 @@ const rows: Row[] = [
     effects: [],
   },
   {
-    name: 'as a leader, makes room with an empty block when what waits is above the window',
+    name: 'as a leader, proposes empty blocks to advance a full window while a request is pending',
     self: 0,
     run: (m) => {
       m.now = 100_000;
@@ -310,7 +310,7 @@ const rows: Row[] = [
     ],
   },
   {
-    name: 'stops when a sequence has two decisions with certificates that hold, and has proofs against those who signed both',
+    name: 'halts on two certified decisions for one sequence, and accuses the members that signed both',
     run: (m) => {
       const a = m.block('A', 1);
       const onA = (name: string): LinearDriver => {
@@ -325,7 +325,7 @@ const rows: Row[] = [
   },
 ];
 
-describe('one member that runs HotStuff', () => {
+describe('a HotStuff member', () => {
   it.each(rows)('$name', ({ self = 3, run, effects }) => {
     const member = new LinearDriver(self);
     run(member);
@@ -333,7 +333,7 @@ describe('one member that runs HotStuff', () => {
   });
 });
 
-describe('a member that runs HotStuff and was restarted', () => {
+describe('a restarted HotStuff member', () => {
   /** Returns the state that a member recovers from disk after it has voted for these blocks. */
   function before(blocks: (member: LinearDriver) => readonly TestBlock[], rotated: boolean): Recovered {
     const member = new LinearDriver(3);
@@ -354,22 +354,22 @@ describe('a member that runs HotStuff and was restarted', () => {
     return member;
   };
 
-  describe.each([false, true])('log began a new file: %s', (rotated) => {
-    it('gives its vote again as it was, to the leader that waits for it, and no other in that view', () => {
+  describe.each([false, true])('vote log rotated: %s', (rotated) => {
+    it('resends its last vote, and does not vote for another block in that view', () => {
       const member = restarted(before((m) => m.row(1, 2), rotated));
       expect(member.takeEffects()).toEqual(['forward vote to 1']);
       member.receive(member.proposal(member.block('rival', 2, member.row(1)[0]), member.row(1)[0]!));
       expect(member.takeEffects()).toEqual(['persist evidence', 'accuse 1']);
     });
 
-    it('is locked on what it was locked on', () => {
+    it('rejects a block that conflicts with its restored lock', () => {
       const member = restarted(before((m) => m.row(1, 2, 3), rotated));
       member.takeEffects();
       member.receive(member.proposal(member.block('X', 5), member.root, 2));
       expect(member.takeEffects()).toEqual(['enter view 5', 'reject conflicting_proposal']);
     });
 
-    it('goes on with the blocks that it had', () => {
+    it('continues to vote and decide on top of its stored blocks', () => {
       const member = restarted(before((m) => m.row(1, 2, 3), rotated));
       member.takeEffects();
       member.propose(...member.row(1, 2, 3, 4));
@@ -377,7 +377,7 @@ describe('a member that runs HotStuff and was restarted', () => {
     });
   });
 
-  it.each([false, true])('is locked though the blocks that showed it are gone (new file: %s)', (rotated) => {
+  it.each([false, true])('keeps its lock without the stored blocks (log rotated: %s)', (rotated) => {
     const recovered = before((m) => m.row(1, 2, 3), rotated);
     const member = restarted({ ...recovered, proposals: [] });
     member.takeEffects();
@@ -385,13 +385,13 @@ describe('a member that runs HotStuff and was restarted', () => {
     expect(member.takeEffects()).toEqual(['enter view 5', 'reject conflicting_proposal']);
   });
 
-  it('gives the vote that a crash kept from being made', () => {
+  it('votes for a stored block if it crashed before voting', () => {
     const recovered = before((m) => m.row(1, 2), false);
     const member = restarted({ ...recovered, votes: recovered.votes.slice(0, -1) });
     expect(member.takeEffects()).toEqual(['persist proposal', expect.stringMatching(/^vote 2\/2 \w+ to 1$/)]);
   });
 
-  it.each([false, true])('nor after one more restart, whose log is whole (new file: %s)', (rotated) => {
+  it.each([false, true])('still abstains after a torn write and a second restart (log rotated: %s)', (rotated) => {
     const recovered = before((m) => m.row(1, 2), false);
     const torn = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
     torn.start();
@@ -405,7 +405,7 @@ describe('a member that runs HotStuff and was restarted', () => {
     expect(member.signed.filter(({ kind }) => kind === 'vote').map(({ view }) => view)).toEqual([7]);
   });
 
-  it('votes in no view of which a torn log may have lost a vote', () => {
+  it('abstains in every view for which a torn write may have lost a vote', () => {
     const recovered = before((m) => m.row(1, 2), false);
     const member = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
     member.start();
@@ -422,7 +422,7 @@ describe('a member that runs HotStuff and was restarted', () => {
     expect(member.signed.filter(({ kind }) => kind === 'vote').map(({ view }) => view)).toEqual([7]);
   });
 
-  describe('as a leader that may have proposed what its log lost', () => {
+  describe('as a leader whose proposals may be lost in a crash', () => {
     /**
      * Starts member 0 from the recovered state. With four members and two views per leader, it leads views 1, 8 and 9.
      */
@@ -433,7 +433,7 @@ describe('a member that runs HotStuff and was restarted', () => {
       return member;
     };
 
-    it('has the views of this turn and the next on record before it proposes in them', () => {
+    it('persists a reservation of its current and next leader views when it proposes', () => {
       const member = new LinearDriver(0);
       member.submit(envelopeOf('one')).drained();
       const reserved = member.records.flatMap((record) => (record.kind === 'reservation' ? record.through : []));
@@ -441,7 +441,7 @@ describe('a member that runs HotStuff and was restarted', () => {
       expect(member.replica.base().records).toContainEqual({ kind: 'reservation', epoch: 0, through: 9 });
     });
 
-    it('proposes nothing in a view that was reserved, and gives it up at once', () => {
+    it('times out at once, without proposing, in a view reserved before the restart', () => {
       const member = leader({ reserved: 9 as View });
       member.submit(envelopeOf('one')).drained();
       expect(member.takeEffects()).toEqual([
@@ -451,7 +451,7 @@ describe('a member that runs HotStuff and was restarted', () => {
       ]);
     });
 
-    it('proposes nothing in its next turn after a torn log: what is lost may have reserved it', () => {
+    it('proposes nothing in its next leader view after a torn write', () => {
       const member = leader({ tornTail: true });
       const row = member.row(1, 2, 3, 4, 5, 6, 7);
       member.propose(...row);
@@ -462,7 +462,7 @@ describe('a member that runs HotStuff and was restarted', () => {
       expect(member.replica.base().records).toContainEqual({ kind: 'reservation', epoch: 0, through: 9 });
     });
 
-    it('makes its own block durable that others bring back, before it votes for it', () => {
+    it('persists its own block received from a peer before voting for it', () => {
       const member = leader({ reserved: 9 as View });
       member.propose(member.block('A', 1));
       expect(member.takeEffects()).toEqual(['persist proposal', 'vote 1/1 A to 1']);

@@ -15,8 +15,8 @@ function after(
   return outcome;
 }
 
-describe('views', () => {
-  it('begin with 1, and go on with each certificate, never back', () => {
+describe('pacemaker views', () => {
+  it('starts at view 1, advances with each certificate, and never goes back', () => {
     const pacemaker = createPacemaker();
     expect(pacemaker.view).toBe(1);
     expect(pacemaker.onCertified(1 as View)).toBe(true);
@@ -27,7 +27,7 @@ describe('views', () => {
     expect(pacemaker.onTimeoutCertificate(6 as View)).toBe(false);
   });
 
-  it('last longer after each that failed, up to a cap; only a decision makes them short again', () => {
+  it('doubles the timeout per failed view up to a cap, and resets it only on a decision', () => {
     const pacemaker = createPacemaker();
     const lengths = [1, 2, 3, 4, 5].map((view) => {
       pacemaker.onTimeoutCertificate(view as View);
@@ -40,15 +40,15 @@ describe('views', () => {
     expect(pacemaker.lengthMs).toBe(100);
   });
 
-  it('that were skipped count as failed', () => {
+  it('counts skipped views as failed when it computes the timeout', () => {
     const pacemaker = createPacemaker();
     pacemaker.onTimeoutCertificate(2 as View);
     expect(pacemaker.lengthMs).toBe(400);
   });
 });
 
-describe('giving a view up', () => {
-  it('takes a quorum for that very view', () => {
+describe('pacemaker timeouts', () => {
+  it('requires a quorum of TIMEOUTs for the same view to end that view', () => {
     const pacemaker = createPacemaker();
     expect(after(pacemaker, [0, 1], [1, 1]).complete).toBeUndefined();
     expect(after(pacemaker, [2, 2]).complete).toBeUndefined();
@@ -56,19 +56,19 @@ describe('giving a view up', () => {
     expect(pacemaker.signersOf(1 as View)).toEqual([0, 1, 3]);
   });
 
-  it('counts members, not messages', () => {
+  it('counts repeated TIMEOUTs from one member once', () => {
     const pacemaker = createPacemaker();
     expect(after(pacemaker, [0, 1], [0, 1], [0, 1])).toEqual({ join: undefined, complete: undefined });
     expect(pacemaker.signersOf(1 as View)).toEqual([0]);
   });
 
-  it('hears nobody about views that are over', () => {
+  it('ignores TIMEOUTs for past views', () => {
     const pacemaker = createPacemaker();
     pacemaker.onCertified(4 as View);
     expect(after(pacemaker, [0, 4], [1, 4], [2, 4])).toEqual({ join: undefined, complete: undefined });
   });
 
-  it('forgets who gave up views that are over', () => {
+  it('discards the TIMEOUTs of a view when the view ends', () => {
     const pacemaker = createPacemaker();
     after(pacemaker, [0, 1], [1, 1]);
     pacemaker.onCertified(1 as View);
@@ -76,7 +76,7 @@ describe('giving a view up', () => {
     expect(pacemaker.signersOf(1 as View)).toEqual([]);
   });
 
-  it('is known of this member', () => {
+  it('reports whether the local member has timed out in the current view', () => {
     const pacemaker = createPacemaker();
     expect(pacemaker.hasTimedOut).toBe(false);
     pacemaker.timeOut(1 as View);
@@ -86,20 +86,20 @@ describe('giving a view up', () => {
   });
 });
 
-describe('following others', () => {
-  it('takes f + 1 of them: one alone may lie', () => {
+describe('joining the timeout of other members', () => {
+  it('requires TIMEOUTs from f + 1 members', () => {
     const pacemaker = createPacemaker();
     expect(after(pacemaker, [1, 9]).join).toBeUndefined();
     expect(after(pacemaker, [2, 5]).join).toBe(5);
   });
 
-  it('goes as far as f + 1 members went', () => {
+  it('joins the highest view that f + 1 members have reached', () => {
     const pacemaker = createPacemaker(7);
     expect(after(pacemaker, [1, 9], [2, 5], [3, 7]).join).toBe(5);
     expect(after(pacemaker, [4, 8]).join).toBe(7);
   });
 
-  it('goes nowhere where this member was already', () => {
+  it('does not join a view in which the local member has already timed out', () => {
     const pacemaker = createPacemaker();
     pacemaker.timeOut(5 as View);
     expect(after(pacemaker, [1, 5], [2, 5]).join).toBeUndefined();
@@ -107,7 +107,7 @@ describe('following others', () => {
   });
 });
 
-describe('members whose views drifted apart (scenario 17)', () => {
+describe('members in different views (scenario 17)', () => {
   /**
    * Simulates three honest members that start in different `views`. Each times out, and they repeatedly exchange their
    * TIMEOUTs. The Byzantine fourth member has sent each of them a TIMEOUT for the view in `lies`. If `carries` is true,
@@ -136,7 +136,7 @@ describe('members whose views drifted apart (scenario 17)', () => {
     return false;
   }
 
-  it('meet again, whatever a liar said to each', () => {
+  it('converge on one view despite arbitrary TIMEOUTs from a Byzantine member', () => {
     for (let seed = 1; seed <= 500; seed++) {
       let state = seed;
       const draw = (below: number): number => (state = (Math.imul(state, 48_271) >>> 0) % 0x7fffffff) % below;
@@ -146,7 +146,7 @@ describe('members whose views drifted apart (scenario 17)', () => {
     }
   });
 
-  it('because TIMEOUTs carry what their views began with: f + 1 that went on are not enough where f of them lie', () => {
+  it('can fail to converge unless each TIMEOUT carries the certificate that started its view', () => {
     expect(meet([10, 8, 7], [21, 4, 7], false)).toBe(false);
     expect(meet([10, 8, 7], [21, 4, 7], true)).toBe(true);
   });

@@ -15,8 +15,8 @@ function memberWith(...blocks: readonly Block[]): { readonly safety: Safety; rea
   return { safety, add };
 }
 
-describe('a vote', () => {
-  it('is given once per view, and never below', () => {
+describe('HotStuff voting rule', () => {
+  it('allows one vote per view, and none in an earlier view', () => {
     const [a, b] = rowOf(1, 3) as [Block, Block];
     const { safety, add } = memberWith(a);
     expect(safety.refusalOf(a)).toBeUndefined();
@@ -30,7 +30,7 @@ describe('a vote', () => {
     expect(safety.refusalOf(late)).toBe('voted-already');
   });
 
-  it('is not given in a view that was given up, nor below it', () => {
+  it('forbids a vote in a view before the one that timed out', () => {
     const [a, b] = rowOf(4, 6) as [Block, Block];
     const { safety } = memberWith(a, b);
     safety.timedOut(5 as View);
@@ -38,15 +38,15 @@ describe('a vote', () => {
     expect(safety.refusalOf(b)).toBeUndefined();
   });
 
-  it('is not given to a block that is not here', () => {
+  it('forbids a vote for an unknown block', () => {
     expect(memberWith().safety.refusalOf(blockOn(undefined, 1))).toBe('unknown-block');
   });
 });
 
-describe('the lock', () => {
+describe('HotStuff locked block', () => {
   const [a, b, c] = rowOf(1, 2, 3) as [Block, Block, Block];
 
-  it('is on the lower of two blocks in a row that are certified', () => {
+  it('is the first of two consecutive certified blocks', () => {
     const { safety, add } = memberWith(a);
     expect(safety.state.locked.digest).toBe(ROOT.digest);
     add(b);
@@ -55,7 +55,7 @@ describe('the lock', () => {
     expect(safety.state).toMatchObject({ locked: { view: 1, digest: a.digest } });
   });
 
-  it('never goes back', () => {
+  it('does not change when an older block is certified', () => {
     const { safety, add } = memberWith(a, b, c);
     const before = safety.state;
     const [x, y] = [blockOn(undefined, 1, 'x'), blockOn(undefined, 1, 'y')];
@@ -65,7 +65,7 @@ describe('the lock', () => {
     expect(safety.state).toEqual(before);
   });
 
-  it('keeps this member from what does not stand on it, as long as no newer certificate sets it free', () => {
+  it('prevents a vote for a conflicting block, unless that block has a newer certificate', () => {
     const { safety, add } = memberWith(a, b, c);
     const old = add(blockOn(undefined, 4, 'old parent'));
     expect(safety.refusalOf(old)).toBe('against-the-lock');
@@ -76,7 +76,7 @@ describe('the lock', () => {
     expect(safety.refusalOf(add(blockOn(rival, 5)))).toBeUndefined();
   });
 
-  it('is what it was after a restart', () => {
+  it('is restored after a restart', () => {
     const tree = createTree();
     [a, b, c].forEach((block) => expect(tree.add(block)).toBeUndefined());
     const { state } = memberWith(a, b, c).safety;
@@ -88,7 +88,7 @@ describe('the lock', () => {
     expect(restarted.refusalOf(c)).toBe('voted-already');
   });
 
-  it('holds nobody back below what is committed', () => {
+  it('moves to a newer committed block on another fork', () => {
     const tree = createTree();
     const safety = new Safety(tree, ROOT_REFERENCE);
     const lost = rowOf(1, 2, 3) as [Block, Block, Block];

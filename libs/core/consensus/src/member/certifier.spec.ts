@@ -61,7 +61,7 @@ const told = (made: Certifier, shares: string): string => {
   return `${signers} spoiled ${spoiled.join('')}`;
 };
 
-it('lists signatures where certificates are lists, and adds up nothing', () => {
+it('builds a signature-list certificate from a quorum of votes, without BLS aggregation', () => {
   const list = new Certifier(committee, undefined);
   expect(list.certify(votes('1111---'))).toEqual({ signatures: undefined, spoiled: [] });
   expect(list.certify(votes('0-11111')).signatures).toEqual(
@@ -70,21 +70,21 @@ it('lists signatures where certificates are lists, and adds up nothing', () => {
   expect(asked).toEqual([]);
 });
 
-it('needs somebody to add up shares where certificates are aggregates', () =>
+it('throws if aggregate certificates are configured without an aggregation function', () =>
   expect(() => new Certifier(summing, undefined)).toThrow('addShares must be provided'));
 
-describe('adds up shares', () => {
+describe('BLS share aggregation', () => {
   it.each([
-    ['below a quorum: nothing is asked', '1111---', 'none spoiled ', []],
-    ['of a quorum', '11111--', '01234 spoiled ', ['01234']],
-    ['of a quorum without the one that spoils it', '110111-', '01345 spoiled 2', ['012345', '01345']],
-    ['of too few without the one that spoils it', '11011--', 'none spoiled 2', ['01234']],
+    ['does not run with less than a quorum of shares', '1111---', 'none spoiled ', []],
+    ['combines a quorum of valid shares', '11111--', '01234 spoiled ', ['01234']],
+    ['excludes an invalid share and combines the remaining quorum', '110111-', '01345 spoiled 2', ['012345', '01345']],
+    ['fails when excluding an invalid share leaves less than a quorum', '11011--', 'none spoiled 2', ['01234']],
   ])('%s', (_, shares, outcome, sums) => {
     expect(told(certifier(), shares)).toBe(outcome);
     expect(asked).toEqual(sums);
   });
 
-  it('looks apart at a share whose sender spoiled a sum before', () => {
+  it('verifies a share separately if its sender sent an invalid share before', () => {
     const made = certifier();
     told(made, '110111-');
     asked = [];
@@ -95,7 +95,7 @@ describe('adds up shares', () => {
     expect(asked).toEqual(['2', '012345']);
   });
 
-  it('looks at all such shares together: a broker that spoiled each once does not make all later sums dear', () => {
+  it('verifies the shares of all previously invalid senders in one extra call', () => {
     const made = certifier();
     told(made, '000000-');
     asked = [];
@@ -103,7 +103,7 @@ describe('adds up shares', () => {
     expect(asked).toEqual(['012345', '012345']);
   });
 
-  it('ends also where shares hold only together', () => {
+  it('terminates when colluding members send shares that are valid only in combination', () => {
     const made = certifier();
     // Exactly two shares with value 2 give a valid aggregate. Three such shares give an invalid one, and all three
     // senders are reported.

@@ -20,7 +20,7 @@ const checkpoint = (member: Driver, sender: number, content: CheckpointContent, 
   member.from(sender, { kind: 'checkpoint', sequence: sequence as Sequence, content });
 
 describe('checkpoints', () => {
-  it('makes the state durable before the CHECKPOINT that tells of it, every K sequences', () => {
+  it('persists the state before sending CHECKPOINT at the checkpoint interval', () => {
     const member = new Driver(1);
     execute(member, 3);
     member.takeEffects();
@@ -28,7 +28,7 @@ describe('checkpoints', () => {
     expect(member.takeEffects().slice(-3)).toEqual(['execute 4 X4 [0]', 'persist state', 'checkpoint 4']);
   });
 
-  it('is stable on a quorum of equal ones, and moves the window then', () => {
+  it('become stable and advance the window on a quorum of matching CHECKPOINTs', () => {
     const member = new Driver(1);
     execute(member, 4);
     const content = ownContent(member);
@@ -44,7 +44,7 @@ describe('checkpoints', () => {
     expect(member.prePrepare('B', { sequence: 4 }).takeEffects()).toEqual(['reject outside_window']);
   });
 
-  it('counts equal contents, not messages', () => {
+  it('does not count a CHECKPOINT with a different state digest towards the quorum', () => {
     const member = new Driver(1);
     execute(member, 4);
     const other = { ...ownContent(member), stateDigest: ZERO_DIGEST };
@@ -53,7 +53,7 @@ describe('checkpoints', () => {
     expect(member.replica.state().stable).toBe(0);
   });
 
-  it('accuses a member of two contents for one sequence', () => {
+  it('accuses a member that sends two different CHECKPOINTs for one sequence', () => {
     const member = new Driver(1);
     execute(member, 4);
     member.takeEffects();
@@ -62,7 +62,7 @@ describe('checkpoints', () => {
     expect(member.takeEffects()).toEqual(['persist evidence', 'accuse 2']);
   });
 
-  it('stops when a quorum certifies another state than its own', () => {
+  it('halts when a quorum certifies a state that differs from the local state', () => {
     const member = new Driver(1);
     execute(member, 4);
     const other = { ...ownContent(member), stateDigest: ZERO_DIGEST };
@@ -71,7 +71,7 @@ describe('checkpoints', () => {
     expect(member.prePrepare('A', { sequence: 5 }).takeEffects()).toEqual([]);
   });
 
-  it('takes a window that it has no state for: votes there, executes and signs nothing before it has caught up', () => {
+  it('lets a lagging member vote above a stable checkpoint, but execute only after catch-up', () => {
     const ahead = new Driver(2);
     for (let sequence = 1; sequence <= 4; sequence++) {
       ahead.prePrepare(`X${String(sequence)}`, { sequence });
@@ -110,7 +110,7 @@ describe('checkpoints', () => {
     expect(told).toContain('stable 4');
   });
 
-  it('keeps a bounded number of CHECKPOINTs of a member, whatever it sends', () => {
+  it('keeps only a bounded number of the newest CHECKPOINTs per member', () => {
     const member = new Driver(1);
     const content: CheckpointContent = {
       stateDigest: ZERO_DIGEST,

@@ -71,15 +71,15 @@ class Judge {
   }
 }
 
-describe('proofs on record', () => {
-  it('one of a kind is enough in an epoch', () => {
+describe('stored evidence', () => {
+  it('keeps one proof of equivocation per member in an epoch', () => {
     const judge = new Judge();
     expect(judge.accuse(0, 1)).toEqual(['persist', 'accuse']);
     expect(judge.accuse(0, 2)).toEqual([]);
     expect(judge.onRecord).toEqual([[0, 1]]);
   });
 
-  it('a proof of a later epoch takes the place of an earlier one, which nobody can be isolated for any more', () => {
+  it('replaces a proof with one from a later epoch, but not with one from an earlier epoch', () => {
     const judge = new Judge(3);
     expect(judge.accuse(0, 1)).toEqual(['persist', 'accuse']);
     expect(judge.accuse(3, 25)).toEqual(['persist', 'accuse']);

@@ -74,7 +74,7 @@ class Beating {
 }
 
 describe('heartbeats', () => {
-  it('go out with every tick while no other interval is given', () => {
+  it('are sent on every tick when no idle interval is set', () => {
     const beating = new Beating({ statusIntervalMs: 100 }).until(500);
     expect(beating.spoke).toEqual([0, 100, 200, 300, 400, 500]);
   });
@@ -84,7 +84,7 @@ describe('heartbeats', () => {
     [2, [], [0, 200, 400, 500, 600]],
     [2, ['passed over'], [0, 200, 300, 400, 500, 600]],
   ])(
-    'go out, in protocol %d, from a member that decides for 400 ms while %j wait, at %j',
+    'in protocol %d, with 400 ms of decisions and pending requests %j, are sent at %j ms',
     (protocol, waiting, spoke) => {
       const beating = new Beating({ statusIntervalMs: 100 }, 1, testCommittee(4, { protocol }));
       for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
@@ -98,20 +98,20 @@ describe('heartbeats', () => {
     },
   );
 
-  it('are as rare as is said while nothing is under way, and so are the ticks', () => {
+  it('slow down to the idle interval while the member is idle', () => {
     const beating = new Beating().until(5_000);
     expect(beating.spoke.slice(0, 4)).toEqual([0, 500, 1000, 1500]);
     expect(beating.ticks).toBeLessThanOrEqual(11);
   });
 
-  it('come with every short tick as soon as a request waits', () => {
+  it('return to the short interval when a request is pending', () => {
     const beating = new Beating().until(1_030);
     beating.member.submit(envelopeOf('A'));
     beating.until(1_400);
     expect(beating.spoke.filter((at) => at > 1_000)).toEqual([1_130, 1_230, 1_330]);
   });
 
-  it('come with every short tick once another member is seen to be ahead', () => {
+  it('return to the short interval when another member is ahead', () => {
     const beating = new Beating().until(1_030);
     beating.member.from(2, status(3));
     beating.until(1_400);
@@ -119,20 +119,20 @@ describe('heartbeats', () => {
   });
 
   it.each([
-    ['an open slot', (member: Driver) => member.prePrepare('A')],
-    ['another member that asks for a view', (member: Driver) => member.receive(member.viewChange(2, 1))],
+    ['an undecided proposal', (member: Driver) => member.prePrepare('A')],
+    ['a VIEW-CHANGE from another member', (member: Driver) => member.receive(member.viewChange(2, 1))],
     [
-      'a view that this member asked for',
+      'a view change that this member joins',
       (member: Driver) => member.receive(member.viewChange(2, 2)).receive(member.viewChange(3, 2)),
     ],
-  ])('come with every short tick for %s', (_, happen) => {
+  ])('return to the short interval on %s', (_, happen) => {
     const beating = new Beating().until(1_030);
     happen(beating.member);
     beating.until(1_300);
     expect(beating.spoke.filter((at) => at > 1_000)).toEqual([1_130, 1_230]);
   });
 
-  it('are left out while the member moves on, but never for longer than the idle interval', () => {
+  it('are skipped while the member makes progress, for at most the idle interval', () => {
     const beating = new Beating();
     for (let sequence = 1; sequence <= 8; sequence++) {
       const name = `batch ${String(sequence)}`;
@@ -148,7 +148,7 @@ describe('heartbeats', () => {
     expect(beating.spoke).toEqual([0, 500]);
   });
 
-  it('are rare again once what waited is done', () => {
+  it('slow down again after the pending batch is decided', () => {
     const beating = new Beating();
     beating.member.prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     beating.until(300);
@@ -159,7 +159,7 @@ describe('heartbeats', () => {
     expect(later.length).toBeLessThanOrEqual(5);
   });
 
-  it('go on when the clock is set back', () => {
+  it('continue when the wall clock is set back', () => {
     const beating = new Beating().until(1_000);
     const { spoke, member } = beating;
     const before = spoke.length;
@@ -167,13 +167,13 @@ describe('heartbeats', () => {
     expect(spoke.length).toBe(before + 1);
   });
 
-  it('set what counts as silence', () => {
+  it('determine after how long a peer counts as silent', () => {
     expect(heartbeatMaxMs(EDGE)).toBe(500);
     expect([silenceMaxMs(EDGE), silenceMaxMs({ statusIntervalMs: 100 })]).toEqual([5_000, 1_000]);
     expect(heartbeatMaxMs({ statusIntervalMs: 100, idleStatusIntervalMs: 50 })).toBe(100);
   });
 
-  it('that come every idle interval keep a member in touch: it gives up a leader that does nothing', () => {
+  it('from idle peers let a member start a view change, which it does not do when disconnected', () => {
     const config = { ...EDGE, phaseTimeoutMs: 2_000 };
     const { member } = new Beating(config).until(0);
     member.submit(envelopeOf('A'));
@@ -192,19 +192,19 @@ describe('heartbeats', () => {
     expect(alone.replica.state().promisedView).toBe(0);
   });
 
-  it('are as they were by default', () => {
+  it('have no idle interval by default', () => {
     expect(DEFAULT_REPLICA_CONFIG.idleStatusIntervalMs).toBeUndefined();
   });
 });
 
-describe('heartbeats by the size of the swarm', () => {
+describe('heartbeat intervals by swarm size', () => {
   const inSwarmOf = (
     members: number,
     config: Partial<ReplicaConfig> = {},
     engine: EngineName = 'pbft',
   ): ReplicaConfig => pacedFor(testCommittee(members, { engine }).table, { ...DEFAULT_REPLICA_CONFIG, ...config });
 
-  it.each([1, 4, 7])('are as the settings say among %i members, and so is all else', (members) => {
+  it.each([1, 4, 7])('stay as configured with %i members', (members) => {
     const config = { ...DEFAULT_REPLICA_CONFIG, statusIntervalMs: 10, phaseTimeoutMs: 20 };
     expect(pacedFor(testCommittee(members).table, config)).toBe(config);
   });
@@ -214,20 +214,20 @@ describe('heartbeats by the size of the swarm', () => {
     { members: 16, statusIntervalMs: 250, phaseTimeoutMs: 1_000, silence: 2_500 },
     { members: 31, statusIntervalMs: 500, phaseTimeoutMs: 2_000, silence: 5_000 },
     { members: 100, statusIntervalMs: 1_000, phaseTimeoutMs: 4_000, silence: 10_000 },
-  ])('are rarer among $members, and what is measured by them follows', ({ members, silence, ...expected }) => {
+  ])('grow with $members members, together with the dependent timeouts', ({ members, silence, ...expected }) => {
     const config = inSwarmOf(members);
     expect(config).toEqual({ ...DEFAULT_REPLICA_CONFIG, ...expected });
     expect(silenceMaxMs(config)).toBe(silence);
     expect(inSwarmOf(members, {}, 'hotstuff')).toEqual({ ...config, phaseTimeoutMs: 500 });
   });
 
-  it('are never more frequent than the settings say', () => {
+  it('are never shorter than configured', () => {
     const config = { statusIntervalMs: 250, idleStatusIntervalMs: 500, phaseTimeoutMs: 2_000 };
     expect(inSwarmOf(16, config)).toMatchObject(config);
     expect(heartbeatMaxMs(inSwarmOf(64, { ...config, viewChangeTimeoutMaxMs: 16_000 }))).toBe(1_050);
   });
 
-  it('come from a member of a large swarm as its size says', () => {
+  it('are 500 ms for a running member in a swarm of 31', () => {
     const beating = new Beating({}, 1, testCommittee(31)).until(2_000);
     expect(beating.spoke).toEqual([0, 500, 1000, 1500, 2000]);
   });

@@ -17,16 +17,16 @@ const relays = (m: Driver): string[] => m.takeEffects(['start ']).filter((told) 
 const TO_LEADER = 'send requests to 0';
 const TO_ALL = 'broadcast requests';
 
-describe('a request that a member admits', () => {
-  it('goes to all in protocol 1', () => {
+describe('a client request accepted by a member', () => {
+  it('is broadcast in protocol 1', () => {
     expect(relays(submit(member({ protocol: 1 }), 'A'))).toEqual([TO_ALL]);
   });
 
-  it('goes to the leader alone in protocol 2, and starts no timer for the next relay', () => {
+  it('is relayed only to the leader in protocol 2, without starting a relay timer', () => {
     expect(relays(submit(member(), 'A'))).toEqual([TO_LEADER]);
   });
 
-  it('shares its relay with others that come within 5 ms of the last one', () => {
+  it('is batched with other requests that arrive within 5 ms of the last relay', () => {
     const m = submit(member(), 'A');
     expect(relays(submit(submit(after(m, 2), 'B'), 'C'))).toEqual([TO_LEADER, 'start relay 3']);
     expect(relays(after(m, 3).timer('relay'))).toEqual([TO_LEADER, 'start relay 95']);
@@ -34,16 +34,20 @@ describe('a request that a member admits', () => {
   });
 
   it.each<[string, (m: Driver) => unknown, string[]]>([
-    ['goes to all when the leader has not proposed it for a status interval', (m) => tick(m, 100), [TO_ALL]],
-    ['goes to all after exactly that time', (m) => after(tick(m, 30), 70).timer('relay'), ['start relay 70', TO_ALL]],
-    ['does not go to all sooner', (m) => tick(m, 99), ['start relay 1']],
-    ['goes to all once', (m) => tick(tick(m, 100), 500), [TO_ALL]],
-    ['does not go to all when it is decided', (m) => tick(decide(m, 'A'), 500), []],
-    ['does not go to all when it is proposed', (m) => tick(m.prePrepare('A'), 500), []],
-    ['goes to all when the leader passes over it', (m) => tick(decide(m, 'B'), 100), [TO_ALL]],
-    ['goes to all when the view is left', (m) => m.receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2)), [TO_ALL]],
+    ['is broadcast if the leader does not propose it within a status interval', (m) => tick(m, 100), [TO_ALL]],
     [
-      'goes to all when the view is left in which it was proposed',
+      'is broadcast after exactly one status interval',
+      (m) => after(tick(m, 30), 70).timer('relay'),
+      ['start relay 70', TO_ALL],
+    ],
+    ['is not broadcast before a status interval has passed', (m) => tick(m, 99), ['start relay 1']],
+    ['is broadcast only once', (m) => tick(tick(m, 100), 500), [TO_ALL]],
+    ['is not broadcast after it is decided', (m) => tick(decide(m, 'A'), 500), []],
+    ['is not broadcast after it is proposed', (m) => tick(m.prePrepare('A'), 500), []],
+    ['is broadcast when the leader skips it', (m) => tick(decide(m, 'B'), 100), [TO_ALL]],
+    ['is broadcast on a view change', (m) => m.receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2)), [TO_ALL]],
+    [
+      'is broadcast on a view change, even if it was already proposed',
       (m) => tick(m.prePrepare('A'), 100).receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2)),
       [TO_ALL],
     ],
@@ -54,29 +58,29 @@ describe('a request that a member admits', () => {
     expect(relays(m)).toEqual(told);
   });
 
-  it('goes to all after a quarter of the leader’s time, however rare heartbeats are', () => {
+  it('is broadcast after a quarter of the leader timeout, even with a long status interval', () => {
     const m = submit(member({ config: { statusIntervalMs: 5000 } }), 'A');
     expect(relays(after(m, 125).timer('relay'))).toEqual([TO_LEADER, 'start relay 125', TO_ALL]);
   });
 
-  it('shares its message to all with those that a leader took within 5 ms', () => {
+  it('is broadcast together with other requests that the leader accepted within 5 ms', () => {
     const m = submit(member({ self: 0, config: { eagerDepth: 1 } }), 'A');
     for (const name of ['B', 'C', 'D']) submit(after(m, 1), name);
     expect(relays(tick(m, 99))).toEqual(['start relay 3']);
     expect(relays(after(m, 3).timer('relay'))).toEqual([TO_ALL]);
   });
 
-  it('goes to all at once while the view changes', () => {
+  it('is broadcast immediately during a view change', () => {
     const m = member();
     m.receive(m.viewChange(2, 2)).receive(m.viewChange(3, 2));
     expect(relays(submit(m, 'A'))).toEqual([TO_ALL]);
   });
 
   it.each<[string, (m: Driver) => Driver]>([
-    ['is timed from when all are told', (m) => tick(m, 100)],
-    ['is timed from when all see its proposal', (m) => m.prePrepare('A')],
+    ['starts the progress timer when it is broadcast', (m) => tick(m, 100)],
+    ['starts the progress timer when it is proposed', (m) => m.prePrepare('A')],
     [
-      'is timed from when another member relays it',
+      'starts the progress timer when another member relays it',
       (m) => m.from(2, { kind: 'requests', view: view(0), sequence: sequence(0), envelopes: [envelopeOf('A')] }),
     ],
   ])('%s', (_, happen) => {
@@ -85,18 +89,18 @@ describe('a request that a member admits', () => {
     expect(happen(m).takeEffects(['start '])).toContain('start progress 500');
   });
 
-  it('waits behind those that all knew of before it', () => {
+  it('does not take over the progress timer from a request that was broadcast earlier', () => {
     const m = tick(submit(member(), 'A').prePrepare('B'), 100);
     expect(m.replica.state().timer?.envelope).toBe(envelopeOf('B').id);
   });
 
-  it.each([1, 2])('is not relayed, and is timed, by a leader that proposes it at once in protocol %d', (protocol) => {
+  it.each([1, 2])('starts the progress timer, with no relay, if proposed at once in protocol %d', (protocol) => {
     const m = submit(member({ self: 0, protocol }), 'A');
     expect(relays(tick(m, 100))).toEqual([]);
     expect(m.replica.state().timer?.envelope).toBe(envelopeOf('A').id);
   });
 
-  it('goes to all from a leader that cannot propose it yet', () => {
+  it('is broadcast by a leader that cannot propose it yet', () => {
     const busy = (protocol: number) =>
       submit(submit(member({ self: 0, protocol, config: { eagerDepth: 1 } }), 'A'), 'B');
     expect(relays(after(busy(1), 5).timer('relay'))).toEqual(['start relay 5', TO_ALL]);

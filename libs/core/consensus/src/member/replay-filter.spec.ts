@@ -13,7 +13,7 @@ function heard(guard: ReplayFilter, said: readonly Said[], sender = ALICE): stri
 
 const rows: { name: string; said: Said[]; comes: string[] }[] = [
   {
-    name: 'what was heard is not heard again',
+    name: 'rejects a repeated message number as a replay',
     said: [
       ['status', 5],
       ['fetch', 6],
@@ -23,7 +23,7 @@ const rows: { name: string; said: Said[]; comes: string[] }[] = [
     comes: ['taken', 'taken', 'replayed', 'replayed'],
   },
   {
-    name: 'a FETCH that was overtaken still counts, once',
+    name: 'accepts an out-of-order FETCH once',
     said: [
       ['fetch', 9],
       ['fetch', 7],
@@ -32,7 +32,7 @@ const rows: { name: string; said: Said[]; comes: string[] }[] = [
     comes: ['taken', 'taken', 'replayed'],
   },
   {
-    name: 'a STATUS that a FETCH overtook counts; one that a newer STATUS overtook says what is no longer true',
+    name: 'accepts a delayed STATUS after a newer FETCH, but not after a newer STATUS',
     said: [
       ['fetch', 9],
       ['status', 8],
@@ -42,7 +42,7 @@ const rows: { name: string; said: Said[]; comes: string[] }[] = [
     comes: ['taken', 'taken', 'redundant', 'taken'],
   },
   {
-    name: 'what is below the window was heard, as far as anybody can tell',
+    name: 'rejects a message number below the replay window',
     said: [
       ['fetch', 1n + WINDOW],
       ['fetch', 1],
@@ -51,7 +51,7 @@ const rows: { name: string; said: Said[]; comes: string[] }[] = [
     comes: ['taken', 'replayed', 'taken'],
   },
   {
-    name: 'a jump leaves nothing behind that could come again',
+    name: 'still rejects replays after a large jump in message numbers',
     said: [
       ['fetch', 3],
       ['fetch', 3n + 2n * WINDOW],
@@ -65,7 +65,7 @@ const rows: { name: string; said: Said[]; comes: string[] }[] = [
 
 it.each(rows)('$name', ({ said, comes }) => expect(heard(new ReplayFilter(1n), said)).toEqual(comes));
 
-it('agrees with a set of all numbers that were taken, whatever the order', () => {
+it('accepts exactly the unseen message numbers inside the replay window, in any order', () => {
   const guard = new ReplayFilter(1n);
   const taken = new Set<bigint>();
   let highest = 0n;
@@ -80,14 +80,14 @@ it('agrees with a set of all numbers that were taken, whatever the order', () =>
   }
 });
 
-it('keeps senders apart, and its own numbers ascending', () => {
+it('tracks message numbers per sender, and issues ascending numbers itself', () => {
   const guard = new ReplayFilter(41n);
   expect(heard(guard, [['status', 5]])).toEqual(['taken']);
   expect(heard(guard, [['status', 5]], BOB)).toEqual(['taken']);
   expect([guard.next(), guard.next()]).toEqual([41n, 42n]);
 });
 
-it('after a restart takes nothing up to what it had heard', () => {
+it('after a restart, rejects message numbers up to the highest one seen before', () => {
   const before = new ReplayFilter(1n);
   heard(before, [
     ['fetch', 20],

@@ -73,69 +73,69 @@ interface Row {
 
 const rows: readonly Row[] = [
   {
-    name: 'two COMMITs prove that their member lies',
+    name: 'accuses the signer of conflicting COMMITs',
     alone: (m) => m.commit(1, 'B'),
     certified: (m) => m.decided('A'),
     accused: ['accuse 1'],
   },
   {
-    name: 'two PREPAREs do',
+    name: 'accuses the signer of conflicting PREPAREs',
     alone: (m) => m.prepare(1, 'B'),
     certified: (m) => m.asks('A'),
     accused: ['accuse 1'],
   },
   {
-    name: 'two PRE-PREPAREs do',
+    name: 'accuses the signer of conflicting PRE-PREPAREs',
     alone: (m) => m.prePrepare('B'),
     certified: (m) => m.asks('A'),
     accused: ['accuse 0'],
   },
   {
-    name: 'two CHECKPOINTs do',
+    name: 'accuses the signer of conflicting CHECKPOINTs',
     alone: (m) => tellsState(m, 1, 'b'),
     certified: (m) => m.asks(undefined, stateOf('a')),
     accused: ['accuse 1'],
   },
   {
-    name: 'COMMITs for the same accuse nobody',
+    name: 'allows COMMITs for the same batch',
     alone: (m) => m.commit(1, 'A'),
     certified: (m) => m.decided('A'),
     accused: [],
   },
   {
-    name: 'COMMITs of two views accuse nobody',
+    name: 'allows different COMMITs in different views',
     alone: (m) => m.commit(1, 'B', { view: 1 }),
     certified: (m) => m.decided('A'),
     accused: [],
   },
   {
-    name: 'COMMITs of two sequences accuse nobody',
+    name: 'allows different COMMITs for different sequences',
     alone: (m) => m.commit(1, 'B', { sequence: 2 }),
     certified: (m) => m.decided('A'),
     accused: [],
   },
   {
-    name: 'a PREPARE and a COMMIT accuse nobody',
+    name: 'allows a PREPARE and a COMMIT for different batches',
     alone: (m) => m.prepare(1, 'B'),
     certified: (m) => m.decided('A'),
     accused: [],
   },
 ];
 
-describe('of one member, one alone and the other in a certificate', () => {
+describe('equivocation check between a direct vote and a vote in a certificate', () => {
   it.each(rows)('$name', ({ alone, certified, accused }) => {
     expect(certified(alone(new Listener())).accused).toEqual(accused);
     expect(alone(certified(new Listener())).accused).toEqual(accused);
   });
 });
 
-it('two certificates for one slot accuse all who stand in both', () => {
+it('accuses every member that signed two conflicting certificates for one slot', () => {
   const member = new Listener().asks('A');
   member.receive(member.viewChange(2, 2, [member.certificate('B')]));
   expect(member.accused).toEqual(['accuse 0', 'accuse 1', 'accuse 2']);
 });
 
-it('whatever a member signs, little of it is kept, and nothing that is stable', () => {
+it('keeps a bounded number of votes per member, and drops those up to the stable checkpoint', () => {
   const committee = testCommittee();
   const epochs = new Epochs(portableHash, committee.table);
   const pool = new Pool({ envelopesMax: 1, bytesMax: 1, members: 4 });
@@ -155,10 +155,10 @@ it('whatever a member signs, little of it is kept, and nothing that is stable', 
   expect(signedVotes.size).toBe(2 * committee.table.windowSize - 8);
 });
 
-describe('of HotStuff', () => {
+describe('equivocation check in HotStuff', () => {
   const accused = (member: LinearDriver): string[] => member.takeEffects().filter((text) => text.startsWith('accuse'));
 
-  it('a TIMEOUT alone and another one in a certificate accuse, also after the view was left', () => {
+  it('accuses a member whose TIMEOUT conflicts with one in a certificate, even after the view ends', () => {
     const member = new LinearDriver(3);
     const [block] = member.row(1);
     member.propose(block!).timeoutOf(1, 2, member.root).timeoutOf(0, 2, block).timeoutOf(2, 2, block).takeEffects();
@@ -168,7 +168,7 @@ describe('of HotStuff', () => {
     expect(accused(member)).toEqual(['accuse 1']);
   });
 
-  it('a VOTE that was told to the next leader alone, and another one in a certificate, accuse', () => {
+  it('accuses a member whose direct VOTE conflicts with its vote in a certificate', () => {
     const member = new LinearDriver(1);
     const [block] = member.row(1);
     const rival = member.block('B', 1);

@@ -18,41 +18,51 @@ const keyed = (): EpochTable => {
 };
 const withBls = (name: string): KeyOptions => ({ bls: blsOf(name) });
 
-describe('keys for aggregates come and go with their members', () => {
+describe('BLS keys in membership changes', () => {
   const spoiled = { ...blsOf('n4'), possession: new Uint8Array(96) };
   const rows: [what: string, table: EpochTable, operation: Operation, verdict: string][] = [
-    ['a join with one', keyed(), joinOf(1, 'n4', withBls('n4')), 'accepted'],
-    ['a join without', keyed(), joinOf(1, 'n4'), 'members[4].bls_key: is missing'],
+    ['accepts a join with a BLS key', keyed(), joinOf(1, 'n4', withBls('n4')), 'accepted'],
+    ['rejects a join without a BLS key', keyed(), joinOf(1, 'n4'), 'members[4].bls_key: is missing'],
     [
-      'one that nobody needs',
+      'rejects a BLS key if the swarm does not use BLS',
       tableOf(4),
       joinOf(1, 'n4', withBls('n4')),
       'members[4].bls_key: must be absent, because this member table does not use BLS keys',
     ],
-    ["another member's", keyed(), joinOf(1, 'n4', withBls('n1')), 'members[4].bls_key: appears twice'],
     [
-      'one without a proof that holds',
+      "rejects a join with another member's BLS key",
+      keyed(),
+      joinOf(1, 'n4', withBls('n1')),
+      'members[4].bls_key: appears twice',
+    ],
+    [
+      'rejects an invalid BLS proof of possession',
       keyed(),
       joinOf(1, 'n4', { bls: spoiled }),
       'the BLS key or its proof of possession is invalid',
     ],
     [
-      'one that the new key did not sign for',
+      'rejects a BLS key that the joining member did not sign',
       keyed(),
       joinOf(1, 'n4', { ...withBls('n4'), claim: { bls: blsOf('other') } }),
       'the proof of possession is invalid',
     ],
-    ['a rotation with one', keyed(), rotateOf(1, 'n1', 'new', withBls('new')), 'accepted'],
+    ['accepts a key rotation with a new BLS key', keyed(), rotateOf(1, 'n1', 'new', withBls('new')), 'accepted'],
     // The BLS key must change too, because an attacker who stole the old signing key may also have the old BLS key.
-    ['a rotation without', keyed(), rotateOf(1, 'n1', 'new'), 'the BLS key has to change too'],
-    ['a rotation with the old one', keyed(), rotateOf(1, 'n1', 'new', withBls('n1')), 'the BLS key has to change too'],
+    ['rejects a key rotation without a BLS key', keyed(), rotateOf(1, 'n1', 'new'), 'the BLS key has to change too'],
+    [
+      'rejects a key rotation that keeps the old BLS key',
+      keyed(),
+      rotateOf(1, 'n1', 'new', withBls('n1')),
+      'the BLS key has to change too',
+    ],
   ];
   it.each(rows)('%s', (_, table, operation, verdict) => {
     const result = membershipOf(table).execute(1 as Sequence, approvedBy(operation, 'root'));
     expect(verdictOf(result)).toBe(verdict);
   });
 
-  it('the next table has them', () => {
+  it('stores new BLS keys in the next member table', () => {
     const membership = membershipOf(keyed());
     membership.execute(1 as Sequence, approvedBy(joinOf(1, 'n4', withBls('n4')), 'root'));
     membership.execute(2 as Sequence, approvedBy(rotateOf(2, 'n1', 'new', withBls('new')), 'root'));
@@ -61,7 +71,7 @@ describe('keys for aggregates come and go with their members', () => {
     expect(encodeEpochTable(next!).length).toBeGreaterThan(5 * 144);
   });
 
-  it('come with their proof, or not at all', () => {
+  it('rejects a BLS key without a proof of possession', () => {
     const { bls_possession, ...half } = joinOf(1, 'n4', withBls('n4'));
     expect(bls_possession).toBe(toBase64Url(blsOf('n4').possession));
     expect(parseOperation(half)).toEqual({

@@ -45,11 +45,11 @@ const weighted = (n: number): EpochTable => tableOf(n, { weightedVoting: true })
 const joins = (...nodes: readonly string[]): Operation[] => nodes.map((node) => joinOf(1, node));
 const ONE = '1 1000000';
 
-describe('what operations make of a table', () => {
+describe('member table operations', () => {
   it.each<[string, EpochTable, readonly Operation[], string]>([
-    ['join: at the end', four(), joins('a'), `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}, a ${ONE}`],
+    ['join appends the new member', four(), joins('a'), `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}, a ${ONE}`],
     [
-      'join: a reputation is clamped',
+      'join clamps the initial reputation to the range 0 to 1',
       tableOf(1),
       [
         joinOf(1, 'a', { initial_reputation: 1.5 }),
@@ -59,34 +59,49 @@ describe('what operations make of a table', () => {
       `f=1: n0 ${ONE}, a ${ONE}, b 1 0, c 1 250000`,
     ],
     [
-      'join: f stays as it is told',
+      'join applies an explicit fault tolerance f',
       four(),
       [joinOf(1, 'a', { f: 0 })],
       `f=0: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}, a ${ONE}`,
     ],
-    ['leave: the rest move up', tableOf(5), [leaveOf(1, 'n1')], `f=1: n0 ${ONE}, n2 ${ONE}, n3 ${ONE}, n4 ${ONE}`],
-    ['leave: with a smaller f', four(), [leaveOf(1, 'n0', 0)], `f=0: n1 ${ONE}, n2 ${ONE}, n3 ${ONE}`],
-    ['leave: down to one', tableOf(2), [leaveOf(1, 'n0')], `f=0: n1 ${ONE}`],
     [
-      'rotate: in place, nothing else changes',
+      'leave keeps the order of the remaining members',
+      tableOf(5),
+      [leaveOf(1, 'n1')],
+      `f=1: n0 ${ONE}, n2 ${ONE}, n3 ${ONE}, n4 ${ONE}`,
+    ],
+    ['leave can lower the fault tolerance f', four(), [leaveOf(1, 'n0', 0)], `f=0: n1 ${ONE}, n2 ${ONE}, n3 ${ONE}`],
+    ['leave can shrink the swarm to one member', tableOf(2), [leaveOf(1, 'n0')], `f=0: n1 ${ONE}`],
+    [
+      'key rotation keeps the position, weight and reputation of the member',
       four(),
       [rotateOf(1, 'n1', 'new')],
       `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}`,
     ],
     [
-      'rotate: an isolated member stays isolated',
+      'key rotation keeps an isolated member isolated',
       four(),
       [isolateOf(1, 'n1'), rotateOf(2, 'n1', 'new')],
       `f=1: n0 ${ONE}, n1! ${ONE}, n2 ${ONE}, n3 ${ONE}`,
     ],
     [
-      'reputation: 70 % old, 30 % new',
+      'a reputation update weights the old value 0.7 and the new score 0.3',
       four(),
       [scoreOf(1, 'n1', 0), scoreOf(1, 'n1', 0.5)],
       `f=1: n0 ${ONE}, n1 1 640000, n2 ${ONE}, n3 ${ONE}`,
     ],
-    ['isolate', four(), [isolateOf(1, 'n2')], `f=1: n0 ${ONE}, n1 ${ONE}, n2! ${ONE}, n3 ${ONE}`],
-    ['release', four(), [isolateOf(1, 'n2'), releaseOf(1, 'n2')], `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}`],
+    [
+      'isolate marks the member as isolated',
+      four(),
+      [isolateOf(1, 'n2')],
+      `f=1: n0 ${ONE}, n1 ${ONE}, n2! ${ONE}, n3 ${ONE}`,
+    ],
+    [
+      'release ends an isolation',
+      four(),
+      [isolateOf(1, 'n2'), releaseOf(1, 'n2')],
+      `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}`,
+    ],
     [
       'an isolated member may leave',
       tableOf(5),
@@ -94,32 +109,32 @@ describe('what operations make of a table', () => {
       `f=1: n0 ${ONE}, n1 ${ONE}, n3 ${ONE}, n4 ${ONE}`,
     ],
     [
-      'weights follow reputations',
+      'a reputation update changes the voting weight',
       weighted(4),
       [scoreOf(1, 'n1', 0)],
       'f=1: n0 100 1000000, n1 70 700000, n2 100 1000000, n3 100 1000000',
     ],
     [
-      'weights follow a join',
+      'join derives the voting weight from the initial reputation',
       weighted(4),
       [joinOf(1, 'a', { initial_reputation: 0.2 })],
       'f=1: n0 100 1000000, n1 100 1000000, n2 100 1000000, n3 100 1000000, a 20 200000',
     ],
     [
-      'weights follow f: nothing is capped with f = 0',
+      'voting weights are not capped when f = 0',
       weighted(4),
       [joinOf(1, 'a', { initial_reputation: 0, f: 0 }), leaveOf(1, 'n1'), leaveOf(1, 'n2'), leaveOf(1, 'n3')],
       'f=0: n0 100 1000000, a 1 0',
     ],
     [
-      'isolation leaves weights alone',
+      'isolate does not change the stored weights',
       weighted(4),
       [isolateOf(1, 'n1')],
       `f=1: n0 ${ONE}, n1! ${ONE}, n2 ${ONE}, n3 ${ONE}`,
     ],
   ])('%s', (_, table, operations, expected) => expect(after(table, ...operations)).toBe(expected));
 
-  it('upgrade: the swarm follows the newest rules that all know, and nobody takes it back', () => {
+  it('upgrade selects the highest protocol that all members support, and a join does not lower it', () => {
     const protocols = (...operations: readonly Operation[]): number[] => {
       const table = operations.reduce((now, operation) => changedTable(now, operation) as EpochTable, four());
       return [protocolOf(table), ...table.members.map(({ protocol }) => protocol)];
@@ -131,7 +146,7 @@ describe('what operations make of a table', () => {
     expect(protocols(...most, leaveOf(1, 'n3', 0))).toEqual([3, 3, 3, 3]);
   });
 
-  it('join and rotate set key and capabilities', () => {
+  it('join sets the key and capabilities, and key rotation changes only the key', () => {
     const changed = changedTable(four(), joinOf(1, 'a', { capabilities: ['gpu'] })) as EpochTable;
     expect(changed.members[4]).toMatchObject({ publicKey: keyOf('a'), capabilities: ['gpu'] });
     const rotated = changedTable(changed, rotateOf(1, 'a', 'a anew')) as EpochTable;
@@ -139,68 +154,78 @@ describe('what operations make of a table', () => {
   });
 });
 
-describe('what the rules forbid', () => {
+describe('invalid member table operations', () => {
   /** A member table whose largest message is just below the broker's maximum payload. */
   const large = tableOf(10, { batchBytesMax: BROKER_PAYLOAD_BYTES - 1600 });
 
   it.each<[string, EpochTable, readonly Operation[], string]>([
-    ['join: of a member', four(), joins('n1'), 'n1 is already a member'],
-    ['join: twice', four(), joins('a', 'a'), 'a is already a member'],
-    ["join: with a member's key", four(), [joinOf(1, 'a', { key: 'n2' })], 'the key already belongs to n2'],
-    ["join: with an operator's key", four(), [joinOf(1, 'a', { key: 'root' })], 'the key belongs to an operator'],
+    ['a join of an existing member', four(), joins('n1'), 'n1 is already a member'],
+    ['a repeated join', four(), joins('a', 'a'), 'a is already a member'],
+    ["a join with a member's key", four(), [joinOf(1, 'a', { key: 'n2' })], 'the key already belongs to n2'],
+    ["a join with an operator's key", four(), [joinOf(1, 'a', { key: 'root' })], 'the key belongs to an operator'],
     [
-      'join: with a short key',
+      'a join with a key that is too short',
       four(),
       [{ ...joinOf(1, 'a'), public_key: 'AAAA' }],
       'members[4].public_key length: must be an integer from 32 to 32, not 3',
     ],
-    ['join: with too great an f', four(), [joinOf(1, 'a', { f: 2 })], '5 members cannot tolerate f = 2: n >= 3f + 1'],
     [
-      'join: of one whom the broker cannot bear',
+      'a join whose f violates n >= 3f + 1',
+      four(),
+      [joinOf(1, 'a', { f: 2 })],
+      '5 members cannot tolerate f = 2: n >= 3f + 1',
+    ],
+    [
+      "a join that makes messages exceed the broker's size limit",
       large,
       joins('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k', 'l'),
       `the largest message would have 1048580 bytes, but the broker's limit is 1048576`,
     ],
-    ['leave: of nobody', four(), [leaveOf(1, 'a')], 'a is not a member'],
+    ['the removal of a non-member', four(), [leaveOf(1, 'a')], 'a is not a member'],
     [
-      'leave: that costs tolerance',
+      'a removal that would lower the fault tolerance implicitly',
       four(),
       [leaveOf(1, 'n1')],
       '3 members cannot tolerate f = 1: the operation must specify f, at most 0',
     ],
-    ['leave: with too great an f', four(), [leaveOf(1, 'n1', 1)], '3 members cannot tolerate f = 1: n >= 3f + 1'],
-    ['leave: of the last', tableOf(1), [leaveOf(1, 'n0', 0)], 'the last member cannot leave'],
     [
-      'leave: with fewer faults than are isolated',
+      'a removal whose f violates n >= 3f + 1',
+      four(),
+      [leaveOf(1, 'n1', 1)],
+      '3 members cannot tolerate f = 1: n >= 3f + 1',
+    ],
+    ['the removal of the last member', tableOf(1), [leaveOf(1, 'n0', 0)], 'the last member cannot leave'],
+    [
+      'a removal that sets f below the number of isolated members',
       four(),
       [isolateOf(1, 'n1'), leaveOf(1, 'n2', 0)],
       'members: 1 are isolated, at most f = 0 may be',
     ],
-    ['rotate: of nobody', four(), [rotateOf(1, 'a', 'a')], 'a is not a member'],
-    ['rotate: to its own key', four(), [rotateOf(1, 'n1', 'n1')], 'the key already belongs to n1'],
-    ["rotate: to an operator's key", four(), [rotateOf(1, 'n1', 'deputy')], 'the key belongs to an operator'],
-    ['reputation: of nobody', four(), [scoreOf(1, 'a', 1)], 'a is not a member'],
-    ['isolate: of nobody', four(), [isolateOf(1, 'a')], 'a is not a member'],
-    ['isolate: twice', four(), [isolateOf(1, 'n1'), isolateOf(1, 'n1')], 'n1 is already isolated'],
+    ['a key rotation for a non-member', four(), [rotateOf(1, 'a', 'a')], 'a is not a member'],
+    ['a key rotation to the current key', four(), [rotateOf(1, 'n1', 'n1')], 'the key already belongs to n1'],
+    ["a key rotation to an operator's key", four(), [rotateOf(1, 'n1', 'deputy')], 'the key belongs to an operator'],
+    ['a reputation update for a non-member', four(), [scoreOf(1, 'a', 1)], 'a is not a member'],
+    ['the isolation of a non-member', four(), [isolateOf(1, 'a')], 'a is not a member'],
+    ['a repeated isolation', four(), [isolateOf(1, 'n1'), isolateOf(1, 'n1')], 'n1 is already isolated'],
     [
-      'isolate: more than f',
+      'the isolation of more than f members',
       four(),
       [isolateOf(1, 'n1'), isolateOf(1, 'n2')],
       'members: 2 are isolated, at most f = 1 may be',
     ],
-    ['isolate: anybody with f = 0', tableOf(3), [isolateOf(1, 'n1')], 'members: 1 are isolated, at most f = 0 may be'],
-    ['upgrade: of nobody', four(), [upgradeOf(1, 'a', 2)], 'a is not a member'],
+    ['any isolation when f = 0', tableOf(3), [isolateOf(1, 'n1')], 'members: 1 are isolated, at most f = 0 may be'],
+    ['an upgrade of a non-member', four(), [upgradeOf(1, 'a', 2)], 'a is not a member'],
     [
-      'upgrade: to older rules',
+      'an upgrade to an older protocol',
       four(),
       [upgradeOf(1, 'n1', 3), upgradeOf(1, 'n1', 2)],
       'n1 is already recorded as supporting protocol 3',
     ],
-    ['release: of nobody', four(), [releaseOf(1, 'a')], 'a is not a member'],
-    ['release: of one who is free', four(), [releaseOf(1, 'n1')], 'n1 is not isolated'],
-  ])('%s', (_, table, operations, reason) => expect(after(table, ...operations)).toBe(reason));
+    ['the release of a non-member', four(), [releaseOf(1, 'a')], 'a is not a member'],
+    ['the release of a member that is not isolated', four(), [releaseOf(1, 'n1')], 'n1 is not isolated'],
+  ])('rejects %s', (_, table, operations, reason) => expect(after(table, ...operations)).toBe(reason));
 
-  it('a table of 1024 members is full', () => {
+  it('rejects a join when the table has 1024 members', () => {
     const tiny = { batchBytesMax: 1024, checkpointInterval: 1, windowSize: 2 };
     const full = createEpochTable({ ...tableOf(4), ...tiny, f: 0, members: tableOf(1024, { ...tiny, f: 0 }).members });
     expect(wireLimits(full).messageBytesMax).toBeLessThan(BROKER_PAYLOAD_BYTES);
@@ -208,7 +233,7 @@ describe('what the rules forbid', () => {
   });
 });
 
-describe('f follows n', () => {
+describe('fault tolerance f after a change of the member count n', () => {
   const cases: [now: number, f: number, n: number, wanted: number | undefined, expected: number | string][] = [
     [4, 1, 7, undefined, 2],
     [4, 1, 5, undefined, 1],
@@ -225,7 +250,7 @@ describe('f follows n', () => {
     [4, 0, 5, 1, 1],
     [4, 0, 5, 2, '5 members cannot tolerate f = 2: n >= 3f + 1'],
   ];
-  it.each(cases)('from n = %d, f = %d to n = %d, f %s: %s', (now, f, n, wanted, expected) => {
+  it.each(cases)('from n = %d, f = %d to n = %d with requested f = %s returns: %s', (now, f, n, wanted, expected) => {
     const found = faultsAfter(tableOf(now, { f }), n, wanted);
     expect(isRefusal(found) ? found.refused : found.f).toBe(expected);
   });

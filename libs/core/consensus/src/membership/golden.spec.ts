@@ -116,12 +116,14 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FOLDER]);
 });
 
-it('golden files are these and no others', () =>
+it('the golden directory contains exactly the expected files', () =>
   expect(readdirSync(FOLDER).sort()).toEqual(goldens.map(([file]) => file).sort()));
 
-it.each(goldens)('%s is what this code makes', (file, golden) => expect(read(join(FOLDER, file))).toEqual(golden));
+it.each(goldens)('golden file %s matches the generated request', (file, golden) =>
+  expect(read(join(FOLDER, file))).toEqual(golden),
+);
 
-it.each(goldens)('%s: its signatures hold', (file) => {
+it.each(goldens)('golden file %s has valid signatures', (file) => {
   const golden = read(join(FOLDER, file)) as Golden;
   const { approvals } = JSON.parse(golden.value) as { approvals: { key: string; signature: string }[] };
   expect(approvals.map(({ key }) => key)).toEqual(golden.signers.map((name) => toBase64Url(pairOf(name).publicKey)));
@@ -131,7 +133,7 @@ it.each(goldens)('%s: its signatures hold', (file) => {
   }
 });
 
-it('both are executed one after the other', () => {
+it('executing the golden join and reputation requests produces the expected member table', () => {
   const membership = new Membership({
     hash: portableHash,
     swarmId: SWARM_ID,

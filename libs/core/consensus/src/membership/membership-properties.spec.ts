@@ -126,7 +126,7 @@ const schedule = fc
 const stateOf = (membership: Membership): string =>
   `${toHex(writtenBy(membership))} ${membership.next === undefined ? '' : toHex(encodeEpochTable(membership.next))}`;
 
-it('accepts a fair share of the random operations, of every kind', () => {
+it('the random generator yields at least 10 accepted membership operations of each kind', () => {
   const accepted = new Map<string, number>();
   fc.assert(
     fc.property(schedule, ({ table, events }) => {
@@ -146,7 +146,7 @@ it('accepts a fair share of the random operations, of every kind', () => {
   expect([seldom, accepted]).toEqual([[], accepted]);
 });
 
-it('two members come to the same results, tables and digests, and one that restarts at any point too', () => {
+it('two members reach the same membership results and state, even if one restarts at any point', () => {
   fc.assert(
     fc.property(schedule, fc.nat(40), ({ table, events }, restartAt) => {
       let [one, other] = [membershipOf(table), membershipOf(table)];
@@ -167,7 +167,7 @@ it('two members come to the same results, tables and digests, and one that resta
   );
 });
 
-it('every pending table is valid, follows the current one, and keeps n >= 3f + 1 and at most f isolated', () => {
+it('every pending member table is valid for the next epoch, with n >= 3f + 1 and at most f isolated', () => {
   fc.assert(
     fc.property(schedule, ({ table, events }) => {
       let membership = membershipOf(table);
@@ -199,7 +199,7 @@ it('every pending table is valid, follows the current one, and keeps n >= 3f + 1
   );
 });
 
-it('a replayed request never changes anything, neither at once nor later, in this epoch or another', () => {
+it('a replayed membership request never changes the state, in the same or a later epoch', () => {
   fc.assert(
     fc.property(schedule, ({ table, events }) => {
       let membership = membershipOf(table);

@@ -32,7 +32,7 @@ const namesOf = (table: EpochTable | undefined): string[] | undefined =>
   table?.members.map(({ nodeId, isolated }) => `${nodeId}${isolated ? '!' : ''}`);
 const UNAUTHORISED = 'approved neither by one operator nor by a quorum of the members';
 
-describe('authority', () => {
+describe('authorization of membership changes', () => {
   const weightedTable = tableOf(6, {
     weightedVoting: true,
     members: [5, 5, 2, 2, 2, 2].map((weight, index) => ({
@@ -45,26 +45,26 @@ describe('authority', () => {
   const memberAsOperator = tableOf(4, { operators: [keyOf('n0')] });
 
   it.each<[string, EpochTable, string[], string]>([
-    ['an operator', tableOf(4), ['root'], 'accepted'],
-    ['the other operator', tableOf(4), ['deputy'], 'accepted'],
-    ['a quorum of members', tableOf(4), ['n0', 'n2', 'n3'], 'accepted'],
-    ['all members', tableOf(4), ['n3', 'n2', 'n1', 'n0'], 'accepted'],
-    ['the only member', tableOf(1), ['n0'], 'accepted'],
-    ['a quorum and a stranger', tableOf(4), ['stranger', 'n0', 'n1', 'n2'], 'accepted'],
-    ['few members that weigh a quorum', weightedTable, ['n0', 'n1', 'n3'], 'accepted'],
-    ['too few members', tableOf(4), ['n0', 'n1'], UNAUTHORISED],
-    ['too few members and strangers', tableOf(4), ['n0', 'n1', 'x', 'y'], UNAUTHORISED],
-    ['enough members that weigh too little', weightedTable, ['n2', 'n3', 'n4', 'n5'], UNAUTHORISED],
-    ['one member', tableOf(4), ['n0'], UNAUTHORISED],
-    ['a stranger', tableOf(4), ['stranger'], UNAUTHORISED],
-    ['an operator of a table without operators', tableOf(4, { operators: [] }), ['root'], UNAUTHORISED],
-    ['an isolated member in the quorum', withIsolated, ['n0', 'n1', 'n3'], UNAUTHORISED],
-    ['a quorum without the isolated member', withIsolated, ['n0', 'n1', 'n2'], 'accepted'],
-    ['two operators in one request', tableOf(4), ['root', 'deputy'], UNAUTHORISED],
-    ['an operator among members', tableOf(4), ['root', 'n0', 'n1'], UNAUTHORISED],
-    ['an operator beside a quorum', tableOf(4), ['n0', 'n1', 'n2', 'root'], UNAUTHORISED],
-    ['an operator that is a member, as operator', memberAsOperator, ['n0'], 'accepted'],
-    ['an operator that is a member, as member', memberAsOperator, ['n0', 'n1', 'n2'], UNAUTHORISED],
+    ['accepts the first operator', tableOf(4), ['root'], 'accepted'],
+    ['accepts the second operator', tableOf(4), ['deputy'], 'accepted'],
+    ['accepts a quorum of members', tableOf(4), ['n0', 'n2', 'n3'], 'accepted'],
+    ['accepts approvals from all members', tableOf(4), ['n3', 'n2', 'n1', 'n0'], 'accepted'],
+    ['accepts the member of a one-member swarm', tableOf(1), ['n0'], 'accepted'],
+    ['accepts a quorum plus an unknown key', tableOf(4), ['stranger', 'n0', 'n1', 'n2'], 'accepted'],
+    ['accepts three of six members whose weight is a quorum', weightedTable, ['n0', 'n1', 'n3'], 'accepted'],
+    ['rejects less than a quorum of members', tableOf(4), ['n0', 'n1'], UNAUTHORISED],
+    ['rejects less than a quorum plus unknown keys', tableOf(4), ['n0', 'n1', 'x', 'y'], UNAUTHORISED],
+    ['rejects a majority whose weight is below the quorum', weightedTable, ['n2', 'n3', 'n4', 'n5'], UNAUTHORISED],
+    ['rejects one member of four', tableOf(4), ['n0'], UNAUTHORISED],
+    ['rejects an unknown key', tableOf(4), ['stranger'], UNAUTHORISED],
+    ['rejects an operator key if the table has no operators', tableOf(4, { operators: [] }), ['root'], UNAUTHORISED],
+    ['rejects a quorum that depends on an isolated member', withIsolated, ['n0', 'n1', 'n3'], UNAUTHORISED],
+    ['accepts a quorum without the isolated member', withIsolated, ['n0', 'n1', 'n2'], 'accepted'],
+    ['rejects two operators in one request', tableOf(4), ['root', 'deputy'], UNAUTHORISED],
+    ['rejects an operator mixed with two members', tableOf(4), ['root', 'n0', 'n1'], UNAUTHORISED],
+    ['rejects an operator mixed with a quorum of members', tableOf(4), ['n0', 'n1', 'n2', 'root'], UNAUTHORISED],
+    ['accepts a single operator that is also a member', memberAsOperator, ['n0'], 'accepted'],
+    ['rejects a member quorum that includes an operator key', memberAsOperator, ['n0', 'n1', 'n2'], UNAUTHORISED],
   ])('%s', (_, table, names, verdict) => {
     const membership = membershipOf(table);
     const before = writtenBy(membership).join();
@@ -73,7 +73,7 @@ describe('authority', () => {
     if (verdict !== 'accepted') expect(writtenBy(membership).join()).toBe(before);
   });
 
-  it('counts an approval for its own operation, swarm and key only', () => {
+  it('rejects an approval whose operation or key was altered', () => {
     const value = (text: string): Uint8Array => asciiBytes(text);
     const textOf = (bytes: Uint8Array): string => String.fromCharCode(...bytes);
     const approved = textOf(approvedBy(scoreOf(1, 'n1', 0.5), 'root'));
@@ -92,7 +92,7 @@ describe('authority', () => {
     expect(verdictOf(membership.execute(1 as Sequence, value(approved)))).toBe('accepted');
   });
 
-  it('is judged by the current table: who joins or leaves in the pending one does not count, or still does', () => {
+  it('counts approvals by the current member table, not the pending one', () => {
     const membership = membershipOf(tableOf(5));
     expect(verdictOf(run(membership, 1, leaveOf(1, 'n0')))).toBe('accepted');
     expect(verdictOf(run(membership, 2, joinOf(2, 'a')))).toBe('accepted');
@@ -101,8 +101,8 @@ describe('authority', () => {
   });
 });
 
-describe('nonces', () => {
-  it('each operator has its own, the members share one; only greater ones are executed', () => {
+describe('nonces of membership requests', () => {
+  it('must increase, with one counter per operator and one shared by the members', () => {
     const membership = membershipOf(tableOf(4));
     const quorum = ['n0', 'n1', 'n2'];
     const said = [
@@ -127,7 +127,7 @@ describe('nonces', () => {
     ]);
   });
 
-  it('of an operation that the rules forbid is used up: it cannot wait for other rules', () => {
+  it('are consumed by a rejected operation, so that it cannot be replayed later', () => {
     const membership = membershipOf(tableOf(4));
     const release = approvedBy(releaseOf(1, 'n1'), 'root');
     const before = writtenBy(membership).join();
@@ -138,7 +138,7 @@ describe('nonces', () => {
     expect(namesOf(membership.next)).toEqual(['n0', 'n1!', 'n2', 'n3']);
   });
 
-  it('and known keys go on in the next epoch; nothing is pending there', () => {
+  it('carry over to the next epoch, together with the list of used keys', () => {
     const membership = membershipOf(tableOf(4));
     run(membership, 1, joinOf(7, 'a'), 'deputy');
     run(membership, 1, scoreOf(9, 'a', 0.5), 'n0', 'n1', 'n2');
@@ -161,30 +161,34 @@ describe('nonces', () => {
   });
 });
 
-describe('new keys', () => {
+describe('new member keys', () => {
   const AT = JOIN_PROOF_AGE_MAX + 50;
   const stood = 'the key has been used by a member of this swarm before: generate a new key';
   const broken = 'the proof of possession is invalid';
 
   it.each<[string, KeyOptions, string]>([
-    ['just made', { stable: AT }, 'accepted'],
-    ['as old as allowed', { stable: AT - JOIN_PROOF_AGE_MAX }, 'accepted'],
+    ['fresh (accepted)', { stable: AT }, 'accepted'],
+    ['at the age limit (accepted)', { stable: AT - JOIN_PROOF_AGE_MAX }, 'accepted'],
     [
-      'older than allowed',
+      'too old (rejected)',
       { stable: AT - JOIN_PROOF_AGE_MAX - 1 },
       `the key's proof is more than 100000 sequences old`,
     ],
     [
-      'of a sequence to come',
+      'for a future sequence (rejected)',
       { stable: AT + 1 },
       `the key's proof refers to sequence ${String(AT + 1)}, which the swarm has not reached`,
     ],
-    ['for another epoch', { stable: AT, epoch: 1 }, "the key's proof is for epoch 1, but the current epoch is 0"],
-    ['signed by another key', { stable: AT, signer: 'n1' }, broken],
-    ['for another node', { stable: AT, claim: { nodeId: 'b' as NodeId } }, broken],
-    ['for another key', { stable: AT, claim: { publicKey: keyOf('b') } }, broken],
-    ['for another sequence', { stable: AT, claim: { stableSequence: 60 as Sequence } }, broken],
-  ])('proof %s', (_, options, verdict) => {
+    [
+      'for another epoch (rejected)',
+      { stable: AT, epoch: 1 },
+      "the key's proof is for epoch 1, but the current epoch is 0",
+    ],
+    ['signed by another key (rejected)', { stable: AT, signer: 'n1' }, broken],
+    ['for another node (rejected)', { stable: AT, claim: { nodeId: 'b' as NodeId } }, broken],
+    ['for another key (rejected)', { stable: AT, claim: { publicKey: keyOf('b') } }, broken],
+    ['for another sequence (rejected)', { stable: AT, claim: { stableSequence: 60 as Sequence } }, broken],
+  ])('checks a proof of possession that is %s', (_, options, verdict) => {
     const joining = membershipOf(tableOf(4));
     expect(verdictOf(run(joining, AT, joinOf(1, 'a', options)))).toBe(verdict);
     const rotating = membershipOf(tableOf(4));
@@ -194,7 +198,7 @@ describe('new keys', () => {
     expect(verdictOf(run(rotating, AT, operation))).toBe(verdict);
   });
 
-  it('that stood in any table cannot come back: not one that left, nor one that was replaced', () => {
+  it('are rejected if any member has used them before', () => {
     const membership = membershipOf(tableOf(5));
     const said = [
       run(membership, 1, joinOf(1, 'a')),
@@ -222,7 +226,7 @@ describe('new keys', () => {
     ]);
   });
 
-  it('are refused once the list of known ones is full', () => {
+  it('are rejected once the swarm reaches its lifetime limit of keys', () => {
     const table = tableOf(4);
     const writer = new Writer().u8(1).u16(3).u64(0).u64(0).u64(0);
     const fresh = new Reader(writtenBy(membershipOf(table)));
@@ -245,8 +249,8 @@ describe('new keys', () => {
   });
 });
 
-describe('isolation', () => {
-  it('needs a proof against that very member', () => {
+describe('member isolation', () => {
+  it('requires valid evidence against the named member', () => {
     const membership = membershipOf(tableOf(4));
     const other = isolateOf(1, 'n1', 'AAAA');
     expect(verdictOf(run(membership, 1, other))).toBe('the proof is not valid evidence against n1');
@@ -255,7 +259,7 @@ describe('isolation', () => {
     expect(namesOf(membership.next)).toEqual(['n0', 'n1!', 'n2', 'n3']);
   });
 
-  it('is for the key that lied: who takes another one, or the name of a node that left, is let alone', () => {
+  it('rejects evidence against an old key after a key rotation or reuse of the node id', () => {
     const membership = membershipOf(tableOf(5));
     run(membership, 1, rotateOf(1, 'n1', 'next'));
     expect(verdictOf(run(membership, 2, isolateOf(2, 'n1')))).toBe('the proof is not valid evidence against n1');
@@ -265,7 +269,7 @@ describe('isolation', () => {
   });
 });
 
-describe('boundary', () => {
+describe('epoch boundary', () => {
   // The checkpoint interval is 8 and the window size is 16.
   it.each([
     [1, 24],
@@ -274,7 +278,7 @@ describe('boundary', () => {
     [16, 32],
     [1000, 1016],
     [1001, 1024],
-  ])('of a change at %d is %d, the first checkpoint at least L later', (sequence, boundary) => {
+  ])('for a change at sequence %d is %d, the first checkpoint at least one window later', (sequence, boundary) => {
     const membership = membershipOf(tableOf(4));
     expect(membership.boundary).toBe(0);
     expect(run(membership, sequence, leaveOf(1, 'n1', 0))).toEqual({
@@ -290,7 +294,7 @@ describe('boundary', () => {
     expect(membership.next).toMatchObject({ epoch: 1, baseSequence: boundary, f: 0 });
   });
 
-  it('stays what the first change made it; later ones up to it join the same table', () => {
+  it('is fixed by the first change, and later changes go into the same pending table', () => {
     const membership = membershipOf(tableOf(4));
     run(membership, 3, joinOf(1, 'a'));
     expect(run(membership, 24, joinOf(2, 'b', { stable: 24 }))).toMatchObject({
@@ -302,7 +306,7 @@ describe('boundary', () => {
     expect(() => run(membership, 25, leaveOf(3, 'b'))).toThrow('sequence 25 must belong to epoch 0');
   });
 
-  it('a change and its reverse still make an epoch', () => {
+  it('is set even if a second change reverts the first', () => {
     const table = tableOf(4);
     const membership = membershipOf(table);
     run(membership, 1, isolateOf(1, 'n1'));
@@ -310,7 +314,7 @@ describe('boundary', () => {
     expect(membership.next).toEqual({ ...table, epoch: 1, baseSequence: 24 });
   });
 
-  it('follows from epoch to epoch', () => {
+  it('is set again by a change in the next epoch', () => {
     let membership = membershipOf(tableOf(4));
     run(membership, 1, joinOf(1, 'a'));
     membership = membership.forNextEpoch();
@@ -318,7 +322,7 @@ describe('boundary', () => {
     expect(run(membership, 25, leaveOf(2, 'a'))).toMatchObject({ accepted: true, boundary: 48, epoch: 2 });
   });
 
-  it('a refusal names the current epoch and no boundary', () => {
+  it('is not set by a rejected request, whose result names the current epoch', () => {
     const membership = membershipOf(tableOf(4));
     const about = { accepted: false, boundary: 0, epoch: 0 };
     expect(run(membership, 1, leaveOf(1, 'x'))).toEqual({
@@ -338,8 +342,8 @@ describe('boundary', () => {
   });
 });
 
-describe('state', () => {
-  it('has another digest after each of: a used nonce, a known key, a pending table', () => {
+describe('encoded membership state', () => {
+  it('changes with each used nonce, new key and pending table', () => {
     const membership = membershipOf(tableOf(4));
     const digests = new Set([writtenBy(membership).join()]);
     const steps: Operation[] = [releaseOf(1, 'n1'), joinOf(2, 'a'), leaveOf(3, 'a'), scoreOf(4, 'n1', 0)];
@@ -367,47 +371,47 @@ describe('state', () => {
   const foreign = good.slice();
   foreign.fill(0, keysAt, keysAt + 32);
 
-  it('comes back as it was', () => {
+  it('is identical after restoring', () => {
     expect(writtenBy(restored(table, good))).toEqual(good);
     expect(writtenBy(restored(table, written(changed.next!)))).toEqual(good);
   });
 
   it.each<[string, Uint8Array, string]>([
-    ['another layout', Uint8Array.of(2, ...good.subarray(1)), 'membership layout 2 is unknown'],
+    ['an unknown layout version', Uint8Array.of(2, ...good.subarray(1)), 'membership layout 2 is unknown'],
     [
-      'nonces of other operators',
+      'the wrong number of nonces',
       Uint8Array.of(1, 0, 2, ...good.subarray(3)),
       'the state stores nonces for 2 parties, but 3 are expected: one for each operator, and one for the members together',
     ],
-    ['keys in another order', swapped, 'known keys are not in ascending order'],
-    ['a key twice', twice, 'known keys are not in ascending order'],
+    ['unsorted keys', swapped, 'known keys are not in ascending order'],
+    ['a duplicate key', twice, 'known keys are not in ascending order'],
     ['a member with an unknown key', foreign, "a member's key is missing from the known keys"],
     [
-      'an epoch left out',
+      'a pending table that skips an epoch',
       written({ ...changed.next!, epoch: 2 as never }),
       'the pending table does not follow the current one',
     ],
     [
-      'no boundary',
+      'a pending table without an epoch boundary',
       written({ ...changed.next!, baseSequence: 0 as never }),
       'the pending table does not follow the current one',
     ],
     [
-      'other settings',
+      'a pending table that changes a fixed setting',
       written({ ...changed.next!, nonceWindow: 64 }),
       'the pending member table changes a setting that must be the same in all epochs',
     ],
     [
-      'other operators',
+      'a pending table that changes the operators',
       written({ ...changed.next!, operators: [keyOf('root'), keyOf('x')] }),
       'the pending member table changes a setting that must be the same in all epochs',
     ],
-  ])('is not read from %s', (_, bytes, reason) => {
+  ])('is rejected with %s', (_, bytes, reason) => {
     expect(() => restored(table, bytes)).toThrow(LayoutError);
     expect(() => restored(table, bytes)).toThrow(reason);
   });
 
-  it('is not read from less than all of it', () => {
+  it('is rejected when truncated at any length', () => {
     for (let length = 0; length < good.length; length++)
       expect(() => restored(table, good.subarray(0, length))).toThrow(LayoutError);
   });

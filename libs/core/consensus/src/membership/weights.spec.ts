@@ -4,23 +4,28 @@ import { millionths, reputationAfter, weightsByReputation } from './weights';
 
 fc.configureGlobal({ seed: 21, numRuns: 500 });
 
-describe('weights by reputation', () => {
+describe('voting weights from reputations', () => {
   it.each([
-    ['equal reputations weigh the same', [1, 1, 1, 1], 1, [100, 100, 100, 100]],
-    ['one member', [0.5], 0, [50]],
-    ['nothing is capped with f = 0', [1, 0.01, 0, 0], 0, [100, 1, 1, 1]],
-    ['no one weighs nothing', [0, 0, 0, 0], 1, [1, 1, 1, 1]],
-    ['rounded down', [0.999999, 0.5, 0.509999, 0.019999], 0, [99, 50, 50, 1]],
+    ['are equal for equal reputations', [1, 1, 1, 1], 1, [100, 100, 100, 100]],
+    ['are computed for a single member', [0.5], 0, [50]],
+    ['are not capped when f = 0', [1, 0.01, 0, 0], 0, [100, 1, 1, 1]],
+    ['are at least 1', [0, 0, 0, 0], 1, [1, 1, 1, 1]],
+    ['are rounded down', [0.999999, 0.5, 0.509999, 0.019999], 0, [99, 50, 50, 1]],
     // The heaviest member must have less than a third of the total weight. Its capped weight c must satisfy 3c < c + 50
     // + 30 + 20, so c = 49.
-    ['the heaviest is capped', [1, 0.5, 0.3, 0.2], 1, [49, 49, 30, 20]],
-    ['a cap of 1 where all but one have lost theirs', [1, 0, 0, 0], 1, [1, 1, 1, 1]],
+    ['are capped below a third of the total', [1, 0.5, 0.3, 0.2], 1, [49, 49, 30, 20]],
+    ['are all 1 when only one member has any reputation', [1, 0, 0, 0], 1, [1, 1, 1, 1]],
     // The heaviest member must have less than a third of the total weight. Its capped weight c must satisfy 3c < c + 3
     // * 10, so c = 14.
-    ['little capped, little left', [0.4, 0.1, 0.1, 0.1], 1, [14, 10, 10, 10]],
+    ['have a low cap when the other reputations are low', [0.4, 0.1, 0.1, 0.1], 1, [14, 10, 10, 10]],
     // The two heaviest members together must have less than a third of the total weight. Their capped weight c must
     // satisfy 3 * 2c < 2c + 5 * 20, so c = 24.
-    ['f = 2', [1, 0.9, 0.2, 0.2, 0.2, 0.2, 0.2], 2, [24, 24, 20, 20, 20, 20, 20]],
+    [
+      'keep the two heaviest below a third of the total when f = 2',
+      [1, 0.9, 0.2, 0.2, 0.2, 0.2, 0.2],
+      2,
+      [24, 24, 20, 20, 20, 20, 20],
+    ],
   ])('%s', (_, reputations, f, weights) =>
     expect(weightsByReputation(reputations.map(millionths), f)).toEqual(weights),
   );
@@ -31,7 +36,7 @@ describe('weights by reputation', () => {
     [4, -1],
     [4, 0.5],
     [0, 0],
-  ])('refuses %d members with f = %d', (n, f) =>
+  ])('throws for %d members with f = %d', (n, f) =>
     expect(() =>
       weightsByReputation(
         Array.from({ length: n }, () => REPUTATION_ONE),
@@ -46,7 +51,7 @@ describe('weights by reputation', () => {
       fc.record({ reputations: fc.constant(reputations), f: fc.nat(faultsTolerated(reputations.length)) }),
     );
 
-  it('always make a table that has quorums, and keep the order of reputations', () => {
+  it('always allow a quorum, and preserve the order of reputations', () => {
     fc.assert(
       fc.property(committee, ({ reputations, f }) => {
         const weights = weightsByReputation(reputations, f);
@@ -61,7 +66,7 @@ describe('weights by reputation', () => {
     );
   });
 
-  it('have the greatest cap: with any greater one 3F < W does not hold', () => {
+  it('use the highest cap that keeps the f heaviest members below a third of the total', () => {
     fc.assert(
       fc.property(committee, ({ reputations, f }) => {
         const raw = reputations.map((reputation) => Math.max(1, Math.floor(reputation / 10_000)));
@@ -80,16 +85,16 @@ describe('weights by reputation', () => {
 
 describe('reputation', () => {
   it.each([
-    ['stays at 1', 1_000_000, 1_000_000, 1_000_000],
-    ['falls by 30 %', 1_000_000, 0, 700_000],
-    ['rises by 30 %', 0, 1_000_000, 300_000],
+    ['stays at 1 after a score of 1', 1_000_000, 1_000_000, 1_000_000],
+    ['falls from 1 to 0.7 after a score of 0', 1_000_000, 0, 700_000],
+    ['rises from 0 to 0.3 after a score of 1', 0, 1_000_000, 300_000],
     ['is rounded down below a half', 1, 2, 1],
     ['is rounded up at a half', 5, 0, 4],
     ['is rounded up above a half', 8, 0, 6],
-    ['ends at 0 nearly', 1, 0, 1],
+    ['does not fall from one millionth to 0', 1, 0, 1],
   ])('%s', (_, old, score, after) => expect(reputationAfter(old, score)).toBe(after));
 
-  it('stays within 0 and 1, between what it was and the score', () => {
+  it('stays between its old value and the new score', () => {
     const value = fc.integer({ min: 0, max: REPUTATION_ONE });
     fc.assert(
       fc.property(value, value, (old, score) => {
@@ -109,5 +114,5 @@ describe('reputation', () => {
     [1.5, 1_000_000],
     [-3, 0],
     [1e308, 1_000_000],
-  ])('%d is %d millionths', (value, expected) => expect(millionths(value)).toBe(expected));
+  ])('converts %d to %d millionths', (value, expected) => expect(millionths(value)).toBe(expected));
 });

@@ -78,20 +78,20 @@ const ledgerOf = (...modules: Module[]): Ledger => testLedger(testCommittee(), m
 const execute = (ledger: Ledger, ...envelopes: Envelope[]): Execution =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
-describe('a list of modules', () => {
+describe("a ledger's list of state machine modules", () => {
   it.each<[string, Module[], string]>([
     ['two modules claim one category', [first, recorder('other', 'general')], 'first and other both claim'],
-    ['a module claims system', [recorder('other', 'system' as 'general')], 'belongs to the engine'],
-    ['two modules have one name', [first, recorder('first')], 'must be unique: first, first'],
-    ['two modules have pages', [tree, first, paged('other')], 'these do: tree, other'],
+    ['a module claims the system category', [recorder('other', 'system' as 'general')], 'belongs to the engine'],
+    ['two modules have the same name', [first, recorder('first')], 'must be unique: first, first'],
+    ['two modules use a page tree', [tree, first, paged('other')], 'these do: tree, other'],
   ])('is rejected if %s', (_, modules, message) => expect(() => ledgerOf(...modules)).toThrow(message));
 
-  it('has no view of a module that is not in it', () => {
+  it('throws when the state of an unlisted module is requested', () => {
     expect(() => ledgerOf(first).moduleView(second)).toThrow('does not run the module second');
   });
 });
 
-describe('a module', () => {
+describe('a state machine module', () => {
   it('executes only the fresh and unexpired requests of its categories, and sees the end of every sequence', () => {
     const ledger = ledgerOf(first, second);
     const twice = envelopeOf('A', { count: 2 });
@@ -107,14 +107,14 @@ describe('a module', () => {
     expect(ledger.moduleView(second)).toEqual(['create in epoch 0', 'end batch', 'end batch']);
   });
 
-  it('chooses the outcome, and an invalid request uses up its nonce', () => {
+  it('can mark a request as invalid, which still consumes the nonce', () => {
     const ledger = ledgerOf(first);
     const { outcomes } = execute(ledger, envelopeOf('A', { text: 'bad' }), envelopeOf('A'), envelopeOf('B'));
     expect([...outcomes]).toEqual([OUTCOMES.invalid, OUTCOMES.duplicate, OUTCOMES.decided]);
     expect(ledger.totalDecided).toBe(1);
   });
 
-  it('has its results apart from those of other modules', () => {
+  it('returns its results separately from those of other modules', () => {
     const ledger = ledgerOf(first, second);
     const a = envelopeOf('A');
     const b = envelopeOf('B', { category: 'configuration' });
@@ -136,7 +136,7 @@ describe('a module', () => {
   });
 });
 
-it('a request that no module claims is decided only in an ordinary category', () => {
+it('without a module for its category, a general request is decided and a reserved one is invalid', () => {
   const outcomeOf = (category: Category): number | undefined =>
     execute(ledgerOf(), envelopeOf('A', { category })).outcomes[0];
   const invalid = CATEGORIES.filter((category) => outcomeOf(category) === OUTCOMES.invalid);
@@ -160,7 +160,7 @@ describe('the encoded state', () => {
     expect([...written(second, first).encode().slice(-4)]).toEqual([1, 0x42, 1, 0x41]);
   });
 
-  it('has the root of the pages after its header, wherever their module is in the list', () => {
+  it('includes and restores the page tree root of a module that is not first in the list', () => {
     expect(sharedRootOf(ledgerOf(first, tree).encode())).toBeUndefined();
     const ledger = written(first, tree);
     expect(sharedRootOf(ledger.encode())).toEqual({ pages: ledger.pages()?.digest, revision: 1 });

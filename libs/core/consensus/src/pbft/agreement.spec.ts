@@ -12,12 +12,12 @@ interface Row {
 
 const rows: Row[] = [
   {
-    name: 'prepares an accepted proposal, its batch durable first',
+    name: 'persists the proposed batch before sending PREPARE',
     run: (m) => m.prePrepare('A'),
     effects: ['persist batch', 'prepare 0/1 A'],
   },
   {
-    name: 'commits on the quorum-th vote, leader and itself included',
+    name: 'sends COMMIT on a quorum of votes, counting the leader and itself',
     run: (m) => m.prePrepare('A').prepare(2, 'A'),
     effects: ['persist batch', 'prepare 0/1 A', 'persist prepared', 'commit 0/1 A'],
   },
@@ -48,7 +48,7 @@ const rows: Row[] = [
     effects: ['persist batch', 'prepare 0/1 A'],
   },
   {
-    name: 'is decided by a quorum of COMMITs whatever it accepted itself, and wants that batch',
+    name: 'executes the batch that a quorum committed, even if it prepared another batch',
     run: (m) => {
       m.prePrepare('A').commit(0, 'B').commit(2, 'B').commit(3, 'B');
       m.from(2, { kind: 'batch', view: 0 as never, sequence: 0 as never, batch: m.batch('B') });
@@ -80,12 +80,12 @@ const rows: Row[] = [
     effects: ['persist evidence', 'accuse 2'],
   },
   {
-    name: 'accuses a member that commits two digests and lets neither weigh twice',
+    name: 'accuses a member that commits two digests, and does not count the second COMMIT',
     run: (m) => m.prePrepare('A').commit(2, 'A').commit(2, 'B').commit(3, 'B').commit(0, 'B'),
     effects: ['persist batch', 'prepare 0/1 A', 'persist evidence', 'accuse 2'],
   },
   {
-    name: 'refuses a fresh proposal without its batch',
+    name: 'rejects a new proposal without its batch',
     run: (m) =>
       m.from(0, {
         kind: 'prePrepare',
@@ -102,22 +102,22 @@ const rows: Row[] = [
     effects: ['prepare 0/1 null'],
   },
   {
-    name: 'refuses a proposal above its window',
+    name: 'rejects a proposal above the sequence window',
     run: (m) => m.prePrepare('A', { sequence: 9 }),
     effects: ['reject outside_window'],
   },
   {
-    name: 'takes the last sequence of the window',
+    name: 'accepts a proposal for the last sequence of the window',
     run: (m) => m.prePrepare('A', { sequence: 8 }),
     effects: ['persist batch', 'prepare 0/8 A'],
   },
   {
-    name: 'refuses a proposal of a view that has not started here',
+    name: 'rejects a proposal for a future view',
     run: (m) => m.prePrepare('A', { view: 4 }),
     effects: ['reject future_view'],
   },
   {
-    name: 'refuses a fresh proposal whose time is too far from its clock',
+    name: 'rejects a new proposal whose timestamp is far from the local clock',
     run: (m) => {
       m.now = 1000 + 10_001;
       m.prePrepare('A');
@@ -125,7 +125,7 @@ const rows: Row[] = [
     effects: ['reject time_out_of_bounds'],
   },
   {
-    name: 'skips at execution a nonce that was executed before',
+    name: 'does not execute a request whose nonce was already used',
     run: (m) => {
       m.prePrepare('A').prePrepare('A', { sequence: 2 });
       for (const sequence of [1, 2]) for (const sender of [0, 2, 3]) m.commit(sender, 'A', { sequence });
@@ -133,7 +133,7 @@ const rows: Row[] = [
     effects: ['persist batch', 'prepare 0/1 A', 'persist batch', 'prepare 0/2 A', 'execute 1 A [0]', 'execute 2 A [1]'],
   },
   {
-    name: 'proposes as leader when its queue is empty, batch durable first, and counts its proposal as its vote',
+    name: 'as leader, persists and proposes a batch once its event queue is empty, and counts that as its vote',
     self: 0,
     run: (m) => {
       const envelope = envelopeOf('A');
@@ -145,20 +145,20 @@ const rows: Row[] = [
     effects: ['persist batch', 'prePrepare 0/1 A', 'persist prepared', 'commit 0/1 A'],
   },
   {
-    name: 'relays as backup what its clients brought',
+    name: 'as a backup, broadcasts the requests of its clients',
     run: (m) => m.submit(envelopeOf('A')).drained(),
     effects: ['broadcast requests'],
   },
 ];
 
-describe('agreement in the normal case', () => {
+describe('PBFT normal case', () => {
   it.each(rows)('$name', ({ self = 1, n = 4, run, effects }) => {
     const member = new Driver(self, { committee: testCommittee(n) });
     run(member);
     expect(member.takeEffects()).toEqual(effects);
   });
 
-  it('keeps at most the pipeline depth in flight, and proposes on as sequences are executed', () => {
+  it('limits proposals in flight to the pipeline depth, and proposes more after execution', () => {
     const leader = new Driver(0, { config: { pipelineDepth: 2, batchSize: 1 } });
     for (const name of ['A', 'B', 'C']) leader.submit(envelopeOf(name));
     for (const name of ['A', 'B', 'C']) leader.batch(name);
@@ -176,14 +176,14 @@ describe('agreement in the normal case', () => {
     { eagerDepth: 1, sizes: [1, 2, 2, 2] },
     { eagerDepth: 2, sizes: [1, 1, 2, 2] },
     { eagerDepth: 9, sizes: [1, 1, 1, 1] },
-  ])('opens more than $eagerDepth sequences only for full batches', ({ eagerDepth, sizes }) => {
+  ])('proposes only full batches once $eagerDepth sequences are in flight', ({ eagerDepth, sizes }) => {
     const leader = new Driver(0, { config: { pipelineDepth: 4, batchSize: 2, eagerDepth } });
     for (const name of ['A', 'B', 'C', 'D', 'E', 'F', 'G']) leader.submit(envelopeOf(name)).drained();
     const proposals = leader.signed.filter((message) => message.kind === 'prePrepare');
     expect(proposals.map((message) => message.batch?.envelopes.length)).toEqual(sizes);
   });
 
-  it('relays the first of a burst at once, and the rest together', () => {
+  it('relays the first request of a burst immediately, and the rest in one message', () => {
     const member = new Driver(1);
     member.submit(envelopeOf('A')).drained().submit(envelopeOf('B')).drained().submit(envelopeOf('C')).drained();
     expect(member.takeEffects()).toEqual(['broadcast requests']);
@@ -192,7 +192,7 @@ describe('agreement in the normal case', () => {
     expect(member.submit(envelopeOf('D')).drained().takeEffects()).toEqual(['broadcast requests']);
   });
 
-  it('says which phase an envelope is in, and who voted', () => {
+  it('reports the phase and the vote counts of a request envelope', () => {
     const member = new Driver(1);
     const envelope = envelopeOf('A');
     expect(member.replica.progressOf(envelope.id)).toBeUndefined();
@@ -211,7 +211,7 @@ describe('agreement in the normal case', () => {
     });
   });
 
-  it('gives the same effects for the same events', () => {
+  it('returns the same effects for the same events', () => {
     const run = (): unknown[] => {
       const member = new Driver(1);
       member.prePrepare('A').prepare(2, 'A').commit(2, 'A').commit(3, 'A').timer('status');

@@ -20,11 +20,11 @@ const VOTED = ['persist batch', 'prepare 0/1 A'];
 const COMMITTED = ['persist prepared', 'commit 0/1 A'];
 const EXECUTED = 'execute 1 A [0]';
 
-describe('the fast path', () => {
+describe('PBFT fast path', () => {
   it.each([
     { last: 'a vote for a new sequence', again: 2, told: [] },
-    { last: 'a vote that was said before', again: 1, told: ['persist prepared', 'commit 0/3 C'] },
-  ])('judges whether a member without heartbeats is there by $last', ({ again, told }) => {
+    { last: 'a repeated vote', again: 1, told: ['persist prepared', 'commit 0/3 C'] },
+  ])('treats only a new vote as a sign that a member is alive: $last', ({ again, told }) => {
     const m = member().prepare(3, 'A');
     m.now += 200;
     m.prepare(3, 'A', { sequence: again });
@@ -34,20 +34,24 @@ describe('the fast path', () => {
   });
 
   it.each<[string, (m: Driver) => unknown, string[]]>([
-    ['holds its COMMIT back when a quorum has voted', (m) => m.prepare(2, 'A'), []],
-    ['decides by the PREPAREs of all, and writes nothing more', (m) => m.prepare(2, 'A').prepare(3, 'A'), [EXECUTED]],
-    ['does not decide when one has voted for something else', (m) => m.prepare(2, 'A').prepare(3, 'B'), []],
-    ['does not decide by a vote of another view', (m) => m.prepare(2, 'A').prepare(3, 'A', { view: 1 }), []],
-    ['commits when its wait is over', (m) => m.prepare(2, 'A').timer('commit'), COMMITTED],
-    ['commits as soon as another member does', (m) => m.prepare(2, 'A').commit(3, 'A'), COMMITTED],
+    ['delays COMMIT when only a quorum has voted', (m) => m.prepare(2, 'A'), []],
+    [
+      'decides on PREPAREs from all members, with no further vote log write',
+      (m) => m.prepare(2, 'A').prepare(3, 'A'),
+      [EXECUTED],
+    ],
+    ['does not decide if one member votes for another batch', (m) => m.prepare(2, 'A').prepare(3, 'B'), []],
+    ['does not count a vote from another view', (m) => m.prepare(2, 'A').prepare(3, 'A', { view: 1 }), []],
+    ['sends COMMIT when the wait for the last PREPARE times out', (m) => m.prepare(2, 'A').timer('commit'), COMMITTED],
+    ['sends COMMIT as soon as another member does', (m) => m.prepare(2, 'A').commit(3, 'A'), COMMITTED],
     ['does not wait after another member’s COMMIT', (m) => m.commit(3, 'A').prepare(2, 'A'), COMMITTED],
     [
-      'decides by the last PREPARE also after its COMMIT',
+      'decides on the last PREPARE even after sending COMMIT',
       (m) => m.prepare(2, 'A').timer('commit').prepare(3, 'A'),
       [...COMMITTED, EXECUTED],
     ],
     [
-      'gives its COMMIT after the decision to a member that needs it, once',
+      'sends COMMIT once after deciding, if a peer fell back to the slow path',
       (m) => m.prepare(2, 'A').prepare(3, 'A').commit(2, 'A').commit(3, 'A'),
       [EXECUTED, ...COMMITTED, 'reject redundant'],
     ],
@@ -60,33 +64,33 @@ describe('the fast path', () => {
   it.each([
     ['protocol 1', { committee: testCommittee() }],
     [
-      'aggregates',
+      'aggregate certificates',
       {
         committee: aggregateCommittee(4, {
           members: aggregateCommittee().table.members.map((one) => ({ ...one, protocol: 2 })),
         }),
       },
     ],
-    ['its setting off', { config: { fastPath: false } }],
-  ])('is not taken with %s', (_, options) => {
+    ['fastPath set to false', { config: { fastPath: false } }],
+  ])('is not used with %s', (_, options) => {
     const m = member(options).prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     expect(m.takeEffects()).toEqual([...VOTED, ...COMMITTED, 'reject redundant']);
   });
 
-  it('needs no vote of an isolated member, and takes none in place of another', () => {
+  it('neither requires nor counts the vote of an isolated member', () => {
     const committee = isolating(testCommittee(6, { protocol: 2 }), 5);
     const m = member({ committee }).prePrepare('A').prepare(2, 'A').prepare(3, 'A').prepare(5, 'A');
     expect(m.takeEffects()).toEqual(VOTED);
     expect(m.prepare(4, 'A').takeEffects()).toEqual([EXECUTED]);
   });
 
-  it('decides for a member that only follows', () => {
+  it('lets an isolated member decide without voting', () => {
     const m = member({ self: 4, committee: isolating(testCommittee(5, { protocol: 2 }), 4) });
     expect(m.prePrepare('A').prepare(1, 'A').prepare(2, 'A').prepare(3, 'A').takeEffects()).toEqual([EXECUTED]);
   });
 });
 
-describe('the wait for the last PREPAREs', () => {
+describe('the fast-path wait for the last PREPAREs', () => {
   /**
    * Decides one sequence, with a voting round that takes `roundMs`. Returns the timer that the member started in order
    * to wait for the last PREPARE before sending its COMMIT, if any.
@@ -102,14 +106,14 @@ describe('the wait for the last PREPAREs', () => {
     return told.filter((text) => text.startsWith('start commit'));
   }
 
-  it('is as long as a round of votes usually is, and a part of the leader’s time at most', () => {
+  it('lasts one average voting round, and at most a quarter of the leader timeout', () => {
     expect(decide(member(), 1, 'comes')).toEqual(['start commit 2']);
     const m = member();
     expect([decide(m, 1, 'comes', 40), decide(m, 2, 'comes', 0)]).toEqual([['start commit 40'], ['start commit 35']]);
     expect(decide(member({ config: { phaseTimeoutMs: 40 } }), 1, 'comes', 30)).toEqual(['start commit 10']);
   });
 
-  it('ends after three misses in a row, and begins again after sixteen decisions that it would have been good for', () => {
+  it('is disabled after three timeouts in a row, and enabled again after 16 unanimous rounds', () => {
     const m = member();
     const lasts = [
       'is missing',
@@ -122,14 +126,14 @@ describe('the wait for the last PREPAREs', () => {
     expect(waits).toEqual([...Array<number>(6).fill(1), ...Array<number>(17).fill(0), 1]);
   });
 
-  it('does not begin while a member is not heard', () => {
+  it('is skipped while a member is silent', () => {
     const m = member();
     m.timer('status').now += 1000;
     expect(decide(m, 1, 'comes')).toEqual([]);
   });
 });
 
-describe('a view change where there is a fast path', () => {
+describe('view change with the fast path', () => {
   const giveUp = (m: Driver, view: number): string[] => {
     m.takeEffects();
     for (const sender of [0, 1, 2, 3].filter((other) => other !== m.self).slice(0, 2))
@@ -137,15 +141,15 @@ describe('a view change where there is a fast path', () => {
     return m.takeEffects().filter((text) => text.startsWith('viewChange'));
   };
 
-  it('tells each last vote, the null digest too', () => {
+  it('reports the last vote for each sequence, including votes for the null batch', () => {
     const m = member({ self: 3 }).prePrepare('A').prePrepare('null', { sequence: 3 });
     expect(giveUp(m, 1)).toEqual(['viewChange 1 {} voted 0/1 A voted 0/3 null']);
   });
 
-  it('tells none in protocol 1', () =>
+  it('reports no votes in protocol 1', () =>
     expect(giveUp(member({ self: 3, committee: testCommittee() }).prePrepare('A'), 1)).toEqual(['viewChange 1 {}']));
 
-  it('tells of the entries of its own NEW-VIEW before that is back from the disk', () => {
+  it("reports the entries of the leader's own NEW-VIEW as votes before they are durable", () => {
     const m = member().prePrepare('A');
     const voted = [m.slotOf('A')];
     const step = (sender: number, view: number) =>
@@ -160,7 +164,7 @@ describe('a view change where there is a fast path', () => {
     });
   });
 
-  it('keeps the batch of its last vote through a view that names none', () => {
+  it('keeps the batch of the last vote across a view that does not re-propose it', () => {
     const m = member({ self: 3 }).prePrepare('A');
     const parts = [0, 1, 2].map((sender) => m.viewChange(sender, 1));
     for (const part of parts) m.receive(part);
@@ -170,7 +174,7 @@ describe('a view change where there is a fast path', () => {
     expect(m.takeEffects()).toContain('newView 3 {1 A}');
   });
 
-  it('has its leader fetch a batch that it knows by votes alone, before it starts the view', () => {
+  it('makes the new leader fetch a batch known only from votes before it sends NEW-VIEW', () => {
     const m = member();
     for (const sender of [2, 3]) m.receive(m.viewChange(sender, 1, [], [m.slotOf('A')]));
     const told = m.takeEffects();
@@ -180,7 +184,7 @@ describe('a view change where there is a fast path', () => {
     expect(m.takeEffects()).toEqual(expect.arrayContaining(['persist batch', 'newView 1 {1 A}']));
   });
 
-  it('does not have it wait for a batch that one member alone names', () => {
+  it('does not make the new leader wait for a batch that only one member reports', () => {
     const m = member();
     m.receive(m.viewChange(2, 1, [], [m.slotOf('A')])).receive(m.viewChange(3, 1));
     expect(m.takeEffects()).toContain('newView 1 {}');
@@ -193,21 +197,21 @@ describe('a view change where there is a fast path', () => {
    * `-` means that the member sent no VIEW-CHANGE.
    */
   it.each<[string, string[], string | undefined, Committee?]>([
-    ['two of three', ['0 A', '0 A', ''], 'A'],
-    ['one of three', ['0 A', '', ''], undefined],
-    ['two of four', ['0 A', '0 A', '', ''], undefined],
-    ['three of four', ['0 A', '0 A', '0 B', '0 A'], 'A'],
-    ['in different views', ['0 A', '2 A', '1 B'], 'A'],
-    ['the null digest above a certificate', ['1 null', '1 null', '0 A!'], 'null'],
-    ['above a certificate', ['2 A', '2 A', '1 B!'], 'A'],
-    ['in the view of a certificate', ['1 A', '1 A', '1 B!'], 'B'],
-    ['one of them above a certificate', ['0 A', '2 A', '1 B!'], 'B'],
-    ['enough of them above a certificate', ['0 A', '2 A', '2 A', '1 B!'], 'B'],
-    ['by weight', ['0 A', '0 A', '', '-', '0 A', '-'], 'A', WEIGHTED],
-    ['as many that weigh less', ['0 A', '', '', '-', '0 A', '0 A'], undefined, WEIGHTED],
-    ['with an isolated member', ['0 A', '', '', '0 A'], undefined, isolating(FAST, 3)],
-    ['without an isolated member', ['0 A', '0 A', '', ''], 'A', isolating(FAST, 3)],
-  ])('weighs votes: %s', (...[, said, entry, committee = FAST]) => {
+    ['re-proposes a batch that two of three members voted for', ['0 A', '0 A', ''], 'A'],
+    ['drops a batch that one of three members voted for', ['0 A', '', ''], undefined],
+    ['drops a batch that two of four members voted for', ['0 A', '0 A', '', ''], undefined],
+    ['re-proposes a batch that three of four members voted for', ['0 A', '0 A', '0 B', '0 A'], 'A'],
+    ['adds up votes for one batch from different views', ['0 A', '2 A', '1 B'], 'A'],
+    ['prefers a majority for the null batch to an older certificate', ['1 null', '1 null', '0 A!'], 'null'],
+    ['prefers a majority of votes to an older certificate', ['2 A', '2 A', '1 B!'], 'A'],
+    ['prefers a certificate to votes from the same view', ['1 A', '1 A', '1 B!'], 'B'],
+    ['prefers a certificate if only one of three votes is newer', ['0 A', '2 A', '1 B!'], 'B'],
+    ['prefers a certificate if only two of four votes are newer', ['0 A', '2 A', '2 A', '1 B!'], 'B'],
+    ['re-proposes a batch whose voters have enough weight', ['0 A', '0 A', '', '-', '0 A', '-'], 'A', WEIGHTED],
+    ['drops a batch whose voters have too little weight', ['0 A', '', '', '-', '0 A', '0 A'], undefined, WEIGHTED],
+    ['ignores the vote of an isolated member', ['0 A', '', '', '0 A'], undefined, isolating(FAST, 3)],
+    ['excludes an isolated member when computing the majority', ['0 A', '0 A', '', ''], 'A', isolating(FAST, 3)],
+  ])('%s', (...[, said, entry, committee = FAST]) => {
     const m = member({ committee });
     const parts = said.flatMap((text, sender) => {
       if (text === '' || text === '-') return text === '' ? m.viewChange(sender, 3) : [];
@@ -220,7 +224,7 @@ describe('a view change where there is a fast path', () => {
   });
 });
 
-describe('its own PREPARE in a decision that others bring', () => {
+describe("a member's own PREPARE in a certificate from a peer", () => {
   const shown = (m: Driver): string | undefined => {
     const signatures = FAST.voters.map((sender) => ({ sender, signature: stubSignature(sender) }));
     const certificate: CommitCertificate = { ...m.slotOf('A'), signatures, unanimous: true };
@@ -230,6 +234,8 @@ describe('its own PREPARE in a decision that others bring', () => {
     );
   };
 
-  it('is nothing new to a member that gave it', () => expect(shown(member().prePrepare('A'))).toBeUndefined());
-  it('tells a member that did not of a copy', () => expect(shown(member())).toMatch(/an older copy/));
+  it('is accepted if the member has a record of that vote', () =>
+    expect(shown(member().prePrepare('A'))).toBeUndefined());
+  it('is reported as a sign of outdated data if the member has no record of it', () =>
+    expect(shown(member())).toMatch(/an older copy/));
 });

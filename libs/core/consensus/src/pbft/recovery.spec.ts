@@ -38,8 +38,8 @@ class Durable extends Driver {
   }
 }
 
-describe('a restarted member', () => {
-  it('votes nothing again for the same proposal, and never for another', () => {
+describe('a restarted PBFT member', () => {
+  it('signs no second vote for a slot, for the same or a different proposal', () => {
     const member = new Durable(1);
     member.prePrepare('A');
     const again = member.restarted();
@@ -49,7 +49,7 @@ describe('a restarted member', () => {
     expect(other.prePrepare('B').takeEffects()).toEqual([]);
   });
 
-  it('re-sends the vote that it signed first', () => {
+  it('resends its original signed vote', () => {
     const member = new Durable(1);
     member.prePrepare('A');
     const again = member.restarted();
@@ -80,7 +80,7 @@ describe('a restarted member', () => {
     expect(forwarded[0]).toBe(member.signed[0]);
   });
 
-  it('goes on from its prepared certificate: COMMITs that others repeat decide', () => {
+  it('decides a prepared batch when peers resend their COMMITs', () => {
     const member = new Durable(1);
     member.prePrepare('A').prepare(2, 'A');
     const again = member.restarted();
@@ -88,7 +88,7 @@ describe('a restarted member', () => {
     expect(again.commit(2, 'A').commit(3, 'A').takeEffects()).toEqual(['execute 1 A [0]']);
   });
 
-  it('tells in VIEW-CHANGE what it had prepared before the crash', () => {
+  it('reports in VIEW-CHANGE the batch that it prepared before the crash', () => {
     const member = new Durable(1);
     member.prePrepare('A').prepare(2, 'A');
     const again = member.restarted();
@@ -109,7 +109,7 @@ describe('a restarted member', () => {
     expect(again.replica.state()).toMatchObject({ view: 0, promisedView: 1 });
   });
 
-  it('is in the view that it had entered, bound to its entries', () => {
+  it('resumes in the last entered view, with the entries of its NEW-VIEW', () => {
     const member = new Durable(2);
     member.prePrepare('A').prepare(1, 'A').timer('progress');
     const own = member.signed.at(-1) as Signed;
@@ -124,7 +124,7 @@ describe('a restarted member', () => {
     expect(again.prePrepare('B', { view: 0, sequence: 2 }).takeEffects()).toEqual(['reject stale_view']);
   });
 
-  it('proposes as leader only above what it had proposed', () => {
+  it('as leader, continues after the last sequence that it proposed', () => {
     const leader = new Durable(0);
     leader.submit(envelopeOf('A')).drained();
     const again = leader.restarted();
@@ -133,7 +133,7 @@ describe('a restarted member', () => {
     expect(again.takeEffects()).toContain('prePrepare 0/2 B');
   });
 
-  it('executes what its decision store holds above the state, and commits it to nobody twice', () => {
+  it('replays the decisions after its stored state without emitting them again', () => {
     const member = new Durable(1);
     for (let sequence = 1; sequence <= 6; sequence++) {
       member.prePrepare(`X${String(sequence)}`, { sequence });
@@ -148,14 +148,14 @@ describe('a restarted member', () => {
     });
   });
 
-  it('waits for the requests of its undecided slots, so that they bring on a new view', () => {
+  it('starts the progress timer for its undecided requests', () => {
     const member = new Durable(1);
     member.prePrepare('A').prepare(2, 'A');
     const again = member.restarted();
     expect(again.start().takeEffects(['start '])).toContain('start progress 500');
   });
 
-  it('leaves its view when its log was torn: it may have promised more there than it knows', () => {
+  it('leaves its view after a torn write, which may have lost votes', () => {
     const member = new Durable(1);
     member.prePrepare('A');
     const again = member.restarted({ tornTail: true });
@@ -163,7 +163,7 @@ describe('a restarted member', () => {
     expect(again.prePrepare('B', { sequence: 2 }).takeEffects()).toEqual([]);
   });
 
-  it('leaves the view that it had asked for too when its log was torn: it may have entered it, and voted there', () => {
+  it('skips the view that it had requested, after a torn write', () => {
     const member = new Durable(1);
     member.submit(envelopeOf('A')).timer('progress');
     const again = member.restarted({ tornTail: true });
@@ -174,7 +174,7 @@ describe('a restarted member', () => {
     expect(again.replica.state()).toMatchObject({ view: 0, promisedView: 2 });
   });
 
-  it('keeps its proofs on record, and reports none of them again', () => {
+  it('keeps its stored evidence, and does not report it again', () => {
     const member = new Durable(1);
     member.prepare(2, 'A').prepare(2, 'B');
     expect(member.replica.state().proven).toEqual([2]);
@@ -185,7 +185,7 @@ describe('a restarted member', () => {
     expect(again.replica.base().records.map((record) => record.kind)).toEqual(['state', 'evidence']);
   });
 
-  it('opens a new log segment with its whole state', () => {
+  it('starts a new log segment with its state and its VIEW-CHANGE', () => {
     const member = new Durable(1);
     member.submit(envelopeOf('A')).timer('progress');
     const { records, votes } = member.replica.base();

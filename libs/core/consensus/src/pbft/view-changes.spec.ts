@@ -27,46 +27,46 @@ describe('leaving a view', () => {
     expect(member.timer('progress').takeEffects()).toEqual(['leave view 0: timeout', 'viewChange 1 {}']);
   });
 
-  it('tells in VIEW-CHANGE what it has prepared, and only that', () => {
+  it('reports only prepared batches in VIEW-CHANGE', () => {
     const member = new Driver(1);
     member.prePrepare('A').prepare(2, 'A').prePrepare('B', { sequence: 2 });
     member.takeEffects();
     expect(member.timer('progress').takeEffects()).toEqual(['leave view 0: timeout', 'viewChange 1 {0/1 A}']);
   });
 
-  it('votes no more in the view that it left, so that no late COMMIT completes a quorum there', () => {
+  it('stops voting in the old view', () => {
     const member = new Driver(1);
     member.prePrepare('A').timer('progress');
     member.takeEffects();
     expect(member.prepare(2, 'A').prepare(3, 'A').prePrepare('B', { sequence: 2 }).takeEffects()).toEqual([]);
   });
 
-  it('still executes there what a quorum of others decides', () => {
+  it('still executes a batch that a quorum commits in the old view', () => {
     const member = new Driver(1);
     member.prePrepare('A').timer('progress');
     member.takeEffects();
     expect(member.commit(0, 'A').commit(2, 'A').commit(3, 'A').takeEffects()).toEqual(['execute 1 A [0]']);
   });
 
-  it('joins the smallest of f + 1 higher views at once', () => {
+  it('joins the lowest requested view when f + 1 members request higher views', () => {
     const member = new Driver(1);
     expect(member.receive(member.viewChange(2, 5)).takeEffects()).toEqual([]);
     expect(member.receive(member.viewChange(3, 3)).takeEffects()).toEqual(['leave view 0: joined', 'viewChange 3 {}']);
   });
 
-  it('joins its leader alone, which brings the view to no end, and skips no view for it', () => {
+  it('requests only the next view when the current leader requests a much later one', () => {
     const member = new Driver(1);
     expect(member.receive(member.viewChange(0, 7)).takeEffects()).toEqual(['leave view 0: joined', 'viewChange 1 {}']);
   });
 
-  it('does not join one member alone, however often it asks', () => {
+  it('ignores repeated VIEW-CHANGEs from a single backup', () => {
     const member = new Driver(1);
     for (let view = 1; view < 20; view++) member.receive(member.viewChange(2, view));
     expect(member.takeEffects()).toEqual([]);
     expect(member.replica.state().promisedView).toBe(0);
   });
 
-  it('starts the NEW-VIEW clock only once a quorum asked, doubles it per failed view, and caps it', () => {
+  it('starts the NEW-VIEW timer on a quorum of VIEW-CHANGEs, and doubles it per failed view up to a cap', () => {
     const member = waiting(1);
     const delays: string[] = [];
     member.timer('progress');
@@ -87,7 +87,7 @@ describe('leaving a view', () => {
     ]);
   });
 
-  it('is not kept from it by other progress: a leader cannot censor one request for ever', () => {
+  it('times out on a censored request even while other requests are decided', () => {
     const member = new Driver(1);
     member.submit(envelopeOf('censored'));
     expect(member.takeEffects(ALL)).toContain('start progress 500');
@@ -125,7 +125,7 @@ describe('starting a view', () => {
     ]);
   });
 
-  it('re-proposes what any of them had prepared, fills gaps with the null batch, and persists the view before it votes', () => {
+  it('re-proposes prepared batches, fills gaps with null batches, and persists the view before entering it', () => {
     const leader = new Driver(1);
     leader.prePrepare('B', { sequence: 3 }).prepare(2, 'B', { sequence: 3 });
     leader.takeEffects();
@@ -139,7 +139,7 @@ describe('starting a view', () => {
     ]);
   });
 
-  it('builds it only from VIEW-CHANGEs whose batches it holds, and asks their sender for the others', () => {
+  it('builds NEW-VIEW only from VIEW-CHANGEs whose batches it has, and fetches missing batches', () => {
     const leader = waiting(1);
     const liar = leader.viewChange(2, 1, [leader.certificate('L')]);
     leader.receive(liar).receive(leader.viewChange(3, 1));
@@ -148,7 +148,7 @@ describe('starting a view', () => {
     expect(leader.takeEffects()).toEqual(['newView 1 {}', 'persist newView', 'enter view 1']);
   });
 
-  it('builds it with such a VIEW-CHANGE once the batch has come, durable before NEW-VIEW leaves', () => {
+  it('persists a fetched batch before sending the NEW-VIEW that re-proposes it', () => {
     const leader = waiting(1);
     leader.receive(leader.viewChange(2, 1, [leader.certificate('L')])).receive(leader.viewChange(3, 1));
     leader.takeEffects();
@@ -156,7 +156,7 @@ describe('starting a view', () => {
     expect(leader.takeEffects()).toEqual(['persist batch', 'newView 1 {1 L}', 'persist newView', 'enter view 1']);
   });
 
-  it('enters as backup when NEW-VIEW follows from its parts, and votes for its entries', () => {
+  it('as a backup, accepts a NEW-VIEW that matches its VIEW-CHANGEs, and votes for the entries', () => {
     const member = new Driver(2);
     member.prePrepare('A').prepare(1, 'A');
     member.timer('progress');
@@ -173,8 +173,8 @@ describe('starting a view', () => {
 
   it.each([
     ['omits the prepared digest', []],
-    ['forges the null digest over it', ['null']],
-    ['puts another digest in its place', ['B']],
+    ['replaces the prepared digest with the null digest', ['null']],
+    ['replaces the prepared digest with another digest', ['B']],
     ['appends an entry that nobody prepared', ['A', 'B']],
   ])('accuses a leader whose NEW-VIEW %s, and asks for the next view', (_, entries) => {
     const member = new Driver(2);
@@ -194,7 +194,7 @@ describe('starting a view', () => {
     ]);
   });
 
-  it('fetches the VIEW-CHANGEs that it lacks, and enters when they are here', () => {
+  it('fetches missing VIEW-CHANGEs, and enters the view when they arrive', () => {
     const member = new Driver(2);
     const parts = [0, 1, 3].map((sender) => member.viewChange(sender, 1));
     member.receive(member.newView(1, parts, []));
@@ -206,7 +206,7 @@ describe('starting a view', () => {
     expect(member.takeEffects().filter((text) => !text.startsWith('send fetch'))).toContain('enter view 1');
   });
 
-  it('does not vote for an entry before it has the batch', () => {
+  it('does not vote for a NEW-VIEW entry until it has the batch', () => {
     const member = new Driver(2);
     const parts = [
       member.viewChange(0, 1, [member.certificate('A')]),
@@ -221,7 +221,7 @@ describe('starting a view', () => {
     expect(member.takeEffects()).toEqual(['persist batch', 'prepare 1/1 A']);
   });
 
-  it('does not vote for an entry whose batch comes when it is stable already', () => {
+  it('does not vote for an entry whose batch arrives after a stable checkpoint covers it', () => {
     const ahead = new Driver(3);
     for (const [index, name] of ['A', 'B', 'C', 'D'].entries()) {
       ahead.prePrepare(name, { sequence: index + 1 });
@@ -240,7 +240,7 @@ describe('starting a view', () => {
     expect(member.takeEffects()).toEqual(['execute 1 A [0]']);
   });
 
-  it('refuses a NEW-VIEW below the view that it asked for', () => {
+  it('ignores a NEW-VIEW for a view lower than the requested one', () => {
     const member = waiting(2);
     member.timer('progress').receive(member.viewChange(0, 3)).receive(member.viewChange(3, 3));
     expect(member.replica.state().promisedView).toBe(3);
@@ -250,7 +250,7 @@ describe('starting a view', () => {
     expect(member.replica.state().view).toBe(0);
   });
 
-  it('votes again on what it has executed, and does not execute it again', () => {
+  it('votes for a re-proposed batch that it has executed, without executing it again', () => {
     const member = new Driver(2);
     member.prePrepare('A').prepare(1, 'A').commit(0, 'A').commit(1, 'A').commit(3, 'A');
     const others = [member.viewChange(1, 1), member.viewChange(3, 1)];
@@ -269,7 +269,7 @@ describe('starting a view', () => {
     expect(member.replica.state().executed).toBe(1);
   });
 
-  it('proposes as the new leader above the entries', () => {
+  it('as the new leader, proposes new batches after the NEW-VIEW entries', () => {
     const leader = new Driver(1);
     leader.prePrepare('A').prepare(2, 'A').submit(envelopeOf('B'));
     leader.receive(leader.viewChange(2, 1)).receive(leader.viewChange(3, 1));
@@ -288,7 +288,7 @@ describe('starting a view', () => {
   });
 });
 
-describe('the plan of a new view', () => {
+describe('planNewView', () => {
   const plan0 = (viewChanges: readonly ViewChange[]): NewViewPlan => planNewView(viewChanges, testCommittee());
   const member = new Driver(0, { committee: testCommittee(4) });
   const viewChange = (sender: number, prepared: Parameters<Driver['viewChange']>[2], stable?: number): ViewChange => ({
@@ -303,7 +303,7 @@ describe('the plan of a new view', () => {
           },
   });
 
-  it('takes for each sequence the digest of the highest view, not the first found', () => {
+  it('selects for each sequence the digest prepared in the highest view', () => {
     const plan = plan0([
       viewChange(0, [member.certificate('old', { view: 1 })]),
       viewChange(1, [member.certificate('new', { view: 4 })]),
@@ -312,7 +312,7 @@ describe('the plan of a new view', () => {
     expect(plan.entries).toEqual([{ sequence: 1, digest: member.digest('new') }]);
   });
 
-  it('starts above the highest stable checkpoint among members that stand at different ones', () => {
+  it('starts after the highest stable checkpoint that any member reports', () => {
     const plan = plan0([
       viewChange(0, [member.certificate('A', { sequence: 2 }), member.certificate('B', { sequence: 6 })]),
       viewChange(1, [], 4),
@@ -334,7 +334,7 @@ describe('the plan of a new view', () => {
     expect(plan0([...changes].reverse())).toEqual(plan0(changes));
   });
 
-  it('is followed only by exactly its entries', () => {
+  it('returns a plan that does not match missing or reordered entries', () => {
     const plan = plan0([viewChange(0, [member.certificate('A'), member.certificate('B', { sequence: 2 })])]);
     const entries = plan.entries.map((entry) => ({ ...entry, signature: portableHash(new Uint8Array(0)) }));
     expect(followsPlan(entries, plan)).toBe(true);
@@ -343,12 +343,12 @@ describe('the plan of a new view', () => {
     expect(followsPlan([], plan)).toBe(false);
   });
 
-  it('knows its own member', () => {
+  it('is tested with a committee in which member 1 leads view 1', () => {
     expect(member.committee.leaderOf(1 as never)).toBe(1 as MemberIndex);
   });
 });
 
-it('a new leader counts no isolated member among the f + 1 that it asks for a batch', () => {
+it('a new leader requests a missing batch from f + 1 members, not counting isolated members', () => {
   const { table } = testCommittee(7, { f: 1, protocol: 2 });
   const members = table.members.map((member, index) => ({ ...member, isolated: index === 0 }));
   const leader = new Driver(2, { committee: new Committee({ ...table, epoch: 1 as Epoch, members }, portableHash) });

@@ -36,28 +36,28 @@ class NewViewScene {
   }
 }
 
-describe('a NEW-VIEW', () => {
+describe('NEW-VIEW monitoring', () => {
   const PROOF = ['proof 1 contradictory-new-view'];
   const rows = [
-    { name: 'with what was prepared', entries: ['A'], found: [] },
-    { name: 'without what was prepared', entries: [], found: PROOF },
-    { name: 'with the null batch in its place', entries: [''], found: PROOF },
-    { name: 'with more than was prepared', entries: ['A', 'B'], found: PROOF },
+    { name: 'accepts a NEW-VIEW with the prepared batch', entries: ['A'], found: [] },
+    { name: 'reports a NEW-VIEW that omits the prepared batch', entries: [], found: PROOF },
+    { name: 'reports a NEW-VIEW with a null batch instead of the prepared one', entries: [''], found: PROOF },
+    { name: 'reports a NEW-VIEW with an extra batch', entries: ['A', 'B'], found: PROOF },
   ];
 
-  it.each(rows)('$name, after its parts', ({ entries, found }) => {
+  it.each(rows)('$name, received after its VIEW-CHANGEs', ({ entries, found }) => {
     const scene = new NewViewScene();
     expect(scene.read(...scene.parts, scene.newView(...entries))).toEqual(found);
   });
 
-  it.each(rows)('$name, before them', ({ entries, found }) => {
+  it.each(rows)('$name, received before its VIEW-CHANGEs', ({ entries, found }) => {
     const scene = new NewViewScene();
     expect(scene.read(scene.newView(...entries), ...scene.parts.slice(0, 2))).toEqual([]);
     expect(scene.read(...scene.parts.slice(2))).toEqual(found);
     expect(scene.read(scene.newView(...entries), ...scene.parts)).toEqual([]);
   });
 
-  it('is judged though another member asks for many views meanwhile', () => {
+  it('reports an invalid NEW-VIEW despite a flood of VIEW-CHANGEs from another member', () => {
     const scene = new NewViewScene();
     scene.read(...scene.parts);
     for (let at = 2; at < 200; at++) {
@@ -73,7 +73,7 @@ describe('a NEW-VIEW', () => {
     expect(scene.read(scene.newView())).toEqual(PROOF);
   });
 
-  it('binds its leader to its entries, as PRE-PREPAREs do', () => {
+  it('reports a leader whose PRE-PREPARE conflicts with its NEW-VIEW entry', () => {
     const scene = new NewViewScene();
     scene.read(scene.newView('A'));
     const { swarm } = scene;
@@ -82,7 +82,7 @@ describe('a NEW-VIEW', () => {
     ]);
   });
 
-  it('brings votes along that contradict others', () => {
+  it('reports a vote inside a VIEW-CHANGE that conflicts with an earlier vote', () => {
     const scene = new NewViewScene();
     const { swarm } = scene;
     swarm.observe(swarm.statement('prepare', 3, { sequence: 1, says: 'B' }));

@@ -20,23 +20,23 @@ const SLOTS: readonly [EngineName, MessageKind, object, object?][] = [
   ['hotstuff', 'checkpoint', { sequence: 8 }],
 ];
 
-describe.each(SLOTS)('with %s, two contents of one member for a %s', (engine, kind, slot, same = slot) => {
+describe.each(SLOTS)('in %s, two conflicting %s messages from one member', (engine, kind, slot, same = slot) => {
   const swarm = (): ObservedSwarm => new ObservedSwarm({ engine });
 
-  it('are a proof, once', () => {
+  it('produce evidence exactly once', () => {
     const { observe, statement } = bound(swarm());
     expect(observe(statement(kind, 2, { ...slot, says: 'A' }))).toEqual([]);
     expect(observe(statement(kind, 2, { ...same, says: 'B' }))).toEqual([`proof 2 ${kind}`]);
     expect(observe(statement(kind, 2, { ...slot, says: 'B' }), statement(kind, 2, { ...slot, says: 'C' }))).toEqual([]);
   });
 
-  it('are none when a stranger made one of them, whichever comes first', () => {
+  it('produce no evidence if either message is forged', () => {
     const { observe, statement, forge } = bound(swarm());
     expect(observe(statement(kind, 1, { ...slot, says: 'A' }), forge(kind, 1, { ...same, says: 'B' }))).toEqual([]);
     expect(observe(forge(kind, 2, { ...slot, says: 'A' }), statement(kind, 2, { ...same, says: 'B' }))).toEqual([]);
   });
 
-  it('are a proof though a stranger said the first one before, or something else', () => {
+  it('produce evidence even if forged messages arrive first', () => {
     const { observe, statement, forge } = bound(swarm());
     const [a, b] = [statement(kind, 2, { ...slot, says: 'A' }), statement(kind, 2, { ...same, says: 'B' })];
     expect(observe(forge(kind, 2, { ...slot, says: 'A' }), a, b)).toEqual([`proof 2 ${kind}`]);
@@ -46,7 +46,7 @@ describe.each(SLOTS)('with %s, two contents of one member for a %s', (engine, ki
     ]);
   });
 
-  it('are a proof when the liar has spoken of a thousand other slots in between', () => {
+  it('produce evidence even with messages for 1000 other slots in between', () => {
     const { observe, statement } = bound(swarm());
     observe(statement(kind, 2, { ...slot, says: 'A' }));
     for (let more = 1; more <= 1_000; more++) {
@@ -67,14 +67,14 @@ function bound(swarm: ObservedSwarm): Pick<ObservedSwarm, 'observe' | 'statement
   return { observe: swarm.observe.bind(swarm), statement: swarm.statement.bind(swarm), forge: swarm.forge.bind(swarm) };
 }
 
-describe('what is no contradiction', () => {
+describe('equivocation detection', () => {
   const rows: readonly { name: string; engine?: EngineName; said: (swarm: ObservedSwarm) => SignedStatement[] }[] = [
     {
-      name: 'the same again',
+      name: 'a repeated identical vote',
       said: (s) => [s.statement('commit', 2, { sequence: 5 }), s.statement('commit', 2, { sequence: 5 })],
     },
     {
-      name: 'another sequence, another view, another phase',
+      name: 'votes that differ in sequence, view or phase',
       said: (s) => [
         s.statement('prepare', 2, { sequence: 5 }),
         s.statement('prepare', 2, { sequence: 6, says: 'B' }),
@@ -83,27 +83,30 @@ describe('what is no contradiction', () => {
       ],
     },
     {
-      name: 'two members',
+      name: 'different votes from two members',
       said: (s) => [1, 2].map((m) => s.statement('prepare', m, { sequence: 5, says: String(m) })),
     },
     {
-      name: 'a VIEW-CHANGE for a sequence, which nobody reads',
+      name: 'a conflict with a malformed VIEW-CHANGE that has a sequence',
       said: (s) => [
         s.statement('viewChange', 2, { view: 1, sequence: 4 }),
         s.statement('viewChange', 2, { view: 1, says: 'B' }),
       ],
     },
-    { name: 'what promises nothing', said: (s) => ['A', 'B'].map((says) => s.statement('status', 2, { says })) },
     {
-      name: 'a kind of the other engine',
+      name: 'two different STATUS messages',
+      said: (s) => ['A', 'B'].map((says) => s.statement('status', 2, { says })),
+    },
+    {
+      name: 'HotStuff votes in a PBFT swarm',
       said: (s) => ['A', 'B'].map((says) => s.statement('vote', 2, { view: 1, says })),
     },
     {
-      name: 'somebody who is no member',
+      name: 'conflicting votes from a non-member',
       said: (s) => ['A', 'B'].map((says) => s.statement('commit', 7, { sequence: 5, says })),
     },
   ];
-  it.each(rows)('$name', ({ said }) => {
+  it.each(rows)('reports nothing for $name', ({ said }) => {
     const swarm = new ObservedSwarm();
     expect(swarm.observe(...said(swarm))).toEqual([]);
   });
@@ -116,15 +119,15 @@ const decision = (swarm: ObservedSwarm, sequence: number): SignedStatement[] => 
   ...[0, 1, 2, 3].map((member) => swarm.statement('commit', member, { sequence })),
 ];
 
-describe('a swarm that works', () => {
-  it('gives no reason to complain, and hardly any to verify', () => {
+describe('monitoring of a healthy swarm', () => {
+  it('reports nothing and verifies few signatures with PBFT', () => {
     const swarm = new ObservedSwarm();
     for (let sequence = 1; sequence <= 1_000; sequence++)
       expect(swarm.observe(...decision(swarm, sequence))).toEqual([]);
     expect(swarm.verified).toBeLessThan(200);
   });
 
-  it('does so with HotStuff, too', () => {
+  it('reports nothing and verifies few signatures with HotStuff', () => {
     const swarm = new ObservedSwarm({ engine: 'hotstuff' });
     for (let view = 1; view <= 2_000; view++) {
       const leader = swarm.committee.leaderOf(swarm.statement('vote', 0, { view }).statement.view);
@@ -136,21 +139,21 @@ describe('a swarm that works', () => {
     expect(swarm.verified).toBeLessThan(200);
   });
 
-  it('is joined in its midst without a complaint', () => {
+  it('reports nothing when it starts in the middle of the log', () => {
     const swarm = new ObservedSwarm();
     for (let sequence = 1_000_000; sequence < 1_000_200; sequence++)
       expect(swarm.observe(...decision(swarm, sequence))).toEqual([]);
   });
 });
 
-describe('what is odd and proves nothing', () => {
+describe('anomaly detection', () => {
   function working(engine: EngineName = 'pbft'): ObservedSwarm {
     const swarm = new ObservedSwarm({ engine });
     for (let at = 1; at <= 100; at++) swarm.observe(...(engine === 'pbft' ? decision(swarm, at) : []));
     return swarm;
   }
 
-  it('a COMMIT without a quorum of PREPAREs', () => {
+  it('flags a COMMIT without a quorum of PREPAREs', () => {
     const swarm = working();
     const slot = { sequence: 101 };
     expect(swarm.observe(swarm.statement('prePrepare', 0, slot), swarm.statement('prepare', 1, slot))).toEqual([]);
@@ -159,7 +162,7 @@ describe('what is odd and proves nothing', () => {
     expect(swarm.observe(swarm.statement('prepare', 2, slot), swarm.statement('commit', 3, slot))).toEqual([]);
   });
 
-  it('not after messages were lost here', () => {
+  it('briefly tolerates a COMMIT without PREPAREs after the monitor has lost messages', () => {
     const swarm = working();
     swarm.witness.missed();
     expect(swarm.observe(swarm.statement('commit', 1, { sequence: 101 }))).toEqual([]);
@@ -167,7 +170,7 @@ describe('what is odd and proves nothing', () => {
     expect(swarm.observe(swarm.statement('commit', 1, { sequence: 140 }))).toEqual(['phase-order 1']);
   });
 
-  it('a VOTE without its PROPOSAL', () => {
+  it('flags a VOTE without its PROPOSAL', () => {
     const swarm = working('hotstuff');
     swarm.observe(swarm.statement('proposal', 0, { view: 1, sequence: 1 }));
     const [late, leader] = [{ view: 600, sequence: 3 }, 0];
@@ -176,20 +179,20 @@ describe('what is odd and proves nothing', () => {
     expect(swarm.observe(swarm.statement('proposal', leader, late), swarm.statement('vote', 2, late))).toEqual([]);
   });
 
-  it('a slot that all have left long ago, and one that nobody is near', () => {
+  it('flags votes far behind or far ahead of the current sequence', () => {
     const swarm = working();
     expect(swarm.observe(swarm.statement('commit', 1, { sequence: 3 }))).toEqual(['replay 1']);
     expect(swarm.observe(swarm.statement('commit', 1, { sequence: 5_000 }))).toEqual(['far-ahead 1']);
     expect(swarm.observe(swarm.forge('commit', 1, { sequence: 4 }))).toEqual([]);
   });
 
-  it('but two contents there, one after the other, are a proof', () => {
+  it('produces evidence from two conflicting votes for a very old sequence', () => {
     const swarm = working();
     const late = ['A', 'B'].map((says) => swarm.statement('commit', 1, { sequence: 3, says }));
     expect(swarm.observe(...late)).toEqual(['replay 1', 'proof 1 commit']);
   });
 
-  it('nor is one forgotten that was ahead of all, when they come there', () => {
+  it('remembers an early CHECKPOINT, and detects a conflict when the swarm reaches its sequence', () => {
     const swarm = new ObservedSwarm();
     const ahead = ['A', 'B'].map((says) => swarm.statement('checkpoint', 1, { sequence: 40, says }));
     const beyond = Array.from({ length: 100 }, (_, at) =>
@@ -202,7 +205,7 @@ describe('what is odd and proves nothing', () => {
     expect(swarm.observe(...ahead.slice(1))).toEqual(['proof 1 checkpoint']);
   });
 
-  it('an epoch that is not known, and one that ended long ago', () => {
+  it('flags votes for an unknown epoch or a very old epoch', () => {
     const swarm = working();
     expect(swarm.observe(swarm.statement('commit', 1, { epoch: 1, sequence: 3 }))).toEqual(['unknown-epoch 1']);
     for (const after of [104, 160]) swarm.changeEpoch(after);
@@ -210,8 +213,8 @@ describe('what is odd and proves nothing', () => {
   });
 });
 
-describe('epochs', () => {
-  it('members answer for what they said in the one before, too', () => {
+describe('equivocation detection across epochs', () => {
+  it('detects conflicting votes in both the previous and the current epoch', () => {
     const swarm = new ObservedSwarm();
     swarm.observe(swarm.statement('commit', 1, { sequence: 3 }));
     swarm.changeEpoch(16);
@@ -222,7 +225,7 @@ describe('epochs', () => {
     ]);
   });
 
-  it('also with what stands in a certificate that somebody brings in the next one', () => {
+  it('detects a conflicting vote in a certificate received in the next epoch', () => {
     const swarm = new ObservedSwarm();
     swarm.observe(swarm.statement('commit', 1, { sequence: 3, says: 'B' }));
     const commits = [0, 1, 2].map((sender) => swarm.statement('commit', sender, { sequence: 3 }));
@@ -235,8 +238,8 @@ describe('epochs', () => {
   });
 });
 
-describe('memory', () => {
-  it('f liars that say everything everywhere fill their own shares, and move nobody', () => {
+describe('memory use of equivocation detection', () => {
+  it("stays bounded under a flood from f Byzantine members, without evicting other members' votes", () => {
     const swarm = new ObservedSwarm({ n: 7 });
     swarm.observe(...[2, 3, 4].map((member) => swarm.statement('commit', member, { sequence: 5 })));
     for (let round = 0; round < 20_000; round++) {

@@ -37,7 +37,7 @@ const others: [what: string, other: TestSwarm][] = [
   ['another epoch', createSwarm({ epoch: 1 })],
   ['another swarm name', createSwarm({ name: 'other' })],
   ['another swarm of the same name and table', createSwarm({ random: someDigest('other random') })],
-  ['another table', createSwarm({ table: { clientsMax: 9 } })],
+  ['another member table', createSwarm({ table: { clientsMax: 9 } })],
 ];
 
 /** Returns a function that signs votes with this swarm's id and keys, but with a different member table hash. */
@@ -68,61 +68,70 @@ describe('commit certificates (scenario 9)', () => {
   const listed = listedSignatures(good.signatures);
   const signed = (signatures: CommitCertificate['signatures']): CommitCertificate => ({ ...good, signatures });
 
-  it.each([[[0, 1, 2]], [[0, 2, 3]], [[1, 2, 3]], [[0, 1, 2, 3]]])('hold with the quorum %s', (senders) =>
-    expect(commit(swarm.commitCertificate(slot, senders))).toBeUndefined(),
+  it.each([[[0, 1, 2]], [[0, 2, 3]], [[1, 2, 3]], [[0, 1, 2, 3]]])(
+    'are valid when signed by the quorum %s',
+    (senders) => expect(commit(swarm.commitCertificate(slot, senders))).toBeUndefined(),
   );
 
-  it('hold for the null batch', () =>
+  it('are valid for the null batch', () =>
     expect(commit(swarm.commitCertificate({ ...slot, digest: NULL_DIGEST }, [0, 2, 3]))).toBeUndefined());
 
   const notSigned = unsigned(0, 'commit certificate');
   const rows: [what: string, certificate: CommitCertificate, reason: string][] = [
-    ['replayed over another view', { ...good, view: view(6) }, notSigned],
-    ['replayed over another sequence', { ...good, sequence: sequence(17) }, notSigned],
-    ['replayed over another digest', { ...good, digest: someDigest('other') }, notSigned],
-    ['replayed over the null batch', { ...good, digest: NULL_DIGEST }, notSigned],
-    ['PREPAREs', signed(swarm.votes('prepare', slot, [0, 2, 3])), notSigned],
-    ['PRE-PREPAREs', signed(swarm.votes('prePrepare', slot, [0, 2, 3])), notSigned],
-    ['CHECKPOINTs', signed(swarm.votes('checkpoint', slot, [0, 2, 3])), notSigned],
+    ['an altered view', { ...good, view: view(6) }, notSigned],
+    ['an altered sequence', { ...good, sequence: sequence(17) }, notSigned],
+    ['an altered digest', { ...good, digest: someDigest('other') }, notSigned],
+    ['the digest altered to the null batch', { ...good, digest: NULL_DIGEST }, notSigned],
+    ['PREPARE signatures', signed(swarm.votes('prepare', slot, [0, 2, 3])), notSigned],
+    ['PRE-PREPARE signatures', signed(swarm.votes('prePrepare', slot, [0, 2, 3])), notSigned],
+    ['CHECKPOINT signatures', signed(swarm.votes('checkpoint', slot, [0, 2, 3])), notSigned],
     ['signatures in another epoch', signed(inEpoch(1)('commit', slot, [0, 2, 3])), notSigned],
-    ['signatures under another table', signed(underTable()('commit', slot, [0, 2, 3])), notSigned],
+    ['signatures for another member table', signed(underTable()('commit', slot, [0, 2, 3])), notSigned],
     [
-      'a signer that is no member',
+      'a non-member signer',
       signed([...listed, ...swarm.votes('commit', slot, [4])]),
       'commit certificate: signer 4 is not a member',
     ],
-    ['a signer twice', signed(swarm.votes('commit', slot, [0, 2, 2])), 'commit certificate: signer 2 appears twice'],
     [
-      'a signer twice beyond a quorum',
+      'a duplicate signer',
+      signed(swarm.votes('commit', slot, [0, 2, 2])),
+      'commit certificate: signer 2 appears twice',
+    ],
+    [
+      'a quorum plus a duplicate signer',
       signed(swarm.votes('commit', slot, [0, 2, 3, 3])),
       'commit certificate: signer 3 appears twice',
     ],
     [
-      'exactly Q - 1',
+      'one signer less than a quorum',
       signed(listed.slice(0, 2)),
       'commit certificate: the signers have a total weight of 2, which is below the quorum of 3',
     ],
-    ['nobody', signed([]), 'commit certificate: the signers have a total weight of 0, which is below the quorum of 3'],
     [
-      'one signature of another member',
+      'no signers',
+      signed([]),
+      'commit certificate: the signers have a total weight of 0, which is below the quorum of 3',
+    ],
+    [
+      'a signature copied from another member',
       signed(listed.with(1, { ...listed[1]!, signature: listed[0]!.signature })),
       unsigned(2, 'commit certificate'),
     ],
     [
-      'one signature broken beyond a quorum',
+      'a quorum plus an invalid signature',
       signed([...listed.slice(0, 1), { sender: memberIndex(1), signature: new Uint8Array(64) }, ...listed.slice(1)]),
       unsigned(1, 'commit certificate'),
     ],
     ['an empty signature', signed(listed.with(0, { sender: memberIndex(0), signature: new Uint8Array(0) })), notSigned],
   ];
-  it.each(rows)('refused: %s', (_, certificate, reason) => {
+  it.each(rows)('are rejected with %s', (_, certificate, reason) => {
     expect(commit(certificate)).toBe(reason);
     expect(checkCommitCertificate(swarm.committee, portableHash, certificate, swarm.context)?.code).toBe(
       'bad_certificate',
     );
   });
 
-  it.each(others)('refused: from %s', (_, other) => {
+  it.each(others)('are rejected if signed for %s', (_, other) => {
     const certificate = other.commitCertificate(slot, [0, 2, 3]);
     expect(commit(certificate, other)).toBeUndefined();
     expect(commit(certificate)).toBe(notSigned);
@@ -138,31 +147,35 @@ describe('prepared certificates (scenario 9)', () => {
   const led = (leaderSignature: Uint8Array): PreparedCertificate => ({ ...good, leaderSignature });
   const proposal = swarm.statement('prePrepare', LEADER, slot);
 
-  it.each([[[0, 2]], [[0, 3]], [[2, 3]], [[0, 2, 3]]])('hold with the leader and %s', (senders) =>
+  it.each([[[0, 2]], [[0, 3]], [[2, 3]], [[0, 2, 3]]])('are valid when signed by the leader and %s', (senders) =>
     expect(prepared(swarm.preparedCertificate(slot, senders))).toBeUndefined(),
   );
 
   const rows: [what: string, certificate: PreparedCertificate, reason: string][] = [
-    ['replayed over another view of the same leader', { ...good, view: view(9) }, notSigned],
-    ['replayed over a view that a signer leads', { ...good, view: view(4) }, `${what}: signer 0 appears twice`],
-    ['replayed over a view of another leader', { ...good, view: view(6) }, notSigned],
-    ['replayed over another sequence', { ...good, sequence: sequence(17) }, notSigned],
-    ['replayed over another digest', { ...good, digest: someDigest('other') }, notSigned],
-    ['COMMITs', signed(swarm.votes('commit', slot, [0, 3])), notSigned],
+    ['the view altered to another view of the same leader', { ...good, view: view(9) }, notSigned],
+    ['the view altered to one that a signer leads', { ...good, view: view(4) }, `${what}: signer 0 appears twice`],
+    ['the view altered to one with another leader', { ...good, view: view(6) }, notSigned],
+    ['an altered sequence', { ...good, sequence: sequence(17) }, notSigned],
+    ['an altered digest', { ...good, digest: someDigest('other') }, notSigned],
+    ['COMMIT signatures', signed(swarm.votes('commit', slot, [0, 3])), notSigned],
     ['PRE-PREPAREs of backups', signed(swarm.votes('prePrepare', slot, [0, 3])), notSigned],
     ['signatures in another epoch', signed(inEpoch(1)('prepare', slot, [0, 3])), notSigned],
-    ['signatures under another table', signed(underTable()('prepare', slot, [0, 3])), notSigned],
-    ['a signer that is no member', signed(swarm.votes('prepare', slot, [0, 4])), `${what}: signer 4 is not a member`],
-    ['a signer twice', signed(swarm.votes('prepare', slot, [0, 0])), `${what}: signer 0 appears twice`],
-    ['the leader twice', signed(swarm.votes('prepare', slot, [0, LEADER])), `${what}: signer 1 appears twice`],
+    ['signatures for another member table', signed(underTable()('prepare', slot, [0, 3])), notSigned],
+    ['a non-member signer', signed(swarm.votes('prepare', slot, [0, 4])), `${what}: signer 4 is not a member`],
+    ['a duplicate signer', signed(swarm.votes('prepare', slot, [0, 0])), `${what}: signer 0 appears twice`],
+    ['the leader counted twice', signed(swarm.votes('prepare', slot, [0, LEADER])), `${what}: signer 1 appears twice`],
     [
-      'exactly Q - 1 with the leader',
+      'one signer less than a quorum, counting the leader',
       signed(good.signatures.slice(0, 1)),
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
     ],
-    ['the leader alone', signed([]), `${what}: the signers have a total weight of 1, which is below the quorum of 3`],
-    ["the leader's PREPARE", led(swarm.sign({ ...proposal, kind: 'prepare' })), leaderless],
-    ["the leader's COMMIT", led(swarm.sign({ ...proposal, kind: 'commit' })), leaderless],
+    [
+      "only the leader's signature",
+      signed([]),
+      `${what}: the signers have a total weight of 1, which is below the quorum of 3`,
+    ],
+    ["a PREPARE as the leader's proposal", led(swarm.sign({ ...proposal, kind: 'prepare' })), leaderless],
+    ["a COMMIT as the leader's proposal", led(swarm.sign({ ...proposal, kind: 'commit' })), leaderless],
     [
       "the leader's proposal of another digest",
       led(swarm.sign({ ...proposal, digest: someDigest('other') })),
@@ -173,9 +186,9 @@ describe('prepared certificates (scenario 9)', () => {
     ["another member's proposal", led(swarm.sign({ ...proposal, sender: memberIndex(0) })), leaderless],
     ['no proposal', led(new Uint8Array(0)), leaderless],
   ];
-  it.each(rows)('refused: %s', (_, certificate, reason) => expect(prepared(certificate)).toBe(reason));
+  it.each(rows)('are rejected with %s', (_, certificate, reason) => expect(prepared(certificate)).toBe(reason));
 
-  it.each(others)('refused: from %s', (_, other) => {
+  it.each(others)('are rejected if signed for %s', (_, other) => {
     const certificate = other.preparedCertificate(slot, [0, 3]);
     expect(prepared(certificate, other)).toBeUndefined();
     expect(prepared(certificate)).toBe(notSigned);
@@ -195,9 +208,9 @@ describe('checkpoint certificates (scenario 9)', () => {
     content: { ...content, ...change },
   });
 
-  it('holds with a quorum', () => expect(checkpoint(good)).toBeUndefined());
+  it('are valid when signed by a quorum', () => expect(checkpoint(good)).toBeUndefined());
 
-  it('signs sequence, state, boundary and next table, each in its place', () => {
+  it('sign a digest of the sequence, state, epoch boundary and next member table', () => {
     const all = { stateDigest: digest, boundary: sequence(32), nextTableHash: someDigest('next') };
     const bytes = new Writer().u64(16).digest(digest).u64(32).digest(someDigest('next')).bytes();
     expect(checkpointDigest(portableHash, sequence(16), all)).toBe(purposeDigest(portableHash, 'checkpoint', bytes));
@@ -205,55 +218,51 @@ describe('checkpoint certificates (scenario 9)', () => {
 
   const rows: [what: string, certificate: CheckpointCertificate, reason: string][] = [
     [
-      'of the genesis state',
+      'sequence 0',
       { ...good, sequence: sequence(0) },
       `${what}: sequence 0 is too low: the epoch begins after sequence 0`,
     ],
     [
-      'between checkpoints',
+      'a sequence between two checkpoints',
       { ...good, sequence: sequence(17) },
       `${what}: sequence 17 is not a multiple of the checkpoint interval`,
     ],
-    ['replayed over another sequence', { ...good, sequence: sequence(24) }, notSigned],
-    ['replayed over another state', changed({ stateDigest: someDigest('other') }), notSigned],
-    ['replayed over another boundary', changed({ boundary: sequence(32) }), notSigned],
-    ['replayed over another table', changed({ nextTableHash: someDigest('next') }), notSigned],
+    ['an altered sequence', { ...good, sequence: sequence(24) }, notSigned],
+    ['an altered state digest', changed({ stateDigest: someDigest('other') }), notSigned],
+    ['an altered epoch boundary', changed({ boundary: sequence(32) }), notSigned],
+    ['an altered next member table', changed({ nextTableHash: someDigest('next') }), notSigned],
     [
-      'with state and table swapped',
+      'the state digest and table hash swapped',
       changed({ stateDigest: ZERO_DIGEST, nextTableHash: content.stateDigest }),
       notSigned,
     ],
-    ['COMMITs', signed(swarm.votes('commit', said, [0, 2, 3])), notSigned],
-    ['signed in a view', signed(swarm.votes('checkpoint', { ...said, view: 1 }, [0, 2, 3])), notSigned],
+    ['COMMIT signatures', signed(swarm.votes('commit', said, [0, 2, 3])), notSigned],
+    ['signatures for a non-zero view', signed(swarm.votes('checkpoint', { ...said, view: 1 }, [0, 2, 3])), notSigned],
     ['signatures in another epoch', signed(inEpoch(1)('checkpoint', said, [0, 2, 3])), notSigned],
-    ['signatures under another table', signed(underTable()('checkpoint', said, [0, 2, 3])), notSigned],
+    ['signatures for another member table', signed(underTable()('checkpoint', said, [0, 2, 3])), notSigned],
+    ['a non-member signer', signed(swarm.votes('checkpoint', said, [0, 2, 4])), `${what}: signer 4 is not a member`],
+    ['a duplicate signer', signed(swarm.votes('checkpoint', said, [0, 0, 2])), `${what}: signer 0 appears twice`],
     [
-      'a signer that is no member',
-      signed(swarm.votes('checkpoint', said, [0, 2, 4])),
-      `${what}: signer 4 is not a member`,
-    ],
-    ['a signer twice', signed(swarm.votes('checkpoint', said, [0, 0, 2])), `${what}: signer 0 appears twice`],
-    [
-      'exactly Q - 1',
+      'one signer less than a quorum',
       signed(listed.slice(1)),
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
     ],
   ];
-  it.each(rows)('refused: %s', (_, certificate, reason) => expect(checkpoint(certificate)).toBe(reason));
+  it.each(rows)('are rejected with %s', (_, certificate, reason) => expect(checkpoint(certificate)).toBe(reason));
 
-  it.each(others)('refused: from %s', (_, other) => {
+  it.each(others)('are rejected if signed for %s', (_, other) => {
     const certificate = other.checkpointCertificate(16, content, [0, 2, 3]);
     expect(checkpoint(certificate, other)).toBeUndefined();
     expect(checkpoint(certificate)).toBe(notSigned);
   });
 });
 
-describe('weight', () => {
+describe('weighted quorums', () => {
   /** The total weight is 10 and the faulty weight is at most 2, so a quorum needs a weight above 6. */
   const even = createSwarm({ weights: [2, 2, 2, 2, 1, 1] });
   const at = { ...slot, view: 0 };
 
-  it('exactly (W + F) / 2 is no quorum, and one more is', () => {
+  it('require more than (total weight + faulty weight) / 2', () => {
     expect(commit(even.commitCertificate(at, [0, 1, 2]), even)).toBe(
       'commit certificate: the signers have a total weight of 6, which is below the quorum of 7',
     );
@@ -267,7 +276,7 @@ describe('weight', () => {
     expect(prepared(even.preparedCertificate(at, [1, 2, 5]), even)).toBeUndefined();
   });
 
-  it('counts, not heads: five light members of six are no quorum', () => {
+  it('depend on the weight of the signers, not on their number', () => {
     const heavy = createSwarm({ weights: [5, 5, 5, 1, 1, 1], table: { f: 1 } });
     expect(heavy.committee.quorumWeight).toBe(12);
     expect(commit(heavy.commitCertificate(at, [0, 1, 3]), heavy)).toBe(
@@ -279,7 +288,7 @@ describe('weight', () => {
     expect(commit(heavy.commitCertificate(at, [0, 1, 3, 4]), heavy)).toBeUndefined();
   });
 
-  it('exactly two thirds: the rule is (W + F) / 2, so 6 of 9 are a quorum with f = 2, and 5 of 9, 2f + 1, are none', () => {
+  it('require 6 of 9 equal members when f = 2, so 2f + 1 is not enough', () => {
     const nine = createSwarm({ n: 9 });
     expect(nine.committee.f).toBe(2);
     expect(commit(nine.commitCertificate(at, [0, 1, 2, 3, 4, 5]), nine)).toBeUndefined();
@@ -288,7 +297,7 @@ describe('weight', () => {
     );
   });
 
-  it('exactly two thirds never falls short of a quorum, since 3F < W', () => {
+  it('never require more than two thirds of the total weight', () => {
     const weights = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(weights, fc.nat(3), (chosen, f) => {
@@ -307,7 +316,7 @@ describe('weight', () => {
   });
 });
 
-describe('the cost of a check', () => {
+describe('certificate verification cost', () => {
   const counted = (): { verify: CertificateVerifier; count: () => number } => {
     let count = 0;
     return {
@@ -322,7 +331,7 @@ describe('the cost of a check', () => {
     };
   };
 
-  it('a certificate that is too light, of strangers or of one twice costs no signature check', () => {
+  it('verifies no signature if the signers are too few, unknown or duplicated', () => {
     const { verify, count } = counted();
     for (const senders of [
       [0, 2],
@@ -337,7 +346,7 @@ describe('the cost of a check', () => {
     expect(count()).toBe(0);
   });
 
-  it('one that holds costs one for each signature', () => {
+  it('verifies each signature of a valid certificate once', () => {
     const { verify, count } = counted();
     expect(
       checkCommitCertificate(swarm.committee, portableHash, swarm.commitCertificate(slot, [0, 1, 2, 3]), verify),
@@ -348,7 +357,7 @@ describe('the cost of a check', () => {
   });
 });
 
-it('no certificate holds with any single bit of any signature changed', () => {
+it('rejects a commit certificate with one bit flipped in any signature', () => {
   const certificate = swarm.commitCertificate(slot, [0, 2, 3]);
   const listed = listedSignatures(certificate.signatures);
   fc.assert(

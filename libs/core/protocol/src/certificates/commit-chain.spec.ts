@@ -77,20 +77,20 @@ const changed = (change: Partial<CommitChain>, certificate = good): CommitCertif
   chain: { ...chainOf(certificate), ...change },
 });
 
-describe('commit certificates of the linear engine', () => {
+describe('HotStuff commit certificates', () => {
   const longer = forge({ above: [8, 12, 13, 14], batches: [NULL_DIGEST, someDigest('more')] });
 
   it.each<[what: string, certificate: CommitCertificate]>([
-    ['two blocks above in consecutive views', good],
-    ['of everybody', forge({ signers: [0, 1, 2, 3] })],
-    ['views that leave some out, before the last three', longer],
+    ['two descendant blocks in consecutive views', good],
+    ['signatures from all members', forge({ signers: [0, 1, 2, 3] })],
+    ['view gaps before the last three blocks', longer],
     ['the epoch’s first block', forge({ view: 1, sequence: 1, parent: swarm.root, above: [2, 3] })],
-    ['blocks above that order something', forge({ batches: [someDigest('a'), someDigest('b')] })],
-    ['as many blocks as may be undecided', forge({ above: Array.from({ length: UNDECIDED_MAX }, (_, i) => 6 + i) })],
-    ['the greatest height', forge({ sequence: Number.MAX_SAFE_INTEGER - 2 })],
-  ])('hold: %s', (_, certificate) => expect(check(certificate)).toBeUndefined());
+    ['non-empty descendant blocks', forge({ batches: [someDigest('a'), someDigest('b')] })],
+    ['a chain of the maximum length', forge({ above: Array.from({ length: UNDECIDED_MAX }, (_, i) => 6 + i) })],
+    ['the maximum height', forge({ sequence: Number.MAX_SAFE_INTEGER - 2 })],
+  ])('are valid with %s', (_, certificate) => expect(check(certificate)).toBeUndefined());
 
-  it('tell their headers, each on the one below', () => {
+  it('yield block headers that each link to the previous block', () => {
     const headers = chainHeaders(portableHash, longer, chainOf(longer));
     expect(headers.map((header) => [header.view, header.sequence])).toEqual([
       [5, 9],
@@ -109,29 +109,37 @@ describe('commit certificates of the linear engine', () => {
     views.map((own) => ({ view: view(own), batch: NULL_DIGEST }));
   const rows: [what: string, certificate: CommitCertificate, reason: string][] = [
     ['no chain', { ...good, chain: undefined as never }, `${what}: a HotStuff certificate must have a chain`],
-    ['nothing above', forge({ above: [] }), `${what}: the chain has fewer than the three required blocks`],
-    ['one block above', forge({ above: [6] }), `${what}: the chain has fewer than the three required blocks`],
-    ['a gap below the second', forge({ above: [7, 8] }), `${what}: its last three views are not consecutive`],
-    ['a gap below the third', forge({ above: [6, 8] }), `${what}: its last three views are not consecutive`],
+    ['no descendant blocks', forge({ above: [] }), `${what}: the chain has fewer than the three required blocks`],
+    ['only one descendant block', forge({ above: [6] }), `${what}: the chain has fewer than the three required blocks`],
     [
-      'three in a row, and one more after a gap',
+      'a view gap before the second block',
+      forge({ above: [7, 8] }),
+      `${what}: its last three views are not consecutive`,
+    ],
+    [
+      'a view gap before the third block',
+      forge({ above: [6, 8] }),
+      `${what}: its last three views are not consecutive`,
+    ],
+    [
+      'a view gap after three consecutive blocks',
       forge({ above: [6, 7, 9] }),
       `${what}: its last three views are not consecutive`,
     ],
-    ['a view twice', forge({ above: [5, 6, 7] }), `${what}: its views are not in ascending order`],
+    ['two blocks in the same view', forge({ above: [5, 6, 7] }), `${what}: its views are not in ascending order`],
     ['views that descend', forge({ view: 8, above: [5, 6, 7] }), `${what}: its views are not in ascending order`],
     [
-      'the last three in the wrong order',
+      'the last three views in descending order',
       forge({ above: [4, 3] }),
       `${what}: its last three views are not consecutive`,
     ],
     [
-      'its parent in its own view',
+      'a parent in the same view as the decided block',
       forge({ parent: { ...parent, view: 5 } }),
       `${what}: its views are not in ascending order`,
     ],
     [
-      'its parent in a later view',
+      'a parent in a later view than the decided block',
       forge({ parent: { ...parent, view: 6 } }),
       `${what}: its views are not in ascending order`,
     ],
@@ -142,22 +150,22 @@ describe('commit certificates of the linear engine', () => {
     ],
     ['sequence 0', forge({ sequence: 0 }), `${what}: sequence 0 is too low: the epoch begins after sequence 0`],
     [
-      'more blocks than may be undecided',
+      'a chain above the maximum length',
       forge({ above: Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 6 + i) }),
       `${what}: the chain has 2049 blocks, which exceeds the limit of 2048`,
     ],
     [
-      'heights that no field holds',
+      'heights above 2^53 - 1',
       { ...good, sequence: sequence(max), chain: { ...chainOf(good), above: above(6, 7) } },
       `${what}: the height of the last block exceeds the limit of 2^53-1`,
     ],
     [
-      'a last height that no field holds',
+      'a last height above 2^53 - 1',
       { ...good, sequence: sequence(max - 1) },
       `${what}: the height of the last block exceeds the limit of 2^53-1`,
     ],
     [
-      'views that no field holds',
+      'all views at 2^53 - 1',
       { ...good, view: view(max), chain: { ...chainOf(good), above: above(max, max) } },
       `${what}: its last three views are not consecutive`,
     ],
@@ -166,40 +174,40 @@ describe('commit certificates of the linear engine', () => {
       forge({ signers: [0, 3] }),
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
     ],
-    ['a signer twice', forge({ signers: [0, 1, 1] }), `${what}: signer 1 appears twice`],
-    ['a signer that is no member', forge({ signers: [0, 1, 2, 4] }), `${what}: signer 4 is not a member`],
-    ['COMMITs', forge({ lie: { code: 3 } }), unsigned(0)],
+    ['a duplicate signer', forge({ signers: [0, 1, 1] }), `${what}: signer 1 appears twice`],
+    ['a non-member signer', forge({ signers: [0, 1, 2, 4] }), `${what}: signer 4 is not a member`],
+    ['PBFT COMMIT signatures', forge({ lie: { code: 3 } }), unsigned(0)],
     ['votes of another epoch', forge({ lie: { epoch: 1 } }), unsigned(0)],
-    ['votes under another table', forge({ lie: { tableHash: someDigest('table') } }), unsigned(0)],
+    ['votes for another member table', forge({ lie: { tableHash: someDigest('table') } }), unsigned(0)],
     ['votes in another swarm', forge({ lie: { swarmId: someDigest('swarm') } }), unsigned(0)],
-    ['votes for the block below the last', changed({ above: above(6, 7, 8) }, forge({ above: [6, 7] })), unsigned(0)],
-    ['another batch', { ...good, digest: someDigest('other') }, unsigned(0)],
-    ['another sequence', { ...good, sequence: sequence(10) }, unsigned(0)],
-    ['another view', { ...longer, view: view(6) }, unsigned(0)],
-    ['another parent', changed({ parent: { view: view(4), digest: someDigest('other') } }), unsigned(0)],
-    ['its parent in another view', changed({ parent: { view: view(3), digest: parent.digest } }), unsigned(0)],
+    ['votes for the second-to-last block', changed({ above: above(6, 7, 8) }, forge({ above: [6, 7] })), unsigned(0)],
+    ['an altered batch', { ...good, digest: someDigest('other') }, unsigned(0)],
+    ['an altered sequence', { ...good, sequence: sequence(10) }, unsigned(0)],
+    ['an altered view', { ...longer, view: view(6) }, unsigned(0)],
+    ['an altered parent', changed({ parent: { view: view(4), digest: someDigest('other') } }), unsigned(0)],
+    ['an altered parent view', changed({ parent: { view: view(3), digest: parent.digest } }), unsigned(0)],
     [
-      'another batch above',
+      'an altered batch in a descendant block',
       changed({ above: chainOf(good).above.with(0, { view: view(6), batch: someDigest('other') }) }),
       unsigned(0),
     ],
     [
-      'another batch in the last block',
+      'an altered batch in the last block',
       changed({ above: chainOf(good).above.with(1, { view: view(7), batch: someDigest('other') }) }),
       unsigned(0),
     ],
     [
-      'another view above',
+      'an altered view in a descendant block',
       changed({ above: chainOf(longer).above.with(0, { view: view(9), batch: NULL_DIGEST }) }, longer),
       unsigned(0),
     ],
     ['a block left out', changed({ above: chainOf(longer).above.slice(1) }, longer), unsigned(0)],
   ];
-  it.each(rows)('refused: %s', (_, certificate, expected) =>
+  it.each(rows)('are rejected with %s', (_, certificate, expected) =>
     expect(check(certificate)).toMatchObject({ code: 'bad_certificate', reason: expected }),
   );
 
-  it('count nothing for an isolated signer', () => {
+  it('do not count an isolated signer towards the quorum', () => {
     const by = createSwarm({ engine: 'hotstuff', isolated: [3] });
     expect(reason(forge({ by }), by)).toBe(
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
@@ -207,7 +215,7 @@ describe('commit certificates of the linear engine', () => {
     expect(reason(forge({ by, signers: [0, 1, 2, 3] }), by)).toBeUndefined();
   });
 
-  it('are of the epoch that orders their sequence, though they may end in what the next one orders anew', () => {
+  it('are valid only for sequences after the start of their epoch', () => {
     const by = createSwarm({ engine: 'hotstuff', epoch: 1, baseSequence: 8 });
     expect(reason(forge({ by }), by)).toBeUndefined();
     expect(reason(forge({ by, sequence: 8 }), by)).toBe(
@@ -215,7 +223,7 @@ describe('commit certificates of the linear engine', () => {
     );
   });
 
-  it('have a chain, and those of PBFT have none', () => {
+  it('must have a block chain, while PBFT certificates must not', () => {
     expect(reason(good, plain)).toBe(`${what}: a PBFT certificate must not have a chain`);
     const committed = plain.commitCertificate({ view: 5, sequence: 9, digest: batch }, [0, 1, 3]);
     expect(reason(committed, plain)).toBeUndefined();
@@ -228,12 +236,12 @@ describe('commit certificates of the linear engine', () => {
   });
 
   it.each<[what: string, certificate: CommitCertificate]>([
-    ['too light', forge({ signers: [0, 3] })],
-    ['too short', forge({ above: [6] })],
-    ['not consecutive', forge({ above: [6, 8] })],
-    ['too long', forge({ above: Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 6 + i) })],
-    ['too high', { ...good, sequence: sequence(max) }],
-  ])('cost no hash and no signature check where they are %s', (_, certificate) => {
+    ['the signers are below the quorum', forge({ signers: [0, 3] })],
+    ['the chain is too short', forge({ above: [6] })],
+    ['the views are not consecutive', forge({ above: [6, 8] })],
+    ['the chain is too long', forge({ above: Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 6 + i) })],
+    ['the height overflows', { ...good, sequence: sequence(max) }],
+  ])('are rejected before any hashing or signature check if %s', (_, certificate) => {
     const never = (): never => {
       throw new Error('asked');
     };
@@ -243,7 +251,7 @@ describe('commit certificates of the linear engine', () => {
   });
 });
 
-describe('their bytes', () => {
+describe('HotStuff commit certificate encoding', () => {
   const bytesOf = (certificate: CommitCertificate): Uint8Array => {
     const writer = new Writer();
     writeCommitCertificate(writer, certificate);
@@ -257,21 +265,21 @@ describe('their bytes', () => {
   };
 
   it.each([[[6, 7]], [[8, 9, 10]], [Array.from({ length: UNDECIDED_MAX }, (_, i) => 6 + i)]])(
-    'come back with blocks in views %s above',
+    'round-trips with descendant blocks in views %s',
     (above) => {
       const certificate = forge({ above });
       expect(read(bytesOf(certificate))).toEqual(certificate);
     },
   );
 
-  it('are refused when they are cut anywhere, or longer', () => {
+  it('rejects truncated input and trailing bytes', () => {
     const bytes = bytesOf(forge({ above: [6, 7, 8] }));
     for (let length = 0; length < bytes.length; length++)
       expect(() => read(bytes.subarray(0, length))).toThrow(LayoutError);
     expect(() => read(Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
   });
 
-  it('are refused with more blocks than may be undecided, and with a count that lies', () => {
+  it('rejects too many blocks, and a block count larger than the data', () => {
     const long = forge({ above: Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 6 + i) });
     expect(() => read(bytesOf(long))).toThrow('length 2049');
     const bytes = bytesOf(good);

@@ -22,41 +22,41 @@ function unanimous(swarm: TestSwarm, senders: readonly number[]): CommitCertific
 const faultOf = (swarm: TestSwarm, certificate: CommitCertificate): string | undefined =>
   checkCommitCertificate(swarm.committee, portableHash, certificate, swarm.context)?.reason;
 
-describe('a certificate of the fast path', () => {
+describe('a fast-path certificate', () => {
   const whole = unanimous(fast, [0, 1, 2, 3]);
   const { unanimous: _, ...unmarked } = whole;
 
-  it('holds with the votes of all, and of all that are not isolated', () => {
+  it('is valid only with the votes of all members that are not isolated', () => {
     const six = createSwarm({ n: 6, isolated: [4], table: { protocol: 2 } });
     expect([faultOf(fast, whole), faultOf(six, unanimous(six, [0, 1, 2, 3, 5]))]).toEqual([undefined, undefined]);
     expect(faultOf(six, unanimous(six, [0, 1, 2, 3, 4]))).toMatch(/member 5 has not signed/);
   });
 
   it.each([
-    ['the votes of a quorum', unanimous(fast, [0, 1, 2]), /member 3 has not signed/],
+    ['the votes of only a quorum', unanimous(fast, [0, 1, 2]), /member 3 has not signed/],
     ['no vote of the leader', unanimous(fast, [0, 2, 3]), /member 1 has not signed/],
-    ['one member twice', unanimous(fast, [0, 1, 2, 2]), /appears twice/],
+    ['a duplicate signer', unanimous(fast, [0, 1, 2, 2]), /appears twice/],
     [
       'a PREPARE of the leader',
       { ...whole, signatures: fast.votes('prepare', slot, [0, 1, 2, 3]) },
       /member 1 is invalid/,
     ],
-    ['COMMITs', { ...whole, signatures: fast.votes('commit', slot, [0, 1, 2, 3]) }, /member 0 is invalid/],
-    ['another view', { ...whole, view: view(9) }, /is invalid/],
-    ['no mark', unmarked, /commit certificate: signature of member 0 is invalid/],
-  ])('is refused with %s', (_name, certificate, reason) =>
+    ['COMMIT signatures', { ...whole, signatures: fast.votes('commit', slot, [0, 1, 2, 3]) }, /member 0 is invalid/],
+    ['an altered view', { ...whole, view: view(9) }, /is invalid/],
+    ['the unanimous flag removed', unmarked, /commit certificate: signature of member 0 is invalid/],
+  ])('is rejected with %s', (_name, certificate, reason) =>
     expect(faultOf(fast, certificate) ?? 'it holds').toMatch(reason),
   );
 
   it.each([
     ['protocol 1', createSwarm()],
-    ['the linear engine', createSwarm({ engine: 'hotstuff', table: { protocol: 2 } })],
-    ['aggregates', createSwarm({ table: { protocol: 2, certificateForm: 'bls-aggregate' } })],
-  ])('is refused in an epoch with %s', (_name, swarm) =>
+    ['HotStuff', createSwarm({ engine: 'hotstuff', table: { protocol: 2 } })],
+    ['aggregate certificates', createSwarm({ table: { protocol: 2, certificateForm: 'bls-aggregate' } })],
+  ])('is rejected in an epoch with %s', (_name, swarm) =>
     expect(faultOf(swarm, unanimous(swarm, [0, 1, 2, 3]))).toMatch(/this epoch has no fast path/),
   );
 
-  it('has the highest bit of its count set, and is as long as one of COMMITs', () => {
+  it('is encoded like a commit certificate, with the top bit of the signature count set', () => {
     const [marked, plain] = [whole, unmarked].map((certificate) => {
       const writer = new Writer();
       writeCommitCertificate(writer, certificate);
@@ -84,7 +84,7 @@ describe('the last votes in a VIEW-CHANGE', () => {
     return isRejection(frame) ? frame : decodePayload(portableHash, frame, limits);
   };
 
-  it('follow its certificates, and without any it is what it is in protocol 1', () => {
+  it('are encoded after the certificates, and omitted if there are none', () => {
     const [none, two] = [asking([]), asking([vote(1), vote(16, 0)])];
     expect(read(encodeMessage(two))).toEqual(two);
     expect(read(encodeMessage(none))).not.toHaveProperty('votes');
@@ -93,21 +93,21 @@ describe('the last votes in a VIEW-CHANGE', () => {
   });
 
   it.each([
-    ['twice for one sequence', encodeMessage(asking([vote(1), vote(1, 4)])), /not in ascending order/],
-    ['beyond the window', encodeMessage(asking([vote(17)])), /not in ascending order within the window/],
-    ['of the view that it asks for', encodeMessage(asking([vote(1, 6)])), /only earlier views are allowed/],
-    ['as a list of none', Uint8Array.of(...encodeMessage(asking([])), 0, 0, 0, 0), /must be omitted/],
-  ])('are refused %s', (_name, bytes, reason) =>
+    ['two are for the same sequence', encodeMessage(asking([vote(1), vote(1, 4)])), /not in ascending order/],
+    ['one is beyond the window', encodeMessage(asking([vote(17)])), /not in ascending order within the window/],
+    ['one is for the requested view', encodeMessage(asking([vote(1, 6)])), /only earlier views are allowed/],
+    ['encoded as an empty list', Uint8Array.of(...encodeMessage(asking([])), 0, 0, 0, 0), /must be omitted/],
+  ])('are rejected if %s', (_name, bytes, reason) =>
     expect(read(bytes)).toMatchObject({ reason: expect.stringMatching(reason) as string }),
   );
 
-  it('are refused in an epoch without the fast path', () => {
+  it('are rejected in an epoch without the fast path', () => {
     const older = createSwarm();
     expect(checkContent(fast.context, asking([vote(1)]))).toBeUndefined();
     expect(checkContent(older.context, asking([vote(1)], older))?.reason).toMatch(/without the fast path/);
   });
 
-  it('fit into the largest message beside a full window of full certificates', () => {
+  it('fit within the message size limit, together with a full window of certificates', () => {
     const swarm = createSwarm({ n: 40, table: { protocol: 2, batchBytesMax: 4096, windowSize: 256 } });
     const places = Array.from({ length: 256 }, (_, index) => index + 1);
     const { signatures, leaderSignature } = swarm.preparedCertificate(

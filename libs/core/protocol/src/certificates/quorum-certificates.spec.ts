@@ -28,7 +28,7 @@ const lies: [what: string, lie: Lie][] = [
   ['a COMMIT', { code: 3 }],
   ['a proposal', { code: 15 }],
   ['another epoch', { epoch: 1 }],
-  ['another table', { tableHash: someDigest('table') }],
+  ['another member table', { tableHash: someDigest('table') }],
   ['another swarm', { swarmId: someDigest('swarm') }],
   ['the key of another member', { key: 1 }],
 ];
@@ -49,27 +49,28 @@ describe('quorum certificates', () => {
     checkQuorumCertificate(by.committee, certificate(slot, signatures), by.context);
   const reason = (...args: Parameters<typeof check>): string | undefined => check(...args)?.reason;
 
-  it.each([[[0, 1, 2]], [[0, 2, 3]], [[1, 2, 3]], [[0, 1, 2, 3]]])('hold with the quorum %s', (senders) =>
-    expect(check(forger.votes(senders, block))).toBeUndefined(),
+  it.each([[[0, 1, 2]], [[0, 2, 3]], [[1, 2, 3]], [[0, 1, 2, 3]]])(
+    'are valid when signed by the quorum %s',
+    (senders) => expect(check(forger.votes(senders, block))).toBeUndefined(),
   );
 
   const rows: [what: string, signatures: QuorumCertificate['signatures'], reason: string][] = [
-    ['a signer twice', forger.votes([0, 2, 2], block), `${what}: signer 2 appears twice`],
-    ['a signer twice beyond a quorum', forger.votes([0, 1, 2, 2], block), `${what}: signer 2 appears twice`],
-    ['a signer that is no member', forger.votes([0, 1, 2, 4], block), `${what}: signer 4 is not a member`],
+    ['a duplicate signer', forger.votes([0, 2, 2], block), `${what}: signer 2 appears twice`],
+    ['a quorum plus a duplicate signer', forger.votes([0, 1, 2, 2], block), `${what}: signer 2 appears twice`],
+    ['a non-member signer', forger.votes([0, 1, 2, 4], block), `${what}: signer 4 is not a member`],
     [
-      'one too few',
+      'one signer less than a quorum',
       forger.votes([1, 3], block),
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
     ],
-    ['nobody', [], `${what}: the signers have a total weight of 0, which is below the quorum of 3`],
+    ['no signers', [], `${what}: the signers have a total weight of 0, which is below the quorum of 3`],
     ...lies.map(([name, lie]): [string, QuorumCertificate['signatures'], string] => [
       `signatures of ${name}`,
       forger.votes([0, 2, 3], block, lie),
       `${what}: signature of member 0 is invalid`,
     ]),
     [
-      'one vote for another block beyond a quorum',
+      'a quorum plus a vote for another block',
       [...forger.votes([0, 1, 2], block), forger.vote(3, other)],
       `${what}: signature of member 3 is invalid`,
     ],
@@ -89,11 +90,11 @@ describe('quorum certificates', () => {
       `${what}: signature of member 3 is invalid`,
     ],
   ];
-  it.each(rows)('refused: %s', (_, signatures, expected) =>
+  it.each(rows)('are rejected with %s', (_, signatures, expected) =>
     expect(check(signatures)).toMatchObject({ code: 'bad_certificate', reason: expected }),
   );
 
-  it('count nothing for an isolated signer, but hold beside it', () => {
+  it('allow an isolated signer, but do not count it towards the quorum', () => {
     const by = new Forger(isolating);
     expect(reason(by.votes([0, 1, 3], block), block, isolating)).toBe(
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
@@ -101,7 +102,7 @@ describe('quorum certificates', () => {
     expect(reason(by.votes([0, 1, 2, 3], block), block, isolating)).toBeUndefined();
   });
 
-  it('are for blocks above the place where the epoch begins', () => {
+  it('are valid only for blocks after the start of the epoch', () => {
     const by = new Forger(later);
     const [at, above] = [16, 17].map((height) => ({ ...block, sequence: height })) as [Slot, Slot];
     expect(reason(by.votes([0, 1, 2], at), at, later)).toBe(
@@ -120,10 +121,10 @@ describe('timeout certificates', () => {
   const all = (senders: readonly number[], lie: Lie = {}): TimeoutSignature[] =>
     senders.map((sender) => forger.timeout(sender, highest, { view: 7 }, lie));
 
-  it('sign the hash of what they name', () =>
+  it("sign a digest of the signer's highest certified block", () =>
     expect(timeoutDigest(portableHash, { view: view(5), digest: block.digest })).toBe(forgedTimeout(highest)));
 
-  it('hold for a quorum, whatever each names', () => {
+  it('are valid with a quorum, even if the signers report different highest blocks', () => {
     expect(check(all([0, 1, 3]))).toBeUndefined();
     const mixed = [
       forger.timeout(0, root, { view: 7 }),
@@ -134,47 +135,51 @@ describe('timeout certificates', () => {
   });
 
   const rows: [what: string, timeouts: readonly TimeoutSignature[], reason: string][] = [
-    ['a signer twice', all([0, 2, 2]), `${what}: signer 2 appears twice`],
+    ['a duplicate signer', all([0, 2, 2]), `${what}: signer 2 appears twice`],
     [
-      'a signer twice, with different blocks',
+      'a duplicate signer that reports different blocks',
       [...all([0, 1, 2]), forger.timeout(2, older, { view: 7 })],
       `${what}: signer 2 appears twice`,
     ],
-    ['a signer that is no member', all([0, 1, 2, 4]), `${what}: signer 4 is not a member`],
-    ['one too few', all([0, 3]), `${what}: the signers have a total weight of 2, which is below the quorum of 3`],
-    ['nobody', [], `${what}: the signers have a total weight of 0, which is below the quorum of 3`],
+    ['a non-member signer', all([0, 1, 2, 4]), `${what}: signer 4 is not a member`],
+    [
+      'one signer less than a quorum',
+      all([0, 3]),
+      `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
+    ],
+    ['no signers', [], `${what}: the signers have a total weight of 0, which is below the quorum of 3`],
     ...lies.map(([name, lie]): [string, readonly TimeoutSignature[], string] => [
       `signatures of ${name}`,
       all([0, 2, 3], lie),
       `${what}: signature of member 0 is invalid`,
     ]),
-    ['votes', all([0, 2, 3], { code: 16 }), `${what}: signature of member 0 is invalid`],
+    ['VOTE signatures', all([0, 2, 3], { code: 16 }), `${what}: signature of member 0 is invalid`],
     [
-      'one of another view',
+      'a TIMEOUT for another view',
       [...all([0, 1]), forger.timeout(2, highest, { view: 8 })],
       `${what}: signature of member 2 is invalid`,
     ],
     [
-      'one that named another block of that view',
+      'a TIMEOUT whose block digest was altered',
       [...all([0, 1]), forger.timeout(2, highest, { view: 7, highest: { ...highest, digest: other.digest } })],
       `${what}: signature of member 2 is invalid`,
     ],
     [
-      'one that named a newer block than it is said to',
+      'a TIMEOUT whose block was replaced with an older one',
       [...all([0, 1]), forger.timeout(2, older, { view: 7, highest })],
       `${what}: signature of member 2 is invalid`,
     ],
     [
-      'one that named that block in another view',
+      'a TIMEOUT whose block view was altered',
       [...all([0, 1]), forger.timeout(2, { ...highest, view: 4 }, { view: 7, highest })],
       `${what}: signature of member 2 is invalid`,
     ],
   ];
-  it.each(rows)('refused: %s', (_, timeouts, expected) =>
+  it.each(rows)('are rejected with %s', (_, timeouts, expected) =>
     expect(check(timeouts)).toMatchObject({ code: 'bad_certificate', reason: expected }),
   );
 
-  it('count nothing for an isolated signer, but hold beside it', () => {
+  it('allow an isolated signer, but do not count it towards the quorum', () => {
     const by = new Forger(isolating);
     const given = (senders: readonly number[]) => senders.map((sender) => by.timeout(sender, highest, { view: 7 }));
     expect(check(given([0, 1, 3]), isolating)?.reason).toBe(
@@ -195,7 +200,7 @@ const justify = justifyOf(block);
 const older: Named = { view: 3, digest: someDigest('older') };
 const newer: Named = { view: 6, digest: someDigest('newer') };
 
-describe('view proofs', () => {
+describe('proof that a HotStuff view has started', () => {
   const check = (inView: number, proof: Partial<ViewProof>) =>
     checkViewProof(
       swarm.committee,
@@ -206,76 +211,80 @@ describe('view proofs', () => {
     );
 
   const good: [what: string, view: number, proof: Partial<ViewProof>][] = [
-    ['view 1 needs nothing', 1, {}],
-    ['a certificate of the view below', 6, { justify }],
-    ['the view below given up', 8, { justify, timeouts: timeoutsOf(7, named, older, root) }],
-    ['given up where nobody knew of the certificate', 8, { justify, timeouts: timeoutsOf(7, older, older, root) }],
-    ['given up with nothing certified', 2, { timeouts: timeoutsOf(1, root, root, root) }],
-    ['the last view that there is', Number.MAX_SAFE_INTEGER, { justify: justifyOf({ ...block, view: 2 ** 53 - 2 }) }],
+    ['for view 1 without any certificate', 1, {}],
+    ['with a quorum certificate for the previous view', 6, { justify }],
+    ['with a timeout certificate for the previous view', 8, { justify, timeouts: timeoutsOf(7, named, older, root) }],
+    [
+      'with a quorum certificate newer than all TIMEOUTs report',
+      8,
+      { justify, timeouts: timeoutsOf(7, older, older, root) },
+    ],
+    ['with a timeout certificate and no certified block', 2, { timeouts: timeoutsOf(1, root, root, root) }],
+    ['for the maximum view number', Number.MAX_SAFE_INTEGER, { justify: justifyOf({ ...block, view: 2 ** 53 - 2 }) }],
   ];
-  it.each(good)('hold: %s', (_, inView, proof) => expect(check(inView, proof)).toBeUndefined());
+  it.each(good)('is valid %s', (_, inView, proof) => expect(check(inView, proof)).toBeUndefined());
 
   const light = 'timeout certificate: the signers have a total weight of 2, which is below the quorum of 3';
   const rows: [what: string, view: number, proof: Partial<ViewProof>, code: string, reason: string][] = [
     ['view 0', 0, {}, 'malformed', 'view 0 must be later than view 0 of its quorum certificate'],
     [
-      'the certificate’s own view',
+      'a quorum certificate for the same view',
       5,
       { justify },
       'malformed',
       'view 5 must be later than view 5 of its quorum certificate',
     ],
     [
-      'a view below the certificate’s',
+      'a quorum certificate for a later view',
       4,
       { justify },
       'malformed',
       'view 4 must be later than view 5 of its quorum certificate',
     ],
     [
-      'below the certificate’s, with timeouts',
+      'a quorum certificate for the same view, plus a timeout certificate',
       5,
       { justify, timeouts: timeoutsOf(4, root, root, root) },
       'malformed',
       'view 5 must be later than view 5 of its quorum certificate',
     ],
     [
-      'timeouts missing',
+      'a view gap and no timeout certificate',
       7,
       { justify },
       'malformed',
       'the message has neither a quorum certificate nor a timeout certificate for the previous view',
     ],
     [
-      'timeouts missing in view 2',
+      'no certificate in view 2',
       2,
       {},
       'malformed',
       'the message has neither a quorum certificate nor a timeout certificate for the previous view',
     ],
     [
-      'timeouts that nothing needs',
+      'an unnecessary timeout certificate',
       6,
       { justify, timeouts: timeoutsOf(5, named, named, named) },
       'malformed',
       'unexpected timeout certificate: the previous view has a quorum certificate',
     ],
     [
-      'timeouts in view 1',
+      'a timeout certificate in view 1',
       1,
       { timeouts: timeoutsOf(0, root, root, root) },
       'malformed',
       'unexpected timeout certificate: the previous view has a quorum certificate',
     ],
     [
-      'timeouts of an older view',
+      'a timeout certificate for an older view',
       8,
       { justify, timeouts: timeoutsOf(6, named, named, named) },
       'malformed',
       'the timeout certificate is for view 6, not 7',
     ],
     [
-      'timeouts of the view itself',
+      'a timeout certificate for the same view',
       8,
       { justify, timeouts: timeoutsOf(8, named, named, named) },
       'malformed',
@@ -296,34 +305,34 @@ describe('view proofs', () => {
       'the quorum certificate is for view 0, but a timeout refers to view 3',
     ],
     [
-      'a certificate that is too light',
+      'a quorum certificate with too few signers',
       6,
       { justify: justifyOf(block, [0, 1]) },
       'bad_certificate',
       'quorum certificate: the signers have a total weight of 2, which is below the quorum of 3',
     ],
     [
-      'a certificate that is too light, beside good timeouts',
+      'too few block votes, despite a valid timeout certificate',
       8,
       { justify: justifyOf(block, [0, 1]), timeouts: timeoutsOf(7, root, root, root) },
       'bad_certificate',
       'quorum certificate: the signers have a total weight of 2, which is below the quorum of 3',
     ],
-    ['timeouts that are too light', 8, { justify, timeouts: timeoutsOf(7, root, root) }, 'bad_certificate', light],
+    ['too few TIMEOUTs', 8, { justify, timeouts: timeoutsOf(7, root, root) }, 'bad_certificate', light],
     [
-      'no timeouts',
+      'an empty timeout certificate',
       8,
       { justify, timeouts: { view: view(7), timeouts: [] } },
       'bad_certificate',
       light.replace('2', '0'),
     ],
   ];
-  it.each(rows)('refused: %s', (_, inView, proof, code, reason) =>
+  it.each(rows)('is rejected with %s', (_, inView, proof, code, reason) =>
     expect(check(inView, proof)).toMatchObject({ code, reason }),
   );
 });
 
-describe('proposals', () => {
+describe('HotStuff proposals', () => {
   const proposal = (change: Partial<BlockProposal> = {}): BlockProposal => ({
     ...swarm.statement('proposal', 3, { view: 6, sequence: 10, digest: NULL_DIGEST }),
     kind: 'proposal',
@@ -338,7 +347,7 @@ describe('proposals', () => {
     checkProposal(swarm.committee, portableHash, proposal(change), swarm.context);
   const first: Partial<BlockProposal> = { view: view(1), sequence: sequence(1), parent: root, justify: undefined };
 
-  it('stand on the certified block, or on the epoch’s root', () => {
+  it("are valid if they extend the certified block or the epoch's root block", () => {
     expect(check()).toBeUndefined();
     expect(check(first)).toBeUndefined();
     expect(check({ view: view(8), timeouts: timeoutsOf(7, named, named, root) })).toBeUndefined();
@@ -347,17 +356,17 @@ describe('proposals', () => {
 
   const rows: [what: string, change: Partial<BlockProposal>, reason: string][] = [
     [
-      'another parent',
+      'a parent that is not the certified block',
       { parent: { view: view(5), digest: other.digest } },
       "the proposal's parent is not the block that its quorum certificate certifies",
     ],
     [
-      'its parent in another view',
+      'the wrong parent view',
       { parent: { view: view(4), digest: block.digest } },
       "the proposal's parent is not the block that its quorum certificate certifies",
     ],
     [
-      'the root beside a certificate',
+      'a reference to the root block but a certificate for another block',
       { parent: root },
       "the proposal's parent is not the block that its quorum certificate certifies",
     ],
@@ -371,27 +380,27 @@ describe('proposals', () => {
       { ...first, parent: later.root },
       "the proposal's parent is not the block that its quorum certificate certifies",
     ],
-    ['its parent’s height', { sequence: sequence(9) }, "height 9 does not follow the parent's height 9"],
-    ['a height that leaves one out', { sequence: sequence(11) }, "height 11 does not follow the parent's height 9"],
+    ['the same height as the parent', { sequence: sequence(9) }, "height 9 does not follow the parent's height 9"],
+    ['a skipped height', { sequence: sequence(11) }, "height 11 does not follow the parent's height 9"],
     [
       'a first block at height 2',
       { ...first, sequence: sequence(2) },
       "height 2 does not follow the parent's height 0",
     ],
     [
-      'a proof of another view',
+      'no certificate for the previous view',
       { view: view(7) },
       'the message has neither a quorum certificate nor a timeout certificate for the previous view',
     ],
     [
-      'a certificate that does not hold',
+      'an invalid quorum certificate',
       { justify: { ...justify, signatures: forger.votes([0, 1, 2], other) } },
       'quorum certificate: signature of member 0 is invalid',
     ],
   ];
-  it.each(rows)('refused: %s', (_, change, reason) => expect(check(change)?.reason).toBe(reason));
+  it.each(rows)('are rejected with %s', (_, change, reason) => expect(check(change)?.reason).toBe(reason));
 
-  it('an epoch’s first block is one above its base', () => {
+  it('must start an epoch at the height after its base sequence', () => {
     const change = { view: view(1), parent: later.root, justify: undefined };
     const at = (height: number) =>
       checkProposal(later.committee, portableHash, { ...proposal(change), sequence: sequence(height) }, later.context)
@@ -401,7 +410,7 @@ describe('proposals', () => {
   });
 });
 
-describe('timeouts', () => {
+describe('TIMEOUT messages', () => {
   const check = (change: Partial<Timeout>) =>
     checkTimeout(
       swarm.committee,
@@ -417,7 +426,7 @@ describe('timeouts', () => {
       swarm.context,
     )?.reason;
 
-  it('name the block that their certificate is about, and prove that their view began', () => {
+  it('are valid with a certificate for their highest block and proof that their view started', () => {
     expect(check({})).toBeUndefined();
     expect(check({ view: view(6), timeouts: undefined })).toBeUndefined();
     expect(check({ view: view(1), highest: root, justify: undefined, timeouts: undefined })).toBeUndefined();
@@ -425,17 +434,17 @@ describe('timeouts', () => {
 
   const rows: [what: string, change: Partial<Timeout>, reason: string][] = [
     [
-      'another block',
+      'a highest block that is not the certified block',
       { highest: { view: view(5), digest: other.digest } },
       "the TIMEOUT's highest block is not the block that its quorum certificate certifies",
     ],
     [
-      'that block in a newer view',
+      'the wrong view for the highest block',
       { highest: { view: view(7), digest: block.digest } },
       "the TIMEOUT's highest block is not the block that its quorum certificate certifies",
     ],
     [
-      'the root beside a certificate',
+      'a reference to the root block but a certificate for another block',
       { highest: root },
       "the TIMEOUT's highest block is not the block that its quorum certificate certifies",
     ],
@@ -444,17 +453,17 @@ describe('timeouts', () => {
       { justify: undefined },
       "the TIMEOUT's highest block is not the block that its quorum certificate certifies",
     ],
-    ['a view that no proof leads to', { view: view(10) }, 'the timeout certificate is for view 7, not 9'],
+    ['a timeout certificate for the wrong view', { view: view(10) }, 'the timeout certificate is for view 7, not 9'],
     [
-      'nothing for its view',
+      'no certificate for the previous view',
       { timeouts: undefined },
       'the message has neither a quorum certificate nor a timeout certificate for the previous view',
     ],
     [
-      'a view far ahead with nothing at all',
+      'a far-future view and no certificates',
       { view: view(1_000), highest: root, justify: undefined, timeouts: undefined },
       'the message has neither a quorum certificate nor a timeout certificate for the previous view',
     ],
   ];
-  it.each(rows)('refused: %s', (_, change, reason) => expect(check(change)).toBe(reason));
+  it.each(rows)('are rejected with %s', (_, change, reason) => expect(check(change)).toBe(reason));
 });

@@ -24,33 +24,53 @@ const verdict = (certificate: CommitCertificate, by = swarm): string | undefined
   checkCommitCertificate(by.committee, portableHash, certificate, by.context)?.reason;
 const what = 'commit certificate';
 
-it('an aggregate names its signers, and is no list', () => {
+it('an aggregate signature lists its signers, but has no individual signatures', () => {
   expect([isAggregate(sum), signersOf(sum)]).toEqual([true, [0, 2, 3]]);
   expect(signersOf(swarm.votes('commit', slot, [1, 2]))).toEqual([1, 2]);
   expect(() => listedSignatures(sum)).toThrow(RangeError);
 });
 
-describe('a certificate with an aggregate', () => {
+describe('a certificate with a BLS aggregate signature', () => {
   const unsound = `${what}: the aggregate signature is invalid`;
   const signedBy = (...signers: readonly number[]): AggregateSignature => swarm.aggregate('commit', slot, signers);
   const rows: readonly [string, CommitCertificate, string | undefined][] = [
-    ['of a quorum', good, undefined],
-    ['of all', { ...good, signatures: signedBy(0, 1, 2, 3) }, undefined],
+    ['is valid when signed by a quorum', good, undefined],
+    ['is valid when signed by all members', { ...good, signatures: signedBy(0, 1, 2, 3) }, undefined],
     [
-      'of Q - 1',
+      'is rejected with one signer less than a quorum',
       { ...good, signatures: signedBy(0, 2) },
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
     ],
-    ['of a stranger', { ...good, signatures: signedBy(0, 2, 4) }, `${what}: signer 4 is not a member`],
-    ['of a member twice', { ...good, signatures: signedBy(0, 2, 2) }, `${what}: signer 2 appears twice`],
-    ['in the name of one more', { ...good, signatures: { ...sum, signers: [0, 1, 2, 3].map(memberIndex) } }, unsound],
-    ['in the name of another', { ...good, signatures: { ...sum, signers: [0, 1, 3].map(memberIndex) } }, unsound],
-    ['of another view', { ...good, view: view(6) }, unsound],
-    ['of another sequence', { ...good, sequence: sequence(17) }, unsound],
-    ['of another digest', { ...good, digest: someDigest('other') }, unsound],
-    ['of another phase', { ...good, signatures: swarm.aggregate('vote', slot, [0, 2, 3]) }, unsound],
     [
-      'that is a list',
+      'is rejected with a non-member signer',
+      { ...good, signatures: signedBy(0, 2, 4) },
+      `${what}: signer 4 is not a member`,
+    ],
+    [
+      'is rejected with a duplicate signer',
+      { ...good, signatures: signedBy(0, 2, 2) },
+      `${what}: signer 2 appears twice`,
+    ],
+    [
+      'is rejected if it lists an extra signer',
+      { ...good, signatures: { ...sum, signers: [0, 1, 2, 3].map(memberIndex) } },
+      unsound,
+    ],
+    [
+      'is rejected if it lists a wrong signer',
+      { ...good, signatures: { ...sum, signers: [0, 1, 3].map(memberIndex) } },
+      unsound,
+    ],
+    ['is rejected with an altered view', { ...good, view: view(6) }, unsound],
+    ['is rejected with an altered sequence', { ...good, sequence: sequence(17) }, unsound],
+    ['is rejected with an altered digest', { ...good, digest: someDigest('other') }, unsound],
+    [
+      'is rejected if signed for another phase',
+      { ...good, signatures: swarm.aggregate('vote', slot, [0, 2, 3]) },
+      unsound,
+    ],
+    [
+      'cannot be replaced with a signature list',
       { ...good, signatures: swarm.votes('commit', slot, [0, 2, 3]) },
       `${what}: the signatures must have the form 'bls-aggregate'`,
     ],
@@ -60,13 +80,13 @@ describe('a certificate with an aggregate', () => {
   it.each([
     ['another swarm', aggregated({ random: someDigest('another') })],
     ['another epoch', aggregated({ epoch: 1 })],
-    ['another table', aggregated({ table: { nonceWindow: 64 } })],
-  ])('holds not in %s', (_, other) => expect(verdict(good, other)).toBe(unsound));
+    ['another member table', aggregated({ table: { nonceWindow: 64 } })],
+  ])('is invalid for %s', (_, other) => expect(verdict(good, other)).toBe(unsound));
 
-  it('is refused where certificates are lists', () =>
+  it('is rejected by a swarm that uses signature lists', () =>
     expect(verdict(good, createSwarm())).toBe(`${what}: the signatures must have the form 'signature-list'`));
 
-  it('does not count who is isolated', () => {
+  it('does not count an isolated signer towards the quorum', () => {
     const isolating = aggregated({ isolated: [2] });
     const certificate = isolating.commitCertificate(slot, [0, 2, 3]);
     expect(verdict(certificate, isolating)).toBe(
@@ -74,7 +94,7 @@ describe('a certificate with an aggregate', () => {
     );
   });
 
-  it('weighs its signers', () => {
+  it('counts its signers by weight', () => {
     const weighted = aggregated({ weights: [3, 3, 2, 2], table: { f: 1 } });
     expect(verdict(weighted.commitCertificate(slot, [0, 1]), weighted)).toMatch(
       /the signers have a total weight of 6, which is below the quorum of 7/,
@@ -82,7 +102,7 @@ describe('a certificate with an aggregate', () => {
     expect(verdict(weighted.commitCertificate(slot, [0, 1, 2]), weighted)).toBeUndefined();
   });
 
-  it('proves a block of HotStuff, too', () => {
+  it('is also verified as a HotStuff quorum certificate', () => {
     const linear = aggregated({ engine: 'hotstuff' });
     const justify = linear.quorumCertificate(slot, [0, 1, 2]);
     expect(checkQuorumCertificate(linear.committee, justify, linear.context)).toBeUndefined();
@@ -96,7 +116,7 @@ describe('a certificate with an aggregate', () => {
   });
 });
 
-describe('the bytes of an aggregate', () => {
+describe('aggregate signature encoding', () => {
   const written = (signatures: CommitCertificate['signatures']): Uint8Array => {
     const writer = new Writer();
     writeCommitCertificate(writer, { ...good, signatures });
@@ -104,26 +124,26 @@ describe('the bytes of an aggregate', () => {
   };
   const limits = wireLimits(swarm.committee.table);
 
-  it('are its marker, its signers as bits, and 96 bytes', () => {
+  it('consists of a marker, a signer bitmap and a 96-byte signature', () => {
     const bytes = written(sum);
     expect(bytes.subarray(8 + 8 + 32)).toEqual(Uint8Array.of(0xff, 0xff, 0, 1, 0b1101, ...sum.signature));
     expect(readCommitCertificate(new Reader(bytes), limits)).toEqual(good);
   });
 
   const rows: readonly [string, number, number][] = [
-    ['an empty byte of signers', 52, 0],
-    ['a signer beyond the members', 52, 0b10001],
-    ['more bytes of signers than members need', 51, 2],
+    ['a signer bitmap that ends in a zero byte', 52, 0],
+    ['a signer index outside the member table', 52, 0b10001],
+    ['a signer bitmap that is too long', 51, 2],
   ];
-  it.each(rows)('refuses %s', (_, at, byte) =>
+  it.each(rows)('rejects %s', (_, at, byte) =>
     expect(() => readCommitCertificate(new Reader(written(sum).with(at, byte)), limits)).toThrow(LayoutError),
   );
 
-  it('are shorter than those of a list', () =>
+  it('is shorter than a signature list', () =>
     expect(written(sum).length).toBeLessThan(written(swarm.votes('commit', slot, [0, 2, 3])).length));
 });
 
-describe('votes with shares', () => {
+describe('BLS signature shares', () => {
   const draftOf = { commit: 'pbft', vote: 'hotstuff', checkpoint: 'pbft' } as const satisfies Record<
     string,
     EngineName
@@ -135,7 +155,7 @@ describe('votes with shares', () => {
   };
 
   it.each(Object.entries(draftOf) as ['commit' | 'vote' | 'checkpoint', EngineName][])(
-    '%s brings one where certificates are aggregates, and nowhere else',
+    'are required in a %s with aggregate certificates, and forbidden otherwise',
     (kind, engine) => {
       const [summing, listing] = [aggregated({ engine }), createSwarm({ engine })];
       const message = sealed(kind, summing) as Signed<ContentOf<'commit' | 'vote' | 'checkpoint'>>;
@@ -160,7 +180,7 @@ describe('votes with shares', () => {
     },
   );
 
-  it('sign one text, whoever signs', () => {
+  it('cover the same bytes for all signers, and add up to the aggregate', () => {
     const { sender: _, ...said } = swarm.statement('commit', 0, slot);
     expect(toySum([0, 2, 3].map((member) => swarm.share(member, said)))).toEqual(sum.signature);
   });

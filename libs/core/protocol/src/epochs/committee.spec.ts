@@ -19,48 +19,48 @@ const withMembers = (change: (index: number) => object): Committee =>
 describe('an isolated member', () => {
   const committee = withMembers((index) => ({ isolated: index === 1 }));
 
-  it('weighs nothing, while what a quorum weighs stays as it was', () => {
+  it('has no voting weight, and does not lower the quorum', () => {
     expect(committee.quorumWeight).toBe(5);
     expect(committee.isQuorum(membersOf(0, 1, 2, 3, 4))).toBe(false);
     expect(committee.isQuorum(membersOf(0, 2, 3, 4, 5))).toBe(true);
   });
 
-  it('is nobody among f + 1 of whom one is honest', () => {
+  it('does not count towards a threshold of f + 1 members', () => {
     expect(committee.hasHonest(membersOf(0, 1, 2))).toBe(false);
     expect(committee.hasHonest(membersOf(0, 2, 3))).toBe(true);
   });
 
-  it('never leads', () => {
+  it('is never the leader', () => {
     const leaders = Array.from({ length: 14 }, (_, at) => committee.leaderOf(view(at)));
     expect(new Set(leaders)).toEqual(new Set(membersOf(0, 2, 3, 4, 5, 6)));
   });
 
-  it('is one of at most f', () => {
+  it('makes the member table invalid if f others are already isolated', () => {
     expect(() => withMembers((index) => ({ isolated: index < 3 }))).toThrow(/3 are isolated, at most f = 2/);
   });
 });
 
-describe('leaders of the linear engine', () => {
+describe('leader rotation', () => {
   const leadersOf = (options: Parameters<typeof createSwarm>[0], count: number): number[] => {
     const { committee } = createSwarm({ engine: 'hotstuff', ...options });
     return Array.from({ length: count }, (_, at) => committee.leaderOf(view(at)));
   };
 
-  it('have two views in a row: three blocks in a row need a member that proposes on its own', () => {
+  it('gives each HotStuff leader two consecutive views, and skips isolated members', () => {
     expect(leadersOf({}, 10)).toEqual([0, 0, 1, 1, 2, 2, 3, 3, 0, 0]);
     expect(leadersOf({ isolated: [1] }, 8)).toEqual([0, 0, 2, 2, 3, 3, 0, 0]);
   });
 
-  it('are found for the last view that there is', () =>
+  it('returns a member for the maximum view number', () =>
     expect([0, 1, 2, 3]).toContain(
       createSwarm({ engine: 'hotstuff' }).committee.leaderOf(view(Number.MAX_SAFE_INTEGER)),
     ));
 
-  it('have one each in PBFT', () =>
+  it('gives each PBFT leader one view', () =>
     expect(Array.from({ length: 5 }, (_, at) => createSwarm().committee.leaderOf(view(at)))).toEqual([0, 1, 2, 3, 0]));
 });
 
-describe('leaders by reputation', () => {
+describe('leader schedule by reputation', () => {
   const reputations = [1_000_000, 0, 333_334, 1_000_000];
   const byReputation = {
     ...createSwarm().committee.table,
@@ -71,19 +71,19 @@ describe('leaders by reputation', () => {
     })),
   };
 
-  it('have turns by what they are held to be worth, and nobody has none', () => {
+  it('gives more turns for a higher reputation, and at least one to each member', () => {
     const schedule = leaderSchedule(byReputation);
     const turns = [0, 1, 2, 3].map((member) => schedule.filter((leader) => leader === member).length);
     expect(turns).toEqual([4, 1, 2, 4]);
   });
 
-  it('come in the order that the algorithm gives everywhere', () => {
+  it('has a fixed, deterministic order', () => {
     expect(leaderSchedule(byReputation)).toEqual([0, 3, 2, 0, 3, 1, 0, 3, 2, 0, 3]);
   });
 });
 
 describe('a certificate', () => {
-  it('belongs to no epoch that begins above its sequence', () => {
+  it('is rejected for a sequence before the start of the epoch', () => {
     const old = { view: view(0), sequence: 16 as never, digest: someDigest('d'), signatures: [] };
     const refused = checkCommitCertificate(swarm.committee, portableHash, old, swarm.context);
     expect(refused).toMatchObject({
@@ -93,23 +93,23 @@ describe('a certificate', () => {
   });
 });
 
-describe('a table from its bytes', () => {
+describe('decodeEpochTable', () => {
   const full = {
     ...table,
     members: table.members.map((member) => ({ ...member, capabilities: ['gpu', 'edge'] })),
     operators: [new Uint8Array(32).fill(3)],
   };
 
-  it('is what was encoded', () => expect(decodeEpochTable(encodeEpochTable(full))).toEqual(full));
+  it('returns the member table that was encoded', () => expect(decodeEpochTable(encodeEpochTable(full))).toEqual(full));
 
-  it('is refused when it is cut anywhere, or longer', () => {
+  it('rejects truncated input and trailing bytes', () => {
     const bytes = encodeEpochTable(full);
     for (let length = 0; length < bytes.length; length++)
       expect(() => decodeEpochTable(bytes.slice(0, length))).toThrow(LayoutError);
     expect(() => decodeEpochTable(new Uint8Array([...bytes, 0]))).toThrow(LayoutError);
   });
 
-  it('is refused when it contradicts itself', () => {
+  it('rejects a table whose f is too high for its member count', () => {
     const bytes = encodeEpochTable({ ...full, f: 3 });
     expect(() => decodeEpochTable(bytes)).toThrow(/epoch table: f:/);
   });

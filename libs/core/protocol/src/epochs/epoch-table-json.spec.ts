@@ -24,12 +24,12 @@ const member = (change: Json): Json => {
   return { members: [{ ...first, ...change }, ...others] };
 };
 
-it('comes back from its JSON as it was', () => {
+it('a member table round-trips through JSON', () => {
   expect(epochTableFromJson(json())).toEqual(table);
   expect(JSON.stringify(epochTableToJson(epochTableFromJson(json())))).toBe(JSON.stringify(json()));
 });
 
-it('gives every reputation back', () => {
+it('reputations round-trip through JSON without rounding errors', () => {
   const [first] = table.members;
   if (first === undefined) throw new Error('a table has members');
   for (let reputation = 0; reputation <= 1_000_000; reputation += 47) {
@@ -38,31 +38,31 @@ it('gives every reputation back', () => {
   }
 });
 
-describe('refusals name their field', () => {
+describe('member table JSON validation', () => {
   const rows: [field: string, what: string, change: Json][] = [
     ['table.surprise', 'unknown', { surprise: 1 }],
     ['epoch', 'negative', { epoch: -1 }],
     ['epoch', 'minus zero', { epoch: -0 }],
     ['epoch', 'a fraction', { epoch: 1.5 }],
     ['epoch', 'absent', { epoch: undefined }],
-    ['base_sequence', 'text', { base_sequence: '64' }],
-    ['base_sequence', 'no checkpoint', { base_sequence: 63 }],
+    ['base_sequence', 'a string', { base_sequence: '64' }],
+    ['base_sequence', 'not at a checkpoint', { base_sequence: 63 }],
     ['base_sequence', 'not 0 in the first epoch', { epoch: 0 }],
     ['leader_election', 'unknown', { leader_election: 'lottery' }],
     ['f', 'too high', { f: 2 }],
-    ['members', 'more than any table has', { members: Array.from({ length: 1025 }, () => null) }],
+    ['members', 'more than 1024', { members: Array.from({ length: 1025 }, () => null) }],
     ['members[0].isolated', 'absent', member({ isolated: undefined })],
     ['members[0].isolated', 'a number', member({ isolated: 1 })],
     ['members[0].reputation', 'finer than millionths', member({ reputation: 0.3000000001 })],
     ['members[0].reputation', 'above 1', member({ reputation: 1.1 })],
-    ['members[0].reputation', 'text', member({ reputation: '1' })],
-    ['members[0].capabilities', 'no list', member({ capabilities: 'vote' })],
+    ['members[0].reputation', 'a string', member({ reputation: '1' })],
+    ['members[0].capabilities', 'not a list', member({ capabilities: 'vote' })],
     ['members[0].capabilities', 'too many', member({ capabilities: Array.from({ length: 17 }, () => 'a') })],
-    ['members[0].capabilities', 'no id', member({ capabilities: ['a b'] })],
-    ['members[0].protocol', 'the first, which is not written', member({ protocol: 1 })],
+    ['members[0].capabilities', 'not a valid id', member({ capabilities: ['a b'] })],
+    ['members[0].protocol', 'an explicit 1, which must be omitted', member({ protocol: 1 })],
     [
       'members',
-      'rules that are not known here',
+      'an unsupported protocol',
       { members: (json()['members'] as Json[]).map((m) => ({ ...m, protocol: PROTOCOL_VERSION + 1 })) },
     ],
     [
@@ -71,10 +71,14 @@ describe('refusals name their field', () => {
       { members: (json()['members'] as Json[]).map((m) => ({ ...m, isolated: true })) },
     ],
     ['operators', 'numbers', { operators: [1] }],
-    ['operators[0]', 'no base64url', { operators: ['%'] }],
-    ['operators', 'twice', { operators: [...(json()['operators'] as string[]), ...(json()['operators'] as string[])] }],
+    ['operators[0]', 'not base64url', { operators: ['%'] }],
+    [
+      'operators',
+      'a duplicate',
+      { operators: [...(json()['operators'] as string[]), ...(json()['operators'] as string[])] },
+    ],
   ];
-  it.each(rows)('%s: %s', (field, _, change) => {
+  it.each(rows)('rejects the field %s: %s', (field, _, change) => {
     expect.assertions(1);
     try {
       epochTableFromJson({ ...json(), ...change });

@@ -56,36 +56,36 @@ function refusedField(change: Partial<EpochTable>): string | undefined {
   }
 }
 
-describe('refusals name their field', () => {
+describe('member table validation', () => {
   const weighted = (...weights: number[]): Partial<EpochTable> => ({
     weightedVoting: true,
     members: membersOf(weights.length, (index) => ({ weight: weights[index]! })),
     f: Math.floor((weights.length - 1) / 3),
   });
   const rows: [field: string, what: string, change: Partial<EpochTable>][] = [
-    ['members', 'nobody', { members: [], f: 0 }],
+    ['members', 'empty', { members: [], f: 0 }],
     ['members', `more than ${String(MEMBERS_MAX)}`, { members: membersOf(MEMBERS_MAX + 1) }],
     ['members', 'one holds a third of the weight', weighted(2, 1, 1, 2)],
     ['f', 'more than n tolerates', { f: 2 }],
     ['f', 'below 0', { f: -1 }],
-    ['f', 'no integer', { f: 0.5 }],
-    ['f', 'no number', { f: Number.NaN }],
-    ['members[1].node_id', 'no id', withMember(1, { nodeId: 'a.b' as NodeId })],
+    ['f', 'not an integer', { f: 0.5 }],
+    ['f', 'NaN', { f: Number.NaN }],
+    ['members[1].node_id', 'not a valid id', withMember(1, { nodeId: 'a.b' as NodeId })],
     ['members[2].node_id', 'empty', withMember(2, { nodeId: '' as NodeId })],
-    ['members[3].node_id', 'twice', withMember(3, { nodeId: nodeId('n0') })],
-    ['members[2].public_key', 'twice', withMember(2, { publicKey: toyKeys.publicKey('n1') })],
+    ['members[3].node_id', 'a duplicate', withMember(3, { nodeId: nodeId('n0') })],
+    ['members[2].public_key', 'a duplicate', withMember(2, { publicKey: toyKeys.publicKey('n1') })],
     ['members[0].public_key length', 'Ed25519 of 31 bytes', withMember(0, { publicKey: new Uint8Array(31) })],
     ['members[0].public_key length', 'Ed25519 of 33 bytes', withMember(0, { publicKey: new Uint8Array(33) })],
     ['members[0].public_key length', 'RSA of 32 bytes', { signatureScheme: 'rsa-pss-2048' }],
     ['members[1].weight', '0', { ...weighted(1, 0, 1, 1) }],
     ['members[1].weight', 'a fraction', { ...weighted(1, 1.5, 1, 1) }],
     ['members[1].weight', 'above a million', { ...weighted(1_000_000, 1_000_001, 1_000_000, 1_000_000) }],
-    ['members[1].weight', '2 where votes are counted', withMember(1, { weight: 2 })],
+    ['members[1].weight', '2 without weighted voting', withMember(1, { weight: 2 })],
     ['members[1].protocol', '0', withMember(1, { protocol: 0 })],
     ['members[1].protocol', 'above 128', withMember(1, { protocol: 129 })],
     ['checkpoint_interval', '0', { checkpointInterval: 0 }],
     ['checkpoint_interval', 'above 65536', { checkpointInterval: 65_537, windowSize: 131_072 }],
-    ['window_size', 'below 2K', { checkpointInterval: 16, windowSize: 31 }],
+    ['window_size', 'below two checkpoint intervals', { checkpointInterval: 16, windowSize: 31 }],
     ['window_size', 'above 131072', { windowSize: 131_073 }],
     ['window_size', 'below 4 with HotStuff', { engine: 'hotstuff', checkpointInterval: 1, windowSize: 3 }],
     ['batch_requests_max', '0', { batchRequestsMax: 0 }],
@@ -97,14 +97,14 @@ describe('refusals name their field', () => {
     ['request_lifetime_max_ms', '0', { requestLifetimeMaxMs: 0 }],
     ['request_lifetime_max_ms', 'above a day', { requestLifetimeMaxMs: 86_400_001 }],
     ['nonce_window', 'below 64', { nonceWindow: 32 }],
-    ['nonce_window', 'no multiple of 32', { nonceWindow: 100 }],
+    ['nonce_window', 'not a multiple of 32', { nonceWindow: 100 }],
     ['nonce_window', 'above 2^20', { nonceWindow: (1 << 20) + 32 }],
     ['clients_max', '0', { clientsMax: 0 }],
     ['clients_max', 'above 10 million', { clientsMax: 10_000_001 }],
-    ['members[0].bls_key', 'missing for aggregates', { certificateForm: 'bls-aggregate' }],
-    ['members[0].bls_key', "missing for the swarm's key", { thresholdKey: true }],
-    ['members[2].bls_key', 'in a table without use for it', withMember(2, { bls: blsKey(2) })],
-    ['members[3].bls_key', 'twice', aggregated((index) => ({ bls: blsKey(index % 3) }))],
+    ['members[0].bls_key', 'missing with aggregate certificates', { certificateForm: 'bls-aggregate' }],
+    ['members[0].bls_key', 'missing with a threshold key', { thresholdKey: true }],
+    ['members[2].bls_key', 'present although BLS is not used', withMember(2, { bls: blsKey(2) })],
+    ['members[3].bls_key', 'a duplicate', aggregated((index) => ({ bls: blsKey(index % 3) }))],
     [
       'members[1].bls_key length',
       'of 47 bytes',
@@ -118,17 +118,17 @@ describe('refusals name their field', () => {
       aggregated((index) => ({ bls: { ...blsKey(index), possession: new Uint8Array(index === 1 ? 95 : 96) } })),
     ],
   ];
-  it.each(rows)('%s: %s', (field, _, change) => expect(refusedField(change)).toBe(field));
+  it.each(rows)('rejects the field %s: %s', (field, _, change) => expect(refusedField(change)).toBe(field));
 });
 
-describe('accepts what is at its bounds', () => {
+describe('valid member tables', () => {
   const rows: [what: string, change: Partial<EpochTable>][] = [
     ['the defaults', {}],
     ['one member', { members: membersOf(1), f: 0 }],
     ['f below what n tolerates', { f: 0 }],
     [`${String(MEMBERS_MAX)} members`, { members: membersOf(MEMBERS_MAX), f: 341 }],
     [
-      'the least of everything',
+      'the minimum of every setting',
       {
         checkpointInterval: 1,
         windowSize: 2,
@@ -141,7 +141,7 @@ describe('accepts what is at its bounds', () => {
       },
     ],
     [
-      'the most of everything',
+      'the maximum of every setting',
       {
         checkpointInterval: 65_536,
         windowSize: 131_072,
@@ -160,8 +160,8 @@ describe('accepts what is at its bounds', () => {
         members: membersOf(4, () => ({ weight: 1_000_000 })),
       },
     ],
-    ['aggregates', aggregated()],
-    ["the swarm's key", { ...aggregated(), certificateForm: 'signature-list', thresholdKey: true }],
+    ['aggregate certificates', aggregated()],
+    ['a threshold key', { ...aggregated(), certificateForm: 'signature-list', thresholdKey: true }],
     [
       'RSA keys',
       {
@@ -170,11 +170,11 @@ describe('accepts what is at its bounds', () => {
       },
     ],
   ];
-  it.each(rows)('%s', (_, change) => expect(refusedField(change)).toBeUndefined());
+  it.each(rows)('accepts %s', (_, change) => expect(refusedField(change)).toBeUndefined());
 });
 
-describe('canonical bytes', () => {
-  it('are laid out as the specification says', () => {
+describe('member table encoding', () => {
+  it('matches the layout in the specification', () => {
     const small: EpochTable = {
       ...table,
       epoch: 3 as Epoch,
@@ -240,7 +240,7 @@ describe('canonical bytes', () => {
     );
   });
 
-  it('differ when any field differs', () => {
+  it('gives a different hash when any field differs', () => {
     const changes: Partial<EpochTable>[] = [
       {},
       { epoch: 1 as Epoch },
@@ -279,10 +279,10 @@ describe('canonical bytes', () => {
 });
 
 describe('Committee', () => {
-  it('refuses what checkEpochTable refuses', () =>
+  it('throws for an invalid member table', () =>
     expect(() => new Committee({ ...table, f: 2 }, portableHash)).toThrow(EpochTableError));
 
-  it('knows its members by index and by name', () => {
+  it('looks up members by index and by name', () => {
     const { committee } = createSwarm({ n: 5, epoch: 3 });
     expect([committee.n, committee.f, committee.epoch, committee.quorumWeight]).toEqual([5, 1, 3, 4]);
     expect(committee.indexesInOrder).toEqual([0, 1, 2, 3, 4]);
@@ -321,7 +321,7 @@ describe('Committee', () => {
     );
   });
 
-  it('weighs votes, and still counts heads for f + 1', () => {
+  it('uses weights for quorums, but the member count for the f + 1 threshold', () => {
     const weights = [5, 5, 4, 3, 3, 2, 2];
     const { committee } = createSwarm({ weights, table: { f: 1 } });
     // Use f = 1. With f = 2, the two heaviest members could be faulty. Their combined weight of 10 is not below a third

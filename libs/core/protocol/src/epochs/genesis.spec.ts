@@ -39,9 +39,9 @@ const reread = (value: unknown): Genesis => genesisFromJson(JSON.parse(JSON.stri
 const membersOf = (n: number): TableOptions['members'] =>
   memberNames(n).map((name) => ({ nodeId: nodeId(name), publicKey: toyKeys.publicKey(name), weight: 1 }));
 
-it('comes back from its JSON as it was', () => expect(reread(json())).toEqual(genesis));
+it('a genesis round-trips through JSON', () => expect(reread(json())).toEqual(genesis));
 
-it('comes back whatever it says', () => {
+it('a random genesis round-trips through JSON and keeps its swarm id', () => {
   const anyGenesis = fc
     .record({
       n: fc.integer({ min: 1, max: 12 }),
@@ -69,7 +69,7 @@ it('comes back whatever it says', () => {
   );
 });
 
-it('has a swarm id over name, random and table', () => {
+it('the swarm id is a hash of the genesis name, random value and member table', () => {
   const { swarm, random, table } = genesis;
   const bytes = concatBytes(Uint8Array.of(swarm.length), asciiBytes(swarm), fromHex(random), encodeEpochTable(table));
   expect(swarmId(portableHash, genesis)).toBe(purposeDigest(portableHash, 'genesis', bytes));
@@ -84,7 +84,7 @@ it('has a swarm id over name, random and table', () => {
   expect(new Set(others.map((other) => swarmId(portableHash, other))).size).toBe(others.length);
 });
 
-it('says that it is local, or does not mention it', () => {
+it('the genesis JSON has the local field only for a local swarm', () => {
   expect(reread(genesisToJson({ ...genesis, local: true }))).toEqual({ ...genesis, local: true });
   expect(json()).not.toHaveProperty('local');
 });
@@ -100,15 +100,15 @@ function refusedField(value: unknown): string | undefined {
   }
 }
 
-describe('refusals name their field', () => {
+describe('genesis validation', () => {
   const keys = Object.keys(json());
 
-  it.each(keys)('%s is missing', (key) => {
+  it.each(keys)('rejects a missing %s', (key) => {
     const value = Object.fromEntries(Object.entries(json()).filter(([name]) => name !== key));
     expect(refusedField(value)).toBe(key);
   });
 
-  it.each(keys)('%s is of no known type', (key) => {
+  it.each(keys)('rejects the wrong type for %s', (key) => {
     for (const wrong of [null, {}]) expect(refusedField({ ...json(), [key]: wrong })).toBe(key);
   });
 
@@ -118,24 +118,24 @@ describe('refusals name their field', () => {
   };
   const rows: [field: string, what: string, change: Json][] = [
     ['genesis.surprise', 'unknown', { surprise: 1 }],
-    ['genesis.epoch', 'not to be chosen', { epoch: 0 }],
+    ['genesis.epoch', 'not configurable', { epoch: 0 }],
     ['format', 'another version', { format: 'concordat.genesis.v2' }],
-    ['swarm', 'no subject token', { swarm: 'a.b' }],
+    ['swarm', 'not a valid NATS subject token', { swarm: 'a.b' }],
     ['swarm', 'empty', { swarm: '' }],
     ['local', 'false', { local: false }],
-    ['local', 'text', { local: 'true' }],
+    ['local', 'a string', { local: 'true' }],
     ['random', 'too short', { random: '00'.repeat(31) }],
     ['random', 'in upper case', { random: 'AB'.repeat(32) }],
-    ['engine', 'not built', { engine: 'raft' }],
-    ['engine', 'inherited', { engine: 'toString' }],
+    ['engine', 'unsupported', { engine: 'raft' }],
+    ['engine', 'the name of an Object.prototype property', { engine: 'toString' }],
     ['signature_scheme', 'unknown', { signature_scheme: 'ecdsa' }],
     ['certificate_form', 'unknown', { certificate_form: 'bls' }],
     ['leader_election', 'unknown', { leader_election: 'lottery' }],
-    ['weighted_voting', 'text', { weighted_voting: 'true' }],
-    ['f', 'text', { f: '1' }],
+    ['weighted_voting', 'a string', { weighted_voting: 'true' }],
+    ['f', 'a string', { f: '1' }],
     ['f', 'too high', { f: 2 }],
     ['checkpoint_interval', 'a fraction', { checkpoint_interval: 1.5 }],
-    ['window_size', 'below 2K', { window_size: 15 }],
+    ['window_size', 'below two checkpoint intervals', { window_size: 15 }],
     ['batch_requests_max', '0', { batch_requests_max: 0 }],
     ['batch_bytes_max', 'too low', { batch_bytes_max: 1 }],
     ['log_time_bound_ms', '0', { log_time_bound_ms: 0 }],
@@ -144,26 +144,28 @@ describe('refusals name their field', () => {
     ['clients_max', '0', { clients_max: 0 }],
     ['members', 'an object', { members: { 0: {} } }],
     ['members', 'empty', { members: [], f: 0 }],
-    ['members[0]', 'a name', { members: ['n0'] }],
+    ['members[0]', 'a string', { members: ['n0'] }],
     ['members[1].extra', 'unknown', member({ extra: 1 })],
-    ['members[1].node_id', 'no id', member({ node_id: 'a b' })],
-    ['members[1].node_id', 'twice', member({ node_id: 'n0' })],
-    ['members[1].node_id', 'no text', member({ node_id: 7 })],
+    ['members[1].node_id', 'not a valid id', member({ node_id: 'a b' })],
+    ['members[1].node_id', 'a duplicate', member({ node_id: 'n0' })],
+    ['members[1].node_id', 'not a string', member({ node_id: 7 })],
     ['members[1].public_key', 'with padding', member({ public_key: `${toBase64Url(new Uint8Array(32))}=` })],
-    ['members[1].public_key', 'no text', member({ public_key: 7 })],
+    ['members[1].public_key', 'not a string', member({ public_key: 7 })],
     ['members[1].public_key length', 'too short', member({ public_key: 'AAAA' })],
     ['members[1].weight', '0', member({ weight: 0 })],
-    ['members[1].weight', 'no number', member({ weight: '1' })],
+    ['members[1].weight', 'not a number', member({ weight: '1' })],
   ];
-  it.each(rows)('%s: %s', (field, _, change) => expect(refusedField({ ...json(), ...change })).toBe(field));
+  it.each(rows)('rejects the field %s: %s', (field, _, change) =>
+    expect(refusedField({ ...json(), ...change })).toBe(field),
+  );
 
-  it.each([undefined, null, 7, 'genesis', [], [json()]])('%j is no genesis', (value) =>
+  it.each([undefined, null, 7, 'genesis', [], [json()]])('rejects the non-object %j', (value) =>
     expect(refusedField(value)).toBe('genesis'),
   );
 });
 
-describe('default tables', () => {
-  it('hold the smallest committees to the largest window, and shrink it so that a VIEW-CHANGE fits the broker', () => {
+describe('createEpochTable', () => {
+  it('shrinks the default window as the swarm grows, so that messages fit in 1 MiB', () => {
     const intervals = [1, 4, 7, 16, 31, 64, 100].map((n) => createEpochTable({ members: membersOf(n) }));
     for (const table of intervals) {
       expect(table.windowSize).toBe(2 * table.checkpointInterval);
@@ -178,11 +180,11 @@ describe('default tables', () => {
     );
   });
 
-  it('refuse bad choices', () =>
+  it('rejects an f that is too high for the member count', () =>
     expect(() => createEpochTable({ members: membersOf(4), f: 2 })).toThrow(EpochTableError));
 });
 
-it('knows the size of signatures', () => {
+it('signatureBytes returns 64 for Ed25519 and 256 for RSA-2048', () => {
   expect(signatureBytes(genesis.table)).toBe(64);
   expect(signatureBytes({ ...genesis.table, signatureScheme: 'rsa-pss-2048' })).toBe(256);
 });
@@ -270,11 +272,11 @@ describe('wireLimits', () => {
       }),
     ],
   ];
-  it.each(largest)('a %s of the greatest legal size fits', (_, message) =>
+  it.each(largest)('allows the largest valid %s message', (_, message) =>
     expect(encodeMessage(message).length).toBeLessThanOrEqual(limits.messageBytesMax),
   );
 
-  it('leave room for the largest batch with its certificate', () => {
+  it('allows the largest batch together with its certificate', () => {
     const commits = 8 + 8 + 32 + 2 + 4 * (4 + 64);
     expect(limits.messageBytesMax).toBeGreaterThanOrEqual(HEADER_BYTES + 2 + 64 + 1024 + commits);
     expect(limits.envelopeBytesMax).toBe(1024 - 11 - 4);

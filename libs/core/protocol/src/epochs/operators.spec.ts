@@ -29,20 +29,20 @@ const VARIANTS: Partial<TableOptions>[] = [
   { guards: guards(GUARDS_MAX) },
 ];
 
-describe('the threshold, the names and the guards', () => {
+describe('operator threshold, operator names and guards in the member table', () => {
   it('are covered by the table hash', () => {
     const hashes = [{}, ...VARIANTS].map((options) => epochTableHash(portableHash, tableWith(options)));
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it.each(VARIANTS)('survive both encodings, and need protocol 3: case %#', (options) => {
+  it.each(VARIANTS)('round-trip through bytes and JSON, and require protocol 3: case %#', (options) => {
     const table = tableWith(options);
     expect(decodeEpochTable(encodeEpochTable(table))).toEqual(table);
     expect(epochTableFromJson(epochTableToJson(table))).toEqual(table);
     expect(() => tableWith({ ...options, protocol: 2 })).toThrow('needs protocol 3');
   });
 
-  it('have one encoding for their defaults', () => {
+  it('must be omitted from the encoding when they have default values', () => {
     const plain = tableWith({});
     expect(encodeEpochTable(tableWith({ operatorThreshold: 1, operatorNames: [], guards: [] }))).toEqual(
       encodeEpochTable(plain),

@@ -12,30 +12,30 @@ const committees = Array.from({ length: 100 }, (_, i) => i + 1).flatMap((n) =>
 const overlap = (n: number, size: number): number => Math.max(0, 2 * size - n);
 
 describe('quorums by count, all n <= 100 and every f', () => {
-  it('two quorums meet in more than f members: in an honest one', () => {
+  it('any two quorums share more than f members', () => {
     for (const { n, f } of committees) expect([n, f, overlap(n, quorumByCount(n, f)) > f]).toEqual([n, f, true]);
   });
 
-  it('a quorum exists without the f faulty', () => {
+  it('the honest members alone form a quorum', () => {
     for (const { n, f } of committees) expect([n, f, n - f >= quorumByCount(n, f)]).toEqual([n, f, true]);
   });
 
-  it('none is larger than it must be: one member less, and two sets may meet in f faulty ones only', () => {
+  it('the quorum is minimal: two smaller sets can share f members or fewer', () => {
     for (const { n, f } of committees) expect([n, f, overlap(n, quorumByCount(n, f) - 1) <= f]).toEqual([n, f, true]);
   });
 
-  it('more than f members of a quorum are honest, and no f members are one', () => {
+  it('a quorum contains more than f honest members', () => {
     for (const { n, f } of committees) {
       const quorum = quorumByCount(n, f);
       expect([n, f, quorum - f > f || f === 0, quorum > f, quorum <= n]).toEqual([n, f, true, true, true]);
     }
   });
 
-  it('is ceil((n + f + 1) / 2)', () => {
+  it('the quorum size is ceil((n + f + 1) / 2)', () => {
     for (const { n, f } of committees) expect(quorumByCount(n, f)).toBe(Math.ceil((n + f + 1) / 2));
   });
 
-  it('is the same by weight when all weigh 1', () => {
+  it('the weighted quorum is the same when all weights are 1', () => {
     for (const { n, f } of committees)
       expect(quorumByWeight(new Array<number>(n).fill(1), f)).toBe(quorumByCount(n, f));
   });
@@ -54,9 +54,9 @@ it.each([
   { n: 4, f: 0, quorum: 3 },
   { n: 10, f: 1, quorum: 6 },
   { n: 100, f: 33, quorum: 67 },
-])('n = $n, f = $f: $quorum', ({ n, f, quorum }) => expect(quorumByCount(n, f)).toBe(quorum));
+])('the quorum for n = $n, f = $f is $quorum', ({ n, f, quorum }) => expect(quorumByCount(n, f)).toBe(quorum));
 
-describe('2f + 1 splits the log where n is not 3f + 1 (scenario 10)', () => {
+describe('2f + 1 as a quorum size (scenario 10)', () => {
   /**
    * Chooses two sets of `size` out of n members that overlap as little as possible. Returns the members that are in
    * both sets (`common`), and those that remain if f of them are Byzantine (`honestCommon`).
@@ -68,7 +68,7 @@ describe('2f + 1 splits the log where n is not 3f + 1 (scenario 10)', () => {
     return { common, honestCommon: common.filter((member) => !common.slice(0, f).includes(member)) };
   }
 
-  it.each([5, 6, 8, 9, 11, 12])('n = %s: two sets of 2f + 1 share no honest member; two quorums do', (n) => {
+  it.each([5, 6, 8, 9, 11, 12])('is unsafe for n = %s: two such sets may share no honest member', (n) => {
     const f = faultsTolerated(n);
     const unsafe = split(n, f, 2 * f + 1);
     expect(unsafe.common).toHaveLength(overlap(n, 2 * f + 1));
@@ -78,7 +78,7 @@ describe('2f + 1 splits the log where n is not 3f + 1 (scenario 10)', () => {
     expect(ours.honestCommon.length).toBeGreaterThan(0);
   });
 
-  it('and is right exactly where n = 3f + 1', () => {
+  it('is safe only when n = 3f + 1', () => {
     for (const { n, f } of committees) {
       const safe = overlap(n, 2 * f + 1) > f;
       expect([n, f, safe]).toEqual([n, f, n === 3 * f + 1]);
@@ -95,12 +95,12 @@ describe('faultsTolerated', () => {
     }
   });
 
-  it.each([0, -1, 0.5, Number.NaN, Number.POSITIVE_INFINITY])('refuses a committee of %s', (n) =>
+  it.each([0, -1, 0.5, Number.NaN, Number.POSITIVE_INFINITY])('rejects a member count of %s', (n) =>
     expect(() => faultsTolerated(n)).toThrow(RangeError),
   );
 });
 
-it('refuses every f above what n tolerates, and what is no number of members', () => {
+it('quorumByCount rejects an f that is too high, negative or not an integer', () => {
   for (let n = 1; n <= 100; n++) {
     for (const f of [faultsTolerated(n) + 1, faultsTolerated(n) + 7, -1, 0.5, Number.NaN])
       expect(() => quorumByCount(n, f)).toThrow(RangeError);
@@ -119,8 +119,8 @@ const anyTable = anyWeights.chain((weights) =>
   fc.record({ weights: fc.constant(weights), f: fc.nat(Math.floor((weights.length - 1) / 3)) }),
 );
 
-describe('quorums by weight, by brute force', () => {
-  it('knows the greatest weight of any f members', () => {
+describe('weighted quorums', () => {
+  it('faultyWeightMax returns the highest total weight of any f members', () => {
     fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
         let greatest = 0;
@@ -132,7 +132,7 @@ describe('quorums by weight, by brute force', () => {
     );
   });
 
-  it('refuses a table exactly where 3F < W does not hold', () => {
+  it('rejects weights exactly when f members can have a third of the total or more', () => {
     let refused = 0;
     fc.assert(
       fc.property(anyTable, ({ weights, f }) => {
@@ -183,16 +183,16 @@ describe('quorums by weight, by brute force', () => {
     { weights: [2, 1, 1, 2], f: 1, quorum: undefined },
     { weights: [4, 4, 4, 1], f: 1, quorum: 9 },
     { weights: [4, 4, 3, 1], f: 1, quorum: undefined },
-  ])('$weights with f = $f: $quorum', ({ weights, f, quorum }) => {
+  ])('the quorum for weights $weights with f = $f is $quorum', ({ weights, f, quorum }) => {
     if (quorum === undefined) expect(() => quorumByWeight(weights, f)).toThrow(RangeError);
     else expect(quorumByWeight(weights, f)).toBe(quorum);
   });
 
-  it.each([0, -1, 0.5, Number.NaN, Number.MAX_SAFE_INTEGER + 1])('refuses a weight of %s', (weight) =>
+  it.each([0, -1, 0.5, Number.NaN, Number.MAX_SAFE_INTEGER + 1])('rejects a weight of %s', (weight) =>
     expect(() => quorumByWeight([5, 5, 5, weight], 0)).toThrow(RangeError),
   );
 
-  it('refuses weights whose sum is no safe integer', () => {
+  it('rejects weights whose sum is not a safe integer', () => {
     const weights = new Array<number>(4).fill(Number.MAX_SAFE_INTEGER);
     expect(() => quorumByWeight(weights, 1)).toThrow(RangeError);
   });

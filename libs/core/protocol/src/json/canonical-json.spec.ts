@@ -6,8 +6,8 @@ fc.configureGlobal({ seed: 11, numRuns: 300 });
 
 const numberOf = (ieee: string): number => Buffer.from(ieee, 'hex').readDoubleBE();
 
-describe('RFC 8785', () => {
-  it('§3.2.2 and §3.2.4: literals, texts and numbers', () => {
+describe('canonical JSON (RFC 8785)', () => {
+  it('serializes literals, strings and numbers as in §3.2.2 and §3.2.4', () => {
     const text = String.raw`{
       "numbers": [333333333.33333329, 1E30, 4.50, 2e-3, 0.000000000000000000000000001],
       "string": "\u20ac$\u000F\u000aA'\u0042\u0022\u005c\\\"\/",
@@ -25,7 +25,7 @@ describe('RFC 8785', () => {
     );
   });
 
-  it('§3.2.3: keys in the order of UTF-16 code units', () => {
+  it('sorts keys by UTF-16 code units (§3.2.3)', () => {
     const text = String.raw`{
       "\u20ac": "Euro Sign", "\r": "Carriage Return", "\ufb33": "Hebrew Letter Dalet With Dagesh", "1": "One",
       "\ud83d\ude00": "Emoji: Grinning Face", "\u0080": "Control", "\u00f6": "Latin Small Letter O With Diaeresis"
@@ -66,9 +66,9 @@ describe('RFC 8785', () => {
     ['41b3de4355555557', '333333333.33333343'],
     ['becbf647612f3696', '-0.0000033333333333333333'],
     ['43143ff3c1cb0959', '1424953923781206.2'],
-  ])('appendix B: %s is %s', (ieee, text) => expect(canonicalJson(numberOf(ieee))).toBe(text));
+  ])('serializes the double %s as %s (appendix B)', (ieee, text) => expect(canonicalJson(numberOf(ieee))).toBe(text));
 
-  it.each(['7fffffffffffffff', '7ff0000000000000', 'fff0000000000000'])('appendix B: %s is no number of JSON', (ieee) =>
+  it.each(['7fffffffffffffff', '7ff0000000000000', 'fff0000000000000'])('rejects the non-finite double %s', (ieee) =>
     expect(() => canonicalJson(numberOf(ieee))).toThrow(RangeError),
   );
 });
@@ -78,11 +78,11 @@ it.each([
   ['an undefined field', { a: undefined }],
   ['a bigint', 1n],
   ['a function', () => 1],
-  ['half of a surrogate pair', ['\ud83d']],
-  ['such a half in a key', { '\ude00': 1 }],
-])('refuses %s', (_, value) => expect(() => canonicalJson(value)).toThrow(RangeError));
+  ['an unpaired surrogate', ['\ud83d']],
+  ['an unpaired surrogate in a key', { '\ude00': 1 }],
+])('canonicalJson rejects %s', (_, value) => expect(() => canonicalJson(value)).toThrow(RangeError));
 
-it('is read as what was written, and is one text for one value', () => {
+it('canonicalJson round-trips, and returns the same text for any key order', () => {
   const json = fc.jsonValue({ stringUnit: 'binary' });
   fc.assert(
     fc.property(json, (value) => {

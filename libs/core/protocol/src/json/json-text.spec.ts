@@ -2,16 +2,16 @@ import { compactJson, isExactJson, jsonMeaning } from './json-meaning';
 import { memberTexts } from './json-scan';
 import { JsonText, writeJson } from './json-text';
 
-describe('JSON text that stands in other JSON', () => {
+describe('raw JSON text embedded in a value', () => {
   const texts = ['1700000000000000003', '{ "a": 1,\n "a": 2 }', '1e999', '"\\ud83d"', '-0', '[1.0, 1E2]'];
 
-  it.each(texts)('is written as it is: %s', (text) => {
+  it.each(texts)('is written unchanged: %s', (text) => {
     const value = new JsonText(text);
     expect(writeJson(value)).toBe(text);
     expect(writeJson({ a: [1, { value, b: undefined }], c: value })).toBe(`{"a":[1,{"value":${text}}],"c":${text}}`);
   });
 
-  it('needs no mark that nobody else may write', () => {
+  it('is not confused with a string that equals its internal placeholder', () => {
     const value = new JsonText(texts[0]!);
     let mark = '';
     // Capture the placeholder that `writeJson` uses internally for raw JSON text. The test then passes the placeholder
@@ -26,14 +26,14 @@ describe('JSON text that stands in other JSON', () => {
     );
   });
 
-  it('is what JavaScript makes of it for whoever does not know it', () => {
+  it('is serialized as its parsed value by plain JSON.stringify', () => {
     expect(JSON.stringify({ value: new JsonText('[1.0, {"a": 2}]') })).toBe('{"value":[1,{"a":2}]}');
     expect(writeJson(undefined)).toBe('null');
   });
 });
 
-describe('the texts of members', () => {
-  it('are as they were written, each to its last character', () => {
+describe('memberTexts', () => {
+  it('returns the exact source text of each JSON property value', () => {
     const text = ' { "a" : {"b": [ "}\\"]" , 1 ]} ,\n"\\u0062":1E2,"c":"\\\\","d": -0.10 , "a":[ ] }\n';
     expect([...memberTexts(text)]).toEqual([
       ['a', '[ ]'],
@@ -44,14 +44,16 @@ describe('the texts of members', () => {
     expect(memberTexts('{"__proto__": 1}').get('__proto__')).toBe('1');
   });
 
-  it.each(['{}', '[1]', '"{"', '7', ' { } '])('are none in %s', (text) => expect(memberTexts(text).size).toBe(0));
+  it.each(['{}', '[1]', '"{"', '7', ' { } '])('finds no properties in %s', (text) =>
+    expect(memberTexts(text).size).toBe(0),
+  );
 
-  it('end for any text', () => {
+  it('terminates without throwing on truncated JSON', () => {
     for (const text of ['{', '{"a', '{"a":', '{"a":1', '{"a":[', '{"a":"', '{"a":"\\']) memberTexts(text);
   });
 });
 
-describe('what a JSON text means', () => {
+describe('JSON normalization', () => {
   it.each([
     ['{"b":1,"a":[2]}', ' {\r\n "a" : [ 2.0 ] , "\\u0062" : 1e0 }'],
     ['1500', '1.5E+3'],
@@ -59,7 +61,7 @@ describe('what a JSON text means', () => {
     ['0.00001', '1e-5'],
     ['1e400', '10.0e399'],
     ['"é/\\u2028"', '"\\u00e9\\/\u2028"'],
-  ])('is the same for %s and %s', (a, b) => expect(jsonMeaning(a)).toBe(jsonMeaning(b)));
+  ])('treats %s and %s as equal', (a, b) => expect(jsonMeaning(a)).toBe(jsonMeaning(b)));
 
   it.each([
     ['1700000000000000003', '1700000000000000004'],
@@ -69,7 +71,7 @@ describe('what a JSON text means', () => {
     ['{"a":1,"a":2}', '{"a":2,"a":1}'],
     ['1', '"1"'],
     ['[1,2]', '[2,1]'],
-  ])('is another for %s and %s', (a, b) => expect(jsonMeaning(a)).not.toBe(jsonMeaning(b)));
+  ])('treats %s and %s as different', (a, b) => expect(jsonMeaning(a)).not.toBe(jsonMeaning(b)));
 
   it.each([
     ['9007199254740993', false],
@@ -80,9 +82,9 @@ describe('what a JSON text means', () => {
     [' {"b": 1.0, "2": 0.1, "1": 1e21} ', true],
     ['"\\ud83d"', true],
     ['-0', true],
-  ])('is all that JavaScript holds of %s: %s', (text, is) => expect(isExactJson(text)).toBe(is));
+  ])('reports whether %s parses without loss: %s', (text, is) => expect(isExactJson(text)).toBe(is));
 
-  it('takes as little room as can be', () => {
+  it('compactJson shortens white space, numbers and escapes without losing data', () => {
     expect(compactJson('{ "b" : [ 1.0, 1e5, 1700000000000000003, 0.10 ], "a": "\\u00e9\\/", "b": null }')).toBe(
       '{"b":[1,1e5,1700000000000000003,0.1],"a":"é/","b":null}',
     );

@@ -39,7 +39,7 @@ const batchOf = (...sizes: number[]): Batch =>
   );
 const anySizes = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 12 });
 
-it('reads what was built', () => {
+it('a batch round-trips through its encoding', () => {
   fc.assert(
     fc.property(anySizes, (sizes) => {
       const batch = batchOf(...sizes);
@@ -49,14 +49,14 @@ it('reads what was built', () => {
   );
 });
 
-it('is laid out as the specification says', () => {
+it('the batch encoding matches the specification', () => {
   const envelope = envelopeOf(1, 0);
   const batch = createBatch(portableHash, millis(0x0102), [envelope]);
   const length = envelope.bytes.length.toString(16).padStart(8, '0');
   expect(toHex(encodeBatch(batch))).toBe(`0100000000000001020001${length}${toHex(envelope.bytes)}`);
 });
 
-it('has a digest over time, count and envelope ids', () => {
+it('the batch digest covers the time, envelope count and envelope ids', () => {
   const [a, b] = [envelopeOf(1, 0), envelopeOf(2, 100)];
   const leaf = (bytes: Uint8Array): Uint8Array => portableHash(concatBytes(Uint8Array.of(0), bytes));
   const node = (left: Uint8Array, right: Uint8Array): Uint8Array =>
@@ -75,17 +75,17 @@ it('has a digest over time, count and envelope ids', () => {
   expect(new Set(digests).size).toBe(digests.length);
 });
 
-describe('bytes that are no batch', () => {
+describe('decodeBatch', () => {
   const batch = batchOf(1, 2);
   const bytes = encodeBatch(batch);
 
-  it('at every length that is too short, and with a byte too many', () => {
+  it('rejects truncated input and a trailing byte', () => {
     for (let length = 0; length < bytes.length; length++)
       expect(() => decode(bytes.subarray(0, length))).toThrow(LayoutError);
     expect(() => decode(Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
   });
 
-  it('whatever single byte changes: refused, or another batch with those very bytes and another digest', () => {
+  it('rejects any changed byte, or decodes a batch with a different digest', () => {
     for (let at = 0; at < bytes.length; at++) {
       const changed = bytes.with(at, bytes[at]! ^ 0x41);
       let read: Batch;
@@ -102,9 +102,9 @@ describe('bytes that are no batch', () => {
 
   const header = (count: number, layout = 1): Writer => new Writer().u8(layout).u64(5).u16(count);
   const rows: [name: string, bytes: Uint8Array, limits: Partial<typeof LIMITS>][] = [
-    ['another layout', header(1, 2).long(envelopeOf(1, 0).bytes).bytes(), {}],
+    ['an unknown layout version', header(1, 2).long(envelopeOf(1, 0).bytes).bytes(), {}],
     ['no envelope', header(0).bytes(), {}],
-    ['an envelope too few', header(2).long(envelopeOf(1, 0).bytes).bytes(), {}],
+    ['fewer envelopes than its count', header(2).long(envelopeOf(1, 0).bytes).bytes(), {}],
     [
       'an envelope with a byte too many',
       header(1)
@@ -125,9 +125,11 @@ describe('bytes that are no batch', () => {
     ['more requests than the epoch allows', bytes, { requestsMax: 2 }],
     ['more envelopes than the epoch allows', encodeBatch(batchOf(1, 1, 1)), { requestsMax: 2 }],
   ];
-  it.each(rows)('%s', (_, wrong, limits) => expect(() => decode(wrong, { ...LIMITS, ...limits })).toThrow(LayoutError));
+  it.each(rows)('rejects a batch with %s', (_, wrong, limits) =>
+    expect(() => decode(wrong, { ...LIMITS, ...limits })).toThrow(LayoutError),
+  );
 
-  it('but reads it at the bounds', () => {
+  it('accepts a batch exactly at the limits', () => {
     const exact = {
       requestsMax: 3,
       batchBytesMax: bytes.length,
@@ -136,7 +138,7 @@ describe('bytes that are no batch', () => {
     expect(decode(bytes, exact)).toEqual(batch);
   });
 
-  it('anything else: a LayoutError, never another', () => {
+  it('throws only LayoutError on random input', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(bytes.length), (junk, cut) => {
         const any = Uint8Array.of(...bytes.subarray(0, cut), ...junk);
@@ -151,8 +153,8 @@ describe('bytes that are no batch', () => {
   });
 });
 
-describe('proofs', () => {
-  it('hold for every envelope, at its own place only', () => {
+describe('envelope inclusion proofs', () => {
+  it('are valid only for the right envelope, index and batch', () => {
     fc.assert(
       fc.property(anySizes, fc.nat(), (sizes, place) => {
         const batch = batchOf(...sizes);
@@ -172,7 +174,7 @@ describe('proofs', () => {
     );
   });
 
-  it('cannot show the header as an envelope, nor be for an envelope outside', () => {
+  it('reject an index outside the envelopes of the batch', () => {
     const batch = someBatch(swarm);
     const [first] = batch.envelopes;
     const proof = proveEnvelope(portableHash, batch, 0);
@@ -182,7 +184,7 @@ describe('proofs', () => {
   });
 });
 
-it('takes envelopes that are known instead of reading them again', () => {
+it('decodeBatch reuses known envelopes instead of decoding them again', () => {
   const batch = batchOf(1, 2, 1);
   const [first] = batch.envelopes;
   const read = decodeBatch(portableHash, encodeBatch(batch), LIMITS, (id) => (id === first!.id ? first : undefined));

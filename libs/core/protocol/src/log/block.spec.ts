@@ -22,12 +22,12 @@ function expected(purpose: string, ...parts: readonly (bigint | Uint8Array)[]): 
 const table = someDigest('table');
 const root = rootDigest(portableHash, table);
 
-it('the root of an epoch is named by its table', () => {
+it("the digest of an epoch's root block is derived from the member table hash", () => {
   expect(root).toBe(expected('root-block', digestBytes(table)));
   expect(ROOT_VIEW).toBe(0);
 });
 
-it('a block is named by its whole header', () => {
+it("a block's digest covers its whole header", () => {
   const header = {
     view: view(7),
     sequence: sequence(2 ** 33),

@@ -27,13 +27,13 @@ const claim = (start: number, end: number, count: number): Claim => ({
 const holds = ({ start, end, count, part, whole, proof }: Claim): boolean =>
   verifyMerkleConsistency(portableHash, { start, end, root: part }, count, proof, whole);
 
-it('is the proof of RFC 9162 §2.1.5', () => {
+it('consistency proofs match the examples of RFC 9162 §2.1.5', () => {
   expect(claim(0, 3, 7).proof).toEqual([rootOf(2, 3), rootOf(3, 4), rootOf(0, 2), rootOf(4, 7)]);
   expect(claim(0, 4, 7).proof).toEqual([rootOf(4, 7)]);
   expect(claim(0, 6, 7).proof).toEqual([rootOf(4, 6), rootOf(6, 7), rootOf(0, 4)]);
 });
 
-it('proves each earlier tree of every tree up to 33 leaves, for its own sizes only', () => {
+it('proves every prefix of Merkle trees with up to 33 leaves, and rejects a wrong prefix size', () => {
   for (let count = 1; count <= 33; count++)
     for (let end = 1; end <= count; end++) {
       const honest = claim(0, end, count);
@@ -44,7 +44,7 @@ it('proves each earlier tree of every tree up to 33 leaves, for its own sizes on
     }
 });
 
-it('proves each subtree in its place, and no other leaves', () => {
+it('proves an aligned Merkle subtree only at its position, and throws for an unaligned range', () => {
   const count = 21;
   let subtrees = 0;
   for (let start = 1; start < count; start++)
@@ -62,7 +62,7 @@ it('proves each subtree in its place, and no other leaves', () => {
   expect(subtrees).toBeGreaterThan(40);
 });
 
-it('fails with anything changed, left out or added', () => {
+it('rejects a consistency proof with a changed, missing or extra hash', () => {
   const sizes = fc
     .integer({ min: 2, max: 70 })
     .chain((count) => fc.tuple(fc.integer({ min: 1, max: count - 1 }), fc.constant(count)));
@@ -91,15 +91,15 @@ it.each([
   { name: 'no leaves', start: 0, end: 0, count: 3 },
   { name: 'more leaves than the tree has', start: 0, end: 4, count: 3 },
   { name: 'a negative start', start: -1, end: 1, count: 3 },
-  { name: 'half a leaf', start: 0, end: 1.5, count: 3 },
-  { name: 'an endless tree', start: 0, end: 1, count: Number.POSITIVE_INFINITY },
-])('proves nothing of $name', ({ start, end, count }) => {
+  { name: 'a fractional leaf count', start: 0, end: 1.5, count: 3 },
+  { name: 'an infinite tree size', start: 0, end: 1, count: Number.POSITIVE_INFINITY },
+])('rejects a consistency proof with $name', ({ start, end, count }) => {
   const root = portableHash();
   expect(verifyMerkleConsistency(portableHash, { start, end, root }, count, [], root)).toBe(false);
   if (end !== 1) expect(() => merkleConsistency(portableHash, leavesOf(3), start, end)).toThrow(RangeError);
 });
 
-it('ends soon for trees of 2^53 - 1 leaves', () => {
+it('consistency verification terminates for a tree of 2^53 - 1 leaves', () => {
   const proof = Array.from({ length: 54 }, () => new Uint8Array(32));
   const range = { start: 0, end: Number.MAX_SAFE_INTEGER - 1, root: new Uint8Array(32) };
   expect(verifyMerkleConsistency(portableHash, range, Number.MAX_SAFE_INTEGER, proof, new Uint8Array(32))).toBe(false);

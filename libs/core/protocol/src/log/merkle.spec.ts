@@ -22,8 +22,9 @@ const ROOTS = [
   '5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328',
 ];
 
-it.each(ROOTS.map((root, count) => ({ root, count })))('has the known root over $count leaves', ({ root, count }) =>
-  expect(toHex(merkleRoot(portableHash, LEAVES.slice(0, count)))).toBe(root),
+it.each(ROOTS.map((root, count) => ({ root, count })))(
+  'matches the reference Merkle root of $count leaves',
+  ({ root, count }) => expect(toHex(merkleRoot(portableHash, LEAVES.slice(0, count)))).toBe(root),
 );
 
 /**
@@ -47,14 +48,14 @@ function rootByLevels(leaves: readonly Uint8Array[]): Buffer {
 const leavesOf = (count: number): Uint8Array[] =>
   Array.from({ length: count }, (_, i) => Uint8Array.of(i & 0xff, i >> 8));
 
-it('is the independently computed root for every count up to 70', () => {
+it('merkleRoot matches an independent implementation for up to 70 leaves', () => {
   for (let count = 0; count <= 70; count++) {
     const leaves = leavesOf(count);
     expect(toHex(merkleRoot(portableHash, leaves))).toBe(rootByLevels(leaves).toString('hex'));
   }
 });
 
-it('proves every leaf of every tree up to 17, and of some beyond, at its own place only', () => {
+it('a Merkle path is valid only for its own leaf and index', () => {
   for (const count of [...Array.from({ length: 17 }, (_, i) => i + 1), 31, 32, 33]) {
     const leaves = leavesOf(count);
     const root = merkleRoot(portableHash, leaves);
@@ -70,7 +71,7 @@ it('proves every leaf of every tree up to 17, and of some beyond, at its own pla
   }
 });
 
-it('refuses a path with anything changed, left out or added', () => {
+it('rejects a Merkle path with a changed, missing or extra hash', () => {
   const anyTree = fc.integer({ min: 2, max: 60 }).chain((count) => fc.tuple(fc.constant(count), fc.nat(count - 1)));
   fc.assert(
     fc.property(anyTree, fc.nat(), fc.nat(31), (tree, place, byte) => {
@@ -94,7 +95,7 @@ it('refuses a path with anything changed, left out or added', () => {
   );
 });
 
-it('takes a node for no leaf', () => {
+it('rejects an inner Merkle node presented as a leaf', () => {
   const leaves = leavesOf(4);
   const root = merkleRoot(portableHash, leaves);
   const [left, right] = [leaves.slice(0, 2), leaves.slice(2)].map((half) => merkleRoot(portableHash, half));
@@ -103,37 +104,37 @@ it('takes a node for no leaf', () => {
 
 it.each([
   { name: 'a negative index', index: -1, count: 2 },
-  { name: 'an index at the count', index: 2, count: 2 },
-  { name: 'half an index', index: 0.5, count: 2 },
-  { name: 'no index', index: Number.NaN, count: 2 },
+  { name: 'an index equal to the leaf count', index: 2, count: 2 },
+  { name: 'a fractional index', index: 0.5, count: 2 },
+  { name: 'a NaN index', index: Number.NaN, count: 2 },
   { name: 'an empty tree', index: 0, count: 0 },
-  { name: 'an endless tree', index: 0, count: Number.POSITIVE_INFINITY },
-])('verifies nothing at $name', ({ index, count }) => {
+  { name: 'an infinite tree size', index: 0, count: Number.POSITIVE_INFINITY },
+])('rejects a Merkle path with $name', ({ index, count }) => {
   const path = [portableHash(Uint8Array.of(0, 1))];
   expect(verifyMerklePath(portableHash, Uint8Array.of(0), index, count, path, portableHash(Uint8Array.of()))).toBe(
     false,
   );
 });
 
-it('ends soon for a tree of 2^53 - 1 leaves', () => {
+it('Merkle path verification terminates for a tree of 2^53 - 1 leaves', () => {
   const path = Array.from({ length: 53 }, () => new Uint8Array(32));
   expect(verifyMerklePath(portableHash, new Uint8Array(1), 5, Number.MAX_SAFE_INTEGER, path, new Uint8Array(32))).toBe(
     false,
   );
 });
 
-it.each([-1, 3, 0.5, Number.NaN])('makes no path for leaf %s of 3', (index) =>
+it.each([-1, 3, 0.5, Number.NaN])('merklePath throws for leaf index %s in a tree of 3', (index) =>
   expect(() => merklePath(portableHash, leavesOf(3), index)).toThrow(RangeError),
 );
 
-it('takes no sibling that is not 32 bytes, even under a hash that would not tell', () => {
+it('rejects a Merkle sibling hash that is not 32 bytes, even if the root matches', () => {
   const blind = (): Uint8Array => new Uint8Array(32);
   const holds = (bytes: number): boolean =>
     verifyMerklePath(blind, new Uint8Array(1), 0, 2, [new Uint8Array(bytes)], new Uint8Array(32));
   expect([31, 32, 33, 0].map(holds)).toEqual([false, true, false, false]);
 });
 
-it('a tree gives the same roots and paths as one hash at a time', () => {
+it('MerkleTree returns the same roots and paths as merkleRoot and merklePath', () => {
   for (let count = 0; count <= 40; count++) {
     const leaves = leavesOf(count);
     const tree = new MerkleTree(portableHash, leaves);

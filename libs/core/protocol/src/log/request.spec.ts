@@ -61,7 +61,7 @@ const anyBody: fc.Arbitrary<EnvelopeBody> = fc.record({
   requests: fc.array(anyRequest, { minLength: 1, maxLength: 6 }),
 });
 
-it('reads what was sealed', () => {
+it('a request envelope round-trips through its encoding', () => {
   fc.assert(
     fc.property(anyBody, fc.uint8Array({ maxLength: 512 }), (body, signature) => {
       const envelope = sealed(body, signature);
@@ -71,7 +71,7 @@ it('reads what was sealed', () => {
   );
 });
 
-it('summarizes its requests', () => {
+it('an envelope summarizes the count, categories, priority, deadlines and proposer of its requests', () => {
   fc.assert(
     fc.property(anyBody, (body) => {
       const { requests } = body;
@@ -89,7 +89,7 @@ it('summarizes its requests', () => {
   );
 });
 
-it('derives everything from the bytes', () => {
+it("derives an envelope's id, body hash and signer key from its bytes", () => {
   const bytes = encodeEnvelopeBody({ signer: client, firstNonce: 5n, requests: [someRequest('a')] });
   const envelope = decode(concatBytes(bytes, Uint8Array.of(0, 2, 7, 7)));
   expect(envelope.id).toBe(purposeDigest(portableHash, 'envelope', envelope.bytes));
@@ -99,7 +99,7 @@ it('derives everything from the bytes', () => {
   expect(Array.from(envelope.signature)).toEqual([7, 7]);
 });
 
-it('is laid out as the specification says', () => {
+it('the envelope encoding matches the specification', () => {
   const request: Request = {
     value: asciiBytes('{}'),
     category: 'configuration',
@@ -117,23 +117,23 @@ it('is laid out as the specification says', () => {
   );
 });
 
-it('keeps a member from being taken for a client', () => {
+it('a gateway and a client with the same id have different signer keys', () => {
   expect(signerKey(portableHash, gateway)).toBe('g:n1');
   const id = clientId(portableHash, client.publicKey);
   expect(id).toMatch(/^[A-Za-z0-9_-]{43}$/);
   expect(signerKey(portableHash, { ...gateway, nodeId: nodeId(id) })).not.toBe(signerKey(portableHash, client));
 });
 
-describe('bytes that are no envelope', () => {
+describe('decodeEnvelope', () => {
   const { bytes } = sealed({ signer: gateway, firstNonce: 7n, requests: [someRequest('a'), someRequest('b')] });
 
-  it('at every length that is too short, and with a byte too many', () => {
+  it('rejects truncated input and a trailing byte', () => {
     for (let length = 0; length < bytes.length; length++)
       expect(() => decode(bytes.subarray(0, length))).toThrow(LayoutError);
     expect(() => decode(Uint8Array.of(...bytes, 0))).toThrow(LayoutError);
   });
 
-  it('whatever single byte changes: refused, or another envelope with those very bytes', () => {
+  it('rejects any changed byte, or decodes an envelope with a different id', () => {
     for (let at = 0; at < bytes.length; at++) {
       for (const mask of [0x01, 0x80, 0xff]) {
         const changed = bytes.with(at, bytes[at]! ^ mask);
@@ -187,26 +187,26 @@ describe('bytes that are no envelope', () => {
     ['signer kind 3', { kind: 3 }],
     ['a client key of 31 bytes', { kind: 1, signer: new Writer().short(new Uint8Array(31)) }],
     ['a client key of 601 bytes', { kind: 1, signer: new Writer().short(new Uint8Array(601)) }],
-    ['a gateway that is no id', { signer: new Writer().text('a.b').u64(0) }],
+    ['an invalid gateway id', { signer: new Writer().text('a.b').u64(0) }],
     ['a gateway without a name', { signer: new Writer().text('').u64(0) }],
-    ['a gateway of 64 characters', { signer: new Writer().text('x'.repeat(64)).u64(0) }],
+    ['a gateway id of 64 characters', { signer: new Writer().text('x'.repeat(64)).u64(0) }],
     ['no request', { count: 0 }],
-    ['a request too few', { count: 2 }],
+    ['fewer requests than its count', { count: 2 }],
     ['an unknown category', { category: CATEGORIES.length }],
     ['an unknown priority', { priority: PRIORITIES.length }],
-    ['a proposer that is no id', { proposer: 'a b' }],
+    ['an invalid proposer id', { proposer: 'a b' }],
     ['a proposer of 64 characters', { proposer: 'x'.repeat(64) }],
     ['no value', { valueBytes: 0 }],
-    ['a value above its bound', { valueBytes: VALUE_BYTES_MAX + 1 }],
-    ['metadata above its bound', { metadataBytes: METADATA_BYTES_MAX + 1 }],
+    ['an oversized value', { valueBytes: VALUE_BYTES_MAX + 1 }],
+    ['oversized metadata', { metadataBytes: METADATA_BYTES_MAX + 1 }],
     ['a signature of 513 bytes', { signatureBytes: 513 }],
   ];
-  it.each(refused)('%s', (_, part) => expect(() => decode(by(part))).toThrow(LayoutError));
+  it.each(refused)('rejects an envelope with %s', (_, part) => expect(() => decode(by(part))).toThrow(LayoutError));
 
   it.each([
-    ['as it is', {}],
+    ['with default fields', {}],
     [
-      'with all at their bounds',
+      'with every field at its limit',
       {
         category: CATEGORIES.length - 1,
         priority: PRIORITIES.length - 1,
@@ -217,10 +217,10 @@ describe('bytes that are no envelope', () => {
         nonce: NONCE_MAX,
       },
     ],
-    ['without a signature: that is for its check to say', { signatureBytes: 0 }],
-  ] satisfies typeof refused)('but reads it %s', (_, part) => expect(decode(by(part)).bytes).toEqual(by(part)));
+    ['with an empty signature, which is verified later', { signatureBytes: 0 }],
+  ] satisfies typeof refused)('accepts an envelope %s', (_, part) => expect(decode(by(part)).bytes).toEqual(by(part)));
 
-  it('nonces beyond 2^64 - 1', () => {
+  it('rejects nonces above 2^64 - 1', () => {
     const requests = [someRequest('a'), someRequest('b')];
     const { bytes: last } = sealed({ signer: gateway, firstNonce: NONCE_MAX - 1n, requests });
     expect(proposalId(decode(last), 1)).toBe(`n1:3:${String(NONCE_MAX)}`);
@@ -228,14 +228,14 @@ describe('bytes that are no envelope', () => {
     expect(() => decode(beyond)).toThrow('last nonce exceeds the limit');
   });
 
-  it('more requests or bytes than the epoch allows', () => {
+  it('rejects more requests or bytes than the epoch allows', () => {
     expect(() => decode(bytes, { ...LIMITS, requestsMax: 1 })).toThrow(LayoutError);
     expect(decode(bytes, { ...LIMITS, requestsMax: 2 }).requests).toHaveLength(2);
     expect(() => decode(bytes, { ...LIMITS, envelopeBytesMax: bytes.length - 1 })).toThrow(LayoutError);
     expect(decode(bytes, { ...LIMITS, envelopeBytesMax: bytes.length }).requests).toHaveLength(2);
   });
 
-  it('a count of 65535 with 3 bytes left, before anything is made for it', () => {
+  it('rejects a request count of 65535 when only 3 bytes remain', () => {
     const lie = new Writer()
       .u8(1)
       .u8(2)
@@ -250,7 +250,7 @@ describe('bytes that are no envelope', () => {
     );
   });
 
-  it('anything else: a LayoutError, never another', () => {
+  it('throws only LayoutError on random input', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), fc.boolean(), (junk, headed) => {
         const any = headed ? Uint8Array.of(1, 2, 2, 0x6e, 0x31, ...junk) : junk;
@@ -266,7 +266,7 @@ describe('bytes that are no envelope', () => {
   });
 });
 
-describe('what cannot be encoded', () => {
+describe('encodeEnvelopeBody', () => {
   const body = (change: Partial<Request>, firstNonce = 0n): EnvelopeBody => ({
     signer: gateway,
     firstNonce,
@@ -277,15 +277,15 @@ describe('what cannot be encoded', () => {
     ['an unknown priority', () => encodeEnvelopeBody(body({ priority: 'urgent' as Priority }))],
     ['a nonce above 2^64 - 1', () => encodeEnvelopeBody(body({}, NONCE_MAX + 1n))],
     ['a nonce below 0', () => encodeEnvelopeBody(body({}, -1n))],
-    ['a deadline that is no safe integer', () => encodeEnvelopeBody(body({ expiresAt: (2 ** 53) as Millis }))],
-    ['a proposer beyond ASCII', () => encodeEnvelopeBody(body({ proposer: 'é' }))],
+    ['a deadline above 2^53 - 1', () => encodeEnvelopeBody(body({ expiresAt: (2 ** 53) as Millis }))],
+    ['a non-ASCII proposer', () => encodeEnvelopeBody(body({ proposer: 'é' }))],
     ['metadata of 64 KiB', () => encodeEnvelopeBody(body({ metadata: new Uint8Array(0x10000) }))],
   ];
-  it.each(rows)('%s', (_, act) => expect(act).toThrow(RangeError));
+  it.each(rows)('throws for %s', (_, act) => expect(act).toThrow(RangeError));
 });
 
 describe('proposal ids', () => {
-  it('name every request of every envelope, and are read back', () => {
+  it('are unique per request, and parse back to the signer and nonce', () => {
     fc.assert(
       fc.property(anyBody, (body) => {
         const envelope = sealed(body);
@@ -300,7 +300,7 @@ describe('proposal ids', () => {
     );
   });
 
-  it('have one spelling: what is read, is written the same', () => {
+  it('parse only in their canonical form', () => {
     const piece = fc.stringMatching(/^(?:[a-z0]{0,3}|[0-9]{0,21})$/);
     fc.assert(
       fc.property(fc.array(piece, { minLength: 1, maxLength: 4 }), (pieces) => {
@@ -319,7 +319,7 @@ describe('proposal ids', () => {
     ['n0:12:18446744073709551615', 'g:n0', NONCE_MAX, 12],
     ['n0:9007199254740991:1', 'g:n0', 1n, Number.MAX_SAFE_INTEGER],
     ['abc:5', 'c:abc', 5n, undefined],
-  ])('reads %s', (text, signer, nonce, acceptedView) => {
+  ])('parses %s', (text, signer, nonce, acceptedView) => {
     expect(parseProposalId(text)).toEqual({
       signerKey: signer,
       nonce,
@@ -347,10 +347,10 @@ describe('proposal ids', () => {
     'n0:0:18446744073709551616',
     'n0:9007199254740992:1',
     'n0:0x1',
-  ])('refuses %j', (text) => expect(parseProposalId(text)).toBeUndefined());
+  ])('rejects %j', (text) => expect(parseProposalId(text)).toBeUndefined());
 });
 
-it('is as urgent as its most urgent request', () => {
+it('an envelope has the highest priority of its requests', () => {
   const swarm = createSwarm();
   const of = (...priorities: Priority[]): number =>
     swarm.gatewayEnvelope(

@@ -38,13 +38,13 @@ function open(message: Signed): Signed | Rejection {
   return isRejection(frame) ? frame : decodePayload(portableHash, frame, swarm.limits);
 }
 
-describe('messages about pages', () => {
+describe('state transfer messages for Merkle tree pages', () => {
   it.each<[string, Draft]>([
     ['a FETCH of one page', forPages(1)],
-    ['a FETCH of the most pages', forPages(FETCH_PAGES_MAX)],
-    ['an offer with a root of pages', sharedOffer],
+    ['a FETCH of the maximum number of pages', forPages(FETCH_PAGES_MAX)],
+    ['a state offer with a page tree root', sharedOffer],
     ['the largest chunk of pages', ofPages(PAGES_CHUNK_BYTES)],
-  ])('are read as they were written, and hold: %s', (_, draft) => {
+  ])('round-trips and accepts %s', (_, draft) => {
     const message = swarm.signMessage(1, draft);
     expect(open(message)).toEqual(message);
     expect(checkContent(swarm.context, message)).toBeUndefined();
@@ -52,18 +52,18 @@ describe('messages about pages', () => {
 
   it.each<[string, Draft]>([
     ['a FETCH of too many pages', forPages(FETCH_PAGES_MAX + 1)],
-    ['a FETCH of chunks and pages', forPages(1, 1)],
+    ['a FETCH of both chunks and pages', forPages(1, 1)],
     ['a chunk of pages that is too large', ofPages(PAGES_CHUNK_BYTES + 1)],
     ['a chunk of pages with a path', ofPages(1, { path: [new Uint8Array(32)] })],
-    ['another chunk of that size', ofPages(STATE_CHUNK_BYTES + 1, { index: 0 })],
-  ])('are refused: %s', (_, draft) => {
+    ['an oversized ordinary chunk', ofPages(STATE_CHUNK_BYTES + 1, { index: 0 })],
+  ])('rejects %s', (_, draft) => {
     expect(isRejection(open(swarm.signMessage(1, draft)))).toBe(true);
   });
 
   it.each<[string, Draft]>([
-    ['an ordinal', forPages(2)],
-    ['a root', sharedOffer],
-  ])('are refused with a part of %s', (_, draft) => {
+    ['page index', forPages(2)],
+    ['page tree root', sharedOffer],
+  ])('rejects a truncated %s', (_, draft) => {
     const message = swarm.signMessage(1, draft);
     const payload = encodePayload(message).subarray(0, -1);
     const statement = { ...message, digest: payloadDigest(portableHash, message, payload) };
@@ -75,17 +75,17 @@ describe('messages about pages', () => {
     ['another root', { ...shape, shared: { ...shared, pages: someDigest('other') } }],
     ['another revision', { ...shape, shared: { ...shared, revision: 8 } }],
     ['no pages', offer.shape],
-  ])('offer no state with %s than the certified one', (_, other) => {
+  ])('rejects a state offer that differs from its certificate: %s', (_, other) => {
     const message = swarm.signMessage(1, { ...sharedOffer, shape: other });
     expect(checkContent(swarm.context, message)).toMatchObject({ code: 'bad_certificate' });
   });
 });
 
-describe('category state', () => {
+describe('requests of the category "state"', () => {
   it.each([
     [1, 'malformed'],
     [2, undefined],
-  ])('in protocol %i makes a batch and a relay %s', (protocol, code) => {
+  ])('require protocol 2: in protocol %i the rejection code is %s', (protocol, code) => {
     const by = createSwarm({ table: { protocol } });
     const envelopes = [by.clientEnvelope('client', 1n, [someRequest('a'), someRequest('b', { category: 'state' })])];
     const batch = createBatch(portableHash, millis(1), envelopes);
@@ -99,7 +99,7 @@ describe('category state', () => {
   it.each<[Category, number]>([
     ['state', STATE_REQUEST_BYTES_MAX],
     ['general', VALUE_BYTES_MAX],
-  ])('and others have a largest value: of %s %i bytes', (category, bytes) => {
+  ])('have their own size limit: a %s value may have %i bytes', (category, bytes) => {
     const by = createSwarm();
     const decode = (length: number) => {
       const envelope = by.clientEnvelope('client', 1n, [someRequest('', { category, value: new Uint8Array(length) })]);

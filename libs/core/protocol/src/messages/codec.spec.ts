@@ -76,10 +76,11 @@ const WITH_OPEN_PROOF: readonly MessageKind[] = ['proposal', 'timeout'];
 
 const codeOf = (result: Signed | Frame | Rejection): string => (isRejection(result) ? result.code : 'accepted');
 
-describe('every kind', () => {
-  it('has a sample', () => expect(new Set(samples.map(({ message }) => message.kind))).toEqual(new Set(kinds)));
+describe('message codec', () => {
+  it('has a test sample for every message kind', () =>
+    expect(new Set(samples.map(({ message }) => message.kind))).toEqual(new Set(kinds)));
 
-  it.each(samples)('$name: comes back as it was, from canonical bytes', ({ message, by }) => {
+  it.each(samples)('$name: round-trips through canonical bytes', ({ message, by }) => {
     const bytes = encodeMessage(message);
     const read = open(bytes, by.limits);
     expect(read).toEqual(message);
@@ -87,14 +88,14 @@ describe('every kind', () => {
     expect(bytes).toHaveLength(PAYLOAD_AT + encodePayload(message).length);
   });
 
-  it.each(samples)('$name: is read from a view into a larger buffer', ({ message, by }) => {
+  it.each(samples)('$name: decodes from a slice of a larger buffer', ({ message, by }) => {
     const bytes = encodeMessage(message);
     const larger = new Uint8Array(bytes.length + 9).fill(0xee);
     larger.set(bytes, 5);
     expect(open(larger.subarray(5, 5 + bytes.length), by.limits)).toEqual(message);
   });
 
-  it.each(samples)('$name: every shorter length is refused', ({ message, by }) => {
+  it.each(samples)('$name: is rejected when truncated', ({ message, by }) => {
     const bytes = encodeMessage(message);
     for (let length = 0; length < bytes.length; length++) {
       const cut = bytes.subarray(0, length);
@@ -110,12 +111,12 @@ describe('every kind', () => {
     }
   });
 
-  it.each(samples)('$name: a byte too many is refused', ({ message, by }) => {
+  it.each(samples)('$name: is rejected with a trailing byte', ({ message, by }) => {
     expect(['malformed', 'bad_digest']).toContain(codeOf(open(Uint8Array.of(...encodeMessage(message), 0), by.limits)));
   });
 
   it.each(samples)(
-    '$name: any byte changed is refused, or reads as another message with those very bytes',
+    '$name: with any byte changed, is rejected or re-encodes to the changed bytes',
     ({ message, by }) => {
       const bytes = encodeMessage(message);
       for (let at = 0; at < bytes.length; at++) {
@@ -135,7 +136,7 @@ describe('every kind', () => {
   );
 
   it.each(samples)(
-    '$name: any byte of a signed payload changed is refused, or reads as those very bytes',
+    '$name: a changed payload with a matching digest is rejected or re-encodes to the same bytes',
     ({ message, by }) => {
       const payload = encodePayload(message);
       for (let at = 0; at < payload.length; at++) {
@@ -148,13 +149,13 @@ describe('every kind', () => {
     },
   );
 
-  it.each(kinds)('%s: its code stands in the second byte', (kind) => {
+  it.each(kinds)('%s: has its kind code in the second byte', (kind) => {
     const bytes = encodeMessage(samples.find(({ message }) => message.kind === kind)!.message);
     expect([bytes[0], bytes[1]]).toEqual([WIRE_VERSION, MESSAGE_KINDS[kind]]);
   });
 });
 
-it('has the header that the specification says', () => {
+it('the message header matches the specification', () => {
   const statement = { epoch: swarm.committee.epoch, view: view(0x0102), sequence: sequence(0x030405) };
   const message = { ...sampleMessage(swarm, 'commit'), ...statement, signature: Uint8Array.of(7, 8) };
   expect(toHex(encodeMessage(message))).toBe(
@@ -164,20 +165,20 @@ it('has the header that the specification says', () => {
   );
 });
 
-describe('frames', () => {
+describe('decodeFrame', () => {
   const commit = sampleMessage(swarm, 'commit');
   const bytes = encodeMessage(commit);
   const rows: [name: string, bytes: Uint8Array, code: string][] = [
-    ['nothing', new Uint8Array(0), 'malformed'],
+    ['empty input', new Uint8Array(0), 'malformed'],
     ['version 0', bytes.with(0, 0), 'unsupported_version'],
     ['version 2', bytes.with(0, 2), 'unsupported_version'],
-    ['a version alone', Uint8Array.of(1), 'malformed'],
+    ['a frame with only a version byte', Uint8Array.of(1), 'malformed'],
     ['kind 0', bytes.with(1, 0), 'unknown_kind'],
     ['kind 20', bytes.with(1, 20), 'unknown_kind'],
     ['an epoch above 2^53 - 1', bytes.with(2, 1), 'malformed'],
     ['a view above 2^53 - 1', bytes.with(12, 1), 'malformed'],
     ['a sequence above 2^53 - 1', bytes.with(20, 1), 'malformed'],
-    ['a signature above its bound', encodeMessage({ ...commit, signature: new Uint8Array(65) }), 'malformed'],
+    ['an oversized signature', encodeMessage({ ...commit, signature: new Uint8Array(65) }), 'malformed'],
     [
       'a signature of 65535 bytes with 64 left',
       bytes.with(HEADER_BYTES, 0xff).with(HEADER_BYTES + 1, 0xff),
@@ -186,9 +187,9 @@ describe('frames', () => {
     ['more bytes than the largest message', new Uint8Array(limits.messageBytesMax + 1), 'oversized'],
     ['as many bytes as the largest message, all 0', new Uint8Array(limits.messageBytesMax), 'unsupported_version'],
   ];
-  it.each(rows)('%s', (_, wrong, code) => expect(codeOf(decodeFrame(wrong, limits))).toBe(code));
+  it.each(rows)('rejects %s', (_, wrong, code) => expect(codeOf(decodeFrame(wrong, limits))).toBe(code));
 
-  it('may be as large as a broker carries where they prove a later epoch, whose table may be larger than this one', () => {
+  it("allows only an epoch change message to be as large as the broker's payload limit", () => {
     const proof = encodeMessage(sampleMessage(swarm, 'epochChange'));
     const padded = (length: number, from: Uint8Array): Uint8Array => {
       const larger = new Uint8Array(length);
@@ -200,7 +201,7 @@ describe('frames', () => {
     expect(codeOf(decodeFrame(padded(limits.messageBytesMax + 1, bytes), limits))).toBe('oversized');
   });
 
-  it('are read without a look at the payload', () => {
+  it('decodes the header without parsing the payload', () => {
     const frame = decodeFrame(Uint8Array.of(...bytes, 1, 2, 3), limits) as Frame;
     const { kind, epoch, view: at, sequence: slot, digest, sender } = commit;
     expect(frame.statement).toEqual({ kind, epoch, view: at, sequence: slot, digest, sender });
@@ -209,10 +210,10 @@ describe('frames', () => {
   });
 });
 
-describe('the signed digest is the payload’s', () => {
+describe('signed payload digest', () => {
   const batch = someBatch(swarm);
   it.each(samples.filter(({ message }) => !['prepare', 'commit', 'vote'].includes(message.kind)))(
-    '$name',
+    '$name: must match the payload, if there is one',
     ({ name, message, by }) => {
       const read = open(encodeMessage({ ...message, digest: someDigest('other') }), by.limits);
       // A PRE-PREPARE without its batch has no payload to compare with the digest, so the decoder accepts any digest.
@@ -235,7 +236,7 @@ describe('the signed digest is the payload’s', () => {
   });
 });
 
-describe('payloads that lie or do not fit', () => {
+describe('payload decoding', () => {
   const statement = (kind: MessageKind, change: Partial<Statement> = {}): Statement => ({
     ...swarm.statement(kind, 2, { view: 2, sequence: 0, digest: NULL_DIGEST }),
     ...change,
@@ -279,10 +280,10 @@ describe('payloads that lie or do not fit', () => {
   const refused: [kind: MessageKind, what: string, writer: Writer, change: Partial<Statement>][] = [
     ['prepare', 'a payload', new Writer().u8(0), {}],
     ['commit', 'a payload', new Writer().u8(0), {}],
-    ['checkpoint', 'nothing', new Writer(), { view: view(0) }],
-    ['viewChange', 'nothing', new Writer(), {}],
+    ['checkpoint', 'empty input', new Writer(), { view: view(0) }],
+    ['viewChange', 'empty input', new Writer(), {}],
     ['viewChange', 'a flag of 2', new Writer().u8(2).u32(0), {}],
-    ['viewChange', 'a sequence', new Writer().u8(0).u32(0), { sequence: sequence(1) }],
+    ['viewChange', 'a non-zero sequence', new Writer().u8(0).u32(0), { sequence: sequence(1) }],
     [
       'viewChange',
       '65535 signatures with 3 bytes left',
@@ -291,46 +292,51 @@ describe('payloads that lie or do not fit', () => {
     ],
     ['viewChange', '2^32 - 1 certificates', new Writer().u8(0).u32(0xffff_ffff).raw(three), {}],
     ['viewChange', 'as many certificates as the window, with 3 bytes left', new Writer().u8(0).u32(16).raw(three), {}],
-    ['viewChange', 'one certificate above the window', new Writer().u8(0).u32(17).raw(new Uint8Array(4000)), {}],
+    ['viewChange', 'more certificates than the window size', new Writer().u8(0).u32(17).raw(new Uint8Array(4000)), {}],
     ['viewChange', 'a certificate for sequence 0', new Writer().u8(0).u32(1).raw(prepared(0).bytes()), {}],
     [
       'viewChange',
-      'a certificate twice',
+      'a duplicate certificate',
       new Writer().u8(0).u32(2).raw(prepared(3).bytes()).raw(prepared(3).bytes()),
       {},
     ],
     [
       'viewChange',
-      'certificates that descend',
+      'certificates in descending order',
       new Writer().u8(0).u32(2).raw(prepared(4).bytes()).raw(prepared(3).bytes()),
       {},
     ],
-    ['viewChange', 'a certificate above h + L', new Writer().u8(0).u32(1).raw(prepared(17).bytes()), {}],
+    ['viewChange', 'a certificate above the window', new Writer().u8(0).u32(1).raw(prepared(17).bytes()), {}],
     ['viewChange', 'a certificate at its stable checkpoint', withStable().u32(1).raw(prepared(8).bytes()), {}],
-    ['viewChange', 'a certificate above its own h + L', withStable().u32(1).raw(prepared(25).bytes()), {}],
-    ['viewChange', 'prepared in the view that it asks for', new Writer().u8(0).u32(1).raw(prepared(3, 2).bytes()), {}],
-    ['viewChange', 'prepared in a later view', new Writer().u8(0).u32(1).raw(prepared(3, 3).bytes()), {}],
+    [
+      'viewChange',
+      'a certificate above the window of its stable checkpoint',
+      withStable().u32(1).raw(prepared(25).bytes()),
+      {},
+    ],
+    ['viewChange', 'a certificate from the requested view', new Writer().u8(0).u32(1).raw(prepared(3, 2).bytes()), {}],
+    ['viewChange', 'a certificate from a later view', new Writer().u8(0).u32(1).raw(prepared(3, 3).bytes()), {}],
     ['newView', '65535 VIEW-CHANGEs with 3 bytes left', new Writer().u16(0xffff).raw(three), {}],
     ['newView', '4 VIEW-CHANGEs with 3 bytes left', new Writer().u16(4).raw(three), {}],
     [
       'newView',
-      'a VIEW-CHANGE twice',
+      'a duplicate VIEW-CHANGE',
       new Writer().u16(2).u16(1).digest(NULL_DIGEST).u16(1).digest(NULL_DIGEST).u32(0),
       {},
     ],
     [
       'newView',
-      'VIEW-CHANGEs that descend',
+      'VIEW-CHANGEs in descending sender order',
       new Writer().u16(2).u16(1).digest(NULL_DIGEST).u16(0).digest(NULL_DIGEST).u32(0),
       {},
     ],
     ['newView', 'more VIEW-CHANGEs than members', new Writer().u16(5).raw(new Uint8Array(5 * 34 + 4)), {}],
     ['newView', '2^32 - 1 entries', newViewHead().u32(0xffff_ffff).raw(three), {}],
-    ['newView', 'one entry above the window', newViewHead().u32(17).raw(new Uint8Array(4000)), {}],
+    ['newView', 'more entries than the window size', newViewHead().u32(17).raw(new Uint8Array(4000)), {}],
     ['newView', 'an entry for sequence 0', newViewHead().u32(1).raw(entry(0)), {}],
     ['newView', 'entries with a gap', newViewHead().u32(2).raw(entry(3)).raw(entry(5)), {}],
-    ['newView', 'an entry twice', newViewHead().u32(2).raw(entry(3)).raw(entry(3)), {}],
-    ['newView', 'a sequence', newViewHead().u32(0), { sequence: sequence(1) }],
+    ['newView', 'a duplicate entry', newViewHead().u32(2).raw(entry(3)).raw(entry(3)), {}],
+    ['newView', 'a non-zero sequence', newViewHead().u32(0), { sequence: sequence(1) }],
     ['status', '65535 slots with 3 bytes left', statusHead().u16(0xffff).raw(three), {}],
     [
       'status',
@@ -346,11 +352,11 @@ describe('payloads that lie or do not fit', () => {
       statusHead().u16(1).u64(5).u8(1).raw(new Uint8Array(6)),
       { sequence: sequence(5) },
     ],
-    ['status', 'a slot twice', statusHead().u16(2).u64(5).u8(1).u64(5).u8(1).raw(new Uint8Array(6)), {}],
-    ['status', 'a flag that there is not', statusHead().u16(1).u64(5).u8(8).raw(new Uint8Array(6)), {}],
+    ['status', 'a duplicate slot', statusHead().u16(2).u64(5).u8(1).u64(5).u8(1).raw(new Uint8Array(6)), {}],
+    ['status', 'an unknown flag', statusHead().u16(1).u64(5).u8(8).raw(new Uint8Array(6)), {}],
     [
       'status',
-      'too many waiting',
+      'too many pending envelopes',
       statusHead()
         .u16(0)
         .raw(manyDigests(WAITING_IN_STATUS_MAX + 1).bytes())
@@ -358,9 +364,9 @@ describe('payloads that lie or do not fit', () => {
       {},
     ],
     ['status', 'more VIEW-CHANGEs than members', statusHead().u16(0).u16(0).u16(5).raw(new Uint8Array(52)), {}],
-    ['status', 'silent members with 0 bytes left', statusHead().raw(new Uint8Array(6)).u16(1), {}],
-    ['status', 'silent members in two bytes of a swarm of 4', silentOf(1, 1), {}],
-    ['status', 'silent members with an empty last byte', silentOf(0), {}],
+    ['status', 'a truncated bitmap of silent members', statusHead().raw(new Uint8Array(6)).u16(1), {}],
+    ['status', 'a two-byte bitmap for 4 members', silentOf(1, 1), {}],
+    ['status', 'a member bitmap that ends in a zero byte', silentOf(0), {}],
     ['status', 'a silent member beyond the table', silentOf(0b1_0000), {}],
     [
       'fetch',
@@ -375,21 +381,21 @@ describe('payloads that lie or do not fit', () => {
       {},
     ],
     ['fetch', '65535 envelopes with 3 bytes left', fetchHead().u16(0).u16(0).u16(0xffff).raw(three), {}],
-    ['fetch', 'an origin that is no id', fetchHead('n.1').raw(new Uint8Array(36)), {}],
+    ['fetch', 'an invalid origin id', fetchHead('n.1').raw(new Uint8Array(36)), {}],
     ['fetch', 'no origin', fetchHead('').raw(new Uint8Array(36)), {}],
-    ['epochChange', 'nothing', new Writer(), {}],
+    ['epochChange', 'empty input', new Writer(), {}],
     ['epochChange', 'no table', new Writer().long(new Uint8Array(0)), {}],
     ['fetch', 'a range from 0', noDigests().u64(0).u64(5).raw(new Uint8Array(14)), {}],
     ['fetch', 'a range to 0', noDigests().u64(5).u64(0).raw(new Uint8Array(14)), {}],
     ['fetch', 'a range that descends', noDigests().u64(6).u64(5).raw(new Uint8Array(14)), {}],
-    ['fetch', 'chunks of no snapshot', wanted(0, 0, 1), {}],
+    ['fetch', 'a chunk range but no snapshot sequence', wanted(0, 0, 1), {}],
     ['fetch', 'a first chunk without a count', wanted(8, 1, 0), {}],
     ['fetch', 'too many chunks', wanted(8, 0, FETCH_CHUNKS_MAX + 1), {}],
     ['status', 'no oldest sequence', statusHead(0).raw(new Uint8Array(8)), {}],
-    ['snapshot', 'nothing', new Writer(), {}],
+    ['snapshot', 'empty input', new Writer(), {}],
     ['snapshot', 'an empty state', offer(8, 0), { sequence: sequence(8) }],
     ['snapshot', 'a certificate for another sequence', offer(8, 1), { sequence: sequence(16) }],
-    ['chunk', '4 GiB', new Writer().u32(0).u32(0xffff_ffff).raw(three), {}],
+    ['chunk', 'a length of 4 GiB', new Writer().u32(0).u32(0xffff_ffff).raw(three), {}],
     [
       'chunk',
       'one byte too many',
@@ -410,13 +416,13 @@ describe('payloads that lie or do not fit', () => {
       {},
     ],
     ['chunk', 'a path that is cut off', new Writer().u32(0).long(three).u8(2).raw(new Uint8Array(63)), {}],
-    ['batch', 'nothing', new Writer(), {}],
-    ['decided', 'nothing', new Writer(), decidedAt],
+    ['batch', 'empty input', new Writer(), {}],
+    ['decided', 'empty input', new Writer(), decidedAt],
     ['decided', '65535 signatures with 3 bytes left', commitHead().u16(0xffff).raw(three), decidedAt],
-    ['decided', 'signers that descend', commitHead().u16(2).u16(1).short(three).u16(0).short(three), decidedAt],
-    ['decided', 'a signer twice', commitHead().u16(2).u16(1).short(three).u16(1).short(three), decidedAt],
+    ['decided', 'signers in descending order', commitHead().u16(2).u16(1).short(three).u16(0).short(three), decidedAt],
+    ['decided', 'a duplicate signer', commitHead().u16(2).u16(1).short(three).u16(1).short(three), decidedAt],
     ['decided', 'more signers than members', commitHead().u16(5).raw(new Uint8Array(400)), decidedAt],
-    ['decided', 'a signature above its bound', commitHead().u16(1).u16(1).short(new Uint8Array(65)), decidedAt],
+    ['decided', 'an oversized signature', commitHead().u16(1).u16(1).short(new Uint8Array(65)), decidedAt],
     [
       'decided',
       'a batch that is not the certified one',
@@ -435,7 +441,7 @@ describe('payloads that lie or do not fit', () => {
     ['requests', 'an envelope of 4 GiB', new Writer().u16(1).u32(0xffff_ffff).raw(three), {}],
     ['requests', 'an empty envelope', new Writer().u16(1).long(new Uint8Array(0)), {}],
   ];
-  it.each(refused)('%s: %s', (kind, _, writer, change) => {
+  it.each(refused)('rejects a %s message with %s', (kind, _, writer, change) => {
     // The decoder checks each count against the remaining bytes and does not preallocate, so a false count uses no
     // memory.
     const before = process.memoryUsage().arrayBuffers;
@@ -448,7 +454,7 @@ describe('payloads that lie or do not fit', () => {
   it.each([
     ['view', { view: view(1), sequence: sequence(9) }],
     ['sequence', { view: view(0), sequence: sequence(10) }],
-  ])('DECIDED in another %s than its certificate', (_, place) =>
+  ])('rejects a DECIDED whose %s differs from its certificate', (_, place) =>
     expect(codeOf(openPayload(statement('decided', place), commitHead().u16(0).bytes()))).toBe('malformed'),
   );
 
@@ -459,48 +465,53 @@ describe('payloads that lie or do not fit', () => {
     expect(codes).toEqual(['malformed', 'accepted', 'accepted', 'malformed']);
   });
 
-  it('CHECKPOINT with a view', () => {
+  it('rejects a CHECKPOINT with a non-zero view', () => {
     const message = sampleMessage(swarm, 'checkpoint');
     expect(codeOf(open(encodeMessage({ ...message, view: view(1) })))).toBe('malformed');
   });
 
   const accepted: [kind: MessageKind, what: string, writer: Writer, change: Partial<Statement>][] = [
-    ['viewChange', 'the top of the window', new Writer().u8(0).u32(1).raw(prepared(16, 1).bytes()), {}],
     [
       'viewChange',
-      'the top of its own window',
+      'a certificate at the end of the window',
+      new Writer().u8(0).u32(1).raw(prepared(16, 1).bytes()),
+      {},
+    ],
+    [
+      'viewChange',
+      'a certificate at the end of the window of its stable checkpoint',
       withStable().u32(2).raw(prepared(9).bytes()).raw(prepared(24).bytes()),
       {},
     ],
-    ['newView', 'entries from any place', newViewHead().u32(2).raw(entry(30)).raw(entry(31)), {}],
+    ['newView', 'entries that start at any sequence', newViewHead().u32(2).raw(entry(30)).raw(entry(31)), {}],
     [
       'status',
-      'as much as there may be',
+      'the maximum of pending envelopes and silent members',
       statusHead().u16(0).raw(manyDigests(WAITING_IN_STATUS_MAX).bytes()).u16(0).short(Uint8Array.of(0b1111)),
       {},
     ],
     ['fetch', 'one decided sequence', noDigests().u64(5).u64(5).raw(new Uint8Array(14)), {}],
-    ['fetch', 'an offer', wanted(8, 0, 0), {}],
-    ['fetch', 'as many chunks as there may be', wanted(8, 5, FETCH_CHUNKS_MAX), {}],
+    ['fetch', 'a request for a state offer', wanted(8, 0, 0), {}],
+    ['fetch', 'the maximum number of chunks', wanted(8, 5, FETCH_CHUNKS_MAX), {}],
     ['snapshot', 'a state of one byte', offer(8, 1), { sequence: sequence(8) }],
     [
       'chunk',
-      'a whole one',
+      'the maximum size',
       new Writer().u32(9).long(new Uint8Array(STATE_CHUNK_BYTES)).u8(1).raw(new Uint8Array(32)),
       {},
     ],
-    ['decided', 'a certificate without signatures: that is for its check to say', commitHead().u16(0), decidedAt],
+    ['decided', 'an unsigned certificate, which is verified later', commitHead().u16(0), decidedAt],
   ];
-  it.each(accepted)('but reads %s: %s', (kind, _, writer, change) =>
+  it.each(accepted)('accepts a %s message with %s', (kind, _, writer, change) =>
     expect(codeOf(openPayload(statement(kind, change), writer.bytes()))).toBe('accepted'),
   );
 });
 
-describe('whatever comes', () => {
+describe('message decoder fuzzing', () => {
   const valid = samples.map(({ message }) => encodeMessage(message));
   const junk = fc.uint8Array({ maxLength: 300 });
 
-  it('never throws, gives a code of the list, and accepts canonical bytes only', () => {
+  it('never throws, returns only known rejection codes, and accepts only canonical bytes', () => {
     const spliced = fc
       .tuple(fc.constantFrom(...valid), fc.nat(2000), junk)
       .map(([bytes, at, tail]) => Uint8Array.from([...bytes.subarray(0, at), ...tail]));
@@ -520,7 +531,7 @@ describe('whatever comes', () => {
     );
   });
 
-  it('a payload that was signed for: the same', () => {
+  it('accepts a mutated payload with a matching digest only if it is canonical', () => {
     const payloads = samples.map(({ message }) => [message, encodePayload(message)] as const);
     const mangled = fc
       .tuple(fc.constantFrom(...payloads), fc.nat(800), fc.nat(40), junk, fc.boolean())
@@ -542,7 +553,7 @@ describe('whatever comes', () => {
     );
   });
 
-  it('a payload read as another kind is refused by its digest or its layout', () => {
+  it('rejects a message with a changed kind, or re-encodes it to the same bytes', () => {
     for (const { message } of samples) {
       for (const kind of kinds) {
         if (kind === message.kind) continue;
@@ -556,7 +567,7 @@ describe('whatever comes', () => {
   });
 });
 
-describe('certificates', () => {
+describe('certificate encoding', () => {
   const commit = swarm.commitCertificate({ view: 3, sequence: 9, digest: someDigest('batch') }, [0, 2, 3]);
   const prepared = swarm.preparedCertificate({ view: 3, sequence: 9, digest: someDigest('batch') }, [0, 1]);
   const checkpoint = swarm.checkpointCertificate(8, someContent('8'), [0, 1, 3]);
@@ -586,13 +597,13 @@ describe('certificates', () => {
     },
   ];
 
-  it.each(rows)('a $name certificate comes back', ({ bytes, read, certificate }) => {
+  it.each(rows)('round-trips a $name certificate', ({ bytes, read, certificate }) => {
     const reader = new Reader(bytes);
     expect(read(reader)).toEqual(certificate);
     expect(reader.left).toBe(0);
   });
 
-  it.each(rows)('a $name certificate that is cut short is refused', ({ bytes, read }) => {
+  it.each(rows)('rejects a truncated $name certificate', ({ bytes, read }) => {
     for (let length = 0; length < bytes.length; length += 3)
       expect(() => read(new Reader(bytes.subarray(0, length)))).toThrow(LayoutError);
   });

@@ -17,8 +17,8 @@ const said = (kind: MessageKind, change: Partial<Statement> = {}): Statement => 
 });
 const other = { digest: someDigest('other') };
 
-describe('what no honest member signs both', () => {
-  it.each(kinds)('%s', (kind) => {
+describe('conflicting statements', () => {
+  it.each(kinds)('two %s statements conflict only if they are different votes for one slot or view', (kind) => {
     const both = (change: Partial<Statement>): boolean => {
       const result = contradict(said(kind), said(kind, change));
       expect(contradict(said(kind, change), said(kind))).toBe(result);
@@ -36,7 +36,7 @@ describe('what no honest member signs both', () => {
       expect(both({ ...other, ...apart })).toBe(false);
   });
 
-  it('is of one kind', () => {
+  it('statements of different kinds never conflict', () => {
     for (const one of kinds)
       for (const two of kinds) if (one !== two) expect(contradict(said(one), said(two, other))).toBe(false);
   });

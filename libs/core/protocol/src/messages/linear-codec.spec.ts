@@ -39,13 +39,13 @@ const named = (sender: number): Uint8Array => new Writer().u16(sender).raw(refer
 const given = (count: number): Writer => new Writer().u8(2).u64(7).u16(count);
 const refused: [kind: MessageKind, what: string, writer: Writer, change: Partial<Statement>][] = [
   ['vote', 'a payload', new Writer().u8(0), {}],
-  ['proposal', 'nothing', new Writer(), {}],
-  ['proposal', 'flags that there are not', proposed().u8(4), {}],
+  ['proposal', 'an empty payload', new Writer(), {}],
+  ['proposal', 'unknown flags', proposed().u8(4), {}],
   ['proposal', '65535 votes with 3 bytes left', proposed().u8(1).raw(justify().bytes()).u16(0xffff).raw(three), {}],
   ['proposal', 'more votes than members', proposed().u8(1).raw(justify().bytes()).raw(signatures(5).bytes()), {}],
   [
     'proposal',
-    'a vote’s signature above its bound',
+    'an oversized vote signature',
     proposed().u8(1).raw(justify().bytes()).u16(1).u16(0).short(new Uint8Array(65)),
     {},
   ],
@@ -67,14 +67,14 @@ const refused: [kind: MessageKind, what: string, writer: Writer, change: Partial
     {},
   ],
   ['proposal', 'an empty batch', proposed().u8(0).raw(new Writer().u8(1).u64(1).u16(0).bytes()), {}],
-  ['timeout', 'nothing', new Writer(), {}],
-  ['timeout', 'a sequence', reference().u8(0), { sequence: sequence(1) }],
-  ['timeout', 'a byte after its end', reference().u8(0).u8(0), {}],
-  ['syncInfo', 'nothing', new Writer(), {}],
-  ['syncInfo', 'a sequence', new Writer().u8(0), { sequence: sequence(1) }],
-  ['syncInfo', 'a byte after its end', new Writer().u8(0).u8(0), {}],
-  ['syncInfo', 'signers that descend', given(2).raw(named(1)).raw(named(0)), {}],
-  ['syncInfo', 'a signer twice', given(2).raw(named(1)).raw(named(1)), {}],
+  ['timeout', 'an empty payload', new Writer(), {}],
+  ['timeout', 'a non-zero sequence', reference().u8(0), { sequence: sequence(1) }],
+  ['timeout', 'a trailing byte', reference().u8(0).u8(0), {}],
+  ['syncInfo', 'an empty payload', new Writer(), {}],
+  ['syncInfo', 'a non-zero sequence', new Writer().u8(0), { sequence: sequence(1) }],
+  ['syncInfo', 'a trailing byte', new Writer().u8(0).u8(0), {}],
+  ['syncInfo', 'signers in descending order', given(2).raw(named(1)).raw(named(0)), {}],
+  ['syncInfo', 'a duplicate signer', given(2).raw(named(1)).raw(named(1)), {}],
   ['syncInfo', 'more timeouts than members', given(5).raw(new Uint8Array(5 * 44)), {}],
   ['syncInfo', '4 timeouts with 3 bytes left', given(4).raw(three), {}],
   [
@@ -83,13 +83,13 @@ const refused: [kind: MessageKind, what: string, writer: Writer, change: Partial
     given(1).u16(0).raw(new Uint8Array(8).fill(0xff)).digest(NULL_DIGEST).short(three),
     {},
   ],
-  ['stable', 'nothing', new Writer(), { view: view(0) }],
-  ['stable', 'a view', stable(), { sequence: sequence(8) }],
+  ['stable', 'an empty payload', new Writer(), { view: view(0) }],
+  ['stable', 'a non-zero view', stable(), { sequence: sequence(8) }],
   ['decided', 'a certificate without its chain', commitHead().u16(0), decidedAt],
   ['decided', 'a chain with 3 bytes left', commitHead().u16(0).raw(reference().bytes()).u16(2).raw(three), decidedAt],
   [
     'decided',
-    'more blocks than may be undecided',
+    'a chain above the maximum length',
     commitHead()
       .u16(0)
       .raw(reference().bytes())
@@ -111,29 +111,31 @@ function open(kind: MessageKind, payload: Uint8Array, change: Partial<Statement>
   return isRejection(read) ? read.code : 'accepted';
 }
 
-describe('payloads that lie or do not fit', () => {
-  it.each(refused)('%s: %s', (kind, _, writer, change) => expect(open(kind, writer.bytes(), change)).toBe('malformed'));
+describe('HotStuff payload decoding', () => {
+  it.each(refused)('rejects a %s message with %s', (kind, _, writer, change) =>
+    expect(open(kind, writer.bytes(), change)).toBe('malformed'),
+  );
 
-  it('STABLE for another sequence than its certificate’s', () => {
+  it('rejects a STABLE whose sequence differs from its certificate', () => {
     const at = (height: number): string =>
       open('stable', stable().bytes(), { view: view(0), sequence: sequence(height) });
     expect([at(8), at(16)]).toEqual(['accepted', 'malformed']);
   });
 
   const readable: [kind: MessageKind, what: string, writer: Writer, change: Partial<Statement>][] = [
-    ['vote', 'nothing', new Writer(), {}],
+    ['vote', 'an empty payload', new Writer(), {}],
     ['proposal', 'a header alone', proposed().u8(0), { sequence: sequence(10) }],
     ['proposal', 'as many votes as members', proposed().u8(1).raw(justify().bytes()).raw(signatures(4).bytes()), {}],
     ['timeout', 'a block and no proof', reference().u8(0), {}],
-    ['syncInfo', 'certificates of nobody: that is for their check to say', given(0), {}],
+    ['syncInfo', 'an unsigned certificate, which is verified later', given(0), {}],
     [
       'decided',
-      'a chain of one: that is for its check to say',
+      'a one-block chain, which is verified later',
       commitHead().u16(0).raw(reference().bytes()).u16(0),
       decidedAt,
     ],
   ];
-  it.each(readable)('but reads %s: %s', (kind, _, writer, change) =>
+  it.each(readable)('accepts a %s message with %s', (kind, _, writer, change) =>
     expect(open(kind, writer.bytes(), change)).toBe('accepted'),
   );
 });

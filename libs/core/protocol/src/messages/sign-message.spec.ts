@@ -25,7 +25,7 @@ const statementOf = ({ kind, epoch, view: at, sequence: slot, digest, sender }: 
   sender,
 });
 
-it.each(samples)('$name: is signed over its own statement, and whoever opens it finds it valid', ({ message, by }) => {
+it.each(samples)('$name: is correctly signed, and valid after decoding', ({ message, by }) => {
   expect(message.epoch).toBe(5);
   expect(message.signature).toEqual(by.sign(statementOf(message)));
   const frame = decodeFrame(encodeMessage(message), by.limits);
@@ -36,9 +36,9 @@ it.each(samples)('$name: is signed over its own statement, and whoever opens it 
   expect(checkContent(by.context, message)).toBeUndefined();
 });
 
-describe('digests', () => {
+describe('message digests', () => {
   const batchKinds: readonly MessageKind[] = ['prePrepare', 'prepare', 'commit'];
-  it.each(samples)('$name', ({ message }) => {
+  it.each(samples)('match the specified formula for $name', ({ message }) => {
     const { kind, epoch, sender, view: at, sequence: slot } = message;
     const place = new Writer().u8(MESSAGE_KINDS[kind]).u64(epoch).u16(sender).u64(at).u64(slot).bytes();
     const payload = encodePayload(message);
@@ -53,7 +53,7 @@ describe('digests', () => {
     expect(message.digest).toBe(expected);
   });
 
-  it('of equal payloads differ by sender, view and kind: a digest names one message', () => {
+  it('differ by sender, view, sequence, epoch and kind, even for equal payloads', () => {
     const status = samples.find(({ name }) => name === 'status empty')!.message;
     const others: Signed[] = [
       status,
@@ -69,7 +69,7 @@ describe('digests', () => {
   });
 });
 
-it('signs nothing before it is complete, and each thing once', () => {
+it('signMessage signs each message once, with all fields filled in', () => {
   const signed: Statement[] = [];
   const signer = {
     hash: portableHash,
@@ -104,7 +104,7 @@ describe('NEW-VIEW', () => {
     entries,
   }) as Signed<ContentOf<'newView'>>;
 
-  it('signs each entry as the PRE-PREPARE that it is', () => {
+  it('signs each entry as a PRE-PREPARE', () => {
     expect(message.entries).toHaveLength(2);
     message.entries.forEach((entry, index) => {
       const { sequence: at, digest } = entries[index]!;
@@ -117,7 +117,7 @@ describe('NEW-VIEW', () => {
     });
   });
 
-  it('signs the entries’ signatures with itself', () => {
+  it('has a digest that covers the signatures of its entries', () => {
     const [first, second] = message.entries;
     const swapped = { ...message, entries: [{ ...first!, signature: second!.signature }, second!] };
     expect(payloadDigest(portableHash, swapped, encodePayload(swapped))).not.toBe(message.digest);

@@ -8,7 +8,7 @@ const stateOf = (bytes: number): Uint8Array =>
   Uint8Array.from({ length: bytes }, (_, at) => (at * 7 + (at >> 16)) & 0xff);
 const SIZES = [1, STATE_CHUNK_BYTES - 1, STATE_CHUNK_BYTES, STATE_CHUNK_BYTES + 1, 5 * STATE_CHUNK_BYTES + 3];
 
-it.each(SIZES)('a state of %i bytes comes back from its chunks, each proven alone', (bytes) => {
+it.each(SIZES)('a state of %i bytes is rebuilt from individually verified chunks', (bytes) => {
   const state = stateOf(bytes);
   const tree = new StateTree(portableHash, state);
   expect(tree.digest).toBe(stateDigest(portableHash, tree.shape));
@@ -23,12 +23,12 @@ it.each(SIZES)('a state of %i bytes comes back from its chunks, each proven alon
   expect(() => tree.path(count)).toThrow('no leaf');
 });
 
-describe('refuses', () => {
+describe('verifyStateChunk', () => {
   const tree = new StateTree(portableHash, stateOf(4 * STATE_CHUNK_BYTES + 9));
   const verify = (index: number, chunk: Uint8Array, path = tree.path(index), shape = tree.shape): boolean =>
     verifyStateChunk(portableHash, shape, index, chunk, path);
 
-  it('a chunk in which any byte differs', () =>
+  it('rejects a chunk with any byte changed', () =>
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 4 }), fc.nat(), fc.integer({ min: 1, max: 255 }), (index, at, bits) => {
         const chunk = tree.chunk(index).slice();
@@ -38,7 +38,7 @@ describe('refuses', () => {
       }),
     ));
 
-  it('a chunk at the place of another', () => {
+  it('rejects a chunk at the wrong index', () => {
     for (let index = 0; index < 5; index++)
       for (let other = 0; other < 5; other++)
         expect([index, other, verify(index, tree.chunk(other), tree.path(other))]).toEqual([
@@ -48,14 +48,14 @@ describe('refuses', () => {
         ]);
   });
 
-  it('a chunk that is cut or padded, or beyond the end', () => {
+  it('rejects a truncated, padded or out-of-range chunk', () => {
     expect(verify(0, tree.chunk(0).subarray(1))).toBe(false);
     expect(verify(4, new Uint8Array(STATE_CHUNK_BYTES))).toBe(false);
     expect(verify(4, tree.chunk(4))).toBe(true);
     expect(verify(5, new Uint8Array(0), [])).toBe(false);
   });
 
-  it('a shape with another length: it has another digest', () => {
+  it('rejects a chunk if the declared state length is wrong', () => {
     const shorter = { ...tree.shape, bytes: tree.shape.bytes - STATE_CHUNK_BYTES };
     expect(stateDigest(portableHash, shorter)).not.toBe(tree.digest);
     expect(verify(0, tree.chunk(0), tree.path(0), shorter)).toBe(false);

@@ -32,7 +32,7 @@ const statement: Statement = {
   sender: memberIndex(4),
 };
 
-it('is laid out as the specification says: 145 bytes', () => {
+it('a signed statement has the 145-byte layout of the specification', () => {
   const bytes = statementBytes(domain, statement);
   expect(bytes).toHaveLength(145);
   expect(toHex(bytes)).toBe(
@@ -50,7 +50,7 @@ it('is laid out as the specification says: 145 bytes', () => {
   );
 });
 
-it('gives two different statements or domains different bytes, and equal ones equal bytes', () => {
+it('signing bytes are equal only for equal statements and signing domains', () => {
   let equal = 0;
   fc.assert(
     fc.property(anyDomain, anyStatement, anyDomain, anyStatement, (domainA, a, domainB, b) => {
@@ -62,7 +62,7 @@ it('gives two different statements or domains different bytes, and equal ones eq
   expect(equal).toBeLessThan(100);
 });
 
-it('changes with every single field', () => {
+it('signing bytes change with every field of the statement and its domain', () => {
   const others: [SigningDomain, Statement][] = [
     [domain, statement],
     [{ ...domain, swarmId: someDigest('other') }, statement],
@@ -81,12 +81,12 @@ it('changes with every single field', () => {
   expect(new Set(others.map(([at, said]) => toHex(statementBytes(at, said)))).size).toBe(others.length);
 });
 
-it('signs nothing that is not in the statement', () => {
+it('signing bytes ignore properties that are not statement fields', () => {
   const more = { ...statement, signature: new Uint8Array(64), batch: 'x' };
   expect(toHex(statementBytes(domain, more))).toBe(toHex(statementBytes(domain, statement)));
 });
 
-it('gives an envelope bytes of its own, for its swarm and body', () => {
+it("an envelope's signing bytes cover the swarm id and the body hash", () => {
   const bodyHash = fromHex(someDigest('body'));
   const bytes = envelopeSigningBytes(domain.swarmId, bodyHash);
   expect(toHex(bytes)).toBe(toHex(concatBytes(asciiBytes('concordat/1 request\n'), fromHex(domain.swarmId), bodyHash)));
@@ -94,7 +94,7 @@ it('gives an envelope bytes of its own, for its swarm and body', () => {
   expect(toHex(envelopeSigningBytes(domain.swarmId, fromHex(someDigest('other'))))).not.toBe(toHex(bytes));
 });
 
-it('never lets a statement be taken for an envelope', () => {
+it('the signing bytes of a statement and of an envelope are never a prefix of each other', () => {
   fc.assert(
     fc.property(anyDomain, anyStatement, anyDigest, (at, said, body) => {
       const envelope = toHex(envelopeSigningBytes(at.swarmId, fromHex(body)));
@@ -104,7 +104,7 @@ it('never lets a statement be taken for an envelope', () => {
   );
 });
 
-it('keeps the wire codes of kinds, and says which are evidence', () => {
+it('the wire codes of message kinds and the list of evidence kinds do not change', () => {
   expect(MESSAGE_KINDS).toEqual({
     prePrepare: 1,
     prepare: 2,

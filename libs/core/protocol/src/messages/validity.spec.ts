@@ -34,7 +34,7 @@ describe('checkMembership', () => {
   ];
   const ownOf = (kind: MessageKind): TestSwarm => engines.find(([named]) => named === kind)?.[1] ?? swarm;
 
-  it.each(kinds)('%s: of a member in this epoch, and from the leader where only it may speak', (kind) => {
+  it.each(kinds)('accepts %s from any member, unless the kind is reserved for the leader', (kind) => {
     const leads = kind === 'prePrepare' || kind === 'newView' || kind === 'proposal';
     const by = ownOf(kind);
     // In PBFT, member 1 leads view 5. In HotStuff each member leads two consecutive views, so member 2 leads view 5.
@@ -45,7 +45,7 @@ describe('checkMembership', () => {
       );
   });
 
-  it.each(engines)('%s: in a swarm of its own engine only', (kind, own, other) => {
+  it.each(engines)('rejects %s in a swarm that runs the other consensus engine', (kind, own, other) => {
     for (let sender = 0; sender < 4; sender++)
       expect(checkMembership(other.committee, other.statement(kind, sender, at))).toMatchObject({
         code: 'malformed',
@@ -54,13 +54,13 @@ describe('checkMembership', () => {
     expect([own, other].map(({ committee }) => committee.table.engine).sort()).toEqual(['hotstuff', 'pbft']);
   });
 
-  it('all other kinds are both engines’', () => {
+  it('accepts the shared message kinds in both PBFT and HotStuff', () => {
     for (const kind of kinds.filter((all) => !engines.some(([named]) => named === all)))
       for (const by of [swarm, linear])
         expect(checkMembership(by.committee, by.statement(kind, 1, at))).toBeUndefined();
   });
 
-  it.each(kinds)('%s: neither of a stranger nor of another epoch', (kind) => {
+  it.each(kinds)('rejects %s from a non-member or from another epoch', (kind) => {
     const by = ownOf(kind);
     const check = (said: Statement): string | undefined => checkMembership(by.committee, said)?.code;
     const statement = by.statement(kind, 1, at);
@@ -72,7 +72,7 @@ describe('checkMembership', () => {
 });
 
 describe('checkContent', () => {
-  it.each(sampleMessages(swarm))('$name holds', ({ message }) => expect(verdict(message)).toBeUndefined());
+  it.each(sampleMessages(swarm))('accepts a valid $name', ({ message }) => expect(verdict(message)).toBeUndefined());
 
   const batch = someBatch(swarm);
   const [gateway, client] = batch.envelopes;
@@ -108,7 +108,7 @@ describe('checkContent', () => {
       'malformed: sequence 0 is too low: the epoch begins after sequence 0',
     ],
     [
-      'CHECKPOINT between',
+      'CHECKPOINT for a sequence between two checkpoints',
       { ...sampleMessage(swarm, 'checkpoint'), sequence: sequence(12) },
       'malformed: sequence 12 is not a multiple of the checkpoint interval',
     ],
@@ -121,7 +121,7 @@ describe('checkContent', () => {
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
     [
-      'an envelope of a gateway that is no member',
+      'an envelope from a gateway that is not a member',
       {
         ...requests,
         envelopes: [
@@ -131,7 +131,7 @@ describe('checkContent', () => {
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
     [
-      'an envelope that another member signed in its name',
+      'an envelope signed by a member other than its gateway',
       {
         ...requests,
         envelopes: [
@@ -146,7 +146,7 @@ describe('checkContent', () => {
       `inauthentic_request: the signature of ${client!.signerKey} on envelope ${createSwarm({ name: 'other' }).clientEnvelope('client', 1n, [someRequest('a')]).id} is not valid`,
     ],
     [
-      'a batch that was asked for by its digest, with an envelope that nobody signed',
+      'a fetched batch with an unsigned envelope',
       {
         ...supply,
         batch: { ...batch, envelopes: [alteredEnvelope(gateway!, { signature: new Uint8Array(64) })] },
@@ -154,7 +154,7 @@ describe('checkContent', () => {
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
     [
-      'SNAPSHOT with a light certificate',
+      'SNAPSHOT whose certificate has too few signers',
       {
         ...snapshot,
         certificate: {
@@ -180,12 +180,12 @@ describe('checkContent', () => {
       'malformed: a VIEW-CHANGE for view 0 is invalid, because every epoch starts in view 0',
     ],
     [
-      'VIEW-CHANGE with a light checkpoint',
+      'VIEW-CHANGE whose checkpoint has too few signers',
       { ...viewChange, stable: { ...stable, signatures: listedSignatures(stable.signatures).slice(1) } },
       'bad_certificate: checkpoint certificate: the signers have a total weight of 2, which is below the quorum of 3',
     ],
     [
-      'VIEW-CHANGE with a prepared certificate that does not hold',
+      'VIEW-CHANGE with an invalid prepared certificate',
       { ...viewChange, prepared: [{ ...prepared, digest: NULL_DIGEST }] },
       'bad_certificate: prepared certificate: signature of member 0 is invalid',
     ],
@@ -200,7 +200,7 @@ describe('checkContent', () => {
       'malformed: a NEW-VIEW for view 0 is invalid, because every epoch starts in view 0',
     ],
     [
-      'NEW-VIEW of two VIEW-CHANGEs',
+      'NEW-VIEW with less than a quorum of VIEW-CHANGEs',
       { ...newView, viewChanges: newView.viewChanges.slice(1) },
       'bad_certificate: NEW-VIEW: its VIEW-CHANGEs do not form a quorum',
     ],
@@ -210,7 +210,7 @@ describe('checkContent', () => {
       'bad_certificate: NEW-VIEW: its VIEW-CHANGEs do not form a quorum',
     ],
     [
-      'NEW-VIEW with a VIEW-CHANGE of a stranger',
+      'NEW-VIEW with a VIEW-CHANGE from a non-member',
       { ...newView, viewChanges: [...newView.viewChanges.slice(1), { sender: memberIndex(4), digest: NULL_DIGEST }] },
       'bad_certificate: NEW-VIEW: its VIEW-CHANGEs do not form a quorum',
     ],
@@ -230,19 +230,19 @@ describe('checkContent', () => {
       "bad_certificate: NEW-VIEW: the leader's signature for sequence 9 is invalid",
     ],
     [
-      'DECIDED with PREPAREs',
+      'DECIDED with PREPARE signatures instead of COMMITs',
       { ...decided, certificate: { ...certificate, signatures: swarm.votes('prepare', slot, [0, 1, 3]) } },
       'bad_certificate: commit certificate: signature of member 0 is invalid',
     ],
     [
-      'DECIDED with Q - 1',
+      'DECIDED with one signer less than a quorum',
       { ...decided, certificate: { ...certificate, signatures: listedSignatures(certificate.signatures).slice(1) } },
       'bad_certificate: commit certificate: the signers have a total weight of 2, which is below the quorum of 3',
     ],
   ];
-  it.each(rows)('refuses %s', (_, message, expected) => expect(verdict(message)).toBe(expected));
+  it.each(rows)('rejects %s', (_, message, expected) => expect(verdict(message)).toBe(expected));
 
-  it('asks for nothing that a host has checked before', () => {
+  it('verifies the envelopes in a PRE-PREPARE, but not those in a certified DECIDED', () => {
     const asked: string[] = [];
     const context = {
       ...swarm.context,
@@ -260,7 +260,7 @@ describe('checkContent', () => {
   });
 });
 
-describe('checkContent in the linear engine', () => {
+describe('checkContent with HotStuff', () => {
   const found = (message: Signed): string | undefined => {
     const rejection = checkContent(linear.context, message);
     return rejection === undefined ? undefined : `${rejection.code}: ${rejection.reason}`;
@@ -278,9 +278,9 @@ describe('checkContent in the linear engine', () => {
   };
   const light = 'the signers have a total weight of 2, which is below the quorum of 3';
 
-  it.each(sampleMessages(linear))('$name holds', ({ message }) => expect(found(message)).toBeUndefined());
+  it.each(sampleMessages(linear))('accepts a valid $name', ({ message }) => expect(found(message)).toBeUndefined());
 
-  it('takes votes for any block, of any view but the root’s', () => {
+  it('accepts a vote unless its view or sequence is 0', () => {
     expect(found(vote({}))).toBeUndefined();
     expect(found(vote({ view: 0 }))).toBe(
       'malformed: a VOTE for view 0 is invalid: the first block of an epoch is proposed in view 1',
@@ -295,12 +295,12 @@ describe('checkContent in the linear engine', () => {
       'malformed: sequence 0 is too low: the epoch begins after sequence 0',
     ],
     [
-      'a proposal on another block',
+      'a proposal whose parent is not the certified block',
       { ...proposal, parent: linear.root },
       "malformed: the proposal's parent is not the block that its quorum certificate certifies",
     ],
     [
-      'a proposal on a light certificate',
+      'a proposal whose certificate has too few signers',
       {
         ...proposal,
         justify: { ...proposal.justify!, signatures: listedSignatures(proposal.justify!.signatures).slice(1) },
@@ -308,17 +308,17 @@ describe('checkContent in the linear engine', () => {
       `bad_certificate: quorum certificate: ${light}`,
     ],
     [
-      'a proposal with an envelope that nobody signed',
+      'a proposal with an unsigned envelope',
       { ...proposal, batch: { ...batch, envelopes: [alteredEnvelope(gateway!, { signature: new Uint8Array(64) })] } },
       `inauthentic_request: the signature of g:n1 on envelope ${gateway!.id} is not valid`,
     ],
     [
-      'a TIMEOUT that names another block than it proves',
+      'a TIMEOUT whose highest block does not match its certificate',
       { ...timeout, highest: linear.root },
       "malformed: the TIMEOUT's highest block is not the block that its quorum certificate certifies",
     ],
     [
-      'a TIMEOUT in a view that did not begin',
+      'a TIMEOUT whose timeout certificate has too few signers',
       { ...timeout, timeouts: { ...timeout.timeouts!, timeouts: timeout.timeouts!.timeouts.slice(1) } },
       `bad_certificate: timeout certificate: ${light}`,
     ],
@@ -328,7 +328,7 @@ describe('checkContent in the linear engine', () => {
       'malformed: the message has neither a quorum certificate nor a timeout certificate for the previous view',
     ],
     [
-      'a STABLE with a light certificate',
+      'a STABLE whose certificate has too few signers',
       {
         ...stable,
         certificate: { ...stable.certificate, signatures: listedSignatures(stable.certificate.signatures).slice(1) },
@@ -341,14 +341,14 @@ describe('checkContent in the linear engine', () => {
       'bad_certificate: commit certificate: a HotStuff certificate must have a chain',
     ],
     [
-      'DECIDED at a height that no field holds, without a throw',
+      'DECIDED whose height overflows, without throwing',
       { ...decided, certificate: { ...decided.certificate, sequence: sequence(Number.MAX_SAFE_INTEGER) } },
       'bad_certificate: commit certificate: the height of the last block exceeds the limit of 2^53-1',
     ],
   ];
-  it.each(rows)('refuses %s', (_, message, expected) => expect(found(message)).toBe(expected));
+  it.each(rows)('rejects %s', (_, message, expected) => expect(found(message)).toBe(expected));
 
-  it('looks at no envelope before the certificates hold: they are few, and envelopes may be many', () => {
+  it('rejects an invalid proposal before verifying any of its envelopes', () => {
     const context = {
       ...linear.context,
       verifyEnvelope: () => {
@@ -366,7 +366,7 @@ function slotOf({ certificate }: ContentOf<'decided'>): { view: number; sequence
   return { view: inView, sequence: height, digest };
 }
 
-it('an epoch cannot change the engine', () => {
+it('rejects an epoch change that switches the consensus engine', () => {
   const { table } = linear.committee;
   const next = { ...table, epoch: epoch(1), baseSequence: sequence(32), engine: 'pbft' as const };
   const content = {
@@ -381,15 +381,15 @@ it('an epoch cannot change the engine', () => {
   );
 });
 
-describe('envelopes that a message brings', () => {
+describe('envelopesIn', () => {
   const envelopes = [{ id: 'a' }, { id: 'b' }];
   it.each([
-    ['another pool', { kind: 'requests', envelopes }, ['a', 'b']],
+    ['a REQUESTS message', { kind: 'requests', envelopes }, ['a', 'b']],
     ['a proposal of PBFT', { kind: 'prePrepare', batch: { envelopes } }, ['a', 'b']],
     ['a block of HotStuff', { kind: 'proposal', batch: { envelopes } }, ['a', 'b']],
-    ['a block that orders nothing', { kind: 'proposal', batch: undefined }, []],
+    ['an empty block', { kind: 'proposal', batch: undefined }, []],
     ['a vote', { kind: 'vote' }, []],
-  ])('are those of %s', (_, message, ids) => {
+  ])('returns the request envelopes, if any, of %s', (_, message, ids) => {
     expect(envelopesIn(message as unknown as Signed).map(({ id }) => id)).toEqual(ids);
   });
 });

@@ -6,12 +6,12 @@ const approval = (byte: number, length = 64) => ({
 });
 const key = 'AQ';
 
-it.each([1, 2, 7])('%d approvals as one line, and back', (count) => {
+it.each([1, 2, 7])('%d approvals round-trip through one line of text', (count) => {
   const approvals = Array.from({ length: count }, (_, index) => approval(index));
   expect(parseApprovalsText(approvalsText(approvals))).toEqual(approvals);
 });
 
-it('is read whatever space lists and parameters have around them', () => {
+it('parses approvals with extra spaces around items and parameters', () => {
   const [a, b] = [approval(1), approval(2)];
   const text = approvalsText([a, b]).replace(', ', ',  ').replaceAll(';', '; ');
   expect(parseApprovalsText(` ${text} `)).toEqual([a, b]);
@@ -28,13 +28,13 @@ it.each([
   [`key=A;signature=${key}`, 1],
   [`key=${key};signature=AR==`, 1],
   [`key=${key};signature=${key}, key=${key};signature=AB`, 2],
-])('%j is refused at item %d', (text, item) =>
+])('rejects the approvals text %j at item %d', (text, item) =>
   expect(parseApprovalsText(text)).toEqual({
     refused: `item ${String(item)} must be key=<base64url>;signature=<base64url>`,
   }),
 );
 
-it('has at most as many items as a swarm has members', () => {
+it('rejects a text with more than 1024 approvals', () => {
   const text = approvalsText(Array.from({ length: 1025 }, () => approval(1, 1)));
   expect(parseApprovalsText(text)).toEqual({ refused: 'must have at most 1024 items' });
 });

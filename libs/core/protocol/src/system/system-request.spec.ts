@@ -39,9 +39,9 @@ const OPERATIONS: readonly Operation[] = [
   releaseOf(8, 'n1'),
 ];
 
-describe('reading', () => {
+describe('parseSystemRequest', () => {
   it.each(OPERATIONS.map((operation) => [operation.kind, operation.nonce, operation] as const))(
-    '%s with nonce %d is read as it was written, with keys in any order',
+    'round-trips %s with nonce %d, with JSON keys in any order',
     (_kind, _nonce, operation) => {
       const value = approvedBy(operation, 'root', 'n1');
       const read = parseSystemRequest(value);
@@ -80,9 +80,9 @@ describe('reading', () => {
   const base64 = 'must be base64url text';
 
   it.each<[string, Uint8Array, string]>([
-    ['nothing', new Uint8Array(0), 'request: must be JSON text in UTF-8'],
-    ['no JSON', asciiBytes('{"operation":'), 'request: must be JSON text in UTF-8'],
-    ['no UTF-8', Uint8Array.of(0x22, 0xc0, 0x80, 0x22), 'request: must be JSON text in UTF-8'],
+    ['empty input', new Uint8Array(0), 'request: must be JSON text in UTF-8'],
+    ['invalid JSON', asciiBytes('{"operation":'), 'request: must be JSON text in UTF-8'],
+    ['invalid UTF-8', Uint8Array.of(0x22, 0xc0, 0x80, 0x22), 'request: must be JSON text in UTF-8'],
     ['a byte order mark', utf8Bytes(`\ufeff${compact}`), 'request: must be JSON text in UTF-8'],
     ['NaN', asciiBytes(compact.replace('"nonce":1', '"nonce":NaN')), 'request: must be JSON text in UTF-8'],
     [
@@ -90,35 +90,39 @@ describe('reading', () => {
       asciiBytes(`${compact}${' '.repeat(VALUE_BYTES_MAX)}`),
       'request: must have at most 65536 bytes',
     ],
-    ['a text', written('leave'), 'request: must be an object'],
+    ['a JSON string', written('leave'), 'request: must be an object'],
     ['a list', written([]), 'request: must be an object'],
     ['null', written(null), 'request: must be an object'],
-    ['another field', request({ note: 1 }), 'request: note is not known'],
+    ['an unknown field', request({ note: 1 }), 'request: note is not known'],
     [
-      'another field __proto__',
+      'a __proto__ field',
       asciiBytes(compact.replace('{"app', '{"__proto__":1,"app')),
       'request: __proto__ is not known',
     ],
     ['a field without a name', request({ ' ': 1 }), 'request: a field is not known'],
-    ['no approvals', request({ approvals: undefined }), 'request.approvals: is missing'],
-    ['no operation', request({ operation: undefined }), 'request.operation: is missing'],
+    ['a missing approvals field', request({ approvals: undefined }), 'request.approvals: is missing'],
+    ['a missing operation', request({ operation: undefined }), 'request.operation: is missing'],
     ['white space', asciiBytes(`${compact}\n`), notCompact],
     ['white space inside', asciiBytes(compact.replace(':', ': ')), notCompact],
-    ['a key twice', asciiBytes(compact.replace('"nonce":1', '"nonce":9,"nonce":1')), notCompact],
+    ['a duplicate JSON key', asciiBytes(compact.replace('"nonce":1', '"nonce":9,"nonce":1')), notCompact],
     ['the operation twice', asciiBytes(compact.replace('{"app', '{"operation":{},"app')), notCompact],
-    ['a number in another form', asciiBytes(compact.replace('"nonce":1', '"nonce":1.0')), notCompact],
+    ['a non-canonical number', asciiBytes(compact.replace('"nonce":1', '"nonce":1.0')), notCompact],
     ['an exponent', asciiBytes(compact.replace('"nonce":1', '"nonce":1e0')), notCompact],
-    ['text in another form', asciiBytes(compact.replace('"n1"', String.raw`"\u006e1"`)), notCompact],
+    ['a non-canonical string escape', asciiBytes(compact.replace('"n1"', String.raw`"\u006e1"`)), notCompact],
     ['an operation that is text', request({ operation: 'leave' }), oneOf],
     ['an operation that is a list', request({ operation: ['leave'] }), oneOf],
-    ['no kind', without(leave, 'kind'), oneOf],
+    ['a missing kind', without(leave, 'kind'), oneOf],
     ['an unknown kind', operation(leave, { kind: 'toString' }), oneOf],
-    ['another field in the operation', operation(leave, { reason: 'x' }), 'operation: reason is not known'],
+    ['an unknown field in the operation', operation(leave, { reason: 'x' }), 'operation: reason is not known'],
     ['a field of another kind', operation(releaseOf(1, 'n1'), { f: 1 }), 'operation: f is not known'],
-    ['no node', without(leave, 'node_id'), 'operation.node_id: is missing'],
-    ['no key', without(join, 'public_key'), 'operation.public_key: is missing'],
-    ['no proof of possession', without(join, 'proof_of_possession'), 'operation.proof_of_possession: is missing'],
-    ['no nonce', without(leave, 'nonce'), 'operation.nonce: is missing'],
+    ['a missing node id', without(leave, 'node_id'), 'operation.node_id: is missing'],
+    ['a missing public key', without(join, 'public_key'), 'operation.public_key: is missing'],
+    [
+      'a missing proof of possession',
+      without(join, 'proof_of_possession'),
+      'operation.proof_of_possession: is missing',
+    ],
+    ['a missing nonce', without(leave, 'nonce'), 'operation.nonce: is missing'],
     ['nonce 0', operation(leave, { nonce: 0 }), safe('nonce', 1)],
     ['nonce -1', operation(leave, { nonce: -1 }), safe('nonce', 1)],
     ['nonce 2^53', operation(leave, { nonce: 2 ** 53 }), safe('nonce', 1)],
@@ -134,7 +138,7 @@ describe('reading', () => {
     ['an empty key', operation(join, { public_key: '' }), `operation.public_key: ${base64} of at least one byte`],
     ['a padded key', operation(join, { public_key: 'AA==' }), `operation.public_key: ${base64} of at least one byte`],
     [
-      'unused bits',
+      'base64url with non-zero unused bits',
       operation(join, { proof_of_possession: 'AB' }),
       `operation.proof_of_possession: ${base64} of at least one byte`,
     ],
@@ -158,7 +162,7 @@ describe('reading', () => {
       operation(score, { behavior_score: '1' }),
       'operation.behavior_score: must be a number from 0 to 1',
     ],
-    ['no score', without(score, 'behavior_score'), 'operation.behavior_score: is missing'],
+    ['a missing score', without(score, 'behavior_score'), 'operation.behavior_score: is missing'],
     [
       'an infinite reputation',
       asciiBytes(
@@ -194,17 +198,17 @@ describe('reading', () => {
       operation(join, { capabilities: ['a', 1] }),
       'operation.capabilities: must be a list of at most 16 texts, each [A-Za-z0-9_-]{1,63}',
     ],
-    ['no approval', approvals(), 'approvals: must be a list of 1 to 1024 objects'],
+    ['an empty approvals list', approvals(), 'approvals: must be a list of 1 to 1024 objects'],
     ['approvals as an object', request({ approvals: { 0: good } }), 'approvals: must be a list of 1 to 1024 objects'],
     ['an approval that is text', approvals('root'), 'approvals[0]: must be an object'],
-    ['an approval with more', approvals({ ...good, name: 'root' }), 'approvals[0]: name is not known'],
+    ['an approval with an unknown field', approvals({ ...good, name: 'root' }), 'approvals[0]: name is not known'],
     ['an approval without a signature', approvals(good, { key: 'AAAA' }), 'approvals[1].signature: is missing'],
-    ['a key that is no base64url', approvals({ ...good, key: 'A+AA' }), `approvals[0].key: ${base64}`],
+    ['a key that is not base64url', approvals({ ...good, key: 'A+AA' }), `approvals[0].key: ${base64}`],
     ['a signature that is null', approvals({ ...good, signature: null }), `approvals[0].signature: ${base64}`],
-    ['one key twice', approvals(good, { ...good, signature: 'BBBB' }), 'approvals[1].key: appears twice'],
-  ])('refuses %s', (_, value, reason) => expect(verdict(value)).toBe(reason));
+    ['two approvals from one key', approvals(good, { ...good, signature: 'BBBB' }), 'approvals[1].key: appears twice'],
+  ])('rejects %s', (_, value, reason) => expect(verdict(value)).toBe(reason));
 
-  it('takes any bytes, and what it takes has one meaning', () => {
+  it('never throws on random bytes, and re-encodes accepted input as canonical JSON', () => {
     const [least] = OPERATIONS.map((each) => approvedBy(each, 'root'));
     const mutated = fc
       .record({ base: fc.constantFrom(...OPERATIONS), at: fc.nat(400), byte: fc.nat(255), cut: fc.boolean() })
@@ -226,7 +230,7 @@ describe('reading', () => {
 });
 
 describe('signed bytes', () => {
-  it('of an approval are domain, swarm and canonical JSON', () => {
+  it('of an approval consist of the domain prefix, swarm id and canonical JSON', () => {
     const bytes = operationBytes(SWARM_ID, leaveOf(7, 'n1', 0));
     expect(toHex(bytes)).toBe(
       toHex(asciiBytes('concordat/1 operation\n')) +
@@ -235,7 +239,7 @@ describe('signed bytes', () => {
     );
   });
 
-  it('of a new key are domain, swarm, epoch, sequence, node id and key', () => {
+  it('of a join proof consist of the domain prefix, swarm id, epoch, sequence, node id and key', () => {
     const { epoch, stable_sequence } = { epoch: 3, stable_sequence: 0x0102 };
     const publicKey = keyOf('n9');
     const claim = { epoch, stableSequence: stable_sequence, nodeId: 'n9', publicKey } as unknown as Parameters<

@@ -3,7 +3,7 @@ import { MESSAGE_KINDS, type MessageKind } from '../messages/messages';
 
 const subjects = subjectsOf('local');
 
-it('names every kind in its own way', () => {
+it('each message kind has its own NATS subject suffix', () => {
   expect(SUBJECT_KINDS).toEqual([
     'pre-prepare',
     'prepare',
@@ -44,9 +44,9 @@ const rows: [subject: string, made: string][] = [
   ['bft.local.api.validate.message', subjects.api('validate.message')],
   ['bft.local.api.cluster.status.n3', subjects.api('cluster.status', 'n3')],
 ];
-it.each(rows)('%s', (subject, made) => expect(made).toBe(subject));
+it.each(rows)('builds the NATS subject %s', (subject, made) => expect(made).toBe(subject));
 
-it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])('takes %j for no token anywhere', (text) => {
+it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])('rejects %j as a NATS subject token', (text) => {
   const acts: (() => unknown)[] = [
     () => subjectsOf(text),
     () => subjects.consensus(text, 'commit'),
@@ -59,6 +59,6 @@ it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])('takes %j for no tok
   for (const act of acts) expect(act).toThrow(RangeError);
 });
 
-it('keeps events apart', () => {
+it('event kinds are unique', () => {
   expect(new Set(EVENT_KINDS).size).toBe(EVENT_KINDS.length);
 });

@@ -54,8 +54,8 @@ function stuck(member: Driver, sender: number, standing: Standing): void {
   member.from(sender, status(standing));
 }
 
-describe('what a STATUS brings back', () => {
-  it('own votes for slots that the sender has not decided, and the proposal from its leader', () => {
+describe("response to a peer's STATUS message", () => {
+  it("resends the leader's proposal and vote for a slot that the peer has not decided", () => {
     const leader = new Driver(0);
     leader.submit(envelopeOf('A')).drained();
     leader.batch('A');
@@ -65,7 +65,7 @@ describe('what a STATUS brings back', () => {
     expect(new Set(leader.takeEffects())).toEqual(new Set(['forward commit to 3', 'forward prePrepare to 3']));
   });
 
-  it('the very bytes that were signed first', () => {
+  it('resends the original signed vote instead of signing again', () => {
     const member = new Driver(1);
     member.prePrepare('A');
     const own = member.signed[0] as Signed;
@@ -84,7 +84,7 @@ describe('what a STATUS brings back', () => {
     for (const message of forwarded) expect(message).toBe(own);
   });
 
-  it('no vote for what the sender has', () => {
+  it('resends no vote for a slot that the peer has decided', () => {
     const member = new Driver(1);
     member.prePrepare('A').prepare(2, 'A');
     member.takeEffects();
@@ -94,7 +94,7 @@ describe('what a STATUS brings back', () => {
     expect(member.takeEffects()).toEqual([]);
   });
 
-  it('nothing twice to a sender that repeats itself faster than the answer interval', () => {
+  it('is sent at most once for a burst of identical STATUS messages', () => {
     const member = new Driver(1);
     member.prePrepare('A');
     member.takeEffects();
@@ -102,7 +102,7 @@ describe('what a STATUS brings back', () => {
     expect(member.takeEffects().length).toBeLessThanOrEqual(1);
   });
 
-  it('the current NEW-VIEW, to a member in an older view', () => {
+  it('forwards the current NEW-VIEW to a peer in an older view', () => {
     const leader = new Driver(1);
     leader.submit(envelopeOf('A'));
     leader.receive(leader.viewChange(2, 1)).receive(leader.viewChange(3, 1));
@@ -111,7 +111,7 @@ describe('what a STATUS brings back', () => {
     expect(leader.takeEffects()).toContain('forward newView to 0');
   });
 
-  it('VIEW-CHANGEs, to a member that asks for a view and lacks them', () => {
+  it('forwards missing VIEW-CHANGEs to a peer that is changing views', () => {
     const member = new Driver(2);
     member.receive(member.viewChange(0, 1)).receive(member.viewChange(3, 1));
     member.takeEffects();
@@ -121,14 +121,14 @@ describe('what a STATUS brings back', () => {
     );
   });
 
-  it('a question for requests that the sender names twice and this member does not know', () => {
+  it('fetches unknown requests that the peer reports twice as pending', () => {
     const member = new Driver(1);
     stuck(member, 2, { waiting: [envelopeOf('A').id] });
     expect(member.takeEffects()).toEqual(['send fetch to 2']);
   });
 });
 
-describe('what a FETCH brings', () => {
+describe('response to a FETCH request', () => {
   const fetch = (what: Partial<DraftOf<'fetch'>>): DraftOf<'fetch'> => ({
     kind: 'fetch',
     origin: 'node-1' as NodeId,
@@ -142,7 +142,7 @@ describe('what a FETCH brings', () => {
     ...what,
   });
 
-  it('batches, waiting requests and VIEW-CHANGEs that are held', () => {
+  it('contains the requested batches, pending requests and VIEW-CHANGEs', () => {
     const member = new Driver(1);
     member.prePrepare('A').submit(envelopeOf('B'));
     const held = member.viewChange(3, 1);
@@ -155,7 +155,7 @@ describe('what a FETCH brings', () => {
     expect(member.takeEffects()).toEqual(['send batch to 2', 'forward viewChange to 2', 'send requests to 2']);
   });
 
-  it('decided sequences as far as they are executed', () => {
+  it('contains the requested decisions up to the last executed sequence', () => {
     const member = new Driver(1);
     for (const sequence of [1, 2]) {
       member.prePrepare(`X${String(sequence)}`, { sequence });
@@ -167,8 +167,8 @@ describe('what a FETCH brings', () => {
   });
 });
 
-describe('a member that is behind', () => {
-  it('fetches decided sequences when others are ahead and it does not move, from one after the other', () => {
+describe('a lagging member', () => {
+  it('fetches decisions from one peer after another while it makes no progress', () => {
     const member = new Driver(1);
     for (const sender of [0, 2, 3]) member.from(sender, status({ executed: 100 }));
     const asked = [
@@ -181,7 +181,7 @@ describe('a member that is behind', () => {
     expect(new Set(asked).size).toBe(3);
   });
 
-  it('asks for the next part as soon as the last one is executed', () => {
+  it('fetches the next range of decisions as soon as the previous range is executed', () => {
     const member = new Driver(1);
     member.from(2, status({ executed: 40 }));
     member.timer('status').timer('status');
@@ -199,7 +199,7 @@ describe('a member that is behind', () => {
     expect(member.takeEffects().filter((text) => text.startsWith('send fetch'))).toEqual(['send fetch to 2']);
   });
 
-  it('takes no decided sequence far ahead of what it has executed', () => {
+  it('rejects a decision far ahead of its last executed sequence', () => {
     const member = new Driver(1);
     member.from(2, {
       kind: 'decided',

@@ -10,12 +10,12 @@ function requestsFor(chunks: number, faults: number): PartRequests {
   return new PartRequests(new StateParts(portableHash, shape, undefined, undefined), faults, 'n0' as NodeId);
 }
 
-describe('requests for the parts of a state', () => {
-  it('go to f + 1 suppliers at a time, so that liars cannot occupy them all', () => {
+describe('state transfer requests', () => {
+  it('go to f + 1 suppliers at a time, so that at least one is honest', () => {
     expect([...requestsFor(100, 5).assign(nodes(15), 0).keys()]).toEqual(nodes(6));
   });
 
-  it('reach an honest supplier after two ticks per liar, although the liars never fall silent', () => {
+  it('reach an honest supplier after two ticks per stalling Byzantine supplier', () => {
     const requests = requestsFor(1, 3);
     const askedAt = new Map<NodeId, number>();
     for (let tick = 0; tick <= 6; tick++) {
@@ -26,7 +26,7 @@ describe('requests for the parts of a state', () => {
     expect(Object.fromEntries(askedAt)).toEqual({ n0: 0, n1: 2, n2: 4, n3: 6 });
   });
 
-  it('are repeated less often while a supplier sends nothing', () => {
+  it('are retried with exponential backoff while a supplier does not respond', () => {
     const requests = requestsFor(1, 1);
     const askedAt: number[] = [];
     for (let tick = 0; tick < 100; tick++) {
@@ -36,7 +36,7 @@ describe('requests for the parts of a state', () => {
     expect(askedAt).toEqual([0, 2, 6, 14, 30, 62, 94]);
   });
 
-  it('grow while they are answered promptly, and shrink when they take long', () => {
+  it('ask for more chunks after fast responses, and for fewer after slow ones', () => {
     const requests = requestsFor(100, 1);
     const sizes: number[] = [];
     let now = 0;

@@ -74,15 +74,15 @@ class Server {
   }
 }
 
-describe('what a member serves', () => {
-  it('is the newest stable state, at or above what is asked for', () => {
+describe('state transfer supplier', () => {
+  it('offers its newest stable state only if that is at or above the requested sequence', () => {
     const server = new Server().pass(4).pass(8);
     expect(server.ask(1)).toEqual(['snapshot 8']);
     expect(server.ask(8)).toEqual(['snapshot 8']);
     expect(server.ask(9)).toEqual([]);
   });
 
-  it('is nothing that is not stable yet', () => {
+  it('serves a state only after its checkpoint is stable', () => {
     const server = new Server();
     server.snapshots.keep(4 as Sequence, { tree: treeOf(4), pages: undefined });
     expect(server.ask(1)).toEqual([]);
@@ -91,7 +91,7 @@ describe('what a member serves', () => {
     expect(server.ask(4, 0, 1)).toEqual(['chunk 0 of 4']);
   });
 
-  it('is chunks as far as there are any, and as far as bandwidth allows', () => {
+  it('sends the requested chunks up to the end of the state or the bandwidth limit', () => {
     const server = new Server().pass(100, 5 * STATE_CHUNK_BYTES + 1);
     expect(server.ask(100, 1, 2)).toEqual(['chunk 1 of 100', 'chunk 2 of 100']);
     expect(server.ask(100, 4, 9)).toEqual(['chunk 4 of 100', 'chunk 5 of 100']);
@@ -99,12 +99,12 @@ describe('what a member serves', () => {
     expect(server.ask(100, 0, 6, 2 * STATE_CHUNK_BYTES)).toEqual(['chunk 0 of 100', 'chunk 1 of 100']);
   });
 
-  it('is the newest offer to whoever asks for one that is gone', () => {
+  it('offers its newest state when the requested state was discarded', () => {
     const server = new Server().pass(4).pass(8).pass(12);
     expect(server.ask(4, 0, 1)).toEqual(['snapshot 12']);
   });
 
-  it('stays for whoever fetches it, for a while after it asked last, and for two at most', () => {
+  it('keeps at most two older states for a limited time after their last request', () => {
     const server = new Server();
     server.at(1000).pass(4);
     expect(server.ask(4, 0, 1)).toEqual(['chunk 0 of 4']);
@@ -129,14 +129,14 @@ describe('what a member serves', () => {
     ]);
   });
 
-  it('waits for stability in as many as a window holds', () => {
+  it('keeps only as many states without a stable checkpoint as fit in one window', () => {
     const server = new Server();
     for (const sequence of [4, 8, 12])
       server.snapshots.keep(sequence as Sequence, { tree: treeOf(sequence), pages: undefined });
     expect([4, 8, 12].map((at) => server.snapshots.stateAt(at as Sequence) !== undefined)).toEqual([false, true, true]);
   });
 
-  it('is a restored state only when it is the certified one', () => {
+  it('serves a restored state only if it matches the checkpoint certificate', () => {
     const server = new Server();
     server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(8).state }, certificateOf(4));
     expect(server.ask(1)).toEqual([]);
@@ -144,7 +144,7 @@ describe('what a member serves', () => {
     expect(server.ask(1)).toEqual(['snapshot 4']);
   });
 
-  it('is a restored state only when it is the certified one, also where the certificate comes later', () => {
+  it('does not serve a restored state that differs from a certificate received later', () => {
     const server = new Server();
     server.snapshots.restore({ sequence: 4 as Sequence, bytes: treeOf(8).state });
     server.snapshots.onStable(certificateOf(4));

@@ -45,8 +45,8 @@ function supply(parts: StateParts, most = Infinity): number[] {
 
 const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
 
-describe('a state on its way', () => {
-  it('comes as its chunks, then as its pages, each once', () => {
+describe('an incoming state transfer', () => {
+  it('fetches the chunks first, then each Merkle tree page once', () => {
     const parts = begun();
     const counts = supply(parts);
     expect([counts[0], Math.max(...counts), sum(counts)]).toEqual([0, FETCH_PAGES_MAX, version.nodes.length]);
@@ -58,20 +58,20 @@ describe('a state on its way', () => {
     );
   });
 
-  it('is not whole without its pages', () => {
+  it('is incomplete while pages are missing', () => {
     const parts = begun();
     supply(parts, 1);
     expect(parts.isWhole).toBe(false);
   });
 
-  it('takes the pages that the member has, and those of a state that was given up', () => {
+  it('reuses local pages and the pages of an abandoned transfer', () => {
     expect([sum(supply(begun(before))), sum(supply(begun(version)))]).toEqual([version.pagesBeyond(before).length, 0]);
     const earlier = begun();
     const came = sum(supply(earlier, 4));
     expect(sum(supply(begun(undefined, earlier)))).toBe(version.nodes.length - came);
   });
 
-  it('asks nobody for what is under way', () => {
+  it('does not request parts that are already in flight', () => {
     const underWay = [[], [0], [1], [0, 1, 2], [0, 1, 2, 3]];
     expect(underWay.map((parts) => begun().next(new Set(parts)))).toEqual([[0, 1, 2], [1, 2], [0], [3], []]);
   });
@@ -79,21 +79,21 @@ describe('a state on its way', () => {
   it.each([
     ['a changed chunk', { ...chunkAt(2), bytes: Uint8Array.of(8) }],
     ['a page of another version', packed(before, [0])[0]!],
-    ['a page before the one that names it', packed(version, [1])[0]!],
-    ['a part of a page', carrying(packed(version, [0])[0]!.bytes.subarray(0, -1))],
-  ])('refuses %s', (_, chunk) => {
+    ['a page that arrives before its parent', packed(version, [1])[0]!],
+    ['a truncated page', carrying(packed(version, [0])[0]!.bytes.subarray(0, -1))],
+  ])('rejects %s', (_, chunk) => {
     const parts = begun();
     expect([parts.take(chunk), parts.progress.chunks]).toEqual([undefined, 0]);
   });
 
-  it('has nothing new in a page that it has, and takes none where the state names none', () => {
+  it('ignores a duplicate page, and rejects a page for a state without pages', () => {
     const [parts, [root]] = [begun(), packed(version, [0])];
     expect([parts.take(root!), parts.take(root!)]).toEqual([[3], []]);
     const plain = new StateParts(hash, new StateTree(hash, tree.state).shape, undefined, undefined);
     expect(plain.take(root!)).toBeUndefined();
   });
 
-  it('is supplied with no page that is not there', () => {
+  it('receives nothing for a page that the supplier does not have', () => {
     expect([packed(version, [version.nodes.length]), [...packPages(undefined, [0])]]).toEqual([[], []]);
   });
 });
