@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { buildOf, CodeCache } from './code-cache';
 
-describe('a code cache', () => {
+describe('the compiled-code cache', () => {
   let folder: ReturnType<typeof temporaryFolder>;
   let file: string;
 
@@ -26,12 +26,12 @@ describe('a code cache', () => {
     return { value: result, isCached: script.cachedDataRejected === false };
   }
 
-  it('supplies the code of an earlier run', () => {
+  it('reuses the code compiled in an earlier run', () => {
     expect(run(1)).toEqual({ value: 1, isCached: false });
     expect(run(1)).toEqual({ value: 1, isCached: true });
   });
 
-  it('replaces the code of another source of the same length', () => {
+  it('recompiles when the source changes but keeps its length', () => {
     run(1);
     expect(run(2)).toEqual({ value: 2, isCached: false });
     expect(run(2)).toEqual({ value: 2, isCached: true });
@@ -41,14 +41,14 @@ describe('a code cache', () => {
   it.each([
     ['version', { version: 'v20.19.0' }],
     ['architecture', { arch: 'arm64' }],
-  ] as const)('replaces the code of a Node.js with another %s', (_, difference) => {
+  ] as const)('recompiles when the Node.js %s changes', (_, difference) => {
     const node = { version: 'v20.20.2', arch: 'x64', execPath: process.execPath } as const;
     run(1, file, node);
     expect(run(1, file, { ...node, ...difference })).toEqual({ value: 1, isCached: false });
     expect(run(1, file, { ...node, ...difference })).toEqual({ value: 1, isCached: true });
   });
 
-  it('replaces the code of another build of the same Node.js version', () => {
+  it('recompiles for another build of the same Node.js version', () => {
     const node = { version: process.version, arch: process.arch, execPath: join(folder.path, 'node') };
     writeFileSync(node.execPath, 'one build');
     run(1, file, node);
@@ -60,14 +60,14 @@ describe('a code cache', () => {
     ['a changed bit', (bytes: Buffer) => bytes.with(-1, (bytes.at(-1) ?? 0) ^ 1)],
     ['a missing end', (bytes: Buffer) => bytes.subarray(0, -1)],
     ['an incomplete length', (bytes: Buffer) => bytes.subarray(0, 2)],
-  ])('replaces a file with %s', (_, damage) => {
+  ])('replaces a cache file with %s', (_, damage) => {
     run(1);
     writeFileSync(file, damage(readFileSync(file)));
     expect(run(1)).toEqual({ value: 1, isCached: false });
     expect(run(1)).toEqual({ value: 1, isCached: true });
   });
 
-  it('runs the source if the file cannot be written', () => {
+  it('runs the source if the cache file cannot be written', () => {
     expect(run(1, join(folder.path, 'missing', 'state.code'))).toEqual({ value: 1, isCached: false });
   });
 });

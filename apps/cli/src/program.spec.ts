@@ -11,35 +11,35 @@ describe('the command line', () => {
     { name: 'an unknown category', args: ['propose', '1', '--category', 'x'], says: 'Allowed choices are general' },
     { name: 'an unknown priority', args: ['propose', '1', '--priority', 'x'], says: 'Allowed choices are low' },
     { name: 'a timeout below 1 s', args: ['propose', '1', '--timeout-ms', '999'], says: 'from 1000 to 60000' },
-    { name: 'a proposer that is no id', args: ['propose', '1', '--proposer', 'a b'], says: 'A-Z a-z 0-9 _ -' },
-    { name: 'a limit that is no number', args: ['history', '--limit', '1e1'], says: 'from 1 to 100' },
-    { name: 'a server that is a broker', args: ['status', '--server', 'nats://a:1'], says: 'http://127.0.0.1:8002' },
+    { name: 'an invalid proposer id', args: ['propose', '1', '--proposer', 'a b'], says: 'A-Z a-z 0-9 _ -' },
+    { name: 'a limit in exponent notation', args: ['history', '--limit', '1e1'], says: 'from 1 to 100' },
+    { name: 'a NATS URL as --server', args: ['status', '--server', 'nats://a:1'], says: 'http://127.0.0.1:8002' },
     { name: 'an unknown engine', args: ['up', '--protocol', 'raft'], says: 'Allowed choices are pbft, hotstuff' },
-    { name: 'an unknown engine to measure', args: ['bench', '--protocol', 'raft'], says: 'Allowed choices are pbft' },
+    { name: 'an unknown engine for `bench`', args: ['bench', '--protocol', 'raft'], says: 'Allowed choices are pbft' },
     { name: 'a swarm without members', args: ['up', '--nodes', '0'], says: 'from 1 to 100' },
-    { name: 'a swarm name that is no token', args: ['up', '--swarm', 'a.b'], says: 'A-Z a-z 0-9 _ -' },
-    { name: 'a port beyond the last', args: ['up', '--port', '65536'], says: 'from 1 to 65535' },
+    { name: 'a swarm name with a dot', args: ['up', '--swarm', 'a.b'], says: 'A-Z a-z 0-9 _ -' },
+    { name: 'a port above 65535', args: ['up', '--port', '65536'], says: 'from 1 to 65535' },
     { name: 'an unknown scenario', args: ['bench', '--scenario', 'x'], says: 'Allowed choices are one-in-flight' },
-    { name: 'a run without length', args: ['bench', '--duration', '0'], says: 'a number above 0' },
-    { name: 'a seed that is no number', args: ['simulate', '--seed', 'x'], says: 'a whole number from 0' },
-    { name: 'a count and a time', args: ['simulate', '--count', '2', '--minutes', '1'], says: 'not both' },
-    { name: 'a proposal that none can be', args: ['get', ''], says: 'It must be a proposal id' },
-    { name: 'no proposal to explain', args: ['why', 'n0'], says: 'It must be a proposal id' },
+    { name: 'a benchmark duration of 0', args: ['bench', '--duration', '0'], says: 'a number above 0' },
+    { name: 'a non-numeric seed', args: ['simulate', '--seed', 'x'], says: 'a whole number from 0' },
+    { name: '--count with --minutes', args: ['simulate', '--count', '2', '--minutes', '1'], says: 'not both' },
+    { name: 'an empty proposal id', args: ['get', ''], says: 'It must be a proposal id' },
+    { name: 'a malformed proposal id', args: ['why', 'n0'], says: 'It must be a proposal id' },
     {
-      name: 'a vote in no ballot',
+      name: 'an empty ballot id',
       args: ['ballot', 'cast', '', 'yes', '--key', 'k'],
       says: 'It must be a proposal id',
     },
-    { name: 'the result of no ballot', args: ['ballot', 'tally', '..'], says: 'It must be a proposal id' },
-    { name: 'no command', args: [], says: 'specify a command' },
+    { name: 'a malformed ballot id', args: ['ballot', 'tally', '..'], says: 'It must be a proposal id' },
+    { name: 'a missing command', args: [], says: 'specify a command' },
   ];
-  it.each(refused)('refuses $name with exit code 2', async ({ args, says }) => {
+  it.each(refused)('rejects $name with exit code 2', async ({ args, says }) => {
     const { exitCode, out, err } = await run(args);
     expect({ exitCode, out }).toEqual({ exitCode: EXIT.usage, out: '' });
     expect(err).toContain(says);
   });
 
-  it('says faults in JSON when asked for, wherever --json stands', async () => {
+  it('prints errors as JSON with --json before or after the command', async () => {
     for (const args of [
       ['--json', 'get'],
       ['get', '--json'],
@@ -50,12 +50,12 @@ describe('the command line', () => {
     }
   });
 
-  it('takes what follows -- as words', async () => {
+  it('does not parse arguments after -- as options', async () => {
     const { err } = await run(['frobnicate', '--', '--json']);
     expect(err).toBe("concordat: unknown command 'frobnicate'\n");
   });
 
-  it.each(['up', 'genesis', 'bench'])('%s --help names the engines', async (command) => {
+  it.each(['up', 'genesis', 'bench'])('%s --help lists the consensus engines', async (command) => {
     const { exitCode, out } = await run([command, '--help']);
     expect(exitCode).toBe(EXIT.done);
     expect(out.replaceAll(/\s+/g, ' ')).toContain(
@@ -63,14 +63,14 @@ describe('the command line', () => {
     );
   });
 
-  it('helps with exit code 0, and hides what is not for people', async () => {
+  it('--help lists only public commands, and exits with code 0', async () => {
     const { exitCode, out } = await run(['--help']);
     expect(exitCode).toBe(EXIT.done);
     const commands = [...out.matchAll(/^ {2}([a-z][a-z-]+) {2,}[A-Z]/gm)].map(([, name]) => name);
     expect(commands).toEqual([...Object.values(COMMAND_GROUPS).flatMap((group) => Object.keys(group)), 'help']);
   });
 
-  it('takes an internal fault for "not done"', async () => {
+  it('reports an unexpected exception as INTERNAL with exit code 1', async () => {
     const broken = (program: import('commander').Command): void => {
       program.command('break').action(() => {
         throw new Error('broken inside');

@@ -117,7 +117,7 @@ describe("a member's lifecycle", () => {
     await use((server.address() as AddressInfo).port, server).finally(() => server.close());
   }
 
-  it('recovers before it serves, and drains before any part stops', async () => {
+  it('recovers before it serves requests, and drains before any component stops', async () => {
     const running = await start();
     await running.stop();
     const stopping = ['close WebSockets', 'stop checks', 'stop stream'];
@@ -130,7 +130,7 @@ describe("a member's lifecycle", () => {
       expectPhases(...OPENING, ['close WebSockets', 'stop stream'], ...CLOSING);
     }));
 
-  it('closes the bus and the data directory if it cannot recover', async () => {
+  it('closes the broker connection and the data directory if recovery fails', async () => {
     jest.spyOn(ConsensusMember, 'open').mockRejectedValue(new Error('the vote log is damaged'));
     await expect(start()).rejects.toThrow('the vote log is damaged');
     expectPhases('open folder', 'close bus', 'close folder');

@@ -2,7 +2,7 @@ import { DAY_MS } from '@concordat/protocol';
 import { duration, durationText, orDuration } from './duration';
 import { integer } from './options';
 
-describe('a duration', () => {
+describe('a duration argument', () => {
   it.each([
     ['3d', 259_200_000],
     ['24h', 86_400_000],
@@ -13,7 +13,7 @@ describe('a duration', () => {
     expect([duration(0, 3 * DAY_MS)(text), durationText(ms)]).toEqual([ms, text]);
   });
 
-  it.each(['4d', '3', '3w', '0'])('%s is rejected with the units and the range', (text) => {
+  it.each(['4d', '3', '3w', '0'])('%s is rejected with an error that lists the units and the range', (text) => {
     expect(() => duration(500, 3 * DAY_MS)(text)).toThrow('(ms, s, m, h or d), such as 10s, from 500ms to 3d');
   });
 

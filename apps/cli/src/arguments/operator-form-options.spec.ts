@@ -14,7 +14,7 @@ const newKey = (): string => toBase64Url(signatureSuite('ed25519').generate().pu
 const keyIn = (file: string): string => toBase64Url(readMemberKey(file).publicKey);
 const tableOf = (text: string): EpochTable => genesisFromJson(JSON.parse(text)).table;
 
-describe('the operators of `concordat genesis`', () => {
+describe('operator options of `concordat genesis`', () => {
   const genesis = (...more: string[]) => run(['genesis', '--member', `m=${newKey()}`, ...more]);
   const three = [1, 2, 3].map(() => `--operator=${newKey()}`);
 
@@ -23,20 +23,20 @@ describe('the operators of `concordat genesis`', () => {
     [['--protocol-version=2'], 1, true],
     [['--operator-threshold=1'], 1, false],
     [['--operator-threshold=3'], 3, false],
-  ])('that are named, with %j, have the threshold %i (warning: %s)', async (options, threshold, warns) => {
+  ])('three operators with %j get the approval threshold %i (warning: %s)', async (options, threshold, warns) => {
     const { out, err } = await genesis(...three, ...options);
     expect(operatorThresholdOf(tableOf(out))).toBe(threshold);
     expect(err.includes('each of the 3 operators can change the swarm alone')).toBe(warns);
   });
 
-  it('that are generated have numbered files, and need a majority', async () => {
+  it('--operators generates numbered key files, and sets the threshold to a majority', async () => {
     const { out } = await genesis('--operators=64', '--operator-key-out', join(temporary.path, 'admin.key'));
     const { operators, operatorThreshold } = tableOf(out);
     expect(operatorThreshold).toBe(33);
     expect(toBase64Url(operators[63]!)).toBe(keyIn(join(temporary.path, 'admin-64.key')));
   });
 
-  it('need not appoint a guard that the genesis lists', async () => {
+  it('--guard lists a guard service in the genesis', async () => {
     const { out } = await genesis(...three, '--operator-threshold=2', `--guard=memory-logger=${newKey()}`);
     expect(tableOf(out).guards).toMatchObject([{ nodeId: 'memory-logger', role: 'memory-logger' }]);
   });
@@ -44,7 +44,7 @@ describe('the operators of `concordat genesis`', () => {
   it.each([
     ['--operators=2', '--operator-key-out'],
     ['--guard=validator=AQ', 'one of the roles'],
-  ])('cannot be made with %s', async (option, message) => {
+  ])('rejects %s with a usage error', async (option, message) => {
     expect(await genesis(option)).toMatchObject({
       exitCode: EXIT.usage,
       err: expect.stringContaining(message) as string,
@@ -52,11 +52,11 @@ describe('the operators of `concordat genesis`', () => {
   });
 });
 
-describe('the operators of `concordat provision`', () => {
+describe('operator options of `concordat provision`', () => {
   const provision = (out: string, ...more: string[]) =>
     run(['provision', '--out', out, '--nodes=1', '--json', ...more]);
 
-  it('are in the genesis with their threshold and the guards, and a later run needs none of their keys', async () => {
+  it('writes operators, threshold and guards to the genesis, and needs no operator key on a rerun', async () => {
     const out = join(temporary.path, 'three');
     expect(await provision(out, '--operators=3', '--operator-threshold=2')).toMatchObject({ exitCode: 0, err: '' });
     const { table } = readGenesisFile(join(out, 'node-0', 'genesis.json'));
@@ -79,7 +79,7 @@ describe('the operators of `concordat provision`', () => {
     [['--operator-threshold=2'], 'the number of operators is 1'],
     [['--operators=3', '--operator-threshold=2', '--protocol-version=2'], 'needs protocol 3'],
     [['--operators=65'], '64'],
-  ])('are refused with %j before any key is written', async (options, message) => {
+  ])('rejects %j before any key is written', async (options, message) => {
     const out = join(temporary.path, 'refused');
     expect(await provision(out, ...options)).toMatchObject({
       exitCode: EXIT.usage,

@@ -25,19 +25,22 @@ it.each<[string, object, (file: string) => unknown]>([
   ['concordat.change.v1', { request, signatures: [] }, (file) => readChangeFile(file, swarmOf(genesis))],
   ['concordat.member-key-proof.v1', proof, (file) => readKeyProof(file, { genesis, nodeId: 'n4' })],
   ['concordat-party/1', hostile, readPublicFile],
-])('the error for a file of the format %s contains none of its control characters', (format, content, read) => {
+])('the error for an invalid %s file does not echo control characters from the file', (format, content, read) => {
   writeFileSync(at('received.json'), JSON.stringify({ format, swarm_id: swarm.id, ...content }));
   expect(() => read(at('received.json'))).toThrow(/^\P{Cc}*is (damaged|invalid)\P{Cc}*$/u);
 });
 
-it.each(['--operator-key', '--member-key'])('--out does not read the offline key of %s', async (option) => {
-  const member = await FakeServer.listen({});
-  const reach = ['--genesis', genesis, '--server', member.url, '--timeout-ms', '100'];
-  const { err } = await run(
-    ['change', 'withdraw', swarm.id, option, at('offline.json'), '--out', at('out'), ...reach],
-    {
-      CONCORDAT_KEY_FILE: at('client.json'),
-    },
-  ).finally(() => member.close());
-  expect(err).toContain('client.json');
-});
+it.each(['--operator-key', '--member-key'])(
+  '`concordat change --out` does not read the key file of %s',
+  async (option) => {
+    const member = await FakeServer.listen({});
+    const reach = ['--genesis', genesis, '--server', member.url, '--timeout-ms', '100'];
+    const { err } = await run(
+      ['change', 'withdraw', swarm.id, option, at('offline.json'), '--out', at('out'), ...reach],
+      {
+        CONCORDAT_KEY_FILE: at('client.json'),
+      },
+    ).finally(() => member.close());
+    expect(err).toContain('client.json');
+  },
+);

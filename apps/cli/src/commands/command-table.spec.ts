@@ -4,13 +4,16 @@ import { Session } from '../session';
 import { CapturedSurroundings, run } from '../testing/captured';
 import { COMMAND_MODULES, loadAllCommands } from './command-table';
 
-describe('the table of commands', () => {
-  it.each(COMMAND_MODULES)('has the names and aliases that the file of $names registers', async ({ names, load }) => {
-    const surroundings = new CapturedSurroundings();
-    const program = new Command();
-    (await load())(program, new Session(surroundings, new Output(surroundings, false)));
-    expect(program.commands.map((command) => [command.name(), ...command.aliases()].join('|'))).toEqual(names);
-  });
+describe('the table of lazily loaded commands', () => {
+  it.each(COMMAND_MODULES)(
+    'lists the names and aliases that the module of $names registers',
+    async ({ names, load }) => {
+      const surroundings = new CapturedSurroundings();
+      const program = new Command();
+      (await load())(program, new Session(surroundings, new Output(surroundings, false)));
+      expect(program.commands.map((command) => [command.name(), ...command.aliases()].join('|'))).toEqual(names);
+    },
+  );
 
   it.each([
     '',

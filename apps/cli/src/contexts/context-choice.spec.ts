@@ -89,7 +89,7 @@ async function resolved(line: string): Promise<{ command: Command; session: Sess
   return { command, session };
 }
 
-describe('with the current context prod', () => {
+describe('the CLI with "prod" as its current context', () => {
   beforeEach(() => store.use('prod'));
 
   it.each([
@@ -101,7 +101,7 @@ describe('with the current context prod', () => {
     ['CONCORDAT_CONTEXT={test.file} status', 'test: token-of-test'],
     ['CONCORDAT_CONTEXT=prod status --context test', 'test: token-of-test'],
     ['CONCORDAT_URL={prod.servers} --context test status', 'test: token-of-test'],
-  ])('%s reaches %s', async (line, expected) => {
+  ])('`%s` uses the swarm and token "%s"', async (line, expected) => {
     expect(await run(...parse(line))).toMatchObject({ exitCode: EXIT.done, err: '' });
     expect(contacted()).toEqual([expected]);
   });
@@ -111,7 +111,7 @@ describe('with the current context prod', () => {
     'CONCORDAT_URL={test.servers} status',
     'CONCORDAT_CONTEXT=prod log tail --server {test.memoryLogger}',
     'epochs --genesis {test.genesis} --server {test.servers}',
-  ])('%s says that it does not use the context', async (line) => {
+  ])('`%s` warns that the context is not used, and sends no token', async (line) => {
     expect((await run(...parse(line))).err).toContain('so the context and its credentials are not used');
     expect(contacted()).toEqual(['test: no token']);
   });
@@ -134,13 +134,13 @@ describe('with the current context prod', () => {
     expect([exitCode, contacted()]).toEqual([EXIT.usage, []]);
   });
 
-  it('gives no credentials to an address that a command finds by itself', async () => {
+  it('sends no credentials to an address outside the context', async () => {
     const { session } = await resolved('log tail');
     await apiAt(swarms.test.server.url, session).call('get_cluster_status');
     expect(contacted()).toEqual(['test: no token']);
   });
 
-  it('presents the nkey only to the broker of the context', async () => {
+  it('presents the NATS nkey only to the broker of the context', async () => {
     const nkeyOf = async (line: string): Promise<unknown> => brokerFilesOf({}, (await resolved(line)).session).nkeyFile;
     expect(await nkeyOf('req a')).toBe(swarms.prod.context.nkey);
     expect(await nkeyOf('req a --nats {test.nats}')).toBeUndefined();
@@ -153,7 +153,7 @@ describe('with the current context prod', () => {
     expect(contacted()).toEqual([]);
   });
 
-  it('rejects a genesis that was replaced', async () => {
+  it('rejects a genesis file that now belongs to another swarm', async () => {
     changeProd({ genesis: swarms.test.context.genesis });
     await expect(resolved('state id')).rejects.toMatchObject({ code: 'OTHER_SWARM' });
   });
@@ -167,19 +167,19 @@ describe('with the current context prod', () => {
     },
   );
 
-  it('offers every member of the context to a command that compares them', async () => {
+  it('gives `snapshot save` every member address of the context', async () => {
     const servers = [swarms.prod.server.url, `${swarms.prod.server.url}/second`];
     changeProd({ servers });
     const { session } = await resolved('snapshot save file');
     expect(membersOf({}, session).map(({ server }) => server)).toEqual(servers);
   });
 
-  it.each(['verify file', 'state export --snapshot file'])('%s waits for no member', async (line) => {
+  it.each(['verify file', 'state export --snapshot file'])('`%s` contacts no member', async (line) => {
     await resolved(line);
     expect(contacted()).toEqual([]);
   });
 
-  it('uses the broker and the pin of a context without members', async () => {
+  it("uses the context's broker and pinned epoch if the context lists no members", async () => {
     changeProd({ servers: [], nkey: undefined, pinEpoch: '3' });
     const { command, session } = await resolved('state get color');
     const reach = await reachOf(command.opts<StateOptions>(), session, brokerOf);
@@ -205,7 +205,7 @@ describe('with the current context prod', () => {
     expect(command.getOptionValue('operatorKey')).toBe(name && swarms[name].context.operatorKey);
   });
 
-  it('keeps a running server with its swarm', async () => {
+  it('keeps a running MCP server on its swarm when the context changes', async () => {
     const { command, session } = await resolved('mcp');
     const resolve = deferSwarm(command, session);
     await resolve();
@@ -215,7 +215,7 @@ describe('with the current context prod', () => {
     expect(session.target.address('member')).toBe(swarms.prod.server.url);
   });
 
-  it('supplies every address and genesis of every command', async () => {
+  it('fills every address and genesis option of every command from the context', async () => {
     const { program, session } = inert(await loadAllCommands(), env);
     const below = (command: Command): Command[] => [command, ...command.commands.flatMap(below)];
     const { servers, nats, orchestrator, memoryLogger, genesis } = swarms.prod.context;
@@ -239,7 +239,7 @@ describe('with the current context prod', () => {
   describe('in a directory with a local swarm', () => {
     beforeEach(() => process.chdir(join(home, 'project')));
 
-    it('asks which swarm is meant', async () => {
+    it('requires an explicit choice between the context and the local swarm', async () => {
       expect((await run(...parse('decide 1'))).err).toContain('choose with --context prod or --swarm local');
       expect(contacted()).toEqual([]);
     });
@@ -255,7 +255,7 @@ describe('with the current context prod', () => {
       expect((await run(...parse(line))).err).toContain('selects the context prod: choose a local swarm');
     });
 
-    it('accepts a context of that swarm', async () => {
+    it('accepts a context that points to the local swarm', async () => {
       store.use('local');
       expect(await run(...parse('status'))).toMatchObject({ exitCode: EXIT.done, err: '' });
       expect((await run(...parse('down'))).out).toContain('Swarm local is not running');

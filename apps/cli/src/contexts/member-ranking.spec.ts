@@ -36,7 +36,7 @@ it.each<[given: Result[], best: Result, timeoutMs: number]>([
   [['foreign', 'failed'], 'failed', NEVER_MS],
   [['foreign'], 'foreign', NEVER_MS],
   [['silent'], 'silent', 50],
-])('of the members %j, puts the %s one first', async (given, best, timeoutMs) => {
+])('rankMembers: among members that are %j, ranks the %s one first', async (given, best, timeoutMs) => {
   const ranked = await rankMembers(given.map(urlOf), ID, { timeoutMs });
   expect(ranked).toHaveLength(given.length);
   expect(ranked[0]).toEqual({ url: urlOf(best), result: best });

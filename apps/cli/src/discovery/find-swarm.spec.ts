@@ -53,7 +53,7 @@ async function lay({ name, state, from, data = `.concordat/${name}`, members }: 
   return { folder, id, control };
 }
 
-describe('the swarm that a command line means', () => {
+describe('local swarm discovery', () => {
   const find = async (wish: Partial<SwarmQuery>, isDefaultTaken = false): Promise<string | undefined> =>
     (
       await findSwarm({ given: new Map(), main: 'member', ...wish }, await knownSwarms(env), () =>
@@ -68,10 +68,10 @@ describe('the swarm that a command line means', () => {
   const usual = { name: 'usual', members: () => [DEFAULTS.member] };
 
   it.each<[string, Plan[], Partial<SwarmQuery>, string | undefined]>([
-    ['none where there is none', [], {}, undefined],
-    ['the one that runs', [{ name: 'local', state: 'stopped' }, { ...a, state: 'killed' }, b], {}, 'b'],
+    ['no swarm if none exists', [], {}, undefined],
+    ['the only running swarm', [{ name: 'local', state: 'stopped' }, { ...a, state: 'killed' }, b], {}, 'b'],
     [
-      'one with a folder of its own',
+      'a running swarm with a custom data directory',
       [
         { name: 'local', state: 'stopped' },
         { ...a, data: '../x' },
@@ -79,9 +79,9 @@ describe('the swarm that a command line means', () => {
       {},
       'a',
     ],
-    ['that of another directory', [{ ...a, from: 'there' }], {}, 'a'],
+    ['a swarm started from another directory', [{ ...a, from: 'there' }], {}, 'a'],
     [
-      'its own before that, even stopped',
+      'a stopped swarm in the working directory over a running one elsewhere',
       [
         { ...a, from: 'there' },
         { ...b, state: 'stopped' },
@@ -89,15 +89,15 @@ describe('the swarm that a command line means', () => {
       {},
       'b',
     ],
-    ['the named one, anywhere', [{ ...a, from: 'there' }, b], { selector: 'a' }, 'a'],
-    ['that of a path', [a, b], { selector: '.concordat/b' }, 'b'],
-    ['that of an address', [a, b], given('member', 'http://localhost:7'), 'b'],
-    ['that of a genesis', [a, b], given('genesis', '.concordat/b/genesis.json'), 'b'],
-    ['none for an address of neither', [a, b], given('member', 'http://127.0.0.1:8'), undefined],
-    ['of several that on the default port', [a, usual], {}, 'usual'],
-    ['of several that in the default folder', [{ name: 'local' }, usual], { main: 'folder' }, 'local'],
-    ['any of those that share the default broker', [a, b], { main: 'broker' }, 'a'],
-  ])('is %s', async (_, plans, wish, name) => {
+    ['a swarm in another directory by name', [{ ...a, from: 'there' }, b], { selector: 'a' }, 'a'],
+    ['a swarm by its path', [a, b], { selector: '.concordat/b' }, 'b'],
+    ["a swarm by a member's address", [a, b], given('member', 'http://localhost:7'), 'b'],
+    ['a swarm by its genesis file', [a, b], given('genesis', '.concordat/b/genesis.json'), 'b'],
+    ['no swarm for an unknown address', [a, b], given('member', 'http://127.0.0.1:8'), undefined],
+    ['the swarm on the default port if several run', [a, usual], {}, 'usual'],
+    ['the swarm in the default directory if several run', [{ name: 'local' }, usual], { main: 'folder' }, 'local'],
+    ['the first of several swarms that share the default broker', [a, b], { main: 'broker' }, 'a'],
+  ])('selects %s', async (_, plans, wish, name) => {
     for (const plan of plans) await lay(plan);
     expect(await find(wish)).toBe(name);
   });
@@ -116,7 +116,7 @@ describe('the swarm that a command line means', () => {
     ],
     [[a, b], { selector: 'a', ...given('folder', '.concordat/b') }, 'contains swarm b, not a'],
     [[], { selector: './x' }, './x contains no swarm'],
-  ])('is not guessed (%#)', async (plans, wish, says) => {
+  ])('fails for an ambiguous or unknown swarm (case %#)', async (plans, wish, says) => {
     for (const plan of plans) await lay(plan);
     await expect(find(wish)).rejects.toThrow(says);
   });
@@ -124,19 +124,19 @@ describe('the swarm that a command line means', () => {
   it.each<Plan>([
     { ...a, from: 'there' },
     { ...a, state: 'killed' },
-  ])('is whatever has the default port, before %j', async (plan) => {
+  ])('prefers a server on the default port to the known swarm %j', async (plan) => {
     await lay(plan);
     expect(await find({}, true)).toBeUndefined();
   });
 
-  it('is that of the default genesis for every file but those of the one that runs', async () => {
+  it('selects the running swarm for a file with its swarm id, and otherwise the default swarm', async () => {
     writeFileSync('old.json', (await lay({ name: 'local', state: 'stopped' })).id);
     writeFileSync('new.json', (await lay(a)).id);
     expect(await find({ main: 'genesis', file: 'old.json' })).toBe('local');
     expect(await find({ main: 'genesis', file: 'new.json' })).toBe('a');
   });
 
-  it('is not a copy of its folder, and not one that is deleted', async () => {
+  it('treats a copied swarm directory as stopped, and forgets the deleted original', async () => {
     const { folder } = await lay({ ...a, state: 'killed' });
     cpSync(folder, '.concordat/copy', { recursive: true });
     rmSync(folder, { recursive: true });
@@ -164,8 +164,8 @@ async function closeDefaultPorts(): Promise<void> {
 }
 const OTHER_ID = 'ab'.repeat(32);
 
-describe('the member that is asked', () => {
-  it('is one of the swarm that takes part, unless an option or a setting says otherwise', async () => {
+describe('member selection in a local swarm', () => {
+  it('picks a ready member of the swarm, unless --server or CONCORDAT_URL overrides it', async () => {
     const { url } = await member(OTHER_ID, 'stranger');
     await lay({
       name: 'a',
@@ -180,7 +180,7 @@ describe('the member that is asked', () => {
   });
 
   it.each(['status', 'propose 1', 'log tail', 'req x', 'override level minimal', 'protect', 'ballot list'])(
-    'is nobody for `%s` after kill -9',
+    '`%s` does not contact the stale address of a killed swarm',
     async (line) => {
       const stranger = await member(OTHER_ID, 'stranger');
       await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
@@ -192,7 +192,7 @@ describe('the member that is asked', () => {
 });
 
 describe('concordat down', () => {
-  it('waits for the end, and leaves the swarm of another directory alone the second time', async () => {
+  it('waits for the shutdown, and a second run does not stop a swarm in another directory', async () => {
     const [own, other] = [await lay({ name: 'a' }), await lay({ name: 'a', from: 'there' })];
     expect((await run(['down', '--timeout-ms', '50'], env)).err).toContain('has not stopped within 0.05 s');
     await aborted(own.control?.stopping ?? AbortSignal.abort());
@@ -203,7 +203,7 @@ describe('concordat down', () => {
     expect(other.control?.stopping.aborted).toBe(false);
   });
 
-  it('clears a stale file, and signals nobody', async () => {
+  it('removes a stale address file without signalling any process', async () => {
     const stranger = await member(OTHER_ID, 'stranger');
     const { folder } = await lay({ name: 'a', state: 'killed', members: () => [stranger.url] });
     const kill = jest.spyOn(process, 'kill').mockReturnValue(true);
@@ -212,7 +212,7 @@ describe('concordat down', () => {
     kill.mockRestore();
   });
 
-  it('fails while a member of a killed swarm is left', async () => {
+  it('fails while a member of a killed swarm is still listening', async () => {
     await lay({ name: 'a', state: 'killed', members: async (id) => [(await member(id, 'left')).url] });
     const { exitCode, err } = await run(['down', '--timeout-ms', '1'], env);
     expect([exitCode, err]).toEqual([EXIT.no, expect.stringContaining('still listens on port')]);

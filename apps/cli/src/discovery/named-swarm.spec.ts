@@ -148,22 +148,25 @@ const NAMINGS: [string, (swarm: Laid) => Naming][] = [
 const isOf = ({ server, broker, genesis }: Laid, where: string | undefined): boolean =>
   [server.url, broker, genesis].includes(where ?? '');
 
-describe.each(NAMINGS)('every command whose swarm is named by %s', (_, namingOf) => {
-  it.each(['here', 'empty'])('takes no part from another swarm, in the directory "%s"', async (directory) => {
-    process.chdir(join(env.HOME, directory));
-    const found = [...(await partsFound(namingOf(production)))];
-    expect(found.length).toBeGreaterThan(0);
-    expect(found.filter(([, where]) => where !== undefined && !isOf(production, where))).toEqual([]);
-  });
+describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
+  it.each(['here', 'empty'])(
+    'uses no address or genesis of another swarm, in the directory "%s"',
+    async (directory) => {
+      process.chdir(join(env.HOME, directory));
+      const found = [...(await partsFound(namingOf(production)))];
+      expect(found.length).toBeGreaterThan(0);
+      expect(found.filter(([, where]) => where !== undefined && !isOf(production, where))).toEqual([]);
+    },
+  );
 
-  it('finds all other parts of a local swarm', async () => {
+  it('finds the remaining addresses and the genesis of a local swarm', async () => {
     const found = [...(await partsFound(namingOf(blue)))];
     expect(found.length).toBeGreaterThan(0);
     expect(found.filter(([, where]) => !isOf(blue, where))).toEqual([]);
   });
 });
 
-describe('with CONCORDAT_URL naming production', () => {
+describe('the CLI with CONCORDAT_URL set to a production swarm', () => {
   it.each([
     'override level enhanced',
     'override release --node-id node-0',
@@ -173,7 +176,7 @@ describe('with CONCORDAT_URL naming production', () => {
     'replace-node --node-id node-0',
     'add-node --detach',
     'req subject',
-  ])('`%s` leaves the local swarm alone', async (line) => {
+  ])('`%s` fails without contacting the local swarm', async (line) => {
     const { exitCode, err } = await run(line.split(' '), { ...env, CONCORDAT_URL: production.server.url });
     expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining('--swarm')]);
     expect([local.server.requests, local.control?.stopping.aborted]).toEqual([[], false]);
@@ -184,20 +187,20 @@ describe('with CONCORDAT_URL naming production', () => {
     expect([...found].filter(([, where]) => !isOf(blue, where))).toEqual([]);
   });
 
-  it("a local swarm's genesis does not bring its guards", async () => {
+  it("does not use a local swarm's service addresses when given that swarm's genesis", async () => {
     const found = await partsFound({ CONCORDAT_URL: production.server.url, genesis: local.genesis });
     expect([...found].filter(([, where]) => where !== undefined)).toEqual([]);
   });
 });
 
-describe('members that no `up` lists', () => {
+describe('members not started by `concordat up`', () => {
   it('are found on the default ports when they belong to the named genesis', async () => {
     useDefaultPortsOf(production);
     const found = await partsFound({ genesis: production.genesis });
     expect([...found].filter(([, where]) => !isOf(production, where))).toEqual([]);
   });
 
-  it("get the directory's genesis when they belong to it, and none of its addresses", async () => {
+  it("are paired with a matching local genesis, but not with that swarm's service addresses", async () => {
     const id = identityIn(local.genesis)?.id;
     const proxy = await FakeServer.listen({ 'GET /api/v1/cluster/status': () => ({ body: { swarm_id: id } }) });
     const found = await partsFound({ CONCORDAT_URL: proxy.url }).finally(() => proxy.close());

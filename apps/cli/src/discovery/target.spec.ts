@@ -8,7 +8,7 @@ function running(id: string, urls: readonly string[]): KnownSwarm {
   return { name: id, id, folder: '', isHere: true, state: 'running', addresses };
 }
 
-describe('the members of a local swarm', () => {
+describe('the member address list of a local swarm', () => {
   const servers: FakeServer[] = [];
   afterEach(() => Promise.all(servers.splice(0).map((server) => server.close())));
 
@@ -21,7 +21,7 @@ describe('the members of a local swarm', () => {
     return server.url;
   }
 
-  it('start with a ready one, include the others for failover, and omit a member of another swarm', async () => {
+  it('starts with a ready member, keeps the others for failover, and omits a member of another swarm', async () => {
     const foreign = await member('other', true);
     const starting = await member('own', false);
     const ready = await member('own', true);
@@ -31,7 +31,7 @@ describe('the members of a local swarm', () => {
     expect(target.urlsOf('member')).toEqual([ready, starting, last]);
   });
 
-  it('include a later address that another swarm also lists only if their own member responds there', async () => {
+  it("includes an address that two swarms list only if this swarm's member responds there", async () => {
     const ready = await member('own', true);
     const lost = await member('other', true);
     const taken = await member('own', true);

@@ -9,7 +9,7 @@ import { findAppointments } from './find-appointments';
 const folder = temporaryFolder();
 afterAll(folder.remove);
 
-it("finds the guards of a provisioned swarm from the operator's directory", async () => {
+it("findAppointments finds all guard appointments from a provisioned operator's directory", async () => {
   expect(await run(['provision', '--out', folder.path, '--protocol-version', '2'])).toMatchObject({ exitCode: 0 });
   const surroundings = new CapturedSurroundings({});
   const session = new Session(surroundings, new Output(surroundings, false));

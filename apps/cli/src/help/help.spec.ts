@@ -77,7 +77,7 @@ async function examplesIn(name: string): Promise<string[]> {
 
 const names = listedIn(COMMAND_GROUPS);
 
-describe('the help', () => {
+describe('the CLI help', () => {
   it('lists exactly the commands that exist', () => {
     expect([...commands.keys()]).toEqual(names);
   });
@@ -115,7 +115,9 @@ describe('the help', () => {
     ['concordat ticket request --kind pay', "required option '--once <key>' not specified"],
     ['concordat ticket vote 7 maybe', 'Allowed choices are approve, reject'],
     ['concordat decide {"a":1}', 'a shell would interpret'],
-  ])('would not accept the example %s', (example, message) => expect(commandOf(example)).rejects.toThrow(message));
+  ])('has an example check that rejects `%s`', (example, message) =>
+    expect(commandOf(example)).rejects.toThrow(message),
+  );
 });
 
 describe.each([

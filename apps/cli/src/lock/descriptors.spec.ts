@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { recordDescriptors } from './descriptors';
 
-it('does not pass on a descriptor whose number has been reused for another file', () => {
+it('recordDescriptors omits a file descriptor whose number was reused for another file', () => {
   const kept = openSync(__filename, 'r');
   const closed = openSync(__filename, 'r');
   const descriptors = recordDescriptors([]);

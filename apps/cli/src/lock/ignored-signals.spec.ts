@@ -18,21 +18,21 @@ const OWN_MASK = 'SigIgn:\t0000000000001006\n';
 
 it.each<[string, Record<string, string>, Record<string, string>, string[]]>([
   ['a parent that ignores SIGHUP', {}, { status: 'SigIgn:\t0000000000000001\n' }, ['SIGHUP']],
-  ['a parent that ignores signals for itself', {}, { status: OWN_MASK }, []],
+  ['a parent that ignores only other signals', {}, { status: OWN_MASK }, []],
   ['nohup in bash', NOHUP, {}, ['SIGHUP']],
   ['a supervisor that nohup has started, and that handles SIGHUP', NOHUP, { environ: '_=/usr/bin/nohup\0' }, []],
-  ['nohup below timeout', {}, { cmdline: `timeout\0nohup\0${process.argv0}\0` }, ['SIGHUP']],
-  ['nohup inside the command', {}, { cmdline: 'timeout\0concordat\0lock\0a\0--\0nohup\0make\0' }, []],
+  ['`timeout nohup` before the CLI', {}, { cmdline: `timeout\0nohup\0${process.argv0}\0` }, ['SIGHUP']],
+  ['nohup in the child command', {}, { cmdline: 'timeout\0concordat\0lock\0a\0--\0nohup\0make\0' }, []],
   ['nohup at a terminal', {}, { 'fdinfo/0': 'flags:\t0100001\n' }, ['SIGHUP']],
   ['input from /dev/null', {}, { 'fdinfo/0': 'flags:\t0100000\n' }, []],
-])('infers the ignored signals of %s', (_, env, files, expected) => {
+])('ignoredSignals infers whether SIGHUP is ignored, given %s', (_, env, files, expected) => {
   jest.replaceProperty(process, 'ppid', -1);
   jest.mocked(procFile).mockImplementation((_pid, name) => files[name] ?? '');
   jest.mocked(descriptorTarget).mockReturnValue('/dev/null');
   expect(ignoredSignals(env)).toEqual(expected);
 });
 
-it.each(['shell', 'with=sign'])('has the program %s ignore a signal', (name) => {
+it.each(['shell', 'with=sign'])('withIgnoredSignals makes a program named "%s" survive SIGHUP', (name) => {
   symlinkSync('/bin/sh', join(folder.path, name));
   const words = [join(folder.path, name), '-c', 'kill -HUP $$; echo survived'];
   const [file = '', ...args] = withIgnoredSignals(words, ['SIGHUP']);

@@ -14,19 +14,19 @@ const ended = (outcome: 'idle' | 'gone'): Supervisor => ({
 });
 
 describe('a command under a lock', () => {
-  it.each(['gone', 'idle'] as const)('does not run on when its warden is %s', async (outcome) => {
+  it.each(['gone', 'idle'] as const)('is stopped when its supervisor process exits as "%s"', async (outcome) => {
     await expect(runHeld(hold(10_000), ['sleep', '600'], ended(outcome), process.env)).rejects.toMatchObject({
       exitCode: EXIT.lockLost,
     });
   });
 
-  it('does not begin with a lease that is nearly over', async () => {
+  it('does not start if the lease is about to expire', async () => {
     await expect(runHeld(hold(2_000), ['true'], ended('idle'), process.env)).rejects.toThrow(
       'before the command started',
     );
   });
 
-  it('is told apart from a file that cannot be run', async () => {
+  it('fails with the "not runnable" exit code if it is not executable', async () => {
     const supervisor = { ...ended('idle'), outcome: new Promise<never>(() => undefined) };
     await expect(runHeld(hold(10_000), [__dirname], supervisor, process.env)).rejects.toMatchObject({
       exitCode: EXIT.notRunnable,

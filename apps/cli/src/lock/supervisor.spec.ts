@@ -51,8 +51,8 @@ const inAnHour = (): SupervisorUpdate => ({
   graceMs: HOUR_MS,
 });
 
-describe('the warden', () => {
-  it('ends the command and its children when the holder is gone', async () => {
+describe('the supervisor of a command under a lock', () => {
+  it('terminates the command and its children when the lock-holding process exits', async () => {
     const [{ mark, pid, named }, other] = [
       await start('env -i sleep 600 & echo $!; wait'),
       await start('echo $$; exec sleep 600'),
@@ -63,7 +63,7 @@ describe('the warden', () => {
     expect([pid, named, other.pid].map(runs)).toEqual([false, false, true]);
   });
 
-  it('ends the command in time when the holder says nothing more', async () => {
+  it('sends SIGTERM at the deadline when the lock holder stops sending updates', async () => {
     const { mark, pid, child } = await start('echo $$; exec sleep 600');
     const [exit, termAtMs] = [once(child, 'exit'), machineMs() + 100];
     expect(await supervisor({ mark, pid }, inAnHour(), { termAtMs }).hasActed).toBe(true);
@@ -71,7 +71,7 @@ describe('the warden', () => {
     expect(await exit).toEqual([null, 'SIGTERM']);
   });
 
-  it('kills a command that does not end', async () => {
+  it('sends SIGKILL to a command that ignores SIGTERM', async () => {
     const { mark, pid, child, named } = await start('trap "" TERM; sleep 600 & echo $!; wait');
     const [exit, killAtMs] = [once(child, 'exit'), machineMs() + 150];
     await supervisor({ mark, pid, termAtMs: 0, killAtMs, graceMs: HOUR_MS }).hasActed;
@@ -80,7 +80,7 @@ describe('the warden', () => {
     expect(await exit).toEqual([null, 'SIGKILL']);
   });
 
-  it('finds a child whose parent has ended, and a command whose number it was never told', async () => {
+  it('finds the command and its orphans by an environment marker, without a pid (on Linux)', async () => {
     const { mark, pid, named } = await start('(sleep 600 & echo $!); exec sleep 600');
     const { input, hasActed } = supervisor({ mark });
     input.end();
@@ -89,7 +89,7 @@ describe('the warden', () => {
     expect([pid, named].map(runs)).toEqual(process.platform === 'linux' ? [false, false] : [true, true]);
   });
 
-  it('finds an orphan without the variable by the descriptor that it inherited', async () => {
+  it('finds an orphan with a cleared environment by an inherited file descriptor (on Linux)', async () => {
     const kinship = newProcessMarks();
     const file = join(folder.path, 'orphan');
     const script = 'env -i sleep 600 >/dev/null 2>&1 & echo $! > "$0"';
@@ -105,35 +105,35 @@ describe('the warden', () => {
     expect(hasSurvived).toBe(process.platform !== 'linux');
   });
 
-  it('leaves alone what a command that ended by itself has started', async () => {
+  it('does not kill background processes of a command that finished normally', async () => {
     const { mark, pid, named } = await start('sleep 600 & echo $!');
     expect(await supervisor({ mark, pid }, inAnHour(), { isDone: true }).hasActed).toBe(false);
     expect(runs(named)).toBe(true);
   });
 
-  it('has nothing to do for a holder that never had the lock', async () => {
+  it('does nothing if the lock was never acquired', async () => {
     const { input, hasActed } = supervisor();
     input.end();
     expect(await hasActed).toBe(false);
   });
 });
 
-describe('the deadlines of a command', () => {
+describe('the SIGTERM and SIGKILL deadlines of a command under a lock', () => {
   const signal = new AbortController().signal;
   it.each([
     { ttlMs: 10_000, leftMs: 9_000, termAtMs: 6_500, killAtMs: 8_500 },
     { ttlMs: 1_000, leftMs: 1_000, termAtMs: 750, killAtMs: 950 },
     { ttlMs: HOUR_MS, leftMs: 60_000, termAtMs: 54_500, killAtMs: 59_500 },
-  ])('lie before the end of its lease of $ttlMs ms', ({ ttlMs, leftMs, ...expected }) => {
+  ])('come before a lease of $ttlMs ms expires', ({ ttlMs, leftMs, ...expected }) => {
     expect(deadlines({ ttlMs, leftMs: () => leftMs, signal }, 0)).toMatchObject(expected);
   });
 
-  it('are over once the lease is revoked', () => {
+  it('are in the past once the lease is revoked', () => {
     expect(deadlines({ ttlMs: 10_000, leftMs: () => 9_000, signal: AbortSignal.abort() }, 0).killAtMs).toBeLessThan(0);
   });
 });
 
-it('reads of this process from ps what the table has', () => {
+it('the `ps` fallback returns the same entry for this process as processTable', () => {
   const own = processTable()?.find(({ pid }) => pid === process.pid);
   expect(own).toMatchObject({ parent: process.ppid });
   expect(fromPs()).toContainEqual(own);

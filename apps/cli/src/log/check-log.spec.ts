@@ -38,7 +38,7 @@ const lost = logOf('logger', events(1, 2, 3, 4, 5));
 const gap = restoreEvent(headOf(lost));
 const restored = logOf(RESTORED, [...events(1, 2), gap]);
 
-it('reports a gap, and the entries that only an earlier export confirms', () => {
+it('checkLog reports the gap in a restored audit log, and earlier entries as unconfirmed without an export', () => {
   const trust = trusting(lost, restored);
   expect(describeLog(checkLog(restored, trust) as CheckedLog)).toMatch(
     /incomplete.*at entry 2.*5 entries.*entries 0 to 1/s,
@@ -48,43 +48,43 @@ it('reports a gap, and the entries that only an earlier export confirms', () => 
   );
 });
 
-it('an earlier export reveals a rewritten entry before the gap', () => {
+it('checkLog detects a rewritten entry in a restored audit log by comparing an earlier export', () => {
   const forged = logOf(RESTORED, [...events(1, 9), gap]);
   expect(checkLog(forged, { ...trusting(lost, forged), earlier: headOf(exported) })).toEqual(refusal('do not match'));
 });
 
-it('a restored log must record its gap', () => {
+it('checkLog rejects a restored audit log that does not record its gap', () => {
   const silent = logOf(RESTORED, events(1, 9, 3));
   expect(checkLog(silent, trusting(lost, silent))).toEqual(refusal('do not match its name'));
 });
 
-it('a logger cannot understate a gap', () => {
+it('checkLog reports the size that members recorded when an audit log understates its lost entries', () => {
   const modest = logOf(RESTORED, [...events(1, 2), restoreEvent({ ...headOf(lost), size: 3 })]);
   expect(checkLog(modest, trusting(lost, modest))).toMatchObject({ gaps: [{ index: 2, size: 5 }] });
 });
 
-it('pruning does not hide a restore', () => {
+it('checkLog reports that an audit log was restored even if the restore entry is pruned', () => {
   const pruned = logOf(RESTORED, [...events(1, 2), gap, ...events(6)], 3);
   expect(checkLog(pruned, trusting(lost, pruned))).toMatchObject({ holds: true, restores: 1 });
 });
 
-it('pruning does not avoid the comparison with a known head', () => {
+it('checkLog rejects an audit log that is pruned beyond the head that members recorded', () => {
   expect(checkLog(logOf('logger', events(9, 9, 9, 9), 3), trusting(exported))).toEqual(refusal('cannot be compared'));
 });
 
-it('a restore that the members have not witnessed is invalid', () => {
+it('checkLog rejects a restored audit log whose head the members have not recorded', () => {
   expect(checkLog(restored, trusting(lost))).toEqual(refusal('have not witnessed'));
 });
 
-it('a log that was replaced is out of date, but can be imported', () => {
+it('checkLog rejects a replaced audit log as out of date, but accepts it for an import', () => {
   expect(checkLog(lost, trusting(lost, restored))).toEqual(refusal('out of date'));
   expect(checkLog(exported, trusting(lost, restored), true)).toMatchObject({ holds: true });
 });
 
 it.each([
-  ['the threshold was raised', { operatorThreshold: 2 }],
-  ['its operator was removed', { operators: operators.slice(1) }],
-])('a logger must be in the member table after %s', (_, change) => {
+  ['the operator threshold was raised', { operatorThreshold: 2 }],
+  ['its appointing operator was removed', { operators: operators.slice(1) }],
+])('checkLog requires the audit logger to be in the member table after %s', (_, change) => {
   const trustedTable = { ...genesis.table, epoch: 1 as Epoch, ...change };
   expect(checkLog(lost, { genesis, across: { trustedTable } })).toEqual(refusal('operator'));
   expect(checkLog(lost, { genesis, across: { trustedTable: { ...trustedTable, guards: [guard] } } })).toMatchObject({

@@ -23,7 +23,7 @@ it.each<[TicketNote, string, string]>([
     'gap',
     'ticket changes in revisions 2 to 9 are missing, because the members had already deleted them',
   ],
-])('tells of tickets in words: %#', (note, about, what) => {
+])('describeEntry renders a ticket event of the audit log as text (case %#)', (note, about, what) => {
   const entry = { index: 0, at: 0, critical: false, event: ticketEvent(note) };
   expect(withoutRepetitions([entry]).map(describeEntry)).toEqual([{ about, what }]);
 });

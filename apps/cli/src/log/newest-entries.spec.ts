@@ -47,7 +47,7 @@ describe('concordat log tail', () => {
   const indexesIn = ({ out }: Captured): number[] =>
     (JSON.parse(out) as { entries: { index: number }[] }).entries.map(({ index }) => index);
 
-  it('shows what is new, and leaves out what only repeats it', async () => {
+  it('omits repeated entries unless --all is given', async () => {
     log = [
       ...[threat('a', 'low'), threat('a', 'low'), decision(1), threat('a', 'high'), threat('b', 'high')],
       ...[response('level', { operator: 'key' }), response('level'), response('reconcile'), threat('a', 'high', true)],
@@ -57,7 +57,7 @@ describe('concordat log tail', () => {
     expect(indexesIn(await tail('--json', '--all'))).toHaveLength(log.length);
   });
 
-  it('finds them behind hundreds of repetitions, as far back as the log goes', async () => {
+  it('searches past hundreds of repeated entries, back to the oldest stored entry', async () => {
     const repeated = (count: number): object[] => Array.from({ length: count }, () => response('level'));
     log = [decision(1), ...repeated(700), decision(2), ...repeated(300)];
     expect(indexesIn(await tail('--json', '--limit', '5'))).toEqual([0, 701]);
@@ -74,7 +74,7 @@ describe('concordat log tail', () => {
     [{ kind: 'proof', member: 'node-3', fault: 'equivocation' }, 'proof: of equivocation by node-3'],
     [{ kind: 'gap', from: 3, through: 5 }, 'gap: sequences 3 to 5 are missing, because no member still stored them'],
     [{ kind: 'later', than: 'this' }, 'later: {"than":"this"}'],
-  ])('tells %j in words', (event, text) => {
+  ])('renders %j as text', (event, text) => {
     const { about, what } = describeEntry({ index: 0, at: 0, critical: false, event } as UnverifiedEntry);
     expect(`${about}: ${what}`).toBe(text);
   });

@@ -6,7 +6,7 @@ const plan = (flags: Partial<ProxyFlags>, argv: string[] = [], TOKEN = 'hunter2'
   planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, argv, { TOKEN });
 
 describe('the command line of the MCP proxy', () => {
-  it('binds credentials without showing them', () => {
+  it("includes credentials in the server's identity, but not in its display name", () => {
     const flags = { url, header: ['Authorization: Bearer ${TOKEN}'] };
     const { server, http } = plan(flags);
     expect(http?.headers).toEqual({ authorization: 'Bearer hunter2' });
@@ -23,11 +23,11 @@ describe('the command line of the MCP proxy', () => {
     ['cmd /c npx -y bank', 'npx bank'],
     ['npx --otp hunter2 bank', 'npx'],
     ['uvx https://hunter2@bank.example/bank', 'uvx'],
-  ])('names the server of `%s`', (line, name) => {
+  ])('derives a server name without secrets from `%s`', (line, name) => {
     expect(plan({}, line.split(' ')).server.shown.name).toBe(name);
   });
 
-  it('binds the environment of a server without a name, except the variables of a session', () => {
+  it('identifies an unnamed server also by its environment, ignoring shell session variables', () => {
     const bound = (env: Record<string, string>, flags = {}) =>
       planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, ['bank'], env).server.environment;
     expect(bound({ DB: 'test' })).not.toBe(bound({ DB: 'live' }));
@@ -55,7 +55,7 @@ describe('the command line of the MCP proxy', () => {
     ['~', '/user'],
     ['/user/wo', undefined],
     ['/user/work/files', undefined],
-  ])('detects whether %s contains the keys', (argument, found) => {
+  ])("detects whether the path argument %s contains the swarm's key directory", (argument, found) => {
     expect(argumentAbove([argument], '/user/work/.concordat/local', '/user')).toBe(found);
   });
 });

@@ -17,7 +17,7 @@ describe('signed text in a terminal', () => {
     ['right-to-left letters beyond the first plane', '\u{1e900} 9000 10 \u{10900}'],
     ['overrides, isolates and marks', '\u202e9000 \u206710\u2069 \u200f\u061c'],
     ['invisible characters', '9\u200b0\u3164\ufe0f\u{e0041}\u2028'],
-  ])('is escaped where it has %s', (_, text) => {
+  ])('is escaped if it contains %s', (_, text) => {
     const json = JSON.stringify({ text });
     const ticket = ticketOf({ arguments: json, purpose: text, resource: text, key: text, reason: text });
     expect(ticketText(ticket)).toMatch(PLAIN);

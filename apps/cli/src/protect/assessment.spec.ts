@@ -46,28 +46,36 @@ const status: SwarmSecurityStatus = {
 const timeline = [{ timestamp, sequence_number: 12, connected_nodes: 2, active_threats: 1 }];
 const assessment = assess({ status, events, committee, timeline, monitoredMs: 1_234 });
 
-describe('threats in events', () => {
+describe('grouping of security events into threats', () => {
   const threat = (members: string, detail = 'seen', name = 'slow-leader'): SecurityEvent =>
     event('threat', name, { level: 'low', members: members === '' ? [] : members.split(' '), detail });
   const over = 'it is over';
 
   it.each<[string, readonly SecurityEvent[], readonly string[]]>([
-    ['one that gets worse and ends', [threat('n1'), threat('n1', 'worse'), threat('n1', over)], ['n1']],
-    ['one that comes back', [threat('n1'), threat('n1', over), threat('n1')], ['n1', 'n1']],
-    ['one that has more members later', [threat('n1 n2'), threat('n1 n2 n3')], ['n1 n2 n3']],
-    ['two at a time', [threat('n1'), threat('n2'), threat('n1', over), threat('n2', over)], ['n1', 'n2']],
-    ['of nobody and of somebody', [threat(''), threat('n1'), threat('', over)], ['', 'n1']],
-    ['two sorts', [threat('n1'), threat('n1', 'seen', 'replay')], ['n1', 'n1']],
-    ['that two guards tell of', [threat('n1'), threat('n1'), threat('n1', over), threat('n1', over)], ['n1']],
-    ['that began before', [threat('n1', over)], ['n1']],
-    ['none', [event('countermeasure', 'isolate', { members: ['n1'] })], []],
+    ['counts an escalating threat once', [threat('n1'), threat('n1', 'worse'), threat('n1', over)], ['n1']],
+    [
+      'counts a threat again if it returns after its end',
+      [threat('n1'), threat('n1', over), threat('n1')],
+      ['n1', 'n1'],
+    ],
+    ['merges a threat that spreads to more members', [threat('n1 n2'), threat('n1 n2 n3')], ['n1 n2 n3']],
+    [
+      'separates concurrent threats by different members',
+      [threat('n1'), threat('n2'), threat('n1', over), threat('n2', over)],
+      ['n1', 'n2'],
+    ],
+    ['separates threats with and without a suspect', [threat(''), threat('n1'), threat('', over)], ['', 'n1']],
+    ['separates threats of different kinds', [threat('n1'), threat('n1', 'seen', 'replay')], ['n1', 'n1']],
+    ['merges duplicate reports', [threat('n1'), threat('n1'), threat('n1', over), threat('n1', over)], ['n1']],
+    ['counts a threat of which only the end was seen', [threat('n1', over)], ['n1']],
+    ['ignores countermeasures', [event('countermeasure', 'isolate', { members: ['n1'] })], []],
   ])('%s', (_, oldestFirst, expected) => {
     expect(threatsIn(oldestFirst.toReversed()).map(({ members: named }) => named.join(' '))).toEqual(expected);
   });
 });
 
 describe('a security assessment', () => {
-  it('counts a threat once, however often it was told of', () => {
+  it('counts a threat once, however often it was reported', () => {
     const told = ['it is over', 'worse', 'seen'].map((detail) =>
       event('threat', 'slow-leader', { level: detail === 'worse' ? 'high' : 'low', members: ['n1'], detail }),
     );
@@ -76,7 +84,7 @@ describe('a security assessment', () => {
     });
   });
 
-  it('says what happened, and what a decision needs: six of nine', () => {
+  it('summarizes threats and countermeasures, and reports a quorum of six for nine members', () => {
     expect(assessment.deployment_summary).toMatchObject({
       total_nodes: 9,
       byzantine_threshold: 2,
@@ -91,14 +99,14 @@ describe('a security assessment', () => {
     });
   });
 
-  it('has the form that docs/security-assessment.schema.json describes', () => {
+  it('matches docs/security-assessment.schema.json', () => {
     const file = join(__dirname, '../../../../docs/security-assessment.schema.json');
     const schema = `${JSON.stringify(z.toJSONSchema(assessmentShape), undefined, 2)}\n`;
     if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(file, schema);
     expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(JSON.parse(schema));
   });
 
-  it('is a page that shows text as text, and loads nothing', () => {
+  it('renders as HTML with escaped text and no external resources', () => {
     const page = reportPage(assessment);
     expect(page).toContain('&#60;script&#62;alert(1)');
     expect(page).not.toMatch(/<script|<link|src=|url\(http/);

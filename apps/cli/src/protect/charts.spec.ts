@@ -55,12 +55,12 @@ const watched = (seconds: number, perSecond: number, threats = 0): Assessment =>
 };
 
 it.each<[string, Assessment]>([
-  ['one look', watched(0, 3)],
+  ['one sample', watched(0, 3)],
   ['ten seconds', watched(10, 3)],
   ['a minute', watched(60, 3, 1)],
   ['an hour with many threats', watched(3_600, 900, 1_000)],
   ['a day with millions of decisions', watched(86_400, 1_000, 3)],
-])('nothing in the chart of %s lies on anything else, or is cut off', (_, assessment) => {
+])('the timeline chart of %s has no overlapping or clipped labels', (_, assessment) => {
   const svg = timelineChart(assessment);
   expect(textsIn(svg).map(({ text }) => text)).toEqual(expect.arrayContaining(['decided sequences', 'sequence']));
   expect(faultsOf(svg)).toEqual([]);
@@ -70,7 +70,7 @@ it.each<[string, readonly string[]]>([
   ['one threat', ['equivocation']],
   ['all threats', THREAT_KINDS],
   ['all countermeasures', COUNTERMEASURES],
-])('nor in that of %s', (_, names) => {
+])('the counts chart of %s has no overlapping or clipped labels', (_, names) => {
   const svg = countsChart(Object.fromEntries(names.map((name, index) => [name, index * 97 + 1])));
   expect(textsIn(svg).map(({ text }) => text)).toEqual(expect.arrayContaining([...names]));
   expect(faultsOf(svg)).toEqual([]);

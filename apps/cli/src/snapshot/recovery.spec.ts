@@ -47,8 +47,8 @@ async function disaster(operatorThreshold: number) {
   };
 }
 
-describe('a succession', () => {
-  it('needs the threshold of different operators', async () => {
+describe("the operators' approval of a successor swarm (disaster recovery)", () => {
+  it('needs signatures from the threshold number of distinct operators', async () => {
     const { sign, verify, signed, verdictOn } = await disaster(2);
     expect(await sign(0)).toMatchObject({ exitCode: 6, out: text('1 more of operator-2, operator-3') });
     expect(await sign(0)).toMatchObject({ exitCode: 6 });
@@ -63,7 +63,7 @@ describe('a succession', () => {
     expect(await verify('--pin-epoch', '0')).toMatchObject({ exitCode: 0, err: '' });
   });
 
-  it.each([1, 2])('in the format with one signature follows a threshold of %i', async (threshold) => {
+  it.each([1, 2])('in the single-signature format is valid only for threshold 1 (threshold %i)', async (threshold) => {
     const { swarm, sign, signed, next, verdictOn } = await disaster(threshold);
     await sign(0);
     const { epochs, certified } = signed();
@@ -76,7 +76,7 @@ describe('a succession', () => {
     );
   });
 
-  it('that omits a known epoch is neither valid nor signed', async () => {
+  it('cannot be verified or signed if it omits a known epoch', async () => {
     const { swarm, sign, verify } = await disaster(1);
     await sign(0);
     const epochs = ['--epochs', fileWith(JSON.stringify(swarm.endEpoch().beginEpoch().snapshot().header['epochs']))];
@@ -91,7 +91,7 @@ describe('a succession', () => {
     });
   });
 
-  it('is not signed for a snapshot in which retired keys extend their epoch', async () => {
+  it('is not signed for a snapshot forged with the keys of an ended epoch', async () => {
     const { swarm, sign, found, out } = await disaster(1);
     const [bytes, pages] = [swarm.ledger.encode(), swarm.ledger.pages()];
     const forged = writeSnapshot(fresh(), swarm.put(30, 'forged').snapshot(4));
@@ -105,7 +105,7 @@ describe('a succession', () => {
     expect(existsSync(out)).toBe(false);
   });
 
-  it('is signed only for the named successor and its state', async () => {
+  it('is not signed for a wrong initial state or a second successor', async () => {
     const { sign, next, out, found, signed, verdictOn } = await disaster(2);
     const changed = (change: object) => ({ ...next, predecessor: { ...next.predecessor!, ...change } });
     const forged = fileWith(genesisText(changed({ initialState: ZERO_DIGEST })));
@@ -123,7 +123,7 @@ describe('a succession', () => {
   });
 });
 
-describe('founding from a snapshot', () => {
+describe('creating a swarm from a snapshot', () => {
   it.each([
     ['--stopped-at', '2200-01-01T00:00:00Z', 'in the future'],
     ['--stopped-at', '2020-01-01T00:00:00Z', 'the snapshot is newer'],
@@ -135,7 +135,7 @@ describe('founding from a snapshot', () => {
     expect(await (await disaster(1)).found(option, value)).toMatchObject({ exitCode: 2, err: text(reason) });
   });
 
-  it('gives several parties the same genesis, and their members the snapshot', async () => {
+  it('`party found` gives each organisation the same genesis and a copy of the snapshot', async () => {
     const { snapshot } = await disaster(1);
     const names = ['north', 'south'];
     const at = (...path: string[]): string => join(folder.path, ...path);
@@ -163,7 +163,7 @@ describe('founding from a snapshot', () => {
     expect([north, north?.predecessor?.sequence]).toEqual([south, 6]);
   });
 
-  it('warns, and never reuses a swarm with another start', async () => {
+  it('`provision` warns that actions can repeat, and rejects a rerun with another snapshot', async () => {
     const { swarm, snapshot } = await disaster(1);
     const out = fresh();
     const provision = (file: string) => run(['provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);
@@ -199,7 +199,7 @@ function memberOf(swarm: RecordedSwarm, claimed: number): Promise<FakeServer> {
   });
 }
 
-it('a saved snapshot is replaced neither by an older one nor by that of another swarm', async () => {
+it('`snapshot save` does not overwrite a newer snapshot or a snapshot of another swarm', async () => {
   const swarm = new RecordedSwarm().put(2);
   const member = await memberOf(swarm, 2);
   const save = (file: string): Promise<Captured> =>
@@ -221,7 +221,7 @@ it('a saved snapshot is replaced neither by an older one nor by that of another 
   }
 });
 
-it('a snapshot comes from the member that can prove the most decisions', async () => {
+it('fetchSnapshot uses the member that can prove the most decisions', async () => {
   const swarm = new RecordedSwarm();
   const member = (claimed: number): Promise<FakeServer> => memberOf(swarm, claimed);
   const members = [await member(0), await member(99), await member(swarm.put(2).ledger.executed)];

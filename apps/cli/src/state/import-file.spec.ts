@@ -6,17 +6,17 @@ const PAIRS = [
   { key: 'b/ä', value: '' },
 ];
 
-describe('a file to import', () => {
+describe('a key-value import file', () => {
   it.each([
     ['as export writes it', `${A}\n${B}\n`],
     ['without a last line break', `${A}\n${B}`],
-    ['from Windows', `${A}\r\n${B}\r\n`],
+    ['with CRLF line endings', `${A}\r\n${B}\r\n`],
     ['with carriage returns alone', `${A}\r${B}`],
     ['with empty lines and spaces', `\n  ${A} \n\t\n${B}\n\n`],
-    ['joined from two with byte order marks', `${A}\n\uFEFF${B}\n`],
-    ['with a line twice', `${A}\n${B}\n${A}`],
-    ['as one list', `[\n  ${A},\n  ${B}\n]\n`],
-  ])('is read %s', (_, text) => {
+    ['with a byte order mark in the middle', `${A}\n\uFEFF${B}\n`],
+    ['with a duplicate line', `${A}\n${B}\n${A}`],
+    ['as one JSON array', `[\n  ${A},\n  ${B}\n]\n`],
+  ])('is parsed %s', (_, text) => {
     expect(readImport(text, 'f')).toEqual({ pairs: PAIRS, leased: 0 });
   });
 
@@ -30,11 +30,11 @@ describe('a file to import', () => {
     ['{"key":"c","value":"\\ud800"}', /line 3: the text contains an unpaired UTF-16 surrogate/],
     ['{"key":"c","value":"","ttl":5}', /line 3: unknown field "ttl"/],
     ['{"key":"a","value":"2"}', /line 3: the key a appeared earlier with a different value/],
-  ])('is refused for %s, by its line', (line, says) => {
+  ])('is rejected with the line number if it contains %s', (line, says) => {
     expect(() => readImport(`${A}\n\n${line}\n${B}`, 'f')).toThrow(says);
   });
 
-  it('gives the keys below a prefix, without those of leases', () => {
+  it('is filtered by key prefix, and leased keys are skipped', () => {
     const text = `${A}\n${B}\n{"key":"b/alive","value":"","lease":3}`;
     expect(readImport(text, 'f', 'b/')).toEqual({ pairs: [PAIRS[1]], leased: 1 });
   });
@@ -43,7 +43,7 @@ describe('a file to import', () => {
     { bytes: 1, sizes: [16, 16, 1] },
     { bytes: 30_000, sizes: [2, 1] },
     { bytes: 65_536, sizes: [1, 1] },
-  ])('is written in transactions of $sizes with values of $bytes bytes', ({ bytes, sizes }) => {
+  ])('is split into transactions of $sizes keys when values have $bytes bytes', ({ bytes, sizes }) => {
     const length = sizes.reduce((sum, size) => sum + size);
     const pairs = Array.from({ length }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(bytes) }));
     expect([...groupsOf(pairs)].map((group) => group.length)).toEqual(sizes);

@@ -31,8 +31,8 @@ function busyState(keys: readonly string[], afterPages: readonly (readonly Write
   };
 }
 
-describe('an export', () => {
-  it('has the keys of one revision, whatever is written between its pages', async () => {
+describe('a key-value export', () => {
+  it('is consistent at one revision despite writes between pages', async () => {
     const listing = busyState(
       ['b', 'c', 'd', 'e', 'f', 'g'],
       [
@@ -47,7 +47,7 @@ describe('an export', () => {
     expect(entries[0]).toEqual({ key: 'a', value: 'new', revision: 9, created: 1, version: 1, lease: null });
   });
 
-  it('asks for no changes where nothing was written', async () => {
+  it('does not fetch changes if nothing was written between pages', async () => {
     const changes = jest.fn();
     expect((await atOneRevision({ ...busyState(['a', 'b', 'c'], []), changes })).entries).toHaveLength(3);
     expect(changes).not.toHaveBeenCalled();

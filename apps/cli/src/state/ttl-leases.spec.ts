@@ -18,7 +18,7 @@ describe('the leases of put --ttl', () => {
     leases.write(key, ttlMs, (lease) => swarm.state.put(key, '', { lease }));
   const living = (): number[] => [...member.state.leases.keys()];
 
-  it('are one for each key, whatever is refreshed, refused or written at the same time', async () => {
+  it('stay at one per key after repeated, concurrent and rejected writes', async () => {
     await put('a', DAY_MS);
     await Promise.all([put('a', DAY_MS), put('a', 60_000), put('a', DAY_MS)]);
     const create = leases.write('a', DAY_MS, (lease) => swarm.state.create('a', '', { lease }));
@@ -26,7 +26,7 @@ describe('the leases of put --ttl', () => {
     expect(living()).toEqual([member.state.get('a')?.lease]);
   });
 
-  it('end when the key is written without a ttl, or deleted', async () => {
+  it('are revoked when the key is deleted or written without a TTL', async () => {
     for (const key of ['plain', 'deleted', 'many/1', 'many/2']) await put(key, DAY_MS);
     const kept = await put('kept', DAY_MS);
     await put('plain');
@@ -38,7 +38,7 @@ describe('the leases of put --ttl', () => {
     expect([living(), member.state.get('plain')?.lease]).toEqual([[kept.lease], null]);
   });
 
-  it('make room at the limit where another client has deleted their keys', async () => {
+  it('are reclaimed at the lease limit if another client has deleted their keys', async () => {
     await member.operator.state.setLimits({ owner_leases: 2 });
     for (const key of ['a', 'b']) await put(key, DAY_MS);
     await expect(put('c', DAY_MS)).rejects.toMatchObject({ code: 'STATE_FULL' });
@@ -47,7 +47,7 @@ describe('the leases of put --ttl', () => {
     expect(living()).toEqual(['b', 'c'].map((key) => member.state.get(key)?.lease));
   });
 
-  it('leave alone a lease of a program with the same key, and one that a user has put to other use', async () => {
+  it("are cleaned up without revoking an application's lease or a lease that another key uses", async () => {
     const own = await swarm.state.grant(DAY_MS);
     await swarm.state.put('a', '', { lease: own });
     const reused = await put('a', DAY_MS);
@@ -57,7 +57,7 @@ describe('the leases of put --ttl', () => {
     expect(living()).toEqual([own, reused.lease, last.lease]);
   });
 
-  it('are not revoked because one member calls them unused', async () => {
+  it('are not revoked when one member falsely reports them as unused', async () => {
     const { lease = 0 } = await put('a', DAY_MS);
     const call = swarm.call.bind(swarm) as (...asked: unknown[]) => Promise<unknown>;
     const lying = (...asked: unknown[]): Promise<unknown> =>

@@ -4,7 +4,7 @@ import { ticketLinks } from './links';
 const linksWith = (env: Readonly<Record<string, string>>, options = {}) =>
   ticketLinks(options, { setting: (name) => env[name], target: new Target() });
 
-describe("a ticket's link", () => {
+describe('the web link to a ticket', () => {
   it.each([
     [{}, {}, 'http://127.0.0.1:8002/#ticket=7'],
     [{ CONCORDAT_URL: 'http://a.test:1' }, {}, 'http://a.test:1/#ticket=7'],
@@ -15,11 +15,11 @@ describe("a ticket's link", () => {
       'https://c.test/x/#ticket=7',
     ],
     [{}, { nats: 'nats://a.test' }, undefined],
-  ])('with %j and %j is %s', (env, options, link) => {
+  ])('with environment %j and options %j is %s', (env, options, link) => {
     expect(linksWith(env, options)(7)).toBe(link);
   });
 
-  it.each(['c.test', 'ftp://c.test', 'https://c.test/'.padEnd(257, 'x')])('needs a valid address (%#)', (url) => {
+  it.each(['c.test', 'ftp://c.test', 'https://c.test/'.padEnd(257, 'x')])('needs a valid page URL (case %#)', (url) => {
     expect(() => linksWith({ CONCORDAT_PAGE_URL: url })).toThrow('CONCORDAT_PAGE_URL must be');
   });
 });

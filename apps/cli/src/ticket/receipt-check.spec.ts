@@ -33,19 +33,24 @@ function verify(text: string, ...args: string[]): ReturnType<typeof run> {
   return run(['verify', at('receipt.json'), '--genesis', genesisFile, ...args]);
 }
 
-describe('concordat verify of a receipt', () => {
+describe('concordat verify with a ticket receipt', () => {
   const good = JSON.stringify(receiptOf(genesis.table));
 
   it.each([
-    ['as members signed it', good, EXIT.done, 'ticket 7 was in the state "done"'],
-    ['with a changed digit', good.replace('"cost":90', '"cost":91'), EXIT.no, 'signatures do not match'],
-    ['with a second cost', good.replace('"cost":90', '"cost":9,"cost":90'), EXIT.no, 'appears twice'],
-    ['of one member', JSON.stringify(receiptOf(genesis.table, 1)), EXIT.no, 'signatures do not match'],
+    ['accepts a receipt signed by f + 1 members', good, EXIT.done, 'ticket 7 was in the state "done"'],
+    ['rejects a modified cost', good.replace('"cost":90', '"cost":91'), EXIT.no, 'signatures do not match'],
+    ['rejects a duplicate field', good.replace('"cost":90', '"cost":9,"cost":90'), EXIT.no, 'appears twice'],
+    [
+      'rejects a receipt signed by one member',
+      JSON.stringify(receiptOf(genesis.table, 1)),
+      EXIT.no,
+      'signatures do not match',
+    ],
   ])('%s', async (_, text, exitCode, says) => {
     expect(await verify(text)).toMatchObject({ exitCode, out: expect.stringContaining(says) as string });
   });
 
-  it('of a later epoch takes the chain', async () => {
+  it('needs the epoch chain for a receipt from a later epoch', async () => {
     const { table, chain } = chainOf(genesis, keys);
     const text = JSON.stringify(receiptOf(table));
     writeFileSync(at('epochs.json'), JSON.stringify(chain));

@@ -4,7 +4,7 @@ import { signatureSuite } from '@concordat/crypto';
 import { LoneMember } from '@concordat/tooling/testing';
 import { queueForResource } from './resource-queue';
 
-it('lets one process at a time try an exclusive resource, and frees a process whose ticket ends', async () => {
+it('queueForResource admits one process at a time, and stops waiting when the ticket is revoked', async () => {
   const member = new LoneMember();
   const { privateKey } = signatureSuite('ed25519').generate();
   const swarms = [1, 2, 3].map(() => member.client(privateKey));

@@ -15,13 +15,13 @@ const started = ticketOf({ state: 'started', fence: 9 });
 const run = (words: readonly string[], signal = new AbortController().signal): Promise<void> =>
   new Effect({ PATH: process.env['PATH'] }, signal).run(words, started);
 
-describe('the command of a ticket', () => {
-  it('finds the ticket and its fence', async () => {
+describe('a command run under an approval ticket', () => {
+  it('gets the ticket id and the fencing token in environment variables', async () => {
     await run(['sh', '-c', 'echo $CONCORDAT_TICKET $FENCE > "$0"', at('told')]);
     expect(readFileSync(at('told'), 'utf8')).toBe('7 9\n');
   });
 
-  it('does not leave a child without marks behind when a forwarded signal ends it', async () => {
+  it('leaves no child running after SIGTERM, even one that inherited no environment or descriptors', async () => {
     // Start a child process that inherits no environment variables or file descriptors, as can happen with sudo or
     // Python's subprocess.
     const script = `require('fs').closeSync(${newProcessMarks().markDescriptor ?? NaN});
@@ -39,24 +39,24 @@ describe('the command of a ticket', () => {
 
   it.each([
     ['fails', ['sh', '-c', 'exit 3'], 'failed', 3],
-    ['runs, and ends with 127', ['sh', '-c', 'exit 127'], 'failed', 127],
+    ['runs and exits with code 127', ['sh', '-c', 'exit 127'], 'failed', 127],
     ['is killed', ['sh', '-c', 'kill -9 $$'], 'failed', 137],
     ['is killed by a signal without a name', ['sh', '-c', 'kill -40 $$'], 'failed', 168],
     ['was not found', [at('secret')], 'no_effect', 127],
     ['cannot be run', [folder.path], 'no_effect', 126],
-  ] as const)('leaves its exit code in the ticket when it %s', async (_, words, outcome, exitCode) => {
+  ] as const)('reports its exit code for the ticket when it %s', async (_, words, outcome, exitCode) => {
     const thrown = (await run(words).catch((error: unknown) => error)) as Error;
     expect(thrown).toMatchObject({ outcome });
     expect(thrown.message).not.toContain(folder.path);
     expect(exitCodeIn(ticketOf({ state: outcome, reason: thrown.message }))).toBe(exitCode);
   });
 
-  it('does not begin after a signal', async () => {
+  it('does not start after an abort signal', async () => {
     await expect(run(['touch', at('late')], AbortSignal.abort())).rejects.toMatchObject({ outcome: 'no_effect' });
     expect(existsSync(at('late'))).toBe(false);
   });
 
-  it('leaves no child behind when it is cut short', async () => {
+  it('leaves no child process running when it is killed', async () => {
     const script = 'sleep 20 & echo $! > "$0"; kill $$';
     await expect(run(['sh', '-c', script, at('child')])).rejects.toThrow('exit code 143');
     expect(processTable()?.map(({ pid }) => pid)).not.toContain(Number(readFileSync(at('child'), 'utf8')));
@@ -69,6 +69,6 @@ it.each<[TicketState, string, number | undefined]>([
   ['failed', 'exit code 256', 1],
   ['no_effect', 'exit code 0', undefined],
   ['revoked', 'exit code 127', undefined],
-])('a ticket that is %s with "%s" gives %s', (state, reason, exitCode) =>
+])('exitCodeIn maps a ticket in state %s with reason "%s" to exit code %s', (state, reason, exitCode) =>
   expect(exitCodeIn(ticketOf({ state, reason }))).toBe(exitCode),
 );

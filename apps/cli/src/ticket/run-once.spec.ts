@@ -36,28 +36,49 @@ const freed = { revision: 20, ticket: { ...done, id: 5 } };
 const against = { voter: partyId('a'), name: 'alice', approve: false, reason: 'Friday' };
 
 const CASES: readonly Case[] = [
-  { name: 'waits for votes', from: asked, waits: [granted], calls: [ran], ends: 0, says: `vote of ${partyId('a')}` },
-  { name: 'ends as its command', from: granted, calls: [{ code: 'FAILED', ticket: failed, end: 3 }], ends: 3 },
-  { name: 'repeats a failure', from: failed, ends: 3, says: 'is not run again' },
+  { name: 'waits for approval', from: asked, waits: [granted], calls: [ran], ends: 0, says: `vote of ${partyId('a')}` },
   {
-    name: 'says who has rejected it',
+    name: "exits with the command's exit code",
+    from: granted,
+    calls: [{ code: 'FAILED', ticket: failed, end: 3 }],
+    ends: 3,
+  },
+  {
+    name: 'returns a recorded failure without running the command again',
+    from: failed,
+    ends: 3,
+    says: 'is not run again',
+  },
+  {
+    name: "prints an approver's reason for a rejection",
     from: asked,
     waits: [ticketOf({ state: 'refused', votes: [against] })],
     ends: EXIT.noLeave,
     says: 'rejects: Friday; use --again to request a new ticket',
   },
-  { name: 'ends at a halt', from: granted, calls: [{ code: 'HALTED', ticket: granted }], ends: 'HALTED' },
-  { name: 'goes on with a start of its own store', from: here, calls: [ran], ends: 0 },
-  { name: 'waits for another store', from: elsewhere, waits: [failed], ends: 3, says: 'another process' },
   {
-    name: 'waits for the process that was first',
+    name: 'fails with HALTED while tickets are paused',
+    from: granted,
+    calls: [{ code: 'HALTED', ticket: granted }],
+    ends: 'HALTED',
+  },
+  { name: 'resumes a ticket that was started with the same --store', from: here, calls: [ran], ends: 0 },
+  {
+    name: 'waits for a ticket that was started with another --store',
+    from: elsewhere,
+    waits: [failed],
+    ends: 3,
+    says: 'another process',
+  },
+  {
+    name: 'waits for another process that started the command first',
     from: granted,
     calls: [{ code: 'STILL_RUNNING', ticket: here }],
     waits: [failed],
     ends: 3,
   },
   {
-    name: 'waits for a command that runs on after its ticket has become unsure',
+    name: 'waits for a command that is still running although its ticket is marked "unsure"',
     from: unsure,
     calls: [runsOn, runsOn],
     waits: [unsure, done],
@@ -65,29 +86,34 @@ const CASES: readonly Case[] = [
     says: 'another process',
   },
   {
-    name: 'is unsure once the process that it waited for has died',
+    name: 'reports an unknown outcome if the other process that ran the command dies',
     from: unsure,
     calls: [runsOn, { code: 'UNSURE', ticket: unsure }],
     waits: [unsure],
     ends: EXIT.unsure,
   },
-  { name: 'reports late what its store has', from: unsure, calls: [{ code: 'FAILED', ticket: failed }], ends: 3 },
   {
-    name: 'does not guess what came of a crash',
+    name: 'returns the locally stored outcome of a ticket marked "unsure"',
+    from: unsure,
+    calls: [{ code: 'FAILED', ticket: failed }],
+    ends: 3,
+  },
+  {
+    name: 'reports an unknown outcome after a crash, and suggests `ticket settle`',
     from: unsure,
     calls: [{ code: 'UNSURE', ticket: unsure }],
     ends: EXIT.unsure,
     says: 'ticket settle 7',
   },
   {
-    name: 'keeps the exit code that the swarm has not taken',
+    name: "returns the command's exit code even if reporting it to the swarm fails",
     from: granted,
     calls: [{ code: 'UNREPORTED', ticket: here, end: 3 }],
     ends: 3,
     says: '--once release-1',
   },
   {
-    name: 'tries again when its resource is free, and when changes are gone',
+    name: 'retries when a busy resource is released, or when the watch history is compacted',
     from: granted,
     calls: [busy, busy, busy, ran],
     watches: [
@@ -105,7 +131,7 @@ function next<T>(script: T[]): T {
   return step;
 }
 
-it.each(CASES)('a run $name', async ({ from, waits = [], calls = [], watches = [], ends, says = '' }) => {
+it.each(CASES)('`ticket run` $name', async ({ from, waits = [], calls = [], watches = [], ends, says = '' }) => {
   const surroundings = new CapturedSurroundings();
   const output = new Output(surroundings, false);
   const effect: { end: number | undefined } = { end: undefined };

@@ -1,14 +1,14 @@
 import { ticketOf } from '@concordat/tooling/testing';
 import { ticketText } from './text';
 
-describe('the text of a ticket', () => {
+describe('the terminal display of a ticket', () => {
   it('shows multi-line arguments as text, after all fields', () => {
     const text = ticketText(ticketOf({ arguments: JSON.stringify({ content: 'echo "a\\b"\n\u05d0 9\n', path: 'x' }) }));
     expect(text).toMatch(/^arguments +\{"content":‹text 1›,"path":"x"\}$/m);
     expect(text.split('\n').slice(-4)).toEqual(['‹text 1›, 3 lines:', '  │ echo "a\\b"', '  │ ‹U+05D0› 9', '  │ ']);
   });
 
-  it('lets no value imitate a field, even where the terminal breaks a line', () => {
+  it('prevents a value from imitating a field, even when lines wrap', () => {
     for (let padding = 0; padding < 60; padding++) {
       const fake = `${'漢'.repeat(padding % 7)}${' '.repeat(padding)}maximum cost    1`;
       const ticket = ticketOf({ arguments: JSON.stringify([fake, `\n${fake}`]), purpose: fake, cost_max: 9 });
@@ -19,7 +19,7 @@ describe('the text of a ticket', () => {
     }
   });
 
-  it('does not call large arguments private', () => {
+  it('shows the size of large arguments instead of labelling them private', () => {
     expect(ticketText(ticketOf({ arguments: null, arguments_bytes: 20_000 }))).toMatch(/^arguments +20000 bytes/m);
   });
 });

@@ -3,7 +3,7 @@ import { readSigningKey, retryAfterMs, webhookHeaders } from './webhook-headers'
 const keyOf = (secret: string, file?: string) => readSigningKey(file, { setting: () => secret });
 const secretOf = (bytes: number): string => `whsec_${Buffer.alloc(bytes, 'key').toString('base64')}`;
 
-describe("a webhook's signature", () => {
+describe('webhook signing', () => {
   it('matches the test vector of Standard Webhooks', () => {
     const key = keyOf('whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw');
     expect(webhookHeaders('msg_p5jXN8AQM9LWM0D4loKWxJek', '{"test": 2432232314}', key, 1_614_265_330_999)).toEqual({
@@ -13,7 +13,7 @@ describe("a webhook's signature", () => {
     });
   });
 
-  it('accepts the largest secret', () => {
+  it('accepts a secret of the maximum size, 64 bytes', () => {
     expect(keyOf(`${secretOf(64)}\r\n`)?.symmetricKeySize).toBe(64);
   });
 
@@ -38,6 +38,6 @@ it.each([
   ['Sun, 06 Nov 1994 07:00:05 GMT', {}, 0],
   ['-5', {}, 0],
   ['soon', {}, 0],
-])('Retry-After: %s with %j means %i ms', (value, more, delayMs) => {
+])('Retry-After: %s with the headers %j gives a delay of %i ms', (value, more, delayMs) => {
   expect(retryAfterMs(new Headers({ 'retry-after': value, ...more }), Date.UTC(1994, 10, 6, 8, 49))).toBe(delayMs);
 });

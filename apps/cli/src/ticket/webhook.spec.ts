@@ -75,8 +75,8 @@ async function served(
 
 const [one, two, three] = [1, 2, 3].map((id) => ticketOf({ id })) as [Ticket, Ticket, Ticket];
 
-describe('a webhook', () => {
-  it('gets each ticket that waits once, with the password of its address', async () => {
+describe('webhook delivery of tickets', () => {
+  it('posts each pending ticket once, with the credentials in the URL as Basic auth', async () => {
     const hook = await served([one, two, one, { ...two, state: 'revoked' }, three], []);
     await hook.told(2);
     expect(hook.ids()).toEqual([1, 3]);
@@ -93,14 +93,14 @@ describe('a webhook', () => {
     });
   });
 
-  it('is tried again after an error and after a redirect, which is not followed', async () => {
+  it('retries after a server error or a redirect, and does not follow the redirect', async () => {
     const hook = await served([one], [500, 307]);
     await hook.told(1);
     expect(hook.posts.map(({ url }) => url)).toEqual(Array(3).fill('/secret?token=secret'));
     expect(hook.events).toMatchObject([[{ event: 'posted', ticket: 1 }, expect.any(String)]]);
   });
 
-  it('waits for Retry-After, and signs each attempt anew under the same id', async () => {
+  it('waits for Retry-After, and signs each attempt under the same message id', async () => {
     const hook = await served([{ ...one, purpose: 'café' }], [429], {}, { 'retry-after': '1' });
     await hook.told(2);
     expect(hook.posts[1]!.atMs - hook.posts[0]!.atMs).toBeGreaterThan(900);
@@ -112,39 +112,39 @@ describe('a webhook', () => {
     }
   });
 
-  it('delays the next ticket too', async () => {
+  it('applies Retry-After to the next ticket too', async () => {
     const hook = await served([one, two], [503], { tries: 1, retryAfterMsMax: 300 }, { 'retry-after': '9' });
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 2]);
     expect(hook.posts[1]!.atMs - hook.posts[0]!.atMs).toBeGreaterThan(200);
   });
 
-  it('is delayed by at most an hour, and can be stopped meanwhile', async () => {
+  it('caps Retry-After at one hour, and can be stopped during the wait', async () => {
     const hook = await served([one], [429], {}, { 'retry-after': '9'.repeat(400) });
     await hook.told(1);
     expect(hook.events[0]?.[0]).toEqual({ event: 'delayed', delay_ms: 3_600_000 });
   });
 
-  it('is not waited for without end', async () => {
+  it('times out if the endpoint does not respond', async () => {
     const hook = await served([one], [0], { tries: 1, answerMs: 20 });
     await hook.told(1);
     expect(hook.events[0]?.[0]).toEqual({ event: 'not_posted', ticket: 1, reason: 'no answer' });
   });
 
-  it('gets the next ticket after a few tries, and the one that it missed in the next round', async () => {
+  it('moves to the next ticket after the retry limit, and retries the failed ticket in the next round', async () => {
     const hook = await served([one, two], [500, 500], { tries: 2, roundMs: 10 });
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 1, 2, 1]);
   });
 
-  it('gets in later rounds what the queue had no room for', async () => {
+  it('posts tickets that did not fit in the queue in later rounds', async () => {
     const hook = await served([one, two, three], [], { queueTicketsMax: 1, roundMs: 10 });
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 2, 3]);
     expect(hook.seen.rounds).toBeGreaterThanOrEqual(3);
   });
 
-  it('stands in no message', async () => {
+  it('never prints the webhook URL or its credentials', async () => {
     const hook = await served([one, two, three], [1, 403], { tries: 1 });
     await hook.told(3);
     expect(hook.events.map(([event]) => event)).toMatchObject([{ event: 'not_posted' }, { reason: 'status 403' }, {}]);

@@ -14,7 +14,7 @@ const access: Access = {
 };
 const propose = ['POST', '/api/v1/propose', { value: 1 }] as const;
 
-describe('who may call a member with tokens', () => {
+describe('token-based access control', () => {
   let app: NestFastifyApplication;
   beforeAll(async () => {
     app = await createHttpApp({
@@ -43,7 +43,7 @@ describe('who may call a member with tokens', () => {
     ['GET', '/livez'],
     ['GET', '/readyz'],
     ['HEAD', '/api/v1/health'],
-  ] as const)('%s %s is open to probes', async (method, url) => {
+  ] as const)('%s %s needs no token', async (method, url) => {
     expect((await call(method, url)).status).toBe(200);
   });
 
@@ -72,7 +72,7 @@ describe('who may call a member with tokens', () => {
     ['POST', '/api/v1/state/acquire', 'proposer'],
     ['POST', '/api/v1/state/release', 'proposer'],
     ['POST', '/api/v1/state/submit', 'proposer'],
-  ] as const)('%s %s takes a %s', async (method, url, least) => {
+  ] as const)('%s %s requires the role %s', async (method, url, least) => {
     const payload = method === 'POST' ? {} : undefined;
     expect((await call(method, url, payload)).status).toBe(401);
     expect((await call(method, url, payload, 'wrong')).status).toBe(401);
@@ -82,7 +82,7 @@ describe('who may call a member with tokens', () => {
       expect([401, 403]).not.toContain((await call(method, url, payload, role)).status);
   });
 
-  it('says what is missing', async () => {
+  it('distinguishes a missing token, an invalid token and an insufficient role', async () => {
     const nobody = await call(...propose);
     expect(nobody).toMatchObject({
       code: 'UNAUTHENTICATED',
@@ -96,13 +96,13 @@ describe('who may call a member with tokens', () => {
     );
   });
 
-  it('reads nothing of a stranger who sends much', async () => {
+  it('rejects an oversized unauthenticated request with 401, not 413', async () => {
     const payload = 'x'.repeat(20_000_000);
     const response = await app.inject({ method: 'POST', url: '/api/v1/propose', payload });
     expect(response.statusCode).toBe(401);
   });
 
-  it('tells everybody what does not exist', async () => {
+  it('returns 404 for an unknown route without requiring a token', async () => {
     expect(await call('GET', '/api/v1/nowhere')).toMatchObject({ status: 404, code: 'NOT_FOUND' });
   });
 });

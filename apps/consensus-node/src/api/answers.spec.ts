@@ -98,12 +98,12 @@ function settledAt(table: EpochTable, at: number, swarm = id): SettledRequest {
   };
 }
 
-describe('the answer for a decided proposal', () => {
+describe('the response for a decided proposal', () => {
   it.each([
-    ['of an epoch that is over', first, 1],
-    ['at the very end of an epoch', first, END],
-    ['of the epoch that the member is in', second, END + 1],
-  ] as const)('%s carries a certificate that holds', (_, table, at) => {
+    ['in a past epoch', first, 1],
+    ['at the last sequence of an epoch', first, END],
+    ['in the current epoch', second, END + 1],
+  ] as const)('has a valid certificate for a decision %s', (_, table, at) => {
     const answer = consensusAnswer(settledAt(table, at), { epochs, swarmId: id, byzantine: [] });
     if (answer.status !== 'decided') throw new Error(answer.status);
     const primitives = { hash, verifySignature: suite.verify };
@@ -118,7 +118,7 @@ describe('the answer for a decided proposal', () => {
   });
 });
 
-it('the answer for a decision of HotStuff carries a certificate that holds, with the blocks that decide', () => {
+it('the response for a HotStuff decision has a valid certificate with the committing block chain', () => {
   const table: EpochTable = { ...first, engine: 'hotstuff' };
   const linear = { ...genesis, table };
   const [swarm, committee] = [swarmId(hash, linear), new Committee(table, hash)];
@@ -153,7 +153,7 @@ it('the answer for a decision of HotStuff carries a certificate that holds, with
   });
 });
 
-describe('the answer for a proposal that is not decided', () => {
+describe('the response for an undecided proposal', () => {
   const active = (phase: Phase, voters: readonly number[]): ActiveRequest => ({
     status: 'active',
     proposalId: 'n1:2:1',
@@ -178,7 +178,7 @@ describe('the answer for a proposal that is not decided', () => {
       byzantine: [],
     });
 
-  it('has the phases of PBFT, each with the votes that are here', () => {
+  it('lists the votes received in each PBFT phase', () => {
     expect(answerOf('pbft', 'commit', [0, 1, 2])).toEqual({
       proposal_id: 'n1:2:1',
       status: 'active',
@@ -195,7 +195,7 @@ describe('the answer for a proposal that is not decided', () => {
     ['pre-commit', [0, 1, 2], { prepare: 3, 'pre-commit': 0, commit: 0 }],
     ['commit', [0, 1, 2], { prepare: 3, 'pre-commit': 3, commit: 0 }],
     ['decided', [0, 1, 2], { prepare: 3, 'pre-commit': 3, commit: 3 }],
-  ] as const)('has the phases of HotStuff: in %s, the votes that ended those before', (phase, voters, votes) => {
+  ] as const)('lists the votes per HotStuff phase when the current phase is %s', (phase, voters, votes) => {
     expect(answerOf('hotstuff', phase, voters)).toMatchObject({ current_phase: phase, votes_by_phase: votes });
   });
 });

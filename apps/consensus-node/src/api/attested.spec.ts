@@ -24,13 +24,13 @@ function holds({ body }: StateAnswer, question: Question, answer: unknown): bool
   return isAttested({ committee, verify: signatureSuite('ed25519').verify }, bytes, body['attestations']);
 }
 
-describe("a client's envelope", () => {
+describe("a client's signed key-value request", () => {
   it.each([
     [{}, ['n2']],
     [{ n2: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
     [{ n2: 'silent' }, ['n2', 'n3', 'n0']],
     [{ n2: 'refuses', n3: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
-  ] as const)('is answered with the signatures of f + 1 members, beside %j', async (faults, asked) => {
+  ] as const)('gets a result signed by f + 1 members, with the member faults %j', async (faults, asked) => {
     calls.member.sharing.faults = faults;
     const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
     const answer = await calls.ask('state/submit', body);
@@ -39,7 +39,7 @@ describe("a client's envelope", () => {
     expect(calls.member.sharing.asked).toEqual(asked);
   });
 
-  it('causes a request for a signature before it is decided, and none afterwards', async () => {
+  it("triggers the request for a peer's signature before the decision, and none afterwards", async () => {
     const { member } = calls;
     member.decidesAtOnce = false;
     const { answer } = await calls.waiting('state/submit', stateEnvelope(member, [PUT]).body);
@@ -49,7 +49,7 @@ describe("a client's envelope", () => {
     expect(member.sharing.asked).toEqual(['n2']);
   });
 
-  it('causes no request for a signature if it is forged, or if the pool rejects it', async () => {
+  it("triggers no request for a peer's signature if it is forged or the pool is full", async () => {
     const { member } = calls;
     const forged = Buffer.from(stateEnvelope(member, [PUT]).body.envelope, 'base64url');
     forged.write('w', forged.indexOf('"v"') + 1);
@@ -61,7 +61,7 @@ describe("a client's envelope", () => {
     expect(member.sharing.asked).toHaveLength(0);
   });
 
-  it('is signed after a slow decision by a member that had stopped waiting', async () => {
+  it("still gets a peer's signature if the decision takes longer than the peer waits", async () => {
     const { member } = calls;
     member.decidesAtOnce = false;
     member.sharing.faults = { n0: 'refuses', n3: 'lies' };
@@ -71,7 +71,7 @@ describe("a client's envelope", () => {
     expect((await answer).body['attestations']).toMatchObject([{ node_id: 'n1' }, { node_id: 'n2' }]);
   });
 
-  it('does not wait a second time for a silent member', async () => {
+  it('does not wait for a member that did not respond to the previous request', async () => {
     const { sharing } = calls.member;
     sharing.faults = { n2: 'silent' };
     await submit(PUT);
@@ -79,7 +79,7 @@ describe("a client's envelope", () => {
     expect(sharing.asked).toEqual(['n2', 'n3', 'n0', 'n3']);
   });
 
-  it('is executed once, also when too few have signed the first answer', async () => {
+  it('is not executed again when retried after too few members signed the result', async () => {
     const { member } = calls;
     const { body } = stateEnvelope(member, [PUT]);
     member.sharing.faults = { n0: 'lies', n2: 'lies', n3: 'refuses' };
@@ -89,12 +89,12 @@ describe("a client's envelope", () => {
     expect(member.decisions.records).toHaveLength(1);
   });
 
-  it('is left to another member by one that has forgotten its results', async () => {
+  it('fails with BEHIND on a member that no longer has the result', async () => {
     jest.spyOn(calls.member.sharing, 'execute').mockReturnValue([]);
     expect(await submit(PUT)).toMatchObject(refused(503, 'BEHIND'));
   });
 
-  it('is refused with POOL_FULL only if the client table filled up while it waited', async () => {
+  it('is rejected with POOL_FULL only if the client table filled up while it waited', async () => {
     const { member } = calls;
     member.outcomeOf = () => OUTCOMES.refused;
     jest.spyOn(member.sharing, 'execute').mockReturnValue([]);
@@ -104,7 +104,7 @@ describe("a client's envelope", () => {
     expect(await submit(PUT)).toMatchObject(refused(429, 'POOL_FULL'));
   });
 
-  it('of a reader may only read', async () => {
+  it('is rejected by the read endpoint unless it contains only reads', async () => {
     const { member } = calls;
     const get = { op: 'get', key: 'a' } as const;
     const bodies = [
@@ -120,7 +120,7 @@ describe("a client's envelope", () => {
     expect(body['results']).toEqual([{ revision: 0, entry: null }]);
   });
 
-  it('is refused with a delegation whose key is none', async () => {
+  it('is rejected with NOT_PERMITTED if its delegation has an invalid key', async () => {
     const delegations = ['AAAA', 'A'.repeat(43), '_'.repeat(1024)].flatMap((key) =>
       ['AAAA', 'A'.repeat(86)].map((signature) => ({ ...PUT, as: { key, signature } })),
     );
@@ -128,8 +128,8 @@ describe("a client's envelope", () => {
   });
 });
 
-describe('a watch', () => {
-  it('waits past changes of other keys, and its answer is signed', async () => {
+describe('a long-polling watch on a key prefix', () => {
+  it('ignores changes to other keys, and returns a signed response', async () => {
     const waiting = await calls.waiting('state/watch?prefix=b&after=0&wait_ms=5000&attest=true');
     await submit(PUT);
     await submit({ op: 'delete', key: 'a' }, { ...PUT, key: 'b' });
@@ -139,14 +139,14 @@ describe('a watch', () => {
     expect(holds(answer, { of: 'keys', prefix: 'b', after: 0, through: 3 }, { revision, changes })).toBe(true);
   });
 
-  it('tells how far it has come when its time is over', async () => {
+  it('returns the current revision and no changes on timeout', async () => {
     await submit(PUT);
     const { answer } = await calls.waiting('state/watch?prefix=b&after=0&wait_ms=5000');
     calls.pass(5000);
     expect((await answer).body).toEqual({ revision: 1, changes: [] });
   });
 
-  it('of a quiet prefix is signed before the changes of other keys push its beginning out', async () => {
+  it('returns early, before writes to other keys compact its start revision', async () => {
     await setLimit(10_000);
     const { answer } = await calls.waiting('state/watch?prefix=b&after=1&wait_ms=5000&attest=true');
     for (let count = 0; count < 5; count++) await submit({ ...PUT, value: 'x'.repeat(3000) });
@@ -154,7 +154,7 @@ describe('a watch', () => {
     expect(await answer).toMatchObject({ status: 200, body: { revision: 3, changes: [] } });
   });
 
-  it('that comes too late is told from where it can be had', async () => {
+  it('fails with COMPACTED and the compacted revision if it starts too far back', async () => {
     await setLimit(0);
     await submit(PUT);
     const compacted = refused(410, 'COMPACTED', { details: { after: 1, compacted: 2 } });
@@ -163,7 +163,7 @@ describe('a watch', () => {
     expect(await calls.ask('state/attest', { question })).toMatchObject(compacted);
   });
 
-  it('ends when its member leaves', async () => {
+  it('fails with LEAVING when the member shuts down', async () => {
     const { answer } = await calls.waiting('state/watch?after=0&wait_ms=5000');
     calls.member.isLeaving = true;
     calls.pass(0);
@@ -171,9 +171,9 @@ describe('a watch', () => {
   });
 });
 
-describe("a member's signature", () => {
+describe("a member's signature on a result", () => {
   it.each([{ envelope: 'a'.repeat(64) }, { of: 'keys', prefix: '', after: 0, through: 1 }])(
-    'is not given for what it has not executed: %j',
+    'is refused with BEHIND if the member has not executed the request: %j',
     async (question) => {
       const { answer } = await calls.waiting('state/attest', { question });
       calls.pass(1500);
@@ -181,7 +181,7 @@ describe("a member's signature", () => {
     },
   );
 
-  it('is given once it has come as far as the one who asks', async () => {
+  it('is returned to a waiting caller once the member has executed the request', async () => {
     const { id, body } = stateEnvelope(calls.member, [PUT]);
     const { answer } = await calls.waiting('state/attest', { question: { envelope: id } });
     const submitted = await calls.ask('state/submit', body);

@@ -16,7 +16,7 @@ const problem = (status: number, code: string, field?: string): object => ({
   body: { error: { code, ...(field === undefined ? {} : { details: [{ field }] }) } },
 });
 
-describe('ballots over REST', () => {
+describe('the ballot REST API', () => {
   let swarm: BallotSwarm;
   let member: FakeMember;
   let app: NestFastifyApplication;
@@ -57,7 +57,7 @@ describe('ballots over REST', () => {
     return id;
   }
 
-  it('a question is asked, votes are cast, and the result has a record', async () => {
+  it('opens a secret ballot, accepts votes, and returns the tally record', async () => {
     const { status, body } = await ask('POST', '', question);
     const id = body['ballot'] as string;
     const closes_at = member.now() + 60_000;
@@ -92,7 +92,7 @@ describe('ballots over REST', () => {
     expect(record).toMatchObject({ status: 200, body: { format: 'concordat.ballot.v1', id, result, signed_epoch: 0 } });
   });
 
-  it('an open question needs no key; everybody sees who says what and why, and what follows by its rule', async () => {
+  it('runs a public ballot without encryption, and shows votes, reasons and the weight-capped outcome', async () => {
     const asked = {
       question: 'Deploy?',
       voters: [
@@ -140,34 +140,38 @@ describe('ballots over REST', () => {
   });
 
   it.each([
-    ['no choice', { choices: ['yes'] }, 'choices'],
-    ['a choice twice', { choices: ['yes', 'yes'] }, 'choices'],
+    ['only one choice', { choices: ['yes'] }, 'choices'],
+    ['a duplicate choice', { choices: ['yes', 'yes'] }, 'choices'],
     ['no question', { question: '' }, 'question'],
-    ['a voter that is none', { voters: ['AAAA'] }, 'voters.0.key'],
+    ['an invalid voter key', { voters: ['AAAA'] }, 'voters.0.key'],
     ['a voter without a key', { voters: [{ name: 'ada' }] }, 'voters.0.key'],
     ['an unknown tag', { voters: [{ key: voterKey(0), tags: { colour: 'red' } }] }, 'voters.0.tags.colour'],
-    ['weights that would tell who voted how', { voters: [{ key: voterKey(0), weight: 2 }] }, 'secrecy'],
+    ['weighted secret votes', { voters: [{ key: voterKey(0), weight: 2 }] }, 'secrecy'],
     ['an unknown rule', { rule: 'most' }, 'rule'],
     ['a rule without its threshold', { rule: 'weighted' }, 'threshold_percent'],
-    ['a cap twice', { secrecy: 'open', caps: [30, 40].map((percent) => ({ tag: 'host', percent })) }, 'caps'],
-    ['a voter twice', { voters: [voterKey(0), voterKey(0)] }, 'voters'],
-    ['no end', { duration_ms: undefined }, 'duration_ms'],
-    ['two ends', { closes_at: 1 }, 'duration_ms'],
-    ['an end that is over', { duration_ms: undefined, closes_at: 1 }, 'closes_at'],
     [
-      'too many votes',
+      'two weight caps for one tag',
+      { secrecy: 'open', caps: [30, 40].map((percent) => ({ tag: 'host', percent })) },
+      'caps',
+    ],
+    ['a duplicate voter', { voters: [voterKey(0), voterKey(0)] }, 'voters'],
+    ['no closing time', { duration_ms: undefined }, 'duration_ms'],
+    ['both a duration and a closing time', { closes_at: 1 }, 'duration_ms'],
+    ['a closing time in the past', { duration_ms: undefined, closes_at: 1 }, 'closes_at'],
+    [
+      'too many voters for its number of choices',
       {
         choices: Array.from({ length: 16 }, (_, at) => String(at)),
         voters: Array.from({ length: 900 }, (_, at) => voterKey(at)),
       },
       'voters',
     ],
-  ])('a question with %s names the field', async (_, wrong, field) => {
+  ])('rejects a ballot with %s, and names the field', async (_, wrong, field) => {
     expect(await ask('POST', '', { ...question, ...wrong })).toMatchObject(problem(400, 'INVALID_FIELD', field));
     expect(swarm.ballots.all).toEqual([]);
   });
 
-  it('a question that fills more than a request says what makes it so large', async () => {
+  it('rejects an oversized ballot with 413, and names the field that is too large', async () => {
     const voters = Array.from({ length: 900 }, (_, at) => ({
       key: voterKey(at),
       name: `agent ${at}`,
@@ -177,7 +181,7 @@ describe('ballots over REST', () => {
     expect(large).toMatchObject(problem(413, 'PAYLOAD_TOO_LARGE', 'voters'));
   });
 
-  it('a vote that does not hold is refused before it uses up the voter’s chance', async () => {
+  it('rejects invalid votes, and still lets the voter cast one valid vote', async () => {
     const id = await openWithKey();
     const vote = (voter: number, cast: object): Promise<Answer> =>
       ask('POST', `/${id}/votes`, { ...textsOf(swarm.vote(id, voter, 0)), ...cast });
@@ -190,7 +194,7 @@ describe('ballots over REST', () => {
     expect(await vote(0, {})).toMatchObject(problem(409, 'HAS_VOTED', 'voter'));
   });
 
-  it('votes are turned away while too many wait to be judged', async () => {
+  it('rejects votes with 429 while the verification queue is full', async () => {
     const id = await openWithKey();
     const [member] = swarm.members.slice(1);
     if (member === undefined) throw new RangeError('no member');
@@ -201,7 +205,7 @@ describe('ballots over REST', () => {
     expect(await ask('POST', `/${id}/votes`, vote)).toMatchObject({ status: 200 });
   });
 
-  it('says what it does not know, and where there are no ballots', async () => {
+  it('returns errors for an unknown ballot, a malformed id, and a swarm without ballot support', async () => {
     expect(await ask('GET', '/n1:0:99')).toMatchObject(problem(404, 'UNKNOWN_BALLOT', 'ballot'));
     expect(await ask('GET', '/nonsense')).toMatchObject(problem(400, 'INVALID_FIELD', 'ballot'));
     member.ballots = new FakeMember().ballots;

@@ -22,7 +22,7 @@ const signerOf = ({ publicKey, privateKey }: { publicKey: Uint8Array; privateKey
   sign: suite.prepareSigner(privateKey),
 });
 
-describe('requests to a member', () => {
+describe("a member's control endpoint", () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
   let orchestrator: NoteWriter;
@@ -56,7 +56,7 @@ describe('requests to a member', () => {
   const ask = (command: MemberCommand): Promise<Answer> => post(orchestrator.write('command', command));
   const leave = { kind: 'view-change', epoch: 0, view: 2 } as const;
 
-  it('are taken of an appointed orchestrator and of operators, and of nobody else', async () => {
+  it('accepts commands only from an appointed orchestrator or an operator', async () => {
     expect((await ask(leave)).status).toBe(200);
     const operator = new NoteWriter(member.swarmId, signerOf(OPERATOR), Date.now);
     expect((await post(operator.write('command', { kind: 'reconcile' }))).status).toBe(200);
@@ -66,7 +66,7 @@ describe('requests to a member', () => {
       expect(await post(note)).toMatchObject({ status: 403, text: expect.stringContaining('UNAUTHORISED') as string });
   });
 
-  it('change its view once in 30 s, and only the view that it is in', async () => {
+  it('accepts a view change only for the current view, and rejects an immediate repeat', async () => {
     expect(await ask({ ...leave, view: 1 })).toMatchObject({ status: 409 });
     expect(await ask({ ...leave, epoch: 1 })).toMatchObject({ status: 409 });
     expect(await ask(leave)).toMatchObject({ status: 200, text: 'requests a view change to leave view 2' });
@@ -76,7 +76,7 @@ describe('requests to a member', () => {
     expect(member.obeyed).toEqual(['gives up view 2']);
   });
 
-  it('do not have a leader give itself up, whom all would follow', async () => {
+  it('does not make the leader start a view change against itself', async () => {
     const state = { ...member.state(), view: view(1) };
     member.state = () => state;
     expect(await ask({ ...leave, view: 1 })).toMatchObject({
@@ -86,7 +86,7 @@ describe('requests to a member', () => {
     expect(member.obeyed).toEqual([]);
   });
 
-  it('cannot limit clients below what the member itself says, nor its own business', async () => {
+  it("raises a requested client rate limit to the member's minimum, and exempts system requests", async () => {
     expect((await ask({ kind: 'limit-clients', requests_per_second: 1, for_ms: 600_000 })).text).toMatch(
       /^accepts at most 2 /,
     );
@@ -104,7 +104,7 @@ describe('requests to a member', () => {
     expect(await member.gateway.propose({ ...own, category: 'system' })).toHaveProperty('proposalId');
   });
 
-  it('get its approval of an isolation for a proof that convicts, and for no other', async () => {
+  it('approves the isolation of a member only with valid evidence against that member', async () => {
     // The member limits the time that it spends on proofs. A busy machine must not reach that limit.
     jest.spyOn(systemClock, 'monotonicMs').mockReturnValue(systemClock.monotonicMs());
     const proof = toBase64Url(encodeEvidence(member.equivocation(3, 'commit', 7)));
@@ -120,7 +120,7 @@ describe('requests to a member', () => {
     expect(await ask({ ...isolate, proof: forged })).toMatchObject({ status: 409, approval: undefined });
   });
 
-  it('get an approval that counts with those of others', async () => {
+  it('returns an isolation approval that forms a well-formed membership request', async () => {
     const proof = toBase64Url(encodeEvidence(member.equivocation(3, 'commit', 7)));
     const { approval } = await ask({ kind: 'approve-isolation', node_id: 'n3', proof });
     if (approval === undefined) throw new Error('it approves');
@@ -130,7 +130,7 @@ describe('requests to a member', () => {
     expect(isRefusal(request)).toBe(false);
   });
 
-  it('get no approval of a release before the end of a probation', async () => {
+  it('does not approve the release of a member that is not isolated', async () => {
     const release = { kind: 'approve-release', node_id: 'n3' } as const;
     expect((await ask(release)).text).toMatch(/n3 is not isolated/);
   });

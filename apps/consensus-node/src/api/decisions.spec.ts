@@ -3,7 +3,7 @@ import { JsonText } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { DecisionsApi } from './decisions-api';
 
-describe('decisions behind a cursor', () => {
+describe('reading decisions after a cursor', () => {
   let member: FakeMember;
   let api: DecisionsApi;
   beforeEach(() => {
@@ -18,7 +18,7 @@ describe('decisions behind a cursor', () => {
   };
   const ask = { after: 0, limit: 1_000, wait_ms: 0 };
 
-  it('are told in order, and the cursor leads to the next', async () => {
+  it('returns decisions in order, with a cursor for the next page', async () => {
     for (const value of ['a', 'b', 'c']) await propose(value);
     const first = await api.read({ ...ask, limit: 2 });
     expect(first).toMatchObject({ cursor: 2, executed: 3, batches: [{ sequence: 1 }, { sequence: 2 }] });
@@ -27,21 +27,21 @@ describe('decisions behind a cursor', () => {
     expect(await api.read({ ...ask, after: 3 })).toEqual({ cursor: 3, executed: 3, batches: [] });
   });
 
-  it('are waited for, as long as was asked for', async () => {
+  it('waits up to wait_ms for a new decision', async () => {
     const waiting = api.read({ ...ask, wait_ms: 20_000 });
     await propose('late');
     expect(await waiting).toMatchObject({ cursor: 1, batches: [{ decisions: [{ value: new JsonText('"late"') }] }] });
     expect(await api.read({ ...ask, after: 1, wait_ms: 1 })).toMatchObject({ cursor: 1, batches: [] });
   });
 
-  it('are told to all who wait for them', async () => {
+  it('delivers a new decision to all waiting readers, with one store read at a time', async () => {
     const waiting = Array.from({ length: 500 }, () => api.read({ ...ask, wait_ms: 20_000 }));
     await propose('for all');
     for (const { cursor } of await Promise.all(waiting)) expect(cursor).toBe(1);
     expect(member.decisions.reads.most).toBe(1);
   });
 
-  it('fill no more than one answer', async () => {
+  it('returns fewer decisions when they exceed the response size limit', async () => {
     for (let n = 0; n < 20; n++) await propose('x'.repeat(60_000));
     const { cursor, batches } = await api.read(ask);
     expect(cursor).toBe(batches.length);
@@ -49,7 +49,7 @@ describe('decisions behind a cursor', () => {
     expect(cursor).toBeLessThan(16);
   });
 
-  it('that are gone are said to be gone', async () => {
+  it('fails with 410 for decisions that were pruned', async () => {
     await propose(1);
     const bounds = { ...member.state(), oldest: 5, executed: 9 };
     member.state = () => bounds as ReturnType<FakeMember['state']>;

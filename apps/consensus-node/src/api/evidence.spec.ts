@@ -10,7 +10,7 @@ import { httpAppOf } from '../testing/http-app-of';
 type Body = Record<string, unknown> & { readonly error?: { code: string; details?: { field: string }[] } };
 const UNKNOWN = '0'.repeat(64);
 
-describe('proofs over REST', () => {
+describe('the REST API for evidence of misbehaviour', () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
 
@@ -31,7 +31,7 @@ describe('proofs over REST', () => {
   const proofOf = async (id: string): Promise<AnswerOf<'get_evidence'>> =>
     (await get(`/${id}`)).body as unknown as AnswerOf<'get_evidence'>;
 
-  it('a list names who is accused, of what, where, and how long the proof is, but does not hold it', async () => {
+  it('lists the accused member, fault, log position and size, without the evidence bytes', async () => {
     const entries = await listed();
     expect(entries.map(({ node_id, message, sequence }) => [node_id, message, sequence]).sort()).toEqual([
       ['n2', 'commit', 8],
@@ -43,7 +43,7 @@ describe('proofs over REST', () => {
     expect(Object.keys(first ?? {})).toEqual('id node_id kind message epoch view sequence bytes'.split(' '));
   });
 
-  it('one proof has its bytes: its id is their digest, and they prove it to whoever has the genesis alone', async () => {
+  it('returns evidence whose digest is its id, and that verifies against only the accused member', async () => {
     const { swarmId, epochs } = member;
     const judge = createExecutionVerifier({ swarmId, hash: nativeHash, suite: signatureSuite('ed25519') });
     for (const entry of await listed()) {
@@ -56,7 +56,7 @@ describe('proofs over REST', () => {
     }
   });
 
-  it('its proof is what an isolate request takes', async () => {
+  it('returns evidence that an isolate request accepts', async () => {
     const [entry] = await listed('?node_id=n3');
     const { node_id, proof } = await proofOf(entry?.id ?? '');
     const { body, header } = signedChange(member.swarmId, { kind: 'isolate', nonce: 1, node_id, proof }, OPERATOR);
@@ -66,7 +66,7 @@ describe('proofs over REST', () => {
     expect([response.statusCode, response.json<Body>()['node_id']]).toEqual([200, 'n3']);
   });
 
-  it('a list comes in pages, each after the last id of the one before, and of one member alone', async () => {
+  it('paginates the list, and filters it by member', async () => {
     const all = (await listed()).map(({ id }) => id);
     const pages: string[][] = [];
     for (let after: string | null = ''; after !== null;) {
@@ -89,7 +89,7 @@ describe('proofs over REST', () => {
     ['/7', 400, 'INVALID_FIELD', 'id'],
     [`/${UNKNOWN}?limit=1`, 400, 'INVALID_FIELD', 'limit'],
     [`/${UNKNOWN}`, 404, 'UNKNOWN_EVIDENCE', 'id'],
-  ])('%s is refused with %i %s, which names %s', async (path, status, code, field) => {
+  ])('rejects %s with %i %s, and names the field %s', async (path, status, code, field) => {
     const answer = await get(path);
     expect([answer.status, answer.body.error?.code, answer.body.error?.details?.[0]?.field]).toEqual([
       status,

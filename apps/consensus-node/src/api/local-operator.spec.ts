@@ -13,7 +13,7 @@ import { LocalOperator, readLocalOperator } from './local-operator';
 
 const score = { node_id: 'n3', behavior_score: 0.95, reason: 'consistent_voting' };
 
-describe('the operator of a local swarm', () => {
+describe('automatic operator signing in a local swarm', () => {
   const apps: NestFastifyApplication[] = [];
   let member: FakeMember;
   beforeEach(() => (member = new FakeMember()));
@@ -38,7 +38,7 @@ describe('the operator of a local swarm', () => {
     };
   }
 
-  it('signs what is asked on this machine, each with a nonce of its own', async () => {
+  it('signs membership requests from localhost, each with a new nonce', async () => {
     const ask = await open();
     expect(await ask(score)).toMatchObject({ status: 200, body: { new_reputation: 0.985 } });
     expect((await ask(score)).status).toBe(200);
@@ -47,7 +47,7 @@ describe('the operator of a local swarm', () => {
     expect((await ask([1])).code).toBe('INVALID_FIELD');
   });
 
-  it('finds a nonce that nobody has used, but does not replace one that was asked for', async () => {
+  it('picks an unused nonce, but does not replace a nonce that the caller gave', async () => {
     const ask = await open();
     expect((await ask({ ...score, nonce: 8 })).status).toBe(200);
     // This request has no nonce, so the member chooses one. Its fake clock suggests 7, but the member must choose a
@@ -56,38 +56,38 @@ describe('the operator of a local swarm', () => {
     expect((await ask({ ...score, nonce: 8 })).code).toBe('NONCE_USED');
   });
 
-  it('goes on above what was numbered while its clock was an hour ahead', async () => {
+  it('continues above a used nonce that is an hour ahead of the clock', async () => {
     const ask = await open();
     expect((await ask({ ...score, nonce: 3_600_007 })).status).toBe(200);
     expect((await ask(score)).status).toBe(200);
     expect((await ask(score)).status).toBe(200);
   });
 
-  it.each(['10.0.0.7', '::ffff:10.0.0.7', 'fe80::1'])('signs nothing for %s', async (remoteAddress) => {
+  it.each(['10.0.0.7', '::ffff:10.0.0.7', 'fe80::1'])('rejects the remote address %s', async (remoteAddress) => {
     const ask = await open();
     expect(await ask({ ...score, nonce: 1 }, { remoteAddress })).toMatchObject({ status: 403, code: 'UNAUTHORISED' });
   });
 
-  it('signs nothing for a page whose own name leads here', async () => {
+  it('rejects a request with a foreign Host header (DNS rebinding)', async () => {
     const ask = await open();
     const headers = { host: 'evil.example', origin: 'http://evil.example' };
     expect((await ask({ ...score, nonce: 1 }, { headers })).code).toBe('UNAUTHORISED');
   });
 
-  it('signs nothing where somebody else has approved already', async () => {
+  it('does not sign a request that already has a signature header', async () => {
     const ask = await open();
     const headers = { 'Concordat-Signature': 'key=AQ;signature=AQ' };
     expect((await ask({ ...score, nonce: 1 }, { headers })).code).toBe('UNAUTHORISED');
   });
 
-  it('signs for operators alone where callers have tokens', async () => {
+  it('requires the operator role when tokens are enabled', async () => {
     const ask = await open({ who: (role) => ({ name: 'somebody', role: role as Role }) });
     const stranger = { headers: { authorization: 'proposer' } };
     expect((await ask({ ...score, nonce: 1 }, stranger)).code).toBe('UNAUTHORISED');
     expect((await ask(score, { headers: { authorization: 'operator' } })).status).toBe(200);
   });
 
-  it('has no business in a swarm that is not local, and needs a readable key', () => {
+  it('requires a genesis marked as local and a readable key file', () => {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-operator-'));
     try {
       const file = join(folder, 'operator.json');

@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { refused, StateCalls } from '../testing/state-calls';
 
-describe('a watch with a lease', () => {
+describe('a lock watch for a waiting lease', () => {
   let calls: StateCalls;
   /** Lease 1 holds the lock. From revision 8 on, leases 2 to 4 wait for the lock. */
   beforeEach(async () => {
@@ -14,7 +14,7 @@ describe('a watch with a lease', () => {
   const turn = (lease: number, after = 8): string =>
     `state/watch?of=locks&prefix=a&after=${after}&lease=${lease}&wait_ms=10000`;
 
-  it('is answered at its own turn or the end of its lease, and not at the turn of another', async () => {
+  it('returns when the lease gets the lock or ends, not when another lease gets the lock', async () => {
     const third = await calls.waiting(turn(3));
     const fourth = await calls.waiting(turn(4));
     for (const lease of [1, 2, 4]) await calls.ask('state/revoke', { lease });
@@ -23,15 +23,15 @@ describe('a watch with a lease', () => {
   });
 
   it.each([
-    ['that waits', 2, 8],
+    ['that is still waiting', 2, 8],
     ['that a lagging member does not know yet', 20, 21],
-  ])('calls a lease %s queued when the time is over', async (_, lease, after) => {
+  ])('on timeout, reports as queued a lease %s', async (_, lease, after) => {
     const { answer } = await calls.waiting(turn(lease, after));
     calls.pass(10_000);
     expect((await answer).body).toMatchObject({ holders: [{ lease: 1, fence: 5 }], queued: true });
   });
 
-  it.each(['of=keys', 'of=locks&attest=true'])('is refused with %s', async (query) => {
+  it.each(['of=keys', 'of=locks&attest=true'])('is rejected with the query %s', async (query) => {
     expect(await calls.ask(`state/watch?prefix=a&after=0&lease=2&${query}`)).toMatchObject(
       refused(400, 'INVALID_FIELD'),
     );

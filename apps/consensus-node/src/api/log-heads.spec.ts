@@ -13,7 +13,7 @@ interface Answer {
   readonly body: Record<string, unknown> & { readonly error?: { readonly code: string } };
 }
 
-describe("what members do for guards' logs, over REST", () => {
+describe('the REST API for audit logs', () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
 
@@ -47,7 +47,7 @@ describe("what members do for guards' logs, over REST", () => {
   };
   const witnessed = { log: 'logger', size: 1, root: 'ab'.repeat(32), sequence: sequence(1) };
 
-  it('a head is ordered as it came, and answered once it stands', async () => {
+  it('submits a log head to consensus unchanged, and responds once it is recorded', async () => {
     const asked = growth();
     member.outcomeOf = ({ category, value }) => {
       expect([category, utf8Text(value)]).toEqual(['log_head', utf8Text(encodeGrowth(asked))]);
@@ -61,13 +61,13 @@ describe("what members do for guards' logs, over REST", () => {
     });
   });
 
-  it('a head that the members would refuse is not ordered', async () => {
+  it('rejects an invalid log head without submitting it to consensus', async () => {
     member.headRefusal = 'the log has 3 entries, but had 4 before';
     const { status, body } = await ask('POST', 'log-heads', growth());
     expect([status, body.error?.code, member.decisions.records.length]).toEqual([409, 'HEAD_REFUSED', 0]);
   });
 
-  it('of heads of one log that come together, one is ordered: the others would be refused on their turn', async () => {
+  it('accepts only one of several concurrent heads of the same log', async () => {
     member.outcomeOf = () => {
       member.heads = [witnessed];
       return OUTCOMES.decided;
@@ -81,7 +81,7 @@ describe("what members do for guards' logs, over REST", () => {
   it.each([
     ['invalid', OUTCOMES.invalid],
     ['expired', OUTCOMES.expired],
-  ])('a head that came out as %s is not said to be witnessed', async (_, outcome) => {
+  ])('returns NOT_EXECUTED for a log head whose outcome is %s', async (_, outcome) => {
     member.outcomeOf = () => outcome;
     expect(await ask('POST', 'log-heads', growth())).toMatchObject({
       status: 503,
@@ -89,7 +89,7 @@ describe("what members do for guards' logs, over REST", () => {
     });
   });
 
-  it('decisions come with what proves them, page by page', async () => {
+  it('returns pages of decisions with valid certificates', async () => {
     for (const value of [1, 2, 3]) await member.gateway.propose(proposal(value)).then(() => member.decide());
     const { body } = await ask('GET', 'decisions?from=2&limit=1');
     expect(body).toMatchObject({ executed: 3, oldest: 1, decisions: [{ sequence: 2 }] });
@@ -101,7 +101,7 @@ describe("what members do for guards' logs, over REST", () => {
     expect((await ask('GET', 'decisions')).status).toBe(400);
   });
 
-  it('however many ask for decisions, the member does little of that at a time', async () => {
+  it('serves one read of decisions at a time, and rejects excess requests with POOL_FULL', async () => {
     await member.gateway.propose(proposal(1)).then(() => member.decide());
     const answers = await Promise.all(Array.from({ length: 40 }, () => ask('GET', 'decisions?from=1')));
     const codes = answers.map(({ status, body }) => body.error?.code ?? status);

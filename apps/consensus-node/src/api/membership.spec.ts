@@ -54,7 +54,7 @@ function written({ membership }: FakeMember): Uint8Array {
   return writer.bytes();
 }
 
-describe('changes of the member table over REST', () => {
+describe('the membership REST API', () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
 
@@ -89,7 +89,7 @@ describe('changes of the member table over REST', () => {
     initial_reputation: 7,
   });
 
-  it('a join is answered with the swarm that it makes, and with what the new node needs', async () => {
+  it("responds to a join with the new membership and the new node's connection settings", async () => {
     const { status, body } = await ask(join());
     expect(status).toBe(200);
     expect(body).toEqual({
@@ -120,7 +120,7 @@ describe('changes of the member table over REST', () => {
     expect((await call('GET', 'health')).body).toMatchObject({ epoch: 0, epoch_ends_at: 48, votes: true });
   });
 
-  it('leave, rotation, isolation and release', async () => {
+  it('applies a leave, a key rotation, an isolation and a release', async () => {
     const key = suite.generate();
     expect((await ask({ kind: 'leave', nonce: 1, node_id: 'n0', f: 0 })).body).toMatchObject({
       cluster_size: 3,
@@ -140,7 +140,7 @@ describe('changes of the member table over REST', () => {
     expect(member.membership.next?.members[2]?.isolated).toBe(false);
   });
 
-  it('a score is answered with the reputation that it makes, and convicts nobody', async () => {
+  it('returns the new reputation for a score, and marks a member Byzantine only on evidence', async () => {
     const answer = { proposal_id: 'n1:2:1', node_id: 'n3', sequence: 1, effective_epoch: 1, first_sequence: 49 };
     expect((await ask(scoreOf(1, 0))).body).toEqual({
       ...answer,
@@ -152,7 +152,7 @@ describe('changes of the member table over REST', () => {
     expect((await ask(scoreOf(2, 1))).body).toMatchObject({ new_reputation: 0.79, is_byzantine: true });
   });
 
-  it('a quorum of members may ask too; signatures in any order, over any layout of the same JSON', async () => {
+  it('accepts signatures from a quorum of members, with signatures and JSON fields in any order', async () => {
     const operation = scoreOf(9);
     const { body, header } = signedChange(member.swarmId, operation, ...MEMBER_KEYS.slice(1));
     const turned = Object.fromEntries(Object.entries(body).reverse());
@@ -161,7 +161,7 @@ describe('changes of the member table over REST', () => {
     expect((await ask(scoreOf(10), MEMBER_KEYS.slice(2))).body).toMatchObject({ error: { code: 'UNAUTHORISED' } });
   });
 
-  it('wait=epoch answers when the epoch has begun, or with 202 when it has not in time', async () => {
+  it('with wait=epoch, responds when the new epoch starts, or with 202 on timeout', async () => {
     expect(await ask(scoreOf(1), [OPERATOR], '?wait=epoch')).toMatchObject({
       status: 200,
       body: { status: 'effective' },
@@ -173,7 +173,7 @@ describe('changes of the member table over REST', () => {
     });
   });
 
-  it('a wait that ends before the decision is answered with 202 and the proposal to ask for', async () => {
+  it('returns 202 and the proposal id if the wait times out before the decision', async () => {
     member.decidesAtOnce = false;
     const waiting = ask(scoreOf(1));
     while (member.proposals.waiters === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -191,11 +191,29 @@ describe('changes of the member table over REST', () => {
 
   const outsider = suite.generate();
   const refused: readonly [string, () => Promise<Answer>, number, string, RegExp][] = [
-    ['no header', () => call('POST', 'cluster/leave', { nonce: 1, node_id: 'n0' }), 403, 'UNAUTHORISED', /is missing/],
-    ['a stranger', () => ask(scoreOf(1), [outsider]), 403, 'UNAUTHORISED', /neither by one operator nor by a quorum/],
-    ['two authorities', () => ask(scoreOf(1), [OPERATOR, ...MEMBER_KEYS]), 403, 'UNAUTHORISED', /neither by one/],
     [
-      'another operation than was signed',
+      'an unsigned request',
+      () => call('POST', 'cluster/leave', { nonce: 1, node_id: 'n0' }),
+      403,
+      'UNAUTHORISED',
+      /is missing/,
+    ],
+    [
+      'an unknown signer',
+      () => ask(scoreOf(1), [outsider]),
+      403,
+      'UNAUTHORISED',
+      /neither by one operator nor by a quorum/,
+    ],
+    [
+      'a mix of operator and member signatures',
+      () => ask(scoreOf(1), [OPERATOR, ...MEMBER_KEYS]),
+      403,
+      'UNAUTHORISED',
+      /neither by one/,
+    ],
+    [
+      'a signature for a different operation',
       () =>
         call(
           'POST',
@@ -208,79 +226,85 @@ describe('changes of the member table over REST', () => {
       /neither by one/,
     ],
     [
-      'a header of another form',
+      'a malformed signature header',
       () => call('POST', 'cluster/release', { nonce: 1, node_id: 'n0' }, 'key=A'),
       400,
       'INVALID_FIELD',
       /item 1 must be/,
     ],
     [
-      'a field too few',
+      'a missing field',
       () => call('POST', 'cluster/leave', { nonce: 1 }, 'key=AQ;signature=AQ'),
       400,
       'INVALID_FIELD',
       /^node_id is missing/,
     ],
     [
-      'a field too many',
+      'an unknown field',
       () => call('POST', 'cluster/leave', { nonce: 1, node_id: 'a', x: 1 }, 'key=AQ;signature=AQ'),
       400,
       'INVALID_FIELD',
       /x is not known/,
     ],
     [
-      'a nonce of another kind',
+      'a nonce that is a string',
       () => call('POST', 'cluster/leave', { nonce: '1', node_id: 'a' }, 'key=AQ;signature=AQ'),
       400,
       'INVALID_FIELD',
       /^nonce must be/,
     ],
     [
-      'a kind in the body',
+      'a `kind` field in the body',
       () => call('POST', 'cluster/leave', { kind: 'leave', nonce: 1, node_id: 'a' }, 'key=AQ;signature=AQ'),
       400,
       'INVALID_FIELD',
       /the route determines it/,
     ],
     [
-      'no object',
+      'a body that is not a JSON object',
       () => call('POST', 'cluster/leave', [1], 'key=AQ;signature=AQ'),
       400,
       'INVALID_FIELD',
       /must be a JSON object/,
     ],
     [
-      'a key twice',
+      'a duplicate key in the signature header',
       () => call('POST', 'cluster/release', { nonce: 1, node_id: 'n0' }, 'key=AQ;signature=AQ, key=AQ;signature=AQ'),
       400,
       'INVALID_FIELD',
       /appears twice/,
     ],
     [
-      'a wait for something else',
+      'an invalid `wait` parameter',
       () => ask(scoreOf(1), [OPERATOR], '?wait=true'),
       400,
       'INVALID_FIELD',
       /must be decision or epoch/,
     ],
-    ['an unknown kind', () => call('POST', 'cluster/grow', {}), 404, 'NOT_FOUND', /cluster\/grow/],
+    ['an unknown operation', () => call('POST', 'cluster/grow', {}), 404, 'NOT_FOUND', /cluster\/grow/],
     [
-      'a proof that is too large',
+      'oversized evidence',
       () => ask({ kind: 'isolate', nonce: 1, node_id: 'n3', proof: toBase64Url(new Uint8Array(60_000)) }),
       413,
       'PAYLOAD_TOO_LARGE',
       /at most 65536/,
     ],
-    ['no member', () => ask({ kind: 'leave', nonce: 1, node_id: 'x' }), 409, 'CHANGE_REFUSED', /^x is not a member$/],
     [
-      'a leave that says nothing of f',
+      'the removal of a non-member',
+      () => ask({ kind: 'leave', nonce: 1, node_id: 'x' }),
+      409,
+      'CHANGE_REFUSED',
+      /^x is not a member$/,
+    ],
+    [
+      'a removal that needs a lower f but does not specify it',
       () => ask({ kind: 'leave', nonce: 1, node_id: 'n3' }),
       409,
       'CHANGE_REFUSED',
       /the operation must specify f/,
     ],
   ];
-  it.each(refused.map(([name, act, ...row]) => ({ name, act, row })))('refuses $name', async ({ act, row }) => {
+  it.each(refused.map(([name, act, ...row]) => ({ name, act, row })))('rejects $name', async ({ act, row }) => {
     const [status, code, says] = row;
     const { status: answered, body } = await act();
     expect([answered, body.error?.code]).toEqual([status, code]);
@@ -288,7 +312,7 @@ describe('changes of the member table over REST', () => {
     expect(member.membership.next).toBeUndefined();
   });
 
-  it('refuses what was executed once: its nonce is used', async () => {
+  it('rejects a replayed or lower nonce with NONCE_USED', async () => {
     await ask(scoreOf(5, 0));
     const before = written(member);
     for (const nonce of [5, 4])
@@ -296,12 +320,12 @@ describe('changes of the member table over REST', () => {
     expect(written(member)).toEqual(before);
   });
 
-  it('refuses while it hears no quorum', async () => {
+  it('rejects a change while the member cannot reach a quorum', async () => {
     member.reachable = [0];
     expect(await ask(scoreOf(1))).toMatchObject({ status: 503, body: { error: { code: 'NO_QUORUM' } } });
   });
 
-  it('a join without a key is written down, and changes no table', async () => {
+  it('records a join without a key as an observer, and leaves the member table unchanged', async () => {
     const observer = { node_id: 'new_agent', capabilities: ['edge_deployment', 'gpu'], initial_reputation: 1 };
     const { status, body } = await call('POST', 'cluster/join', observer);
     expect({ status, body }).toMatchObject({
@@ -317,7 +341,7 @@ describe('changes of the member table over REST', () => {
     expect(await call('POST', 'cluster/join', { ...observer, weight: 9 })).toMatchObject({ status: 400 });
   });
 
-  it('category system is for changes alone: a bare proposal of it is refused, one with approvals is ordered', async () => {
+  it('accepts a proposal in the category "system" only if it is a signed membership change', async () => {
     const bare = await call('POST', 'propose', { value: { add: 'n9' }, category: 'system' });
     expect([bare.status, bare.body.error?.code]).toEqual([403, 'UNAUTHORISED']);
     expect(bare.body.error?.message).toMatch(/use \/api\/v1\/cluster\/join/);
@@ -332,7 +356,7 @@ describe('changes of the member table over REST', () => {
     expect(canonicalJson(value)).toBe(Buffer.from(request).toString('utf8'));
   });
 
-  it('tells the chain of epochs', async () => {
+  it('returns the epoch chain in pages', async () => {
     const { epochs, swarmId } = member;
     const none = { format: EPOCH_CHAIN_FORMAT, swarm_id: swarmId, changes: [] };
     expect((await call('GET', 'cluster/epochs')).body).toEqual(none);

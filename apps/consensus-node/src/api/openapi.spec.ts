@@ -55,7 +55,7 @@ function differences(value: unknown, ...place: readonly string[]): unknown {
   return check(value) === true ? undefined : { value, errors: check.errors };
 }
 
-describe("what a member's document says", () => {
+describe("a member's OpenAPI document", () => {
   const answered = new Set<Call>();
   const routes = new Set<string>();
   let member: FakeMember;
@@ -112,7 +112,7 @@ describe("what a member's document says", () => {
       (await call('POST /api/v1/propose', { body: { value: { a: [1] }, priority: 'high' }, query }))['proposal_id'],
     );
 
-  it('of proposals is true', async () => {
+  it('matches the proposal endpoints', async () => {
     await propose('');
     await call('POST /api/v1/propose-many', { body: { values: [1, {}] }, query: '?wait=true' });
     const id = await propose();
@@ -125,7 +125,7 @@ describe("what a member's document says", () => {
     await call('GET /api/v1/consensus/{proposal_id}', { at: ['n1:2:99'], status: 404 });
   });
 
-  it('of agents is true', async () => {
+  it('matches the decisions, submit and vote endpoints', async () => {
     await propose();
     await call('GET /api/v1/decisions', { query: '?after=0&limit=5' });
     const request = { value: Buffer.from('1'), category: 'general', priority: 'normal', proposer: '' } as const;
@@ -141,7 +141,7 @@ describe("what a member's document says", () => {
     await call('POST /api/v1/vote', { body: vote, status: 202 });
   });
 
-  it('of the swarm is true', async () => {
+  it('matches the health, status and epoch endpoints', async () => {
     await call('GET /api/v1/health');
     await call('GET /api/v1/cluster/status');
     await call('GET /metrics');
@@ -158,7 +158,7 @@ describe("what a member's document says", () => {
     await call('GET /api/v1/health', { status: 503 });
   });
 
-  it("of the swarm's key is true", async () => {
+  it('matches the threshold key endpoints', async () => {
     const id = await propose();
     await call('GET /api/v1/cluster/key', { status: 404 });
     const [signature, hash] = [new Uint8Array(96), digest('a'.repeat(64))];
@@ -177,7 +177,7 @@ describe("what a member's document says", () => {
     await call('GET /api/v1/consensus/{proposal_id}/certificate', { at: [id] });
   });
 
-  it('of members is true', async () => {
+  it('matches the membership and control endpoints', async () => {
     const change = async (what: Call, operation: Change, status = 200): Promise<void> => {
       const { body, header } = signedChange(member.swarmId, operation, OPERATOR);
       await call(what, { body, header, status });
@@ -204,7 +204,7 @@ describe("what a member's document says", () => {
     await call('POST /api/v1/control', { body: note });
   });
 
-  it('of evidence and its judges is true', async () => {
+  it('matches the evidence and validation endpoints', async () => {
     member.proofs.push(member.equivocation(3, 'commit', 7));
     const { evidence } = await call('GET /api/v1/evidence');
     await call('GET /api/v1/evidence/{id}', { at: [(evidence as { id: string }[])[0]?.id ?? ''] });
@@ -212,7 +212,7 @@ describe("what a member's document says", () => {
     await call('POST /api/v1/validate/{kind}', { at: ['message'], body: { message: 'AQ' } });
   });
 
-  it('of ballots is true', async () => {
+  it('matches the ballot endpoints', async () => {
     const swarm = withBallots(member);
     const question = { question: 'Shall we?', choices: ['yes', 'no'], voters: [voterKey(0)], duration_ms: 60_000 };
     const id = String((await call('POST /api/v1/ballots', { body: question }))['ballot']);
@@ -227,7 +227,7 @@ describe("what a member's document says", () => {
     await call('GET /api/v1/ballots/{ballot}/record', { at: [id] });
   });
 
-  it("of guards' logs is true", async () => {
+  it('matches the audit log head endpoints', async () => {
     const logger = suite.generate();
     const chain = new LogChain(nativeHash);
     chain.append({ kind: 'gap', from: 1, through: 2 }, 1, false);
@@ -248,7 +248,7 @@ describe("what a member's document says", () => {
     await call('GET /api/v1/cluster/log-heads');
   });
 
-  it('of the shared state is true', async () => {
+  it('matches the key, lease and lock endpoints', async () => {
     const post = (what: string, body: object) => call(`POST /api/v1/state/${what}` as Call, { body });
     const get = (what: string, query = '') => call(`GET /api/v1/state${what}` as Call, { query });
     await post('grant', { ttl_ms: 1000 });
@@ -264,13 +264,13 @@ describe("what a member's document says", () => {
     await call('POST /api/v1/state/put', { body: { key: 'a', value: '', if_revision: 0 }, status: 409 });
   });
 
-  it('of demonstrations is true', async () => {
+  it('matches the demo endpoint', async () => {
     const run = jest.spyOn(DemoRunner.prototype, 'run');
     run.mockImplementation(({ seed = 1, ...question }) => Promise.resolve(runDemo({ ...question, seed })));
     await call('GET /api/v1/demo/multi-agent', { query: '?num_agents=4&byzantine_count=1&seed=3' });
   });
 
-  it('of itself is true, and a page shows it without asking anybody else', async () => {
+  it('is served as JSON, and as an HTML page without scripts or external resources', async () => {
     expect(await call('GET /api/docs/openapi.json')).toEqual(JSON.parse(JSON.stringify(document)));
     const { text } = await call('GET /api/docs');
     for (const what of told) expect(text).toContain(`<code>${what.split(' ')[1] ?? ''}</code>`);
@@ -278,7 +278,7 @@ describe("what a member's document says", () => {
     expect(text).not.toContain('<script');
   });
 
-  it('is about every route that there is, and about no other; each without an example was asked above', () => {
+  it('lists exactly the registered routes, and this suite calls those that lack an example request', () => {
     const patterns = [...routes].filter((route) => /^(GET|POST) /.test(route));
     expect(patterns.length).toBeGreaterThan(20);
 
@@ -291,7 +291,7 @@ describe("what a member's document says", () => {
     expect(signed.filter(({ http }) => http !== undefined && !answered.has(http))).toEqual([]);
   });
 
-  it('is not true of anything else', () => {
+  it('has a schema that rejects malformed proposal responses', () => {
     const answer = [
       'paths',
       '/api/v1/consensus/{proposal_id}',
@@ -305,7 +305,7 @@ describe("what a member's document says", () => {
       expect(differences(wrong, ...answer, 'schema')).toMatchObject({ value: wrong });
   });
 
-  it('holds together: every reference leads somewhere, and every name is used', () => {
+  it('has no dangling reference and no unused schema', () => {
     const text = JSON.stringify(document satisfies OpenApiDocument);
     const referred = new Set([...text.matchAll(/#\/components\/schemas\/(\w+)/g)].map(([, name]) => name));
     expect([...referred].sort()).toEqual(Object.keys(document.components.schemas).sort());

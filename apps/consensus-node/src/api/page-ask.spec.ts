@@ -2,7 +2,7 @@ import { asciiBytes } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { askFor } from './page-ask';
 
-describe("what a member's live page asks", () => {
+describe("a request from a member's web dashboard", () => {
   const asked: string[] = [];
   const bus = {
     request(subject: string) {
@@ -12,7 +12,7 @@ describe("what a member's live page asks", () => {
   };
   beforeEach(() => asked.splice(0));
 
-  it('is answered by the member itself for what it knows: its broker may be away', async () => {
+  it('is answered without the broker if the member has the data', async () => {
     const member = new FakeMember();
     member.decidesAtOnce = false;
     const ask = askFor(member, bus);
@@ -28,14 +28,14 @@ describe("what a member's live page asks", () => {
     expect(asked).toEqual([]);
   });
 
-  it('goes to the guards for what they know, and to other members by their names', async () => {
+  it('goes through the broker if it is for a guard service or another member', async () => {
     const ask = askFor(new FakeMember(), bus);
     await ask('threats.list');
     await ask('cluster.status', {}, { node: 'n2' });
     expect(asked).toEqual(['bft.fake.api.threats.list', 'bft.fake.api.cluster.status.n2']);
   });
 
-  it('is refused as it would be over REST', async () => {
+  it('fails with the same status codes as over REST', async () => {
     const ask = askFor(new FakeMember(), bus);
     await expect(ask('why', { proposal_id: 'n1:2:99' })).rejects.toMatchObject({ status: 404 });
     await expect(ask('history', { limit: 0 })).rejects.toMatchObject({ status: 400 });

@@ -23,17 +23,17 @@ describe('a revision that the swarm has not reached', () => {
     'state/keys?at_least=2&read=latest',
     'tickets/ticket?ticket=1&at_least=2',
     'tickets/receipt?ticket=1&at_least=2',
-  ])('is refused in %s', async (path) => {
+  ])('is rejected with FUTURE_REVISION by %s', async (path) => {
     expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_REVISION', { details: { wanted: 2, revision: 1 } }));
   });
 
-  it('is not claimed by a member whose own read is not ordered', async () => {
+  it('is not rejected if the member cannot confirm the latest revision through consensus', async () => {
     calls.member.decidesAtOnce = false;
     expect(await ask('state/watch?after=2')).toMatchObject({ status: 200, body: { revision: 2, changes: [] } });
   });
 });
 
-describe('a cursor that the swarm has not reached', () => {
+describe("a decision cursor beyond the member's last sequence", () => {
   /** Simulates continuous heartbeats from peers that have executed up to the sequences in `heights`. */
   function hear(heights: readonly number[], more: Partial<ReplicaState> = {}): void {
     const { member } = calls;
@@ -47,30 +47,30 @@ describe('a cursor that the swarm has not reached', () => {
   const pending = { timer: {} } as Partial<ReplicaState>;
   const history = `history?cursor=${cursorText({ sequence: 2, envelopeIndex: 0, requestIndex: 0 })}`;
 
-  it.each(['decisions?after=2', 'decisions?after=2&wait_ms=25000', history])('is refused in %s', async (path) => {
+  it.each(['decisions?after=2', 'decisions?after=2&wait_ms=25000', history])('is rejected by %s', async (path) => {
     hear([1, 1, 1]);
     expect(await ask(path)).toMatchObject(refused(400, 'FUTURE_CURSOR', { details: { cursor: 2, executed: 1 } }));
   });
 
   it.each<[string, number, number[], Partial<ReplicaState>, number]>([
-    ['one liar claims to have it', 2, [9, 1, 1], {}, 400],
-    ['it is beyond anything that may be pending', 1_000_000, [1, 1, 1], pending, 400],
-    ['this member lags', 2, [2, 2, 1], {}, 200],
-    ['no quorum is heard', 2, [1], {}, 200],
-    ['it may be pending in a view change', 2, [1, 1], pending, 200],
-    ['it only asks for the last sequence', Number.MAX_SAFE_INTEGER, [1, 1, 1], {}, 200],
-  ])('is judged correctly when %s', async (_, after, heights, more, status) => {
+    ['rejected if only one peer claims to have reached it', 2, [9, 1, 1], {}, 400],
+    ['rejected if it is beyond any pending sequence', 1_000_000, [1, 1, 1], pending, 400],
+    ['accepted if f + 1 peers have reached it', 2, [2, 2, 1], {}, 200],
+    ['accepted if no quorum is reachable', 2, [1], {}, 200],
+    ['accepted if the sequence may be pending in a view change', 2, [1, 1], pending, 200],
+    ['accepted if it is the special value for "latest"', Number.MAX_SAFE_INTEGER, [1, 1, 1], {}, 200],
+  ])('is %s', async (_, after, heights, more, status) => {
     hear(heights, more);
     expect(await ask(`decisions?after=${after}`)).toMatchObject({ status });
   });
 
-  it('is not judged by old heartbeats that the broker is still delivering', async () => {
+  it('is not rejected based on old heartbeats that the broker is still delivering', async () => {
     hear([1, 1, 1]);
     calls.member.drainBacklog = () => new Promise(() => undefined);
     expect(await ask('decisions?after=1000000')).toMatchObject({ status: 200 });
   });
 
-  it('is not judged by heartbeats from before the request', async () => {
+  it('is not rejected based on heartbeats from before the request', async () => {
     expect(await ask('decisions?after=2')).toMatchObject({ status: 200, body: { cursor: 2, executed: 1 } });
   });
 });

@@ -15,8 +15,8 @@ const read = (reads: unknown) => calls.ask(`state/read/${nonce}`, { reads });
 const attest = (epoch: number, ...lists: unknown[]) =>
   calls.ask(`state/attest/${epoch}`, { questions: lists.map((reads) => ({ nonce, reads })) });
 
-describe('unordered reads over REST', () => {
-  it('return results that a client can verify, without a decision', async () => {
+describe('quorum reads over REST', () => {
+  it('return results that a client can verify, without a consensus round', async () => {
     const { swarmId, committee, decisions } = calls.member;
     await calls.ask('state/put', { key: 'a', value: 'v' });
     const reads = [GET, { op: 'get_ticket', ticket: 7 }] as const;
@@ -33,7 +33,7 @@ describe('unordered reads over REST', () => {
     expect(await read([GET])).toMatchObject(refused(409, 'NO_READ_QUORUM'));
   });
 
-  it('reject writes, reads of log time, invalid reads and too many reads', async () => {
+  it('reject writes, time-dependent reads, invalid reads and too many reads', async () => {
     const wrong = [
       { op: 'put', key: 'a', value: '' },
       { op: 'list_budgets' },
@@ -49,7 +49,7 @@ describe('unordered reads over REST', () => {
     expect(await read(gets(READ_BOUNDS.reads))).toMatchObject({ status: 200, body: { revision: 0 } });
   });
 
-  it("count toward an orchestrator's limit on clients, except when another member asks", async () => {
+  it('count toward the client rate limit, unless another member sends them', async () => {
     const { member } = calls;
     jest.spyOn(member.control.clients, 'take').mockImplementation((requests) => requests <= 2);
     expect(await read(gets(2))).toMatchObject({ status: 200 });

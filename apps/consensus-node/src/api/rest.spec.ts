@@ -60,7 +60,7 @@ describe('the REST interface', () => {
   describe('propose-many', () => {
     const url = '/api/v1/propose-many?wait=true';
 
-    it('decides each value as it is written, and answers with their envelope once', async () => {
+    it('decides each value verbatim, and returns the shared signed envelope only once', async () => {
       const payload = '{"values": [ 1234567890123456789 , {"a": "]"} ]}';
       const { body } = await app.inject({
         method: 'POST',
@@ -76,7 +76,7 @@ describe('the REST interface', () => {
     });
 
     it.each([[[]], [1], [undefined], [Array(101).fill(1)], [[1, 'x'.repeat(70_000)]]])(
-      'takes nothing of values that are wrong (%#)',
+      'rejects the whole request if `values` is invalid (case %#)',
       async (values) => {
         const { status, body } = await call('POST', url, { values });
         expect([status, body.error?.message, member.state().executed]).toEqual([
@@ -87,7 +87,7 @@ describe('the REST interface', () => {
       },
     );
 
-    it('tells a refusal in the place of its value', async () => {
+    it('reports a rejected value as an error entry in the results', async () => {
       member.verdict = reject('pool_full', 'full');
       expect(await call('POST', url, { values: [1] })).toMatchObject({
         status: 200,
@@ -116,7 +116,7 @@ describe('the REST interface', () => {
     });
   });
 
-  it('answers when it is decided, with a certificate that holds', async () => {
+  it('returns the decision with a valid certificate when wait=true', async () => {
     const { body } = await propose({ value: { action: 'x' } }, '?wait=true');
     expect(body).toMatchObject({
       proposal_id: 'n1:2:1',
@@ -139,7 +139,7 @@ describe('the REST interface', () => {
     expect([current_view, leader_node, estimated_time_ms, quorum_required]).toEqual([2, 'n2', 42, 3]);
   });
 
-  it('tells of a proposal that is not decided yet', async () => {
+  it('reports the phase and votes of an undecided proposal', async () => {
     member.decidesAtOnce = false;
     await propose({ value: 1, proposer_id: 'me' });
     const active = {
@@ -157,7 +157,7 @@ describe('the REST interface', () => {
     expect((await waiting).body).toMatchObject({ proposal_id: 'n1:2:2', status: 'active', proposer: 'n1' });
   });
 
-  it('keeps values as they are', async () => {
+  it('returns edge-case JSON values unchanged', async () => {
     for (const value of [
       null,
       0,
@@ -175,7 +175,7 @@ describe('the REST interface', () => {
     }
   });
 
-  it('keeps every character of them', async () => {
+  it('preserves the exact JSON text of a proposed value', async () => {
     const texts = ['1700000000000000003', '{ "a": 1.0,\n "a": -0 }', '1e999', '"\\ud83d \\/"', '{"$base64url": "AA"}'];
     for (const [index, text] of texts.entries()) {
       const payload = `\ufeff{"metadata":{}, "value": 0, "v\\u0061lue" :\n${text} }`;
@@ -189,7 +189,7 @@ describe('the REST interface', () => {
     for (const text of texts) expect(history.body).toContain(`"decided_value":${text},"view"`);
   });
 
-  it('says so where a value is too long as it was written, and fits as compact JSON', async () => {
+  it('compacts a value that fits the size limit only as compact JSON, and sets value_compacted', async () => {
     const long = await propose(`{"value":[${'0.0, '.repeat(20_000)}1700000000000000003]}`, '?wait=true');
     expect(long).toMatchObject({ status: 200, body: { value_compacted: true } });
     const { body } = await app.inject('/api/v1/consensus/n1:2:1');
@@ -197,7 +197,7 @@ describe('the REST interface', () => {
     expect((await propose({ value: 'x'.repeat(65_535) })).body.error?.code).toBe('INVALID_FIELD');
   });
 
-  it('tells bytes that are no JSON from a value that looks like them', async () => {
+  it('uses value_encoding to distinguish binary values from JSON that looks like their encoding', async () => {
     const rest = { category: 'general', priority: 'normal', proposer: '', metadata: new Uint8Array(0) } as const;
     await member.gateway.propose({ ...rest, value: Uint8Array.of(0), timeoutMs: 1_000 });
     await propose({ value: { $base64url: 'AA' } }, '?wait=true');
@@ -238,7 +238,7 @@ describe('the REST interface', () => {
     expect(second.body).toMatchObject({ recent_decisions: [{ proposal_id: 'n1:2:1' }], next_cursor: null });
   });
 
-  it('lists what was asked for, and what members order for themselves only to who wants all', async () => {
+  it('filters the history by scope, and includes internal requests only with scope=all', async () => {
     const order = (category: Category): Promise<unknown> =>
       member.gateway.propose({
         ...{ value: new TextEncoder().encode('{}'), category, priority: 'normal', proposer: '' },
@@ -258,7 +258,7 @@ describe('the REST interface', () => {
     expect(await listed('?limit=5&scope=all')).toEqual(['log_head', 'log_head', 'ballot_key', 'swarm_key', 'ballot']);
   });
 
-  it('says how the member and the swarm are', async () => {
+  it("reports the member's health and the cluster status", async () => {
     expect((await call('GET', '/api/v1/health')).body).toEqual({
       status: 'healthy',
       node_id: 'n1',
@@ -368,7 +368,7 @@ describe('the REST interface', () => {
     });
   });
 
-  it('refuses proposals while it hears no quorum, and says so in health', async () => {
+  it('rejects proposals and reports "partitioned" when the member cannot reach a quorum', async () => {
     member.reachable = [0];
     expect(await propose({ value: 1 })).toMatchObject({
       status: 503,
@@ -380,7 +380,7 @@ describe('the REST interface', () => {
     });
   });
 
-  it('refuses proposals while a quorum does not hear it, and says so', async () => {
+  it("rejects proposals and reports one-way links when no quorum receives the member's messages", async () => {
     member.missing = { 0: [1], 3: [1] };
     expect(await propose({ value: 1 })).toMatchObject({ status: 503, body: { error: { details: { heard: 2 } } } });
     const { body } = await call('GET', '/api/v1/cluster/status');
@@ -397,7 +397,7 @@ describe('the REST interface', () => {
     });
   });
 
-  it('says why a proposal is not decided, and what became of it', async () => {
+  it('explains at /why which votes a proposal lacks, and later that it is decided', async () => {
     member.decidesAtOnce = false;
     member.reachable = [2, 3];
     member.missing = { 2: [0], 3: [0] };
@@ -446,14 +446,14 @@ describe('the REST interface', () => {
     ['oversized', 413, 'PAYLOAD_TOO_LARGE', 'value'],
     ['nonce_used', 409, 'NONCE_USED', 'nonce'],
     ['redundant', 400, 'REDUNDANT', undefined],
-  ] as const)('answers what the pool refuses as %s with %i', async (code, status, name, field) => {
+  ] as const)("maps the request pool's rejection %s to status %i", async (code, status, name, field) => {
     member.verdict = reject(code, 'because');
     const answer = await propose({ value: 1 });
     expect(answer).toMatchObject({ status, body: { error: { code: name, message: 'because' } } });
     expect(answer.body.error?.details?.[0]?.field).toBe(field);
   });
 
-  it('lets only so many callers wait', async () => {
+  it('returns 429 when too many callers are waiting for decisions', async () => {
     member.decidesAtOnce = false;
     const waiting = [propose({ value: 1 }, '?wait=true'), propose({ value: 2 }, '?wait=true')];
     while (member.proposals.waiters < 2) await new Promise((resolve) => setImmediate(resolve));
@@ -465,7 +465,7 @@ describe('the REST interface', () => {
     for (const { body } of await Promise.all(waiting)) expect(body['status']).toBe('decided');
   });
 
-  it('hands on what a validator is to judge', async () => {
+  it('forwards validation requests to the validator service, and rejects an unknown kind', async () => {
     const body = { format: 'concordat.decision.v1' };
     const answer = await call('POST', '/api/v1/validate/certificate', body);
     expect(answer).toMatchObject({ status: 200, body: { kind: 'certificate', details: { question: body } } });
@@ -473,7 +473,7 @@ describe('the REST interface', () => {
     expect(refused).toMatchObject({ status: 400, body: { error: { details: [{ field: 'kind' }] } } });
   });
 
-  it('gives metrics as text', async () => {
+  it('serves metrics as plain text', async () => {
     const { status, body, type } = await call('GET', '/metrics');
     expect([status, type]).toEqual([200, expect.stringContaining('text/plain')]);
     for (const name of [
@@ -485,7 +485,7 @@ describe('the REST interface', () => {
       expect(body['text']).toContain(name);
   });
 
-  it('says nothing of its own errors, and stops for a broken invariant', async () => {
+  it('hides the details of internal errors, and treats a broken invariant as fatal', async () => {
     const failWith = (error: Error): void => {
       member.gateway.propose = () => Promise.reject(error);
     };
@@ -509,53 +509,65 @@ describe('the REST interface', () => {
     rows.map((row) => Array.from({ length }, (_, index) => row[index]) as unknown as T);
 
   const badBodies: readonly [string, unknown, number, string, string?][] = [
-    ['nothing', '', 400, 'MALFORMED_JSON', 'body'],
-    ['half an object', '{"value":', 400, 'MALFORMED_JSON', 'body'],
-    ['no JSON', 'value=1', 400, 'MALFORMED_JSON', 'body'],
-    ['a list', [], 400, 'INVALID_FIELD', 'body'],
-    ['text', '"x"', 400, 'INVALID_FIELD', 'body'],
-    ['null', 'null', 400, 'INVALID_FIELD', 'body'],
+    ['an empty body', '', 400, 'MALFORMED_JSON', 'body'],
+    ['truncated JSON', '{"value":', 400, 'MALFORMED_JSON', 'body'],
+    ['a body that is not JSON', 'value=1', 400, 'MALFORMED_JSON', 'body'],
+    ['an array as its body', [], 400, 'INVALID_FIELD', 'body'],
+    ['a string as its body', '"x"', 400, 'INVALID_FIELD', 'body'],
+    ['null as its body', 'null', 400, 'INVALID_FIELD', 'body'],
     ['no value', {}, 400, 'INVALID_FIELD', 'value'],
     ['an unknown field', { value: 1, weight: 5 }, 400, 'INVALID_FIELD', 'weight'],
-    ['a field of the prototype', '{"value":1,"__proto__":{"a":1}}', 400, 'INVALID_FIELD', '__proto__'],
+    ['a __proto__ field', '{"value":1,"__proto__":{"a":1}}', 400, 'INVALID_FIELD', '__proto__'],
     ['an unknown category', { value: 1, category: 'x' }, 400, 'INVALID_FIELD', 'category'],
     ['an unknown priority', { value: 1, priority: 3 }, 400, 'INVALID_FIELD', 'priority'],
-    ['a proposer that is no id', { value: 1, proposer_id: 'a b' }, 400, 'INVALID_FIELD', 'proposer_id'],
+    ['an invalid proposer id', { value: 1, proposer_id: 'a b' }, 400, 'INVALID_FIELD', 'proposer_id'],
     ['an empty proposer', { value: 1, proposer_id: '' }, 400, 'INVALID_FIELD', 'proposer_id'],
     ['a timeout that is too short', { value: 1, timeout_ms: 999 }, 400, 'INVALID_FIELD', 'timeout_ms'],
     ['a timeout that is too long', { value: 1, timeout_ms: 60_001 }, 400, 'INVALID_FIELD', 'timeout_ms'],
-    ['a timeout in text', { value: 1, timeout_ms: '1000' }, 400, 'INVALID_FIELD', 'timeout_ms'],
-    ['a broken timeout', { value: 1, timeout_ms: 1000.5 }, 400, 'INVALID_FIELD', 'timeout_ms'],
+    ['a string as timeout', { value: 1, timeout_ms: '1000' }, 400, 'INVALID_FIELD', 'timeout_ms'],
+    ['a fractional timeout', { value: 1, timeout_ms: 1000.5 }, 400, 'INVALID_FIELD', 'timeout_ms'],
     ['metadata that is a list', { value: 1, metadata: [] }, 400, 'INVALID_FIELD', 'metadata'],
     ['too much metadata', { value: 1, metadata: { a: 'x'.repeat(9_000) } }, 400, 'INVALID_FIELD', 'metadata'],
-    ['unanimity', { value: 1, require_unanimous: true }, 400, 'NOT_SUPPORTED', 'require_unanimous'],
-    ['unanimity in text', { value: 1, require_unanimous: 'true' }, 400, 'INVALID_FIELD', 'require_unanimous'],
+    [
+      'require_unanimous on a member without ballots',
+      { value: 1, require_unanimous: true },
+      400,
+      'NOT_SUPPORTED',
+      'require_unanimous',
+    ],
+    [
+      'a string as require_unanimous',
+      { value: 1, require_unanimous: 'true' },
+      400,
+      'INVALID_FIELD',
+      'require_unanimous',
+    ],
     ['a value that is too large', { value: 'x'.repeat(70_000) }, 400, 'INVALID_FIELD', 'value'],
     ['a value that is too large in UTF-8 only', { value: 'ü'.repeat(40_000) }, 400, 'INVALID_FIELD', 'value'],
     ['a body that is too large', { value: 'x'.repeat(1_000_000) }, 413, 'PAYLOAD_TOO_LARGE'],
-    ['a value that is too deep', deep(65), 400, 'MALFORMED_JSON', 'body'],
-    ['a value that is very deep', deep(50_000), 400, 'MALFORMED_JSON', 'body'],
-    ['a number that is none', '{"value":NaN}', 400, 'MALFORMED_JSON', 'body'],
+    ['a value nested 65 levels deep', deep(65), 400, 'MALFORMED_JSON', 'body'],
+    ['a value nested 50,000 levels deep', deep(50_000), 400, 'MALFORMED_JSON', 'body'],
+    ['NaN as its value', '{"value":NaN}', 400, 'MALFORMED_JSON', 'body'],
   ];
-  it.each(whole(badBodies, 5))('refuses a proposal with %s', async (_, payload, status, code, field) => {
+  it.each(whole(badBodies, 5))('rejects a proposal with %s', async (_, payload, status, code, field) => {
     const answer = await propose(payload);
     expect(answer).toMatchObject({ status, body: { error: { code } } });
     expect(answer.body.error?.details?.[0]?.field).toBe(field);
     expect([logged, member.proposals.size]).toEqual([[], 0]);
   });
 
-  it('takes a value as deep as it may be', async () => {
+  it('accepts a value at the maximum nesting depth', async () => {
     expect(await call('POST', '/api/v1/propose', deep(64))).toMatchObject({ status: 200 });
   });
 
   const badCalls: readonly [string, 'GET' | 'POST' | 'PUT', string, number, string, string?][] = [
     ['an unknown route', 'GET', '/api/v1/nothing', 404, 'NOT_FOUND'],
-    ['the root', 'GET', '/', 404, 'NOT_FOUND'],
-    ['another method', 'PUT', '/api/v1/history', 404, 'NOT_FOUND'],
-    ['a bad wait', 'POST', '/api/v1/propose?wait=yes', 400, 'INVALID_FIELD', 'wait'],
+    ['the root path', 'GET', '/', 404, 'NOT_FOUND'],
+    ['an unsupported HTTP method', 'PUT', '/api/v1/history', 404, 'NOT_FOUND'],
+    ['an invalid `wait` parameter', 'POST', '/api/v1/propose?wait=yes', 400, 'INVALID_FIELD', 'wait'],
     ['an unknown parameter of propose', 'POST', '/api/v1/propose?x=1', 400, 'INVALID_FIELD', 'x'],
     ['a repeated parameter', 'POST', '/api/v1/propose?wait=true&wait=true', 400, 'INVALID_FIELD', 'wait'],
-    ['an id that is none', 'GET', '/api/v1/consensus/abc', 400, 'INVALID_FIELD', 'proposal_id'],
+    ['a malformed proposal id', 'GET', '/api/v1/consensus/abc', 400, 'INVALID_FIELD', 'proposal_id'],
     ['an id with a space', 'GET', '/api/v1/consensus/a%20b:0:1', 400, 'INVALID_FIELD', 'proposal_id'],
     [
       'an id with a number that is too large',
@@ -566,22 +578,29 @@ describe('the REST interface', () => {
       'proposal_id',
     ],
     ['an id that is very long', 'GET', `/api/v1/consensus/${'a'.repeat(300)}`, 414, 'URI_TOO_LONG'],
-    ['a bad escape', 'GET', '/api/v1/consensus/%zz', 400, 'BAD_REQUEST'],
+    ['invalid percent-encoding', 'GET', '/api/v1/consensus/%zz', 400, 'BAD_REQUEST'],
     ['an unknown id', 'GET', '/api/v1/consensus/n1:2:77', 404, 'UNKNOWN_PROPOSAL', 'proposal_id'],
-    ['an unknown client', 'GET', `/api/v1/consensus/${'a'.repeat(43)}:1`, 404, 'UNKNOWN_PROPOSAL', 'proposal_id'],
-    ['a limit of none', 'GET', '/api/v1/history?limit=0', 400, 'INVALID_FIELD', 'limit'],
+    [
+      'a proposal id of an unknown client',
+      'GET',
+      `/api/v1/consensus/${'a'.repeat(43)}:1`,
+      404,
+      'UNKNOWN_PROPOSAL',
+      'proposal_id',
+    ],
+    ['a history limit of 0', 'GET', '/api/v1/history?limit=0', 400, 'INVALID_FIELD', 'limit'],
     ['a limit that is too high', 'GET', '/api/v1/history?limit=101', 400, 'INVALID_FIELD', 'limit'],
-    ['a limit in words', 'GET', '/api/v1/history?limit=ten', 400, 'INVALID_FIELD', 'limit'],
+    ['a non-numeric history limit', 'GET', '/api/v1/history?limit=ten', 400, 'INVALID_FIELD', 'limit'],
     ['a bad cursor', 'GET', '/api/v1/history?cursor=zz', 400, 'INVALID_FIELD', 'cursor'],
     ['an unknown scope', 'GET', '/api/v1/history?scope=some', 400, 'INVALID_FIELD', 'scope'],
     ['an unknown parameter of history', 'GET', '/api/v1/history?page=2', 400, 'INVALID_FIELD', 'page'],
-    ['why without a proposal', 'GET', '/api/v1/why', 400, 'INVALID_FIELD', 'proposal_id'],
-    ['why of what nobody knows', 'GET', '/api/v1/why?proposal_id=n1:2:99', 404, 'UNKNOWN_PROPOSAL', 'proposal_id'],
-    ['an unknown parameter of why', 'GET', '/api/v1/why?proposal_id=n1:2:9&x=1', 400, 'INVALID_FIELD', 'x'],
+    ['/why without a proposal id', 'GET', '/api/v1/why', 400, 'INVALID_FIELD', 'proposal_id'],
+    ['/why for an unknown proposal', 'GET', '/api/v1/why?proposal_id=n1:2:99', 404, 'UNKNOWN_PROPOSAL', 'proposal_id'],
+    ['an unknown parameter of /why', 'GET', '/api/v1/why?proposal_id=n1:2:9&x=1', 400, 'INVALID_FIELD', 'x'],
     ['an unknown parameter of health', 'GET', '/api/v1/health?x', 400, 'INVALID_FIELD', 'x'],
     ['an unknown parameter of the status', 'GET', '/api/v1/cluster/status?x=', 400, 'INVALID_FIELD', 'x'],
   ];
-  it.each(whole(badCalls, 6))('refuses %s', async (_, method, url, status, code, field) => {
+  it.each(whole(badCalls, 6))('rejects %s', async (_, method, url, status, code, field) => {
     const answer = await call(method, url, method === 'POST' ? { value: 1 } : undefined);
     expect(answer).toMatchObject({ status, body: { error: { code } } });
     expect(answer.body.error?.details?.[0]?.field).toBe(field);
@@ -589,7 +608,7 @@ describe('the REST interface', () => {
   });
 
   it.each(['text/plain', 'application/x-www-form-urlencoded', 'multipart/form-data', 'application/xml', 'nonsense'])(
-    'refuses the content type %s',
+    'rejects the content type %s',
     async (type) => {
       expect(await call('POST', '/api/v1/propose', '{"value":1}', type)).toMatchObject({
         status: 415,

@@ -3,7 +3,7 @@ import { nativeHash } from '@concordat/crypto';
 import { Epochs, sequence, ZERO_DIGEST } from '@concordat/protocol';
 import { SnapshotApi } from './snapshot-api';
 
-describe('the snapshots of a member', () => {
+describe('the snapshot download API', () => {
   let stable = 0;
   const content = { stateDigest: ZERO_DIGEST, boundary: sequence(0), nextTableHash: ZERO_DIGEST };
   const api = new SnapshotApi({
@@ -27,12 +27,12 @@ describe('the snapshots of a member', () => {
   });
   afterEach(() => jest.useRealTimers());
 
-  it('outlast new checkpoints, up to four', async () => {
+  it('keeps the four newest offered snapshots available across new checkpoints', async () => {
     expect(await lastChunk(32)).toEqual([32]);
     await expect(lastChunk(16)).rejects.toMatchObject({ code: 'SNAPSHOT_GONE' });
   });
 
-  it('are kept for a minute after the last request', async () => {
+  it('keeps a snapshot for a minute after its last request', async () => {
     jest.advanceTimersByTime(59_999);
     await lastChunk(80);
     jest.advanceTimersByTime(1);
@@ -40,7 +40,7 @@ describe('the snapshots of a member', () => {
     await expect(lastChunk(64)).rejects.toMatchObject({ code: 'SNAPSHOT_GONE' });
   });
 
-  it('name a missing decision', async () => {
+  it('fails with the sequence number of a missing decision', async () => {
     await expect(api.records({ base: 80, sequence: 81, from: 2 })).rejects.toThrow('decision 81');
   });
 });

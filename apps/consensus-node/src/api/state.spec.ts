@@ -13,8 +13,8 @@ const ask = (path: string, payload?: object, headers?: Record<string, string>) =
 const put = (more = {}, headers = {}) => ask('/put', { key: 'a', value: 'v', ...more }, headers);
 const ENTRY = { key: 'a', value: 'v', revision: 1, created: 1, version: 1, lease: null };
 
-describe('keys over REST', () => {
-  it("have their revision as ETag, which a write's headers name", async () => {
+describe('the key-value REST API', () => {
+  it('returns the revision as ETag, and honours If-Match and If-None-Match on writes', async () => {
     expect(await put({}, { 'if-none-match': '*' })).toMatchObject({ status: 200, body: { revision: 1 } });
     expect(await ask('/key?key=a')).toEqual({ status: 200, etag: '"1"', body: { revision: 1, entry: ENTRY } });
     const conflict = refused(409, 'CONFLICT', { details: { revision: 1, entry: ENTRY } });
@@ -24,7 +24,7 @@ describe('keys over REST', () => {
     expect(await ask('/key?key=a')).toEqual({ status: 200, etag: undefined, body: { revision: 2, entry: null } });
   });
 
-  it('that are wrong are refused by their field, and nothing is ordered', async () => {
+  it('rejects an invalid write before consensus, and names the field', async () => {
     const wrong = [
       ['If-Match', {}, { 'if-match': 'W/"1"' }],
       ['If-None-Match', {}, { 'if-none-match': '"1"' }],
@@ -42,13 +42,13 @@ describe('keys over REST', () => {
     expect(calls.member.decisions.records).toEqual([]);
   });
 
-  it("are not reached by a proposal: its member would sign a caller's word on a lease", async () => {
+  it('cannot be reached through /propose, where a caller could forge a lease expiry vote', async () => {
     const value = { leases: [[1, 0]], op: 'expire' };
     expect(await calls.ask('propose', { value, category: 'state' })).toMatchObject(refused(400, 'INVALID_FIELD'));
     expect(await calls.ask('propose-many', { values: [value], category: 'state' })).toMatchObject({ status: 400 });
   });
 
-  it('are refused with the limit when the state is full, and in a namespace', async () => {
+  it('rejects a write when the store is full or the namespace is restricted', async () => {
     const requests = [
       { op: 'set_limits', keys: 0 },
       { op: 'set_namespace', prefix: 'b', writers: [] },
@@ -58,7 +58,7 @@ describe('keys over REST', () => {
     expect(await put({ key: 'b' })).toMatchObject(refused(403, 'NOT_PERMITTED'));
   });
 
-  it('have an unknown outcome when they were not executed', async () => {
+  it('returns NOT_EXECUTED for a write that expired before execution', async () => {
     jest
       .spyOn(calls.member.sharing, 'execute')
       .mockImplementation(([first]) => [{ envelope: first!.id, results: [null] }]);
@@ -72,7 +72,7 @@ describe('keys over REST', () => {
     ['/key?key=a&read=latest&at_least=0', 1],
     ['/key?key=a&read=any', 0],
     ['/keys?at_least=0', 0],
-  ])('are read by %s without a decision, or with %i if no quorum answers', async (path, decisions) => {
+  ])('serves %s without consensus, or with %i consensus rounds if the quorum read fails', async (path, decisions) => {
     expect((await ask(path)).status).toBe(200);
     expect(calls.member.decisions.records).toHaveLength(0);
     calls.member.sharing.faults = { n2: 'refuses', n3: 'lies' };
@@ -80,7 +80,7 @@ describe('keys over REST', () => {
     expect(calls.member.decisions.records).toHaveLength(decisions);
   });
 
-  it('are read again when the reads of others have filled the envelope', async () => {
+  it('retries a read that failed because its shared request batch was full', async () => {
     calls.member.readers.barrier = undefined;
     await put({ value: 'x'.repeat(65_536) });
     const execute = jest.spyOn(calls.member.sharing, 'execute');
@@ -91,7 +91,7 @@ describe('keys over REST', () => {
     expect(execute).toHaveBeenCalledTimes(2);
   });
 
-  it('are read at a revision once the member has it, or it says that it is behind', async () => {
+  it('waits for the at_least revision, and returns BEHIND on timeout', async () => {
     const soon = await calls.waiting('state/key?key=a&at_least=1');
     const never = await calls.waiting('state/keys?at_least=2');
     const unproven = await calls.waiting('state/key?key=a&read=proven&at_least=2');
@@ -102,7 +102,7 @@ describe('keys over REST', () => {
     expect([await never.answer, await unproven.answer]).toMatchObject(Array(2).fill(refused(503, 'BEHIND')));
   });
 
-  it('need protocol 2', async () => {
+  it('returns NOT_SUPPORTED below protocol version 2', async () => {
     const { member } = calls;
     const { table } = member.committee;
     const members = table.members.map((each) => ({ ...each, protocol: 1 }));
@@ -114,7 +114,7 @@ describe('keys over REST', () => {
   });
 });
 
-describe('a lock over REST', () => {
+describe('the lock REST API', () => {
   const SECOND = { name: 'l', lease: 2, wait_ms: 5000 };
 
   beforeEach(async () => {
@@ -123,7 +123,7 @@ describe('a lock over REST', () => {
     await ask('/acquire', { name: 'l', lease: 1 });
   });
 
-  it('is waited for until its holder gives it up', async () => {
+  it('blocks an acquire until the holder releases the lock', async () => {
     const { answer } = await calls.waiting('state/acquire', SECOND);
     await ask('/release', { name: 'l', lease: 1 });
     expect((await answer).body).toEqual({ revision: 5, fence: 5, ahead: null });
@@ -131,7 +131,7 @@ describe('a lock over REST', () => {
 
   const CALL = { name: 'l', call_id: '0b9f6c1e-8f0a-4c57-9d3b-6a1f2e7c5d40' };
 
-  it('creates its lease in the same request, and is released by the id of that call', async () => {
+  it('creates a lease within an acquire, and releases the lock by call_id', async () => {
     const { answer } = await calls.waiting('state/acquire', { ...CALL, ttl_ms: 9000, wait_ms: 5000 });
     await ask('/revoke', { lease: 1 });
     expect((await answer).body).toEqual({ revision: 6, lease: 4, fence: 6, ahead: null });
@@ -144,11 +144,11 @@ describe('a lock over REST', () => {
     [CALL, 'ttl_ms is required'],
     [{ name: 'l', ttl_ms: 9000 }, 'call_id is required'],
     [{ ...CALL, lease: 2 }, 'lease cannot be combined with call_id or ttl_ms'],
-  ])('is refused for %j', async (request, message) => {
+  ])('rejects the acquire request %j', async (request, message) => {
     expect(await ask('/acquire', request)).toMatchObject(refused(400, 'INVALID_FIELD', { message }));
   });
 
-  it('needs a lease in protocol 2', async () => {
+  it('rejects call_id in place of a lease in protocol version 2', async () => {
     const { table } = calls.member.committee;
     const members = table.members.map((member) => ({ ...member, protocol: 2 }));
     Object.assign(calls.member.committee, { table: { ...table, members } });
@@ -156,7 +156,7 @@ describe('a lock over REST', () => {
     expect(await ask('/release', CALL)).toMatchObject(refused(400, 'NOT_SUPPORTED'));
   });
 
-  it('keeps its waiter in the queue when the wait is over', async () => {
+  it('keeps a waiter in the queue after its wait times out', async () => {
     const { answer } = await calls.waiting('state/acquire', SECOND);
     calls.pass(5000);
     expect((await answer).body).toEqual({ revision: 4, fence: null, ahead: 0 });
@@ -165,13 +165,13 @@ describe('a lock over REST', () => {
     });
   });
 
-  it('tells a waiter that its lease has ended', async () => {
+  it('returns LEASE_ENDED to a waiter whose lease is revoked', async () => {
     const { answer } = await calls.waiting('state/acquire', SECOND);
     await ask('/revoke', { lease: 2 });
     expect(await answer).toMatchObject(refused(404, 'LEASE_ENDED'));
   });
 
-  it('and leases are listed page by page', async () => {
+  it('lists locks and leases in pages', async () => {
     await ask('/acquire', { name: 'm', lease: 1 });
     const pages = ['/locks?limit=1', '/locks?after=l', '/leases?limit=1', '/leases?after=1'];
     expect(await Promise.all(pages.map(async (path) => (await ask(path)).body))).toMatchObject([

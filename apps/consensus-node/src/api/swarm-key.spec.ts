@@ -14,7 +14,7 @@ const CHECKPOINTS = [8, 16].map((at) => ({
   content: { stateDigest: digest('a'.repeat(64)), boundary: sequence(0), nextTableHash: digest('0'.repeat(64)) },
 }));
 
-describe("the swarm's key over REST", () => {
+describe('the threshold key REST API', () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
   let asked: SwarmStatement[];
@@ -56,7 +56,7 @@ describe("the swarm's key over REST", () => {
   }
 
   it.each(['cluster/key', 'cluster/shares', 'cluster/checkpoint', 'consensus/n1:2:1/certificate'])(
-    '%s says where there is none, and where it is not made yet',
+    '%s returns 404 without a threshold key, and 503 during key generation',
     async (path) => {
       await decided();
       expect(await get(path)).toMatchObject({ status: 404, body: { error: { code: 'NO_SWARM_KEY' } } });
@@ -68,7 +68,7 @@ describe("the swarm's key over REST", () => {
     },
   );
 
-  it('gives the key and a decision under it', async () => {
+  it('returns the public key and a threshold-signed decision certificate', async () => {
     share(true);
     const id = await decided();
     expect((await get('cluster/key')).body).toMatchObject({ format: 'concordat.swarm-key.v1', epoch: 0, claims: [] });
@@ -79,7 +79,7 @@ describe("the swarm's key over REST", () => {
     expect(asked).toEqual([{ what: 'decision', sequence: 1, batchDigest: body['batch_digest'] }]);
   });
 
-  it("gives what members' parts are checked with", async () => {
+  it('returns the public shares that verify partial signatures', async () => {
     share(true);
     const bytes = Buffer.from(SIGNATURE).toString('base64url');
     expect((await get('cluster/shares')).body).toMatchObject({
@@ -89,7 +89,7 @@ describe("the swarm's key over REST", () => {
     });
   });
 
-  it('says who signed when that is too few, and who is not decided', async () => {
+  it('lists the signers when there are too few, and returns 404 for an unknown proposal', async () => {
     share(true);
     const id = await decided();
     answers = [{ epoch: 0, have: 1, need: 3, from: [nodeId('n1')] }];
@@ -98,7 +98,7 @@ describe("the swarm's key over REST", () => {
     expect(await get('consensus/n1:2:99/certificate')).toMatchObject({ status: 404 });
   });
 
-  it('signs the checkpoint before the last while the others do not know that one', async () => {
+  it('falls back to the previous checkpoint when too few members sign the latest one', async () => {
     share(true);
     answers = [
       { epoch: 0, have: 1, need: 3, from: [] },
@@ -108,7 +108,7 @@ describe("the swarm's key over REST", () => {
     expect(asked.map((statement) => statement.sequence)).toEqual([16, 8]);
   });
 
-  it('gives its part for what it knows itself, and for nothing else', async () => {
+  it('returns a partial signature only for a decision or checkpoint that the member has', async () => {
     share(true);
     await decided();
     const api = new SwarmKeyApi(member);
@@ -120,7 +120,7 @@ describe("the swarm's key over REST", () => {
     await expect(api.part({ epoch: 1, sequence: 1, what: 'decision' })).rejects.toThrow('no share of the swarm key');
   });
 
-  it('takes no part in its making from clients', async () => {
+  it('rejects client proposals in the key generation category', async () => {
     const payload = JSON.stringify({ value: 1, category: 'swarm_key' });
     const headers = { 'content-type': 'application/json' };
     const answer = await app.inject({ method: 'POST', url: '/api/v1/propose', payload, headers });

@@ -22,22 +22,22 @@ beforeEach(async () => {
 });
 afterEach(() => calls.close());
 
-describe('a caller without a key', () => {
-  it('gets one ticket for its arguments, however it orders them', async () => {
+describe('a ticket requester without a signing key', () => {
+  it('gets the same ticket when it repeats a request with reordered argument fields', async () => {
     expect(ticket).toMatchObject({ id: 3, state: 'granted', requester: '', arguments: '{"amount":90,"invoice":17}' });
     const again = await calls.ask('tickets/ask', { ...ASK, arguments: { amount: 90, invoice: 17 } });
     expect(again.body).toEqual({ revision: 3, ticket, repeated: true });
     expect((await revoke()).body).toMatchObject({ ticket: { state: 'revoked' } });
   });
 
-  it('may give a ticket id as text', async () => {
+  it('may pass a ticket id as a decimal string', async () => {
     for (const wrong of ['', '3x', '0x3', true, undefined])
       expect(await calls.ask('tickets/revoke', { ticket: wrong })).toMatchObject({ status: 400 });
     expect((await calls.ask('tickets/revoke', { ticket: '3' })).body).toMatchObject({ ticket: { state: 'revoked' } });
     expect((await calls.ask('tickets/ask', { ...ASK, again: '3' })).body).toMatchObject({ repeated: false });
   });
 
-  it('is told to count in cents', async () => {
+  it('gets an error that suggests cents for a fractional cost', async () => {
     const { body } = await calls.ask('tickets/ask', { ...ASK, cost_max: 19.99 });
     expect(JSON.stringify(body)).toContain('in cents');
   });
@@ -59,7 +59,7 @@ describe('a caller without a key', () => {
     [{ kind: 'other' }, refused(404, 'NO_POLICY')],
     [{ again: 3 }, refused(409, 'WRONG_STATE')],
     [{ arguments: undefined }, refused(400, 'INVALID_FIELD')],
-  ])('is refused by the swarm for %j', async (fields, refusal) => {
+  ])('gets the matching error code for a request with %j', async (fields, refusal) => {
     expect(await calls.ask('tickets/ask', { ...ASK, ...fields })).toMatchObject(refusal);
   });
 
@@ -69,7 +69,7 @@ describe('a caller without a key', () => {
     ['purpose', { purpose: '\ud800' }],
     ['kind', { kind: 'a/b' }],
     ['key', { key: '' }],
-  ])('is told of a wrong %s, and nothing is ordered', async (field, fields) => {
+  ])('gets a 400 before consensus for an invalid `%s` field', async (field, fields) => {
     const { records } = calls.member.decisions;
     const ordered = records.length;
     const answer = await calls.ask('tickets/ask', { ...ASK, ...fields });
@@ -81,7 +81,7 @@ describe('a caller without a key', () => {
   });
 });
 
-describe("a member's view of tickets", () => {
+describe('the ticket query API', () => {
   it.each<[string, object]>([
     ['/ticket?ticket=3', { ticket: { id: 3 } }],
     ['/find?kind=pay&key=invoice-17', { ticket: { id: 3 } }],
@@ -93,7 +93,7 @@ describe("a member's view of tickets", () => {
     ['/policies?after=payments', { policies: [] }],
     ['/budgets', { budgets: [{ name: 'money', reserved: 90 }] }],
     ['/halts', { halts: [] }],
-  ])('answers %s', async (path, body) => {
+  ])('serves GET tickets%s', async (path, body) => {
     expect(await calls.ask(`tickets${path}`)).toMatchObject({ status: 200, body: { revision: 3, ...body } });
   });
 
@@ -104,11 +104,11 @@ describe("a member's view of tickets", () => {
     [`/policy?name=${'n'.repeat(2000)}&version=1`, refused(400, 'INVALID_FIELD')],
     ['/find?kind=pay/invoice&key=17', refused(400, 'INVALID_FIELD')],
     ['?party=ann', refused(400, 'INVALID_FIELD')],
-  ])('refuses a question: %#', async (path, refusal) =>
+  ])('rejects an invalid query or an unknown ticket or policy (case %#)', async (path, refusal) =>
     expect(await calls.ask(`tickets${path}`)).toMatchObject(refusal),
   );
 
-  it('waits for a change of a ticket, and for none of one that has ended', async () => {
+  it('waits for a ticket to change, but responds immediately if the ticket has ended', async () => {
     const { answer } = await calls.waiting('tickets/ticket?ticket=3&after=3&wait_ms=10000');
     await operate({ op: 'put', key: 'a', value: '' });
     await revoke();
@@ -119,7 +119,7 @@ describe("a member's view of tickets", () => {
     );
   });
 
-  it.each(['ticket', 'receipt'])('gives no %s from before the revision that the caller knows', async (path) => {
+  it.each(['ticket', 'receipt'])('returns BEHIND instead of a %s older than the at_least revision', async (path) => {
     const { answer } = await calls.waiting(`tickets/${path}?ticket=3&at_least=4`);
     calls.member.decidesAtOnce = false;
     calls.pass(2001);
@@ -127,7 +127,7 @@ describe("a member's view of tickets", () => {
   });
 });
 
-describe('a receipt', () => {
+describe('a ticket receipt', () => {
   const receipt = () => calls.ask('tickets/receipt?ticket=3');
   const holds = (told: Ticket, attestations: unknown): boolean => {
     const { committee, swarmId } = calls.member;
@@ -135,26 +135,26 @@ describe('a receipt', () => {
     return isAttested({ committee, verify: signatureSuite('ed25519').verify }, bytes, attestations);
   };
 
-  it('has the signatures of f + 1 members, beside one that lies', async () => {
+  it('has valid signatures of f + 1 members despite one Byzantine member', async () => {
     calls.member.sharing.faults = { n2: 'lies' };
     const { body } = await receipt();
     expect(body).toMatchObject({ swarm_id: calls.member.swarmId, table_hash: calls.member.committee.hash, ticket });
     expect(holds(ticket, body['attestations'])).toBe(true);
   });
 
-  it('is not given with too few', async () => {
+  it('fails with NOT_ATTESTED if too few members sign', async () => {
     calls.member.sharing.faults = { n0: 'lies', n2: 'refuses', n3: 'lies' };
     expect(await receipt()).toMatchObject(refused(503, 'NOT_ATTESTED'));
   });
 
-  it('is of the new state where the ticket has changed while others were asked', async () => {
+  it('shows the new state if the ticket changes while signatures are collected', async () => {
     jest.spyOn(calls.member.shared.attesters, 'gather').mockImplementationOnce(() => revoke().then(() => undefined));
     const { body } = await receipt();
     const told = body['ticket'] as Ticket;
     expect([told.state, holds(told, body['attestations'])]).toEqual(['revoked', true]);
   });
 
-  it('is signed by a member only for the ticket as it stands there', async () => {
+  it("is signed by a member only for the ticket's current revision", async () => {
     const attest = (revision: number) => calls.ask('state/attest', { question: { ticket: 3, revision } });
     const own = (await attest(3)).body;
     const { attestations } = (await receipt()).body as { attestations: unknown[] };

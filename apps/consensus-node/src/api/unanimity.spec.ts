@@ -43,7 +43,7 @@ describe('a proposal with require_unanimous', () => {
   }
   const opened = (): string => swarm.ballots.all[0]?.id ?? '';
 
-  it('is decided once every member has approved it, and says where they did', async () => {
+  it('is decided once every member approves, and links to the approval ballot', async () => {
     const { status, body } = await propose();
     expect({ status, body }).toMatchObject({
       status: 200,
@@ -57,20 +57,20 @@ describe('a proposal with require_unanimous', () => {
     });
   });
 
-  it('is told of as approved, not as decided, by the ballot: the value has a proposal of its own', async () => {
+  it('is reported as "approved", not "decided", under the id of its approval ballot', async () => {
     await propose();
     const { body } = await ask('GET', `/api/v1/consensus/${opened()}`);
     expect(body).toMatchObject({ proposal_id: opened(), status: 'approved', current_phase: 'approval', missing: [] });
     expect(body).not.toHaveProperty('decided_value');
   });
 
-  it('is accepted without wait, once they have', async () => {
+  it('with wait=false returns after all approvals, without waiting for the decision', async () => {
     const { body } = await propose({}, { wait: false });
     expect(body).toMatchObject({ approved_in: opened(), quorum_required: 3 });
     expect(body).not.toHaveProperty('status');
   });
 
-  it('is rejected when a member is silent, which the reason names; nothing is ordered', async () => {
+  it('is rejected if a member does not vote, and the reason names that member', async () => {
     swarm.silent.add(3);
     const { status, body } = await propose({}, { stepMs: 1_000 });
     const rejected = {
@@ -87,7 +87,7 @@ describe('a proposal with require_unanimous', () => {
     expect(ordered.flatMap(({ requests }) => requests).some(({ category }) => category === 'general')).toBe(false);
   });
 
-  it('is rejected at once when an operator does so in place of its member', async () => {
+  it('is rejected immediately when an operator votes against it on behalf of a member', async () => {
     swarm.operated.add(2);
     swarm.restart(2);
     const answer = propose({ timeout_ms: 60_000 });
@@ -96,7 +96,7 @@ describe('a proposal with require_unanimous', () => {
     expect((await answer).body).toMatchObject({ status: 'rejected', reason: 'n2 rejects it: not on a Friday' });
   });
 
-  it('is told of as forgotten, and not as decided, once its ballot is', async () => {
+  it('is reported as PRUNED, not as decided, after its approval ballot is pruned', async () => {
     swarm.silent.add(3);
     await propose({}, { stepMs: 1_000 });
     const id = opened();
@@ -107,7 +107,7 @@ describe('a proposal with require_unanimous', () => {
     });
   });
 
-  it('is told of as not answered when the member stops meanwhile', async () => {
+  it('fails with STOPPING if the member stops while waiting for approvals', async () => {
     swarm.silent.add(3);
     const answer = propose({ timeout_ms: 60_000 });
     expect(await swarm.until(() => swarm.ballots.all.some(({ castCount }) => castCount === 3))).toBe(true);
@@ -115,7 +115,7 @@ describe('a proposal with require_unanimous', () => {
     expect(await answer).toMatchObject({ status: 503, body: { error: { code: 'STOPPING' } } });
   });
 
-  it('is not for changes of the members, nor for values that fill a request by themselves', async () => {
+  it('is rejected for membership changes and for oversized values', async () => {
     const wrong = await propose({ category: 'system' });
     expect(wrong).toMatchObject({ status: 400, body: { error: { code: 'NOT_SUPPORTED' } } });
     const large = await propose({ value: 'x'.repeat(60_000) });

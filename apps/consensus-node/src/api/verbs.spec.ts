@@ -51,7 +51,7 @@ class Captured extends Server implements CustomTransportStrategy {
   }
 }
 
-describe('the verbs', () => {
+describe("a member's NATS API", () => {
   let member: FakeMember;
   let api: Captured;
   let app: INestMicroservice;
@@ -89,12 +89,12 @@ describe('the verbs', () => {
       })),
     }).bytes;
 
-  it('are all there, and submit takes bytes', () => {
+  it('registers every endpoint, and only `submit` takes raw bytes', () => {
     for (const verb of endpointsOf('member'))
       expect((api.handlerOf(verb).extras as EndpointExtras).raw ?? false).toBe(verb === 'submit');
   });
 
-  it('a proof comes by its id, else the list of them', async () => {
+  it('returns one piece of evidence by id, or a list without an id', async () => {
     member.proofs.push(member.equivocation(3, 'commit', 7));
     const list = (await api.ask('evidence', { node_id: 'n3' })) as { evidence: { id: string }[] };
     expect(list).toMatchObject({ evidence: [{ node_id: 'n3', message: 'commit', sequence: 7 }], next: null });
@@ -103,7 +103,7 @@ describe('the verbs', () => {
     expect(await api.ask('evidence', { after: entry?.id })).toEqual({ evidence: [], next: null });
   });
 
-  it('answer what REST answers', async () => {
+  it('serves the proposal, history, status and health operations of the REST API', async () => {
     expect(await api.ask('propose', { value: 1 })).toMatchObject({ proposal_id: 'n1:2:1', quorum_required: 3 });
     expect(await api.ask('propose', { value: 2, wait: true })).toMatchObject({ status: 'decided', decided_value: 2 });
     expect(await api.ask('consensus', { proposal_id: 'n1:2:2' })).toMatchObject({ status: 'decided', view: 2 });
@@ -116,7 +116,7 @@ describe('the verbs', () => {
     expect(await api.ask('health', {})).toMatchObject({ status: 'healthy', node_id: 'n1' });
   });
 
-  it("take a client's envelope and answer when it is decided", async () => {
+  it("accepts a client's signed envelope of requests, and responds when it is decided", async () => {
     const answer = await api.ask('submit', envelopeOf(7n, '1', '"two"'));
     expect(answer).toMatchObject({
       first_proposal_id: expect.stringMatching(/^[\w-]{43}:7$/) as string,
@@ -131,7 +131,7 @@ describe('the verbs', () => {
     });
   });
 
-  it('give one certificate for the decided requests of an envelope, without what its sender has', async () => {
+  it("returns on request one certificate for an envelope's decided requests, without the envelope", async () => {
     member.outcomeOf = (_, id) => (id.endsWith(':8') ? OUTCOMES.expired : OUTCOMES.decided);
     const envelope = envelopeOf(7n, '1', '2', '3');
     const answer = (await api.ask('submit', envelope, { [CERTIFICATE_HEADER]: 'true' })) as AnswerOf<'submit_envelope'>;
@@ -147,7 +147,7 @@ describe('the verbs', () => {
     expect(await api.ask('submit', envelopeOf(20n, '1'))).not.toHaveProperty('certificate');
   });
 
-  it('hold no more than 32 MiB for callers that bring one envelope again and again', async () => {
+  it('buffers at most 32 MiB when callers submit the same envelope concurrently', async () => {
     const envelope = envelopeOf(7n, ...Array.from({ length: 8 }, () => JSON.stringify('x'.repeat(62_000))));
     const answers = await Promise.allSettled(Array.from({ length: 70 }, () => api.ask('submit', envelope)));
     const full = { reason: { code: 'POOL_FULL' } };
@@ -155,14 +155,14 @@ describe('the verbs', () => {
     expect(await api.ask('submit', envelopeOf(20n, '1'))).toMatchObject({ status: 'decided' });
   });
 
-  it('answer at once when the header asks for it', async () => {
+  it('responds before the decision when a header asks only for acceptance', async () => {
     member.decidesAtOnce = false;
     const answer = await api.ask('submit', envelopeOf(7n, '1'), { [ANSWER_HEADER]: 'accepted' });
     expect(answer).toMatchObject({ requests: 1, status: 'active', leader_node: 'n2' });
     expect(answer).not.toHaveProperty('outcomes');
   });
 
-  it('change the member table as REST does, with the same header', async () => {
+  it('accepts membership changes with the same signature header as REST', async () => {
     const key = suite.generate();
     const join = { kind: 'join', nonce: 1, ...proven(member.swarmId, 'n4', key) } as const;
     const { body, header } = signedChange(member.swarmId, join, OPERATOR);
@@ -226,7 +226,7 @@ describe('the verbs', () => {
     ['submit', asciiBytes('{"value":1}'), 400, 'MALFORMED_ENVELOPE', 'envelope'],
     ['submit', new Uint8Array(600_000), 413, 'PAYLOAD_TOO_LARGE', 'value'],
   ];
-  it.each(bad.map((row, index) => ({ index, row })))('refuse bad input: row $index', async ({ row }) => {
+  it.each(bad.map((row, index) => ({ index, row })))('rejects invalid input (case $index)', async ({ row }) => {
     const [verb, payload, status, code, field] = row;
     const thrown = await api.ask(verb, payload).catch((error: unknown) => error);
     if (!(thrown instanceof ApiError)) throw new Error(`${verb} answered ${JSON.stringify(thrown)}`);
@@ -234,12 +234,12 @@ describe('the verbs', () => {
     expect((thrown.details as { field: string }[])[0]?.field).toBe(field);
   });
 
-  it('refuse a value that is too deep, without a stack overflow', async () => {
+  it('rejects a deeply nested value without a stack overflow', async () => {
     const question = new JsonText(`{"value":${'['.repeat(50_000)}${']'.repeat(50_000)}}`);
     await expect(api.ask('propose', question)).rejects.toMatchObject({ code: 'INVALID_FIELD' });
   });
 
-  it('refuse an envelope of which a byte was changed', async () => {
+  it('rejects a signed envelope with a modified byte', async () => {
     const envelope = envelopeOf(9n, '1');
     for (const at of [0, 40, envelope.length - 70, envelope.length - 1]) {
       const changed = envelope.slice();
@@ -248,12 +248,12 @@ describe('the verbs', () => {
     }
   });
 
-  it.each([ANSWER_HEADER, CERTIFICATE_HEADER])('refuse a value of %s that they do not know', async (header) => {
+  it.each([ANSWER_HEADER, CERTIFICATE_HEADER])('rejects an unknown value of the header %s', async (header) => {
     const asked = api.ask('submit', envelopeOf(1n, '1'), { [header]: 'soon' });
     await expect(asked).rejects.toMatchObject({ code: 'INVALID_FIELD', details: [{ field: header }] });
   });
 
-  it('those of ballots take what REST takes, with the ballot beside it', async () => {
+  it('accepts the REST ballot requests, with the ballot id in the payload', async () => {
     const swarm = withBallots(member);
     const question = {
       question: 'Shall we?',

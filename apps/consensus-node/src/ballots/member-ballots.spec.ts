@@ -15,8 +15,8 @@ async function opened(voters: number, choices?: readonly string[]): Promise<{ sw
 const countsAt = (swarm: BallotSwarm, member: number, id: string): readonly number[] | undefined =>
   swarm.members[member]?.countOf(id)?.result.counts;
 
-describe('members', () => {
-  it('make a key when the first ballot waits for it, and count once all have voted', async () => {
+describe('members running a secret ballot', () => {
+  it('generate a key for the first ballot, and tally once all voters have voted', async () => {
     const { swarm, id } = await opened(3, ['red', 'green', 'blue']);
     expect(swarm.logged.filter((text) => text.endsWith('the ballot key is ready')).length).toBeGreaterThan(0);
     for (const [voter, choice] of [2, 0, 2].entries()) swarm.cast(id, voter, choice);
@@ -25,7 +25,7 @@ describe('members', () => {
     expect(swarm.view(id).contributions.length).toBeGreaterThanOrEqual(3);
   });
 
-  it('say when its time is over, leave out an invalid vote, and do without one of them', async () => {
+  it('tally at the deadline, excluding an invalid vote, even if one member is silent', async () => {
     const { swarm, id } = await opened(4);
     swarm.cast(id, 0, 0);
     swarm.cast(id, 1, 0, { ballot: swarm.swarmId });
@@ -38,7 +38,7 @@ describe('members', () => {
     expect(body).toContain('ballot_faults_total{part="vote"} 1');
   });
 
-  it('decrypt nothing while a ballot is open: a sum of few votes shows them', async () => {
+  it('decrypt nothing while voting is open, because a partial sum could reveal votes', async () => {
     const { swarm, id } = await opened(2);
     swarm.cast(id, 0, 0);
     expect(await swarm.until(() => swarm.tasks.length > 0)).toBe(false);
@@ -46,7 +46,7 @@ describe('members', () => {
     expect(await swarm.until(() => swarm.tasks.includes('tally'))).toBe(true);
   });
 
-  it('open their shares again from the log: after a restart, and in a later epoch without one of them', async () => {
+  it("recover their key shares from the log and tally after restarts and a member's removal", async () => {
     const { swarm, id } = await opened(2);
     swarm.cast(id, 0, 1);
     swarm.restart(1);
@@ -63,7 +63,7 @@ describe('members', () => {
 it.each([
   ['{"a":1}', { choice: 0, reason: '' }],
   ['{"a":', { choice: 1, reason: 'the value is not JSON text in UTF-8' }],
-])('members say by themselves of %s, which all must approve, whether it is a value', async (text, word) => {
+])('members automatically approve a require_unanimous value only if it is valid JSON: %s', async (text, word) => {
   const swarm = new BallotSwarm();
   const voters = swarm.committee.table.members.map(({ publicKey: key }) => ({ key }));
   const proposal = { category: 'general', value: utf8Bytes(text) } as const;
@@ -73,15 +73,15 @@ it.each([
   expect(swarm.view(id).casts.map(({ vote }) => decodeOpenVote(vote, 2))).toEqual(voters.map(() => word));
 });
 
-describe('a vote', () => {
-  it('is judged before it is handed in, and by the same rules', async () => {
+describe('verification of encrypted ballot votes', () => {
+  it("accepts a valid vote, and rejects the same vote under another voter's index", async () => {
     const { swarm, id } = await opened(2);
     const judge = (vote: ReturnType<BallotSwarm['vote']>) => swarm.members[3]?.verify(swarm.keyed(id), vote);
     expect(await judge(swarm.vote(id, 0, 1))).toBeUndefined();
     expect(await judge({ ...swarm.vote(id, 0, 1), voter: 1 })).toMatchObject({ code: 'bad_choice' });
   });
 
-  it('waits with a bounded number of others', async () => {
+  it('reports a full queue at the limit of pending votes, until they are verified', async () => {
     const { swarm, id } = await opened(2);
     let answer = (): void => undefined;
     const judged = new Promise<void>((done) => (answer = done));

@@ -65,8 +65,8 @@ const signedBy = (...signers: number[]): Pick<CommittedBlock, 'batch' | 'certifi
     },
   }) as unknown as CommittedBlock;
 
-describe('a member that watches clocks', () => {
-  it('knows whose is wrong soon after its start, though nothing is asked for', async () => {
+describe('clock skew detection', () => {
+  it("detects a peer's wrong clock soon after startup, without any client traffic", async () => {
     const member = new Watching();
     member.aheadMs['n3'] = 3 * HOUR_MS;
     expect(await member.pass(100)).toEqual(['n0', 'n2', 'n3']);
@@ -77,7 +77,7 @@ describe('a member that watches clocks', () => {
     expect(await member.pass(50_000)).toEqual([]);
   });
 
-  it('takes nobody’s clock for wrong, nor its own, when all are set right at once', async () => {
+  it('reports no skew when all clocks are corrected at the same time', async () => {
     const member = new Watching();
     for (const node of ['n0', 'n1', 'n2', 'n3']) member.aheadMs[node] = HOUR_MS;
     await member.pass(100);
@@ -88,7 +88,7 @@ describe('a member that watches clocks', () => {
     expect(member.apart).toEqual({});
   });
 
-  it('asks all where a decision does not tell who voted for the batch', async () => {
+  it("queries all peers if a decision's certificate does not show which members voted for the batch", async () => {
     const member = new Watching();
     await member.pass(100);
     const { batch, certificate } = signedBy(0, 1, 2, 3);
@@ -96,7 +96,7 @@ describe('a member that watches clocks', () => {
     expect(await member.pass(2_000)).toEqual(['n0', 'n2', 'n3']);
   });
 
-  it('asks who has not voted, and everybody when a proposal is too far from its own clock', async () => {
+  it("queries a peer that did not vote, and all peers after rejecting a proposal's timestamp", async () => {
     const member = new Watching();
     await member.pass(100);
     member.watch.onDecided(signedBy(0, 1, 2));
@@ -106,7 +106,7 @@ describe('a member that watches clocks', () => {
     expect(await member.pass(2_000)).toEqual(['n0', 'n2', 'n3']);
   });
 
-  it('knows at once that its own clock was set, and what time it is for the others', async () => {
+  it("detects a jump of the local clock immediately, and uses the peers' time for deadlines", async () => {
     const member = new Watching();
     await member.pass(100);
     const before = member.watch.deadlineTime();
@@ -119,13 +119,13 @@ describe('a member that watches clocks', () => {
     expect(member.apart).toEqual({});
   });
 
-  it('counts deadlines from log time where that is later', () => {
+  it("bases deadlines on the log's timestamp if it is ahead of the clock", () => {
     const member = new Watching();
     member.logTime = millis(START + HOUR_MS);
     expect(member.watch.deadlineTime()).toBe(START + HOUR_MS);
   });
 
-  it('goes on without those that do not answer', async () => {
+  it('reports no skew for a peer that does not respond, and retries that peer', async () => {
     const member = new Watching();
     member.silent.add('n0');
     await member.pass(100);

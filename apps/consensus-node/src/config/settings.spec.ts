@@ -32,7 +32,7 @@ function problemsOf(env: Environment, file?: string): string[] {
   }
 }
 
-describe('settings', () => {
+describe('member settings', () => {
   it('have defaults', () => {
     const { local, replica } = settle(needed);
     expect(local).toMatchObject({
@@ -60,14 +60,14 @@ describe('settings', () => {
     });
   });
 
-  it('come from the file, and from the environment before it', () => {
+  it('come from the config file, and environment variables override them', () => {
     const file = JSON.stringify({ phase_timeout_ms: 700, batch_size: '20', log_pretty: true, node_id: 'other' });
     const { local, replica } = settle({ ...needed, BATCH_SIZE: '30' }, file);
     expect([local.NODE_ID, local.LOG_PRETTY]).toEqual(['n1', true]);
     expect([replica.phaseTimeoutMs, replica.batchSize]).toEqual([700, 30]);
   });
 
-  it('that are empty are not set', () => {
+  it('treat an empty value as unset', () => {
     expect(
       settle({ ...needed, PHASE_TIMEOUT_MS: '', PROFILE: '', TOTAL_NODES: '', CONFIG_FILE: '' }).replica.phaseTimeoutMs,
     ).toBe(500);
@@ -78,11 +78,11 @@ describe('settings', () => {
     ['low-latency', { BATCH_SIZE: '7' }, { batchSize: 7, pipelineDepth: 16 }],
     ['high-throughput', {}, { batchSize: 1000, phaseTimeoutMs: 2000, viewChangeTimeoutMaxMs: 16000 }],
     ['high-throughput', { PHASE_TIMEOUT_MS: '900' }, { phaseTimeoutMs: 900, batchSize: 1000 }],
-  ])('of the profile %s give way to those that are given: %p', (PROFILE, given, expected) => {
+  ])('use the profile %s, with explicit values taking precedence: %p', (PROFILE, given, expected) => {
     expect(settle({ ...needed, PROFILE, ...given }).replica).toMatchObject(expected);
   });
 
-  it.each([{ PROFILE: 'edge' }, { EDGE_OPTIMIZED: 'true' }])('for small devices: %p', (env) => {
+  it.each([{ PROFILE: 'edge' }, { EDGE_OPTIMIZED: 'true' }])('use the edge defaults for %p', (env) => {
     const { local, replica } = settle({ ...needed, ...env });
     expect(local).toMatchObject({ COMPRESSION_ENABLED: true, NATS_PING_INTERVAL_MS: 15_000 });
     expect(replica).toMatchObject({ statusIntervalMs: 250, idleStatusIntervalMs: 500, batchSize: 100 });
@@ -91,7 +91,7 @@ describe('settings', () => {
     expect(settle({ ...needed, ...env, COMPRESSION_ENABLED: 'false' }).local.COMPRESSION_ENABLED).toBe(false);
   });
 
-  it('for small devices stand below those of another profile, and silence stays shorter than the wait for a leader', () => {
+  it('let a profile override EDGE_OPTIMIZED, and keep idle heartbeats below a third of the phase timeout', () => {
     const { local, replica } = settle({ ...needed, EDGE_OPTIMIZED: 'true', PROFILE: 'low-latency' });
     expect(local).toMatchObject({ COMPRESSION_ENABLED: true, GROUP_COMMIT: 'sync' });
     // The idle status interval must be less than a third of the 300 ms phase timeout, and also longer than the normal
@@ -104,7 +104,7 @@ describe('settings', () => {
     expect(settle(asked).replica.idleStatusIntervalMs).toBe(333);
   });
 
-  it("of a profile or a default are cut to the swarm's bounds, given ones are refused", () => {
+  it("clamp a default or profile value to the swarm's limit, but reject an explicit value above it", () => {
     const small = { ...table, batchRequestsMax: 50 };
     const settleIn = (env: Environment): NodeSettings =>
       settleSettings(
@@ -162,23 +162,23 @@ describe('settings', () => {
     ['MIN_REPUTATION', { MIN_REPUTATION: '0.1' }],
     ['CONFIG_FILE', { CONFIG_FILE: '/nowhere.json' }],
   ];
-  it.each(bad)('are refused: %s with %p', (key, env) => {
+  it.each(bad)('report an error for %s given %p', (key, env) => {
     expect(problemsOf({ ...needed, ...env })).toEqual([key]);
   });
 
   it.each([
-    ['no JSON', '{', ['CONFIG_FILE']],
-    ['a list', '[]', ['CONFIG_FILE']],
+    ['invalid JSON', '{', ['CONFIG_FILE']],
+    ['a top-level array', '[]', ['CONFIG_FILE']],
     ['an unknown name', '{"batchsize": 1}', ['batchsize (in c.json)']],
-    ['upper case', '{"BATCH_SIZE": 1}', ['BATCH_SIZE (in c.json)']],
-    ['an object', '{"batch_size": {}}', ['batch_size (in c.json)']],
+    ['an upper-case name', '{"BATCH_SIZE": 1}', ['BATCH_SIZE (in c.json)']],
+    ['an object as a value', '{"batch_size": {}}', ['batch_size (in c.json)']],
     ['a bad value', '{"batch_size": "many"}', ['batch_size (in c.json)']],
-    ['what is not built', '{"min_reputation": 0.1}', ['min_reputation (in c.json)']],
-  ])('are refused in a file with %s', (_, file, keys) => {
+    ['an unsupported setting', '{"min_reputation": 0.1}', ['min_reputation (in c.json)']],
+  ])('reject a config file with %s', (_, file, keys) => {
     expect(problemsOf(needed, file)).toEqual(keys);
   });
 
-  it('that agree with the genesis, and what is off anyway, are granted', () => {
+  it('accept values that match the genesis or restate a default', () => {
     const agreed = { TOTAL_NODES: '4', BYZANTINE_THRESHOLD: '1', CONSENSUS_PROTOCOL: 'pbft', WEIGHTED_VOTING: 'false' };
     const off = {
       REPUTATION_ENABLED: 'false',
@@ -190,7 +190,7 @@ describe('settings', () => {
     expect(problemsOf({ ...needed, ...agreed, ...off, HOME: '/root', NODE_ENV: 'production' })).toEqual([]);
   });
 
-  it('mean the same with what files of settings bring along', () => {
+  it('ignore surrounding quotes, spaces and carriage returns', () => {
     const plain: Environment = {
       ...DEFAULTS,
       ...needed,
@@ -202,7 +202,7 @@ describe('settings', () => {
     expect(problemsOf({ ...messy, CONFIG_FILE: '""', LOG_PRETTY: 'True', MIN_REPUTATION: "'False'" })).toEqual([]);
   });
 
-  it('mean the same in a file of any editor', () => {
+  it('load from a UTF-8 or UTF-16 file, but not from a Latin-1 file', () => {
     const text = '\uFEFF{\r\n "data_dir": "/Büro ",\r\n "batch_size": "20"\r\n}';
     const { DATA_DIR: _, ...others } = needed;
     const load = (file: Buffer) => loadSettings({ ...others, CONFIG_FILE: 'c.json' }, () => file);
@@ -212,13 +212,13 @@ describe('settings', () => {
     expect(problem).toEqual({ key: 'CONFIG_FILE', message: 'is not UTF-8 or UTF-16 text: c.json' });
   });
 
-  it('that hold a password are refused without it', () => {
+  it('reject an invalid NATS_URL without printing its password', () => {
     const env = { ...needed, NATS_URL: 'nats://me:pass word@broker' };
     expect(problemsOf(env)).toEqual(['NATS_URL']);
     expect(() => settle(env)).toThrow(/^(?!.*pass word)/);
   });
 
-  it('that are wrong are all named in one message', () => {
+  it('report all invalid values in one error', () => {
     const keys = bad.map(([key]) => key);
     const all = Object.assign({}, ...bad.map(([, env]) => env)) as Environment;
     expect(new Set(problemsOf({ ...all, NODE_ID: 'a.b' }))).toEqual(new Set([...keys, 'DATA_DIR', 'GENESIS_FILE']));

@@ -5,7 +5,7 @@ import { FakeMember, MEMBER_KEYS, OPERATOR } from '../testing/fake-member';
 const suite = signatureSuite('ed25519');
 
 describe("an orchestrator's rate limit", () => {
-  it('does not apply to the own key of an operator or a member', async () => {
+  it('does not apply to requests signed by an operator or a member', async () => {
     const member = new FakeMember();
     const { table } = member.committee;
     const members = table.members.map((each) => ({ ...each, protocol: 3 }));

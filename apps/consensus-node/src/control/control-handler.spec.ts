@@ -2,7 +2,7 @@ import { type MemberCommand } from '@concordat/guards';
 import { nodeId, view } from '@concordat/protocol';
 import { ControlHandler, type ControlPorts } from './control-handler';
 
-it('whoever has it judge one proof after the other leaves it most of its time', () => {
+it('ControlHandler spends under 30% of its time on verification when flooded with invalid evidence', () => {
   const clock = { now: 0, judged: 0 };
   const command: MemberCommand = { kind: 'approve-isolation', node_id: 'n1', proof: 'AA' };
   const ports: ControlPorts = {

@@ -12,8 +12,8 @@ const withIsolated = (...names: string[]): EpochTable => ({
   members: table.members.map((member) => ({ ...member, isolated: names.includes(member.nodeId) })),
 });
 
-describe('a limit for clients', () => {
-  it('counts requests, by the second, and ends by itself', () => {
+describe('the temporary client rate limit', () => {
+  it('limits requests per second, and expires automatically', () => {
     let now = 0;
     const limit = new ClientLimit(10, () => now);
     expect(limit.take(1_000)).toBe(true);
@@ -28,8 +28,8 @@ describe('a limit for clients', () => {
   });
 });
 
-describe('patience with leaders', () => {
-  it('is as long as ever, or longer, never shorter, and concerns leaders alone', () => {
+describe('timeout jitter', () => {
+  it('lengthens only leader timeouts, never shortens them, and expires automatically', () => {
     let now = 0;
     let random = 0.5;
     const patience = new TimeoutJitter(
@@ -46,7 +46,7 @@ describe('patience with leaders', () => {
   });
 });
 
-describe('a probation', () => {
+describe('the probation of an isolated member', () => {
   let now = 0;
   const clock = new IsolationClock(() => now);
   const committee = new Committee(table, nativeHash);
@@ -61,7 +61,7 @@ describe('a probation', () => {
     probationMs: 1_000,
   });
 
-  it('ends so long after this member first saw the other one isolated', () => {
+  it('ends probationMs after the local member first saw the isolation', () => {
     clock.look(withIsolated('n3'));
     now = 999;
     clock.look(withIsolated('n2', 'n3'));
@@ -74,7 +74,7 @@ describe('a probation', () => {
     expect(approvals.release('n2')).toHaveProperty('declined');
   });
 
-  it('begins anew when the member is isolated again', () => {
+  it('restarts when the member is isolated again', () => {
     clock.look(withIsolated());
     clock.look(withIsolated('n3'));
     expect(approvals.release('n3')).toHaveProperty('declined');

@@ -10,8 +10,8 @@ const demoQuery = OPERATIONS.run_demo.request;
 const ask = (num_agents: number, byzantine_count: number, strategy: DemoQuestion['strategy'] = 'colluding', seed = 1) =>
   runDemo({ num_agents, byzantine_count, strategy, seed });
 
-describe('a demonstration', () => {
-  it('shows agreement while no more lie than can be tolerated, and the same for the same seed', () => {
+describe('the consensus demo', () => {
+  it('reaches agreement with f Byzantine agents, and gives the same result for the same seed', () => {
     const answer = ask(7, 2);
     expect(answer).toMatchObject({
       scenario: { num_agents: 7, byzantine_count: 2, can_tolerate: 2 },
@@ -26,12 +26,12 @@ describe('a demonstration', () => {
     expect(ask(7, 2, 'colluding', 2)).not.toEqual({ ...answer, seed: 2 });
   });
 
-  it('shows agreement whatever they do', () => {
+  it('reaches agreement under every Byzantine strategy', () => {
     const reached = STRATEGIES_OF.pbft.filter((strategy) => ask(4, 1, strategy).consensus_reached);
     expect(reached).toEqual(STRATEGIES_OF.pbft);
   });
 
-  it('names all who can be proven to have lied, and nobody else', () => {
+  it('reports exactly the agents whose misbehaviour can be proven', () => {
     const named = (...question: Parameters<typeof ask>): unknown[] => {
       const agents = Object.values(ask(...question).results_by_node);
       return [...new Set(agents.map(({ byzantine_detected: liars }) => liars.join(' ')))];
@@ -46,21 +46,21 @@ describe('a demonstration', () => {
     expect(named(7, 0)).toEqual(['']);
   });
 
-  it('has room for a hundred agents', () => {
+  it('reaches agreement with 100 agents, of which 33 are Byzantine', () => {
     const { consensus_reached: reached, results_by_node: agents } = ask(100, 33, 'noise');
     expect([reached, Object.keys(agents).length]).toEqual([true, 67]);
   });
 
-  it('shows what breaks with one more: honest agents decide different things', () => {
+  it('shows honest agents disagreeing when f + 1 agents collude', () => {
     expect(ask(7, 3)).toMatchObject({ consensus_reached: false, analysis: { agreement: false } });
   });
 
-  it('shows that nothing is decided where too few speak', () => {
+  it('decides nothing when three of four agents are silent', () => {
     const { consensus_reached: reached, analysis } = ask(4, 3, 'silent');
     expect([reached, analysis]).toEqual([false, { agreement: true, total_decisions: 0, avg_latency_ms: null }]);
   });
 
-  it('offers every strategy of the simulator', () => {
+  it('offers every Byzantine strategy of the simulator', () => {
     expect(demoQuery.shape.strategy.unwrap().options.toSorted()).toEqual(['colluding', ...STRATEGIES_OF.pbft].sort());
   });
 
@@ -71,7 +71,7 @@ describe('a demonstration', () => {
     [{ byzantine_count: -1 }, 'byzantine_count'],
     [{ strategy: 'nonsense' }, 'strategy'],
     [{ seed: 4294967296 }, 'seed'],
-  ])('takes no %j', (query, field) => {
+  ])('rejects %j', (query, field) => {
     expect(demoQuery.safeParse(query).error?.issues.map(({ path }) => path[0])).toEqual([field]);
   });
 });
@@ -81,7 +81,7 @@ class FakeThread extends EventEmitter implements DemoThread {
   readonly terminate = jest.fn();
 }
 
-describe('where demonstrations run', () => {
+describe('DemoRunner', () => {
   let threads: FakeThread[];
   const stage = (runMaxMs?: number, restTimes = 0): DemoRunner => {
     const start = (): FakeThread => {
@@ -112,7 +112,7 @@ describe('where demonstrations run', () => {
     expect(await second).toBe(answer);
   });
 
-  it('makes a call during the pause after a run wait until the pause ends', async () => {
+  it('delays a call until the cooldown after the previous run ends', async () => {
     jest.useFakeTimers();
     const room = stage(undefined, 1);
     const first = room.run(question);
@@ -141,10 +141,10 @@ describe('where demonstrations run', () => {
   });
 
   it.each([
-    ['breaks down', (thread: FakeThread) => thread.emit('error', new Error('out of memory')), /out of memory/],
-    ['ends', (thread: FakeThread) => thread.emit('exit'), /without a result/],
+    ['crashes', (thread: FakeThread) => thread.emit('error', new Error('out of memory')), /out of memory/],
+    ['exits without a result', (thread: FakeThread) => thread.emit('exit'), /without a result/],
     ['takes too long', () => undefined, /took longer than 0.01 s/],
-  ])('one that %s is answered with 503, and makes room', async (_, act, message) => {
+  ])('returns 503 when the worker thread %s, and accepts the next call', async (_, act, message) => {
     jest.useFakeTimers();
     const room = stage(10);
     for (let turn = 0; turn < 2; turn++) {

@@ -1,6 +1,6 @@
 import { DecidedNotices } from './decided-notices';
 
-describe('notices of decisions', () => {
+describe('decision notifications', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -13,7 +13,7 @@ describe('notices of decisions', () => {
     return { published, notices: new DecidedNotices<number>((notice) => published.push(notice), { setTimer }) };
   }
 
-  it('leave at once after a calm, and else together within 50 ms', () => {
+  it('are published immediately after an idle period, and otherwise together within 50 ms', () => {
     const { published, notices } = paced();
     for (const notice of [1, 2, 3]) notices.add(notice);
     expect(published).toEqual([1]);
@@ -26,7 +26,7 @@ describe('notices of decisions', () => {
     expect(published).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('all leave with a flush, which leaves no timer', () => {
+  it('are all published by a flush, which also cancels the timer', () => {
     const { published, notices } = paced();
     for (const notice of [1, 2]) notices.add(notice);
     notices.flush();

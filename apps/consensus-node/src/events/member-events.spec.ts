@@ -4,7 +4,7 @@ import { type LiveEvent } from './frames';
 import { LiveEvents } from './live-events';
 import { MessageEvents } from './member-events';
 
-describe('events of what members say', () => {
+describe('live events for consensus messages', () => {
   const { committee } = new FakeMember();
 
   const said = (kind: MessageKind, fields: object = {}): Signed => {
@@ -17,13 +17,13 @@ describe('events of what members say', () => {
 
   it.each([
     {
-      name: 'a proposal names its leader and what is in it',
+      name: 'a PRE-PREPARE emits an event with the leader and the proposal ids',
       heard: [said('prePrepare', { batch })],
       told: [{ type: 'proposal', ...vote, leader_node: 'n0', proposals: ['n1:2:8', 'n1:2:9'] }],
     },
-    { name: 'a proposal without its batch says nothing new', heard: [said('prePrepare')], told: [] },
+    { name: 'a PRE-PREPARE without its batch emits no event', heard: [said('prePrepare')], told: [] },
     {
-      name: 'a vote is told once',
+      name: 'a duplicate vote emits only one event',
       heard: [said('commit'), said('commit'), said('commit', { sender: 3 })],
       told: [
         { type: 'vote', ...vote, voter: 'n0', phase: 'commit' },
@@ -31,14 +31,14 @@ describe('events of what members say', () => {
       ],
     },
     {
-      name: "the member's own vote is its step into the phase",
+      name: "the member's own vote also emits a phase event",
       own: [said('vote', { sender: 1 })],
       told: [
         { type: 'vote', ...vote, voter: 'n1', phase: 'prepare' },
         { type: 'phase', ...vote, phase: 'prepare' },
       ],
     },
-    { name: 'heartbeats are nothing to tell', heard: [said('status')], told: [] },
+    { name: 'a heartbeat emits no event', heard: [said('status')], told: [] },
   ])('$name', ({ heard = [], own = [], told }) => {
     const live = new LiveEvents();
     const frames: unknown[] = [];

@@ -6,7 +6,7 @@ import { Committee, createEpochTable, nodeId } from '@concordat/protocol';
 import { MemberKeys } from './member-keys';
 import { type KeyLocation } from './voting-state';
 
-describe('the keys of a member', () => {
+describe('member key rotation', () => {
   let folder: string;
   let key: StoredKey;
   let nextFile: string;
@@ -25,7 +25,7 @@ describe('the keys of a member', () => {
   const naming = (node: string, publicKey: Uint8Array): Committee =>
     new Committee(createEpochTable({ members: [{ nodeId: nodeId(node), publicKey }] }), nativeHash);
 
-  it('the table says which one is used; a next key that comes later is adopted once, before it is used', () => {
+  it('uses the key in the member table, and adopts a newly created next key once, before its use', () => {
     const both = keys();
     both.useWith(adopt);
     const next = createKeyFile(nextFile, 'ed25519');
@@ -38,13 +38,13 @@ describe('the keys of a member', () => {
     expect(both.in(naming('n2', key.publicKey))).toBeUndefined();
   });
 
-  it('a next key that is there at the start is adopted then', () => {
+  it('adopts a next key that already exists at startup', () => {
     createKeyFile(nextFile, 'ed25519');
     keys().useWith(adopt);
     expect(adopted).toHaveLength(1);
   });
 
-  it('a next key that cannot be adopted is not used', () => {
+  it('does not use a next key whose adoption failed', () => {
     const next = createKeyFile(nextFile, 'ed25519');
     const both = keys();
     expect(() =>
@@ -55,7 +55,7 @@ describe('the keys of a member', () => {
     expect(both.in(naming('n1', next.publicKey))).toBeUndefined();
   });
 
-  it('a next key that others may read, or of another scheme, is refused', () => {
+  it('rejects a next key that is world-readable or has another signature scheme', () => {
     createKeyFile(nextFile, 'ed25519');
     chmodSync(nextFile, 0o644);
     expect(() => keys().useWith(adopt)).toThrow(KeyFileError);
@@ -67,7 +67,7 @@ describe('the keys of a member', () => {
     expect(adopted).toEqual([]);
   });
 
-  it('a copy of the key itself is no next one', () => {
+  it('ignores a next key that is a copy of the current key', () => {
     copyFileSync(join(folder, 'key.json'), nextFile);
     keys().useWith(adopt);
     expect(adopted).toEqual([]);

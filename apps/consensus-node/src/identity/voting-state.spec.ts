@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { digest } from '@concordat/protocol';
 import { type KeyLocation, type VotingIdentity, VotingState, VotingStateError } from './voting-state';
 
-describe('a signing key and its voting state', () => {
+describe('the binding of a signing key to its data directory', () => {
   let folder: string;
   let identity: VotingIdentity;
 
@@ -41,7 +41,7 @@ describe('a signing key and its voting state', () => {
   };
   const begin = (): void => check().bind();
 
-  it('begin together, readable by their owner only', () => {
+  it('is created with owner-only permissions', () => {
     begin();
     const bound = `${identity.key.file}.voting-state`;
     expect(statSync(bound).mode & 0o077).toBe(0);
@@ -49,7 +49,7 @@ describe('a signing key and its voting state', () => {
     expect(readdirSync(identity.dataDir)).toEqual(['member.json']);
   });
 
-  it('go on together', () => {
+  it('is accepted after a restart', () => {
     begin();
     expect(() => check().bind()).not.toThrow();
   });
@@ -57,7 +57,7 @@ describe('a signing key and its voting state', () => {
   it.each([
     ['lost', (path: string) => rmSync(path)],
     ['damaged', (path: string) => writeFileSync(path, '{"format":')],
-  ])('say how to go on when one of the two labels is %s: the other one is its copy', (_, spoil) => {
+  ])('explains how to restore member.json from its copy when the file is %s', (_, spoil) => {
     begin();
     writeFileSync(join(identity.dataDir, 'votes-1.log'), 'a vote'.repeat(20));
     const labels = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`] as const;
@@ -67,13 +67,13 @@ describe('a signing key and its voting state', () => {
     expect(refusal()).toBe('granted');
   });
 
-  it('may begin again when a start ended before anything was signed', () => {
+  it('can be created after a first start that ended before anything was signed', () => {
     check();
     expect(() => check().bind()).not.toThrow();
     expect(() => check().bind()).not.toThrow();
   });
 
-  it('part for good once the folder is known to have forgotten votes', () => {
+  it('is revoked once the directory is known to have lost votes', () => {
     begin();
     check().renounce('its key has voted for sequence 7');
     expect(refusal()).toBe(
@@ -81,7 +81,7 @@ describe('a signing key and its voting state', () => {
     );
   });
 
-  it('stay parted when the label is restored from its copy, or is lost', () => {
+  it('stays revoked when member.json is restored from its copy or deleted', () => {
     begin();
     const [label, copy] = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`];
     check().renounce('its key has voted for sequence 7');
@@ -91,7 +91,7 @@ describe('a signing key and its voting state', () => {
     expect(refusal()).toMatch(/must no longer vote from .*/);
   });
 
-  it('stay parted when a crash kept that from the copy', () => {
+  it('stays revoked when a crash prevented the update of the copy of member.json', () => {
     begin();
     const [label, copy] = [join(identity.dataDir, 'member.json'), `${identity.key.file}.voting-state`];
     const before = readFileSync(copy);
@@ -102,7 +102,7 @@ describe('a signing key and its voting state', () => {
     expect(refusal()).toMatch(/must no longer vote from .*/);
   });
 
-  it('part also where the folder is gone by then', () => {
+  it('is revoked even if the directory has been deleted', () => {
     begin();
     const state = check();
     rmSync(identity.dataDir, { recursive: true });
@@ -112,25 +112,21 @@ describe('a signing key and its voting state', () => {
 
   it.each([
     [
-      'an empty folder',
+      'a deleted data directory',
       () => rmSync(identity.dataDir, { recursive: true }),
       /has run before, but .* does not contain its voting state/,
     ],
-    [
-      'a label that is damaged',
-      () => writeFileSync(join(identity.dataDir, 'member.json'), '{"format":1}'),
-      /is damaged/,
-    ],
-    ['a label that is torn', () => writeFileSync(join(identity.dataDir, 'member.json'), '{"for'), /cannot be read/],
-    ['a copy that is damaged', () => writeFileSync(`${identity.key.file}.voting-state`, '[]'), /is damaged/],
-  ])('refuse %s', (_, damage, message) => {
+    ['a damaged member.json', () => writeFileSync(join(identity.dataDir, 'member.json'), '{"format":1}'), /is damaged/],
+    ['a truncated member.json', () => writeFileSync(join(identity.dataDir, 'member.json'), '{"for'), /cannot be read/],
+    ['a damaged copy of member.json', () => writeFileSync(`${identity.key.file}.voting-state`, '[]'), /is damaged/],
+  ])('prevents startup with %s', (_, damage, message) => {
     begin();
     damage();
     expect(refusal()).toMatch(message);
     expect(refusal()).toMatch(message);
   });
 
-  it('refuse a folder of the same name that was begun anew', () => {
+  it('rejects a directory that was recreated at the same path', () => {
     begin();
     rmSync(identity.dataDir, { recursive: true });
     rmSync(`${identity.key.file}.voting-state`);
@@ -146,18 +142,18 @@ describe('a signing key and its voting state', () => {
     ['swarm_id', { swarmId: digest('b'.repeat(64)) }],
     ['node_id', { nodeId: 'n2' }],
     ['public_key', { key: { publicKey: new Uint8Array(32), file: '/nowhere/key.json' } }],
-  ])('refuse the folder of another member: its %s differs', (field, change) => {
+  ])("rejects another member's directory, whose %s differs", (field, change) => {
     begin();
     expect(refusal(change)).toContain(`belongs to another member: its ${field}`);
   });
 
-  it('say whether the key has run: then its vote log must be there', () => {
+  it('records whether the key has been used before', () => {
     expect(check().hasRun).toBe(false);
     begin();
     expect(check().hasRun).toBe(true);
   });
 
-  describe('a further key', () => {
+  describe('a second key for rotation', () => {
     const next = (): KeyLocation => ({
       publicKey: new Uint8Array(32).fill(8),
       file: join(folder, 'keys', 'next.json'),
@@ -173,7 +169,7 @@ describe('a signing key and its voting state', () => {
       return said;
     };
 
-    it('is taken by the folder of the first one; each then goes on alone, and both together', () => {
+    it("is adopted by the first key's directory, after which either key can start the member", () => {
       begin();
       expect(refusal({ key: next() })).toMatch(/belongs to another member: its public_key/);
       adopt();
@@ -184,7 +180,7 @@ describe('a signing key and its voting state', () => {
       expect(restarts(next())).toBe('granted');
     });
 
-    it('is bound to that folder as the first one is', () => {
+    it('is rejected with a different or deleted directory', () => {
       begin();
       adopt();
       const elsewhere = { dataDir: join(folder, 'other') };
@@ -193,13 +189,13 @@ describe('a signing key and its voting state', () => {
       expect(refusal({ key: next() })).toMatch(/does not contain its voting state/);
     });
 
-    it('has run from then on: the vote log must be there for it too', () => {
+    it('counts as used once it is adopted', () => {
       begin();
       adopt();
       expect(check({ key: next() }).hasRun).toBe(true);
     });
 
-    it('parts from the folder together with the first one', () => {
+    it('is revoked together with the first key', () => {
       begin();
       const state = check();
       state.adopt(next());
@@ -209,14 +205,14 @@ describe('a signing key and its voting state', () => {
       expect(refusal()).toMatch(/must no longer vote from .*/);
     });
 
-    it('that ran on another folder is not taken', () => {
+    it('is not adopted if it was used with another directory', () => {
       check({ key: next(), dataDir: join(folder, 'other') }).bind();
       begin();
       expect(() => adopt()).toThrow(/does not contain its voting state/);
       expect(refusal({ key: next() })).toMatch(/belongs to another member: its public_key/);
     });
 
-    it('whose taking was cut short between folder and copy is taken again', () => {
+    it('can be adopted again after an interrupted adoption', () => {
       begin();
       adopt();
       rmSync(`${next().file}.voting-state`);

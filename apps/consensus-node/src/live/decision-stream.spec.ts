@@ -7,13 +7,13 @@ import { type Committee, memberIndex, OBSERVER } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { DecisionStream, isTurnOf, rarelyWhileQuiet } from './decision-stream';
 
-describe('turns of publishing decisions', () => {
+describe('rotation of decision publishers', () => {
   it.each([
     [4, 1],
     [7, 2],
     [9, 2],
     [1, 0],
-  ])('%i members, f = %i: f + 1 publish each, all of them equally often', (n, f) => {
+  ])('with %i members and f = %i, assigns f + 1 publishers to each decision, evenly', (n, f) => {
     const committee = { n, table: { f } } as unknown as Committee;
     const turns = Array.from({ length: n }, (_, self) =>
       Array.from({ length: n }, (__, sequence) => isTurnOf(memberIndex(self), committee, sequence)),
@@ -33,7 +33,7 @@ jest.setTimeout(60_000);
  */
 const IMPATIENT = { timeout: 500 };
 
-describe('the stream of decisions', () => {
+describe('the JetStream stream of decisions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-stream-'));
   const streams: DecisionStream[] = [];
   let broker: NatsServer;
@@ -96,7 +96,7 @@ describe('the stream of decisions', () => {
     return frames as Awaited<ReturnType<typeof read>>;
   }
 
-  it('holds each decision once, whoever publishes it, and goes on after a restart', async () => {
+  it('stores each decision once with several publishers, also after they restart', async () => {
     const members = [0, 1, 2].map((self) => publishing(self));
     const said = ['a', 'b', 'c', 'd', 'e', 'f'];
     for (const text of said.slice(0, 3)) for (const member of members) await propose(member, text);
@@ -113,7 +113,7 @@ describe('the stream of decisions', () => {
     );
   });
 
-  it('lacks nothing after the broker has kept nothing for a while, whoever of them is back first', async () => {
+  it('is refilled with every decision after it is deleted on the broker', async () => {
     expect(troubles).toBe(0);
     for (const stream of streams.splice(0)) stream.stop();
     const manager = await bus.connection.jetstreamManager();
@@ -147,7 +147,7 @@ describe('the stream of decisions', () => {
   }
 
   it.each(['go on', 'are started again'])(
-    'has each decision once after the broker came back with an older disk, when the members %s',
+    'has each decision once after the broker loses recent writes, when the members %s',
     async (how) => {
       for (const stream of streams.splice(0)) stream.stop();
       const manager = await bus.connection.jetstreamManager();
@@ -175,7 +175,7 @@ describe('the stream of decisions', () => {
   );
 });
 
-it('checks for lost messages under load, after a reconnect, and every twelfth time in a quiet swarm', () => {
+it('rarelyWhileQuiet allows a stream check under load, after a reconnect, and every twelfth time when idle', () => {
   let turn = 0;
   const isDue = rarelyWhileQuiet(
     () => turn >= 2,

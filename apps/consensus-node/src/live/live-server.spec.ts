@@ -52,7 +52,7 @@ describe('the WebSocket interface', () => {
   const cursors = (watcher: Watcher): unknown[] =>
     watcher.frames.filter(({ type }) => type === 'decided').map(({ cursor }) => cursor);
 
-  it('tells what is decided, once and in order', async () => {
+  it('sends each decision once and in order', async () => {
     const watcher = await watch();
     expect(await watcher.next('subscribed')).toMatchObject({ cursor: 0 });
     await propose({ n: 1 });
@@ -64,7 +64,7 @@ describe('the WebSocket interface', () => {
     expect(await watcher.next('decided')).toMatchObject({ cursor: 2, sequence: 2 });
   });
 
-  it('goes on after a cursor, from the store and then live, without a gap or a repeat', async () => {
+  it('resumes after a cursor with stored and then live decisions, without gaps or duplicates', async () => {
     for (let n = 0; n < 5; n++) await propose(n);
     const watcher = await watch('/ws/agent_1?events=decided&after=2');
     await propose('live');
@@ -76,7 +76,7 @@ describe('the WebSocket interface', () => {
     expect(cursors(watcher)).toEqual([3, 4, 5, 6, 6]);
   });
 
-  it('takes proposals, and answers under their own number', async () => {
+  it('accepts proposals, and echoes request_id in each response', async () => {
     const watcher = await watch();
     watcher.send({ type: 'propose', request_id: 7, value: 'a' });
     watcher.send({ type: 'propose', request_id: 'b', value: 'b', wait: true });
@@ -86,7 +86,7 @@ describe('the WebSocket interface', () => {
     expect(await watcher.next('error')).toMatchObject({ request_id: 'c', code: 'INVALID_FIELD' });
   });
 
-  it('answers a vote that nobody signed, and goes on', async () => {
+  it('rejects an unsigned vote, and keeps the connection open', async () => {
     const watcher = await watch();
     const vote = { voter: 'agent_1', proposal_id: 'primary:0:123', vote_type: 'commit', phase: 'commit', view: 0 };
     watcher.send({ type: 'vote', vote });
@@ -96,7 +96,7 @@ describe('the WebSocket interface', () => {
     expect(member.relayed).toEqual([]);
   });
 
-  it("relays members' signed votes and view changes", async () => {
+  it("relays a member's signed vote, and rejects invalid votes and view changes", async () => {
     const watcher = await watch();
     const proof = member.equivocation(0, 'commit', 1);
     if (proof.kind !== 'equivocation') throw new Error('another proof');
@@ -126,17 +126,17 @@ describe('the WebSocket interface', () => {
   });
 
   it.each([
-    ['no JSON', '{', 'MALFORMED_JSON'],
-    ['a list', '[]', 'INVALID_FIELD'],
-    ['another type', { type: 'steer' }, 'UNKNOWN_TYPE'],
-    ['an operation that is not about the shared state', { type: 'get_health' }, 'UNKNOWN_TYPE'],
+    ['invalid JSON', '{', 'MALFORMED_JSON'],
+    ['a JSON array', '[]', 'INVALID_FIELD'],
+    ['an unknown frame type', { type: 'steer' }, 'UNKNOWN_TYPE'],
+    ['an operation that is not offered over WebSocket', { type: 'get_health' }, 'UNKNOWN_TYPE'],
     ['a put without a value', { type: 'put_key', key: 'a' }, 'INVALID_FIELD'],
     ['a watch with an unknown field', { type: 'watch', wait_ms: 1 }, 'INVALID_FIELD'],
-    ['a watch of a prefix that no key has', { type: 'watch', prefix: '\n' }, 'INVALID_FIELD'],
-    ['an unwatch of nothing', { type: 'unwatch' }, 'INVALID_FIELD'],
-    ['another event', { type: 'subscribe', events: ['all'] }, 'INVALID_FIELD'],
-    ['brackets without end', '['.repeat(100_000), 'MALFORMED_JSON'],
-  ])('says what is wrong with %s', async (_, frame, code) => {
+    ['a watch with an invalid prefix', { type: 'watch', prefix: '\n' }, 'INVALID_FIELD'],
+    ['an unwatch without a watch id', { type: 'unwatch' }, 'INVALID_FIELD'],
+    ['an unknown event type', { type: 'subscribe', events: ['all'] }, 'INVALID_FIELD'],
+    ['100,000 opening brackets', '['.repeat(100_000), 'MALFORMED_JSON'],
+  ])('returns an error for %s, and keeps the connection open', async (_, frame, code) => {
     const watcher = await watch();
     watcher.send(frame);
     expect(await watcher.next('error')).toMatchObject({ code });
@@ -154,13 +154,13 @@ describe('the WebSocket interface', () => {
     await expect(watch(path)).rejects.toThrow(status);
   });
 
-  it('refuses pages of other hosts, and takes its own', async () => {
+  it('rejects a foreign Origin, and accepts its own', async () => {
     await expect(watch('/ws/a', { headers: { origin: 'https://evil.example' } })).rejects.toThrow('403');
     const page = await watch('/ws/a', { headers: { origin: url.replace('ws', 'http') }, protocols: ['concordat.v1'] });
     await page.next('subscribed');
   });
 
-  it('lets who has a token do what it is for, in a header or a subprotocol', async () => {
+  it('accepts a token in a header or a subprotocol, and enforces its role', async () => {
     await expect(watch('/ws/a', { headers: { authorization: 'Bearer other' } })).rejects.toThrow('401');
     const browser = await watch('/ws/a', { protocols: ['concordat.v1', 'concordat.bearer.let-me-read'] });
     browser.send({ type: 'propose', value: 1 });
@@ -181,7 +181,7 @@ describe('the WebSocket interface', () => {
     return heard;
   }
 
-  it('hangs up on who is refused, also on who does not', async () => {
+  it('closes a rejected connection even if the client keeps its side open', async () => {
     const asked = ['GET /ws/a HTTP/1.1', 'Host: 127.0.0.1', 'Connection: Upgrade', 'Upgrade: websocket'];
     expect(await exchange(...asked, 'Authorization: Bearer no', '', '')).toMatch(/^HTTP\/1\.1 401 /);
     const left = await new Promise((resolve) =>
@@ -190,7 +190,7 @@ describe('the WebSocket interface', () => {
     expect(left).toBe(0);
   });
 
-  it('leaves requests alone that offer HTTP/2, as some clients do with each', async () => {
+  it('serves a request that offers an HTTP/2 upgrade as normal HTTP/1.1', async () => {
     const offer = ['Host: 127.0.0.1', 'Connection: Upgrade, HTTP2-Settings', 'Upgrade: h2c', 'HTTP2-Settings: AAMA'];
     expect(await exchange('GET /api/v1/health HTTP/1.1', ...offer, '', '')).toMatch(
       /^HTTP\/1\.1 200 .*"node_id":"n1"/s,
@@ -199,7 +199,7 @@ describe('the WebSocket interface', () => {
     expect(await exchange('POST /api/v1/propose?wait=true HTTP/1.1', ...offer, ...body)).toMatch(/"decided_value":1/);
   });
 
-  it('loses nothing of a client that says more in a second than is allowed', async () => {
+  it('answers every frame in order when a client exceeds the rate limit', async () => {
     const watcher = await watch();
     for (let n = 0; n < 250; n++) watcher.send({ type: 'heartbeat', request_id: n });
     const acks = (): unknown[] => watcher.frames.filter(({ type }) => type === 'heartbeat_ack');
@@ -207,7 +207,7 @@ describe('the WebSocket interface', () => {
     expect(acks()).toMatchObject(Array.from({ length: 250 }, (_, n) => ({ request_id: n })));
   });
 
-  it('cuts a client whose frame is too long, and no other', async () => {
+  it('disconnects only the client that sends an oversized frame', async () => {
     const [greedy, other] = [await watch(), await watch('/ws/agent_2')];
     greedy.send({ type: 'propose', value: 'x'.repeat(600_000) });
     await greedy.until(() => greedy.closed !== undefined);
@@ -216,7 +216,7 @@ describe('the WebSocket interface', () => {
     await other.next('decided');
   });
 
-  it('tells who reads too slowly where to go on, cuts it, and keeps nobody else waiting', async () => {
+  it('disconnects a slow reader with a resume cursor, without blocking other clients', async () => {
     const [slow, quick] = [await watch('/ws/slow?events=decided,vote'), await watch('/ws/quick?events=decided')];
     await propose(1);
     await slow.next('decided');
@@ -235,7 +235,7 @@ describe('the WebSocket interface', () => {
     expect(slow.frames.at(-1)).toMatchObject({ type: 'error', code: 'TOO_SLOW', cursor: 1 });
   });
 
-  it('tells nothing that was not asked for', async () => {
+  it('subscribes a client only to the event types that it requested', async () => {
     const watcher = await watch('/ws/agent_1?events=proposal,phase,vote,view_change');
     await watcher.next('subscribed');
     expect(member.live.wants('vote')).toBe(true);
@@ -244,7 +244,7 @@ describe('the WebSocket interface', () => {
     expect(await watcher.next('view_change')).toEqual({ type: 'view_change', view: 3, leader_node: 'n3' });
   });
 
-  describe('with the shared state', () => {
+  describe('key-value and lock operations', () => {
     const READER = { headers: { authorization: 'Bearer let-me-read' } };
     let asked = 0;
     async function call(watcher: Watcher, type: string, fields: object = {}): Promise<Frame | undefined> {
@@ -256,7 +256,7 @@ describe('the WebSocket interface', () => {
     }
 
     it.each(ALL_OPERATIONS.filter(({ topic }) => topic === 'Shared state'))(
-      'takes $name from the role that the table names, and answers as over HTTP',
+      "enforces the required role for $name, and responds in the HTTP API's format",
       async ({ name, role, example, answer, errors }) => {
         const fields = example ?? (name.startsWith('submit') ? { envelope: 'AAAA' } : {});
         const ofReader = await call(await watch('/ws/a', READER), name, fields);
@@ -268,7 +268,7 @@ describe('the WebSocket interface', () => {
       },
     );
 
-    it('writes, reads, and tells a refusal with its details', async () => {
+    it('writes and reads a key, and returns a conflict with the current entry', async () => {
       const watcher = await watch();
       const create = { key: 'a', value: 'first', if_revision: 0 };
       expect(await call(watcher, 'put_key', create)).toMatchObject({ type: 'answer', revision: 1 });
@@ -277,7 +277,7 @@ describe('the WebSocket interface', () => {
       expect(await call(watcher, 'put_key', create)).toMatchObject({ code: 'CONFLICT', details: { entry } });
     });
 
-    it('tells a reader of keys and of locks, each until `unwatch`', async () => {
+    it('streams key and lock changes to a reader until `unwatch`', async () => {
       const [reader, writer] = [await watch('/ws/a?events=', READER), await watch()];
       await call(writer, 'put_key', { key: 'a/1', value: 'old' });
       reader.send({ type: 'watch', request_id: 'keys', prefix: 'a/', after: 0 });
@@ -292,7 +292,7 @@ describe('the WebSocket interface', () => {
       expect(await reader.next('changes')).toMatchObject({ watch_id: 2, revision: 4, changes });
     });
 
-    it('makes no more answers for a client that it has cut', async () => {
+    it('ignores requests from a client that was disconnected as too slow', async () => {
       const slow = await watch('/ws/slow?events=vote');
       const get = jest.spyOn(member.sharing.state, 'get');
       slow.pause();

@@ -1,6 +1,6 @@
 import { Pace } from './pace';
 
-describe('the pace of a client', () => {
+describe('WebSocket backpressure', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -12,7 +12,7 @@ describe('the pace of a client', () => {
     };
   }
 
-  it('is that of its answers', async () => {
+  it('pauses reading at 64 pending requests, and resumes when one completes', async () => {
     const { pace, said } = scene(0);
     const answers: (() => void)[] = [];
     const ask = (): void => pace.take(() => new Promise((answer) => answers.push(answer)));
@@ -25,7 +25,7 @@ describe('the pace of a client', () => {
     expect(said).toEqual(['pause', 'resume']);
   });
 
-  it('is what a client may ask in a second, also of frames that came in one read', async () => {
+  it('delays frames above the per-second limit, even if they arrive together', async () => {
     const { pace, said } = scene(3);
     for (const frame of 'abcde') pace.take(() => void said.push(frame));
     await jest.advanceTimersByTimeAsync(999);

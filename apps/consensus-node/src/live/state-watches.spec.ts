@@ -78,12 +78,12 @@ class Scene {
 const range = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, at) => from + at);
 const refusal = (code: string): unknown => expect.objectContaining({ code });
 
-describe('the watches of a connection', () => {
+describe('key watches on a WebSocket connection', () => {
   let scene: Scene;
   beforeEach(() => (scene = new Scene()));
   afterEach(() => scene.member.shared.stop());
 
-  it('begin now without `after`, and tell only of their prefix', async () => {
+  it('start at the current revision without `after`, and report only keys with their prefix', async () => {
     scene.put('a/old');
     scene.watch({ prefix: 'a/' });
     scene.put('b/other');
@@ -95,7 +95,7 @@ describe('the watches of a connection', () => {
     ]);
   });
 
-  it('miss no change and tell none twice, whatever is written while they catch up', async () => {
+  it('deliver each change exactly once despite writes during catch-up', async () => {
     for (let key = 0; key < 10; key++) scene.put(`k${key}`, LARGE);
     scene.watch({ after: 2 });
     for (let key = 0; key < 10; key++) {
@@ -108,14 +108,14 @@ describe('the watches of a connection', () => {
     expect(scene.revisions()).toEqual(range(3, 21));
   });
 
-  it('that know more than this member wait for what is new to them', async () => {
+  it('send only changes after the requested revision when the member is still behind it', async () => {
     scene.watch({ after: 2 });
     for (const key of 'abc') scene.put(key);
     await scene.upTo(3);
     expect(scene.revisions()).toEqual([3]);
   });
 
-  it('tell old changes as fast as the client reads them, and do not cut it for that', async () => {
+  it("replay old changes at the client's reading speed, without disconnecting it", async () => {
     for (let key = 0; key < 9; key++) scene.put(`k${key}`, LARGE);
     scene.unsent = [];
     scene.watch({ after: 0 });
@@ -130,7 +130,7 @@ describe('the watches of a connection', () => {
     expect(scene.closed).toEqual([]);
   });
 
-  it('cut a client that cannot keep up with new changes', async () => {
+  it('disconnect a client that cannot keep up with new changes', async () => {
     scene.put('old');
     scene.watch({ after: 0 });
     await scene.upTo(1);
@@ -141,7 +141,7 @@ describe('the watches of a connection', () => {
     expect(scene.closed).toEqual([4008]);
   });
 
-  it('say now and then how far they are where nothing concerns them', async () => {
+  it('periodically report the current revision when no change matches their prefix', async () => {
     scene.watch({ prefix: 'quiet/' });
     scene.watch();
     scene.put('a');
@@ -154,7 +154,7 @@ describe('the watches of a connection', () => {
     ]);
   });
 
-  it('end with FUTURE_REVISION, but wait for a revision that this member only lags behind', async () => {
+  it('fail with FUTURE_REVISION for a revision that the swarm has not reached, but wait if the member lags', async () => {
     scene.watch({ after: 1 });
     scene.watch({ after: 9 });
     scene.put('a');
@@ -165,7 +165,7 @@ describe('the watches of a connection', () => {
     expect(scene.told).toContainEqual(expect.objectContaining({ code: 'FUTURE_REVISION', watch_id: 2 }));
   });
 
-  it('end with COMPACTED in place of a gap, and do not begin behind one', async () => {
+  it('fail with COMPACTED instead of skipping compacted changes', async () => {
     scene.execute({ op: 'set_limits', history_bytes: 100_000 });
     scene.watch();
     for (const key of 'abc') scene.put(key, LARGE);
@@ -178,7 +178,7 @@ describe('the watches of a connection', () => {
     ]);
   });
 
-  it('tell nothing after `unwatch`, not even what they were about to', async () => {
+  it('send nothing after `unwatch`, not even pending changes', async () => {
     scene.put('a');
     scene.watch({ after: 0 });
     scene.watch({ after: 0 });
@@ -187,7 +187,7 @@ describe('the watches of a connection', () => {
     expect(scene.revisions(1)).toEqual([]);
   });
 
-  it('are bounded, and take one place among those who wait until the connection ends', async () => {
+  it('are limited to 32, and share one waiter slot until the connection closes', async () => {
     const until = jest.spyOn(scene.member.shared, 'until');
     for (let count = 0; count < WATCHES_MAX; count++) scene.watch();
     expect(() => scene.watch()).toThrow('one connection may have at most 32 watches');
@@ -202,14 +202,14 @@ describe('the watches of a connection', () => {
     expect(scene.told).toHaveLength(WATCHES_MAX + 1);
   });
 
-  it('say that they end when the member stops', async () => {
+  it('end with a LEAVING error when the member stops', async () => {
     scene.watch();
     scene.member.shared.stop();
     await scene.until(() => scene.told.length > 1);
     expect(scene.told[1]).toMatchObject({ type: 'error', code: 'LEAVING', watch_id: 1 });
   });
 
-  it('are refused in a swarm of protocol 1', () => {
+  it('are rejected in protocol version 1', () => {
     const { table } = scene.member.committee;
     const members = table.members.map((member) => ({ ...member, protocol: 1 }));
     const committee = new Committee({ ...table, members }, nativeHash);

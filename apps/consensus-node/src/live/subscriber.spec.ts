@@ -68,8 +68,8 @@ const DECIDED: readonly LiveEvent[] = ['decided'];
 const range = (from: number, to: number): string[] =>
   Array.from({ length: to - from + 1 }, (_, index) => String(from + index));
 
-describe('a watcher', () => {
-  it('is told from now on what is decided', () => {
+describe('a subscriber to decisions', () => {
+  it('receives only new decisions if it gives no cursor', () => {
     const scene = new Scene();
     scene.executed = 7;
     scene.subscriber.subscribe(DECIDED);
@@ -79,7 +79,7 @@ describe('a watcher', () => {
     expect(scene.reads).toBe(0);
   });
 
-  it('misses none and hears none twice, whatever is decided while it catches up', async () => {
+  it('receives each decision exactly once despite new decisions during catch-up', async () => {
     const scene = new Scene();
     scene.executed = 9;
     let more = 6;
@@ -92,7 +92,7 @@ describe('a watcher', () => {
     expect(scene.told).toEqual(['subscribed@3', ...range(4, 16)]);
   });
 
-  it('that knows more than this member waits for what is new to it', () => {
+  it('receives only decisions after its cursor when the member is still behind that cursor', () => {
     const scene = new Scene();
     scene.executed = 3;
     scene.subscriber.subscribe(DECIDED, 5);
@@ -100,7 +100,7 @@ describe('a watcher', () => {
     expect(scene.told).toEqual(['subscribed@5', '6']);
   });
 
-  it('is told that the swarm has not reached its cursor, and gets decisions from now on', async () => {
+  it('receives FUTURE_CURSOR and then new decisions if the swarm has not reached its cursor', async () => {
     const fresh = new Scene();
     fresh.reached = 0;
     fresh.subscriber.subscribe(DECIDED, 5);
@@ -109,7 +109,7 @@ describe('a watcher', () => {
     expect(fresh.told).toEqual(['subscribed@5', 'FUTURE_CURSOR@', '1']);
   });
 
-  it('is told what this member keeps no more', async () => {
+  it('receives DECISIONS_GONE for pruned decisions, and then the stored ones', async () => {
     const scene = new Scene();
     [scene.executed, scene.oldest] = [9, 6];
     scene.subscriber.subscribe(DECIDED, 2);
@@ -117,7 +117,7 @@ describe('a watcher', () => {
     expect(scene.told).toEqual(['subscribed@2', 'DECISIONS_GONE@', ...range(6, 9)]);
   });
 
-  it('looks again for a decision that is on its way into the store', async () => {
+  it('retries the read of a decision that is executed but not yet stored', async () => {
     const scene = new Scene();
     [scene.executed, scene.lag] = [1, 1];
     scene.subscriber.subscribe(DECIDED, 0);
@@ -126,7 +126,7 @@ describe('a watcher', () => {
     expect(scene.reads).toBe(2);
   });
 
-  it('notices a decision that this member took over in a state, and goes on behind it', async () => {
+  it('receives DECISIONS_GONE for decisions skipped by a state transfer, and continues after them', async () => {
     const scene = new Scene();
     scene.subscriber.subscribe(DECIDED);
     scene.decide();
@@ -136,7 +136,7 @@ describe('a watcher', () => {
     expect(scene.told).toEqual(['subscribed@0', '1', 'DECISIONS_GONE@', '21']);
   });
 
-  it('that reads too slowly is told where to go on, and cut', () => {
+  it('is disconnected with a resume cursor if it reads too slowly', () => {
     const scene = new Scene();
     scene.subscriber.subscribe(DECIDED);
     scene.decide();
@@ -148,7 +148,7 @@ describe('a watcher', () => {
     expect(scene.live.wants('decided')).toBe(false);
   });
 
-  it('changes what it is told of', () => {
+  it('can change its event types by subscribing again', () => {
     const scene = new Scene();
     scene.subscriber.subscribe(['threat']);
     scene.decide();

@@ -4,21 +4,29 @@ import { scoreLinks } from './server-survey';
 const IDLE: Progress = { reachesQuorum: true, hasAdvanced: false, hasWork: false, isWorkReported: false };
 
 it.each<[string, Partial<Progress>, string | undefined]>([
-  ['an idle member', {}, undefined],
-  ['a busy member that decides', { hasAdvanced: true, hasWork: true, isWorkReported: true }, undefined],
-  ['a member without a quorum', { reachesQuorum: false }, 'cut-off'],
-  ['a member that follows the others and is not heard', { reachesQuorum: false, hasAdvanced: true }, 'cut-off'],
-  ['a member whose work waits', { hasWork: true, isWorkReported: true }, 'stalled'],
-  ['a member that only hears of waiting work', { isWorkReported: true }, 'reported'],
-])('finds the trouble of %s', (_, progress, trouble) => {
+  ['no broker problem for an idle member', {}, undefined],
+  [
+    'no broker problem for a busy member that makes progress',
+    { hasAdvanced: true, hasWork: true, isWorkReported: true },
+    undefined,
+  ],
+  ['"cut-off" for a member that cannot reach a quorum', { reachesQuorum: false }, 'cut-off'],
+  [
+    '"cut-off" for a member that advances but cannot reach a quorum',
+    { reachesQuorum: false, hasAdvanced: true },
+    'cut-off',
+  ],
+  ['"stalled" for a member with pending work and no progress', { hasWork: true, isWorkReported: true }, 'stalled'],
+  ['the state "reported" if only peers have pending work', { isWorkReported: true }, 'reported'],
+])('troubleOf reports %s', (_, progress, trouble) => {
   expect(troubleOf({ ...IDLE, ...progress })).toBe(trouble);
 });
 
 it.each<[string, Record<string, string[]>, number[]]>([
-  ['all alike where votes pass everywhere', { a: ['a', 'b'], b: ['a', 'b'] }, [2.5, 2.5]],
-  ['the larger group above the anchor', { a: ['a'], b: ['b', 'c'], c: ['b', 'c'] }, [1.5, 2, 2]],
-  ['the anchor above an equal group', { a: ['a'], b: ['b'] }, [1.5, 1]],
-  ['a server that drops votes lowest', { a: [], b: ['b'] }, [0, 1]],
-])('scores %s', (_, links, scores) => {
+  ['all tie if votes pass between all of them', { a: ['a', 'b'], b: ['a', 'b'] }, [2.5, 2.5]],
+  ['a larger connected group beats the tie-break server', { a: ['a'], b: ['b', 'c'], c: ['b', 'c'] }, [1.5, 2, 2]],
+  ['the tie-break server wins between groups of equal size', { a: ['a'], b: ['b'] }, [1.5, 1]],
+  ['a server that drops votes ranks lowest', { a: [], b: ['b'] }, [0, 1]],
+])('scoreLinks ranks NATS servers: %s', (_, links, scores) => {
   expect([...scoreLinks(new Map(Object.entries(links)), 'a').values()]).toEqual(scores);
 });

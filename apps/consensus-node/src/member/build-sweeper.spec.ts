@@ -3,7 +3,7 @@ import { Committee, utf8Text } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { buildSweeper } from './build-sweeper';
 
-describe("the sweeper of a member's full client table", () => {
+describe('cleanup of a full client table', () => {
   /** Returns the requests that a member with the given protocol version submits within five seconds. */
   function orderedBy(protocol: number, changed: Partial<FakeMember> = {}): string[][] {
     const member = new FakeMember();
@@ -21,15 +21,15 @@ describe("the sweeper of a member's full client table", () => {
     return ordered;
   }
 
-  it('orders a tick of the shared state with protocol 2', () => {
+  it('submits a no-op state request in protocol version 2', () => {
     expect(orderedBy(2)).toEqual([['state', '{"op":"tick"}']]);
   });
 
-  it('orders an ordinary proposal with protocol 1, which has no shared state', () => {
+  it('submits an ordinary proposal in protocol version 1, which has no shared state', () => {
     expect(orderedBy(1)).toEqual([['general', '{"concordat":"tick"}']]);
   });
 
-  it('orders nothing while the member is about to stop', () => {
+  it('submits nothing while the member is shutting down', () => {
     expect(orderedBy(2, { isLeaving: true })).toEqual([]);
   });
 });

@@ -19,14 +19,14 @@ const members = [1, 2, 3, 4].map((n) => ({
  * written immediately and flushed first. If the member is killed now, it restarts with its old state and a gap before
  * decision 9. The member must still be able to continue.
  */
-describe('killed between a decision behind a state that was taken over, and the sync of that state', () => {
+describe('recovery from a crash after a state transfer, with a later decision on disk but not the state', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'concordat-gap-'));
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it.each(['decisions', 'a state'])('goes on with %s', async (how) => {
+  it.each(['decisions', 'a state'])('resumes at the old sequence, and can catch up with %s', async (how) => {
     const before = await DecisionStore.open({ folder, hash: nativeHash });
     const port = new StoredDecisions(before);
     for (const at of [1, 2]) port.append(blockOf(at, view(0)), []);

@@ -24,17 +24,17 @@ async function watched(reachable: readonly number[], response: string | undefine
 }
 
 describe('GenesisWatch', () => {
-  it('names this member if most peers report another genesis', async () => {
+  it('suspects the local genesis if most peers report a different one', async () => {
     expect(explainUnready(await watched([], OTHER))[1]).toMatch(/reported by n0, n2, n3, .* first on n1$/);
   });
 
-  it('leaves a member with a quorum ready', async () => {
+  it('keeps a member with a quorum ready when one peer reports a different genesis', async () => {
     const member = await watched([0, 2], OTHER);
     expect(member.problems()[0]?.message).toMatch(/reported by n3, .* first on n3$/);
     expect(explainUnready(member)).toEqual([]);
   });
 
-  it('ignores a report about a peer whose signed heartbeats arrive', async () => {
+  it('ignores a genesis mismatch reported for a peer whose signed heartbeats arrive', async () => {
     expect((await watched([0, 2, 3], OTHER)).problems()).toEqual([]);
     expect(Object.assign(await watched([], OTHER), { reachable: [0, 2, 3] }).problems()).toEqual([]);
   });

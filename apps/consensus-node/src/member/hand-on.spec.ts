@@ -2,7 +2,7 @@ import { type MemberIndex, type View } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { Regroup } from './hand-on';
 
-describe('a leader whose view somebody gave up alone', () => {
+describe('a leader whose view only one member has left', () => {
   const asked = { asking: [2 as MemberIndex], poolEnvelopes: 0 };
 
   function regroup(state: object, swarm: object = {}): (nowMs: number) => boolean {
@@ -20,12 +20,12 @@ describe('a leader whose view somebody gave up alone', () => {
     };
   }
 
-  it('ends it once nothing has waited for two seconds, and not again within half a minute', () => {
+  it('steps down after 2 s without pending requests, at most once in 30 s', () => {
     const isDue = regroup(asked);
     expect([0, 1_999, 2_000, 2_100, 31_999, 32_000].map(isDue)).toEqual([false, false, true, false, false, true]);
   });
 
-  it('leaves one alone that it saw begin, until that has lasted for half a minute: who asks on does not choose who leads', () => {
+  it('keeps a new view for 30 s, so that one member cannot choose the leader by repeated requests', () => {
     const member = new FakeMember();
     const its = { ...member.state(), leader: member.self, ...asked };
     let [nowMs, view] = [0, 7 as View];
@@ -44,14 +44,14 @@ describe('a leader whose view somebody gave up alone', () => {
   });
 
   it.each([
-    ['nobody asks for another', { asking: [] }],
-    ['a proof speaks against who asks', { proven: asked.asking }],
-    ['something waits', { poolEnvelopes: 1 }],
-    ['the epoch ends anyway', { boundary: 96 }],
-    ['another one leads', { leader: 3 as MemberIndex }],
-    ['it has given itself up', { promisedView: 7 as View }],
-    ['it reaches no quorum', {}, { reachesQuorum: false }],
-  ])('goes on with it while %s', (_, state, swarm = { reachesQuorum: true }) => {
+    ['no member requests a view change', { asking: [] }],
+    ['that member is proven Byzantine', { proven: asked.asking }],
+    ['a request is pending', { poolEnvelopes: 1 }],
+    ['the epoch is about to end', { boundary: 96 }],
+    ['another member is the leader', { leader: 3 as MemberIndex }],
+    ['it has already requested a view change', { promisedView: 7 as View }],
+    ['it cannot reach a quorum', {}, { reachesQuorum: false }],
+  ])('does not step down if %s', (_, state, swarm = { reachesQuorum: true }) => {
     const isDue = regroup({ ...asked, ...state }, swarm);
     expect([0, 10_000, 60_000].map(isDue)).toEqual([false, false, false]);
   });

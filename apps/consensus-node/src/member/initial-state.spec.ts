@@ -6,7 +6,7 @@ import { RecordedSwarm, writeSnapshot } from '@concordat/recovery/testing';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { withInitialState } from './initial-state';
 
-describe("a successor's member", () => {
+describe('a member of a swarm created from a snapshot', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
   const old = new RecordedSwarm().put(2);
@@ -22,7 +22,7 @@ describe("a successor's member", () => {
     expect(startWith('')?.bytes).toEqual(ledger.encode());
   });
 
-  it('keeps a later state that is not yet stable', () => {
+  it('keeps its own newer state instead of the snapshot, even without a stable checkpoint', () => {
     const state = { sequence: sequence(4), bytes: Uint8Array.of(1), pages: undefined };
     expect(startWith('', { ...NOTHING_RECOVERED, state })?.sequence).toBe(4);
   });

@@ -45,19 +45,19 @@ const chunk = (length: number): Uint8Array =>
     ),
   );
 
-describe('the packer', () => {
+describe('message compression', () => {
   const setUp = () => {
     const traffic = new TrafficCounts();
     return { traffic, pack: createPacker({ bytesMin: 512, limits: () => limits, traffic }) };
   };
 
-  it('leaves small messages, and those that would take long, as they are', () => {
+  it('skips small messages and messages above 128 KiB', () => {
     const { pack, traffic } = setUp();
     for (const bytes of [chunk(100), new Uint8Array(128 * 1024 + 1)]) expect(pack('chunk', bytes)).toBe(bytes);
     expect(traffic.sentBytes.chunk).toBe(0);
   });
 
-  it('makes others shorter, and takes from what counts as sent what does not travel', () => {
+  it('compresses a message losslessly, and subtracts the savings from the sent-bytes counter', () => {
     const { pack, traffic } = setUp();
     const bytes = chunk(5_000);
     const packed = pack('chunk', bytes);

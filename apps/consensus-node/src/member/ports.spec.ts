@@ -16,7 +16,7 @@ import { BusNetwork } from './network-port';
 import { StoredDecisions, type StoreOfDecisions } from './storage-ports';
 import { failStop } from './upkeep';
 
-describe('the network port', () => {
+describe('BusNetwork', () => {
   const bytes = Uint8Array.of(1);
   const head = { epoch: 0, sender: 1, view: 0, sequence: 1, digest: ZERO_DIGEST, signature: new Uint8Array(64) };
   const prePrepare = { ...head, kind: 'prePrepare', batch: undefined } as Signed;
@@ -40,7 +40,7 @@ describe('the network port', () => {
     };
   };
 
-  it('names subjects as the protocol does', () => {
+  it('publishes broadcast and direct messages on the NATS subjects that the protocol defines', () => {
     const sent: string[] = [];
     const { network } = busThat((subject) => sent.push(subject) > 0);
     network.broadcast(prePrepare);
@@ -53,7 +53,7 @@ describe('the network port', () => {
     ]);
   });
 
-  it('sends what the packer makes of a message, broadcast or direct', () => {
+  it('applies compression to both broadcast and direct messages', () => {
     const sent: Uint8Array[] = [];
     const bus = {
       publish: (_: string, packed: Uint8Array) => sent.push(packed) > 0,
@@ -68,14 +68,14 @@ describe('the network port', () => {
     expect(sent).toEqual([Uint8Array.of(9), Uint8Array.of(9), encodeMessage(commit)]);
   });
 
-  it('remembers a bounded number of subjects: observers call themselves what they like', () => {
+  it('bounds its subject cache, because observers can choose any node id', () => {
     const { network } = busThat(() => true);
     for (let i = 0; i < 40_000; i++) network.send(nodeId(`stranger-${i}`), commit);
     const { names } = network as unknown as { names: Map<string, string> };
     expect(names.size).toBeLessThan(20_000);
   });
 
-  it('hears broadcasts and what is meant for it, and whose subject it was', () => {
+  it('receives broadcast and direct messages, and takes the sender from the subject', () => {
     const { network, handlers } = busThat(() => true);
     const heard: unknown[] = [];
     network.listen((_, via) => heard.push(via));
@@ -87,7 +87,7 @@ describe('the network port', () => {
     expect(heard).toEqual(['n3', 'stranger', '', 'n1']);
   });
 
-  it('passes over what the broker returns of its own, and keeps bytes of its own, not the socket’s', () => {
+  it('ignores its own broadcasts, and copies received bytes out of the socket buffer', () => {
     const { network, handlers } = busThat(() => true);
     const heard: Uint8Array[] = [];
     network.listen((message) => heard.push(message));
@@ -107,7 +107,7 @@ describe('the network port', () => {
   });
 });
 
-describe('the decisions port', () => {
+describe('StoredDecisions', () => {
   const block = (sequence: number): CommittedBlock =>
     ({ sequence, certificate: { view: 3 }, outcomes: new Uint8Array(0) }) as unknown as CommittedBlock;
 
@@ -161,7 +161,7 @@ describe('the decisions port', () => {
     expect([await flushed(port), store.calls]).toEqual([undefined, ['flush after 2']]);
   });
 
-  it('lags while the store does, and a flush hands on what waits, in order', async () => {
+  it('queues decisions while the store is full, and a flush writes them in order', async () => {
     const store = new LaggingStore();
     const port = new StoredDecisions(store);
     store.full = true;
@@ -175,7 +175,7 @@ describe('the decisions port', () => {
     expect([port.isLagging, store.kept, store.calls]).toEqual([false, [1, 2, -3, -8], ['flush after 4']]);
   });
 
-  it('ends a flush with what fails in it', async () => {
+  it('passes a write failure during a flush to the flush callback', async () => {
     const store = new LaggingStore();
     const port = new StoredDecisions(store);
     store.full = true;
@@ -184,15 +184,15 @@ describe('the decisions port', () => {
     expect(await flushed(port)).toBe(store.failure);
   });
 
-  it('passes on what fails', () => {
+  it("throws the store's error when an append fails", () => {
     const store = new LaggingStore();
     store.failure = new StorageFailure('file', 'write', new Error('disk'));
     expect(() => new StoredDecisions(store).append(block(1), [])).toThrow('write failed for file: disk');
   });
 });
 
-describe('a disk that fails beside the host', () => {
-  it('stops the member, and only a disk does', async () => {
+describe('failStop', () => {
+  it('halts the member on a storage failure, but not on other errors', async () => {
     const halts: string[] = [];
     const fail = (error: Error): Promise<unknown> =>
       failStop(

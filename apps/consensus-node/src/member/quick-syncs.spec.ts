@@ -29,21 +29,21 @@ function disk() {
 }
 
 describe('GROUP_COMMIT=auto', () => {
-  it('blocks only once the disk has shown to be quick', () => {
+  it('switches to blocking fsync only after the disk has proven fast', () => {
     const ways = disk().ways(10, 0.3);
     expect([ways[0], ways[9]]).toEqual(['beside', 'blocking']);
   });
 
-  it('never blocks on a slow disk', () => expect(disk().ways(50, 5)).not.toContain('blocking'));
+  it('never uses blocking fsync on a slow disk', () => expect(disk().ways(50, 5)).not.toContain('blocking'));
 
-  it('blocks once when a quick disk stalls, and again when it has recovered', () => {
+  it('switches to background fsync after one stall, and back when the disk recovers', () => {
     const { ways } = disk();
     ways(50, 0.3);
     expect(ways(3, 100)).toEqual(['blocking', 'beside', 'beside']);
     expect(ways(50, 0.3).at(-1)).toBe('blocking');
   });
 
-  it('never reports a failed sync as done', () => {
+  it('never reports a failed fsync as successful', () => {
     const [slow, quick, error, done] = [disk(), disk(), new Error('EIO'), jest.fn()];
     quick.ways(50, 0.3);
     for (const each of [slow, quick]) each.fail(error);

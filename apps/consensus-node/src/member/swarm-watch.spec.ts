@@ -6,7 +6,7 @@ import { SwarmWatch } from './swarm-watch';
 
 const AT = 1_700_000_000_000;
 
-describe('whoever was heard in the epoch before', () => {
+describe('peer liveness across an epoch change', () => {
   const fake = new FakeMember();
   const { committee } = fake;
   const { members } = committee.table;
@@ -33,12 +33,12 @@ describe('whoever was heard in the epoch before', () => {
     return watch.view.members.map(({ nodeId, state }) => `${nodeId} ${state}`);
   }
 
-  it('counts as heard in the next one, at its place there, until it has been silent for too long', () => {
+  it('keeps a peer healthy under its new index until its last heartbeat times out', () => {
     expect(statesAt(AT + 1_000, [])).toEqual(['n1 healthy', 'n2 healthy', 'n3 unreachable']);
     expect(statesAt(AT + 1_001, [])).toEqual(['n1 healthy', 'n2 unreachable', 'n3 unreachable']);
   });
 
-  it('brings along whom it does not hear, at their places there; who has left is nobody', () => {
+  it("maps a peer's broken links to the new indexes, and drops removed members", () => {
     const watch = new SwarmWatch(
       () => ({ ...fake.state(), peers: [] }),
       () => millis(AT),
@@ -52,7 +52,7 @@ describe('whoever was heard in the epoch before', () => {
     ]);
   });
 
-  it('counts by what it says now once it is heard again', () => {
+  it('prefers a heartbeat from the new epoch to one from the previous epoch', () => {
     const now = { ...peer(1), receivedAt: millis(AT + 5_000) };
     expect(statesAt(AT + 5_500, [now])).toEqual(['n1 healthy', 'n2 healthy', 'n3 unreachable']);
   });

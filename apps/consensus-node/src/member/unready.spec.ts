@@ -5,31 +5,35 @@ import { unreadyBecause } from './unready';
 const REFUSED: SubscriptionState = { problem: () => 'refused', isServing: () => true };
 const UNCONFIRMED: SubscriptionState = { problem: () => undefined, isServing: () => false };
 
-describe('why a member does not take part', () => {
+describe("a member's readiness check", () => {
   it.each([
-    ['nothing, when it votes and is where the others are', {}, []],
-    ['nobody is heard', { reachable: [] }, ['it cannot exchange messages with a quorum']],
-    ['others do not hear it', { missing: { 0: [1], 2: [1] } }, ['it cannot exchange messages with a quorum']],
-    ['it lies', { proven: [1] }, ['evidence proves it Byzantine']],
-    ['it is about to stop', { isLeaving: true }, ['it is about to stop']],
-    ['the broker refuses a subscription', { subscriptions: REFUSED }, ['refused']],
+    ['passes when the member votes and is up to date', {}, []],
+    ['fails when no peer is reachable', { reachable: [] }, ['it cannot exchange messages with a quorum']],
     [
-      'the broker may still refuse a subscription',
+      "fails when peers do not receive the member's messages",
+      { missing: { 0: [1], 2: [1] } },
+      ['it cannot exchange messages with a quorum'],
+    ],
+    ['fails when the member is proven Byzantine', { proven: [1] }, ['evidence proves it Byzantine']],
+    ['fails while the member is draining', { isLeaving: true }, ['it is about to stop']],
+    ['fails when the broker rejects a subscription', { subscriptions: REFUSED }, ['refused']],
+    [
+      'fails until the broker confirms the subscriptions',
       { subscriptions: UNCONFIRMED },
       ['the broker has not confirmed its subscriptions yet'],
     ],
-    ['it was told to stop', { willStop: true }, ['it is about to stop']],
+    ['fails after a shutdown request', { willStop: true }, ['it is about to stop']],
   ])('%s', (_, picture, reasons) => {
     expect(unreadyBecause(Object.assign(new FakeMember(), picture))).toEqual(reasons);
   });
 
-  it('it has no vote', () => {
+  it('fails when the member has no vote in this epoch', () => {
     const member = new FakeMember();
     const state = { ...member.state(), votes: false };
     expect(unreadyBecause(Object.assign(member, { state: () => state }))).toEqual(['it has no vote in this epoch']);
   });
 
-  it('it is behind', () => {
+  it('fails when the member has not caught up', () => {
     const member = new FakeMember();
     const view = member.swarm();
     const members = view.members.map((each) => (each.nodeId === 'n1' ? { ...each, state: 'behind' as const } : each));
@@ -52,11 +56,11 @@ describe('why a member does not take part', () => {
     });
   };
 
-  it('its clock is wrong', () => {
+  it("fails when the member's clock is wrong", () => {
     expect(unreadyBecause(withWrongClock(false))).toEqual(['its clock is 60 minutes ahead of the others']);
   });
 
-  it('its clock is wrong, and another member has stopped', () => {
+  it("fails when the member's clock is wrong and another member is unreachable", () => {
     const member = withWrongClock(false);
     const view = member.swarm();
     const members = view.members.map((each) =>
@@ -66,7 +70,7 @@ describe('why a member does not take part', () => {
     expect(unreadyBecause(stuck)).toEqual(['its clock is 60 minutes ahead of the others']);
   });
 
-  it('nothing, when all clocks are: nobody would be left to ask', () => {
+  it('passes when all clocks are reported wrong, because otherwise no member would be ready', () => {
     expect(unreadyBecause(withWrongClock(true))).toEqual([]);
   });
 });

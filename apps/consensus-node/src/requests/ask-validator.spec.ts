@@ -5,7 +5,7 @@ import { askValidator } from './ask-validator';
 
 const json = (value: unknown): Uint8Array => asciiBytes(JSON.stringify(value));
 
-describe('a question to a validator', () => {
+describe('a request to the validator service', () => {
   const sent: [subject: string, payload: string][] = [];
   let reply: BusReply | Error = { bytes: json({ verdict: 'valid' }) };
   const ask = askValidator(
@@ -18,7 +18,7 @@ describe('a question to a validator', () => {
     'fake',
   );
 
-  it('goes to whichever validator is there, what is binary in its own bytes', async () => {
+  it('is sent on the subject for its kind, with base64url data decoded to raw bytes', async () => {
     const proof = toBase64Url(asciiBytes('proof'));
     expect(await ask('evidence', { proof, id: 'x' })).toEqual({ verdict: 'valid' });
     await ask('message', { message: '*' });
@@ -33,14 +33,14 @@ describe('a question to a validator', () => {
   const refused = { error: { code: 'INVALID_FIELD', message: 'message is missing', details: [] } };
   it.each([
     [
-      'as the validator refuses it',
+      "with the validator's error when the validator rejects it",
       { bytes: json(refused), error: { status: 400, message: '' } },
       400,
       'INVALID_FIELD',
     ],
     ['when there is no validator', new BusRequestError('no_responders', 'nobody'), 503, 'NO_VALIDATOR'],
     ['when it is too large for the broker', new PayloadTooLargeError(2, 1), 413, 'PAYLOAD_TOO_LARGE'],
-  ])('is refused %s', async (_, given, status, code) => {
+  ])('fails %s', async (_, given, status, code) => {
     reply = given;
     const failure = await ask('message', {}).catch((thrown: unknown) => thrown);
     expect(failure).toBeInstanceOf(ApiError);

@@ -5,7 +5,7 @@ import { FakeMember } from '../testing/fake-member';
 import { httpAppOf } from '../testing/http-app-of';
 import { drain } from './drain';
 
-describe('a member that takes its leave', () => {
+describe('graceful shutdown of a member', () => {
   let member: FakeMember & { beginDrain: () => void; handOn: () => boolean };
   let leads: boolean;
   let app: NestFastifyApplication;
@@ -44,7 +44,7 @@ describe('a member that takes its leave', () => {
     );
   const propose = () => app.inject({ method: 'POST', url: '/api/v1/propose?wait=true', payload: { value: 1 } });
 
-  it('answers what was handed in, and lets everybody go to others', async () => {
+  it('completes pending proposals, rejects new ones, and reports not ready', async () => {
     member.decidesAtOnce = false;
     const waits = propose();
     while (member.proposals.submitted === 0) await new Promise(setImmediate);
@@ -59,8 +59,8 @@ describe('a member that takes its leave', () => {
   });
 
   it.each([
-    ['longer than it may', 20, [0, 2, 3]],
-    ['for what nobody can decide', 10_000, []],
+    ['beyond the drain timeout', 20, [0, 2, 3]],
+    ['for pending proposals when no quorum is reachable', 10_000, []],
   ])('does not wait %s', async (_, withinMs, heard) => {
     member.decidesAtOnce = false;
     void propose();
@@ -70,7 +70,7 @@ describe('a member that takes its leave', () => {
     expect(steps.at(-1)).toBe('undecided: 1');
   });
 
-  it('hands on a lead that it gets while it waits', async () => {
+  it('hands over leadership that the member gains while draining', async () => {
     member.decidesAtOnce = false;
     const waits = propose();
     while (member.proposals.submitted === 0) await new Promise(setImmediate);
@@ -84,7 +84,7 @@ describe('a member that takes its leave', () => {
     expect(steps.slice(2, 5)).toEqual(['ready for all: false', 'gives itself up', 'watchers are told']);
   });
 
-  it('sends home who waits for the next decision', async () => {
+  it('returns LEAVING to a client that is waiting for the next decision', async () => {
     const waits = app.inject({ url: '/api/v1/decisions?after=0&wait_ms=20000' });
     await new Promise(setImmediate);
     await leave(1_000);
@@ -92,10 +92,10 @@ describe('a member that takes its leave', () => {
   });
 
   it.each([
-    ['leads, and the others are enough without it', 1, [0, 2, 3], true],
-    ['leads, and the others are too few', 1, [0, 2], false],
-    ['does not lead', 2, [0, 2, 3], false],
-  ])('hands its lead on when it %s: %s', (_, leader, heard, expected) => {
+    ['hands over leadership if the other members form a quorum', 1, [0, 2, 3], true],
+    ['keeps leadership if the other members form no quorum', 1, [0, 2], false],
+    ['hands over nothing if the member is not the leader', 2, [0, 2, 3], false],
+  ])('%s (leader index %s)', (_, leader, heard, expected) => {
     member.reachable = heard;
     const state = { ...member.state(), leader } as ReturnType<FakeMember['state']>;
     expect(canHandOn(Object.assign(member, { state: () => state }))).toBe(expected);

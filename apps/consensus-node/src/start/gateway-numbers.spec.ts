@@ -43,12 +43,12 @@ const envelopeOf = (firstNonce: bigint, count: number): Authentic => {
   return assembleEnvelope(nativeHash, body, encodeEnvelopeBody(body), new Uint8Array(64)) as Authentic;
 };
 
-describe('the numbers of a gateway', () => {
-  it('begin with 1 under the key of the genesis: it has no other folder', () => {
+describe("the first request nonce of a member's gateway", () => {
+  it('is 1 for a member that still has its genesis key', () => {
     expect(firstGatewayNumber(gateway('n1', 1), NOW)).toBe(1n);
   });
 
-  it('begin above all that it used, when it lost its folder and has another key: its requests are executed', () => {
+  it('is above all used nonces after data loss and a key change, so new requests are executed', () => {
     const epochs = new Epochs(nativeHash, table);
     const executionVerifier = { verify: () => false, possesses: () => false, proves: () => false };
     const ledger = new Ledger({
@@ -66,7 +66,7 @@ describe('the numbers of a gateway', () => {
     expect(execute(2, envelopeOf(first, 10))).toEqual(new Set([OUTCOMES.decided]));
   });
 
-  it('begin so for a node that is not of the genesis: it may have been a member before', () => {
+  it('is derived from the clock for a node that is not in the genesis', () => {
     const first = firstGatewayNumber(gateway('n5', 5), NOW);
     expect(first).toBe(1_700_000_000_000_000n);
     // A gateway's first request number grows by one million for each second of clock time. A gateway cannot use that

@@ -8,7 +8,7 @@ import { MemberKeys } from '../identity/member-keys';
 import { type SwarmIdentity } from '../identity/read-swarm';
 import { openFolder } from './open-folder';
 
-describe('the folder that a member votes from', () => {
+describe("a member's data directory", () => {
   let home: string;
   let dataDir: string;
   let identity: SwarmIdentity;
@@ -40,7 +40,7 @@ describe('the folder that a member votes from', () => {
   const WAY_OUT =
     /[Gg]ive the member a new key and an empty data directory; in a local swarm, run `concordat replace-node`/;
 
-  it('is begun once, and gone on from', async () => {
+  it('can be reopened, also after member.json is restored from its copy', async () => {
     expect([await start(), await start()]).toEqual(['started', 'started']);
     rmSync(join(dataDir, 'member.json'));
     expect(await start()).toMatch(/with a copy of .*key\.json\.voting-state/);
@@ -51,7 +51,7 @@ describe('the folder that a member votes from', () => {
   it.each([
     ['everything in it', () => readdirSync(dataDir)],
     ['its vote log', votes],
-  ])('is refused at every start once %s is lost, also with its label restored', async (_, lost) => {
+  ])('is rejected at every start once %s is lost, even with member.json restored', async (_, lost) => {
     await start();
     for (const name of lost()) rmSync(join(dataDir, name), { recursive: true });
     for (let tries = 0; tries < 3; tries++) {
@@ -61,7 +61,7 @@ describe('the folder that a member votes from', () => {
     }
   });
 
-  it('is not to be labelled again where its vote log was only begun', async () => {
+  it('is rejected with advice to use a new key if it was recreated with an empty vote log', async () => {
     await start();
     rmSync(dataDir, { recursive: true });
     await (await DataFolder.open(dataDir, { hash: nativeHash })).close();

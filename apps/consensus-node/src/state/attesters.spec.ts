@@ -45,8 +45,8 @@ function createSwarm(silent: readonly string[] = []) {
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
-describe('early requests for signatures', () => {
-  it('do not count the time of the decision against a member', async () => {
+describe('result signatures requested from peers before the decision', () => {
+  it('start their timeout only after the decision', async () => {
     const { attesters, asked } = createSwarm(['n2']);
     const early = attesters.askEarly(QUESTION);
     await jest.advanceTimersByTimeAsync(1000);
@@ -57,7 +57,7 @@ describe('early requests for signatures', () => {
     expect((await gathering)?.attestations).toMatchObject([{ node_id: 'n1' }, { node_id: 'n3' }]);
   });
 
-  it.each(['n2', 'n2b'])('yield no signature by a key that a new key of %s has replaced', async (name) => {
+  it.each(['n2', 'n2b'])("are discarded if the signer's key is then replaced by a new key of %s", async (name) => {
     const { attesters, replaceN2, signatureOf } = createSwarm(['n0', 'n3']);
     const early = attesters.askEarly(QUESTION);
     replaceN2(name);
@@ -65,7 +65,7 @@ describe('early requests for signatures', () => {
     expect(attested?.attestations).toEqual([signatureOf('n1'), signatureOf(name)]);
   });
 
-  it('are limited, and further signatures are requested after the execution', async () => {
+  it('are limited in number, and the rest are requested after execution', async () => {
     const { attesters, asked } = createSwarm();
     const within = Array.from({ length: EARLY_REQUESTS_MAX }, () => attesters.askEarly(QUESTION));
     const beyond = attesters.askEarly(QUESTION);

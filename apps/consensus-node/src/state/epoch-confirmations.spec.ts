@@ -17,7 +17,7 @@ describe('a member that is asked to confirm its epoch', () => {
     jest.spyOn(member, 'state').mockReturnValue({ executed, boundary } as ReturnType<FakeMember['state']>);
 
   it.each([{}, { n0: 'silent' }, { n0: 'lies' }, { n2: 'refuses' }] as const)(
-    'collects a quorum and orders nothing, beside %j',
+    'collects a quorum of signatures without a consensus round, with the peer faults %j',
     async (faults) => {
       const { committee, swarmId, sharing } = member;
       sharing.faults = faults;
@@ -28,12 +28,12 @@ describe('a member that is asked to confirm its epoch', () => {
     },
   );
 
-  it('says when there is no quorum', async () => {
+  it('fails with NOT_ATTESTED when no quorum signs', async () => {
     member.sharing.faults = { n0: 'lies', n2: 'refuses' };
     await expect(member.confirmations.collect(NONCE)).rejects.toMatchObject({ code: 'NOT_ATTESTED' });
   });
 
-  it('signs until it has executed the boundary', async () => {
+  it("signs only until it has executed the epoch's last sequence", async () => {
     at(31, 32);
     expect(await member.confirmations.own(NONCE, 0)).toMatchObject({ signatures: [{ node_id: 'n1' }] });
     at(32, 32);
@@ -41,7 +41,7 @@ describe('a member that is asked to confirm its epoch', () => {
     await expect(member.confirmations.collect(NONCE)).rejects.toMatchObject({ code: 'BEHIND' });
   });
 
-  it('signs no epoch that it knows has ended, although it lags', async () => {
+  it('does not sign an epoch that it knows has ended, even while still executing that epoch', async () => {
     const next = new Committee(
       { ...member.committee.table, epoch: epoch(1), baseSequence: sequence(1024) },
       nativeHash,
@@ -52,7 +52,7 @@ describe('a member that is asked to confirm its epoch', () => {
     });
   });
 
-  it('signs no epoch but its own', async () => {
+  it('does not sign an epoch other than its current one', async () => {
     await expect(member.confirmations.own(NONCE, 1)).rejects.toMatchObject({ code: 'BEHIND' });
   });
 });

@@ -4,7 +4,7 @@ import { encodeStateRequest, type Result, type StateRequest } from '@concordat/s
 import { FakeMember } from '../testing/fake-member';
 import { RecentResults } from './recent-results';
 
-describe("a member's part in the shared state", () => {
+describe("a member's lease timers and state waiters", () => {
   let member: FakeMember;
   beforeEach(() => {
     jest.useFakeTimers();
@@ -29,7 +29,7 @@ describe("a member's part in the shared state", () => {
     }
   }
 
-  it('calls a lease expired when its time has passed since the last renewal, until the log has its word', async () => {
+  it('submit an expiry vote one TTL after the last renewal, and stop once the vote is executed', async () => {
     const { ordered } = member.sharing;
     execute({ op: 'grant', ttl_ms: 1000 });
     await pass(900);
@@ -43,7 +43,7 @@ describe("a member's part in the shared state", () => {
     expect(ordered).toHaveLength(1);
   });
 
-  it('counts a ttl by its monotonic clock alone, whatever the time of day does', async () => {
+  it('measure a TTL with the monotonic clock, ignoring wall clock changes', async () => {
     const { ordered } = member.sharing;
     execute({ op: 'grant', ttl_ms: 1000 });
     await pass(100);
@@ -60,7 +60,7 @@ describe("a member's part in the shared state", () => {
   it.each([
     ['a clean stop', true, 5_600],
     ['a crash', false, 6_000],
-  ])('continues a ttl after %s, without the downtime', async (_, isClean, leftMs) => {
+  ])('continue a TTL after %s, without counting the downtime', async (_, isClean, leftMs) => {
     const { sharing } = member;
     execute({ op: 'grant', ttl_ms: 10_000 });
     await pass(4_500);
@@ -74,7 +74,7 @@ describe("a member's part in the shared state", () => {
     expect(sharing.ordered).toEqual([{ op: 'expire', leases: [[1, 0]], priority: 'critical' }]);
   });
 
-  it('has no timer while there is no lease and nobody waits', async () => {
+  it('run no timer when there are no leases and no waiters', async () => {
     execute({ op: 'grant', ttl_ms: 1000 });
     execute({ op: 'revoke', lease: 1 });
     await pass(100);
@@ -84,7 +84,7 @@ describe("a member's part in the shared state", () => {
   const stableAt = (revision: number, sequence = 8): StableState =>
     ({ certificate: { sequence }, shape: { shared: { pages: ZERO_DIGEST, revision } } }) as StableState;
 
-  it('orders ticks up to a checkpoint of its own epoch', async () => {
+  it('wait for a stable checkpoint of the current epoch, not the previous one', async () => {
     member.sharing.stable = stableAt(0, member.committee.table.baseSequence);
     const waiting = member.shared.stable(0, 1000);
     await jest.advanceTimersByTimeAsync(0);
@@ -93,7 +93,7 @@ describe("a member's part in the shared state", () => {
     expect(await waiting).toEqual(stableAt(0));
   });
 
-  it('orders ticks, one for all who wait, up to a checkpoint that has the revision', async () => {
+  it('submit no-op requests, shared by all waiters, until a checkpoint includes the revision', async () => {
     const { sharing, shared } = member;
     execute({ op: 'put', key: 'a', value: '' });
     sharing.stable = stableAt(0);
@@ -106,7 +106,7 @@ describe("a member's part in the shared state", () => {
     expect(sharing.ordered).toEqual(Array(3).fill({ op: 'tick', priority: 'normal' }));
   });
 
-  it('lets a bounded number wait, and answers them when it stops', async () => {
+  it('reject waiters above the limit, and release all waiters on stop', async () => {
     const wait = () => member.shared.until(() => false, 1000);
     const waiting = Array.from({ length: 16_384 }, wait);
     await expect(wait()).rejects.toMatchObject({ code: 'POOL_FULL' });
@@ -115,20 +115,20 @@ describe("a member's part in the shared state", () => {
   });
 });
 
-describe('recent results', () => {
+describe('the cache of recent results', () => {
   const of = (envelope: string, result: Result) =>
     ({ envelope, results: [result] }) as unknown as EnvelopeResults<Result>;
 
-  it('are the first ones of an envelope', () => {
+  it('keeps the first result when the same request is added twice', () => {
     const recent = new RecentResults();
     for (const revision of [1, 2]) recent.add(of('a', { revision }));
     expect(recent.get('a')).toEqual([{ revision: 1 }]);
   });
 
   it.each([
-    ['texts', { message: 'x'.repeat(65_536) }],
-    ['numbers', { ended: Array<number>(8192).fill(1) }],
-  ])('with many %s push out the oldest large ones, and no small one', (_, large) => {
+    ['long strings', { message: 'x'.repeat(65_536) }],
+    ['long arrays', { ended: Array<number>(8192).fill(1) }],
+  ])('evicts the oldest large results (%s), and keeps small ones', (_, large) => {
     const recent = new RecentResults();
     recent.add(of('small', { revision: 1 }));
     for (let n = 0; n < 260; n++) recent.add(of(`large${n}`, { revision: 1, ...large }));

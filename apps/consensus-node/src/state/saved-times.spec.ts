@@ -2,7 +2,7 @@ import { setImmediate as aTurn } from 'node:timers/promises';
 import { type Elapsed } from '@concordat/shared-state';
 import { SavedTimes } from './saved-times';
 
-describe('the saved times of leases', () => {
+describe('persistence of elapsed lease times', () => {
   const logger = { warn: jest.fn() };
   const store = { read: jest.fn(), write: jest.fn() };
   beforeEach(() => {
@@ -22,18 +22,18 @@ describe('the saved times of leases', () => {
     [0, 0],
     [1, 20],
     [20_000, 2],
-  ])('of %i leases are written %i times in 20 s', async (length, writes) => {
+  ])('with %i leases, writes %i times in 20 s', async (length, writes) => {
     await runFor(20, Array<Elapsed>(length).fill([1, 0, 0]));
     expect(store.write).toHaveBeenCalledTimes(writes);
   });
 
-  it('are written again after a failure, which is logged once', async () => {
+  it('retries a failed write, and logs the failure once', async () => {
     store.write.mockRejectedValue(new Error('ENOSPC'));
     await runFor(3, [[1, 0, 0]]);
     expect([store.write.mock.calls.length, logger.warn.mock.calls.length]).toEqual([3, 1]);
   });
 
-  it('start again when they cannot be read', async () => {
+  it('starts empty and logs a warning if the saved times cannot be read', async () => {
     store.read.mockRejectedValue(new Error('damaged'));
     expect((await SavedTimes.open(store, logger)).restored).toEqual([]);
     expect(logger.warn).toHaveBeenCalledTimes(1);

@@ -12,7 +12,7 @@ const BY_MEMBER = {
 const ASK = { op: 'ask', kind: 'pay', key: 'k', digest: DIGEST } as const;
 const said = (...tickets: number[][]) => ({ op: 'expire_tickets', tickets, priority: 'critical' });
 
-describe("a member's count of the time of tickets", () => {
+describe("a member's ticket expiry timer", () => {
   let member: FakeMember;
   let ordered: unknown[];
   beforeEach(() => {
@@ -54,7 +54,7 @@ describe("a member's count of the time of tickets", () => {
     return Infinity;
   }
 
-  it('ends at expires_at, and is said again until the log has it', async () => {
+  it('submits an expiry vote at expires_at, and repeats it until the vote is executed', async () => {
     execute(ASK);
     expect([await silentMs(), await silentMs()]).toEqual([1000, 1000]);
     expect(ordered).toEqual([said([2, 0]), said([2, 0])]);
@@ -62,7 +62,7 @@ describe("a member's count of the time of tickets", () => {
     expect(await silentMs()).toBe(Infinity);
   });
 
-  it('begins anew with the start, and has no timer for a ticket that is unsure', async () => {
+  it('restarts when the action starts, and stops when the outcome is reported as "unsure"', async () => {
     execute(ASK);
     await pass(900);
     execute({ op: 'start', ticket: 2, kind: 'pay', resource: '', digest: DIGEST, store: 's' });
@@ -72,24 +72,24 @@ describe("a member's count of the time of tickets", () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
-  it('does not begin anew on a member that has restarted', async () => {
+  it('counts only the remaining time of an older ticket, as after a restart', async () => {
     execute(ASK, BY_OPERATOR, Date.now() - 700);
     expect(await silentMs()).toBe(300);
   });
 
-  it('ends after its life where log time is far ahead of the clock', async () => {
+  it("fires after the ticket's lifetime even if the log's timestamp is far ahead of the clock", async () => {
     execute(ASK, BY_OPERATOR, Date.now() + 3_600_000);
     expect(await silentMs()).toBe(1100);
   });
 
-  it('is not cut short by a clock that is set forward', async () => {
+  it('does not fire early when the wall clock jumps forward', async () => {
     execute(ASK);
     await pass(100);
     jest.setSystemTime(Date.now() + 3_600_000);
     expect(await silentMs()).toBe(900);
   });
 
-  it('is said for no more tickets at once than members take', async () => {
+  it('splits expiry votes into requests within the per-request ticket limit', async () => {
     for (let at = 0; at <= TICKET_BOUNDS.expiredAtOnce; at++) execute({ ...ASK, key: `k${at}` });
     await pass(1100);
     expect(ordered).toMatchObject([{ tickets: { length: TICKET_BOUNDS.expiredAtOnce } }, { tickets: { length: 1 } }]);

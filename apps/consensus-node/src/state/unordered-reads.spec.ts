@@ -22,14 +22,14 @@ const after = async <T>(ms: number, work: Promise<T>) => {
 };
 const ANSWERED = { revision: 0, results: [{ entry: null }] };
 
-describe('a member that signs reads', () => {
+describe('a member that signs quorum reads', () => {
   const answer = () => member.reads.signer.answer(0, [question()]);
   const progress = (executed: number, barrier: number | undefined) => {
     Object.assign(member.readers, { executed, barrier });
     member.reads.signer.onProgress();
   };
 
-  it('waits for the votes that it cast before the question, and not for later ones', async () => {
+  it('waits to execute the batches that it voted for before the read, but not later ones', async () => {
     progress(0, 2);
     const answering = answer();
     progress(1, 3);
@@ -39,7 +39,7 @@ describe('a member that signs reads', () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
-  it('refuses if it does not execute its votes in time', async () => {
+  it('refuses if the batches that it voted for are not executed in time', async () => {
     progress(0, 1);
     expect(await after(BARRIER_WAIT_MS, answer())).toBeUndefined();
   });
@@ -52,12 +52,12 @@ describe('a member that signs reads', () => {
     expect(await after(0, answering)).toBeUndefined();
   });
 
-  it('refuses after its host has halted', async () => {
+  it('refuses after its consensus engine has halted', async () => {
     member.readers.isRunning = false;
     expect(await answer()).toBeUndefined();
   });
 
-  it('refuses to wait beyond its limit, and recovers', async () => {
+  it('refuses reads above its limit of waiting reads, and accepts them again later', async () => {
     progress(0, 1);
     const waiting = Array.from({ length: BARRIER_WAITERS_MAX }, answer);
     expect(await after(0, Promise.race(waiting))).toBe(PENDING);
@@ -69,7 +69,7 @@ describe('a member that signs reads', () => {
   });
 });
 
-describe('a member that is asked for unordered reads', () => {
+describe('a member that coordinates quorum reads', () => {
   const read = (length = 1) => member.reads.read(question(length));
   const rounds = () =>
     member.readers.asked.filter(({ node }) => node === 'n3').map(({ questions }) => questions.length);
@@ -90,7 +90,7 @@ describe('a member that is asked for unordered reads', () => {
     expect(member.readers.counted).toEqual({ ok: 0, no_quorum: 2 });
   });
 
-  it('lets the questions of one turn share rounds, within the limits', async () => {
+  it('batches concurrent reads into shared rounds, within the size limits', async () => {
     const reads = [...Array.from({ length: READ_BOUNDS.questions + 2 }, () => read()), read(READ_BOUNDS.reads)];
     await after(0, Promise.all(reads));
     expect(rounds()).toEqual([READ_BOUNDS.questions, 2, 1]);

@@ -30,8 +30,8 @@ async function finished(n = 4): Promise<KeySwarm> {
   return swarm;
 }
 
-describe('the making of a key', () => {
-  it('takes f + 1 dealings and the claims of a quorum', async () => {
+describe('distributed key generation', () => {
+  it('completes with f + 1 dealings and a quorum of signatures on the public key', async () => {
     const swarm = await finished();
     expect(swarm.agreement.dealings.map(({ dealer }) => dealer)).toEqual([0, 1]);
     expect(new Set(swarm.keys()).size).toBe(1);
@@ -39,7 +39,7 @@ describe('the making of a key', () => {
     expect(swarm.logged.toSorted()).toEqual([0, 1, 2, 3].map((member) => `n${member}: certified by 3`));
   });
 
-  it('goes on when a dealer is silent: one member more deals, not all', async () => {
+  it('adds exactly one more dealer when a dealer is silent', async () => {
     const swarm = new KeySwarm();
     swarm.start(1, 2, 3);
     await swarm.look(5, 10);
@@ -50,7 +50,7 @@ describe('the making of a key', () => {
     expect(swarm.keys()).not.toContain(undefined);
   });
 
-  it('names who deals nonsense, and does without', async () => {
+  it('logs the sender of a malformed dealing, and completes without that dealing', async () => {
     const swarm = new KeySwarm();
     expect(swarm.order(0, nonsense)).toBeUndefined();
     expect(swarm.order(0, nonsense)).toBe('expected part 1 of 1');
@@ -63,7 +63,7 @@ describe('the making of a key', () => {
     expect(swarm.keys()).not.toContain(undefined);
   });
 
-  it('survives restarts: a member deals the same again, and opens its share from the log', async () => {
+  it("keeps a member's dealing across a restart, and recovers its share from the log", async () => {
     const swarm = new KeySwarm();
     swarm.start(0);
     await swarm.look(2);
@@ -79,7 +79,7 @@ describe('the making of a key', () => {
     expect(swarm.ceremony(2).usable?.made.share).toEqual(before);
   });
 
-  it('ends with the epoch', async () => {
+  it('submits no dealing after it is stopped', async () => {
     const swarm = new KeySwarm();
     swarm.start(0, 1, 2, 3);
     for (const member of [0, 1, 2, 3]) swarm.ceremony(member).stop();
@@ -89,7 +89,7 @@ describe('the making of a key', () => {
   });
 });
 
-describe('a signature of the swarm', () => {
+describe("the swarm's threshold signature", () => {
   let swarm: KeySwarm;
   let signers: readonly SwarmSigner[];
 
@@ -111,7 +111,7 @@ describe('a signature of the swarm', () => {
     return { bad, ports: { ask, onBadPart: (node: NodeId) => void bad.push(node) } };
   };
 
-  it('is the same whoever signs, and an ordinary one', async () => {
+  it('is the same standard BLS signature for every quorum of signers', async () => {
     const { publicKey } = swarm.ceremony(0).usable!.made;
     const signatures = await Promise.all(
       signers.map((signer, at) => signer.gather(MESSAGE, asking({ [`n${(at + 1) % 4}`]: undefined }).ports)),
@@ -125,7 +125,7 @@ describe('a signature of the swarm', () => {
     expect(longSignatures.verify(signature, point, publicKey)).toBe(true);
   });
 
-  it('leaves out a forged part, and says whose it is', async () => {
+  it('excludes a forged partial signature, and reports its sender', async () => {
     // The forged part is created by another BLS implementation, with a secret that is not a share of the key.
     const point = bls12_381.longSignatures.hash(MESSAGE, 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_');
     const forged = point.multiply(12345n).toBytes();
@@ -135,11 +135,11 @@ describe('a signature of the swarm', () => {
   });
 
   it.each([
-    ["another member's part", () => signers[3]!.part(MESSAGE)],
-    ['a part for another message', () => signers[1]!.part(asciiBytes('another'))],
-    ['no point', () => new Uint8Array(96)],
-    ['nothing', () => new Uint8Array(0)],
-  ])('does not take %s', async (_, lie) => {
+    ['a partial signature copied from another member', () => signers[3]!.part(MESSAGE)],
+    ['a partial signature for another message', () => signers[1]!.part(asciiBytes('another'))],
+    ['a partial signature that is not a curve point', () => new Uint8Array(96)],
+    ['an empty partial signature', () => new Uint8Array(0)],
+  ])('does not count %s', async (_, lie) => {
     const { bad, ports } = asking({ n1: lie(), n2: undefined });
     expect(await signers[0]!.gather(MESSAGE, ports)).toEqual({ have: 2, need: 3, from: ['n0', 'n3'] });
     expect(bad).toEqual(['n1']);

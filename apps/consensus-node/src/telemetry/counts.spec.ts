@@ -1,8 +1,8 @@
 import { sequence, view } from '@concordat/protocol';
 import { FailedViews } from './counts';
 
-describe('views that failed', () => {
-  it('follow from the view of a decision: each block takes one', () => {
+describe('the count of failed HotStuff views', () => {
+  it("is derived from a decision's view, because each block uses one view", () => {
     const views = new FailedViews(sequence(32));
     views.onDecided(sequence(33), view(1));
     expect(views).toMatchObject({ total: 0, sinceDecision: 0 });
@@ -10,7 +10,7 @@ describe('views that failed', () => {
     expect(views).toMatchObject({ total: 2, sinceDecision: 0 });
   });
 
-  it('are counted here after the last decision, and belong to the next one', () => {
+  it('includes failures since the last decision, and does not count them twice at the next one', () => {
     const views = new FailedViews(sequence(0));
     views.onDecided(sequence(1), view(1));
     views.onFailed();
@@ -20,7 +20,7 @@ describe('views that failed', () => {
     expect(views).toMatchObject({ total: 2, sinceDecision: 0 });
   });
 
-  it('are those of the epoch: a decision before it tells nothing, and one that comes late takes nothing back', () => {
+  it('ignores decisions from an earlier epoch, and does not decrease for a late decision', () => {
     const views = new FailedViews(sequence(32));
     views.onDecided(sequence(32), view(40));
     expect(views.total).toBe(0);

@@ -1,6 +1,6 @@
 import { FastPathShare } from './fast-path-share';
 
-it('is of the last hundred sequences, and of nothing before the first', () => {
+it('FastPathShare is the fast-path fraction of the last 100 decisions, and undefined before the first', () => {
   const share = new FastPathShare();
   expect(share.value).toBeUndefined();
   share.onDecided({});

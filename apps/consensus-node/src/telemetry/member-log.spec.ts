@@ -1,7 +1,7 @@
 import { SparseLog } from './member-log';
 
-describe('a log line that comes often', () => {
-  it('is written once in each interval, and tells of those that were not', () => {
+describe('a rate-limited log line', () => {
+  it('is written once per interval, with the number of suppressed lines', () => {
     const lines: unknown[] = [];
     let now = 0;
     const log = new SparseLog(
@@ -16,7 +16,7 @@ describe('a log line that comes often', () => {
     expect(lines).toEqual([{ at: 0 }, { at: 1_000, unwritten: 2 }, { at: 2_100, unwritten: 1 }, { at: 4_000 }]);
   });
 
-  it('is written every time with no interval', () => {
+  it('is written every time if the interval is 0', () => {
     const lines: unknown[] = [];
     const log = new SparseLog(
       (fields) => lines.push(fields),

@@ -70,8 +70,8 @@ function observing(engine: EngineName) {
   return { observer: observeHost(options), lines, events, told, clock, failedViews, metrics };
 }
 
-describe('what a member tells of its views', () => {
-  it('is every one that is left and entered, with PBFT', () => {
+describe('view change telemetry', () => {
+  it('with PBFT, logs and publishes every view change', () => {
     const { observer, lines, events } = observing('pbft');
     for (const at of [1, 2]) {
       observer.viewLeft?.(view(at - 1), 'timeout');
@@ -89,7 +89,7 @@ describe('what a member tells of its views', () => {
     ]);
   });
 
-  it('with HotStuff is an event and a count for each that failed, and a line in ten seconds, for a member that is down costs some again and again', async () => {
+  it('with HotStuff, publishes and counts every failed view, but logs at most one per 10 s', async () => {
     const { observer, lines, events, clock, failedViews, metrics } = observing('hotstuff');
     for (const [ms, failed] of [
       [0, 6],
@@ -114,7 +114,7 @@ describe('what a member tells of its views', () => {
     expect(failedViews).toMatchObject({ total: 4, sinceDecision: 4 });
   });
 
-  it('and a decision ends the count of those that failed in vain', () => {
+  it('resets the count of consecutive failed views at a decision', () => {
     const { observer, failedViews } = observing('hotstuff');
     observer.viewEntered?.(view(3), memberIndex(1));
     observer.committed?.(blockOf(1, view(4)), []);
@@ -122,7 +122,7 @@ describe('what a member tells of its views', () => {
   });
 });
 
-describe('a proof of misbehaviour', () => {
+describe('evidence of misbehaviour', () => {
   const said = (letter: string, signatureBytes: number): SignedStatement => ({
     statement: {
       kind: 'commit',
@@ -136,8 +136,8 @@ describe('a proof of misbehaviour', () => {
   });
 
   it.each([
-    ['is told to whoever watches', 64, ['bft.s.threat.n1.evidence']],
-    ['that the broker does not carry stops no member: a liar chooses how large it is', 256, []],
+    ['is logged and published to subscribers', 64, ['bft.s.threat.n1.evidence']],
+    ['does not crash the member if it is too large for the broker', 256, []],
   ])('%s', (_, signatureBytes, subjects) => {
     const { observer, lines, events, told } = observing('pbft');
     const [first, second] = [said('a', signatureBytes), said('b', signatureBytes)];

@@ -22,7 +22,7 @@ function run(events: readonly Event[]) {
 
 const rows: readonly { name: string; events: readonly Event[]; measured: readonly string[]; underWay: number }[] = [
   {
-    name: 'times waiting, prepare and commit of PBFT',
+    name: 'measures the waiting, prepare and commit phases of PBFT',
     events: [
       [10, 'prepare', 1],
       [13, 'commit', 1],
@@ -32,7 +32,7 @@ const rows: readonly { name: string; events: readonly Event[]; measured: readonl
     underWay: 0,
   },
   {
-    name: 'times the chain of HotStuff by the votes for the next blocks',
+    name: 'measures HotStuff phases by the votes for the following blocks',
     events: [
       [10, 'vote', 1],
       [12, 'vote', 2],
@@ -43,7 +43,7 @@ const rows: readonly { name: string; events: readonly Event[]; measured: readonl
     underWay: 2,
   },
   {
-    name: 'begins anew in another view',
+    name: 'restarts the measurement after a view change',
     events: [
       [10, 'prePrepare', 1],
       [11, 'commit', 1],
@@ -55,7 +55,7 @@ const rows: readonly { name: string; events: readonly Event[]; measured: readonl
     underWay: 0,
   },
   {
-    name: 'measures no phase in which it did not vote',
+    name: 'measures nothing if the member did not vote in every phase',
     events: [
       [10, 'prepare', 1],
       [10, 'prepare', 2],
@@ -67,7 +67,7 @@ const rows: readonly { name: string; events: readonly Event[]; measured: readonl
     underWay: 0,
   },
   {
-    name: 'measures nothing of what orders nothing',
+    name: 'measures nothing for an empty batch',
     events: [
       [10, 'prepare', 1],
       [11, 'commit', 1],
@@ -78,14 +78,16 @@ const rows: readonly { name: string; events: readonly Event[]; measured: readonl
   },
 ];
 
-it.each(rows)('$name', ({ events, measured, underWay }) => expect(run(events)).toEqual({ measured, underWay }));
+it.each(rows)('PhaseClock $name', ({ events, measured, underWay }) =>
+  expect(run(events)).toEqual({ measured, underWay }),
+);
 
-it('keeps a bounded number of sequences', () => {
+it('PhaseClock tracks at most 4,096 undecided sequences', () => {
   const votes = Array.from({ length: 5_000 }, (_, index): Event => [index, 'prepare', index + 1]);
   expect(run(votes).underWay).toBe(4_096);
 });
 
-it('ends the phase prepare with a decision of the fast path', () => {
+it('PhaseClock ends the prepare phase at a fast-path decision', () => {
   const times = [10, 14];
   const clock = new PhaseClock({ phaseSeconds: { observe: () => undefined } as never }, () => times.shift()!);
   clock.onVote('prepare', 1);

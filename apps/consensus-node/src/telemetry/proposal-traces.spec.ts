@@ -29,8 +29,8 @@ async function decided(count: number) {
   return { ids, blocks: member.decisions.records };
 }
 
-describe('traces of proposals', () => {
-  it('belong together, whichever member writes them', async () => {
+describe('proposal tracing', () => {
+  it('joins the spans of different members into one trace', async () => {
     const { ids, blocks } = await decided(1);
     const [first, other] = [tracesOf('n1'), tracesOf('n2')];
     const parent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
@@ -48,7 +48,7 @@ describe('traces of proposals', () => {
     expect(new Set([root, ...rest].map((span) => span?.spanId)).size).toBe(9);
   });
 
-  it('are of the same share of them at every member', async () => {
+  it('samples the same proposals on every member', async () => {
     const { ids, blocks } = await decided(10);
     const [answering, ordering] = [tracesOf('n1', 0.5), tracesOf('n2', 0.5)];
     for (const id of ids) answering.traces.answered(id, 0);
@@ -69,7 +69,7 @@ describe('traces of proposals', () => {
     `00-${'0'.repeat(32)}-${'b'.repeat(16)}-01`,
     `00-${'a'.repeat(32)}-${'0'.repeat(16)}-01`,
     `00-${'A'.repeat(32)}-${'b'.repeat(16)}-01`,
-  ])('have no cause in %s', (traceparent) => {
+  ])('ignores the missing or invalid traceparent "%s"', (traceparent) => {
     expect(causeOf(traceparent)).toBeUndefined();
   });
 });

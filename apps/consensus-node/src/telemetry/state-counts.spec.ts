@@ -39,8 +39,8 @@ function counting() {
   };
 }
 
-describe('counts of the shared state', () => {
-  it('tell requests by their result, and pass over those about something else', async () => {
+describe('key-value store metrics', () => {
+  it('count requests by result, and ignore requests of other categories', async () => {
     const { execute, counted } = counting();
     const create = { op: 'put', key: 'a', value: '', if_revision: 0 } as const;
     execute(asks(), asks(create, create), asks(), asks({ op: 'revoke', lease: 9 }, { op: 'get', key: 'a' }));
@@ -51,7 +51,7 @@ describe('counts of the shared state', () => {
     ]);
   });
 
-  it('tell each lease that expires once, and none that is revoked', async () => {
+  it('count each expired lease once, and do not count revoked leases', async () => {
     const { execute, counted } = counting();
     execute(asks(GRANT, GRANT, GRANT, { op: 'put', key: 'a', value: '', lease: 1 }));
     execute(envelope('n1', 'critical', { op: 'revoke', lease: 3 }), expires('n0', 1, 2, 3));
@@ -60,7 +60,7 @@ describe('counts of the shared state', () => {
     expect(await counted()).toContain('state_leases_expired_total 2');
   });
 
-  it('do not take the revisions of a state that was taken over for expiries', async () => {
+  it('do not count revisions from a state transfer as lease expiries', async () => {
     const { counts, sharing, execute, counted } = counting();
     execute(asks(GRANT));
     sharing.execute([asks(GRANT, GRANT)]);

@@ -5,14 +5,14 @@ import { WorkerThread } from './worker-thread';
 const broken = (): WorkerThread => new WorkerThread({});
 const ask = (thread: TaskRunner): Promise<unknown> => thread.run('deal');
 
-it('a thread that has ended refuses what comes later, too', async () => {
+it('WorkerThread rejects further tasks after its thread has exited', async () => {
   const thread = broken();
   await expect(ask(thread)).rejects.toThrow(/^deal failed in the worker thread: Cannot find module/);
   expect(thread.hasEnded).toBe(true);
   await expect(ask(thread)).rejects.toThrow(/^deal failed in the worker thread/);
 });
 
-it('and is replaced by the next task', async () => {
+it('LazyWorker replaces an exited thread when the next task arrives', async () => {
   const good: TaskRunner = {
     hasEnded: false,
     run: (() => Promise.resolve('done')) as TaskRunner['run'],

@@ -94,13 +94,13 @@ describe('concordat evidence', () => {
     run(['evidence', ...args, '--genesis', file('genesis.json'), '--server', server.url]);
   const idOf = (node: string): string => [...proofs].find(([, each]) => each.node === node)?.[0] ?? '';
 
-  it('lists what is on record, page after page', async () => {
+  it('lists all recorded evidence across several pages', async () => {
     const { exitCode, out } = await ask();
     expect(exitCode).toBe(EXIT.done);
     for (const [id, { node }] of proofs) expect(out).toMatch(new RegExp(`${node} .*commit .*${id}`));
   });
 
-  it('checks a proof by the genesis that is trusted, and writes it for isolate', async () => {
+  it('verifies evidence against the trusted genesis, and saves it for offline verification', async () => {
     const said = await ask(idOf('node-3'), '--out', file('proof'));
     expect([said.exitCode, said.err]).toEqual([EXIT.done, '']);
     expect(said.out).toMatch(/^node +node-3$/m);
@@ -117,7 +117,7 @@ describe('concordat evidence', () => {
     ]);
   });
 
-  it('writes it readable where the name ends with .json: a file that verify knows, and isolate takes', async () => {
+  it('writes JSON that `verify` and `isolate` accept when the --out file ends with .json', async () => {
     expect((await ask(idOf('node-3'), '--out', file('proof.json'))).exitCode).toBe(EXIT.done);
     const written = readFileSync(file('proof.json'), 'utf8');
     expect(JSON.parse(written)).toMatchObject({ format: 'concordat.evidence.v1', accused: 'node-3' });
@@ -145,26 +145,31 @@ describe('concordat evidence', () => {
   });
 
   it.each([
-    ['a proof that somebody else signed', () => [idOf('node-2')], EXIT.no, 'member 2 did not sign this commit'],
-    ['bytes that are no proof', () => ['--file', file('none')], EXIT.no, 'the proof is malformed'],
-  ])('says that %s does not hold', async (_, args, exitCode, says) => {
+    [
+      'evidence that the accused member did not sign',
+      () => [idOf('node-2')],
+      EXIT.no,
+      'member 2 did not sign this commit',
+    ],
+    ['malformed evidence', () => ['--file', file('none')], EXIT.no, 'the proof is malformed'],
+  ])('reports %s as invalid', async (_, args, exitCode, says) => {
     const said = await ask(...args(), '--json');
     expect(said.exitCode).toBe(exitCode);
     expect((JSON.parse(said.out) as { reason: string }).reason).toContain(says);
   });
 
   it.each([
-    ['a file that is not there', () => ['--file', file('nowhere')], 'cannot be read (ENOENT)'],
-    ['an id and a file', () => [idOf('node-3'), '--file', file('none')], 'not both'],
-    ['--out for a list', () => ['--out', file('x')], 'specify its id'],
-  ])('refuses %s', async (_, args, says) => {
+    ['a missing file', () => ['--file', file('nowhere')], 'cannot be read (ENOENT)'],
+    ['an evidence id together with --file', () => [idOf('node-3'), '--file', file('none')], 'not both'],
+    ['--out without an evidence id', () => ['--out', file('x')], 'specify its id'],
+  ])('rejects %s', async (_, args, says) => {
     expect(await ask(...args())).toMatchObject({
       exitCode: EXIT.usage,
       err: expect.stringContaining(says) as string,
     });
   });
 
-  it('writes nothing that does not hold', async () => {
+  it('writes no file for invalid evidence', async () => {
     expect((await ask(idOf('node-2'), '--out', file('bad'))).exitCode).toBe(EXIT.no);
     expect(() => readFileSync(file('bad'))).toThrow('ENOENT');
   });

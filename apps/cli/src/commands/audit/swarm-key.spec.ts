@@ -19,7 +19,7 @@ import { FakeServer, temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 import { decisionOf } from '../../testing/decision';
 
-describe('concordat swarm-key, and what is signed with it', () => {
+describe('concordat swarm-key (threshold key)', () => {
   const folder = temporaryFolder();
   const [keyFile, file] = [join(folder.path, 'key.json'), join(folder.path, 'signed.json')];
   const state = openSwarmState({ folder: join(folder.path, 'swarm'), swarm: 'local' });
@@ -68,7 +68,7 @@ describe('concordat swarm-key, and what is signed with it', () => {
     folder.remove();
   });
 
-  it('writes a key that a quorum claims, and no other', async () => {
+  it('saves the public key only if a quorum of members has signed it', async () => {
     answered = { ...key, claims: key.claims.slice(0, 2) };
     const refused = await run(['swarm-key', ...trusted, '--server', server.url, '--out', keyFile]);
     expect([refused.exitCode, existsSync(keyFile)]).toEqual([EXIT.no, false]);
@@ -80,7 +80,7 @@ describe('concordat swarm-key, and what is signed with it', () => {
     expect(JSON.parse(readFileSync(keyFile, 'utf8'))).toEqual(key);
   });
 
-  it('exports a decision under it, which verifies offline until a byte is changed', async () => {
+  it('exports a threshold-signed decision that verifies offline unless it is modified', async () => {
     writeFileSync(keyFile, JSON.stringify(key));
     const get = ['get', full.proposal_id, '--compact', '--server', server.url];
     expect((await run(get)).exitCode).toBe(EXIT.usage);
@@ -93,7 +93,7 @@ describe('concordat swarm-key, and what is signed with it', () => {
     expect(await verify()).toMatchObject({ exitCode: EXIT.no });
   });
 
-  it('exports a checkpoint under it', async () => {
+  it('exports a threshold-signed checkpoint that verifies offline', async () => {
     writeFileSync(keyFile, JSON.stringify(key));
     const asked = await run(['swarm-key', ...trusted, '--server', server.url, '--checkpoint', file]);
     expect(asked.exitCode).toBe(EXIT.done);

@@ -42,9 +42,9 @@ describe('concordat verify', () => {
       (written) => `\ufeff${JSON.stringify(JSON.parse(written), null, 4).replaceAll('\n', '\r\n')}`,
     ],
     ["PowerShell's >", (written) => Buffer.from(`\ufeff${written.replaceAll('\n', '\r\n')}`, 'utf16le')],
-    ['somebody whose UTF-16 has no mark', (written) => Buffer.from(written, 'utf16le')],
-    ['somebody whose UTF-16 is the other way round', (written) => Buffer.from(`\ufeff${written}`, 'utf16le').swap16()],
-  ])('takes a certificate and a genesis as %s writes them', async (_, save) => {
+    ['a tool that uses UTF-16 without a byte order mark', (written) => Buffer.from(written, 'utf16le')],
+    ['a tool that uses big-endian UTF-16', (written) => Buffer.from(`\ufeff${written}`, 'utf16le').swap16()],
+  ])('accepts a certificate and a genesis written by %s', async (_, save) => {
     writeFileSync(file, save(text));
     const genesis = join(folder.path, 'saved-genesis.json');
     writeFileSync(genesis, save(readFileSync(state.genesisFile, 'utf8')));
@@ -55,7 +55,7 @@ describe('concordat verify', () => {
     });
   });
 
-  it('says what a certificate proves', async () => {
+  it('prints the decided value, sequence and signers of a valid certificate', async () => {
     const { exitCode, out } = await verify('--json');
     expect(exitCode).toBe(EXIT.done);
     expect(JSON.parse(out)).toMatchObject({
@@ -68,21 +68,21 @@ describe('concordat verify', () => {
     expect((await verify()).out).toMatch(/^The certificate is valid: a quorum decided this\.\nswarm +local/);
   });
 
-  it('says why a changed one proves nothing', async () => {
+  it('reports why a modified certificate is invalid', async () => {
     writeFileSync(file, text.replace('"sequence": 1', '"sequence": 2'));
     const { exitCode, out } = await verify();
     expect(exitCode).toBe(EXIT.no);
     expect(out).toMatch(/^The certificate is invalid: commits: .*signature of member 0 is invalid/);
   });
 
-  it('does not hold under the genesis of another swarm', async () => {
+  it('rejects a certificate when given the genesis of another swarm', async () => {
     const other = openSwarmState({ folder: join(folder.path, 'other'), swarm: 'local' });
     const { exitCode, out } = await run(['verify', file, '--genesis', other.genesisFile]);
     expect(exitCode).toBe(EXIT.no);
     expect(out).toContain('swarm_id does not match the genesis');
   });
 
-  describe('of a later epoch', () => {
+  describe('a certificate from a later epoch', () => {
     const epochsFile = join(folder.path, 'epochs.json');
     let chainText: string;
     let later: string;
@@ -98,7 +98,7 @@ describe('concordat verify', () => {
       writeFileSync(epochsFile, chainText);
     });
 
-    it('holds with the chain that leads there', async () => {
+    it('is valid with the epoch chain from the genesis', async () => {
       const { exitCode, out } = await verify('--epochs', epochsFile, '--json');
       expect(exitCode).toBe(EXIT.done);
       expect(JSON.parse(out)).toMatchObject({ holds: true, epoch: 1, trusted_epoch: 0 });
@@ -107,17 +107,17 @@ describe('concordat verify', () => {
 
     it.each([
       [
-        'with a chain that is longer than allowed',
+        'when the epoch chain exceeds --max-epoch-age',
         (): string[] => ['--epochs', epochsFile, '--max-epoch-age', '0'],
         'the trusted epoch 0 is 1 epochs old, but the limit is 0',
       ],
-    ])('does not hold %s', async (_, args, says) => {
+    ])('is rejected %s', async (_, args, says) => {
       const { exitCode, out } = await verify(...args());
       expect(exitCode).toBe(EXIT.no);
       expect(out).toContain(says);
     });
 
-    it('holds with a pin of its epoch, and one of an earlier epoch does not', async () => {
+    it('is valid when its epoch is pinned, while a certificate from before the pin is rejected', async () => {
       const pinned = async (pin: string, ...more: string[]): Promise<number> =>
         (await verify('--pin-epoch', pin, ...more)).exitCode;
       expect(await pinned('1', '--epochs', epochsFile)).toBe(EXIT.done);
@@ -128,7 +128,7 @@ describe('concordat verify', () => {
       expect(await pinned('1')).toBe(EXIT.unjudged);
     });
 
-    it('is not called false where the chain is missing', async () => {
+    it('is reported as unverifiable, not invalid, without the epoch chain', async () => {
       const { exitCode, out } = await verify();
       expect(exitCode).toBe(EXIT.unjudged);
       expect(out).toMatch(
@@ -139,7 +139,7 @@ describe('concordat verify', () => {
       expect(told).toMatchObject({ holds: false, missing: 'epochs' });
     });
 
-    it('has a member asked for the chain, whose word is checked', async () => {
+    it('is verified with an epoch chain fetched from a member, unless that chain is forged', async () => {
       let answer: unknown = JSON.parse(chainText);
       const none = { ...(answer as object), changes: [] };
       const routes = {
@@ -151,7 +151,7 @@ describe('concordat verify', () => {
       expect((await verify()).exitCode).toBe(EXIT.unjudged);
     });
 
-    it('does not hold with a chain that was changed', async () => {
+    it('is rejected with a modified epoch chain', async () => {
       writeFileSync(epochsFile, chainText.replace('"f":1', '"f":0'));
       const { exitCode, out } = await verify('--epochs', epochsFile);
       expect(exitCode).toBe(EXIT.no);
@@ -163,7 +163,7 @@ describe('concordat verify', () => {
     it.each([
       ['cannot be read', (): string => join(folder.path, 'no'), 'cannot be read (ENOENT)'],
       ['is not JSON', (): string => join(folder.path, 'text'), 'is not JSON'],
-    ])('ends with 2 when the chain %s', async (_, path, says) => {
+    ])('causes exit code 2 when the epoch chain file %s', async (_, path, says) => {
       writeFileSync(join(folder.path, 'text'), 'epochs');
       const { exitCode, err } = await verify('--epochs', path());
       expect(exitCode).toBe(EXIT.usage);
@@ -172,14 +172,14 @@ describe('concordat verify', () => {
   });
 
   it.each([
-    ['a certificate that is not there', (): string[] => ['verify', join(folder.path, 'no')], 'cannot be read (ENOENT)'],
+    ['a missing certificate file', (): string[] => ['verify', join(folder.path, 'no')], 'cannot be read (ENOENT)'],
     [
-      'a genesis that is not there',
+      'a missing genesis file',
       (): string[] => ['verify', file, '--genesis', join(folder.path, 'no')],
       'cannot be read (ENOENT)',
     ],
-    ['a genesis that is none', (): string[] => ['verify', file, '--genesis', file], 'is invalid: '],
-  ])('ends with 2 for %s', async (_, args, says) => {
+    ['an invalid genesis file', (): string[] => ['verify', file, '--genesis', file], 'is invalid: '],
+  ])('exits with code 2 for %s', async (_, args, says) => {
     const { exitCode, err } = await run(args());
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);

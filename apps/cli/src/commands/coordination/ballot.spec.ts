@@ -72,7 +72,7 @@ describe('concordat ballot', () => {
     server.requests.length = 0;
   });
 
-  it('open asks of those who are named', async () => {
+  it('`open` combines --voter and --voters, and requires at least one voter', async () => {
     writeFileSync(file('voters.txt'), 'bbb\nccc\n');
     const { exitCode, out } = await ask('open', 'Lunch?', '--voter', 'aaa', '--voters', file('voters.txt'));
     expect([exitCode, out]).toEqual([EXIT.done, expect.stringContaining('key being made') as string]);
@@ -84,7 +84,7 @@ describe('concordat ballot', () => {
     expect(await ask('open', 'Lunch?')).toMatchObject({ exitCode: EXIT.usage });
   });
 
-  it('open says by which rule, and who counts how much', async () => {
+  it('`open` sends the voting rule, voter weights and weight caps', async () => {
     const voters = [{ key: 'aaa', name: 'ada', weight: 2, tags: { provider: 'north' } }, 'bbb'];
     writeFileSync(file('voters.json'), JSON.stringify(voters));
     const rule = ['--rule', 'weighted', '--threshold-percent', '60', '--turnout-percent', '50'];
@@ -110,7 +110,7 @@ describe('concordat ballot', () => {
     expect(await ask('open', 'Lunch?', '--voters', file('voters.json'))).toMatchObject({ exitCode: EXIT.usage });
   });
 
-  describe('of an open ballot', () => {
+  describe('public (non-secret) voting', () => {
     const whole = goldenOf('sdk/client/golden/ballot-open.json') as OpenBallotRecord;
     const openPaper = {
       format: BALLOT_PAPER_FORMAT,
@@ -118,7 +118,7 @@ describe('concordat ballot', () => {
     };
     const vote = (...args: string[]) => ask('cast', id, 'reject', '--key', file('voter-1.json'), ...args, ...trusted);
 
-    it('cast shows a vote and its reason to nobody unless the voter says so', async () => {
+    it('`cast` sends a vote and its reason only if the voter passes --open', async () => {
       states = [{ ...open, secrecy: 'open', paper: openPaper }];
       const refused = await vote('--reason', 'no');
       expect([refused.exitCode, refused.err]).toEqual([
@@ -131,13 +131,13 @@ describe('concordat ballot', () => {
       expect([sent.voter, fromBase64Url(sent.vote)]).toEqual([1, Uint8Array.of(1, 110, 111)]);
     });
 
-    it('cast has no reason in a secret one', async () => {
+    it('`cast` rejects --open with --reason if the ballot is secret', async () => {
       states = [open];
       const { exitCode, err } = await vote('--open', '--reason', 'no');
       expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining('is secret')]);
     });
 
-    it('verify tells who voted how, and what follows', async () => {
+    it('`verify` prints the individual votes and the outcome', async () => {
       writeFileSync(file('open.json'), JSON.stringify(whole));
       const { exitCode, out } = await run(['ballot', 'verify', file('open.json'), ...trusted]);
       expect(exitCode).toBe(EXIT.done);
@@ -145,11 +145,11 @@ describe('concordat ballot', () => {
     });
   });
 
-  it('list shows them', async () => {
+  it('`list` shows how many voters of a ballot have voted', async () => {
     expect((await ask('list')).out).toContain('0 of 4');
   });
 
-  it('cast waits for the key, encrypts and signs, and does not say what was chosen', async () => {
+  it('`cast` waits for the ballot key, then sends an encrypted and signed vote', async () => {
     states = [{ ...open, status: 'key_being_made', paper: undefined }, open];
     const { exitCode, out } = await ask('cast', id, 'green', '--key', file('voter-1.json'), ...trusted);
     expect(exitCode).toBe(EXIT.done);
@@ -167,18 +167,25 @@ describe('concordat ballot', () => {
 
   const stolen = { ...paper, key: { ...key, public_key: key.public_shares[0] } };
   it.each([
-    ['a key that its bearer made', 'red', 1, stolen, EXIT.no, 'signature of member 0 is invalid'],
-    ['another ballot', 'red', 1, { ...paper, id: 'n0:0:9' }, EXIT.no, 'returned ballot n0:0:9 instead'],
-    ['a choice that is none', 'pink', 1, paper, EXIT.usage, 'The choices are: red, green, blue'],
-    ['a key without a vote', 'red', 7, paper, EXIT.no, 'your signing key does not belong to a voter'],
-  ])('cast sends nothing for %s', async (_, choice, voter, given, code, words) => {
+    ['a forged ballot key', 'red', 1, stolen, EXIT.no, 'signature of member 0 is invalid'],
+    [
+      'a response about another ballot',
+      'red',
+      1,
+      { ...paper, id: 'n0:0:9' },
+      EXIT.no,
+      'returned ballot n0:0:9 instead',
+    ],
+    ['an unknown choice', 'pink', 1, paper, EXIT.usage, 'The choices are: red, green, blue'],
+    ['a signing key of a non-voter', 'red', 7, paper, EXIT.no, 'your signing key does not belong to a voter'],
+  ])('`cast` sends no vote for %s', async (_, choice, voter, given, code, words) => {
     states = [{ ...open, paper: given }];
     const { exitCode, err } = await ask('cast', id, choice, '--key', file(`voter-${voter}.json`), ...trusted);
     expect([exitCode, err]).toEqual([code, expect.stringContaining(words) as string]);
     expect(server.requests.some(({ method }) => method === 'POST')).toBe(false);
   });
 
-  it('tally verifies what it prints and writes; verify does so offline, until a byte is changed', async () => {
+  it('`tally` saves a record that `verify` accepts offline unless it is modified', async () => {
     states = [open, { ...open, status: 'tallied' }];
     const { exitCode, out } = await ask('tally', id, '--out', file('ballot.json'), ...trusted);
     expect(exitCode).toBe(EXIT.done);
@@ -192,7 +199,7 @@ describe('concordat ballot', () => {
     });
   });
 
-  it('tally prints no result that does not follow from the votes', async () => {
+  it('`tally` rejects a result that does not match the votes', async () => {
     states = [{ ...open, status: 'tallied' }];
     answered = { ...record, result: record.result.toReversed() };
     const { exitCode, out, err } = await ask('tally', id, ...trusted);
@@ -203,7 +210,7 @@ describe('concordat ballot', () => {
     ]);
   });
 
-  it('tally says how far a ballot is that takes too long', async () => {
+  it("`tally` reports the ballot's status on timeout", async () => {
     const { exitCode, err } = await ask('tally', id, '--timeout-ms', '0', ...trusted);
     expect([exitCode, err]).toEqual([EXIT.no, expect.stringContaining('still has the status "open"') as string]);
   });

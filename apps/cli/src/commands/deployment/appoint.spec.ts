@@ -33,7 +33,7 @@ describe('concordat appoint', () => {
     return configureGuard(GUARD_SETTINGS, ADDRESSES, env, 'memory-logger').identity.nodeId;
   };
 
-  it("makes a guard's appointment, which the guard takes", async () => {
+  it('writes an appointment file that the guard service accepts at startup', async () => {
     const { exitCode, out } = await appoint('--node-id', 'log-1', '--json');
     expect(exitCode).toBe(EXIT.done);
     expect(JSON.parse(out)).toMatchObject({
@@ -44,7 +44,7 @@ describe('concordat appoint', () => {
     expect(take()).toBe('log-1');
   });
 
-  it('refuses a key that is no operator’s', async () => {
+  it('rejects a key that does not belong to an operator', async () => {
     const { exitCode, err } = await appoint('--operator-key', file('stranger.json'));
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('is not the key of an operator');
@@ -56,7 +56,7 @@ describe('concordat appoint', () => {
     [['--public-key', 'AAAA'], 'pass exactly one of --public-key and --key-file'],
     [['--role', 'king'], 'security-monitor, memory-logger, orchestrator'],
     [['--out', '/no/such/folder/x'], 'cannot be written to /no/such/folder/x (ENOENT)'],
-  ])('refuses %j', async (args, says) => {
+  ])('rejects %j', async (args, says) => {
     const { exitCode, err } = await appoint(...args);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);

@@ -51,7 +51,7 @@ describe('concordat context', () => {
     expect(await json('list')).toMatchObject({ selected: null });
   });
 
-  it('changes one value, and prints no secret', async () => {
+  it('--replace changes one field, and the output masks passwords and tokens', async () => {
     const lines = ['add prod --from prod --replace --nats nats://me:secret@a:1,nats://secret@b:2', 'show prod', 'list'];
     for (const line of lines) {
       const { out } = await context(`${line} --json`);
@@ -94,7 +94,7 @@ describe('concordat context', () => {
     ['"servers" must be a list', { servers: 'http://a' }],
     ['invalid address in "servers"', { servers: ['ftp://a'] }],
     ['the limit is 1048576', { ca: 'a'.repeat(1024 * 1024) }],
-  ])('reports that %s, and can still list and remove the context', async (message, fields) => {
+  ])('reports a damaged context file (%s), and can still list and remove it', async (message, fields) => {
     writeFileSync(saved, JSON.stringify({ ...(JSON.parse(readFileSync(saved, 'utf8')) as object), ...fields }));
     expect((await context('show prod')).err).toContain(message);
     expect((await context('list')).out).toContain(message);

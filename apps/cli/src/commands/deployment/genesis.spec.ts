@@ -19,7 +19,7 @@ describe('concordat genesis', () => {
       return ['--member', `m${i}=${toBase64Url(publicKey)}`];
     }).flat();
 
-  it('writes keys where asked, for their owner only, and a genesis that names them', async () => {
+  it('writes owner-only key files and a genesis that lists their public keys', async () => {
     const keys = join(folder.path, 'keys');
     const out = join(folder.path, 'genesis.json');
     const { exitCode, out: said } = await run([
@@ -45,14 +45,14 @@ describe('concordat genesis', () => {
     }
   });
 
-  it('takes public keys of others, and then makes no key', async () => {
+  it('builds a genesis from the public keys given with --member', async () => {
     const { exitCode, out } = await run(['genesis', ...memberArgs(7), '--f', '1']);
     expect(exitCode).toBe(EXIT.done);
     const { swarm, table } = parsed(out);
     expect({ swarm, f: table.f, n: table.members.length }).toEqual({ swarm: 'local', f: 1, n: 7 });
   });
 
-  it('names operators: a key that it makes for its owner only, and those of others', async () => {
+  it('lists given and generated operator keys, and never overwrites an operator key file', async () => {
     const file = join(folder.path, 'operator.json');
     const other = toBase64Url(signatureSuite('ed25519').generate().publicKey);
     const { out } = await run(['genesis', ...memberArgs(1), '--operator', other, '--operator-key-out', file]);
@@ -63,7 +63,7 @@ describe('concordat genesis', () => {
     expect(again.err).toContain('already exists');
   });
 
-  it('takes weights, reputations and how leaders are found', async () => {
+  it('records weights, reputations and the leader election mode', async () => {
     const args = memberArgs(5);
     const more = [
       '--weighted-voting',
@@ -84,7 +84,7 @@ describe('concordat genesis', () => {
     expect(table.members.map(({ reputation }) => reputation)).toEqual([1_000_000, 250_000, 0, 1_000_000, 1_000_000]);
   });
 
-  it('founds a swarm with the newest protocol, or with an older one that is asked for', async () => {
+  it('uses the newest protocol version unless an older one is requested', async () => {
     const founded = (...more: string[]) => run(['genesis', ...memberArgs(4), ...more]);
     expect(parsed((await founded()).out).table.members[0]?.protocol).toBe(PROTOCOL_VERSION);
     expect(parsed((await founded('--protocol-version', '2')).out).table.members[0]?.protocol).toBe(2);
@@ -92,7 +92,7 @@ describe('concordat genesis', () => {
     expect(await founded('--protocol-version', String(PROTOCOL_VERSION + 1))).toMatchObject({ exitCode: EXIT.usage });
   });
 
-  it('weighs members by their reputations when no weights are given', async () => {
+  it('derives voting weights from reputations when no weights are given', async () => {
     const args = ['genesis', ...memberArgs(5), '--weighted-voting', '--reputation', 'm1=0.25', '--reputation', 'm2=0'];
     const { table } = parsed((await run(args)).out);
     expect(table.members.map(({ weight }) => weight)).toEqual(
@@ -107,25 +107,25 @@ describe('concordat genesis', () => {
     ['pbft', []],
     ['pbft', ['--protocol', 'pbft']],
     ['hotstuff', ['--protocol', 'hotstuff']],
-  ] as const)('names the engine %s with %j', async (engine, more) => {
+  ] as const)('selects the consensus engine %s with %j', async (engine, more) => {
     const { exitCode, out } = await run(['genesis', ...memberArgs(4), ...more]);
     expect(exitCode).toBe(EXIT.done);
     expect(parsed(out).table.engine).toBe(engine);
   });
 
-  it('bounds batches for thin links where it is made for them, and changes nothing else', async () => {
+  it('--profile edge lowers the batch limits and changes nothing else', async () => {
     const args = ['genesis', ...memberArgs(4)];
     const [usual, edge] = [parsed((await run(args)).out), parsed((await run([...args, '--profile', 'edge'])).out)];
     expect(edge.table).toEqual({ ...usual.table, batchRequestsMax: 100, batchBytesMax: 32_768 });
     expect((await run([...args, '--profile', 'fast'])).exitCode).toBe(EXIT.usage);
   });
 
-  it('leads in turn, each member alike, unless said otherwise', async () => {
+  it('defaults to round-robin leaders and unweighted voting', async () => {
     const { out } = await run(['genesis', ...memberArgs(4)]);
     expect(parsed(out).table).toMatchObject({ leaderElection: 'round-robin', weightedVoting: false });
   });
 
-  it('makes RSA keys for a swarm that wants them', async () => {
+  it('generates RSA keys with --scheme rsa-pss-2048', async () => {
     const { out } = await run([
       'genesis',
       '--nodes',
@@ -139,13 +139,13 @@ describe('concordat genesis', () => {
     expect(readKeyFile(join(folder.path, 'rsa', 'node-0', 'key.json')).scheme).toBe('rsa-pss-2048');
   });
 
-  it('never makes one genesis twice', async () => {
+  it('creates a different genesis on each run with the same arguments', async () => {
     const args = ['genesis', ...memberArgs(4)];
     const [first, second] = [await run(args), await run(args)];
     expect(parsed(first.out).random).not.toBe(parsed(second.out).random);
   });
 
-  it('never replaces a file', async () => {
+  it('does not overwrite an existing file', async () => {
     const out = join(folder.path, 'there.json');
     writeFileSync(out, 'precious');
     const { exitCode, err } = await run(['genesis', ...memberArgs(4), '--out', out]);
@@ -155,7 +155,7 @@ describe('concordat genesis', () => {
     expect(readdirSync(folder.path).filter((name) => name.endsWith('.tmp'))).toEqual([]);
   });
 
-  it('does not take the key of a member that has run', async () => {
+  it('does not reuse the key of a member that has already run', async () => {
     const keys = join(folder.path, 'used');
     await run(['genesis', '--nodes', '1', '--keys', keys]);
     writeFileSync(join(keys, 'node-0', 'member.log'), '');
@@ -166,19 +166,23 @@ describe('concordat genesis', () => {
 
   const [key] = memberArgs(1).slice(1);
   const refused = [
-    { name: 'neither nodes nor members', args: [], says: 'exactly one of --nodes and --member' },
+    { name: 'a call without --nodes or --member', args: [], says: 'exactly one of --nodes and --member' },
     {
-      name: 'nodes and members',
+      name: '--nodes together with --member',
       args: ['--nodes', '4', '--member', key ?? ''],
       says: 'exactly one of --nodes and --member',
     },
-    { name: 'nodes without a place for keys', args: ['--nodes', '4'], says: '--keys' },
-    { name: 'a key that is none', args: ['--member', 'a=!!'], says: 'must be base64url' },
-    { name: 'a key of another length', args: ['--member', 'a=AAAA'], says: 'members[0].public_key' },
-    { name: 'one member twice', args: ['--member', key ?? '', '--member', key ?? ''], says: 'appears twice' },
-    { name: 'a weight where none counts', args: [...memberArgs(4), '--weight', 'm0=2'], says: '--weighted-voting' },
+    { name: '--nodes without --keys', args: ['--nodes', '4'], says: '--keys' },
+    { name: 'a key that is not base64url', args: ['--member', 'a=!!'], says: 'must be base64url' },
+    { name: 'a key of the wrong length', args: ['--member', 'a=AAAA'], says: 'members[0].public_key' },
+    { name: 'a duplicate member', args: ['--member', key ?? '', '--member', key ?? ''], says: 'appears twice' },
     {
-      name: 'a weight of nobody',
+      name: '--weight without --weighted-voting',
+      args: [...memberArgs(4), '--weight', 'm0=2'],
+      says: '--weighted-voting',
+    },
+    {
+      name: 'a weight for an unknown member',
       args: [...memberArgs(4), '--weighted-voting', '--weight', 'm9=2'],
       says: 'no such member',
     },
@@ -191,22 +195,22 @@ describe('concordat genesis', () => {
     { name: 'a weight of 0', args: [...memberArgs(4), '--weight', 'm0=0'], says: 'from 1 to' },
     { name: 'a weight without a member', args: [...memberArgs(4), '--weight', '2'], says: '<id>=<value>' },
     {
-      name: 'one member that weighs too much to be missed',
+      name: 'a member with over a third of the total weight',
       args: [...memberArgs(5), '--weighted-voting', '--weight', 'm0=3'],
       says: 'have a weight of 3, which must be less than one third of the total weight of 7',
     },
     {
-      name: 'a way to find leaders that is none',
+      name: 'an unknown leader election mode',
       args: [...memberArgs(4), '--leader-election', 'vote'],
       says: 'Allowed choices',
     },
     {
-      name: 'more faults than members can bear',
+      name: 'an f that is too large for the number of members',
       args: [...memberArgs(4), '--f', '2'],
       says: 'f: must be an integer from 0 to 1',
     },
   ];
-  it.each(refused)('refuses $name', async ({ args, says }) => {
+  it.each(refused)('rejects $name', async ({ args, says }) => {
     const { exitCode, err } = await run(['genesis', ...args]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);

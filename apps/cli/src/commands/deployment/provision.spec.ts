@@ -35,7 +35,7 @@ describe('concordat provision', () => {
   const provision = (name: string, ...more: string[]) =>
     run(['provision', '--out', join(temporary.path, name), '--nodes', '1', ...more, '--json']);
 
-  it("issues certificates of which only a server's identifies the broker", async () => {
+  it("issues TLS certificates so that only the NATS server's passes the broker identity check", async () => {
     await provision('shared-host', '--nats-server', 'broker', '--host', '10.0.0.7');
     const passesAt = (host: string) => (name: string) => {
       const certificate = new X509Certificate(readFileSync(join(temporary.path, 'shared-host', name, 'tls.pem')));
@@ -45,7 +45,7 @@ describe('concordat provision', () => {
       expect(['broker', 'node-0', 'validator'].filter(passesAt(host))).toEqual(['broker']);
   });
 
-  it('gives each identity what it needs and nothing of others, for its owner only', async () => {
+  it('gives each service a directory with only its own credentials, in owner-only files', async () => {
     const { exitCode, err } = await provision('all', '--nats-server', 'broker', '--host', '10.0.0.7');
     expect([exitCode, err]).toEqual([EXIT.done, '']);
     const folder = join(temporary.path, 'all');
@@ -70,7 +70,7 @@ describe('concordat provision', () => {
     for (const [, seed] of seeds) expect(config).not.toContain(seed.trim());
   });
 
-  it('makes what guards and the broker take, and certificates for all names', () => {
+  it('writes credentials that a guard service can load, and TLS certificates for its host names', () => {
     const own = join(temporary.path, 'all', 'orchestrator');
     const addresses = { NATS_URL: 'tls://broker:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
     const env = {
@@ -104,7 +104,7 @@ describe('concordat provision', () => {
     expect([uses('orchestrator'), uses('node-0'), uses('broker')]).toEqual([1, 1, 2]);
   });
 
-  it('changes nothing where all is there, even without its authority, and makes what is missing anew', async () => {
+  it('recreates only missing files on a rerun, and needs no CA key if none is missing', async () => {
     const [folder, options] = [join(temporary.path, 'again'), ['--nats-server', 'broker']];
     await provision('again', ...options);
     renameSync(join(folder, 'authority'), join(temporary.path, 'authority-elsewhere'));
@@ -125,7 +125,7 @@ describe('concordat provision', () => {
   it.each([
     ['missing', 'ca-key.pem is missing'],
     ['different', 'whose key is not'],
-  ])('replaces the authority only on request if its key is %s', async (name, cause) => {
+  ])('replaces the CA only with --new-authority if the CA key is %s', async (name, cause) => {
     const folder = join(temporary.path, name);
     await provision(name);
     rmSync(join(folder, 'authority'), { recursive: true });
@@ -149,7 +149,7 @@ describe('concordat provision', () => {
       expect(new X509Certificate(after[`${server}/tls.pem`]!).verify(publicKey)).toBe(true);
   });
 
-  it('finishes what was interrupted before there was a genesis, in folders that are volumes', async () => {
+  it('resumes a run interrupted before the genesis was written, and tolerates lost+found', async () => {
     const folder = join(temporary.path, 'half');
     await provision('half');
     const key = readFileSync(join(folder, 'node-0', 'key.json'), 'utf8');
@@ -161,7 +161,7 @@ describe('concordat provision', () => {
     expect(readFileSync(join(folder, 'node-0', 'key.json'), 'utf8')).toBe(key);
   });
 
-  it('never makes a lost key of a member again, and never mixes two swarms', async () => {
+  it('refuses to regenerate a lost member key, or to reuse the directory of another swarm', async () => {
     await provision('lost');
     const file = join(temporary.path, 'lost', 'node-0', 'key.json');
     rmSync(file);
@@ -175,7 +175,7 @@ describe('concordat provision', () => {
     ]);
   });
 
-  it("replaces links that an identity left in its folder, and never writes where they lead: to others' keys", async () => {
+  it("replaces symlinks in a service's directory instead of overwriting their targets", async () => {
     await provision('linked', '--nats-server', 'broker');
     const folder = join(temporary.path, 'linked');
     const key = join(folder, 'operator', 'operator.json');
@@ -195,7 +195,7 @@ describe('concordat provision', () => {
     expect(links.map((link) => lstatSync(link).isFile())).toEqual([true, true]);
   });
 
-  it('makes room for a node that is to join', async () => {
+  it('--join adds credentials and broker permissions for a new node', async () => {
     const options = ['--nats-server', 'broker'];
     await provision('joining', ...options);
     await provision('joining', ...options, '--join', 'late');

@@ -77,20 +77,20 @@ describe('concordat secrets', () => {
   });
   afterEach(() => server.close());
 
-  it('makes one for each identity, and the second time none', async () => {
+  it('`create` makes one Kubernetes Secret per identity, and none on a second run', async () => {
     expect(await create('ids')).toEqual({ exitCode: EXIT.done, out: 'created s-client, s-node-0\n', err: '' });
     expect(Buffer.from(cluster.kept.get('s-node-0')?.data['key.json'] ?? '', 'base64').toString()).toBe('{"secret":0}');
     expect((await create('ids')).out).toBe('all 2 Secrets already exist\n');
   });
 
-  it('keeps the swarm that is there when others were made meanwhile', async () => {
+  it('`create` keeps a complete set of existing Secrets when the local keys differ', async () => {
     await create('ids');
     const before = new Map(cluster.kept);
     expect((await create('other')).exitCode).toBe(EXIT.done);
     expect(cluster.kept).toEqual(before);
   });
 
-  it('goes on where it was interrupted', async () => {
+  it('`create` resumes after a partial failure', async () => {
     cluster.refused = 's-node-0';
     const { exitCode, err } = await create('ids');
     expect(exitCode).toBe(EXIT.no);
@@ -99,7 +99,7 @@ describe('concordat secrets', () => {
     expect((await create('ids')).out).toBe('created s-node-0\n');
   });
 
-  it('never mixes two makings', async () => {
+  it('`create` refuses to mix Secrets from two provisioning runs', async () => {
     await create('ids');
     cluster.kept.delete('s-client');
     const { exitCode, err } = await create('other');
@@ -109,7 +109,7 @@ describe('concordat secrets', () => {
     expect([...cluster.kept.keys()]).toEqual(['s-node-0']);
   });
 
-  it('prints what can be taken back, for its owner alone', async () => {
+  it('`take` restores the output of `print` as owner-only files', async () => {
     const { out } = await run(['secrets', 'print', '--from', path('ids'), '--prefix', 's']);
     writeFileSync(path('list.json'), out);
     expect((await run(['secrets', 'take', path('list.json'), '--out', path('back')])).exitCode).toBe(EXIT.done);
@@ -120,7 +120,7 @@ describe('concordat secrets', () => {
     expect(again.err).toContain('nats.nk already exists with different content');
   });
 
-  it('prints those that are asked for', async () => {
+  it('`print --only` prints only the named identities', async () => {
     const print = (...only: string[]): Promise<Captured> =>
       run(['secrets', 'print', '--from', path('ids'), '--prefix', 's', '--only', ...only]);
     const { items } = JSON.parse((await print('node-0')).out) as { readonly items: readonly Kept[] };
@@ -137,14 +137,14 @@ describe('concordat secrets', () => {
     ['{}', 'not a list of Secrets'],
     [listOf('..', 'key.json'), 'x is not an identity Secret'],
     [listOf('node-0', '../key.json'), 'the invalid file name ../key.json'],
-  ])('takes nothing from %s', async (text, says) => {
+  ])('`take` rejects the input %s', async (text, says) => {
     writeFileSync(path('bad.json'), text);
     const { exitCode, err } = await run(['secrets', 'take', path('bad.json'), '--out', path('nowhere')]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);
   });
 
-  it('says what is wrong outside of a cluster, and with no identities', async () => {
+  it('reports a run outside Kubernetes, a directory without identities, and an invalid prefix', async () => {
     const outside = await run(['secrets', 'create', '--from', path('ids'), '--prefix', 's']);
     expect(outside.err).toContain('not running in a Kubernetes pod');
     const empty = await run(['secrets', 'print', '--from', path('account'), '--prefix', 's']);

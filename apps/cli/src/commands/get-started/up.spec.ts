@@ -69,7 +69,7 @@ describe('concordat up', () => {
     return { system, said, ended, says };
   }
 
-  it('starts, decides, says where it is, and stops all of it on Ctrl-C', async () => {
+  it('starts a swarm, decides a test proposal, prints the addresses, and stops on Ctrl-C', async () => {
     const data = join(folder.path, 'first');
     const { system, said, ended, says } = up(['--data', data, '--json'], {}, { PHASE_TIMEOUT_MS: '250', NODE_ID: 'x' });
     await says('"ready"');
@@ -149,7 +149,7 @@ describe('concordat up', () => {
     expect(said.outText.trim().split('\n')).toHaveLength(1);
   });
 
-  it('gives people a table and lines to copy', async () => {
+  it('prints a table of members and example commands', async () => {
     const { system, said, ended, says } = up(['--data', join(folder.path, 'people'), '--nodes', '1', '--no-guards']);
     await says('Ctrl-C');
     system.stop();
@@ -185,7 +185,7 @@ describe('concordat up', () => {
     expect(withoutSecrets('nats://a:b@h:1,nats://token@i:2,nats://j:3')).toBe('nats://h:1,nats://i:2,nats://j:3');
   });
 
-  it('goes on with the state of an earlier run, with its number of members', async () => {
+  it('reuses the data and the member count of an earlier run', async () => {
     const data = join(folder.path, 'kept');
     for (const [args, created] of [
       [['--nodes', '3'], true],
@@ -203,7 +203,7 @@ describe('concordat up', () => {
   it.each([
     [[], undefined],
     [['--profile', 'edge'], 'true'],
-  ] as const)('starts its members with the settings that go with its profile: %j', async (args, setting) => {
+  ] as const)('starts members with the settings of the selected profile: %j', async (args, setting) => {
     const data = join(folder.path, `profile-${args.length}`);
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--json', ...args]);
     await says('"ready"');
@@ -212,7 +212,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('refuses a folder whose swarm runs the other engine before it starts anything, and says what to do', async () => {
+  it('rejects a data directory whose swarm uses another consensus engine, and starts no member', async () => {
     const data = join(folder.path, 'engines');
     openSwarmState({ folder: data, swarm: 'local', form: { protocol: 'hotstuff' } });
     const { system, said, ended } = up(['--data', data, '--protocol', 'pbft']);
@@ -226,7 +226,7 @@ describe('concordat up', () => {
   it.each([
     ['pbft', 'Swarm local is up. As a test, it decided', 'leader'],
     ['hotstuff', 'Swarm local is up with HotStuff and rotating leaders. As a test, it decided', 'member'],
-  ] as const)('says who leads as far as that lasts: with %s', (engine, says, role) => {
+  ] as const)('names a leader only if the engine does not rotate leaders: %s', (engine, says, role) => {
     const state = openSwarmState({
       folder: join(folder.path, `text-${engine}`),
       swarm: 'local',
@@ -249,7 +249,7 @@ describe('concordat up', () => {
     expect(readyValue(ready as unknown as Ready)).toMatchObject({ protocol: engine, nodes: [{ role }] });
   });
 
-  it('says that a member died, and starts it again', async () => {
+  it('reports a member that died, and restarts it', async () => {
     const { system, ended, says } = up(['--data', join(folder.path, 'dying'), '--nodes', '1']);
     await says('Ctrl-C');
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'performance'] });
@@ -268,7 +268,7 @@ describe('concordat up', () => {
     expect(system.children[1]?.signals).toEqual(['SIGTERM']);
   });
 
-  it('starts a member anew that is to take another way to the broker, with the same password, and gives it back', async () => {
+  it('restarts a member with a temporary broker address and the same password, then restores the address', async () => {
     const data = join(folder.path, 'detour');
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json']);
     await says('"ready"');
@@ -285,7 +285,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('replaces no member that takes part, and names none that is not there', async () => {
+  it('refuses to replace a participating member or an unknown member', async () => {
     const data = join(folder.path, 'replace');
     const { system, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json']);
     await says('"ready"');
@@ -300,7 +300,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('starts though the key of its operator is damaged, and without it', async () => {
+  it('starts members without the operator key if that key file is damaged', async () => {
     const data = join(folder.path, 'operator');
     openSwarmState({ folder: data, swarm: 'local', nodes: 1 });
     writeFileSync(join(data, 'operator.json'), '{');
@@ -311,7 +311,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('goes on without a guard, and starts it again', async () => {
+  it('keeps running when a guard service exits, and restarts the guard', async () => {
     const { system, said, ended, says } = up(['--data', join(folder.path, 'watched'), '--nodes', '1']);
     await says('memory-logger');
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'performance'] });
@@ -330,7 +330,7 @@ describe('concordat up', () => {
     expect([system.children.length, said.errText.includes('node-0')]).toEqual([1, false]);
   });
 
-  it('leaves a dead member dead where it is told to', async () => {
+  it('does not restart a dead member with --no-restart', async () => {
     const { system, said, ended, says } = up([
       '--data',
       join(folder.path, 'dead'),
@@ -348,7 +348,7 @@ describe('concordat up', () => {
     expect(system.children).toHaveLength(1);
   });
 
-  it('goes on without a member that does not start, says why and what helps, and that it is back', async () => {
+  it('continues without a member that fails to start, and reports the cause and its recovery', async () => {
     const data = join(folder.path, 'without');
     const dies = { nodeIds: ['node-2'], words: 'consensus-node: the log is damaged', times: 2 };
     const { system, said, ended, says } = up(['--data', data, '--no-guards', '--json'], { dies });
@@ -364,7 +364,7 @@ describe('concordat up', () => {
     expect(said.errText).toBe('{"event":"member_ready","node_id":"node-2"}\n');
   });
 
-  it('has another member propose where the first can have nothing decided, and names that one', async () => {
+  it('uses another member, and prints its URL, if the first member rejects the test proposal', async () => {
     const data = join(folder.path, 'refusing');
     const refusing = { proposeAnswer: { proposal_id: 'p', status: 'refused' }, proposeAnswerOf: 'node-0' };
     const { system, said, ended, says } = up(['--data', data, '--no-guards'], refusing);
@@ -374,7 +374,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('tells what members have mended', async () => {
+  it('reports damaged data that members repaired at startup', async () => {
     const data = join(folder.path, 'mended');
     const { system, said, ended, says } = up(['--data', data, '--nodes', '1', '--no-guards', '--json'], {
       logs: '{"repair":"the index is rebuilt","msg":"mended"}',
@@ -387,7 +387,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('shows the last words of members that do not start, and ends with an error when none does', async () => {
+  it("fails with the members' last log lines when no member starts", async () => {
     const dies = { nodeIds: ['node-0', 'node-1', 'node-2', 'node-3'], words: 'FATAL: BATCH_SIZE must be a number' };
     const { system, said, ended } = up(['--data', join(folder.path, 'culprit')], { dies });
     expect(await ended).toBe(EXIT.no);
@@ -400,7 +400,7 @@ describe('concordat up', () => {
 
   it.each([
     ['is not decided', { proposal_id: 'p', status: 'expired' }, 'the first proposal p is expired, not decided'],
-    ['has a certificate that proves nothing', { proposal_id: 'p', status: 'decided', certificate: {} }, 'is invalid'],
+    ['has an invalid certificate', { proposal_id: 'p', status: 'decided', certificate: {} }, 'is invalid'],
   ])('fails when its first proposal %s', async (_, proposeAnswer, says) => {
     const { system, said, ended } = up(['--data', join(folder.path, 'undecided'), '--nodes', '1'], { proposeAnswer });
     expect(await ended).toBe(EXIT.no);
@@ -408,7 +408,7 @@ describe('concordat up', () => {
     expect(system.watched.size).toBe(0);
   });
 
-  it('names a port that is in use, before anything is started', async () => {
+  it('reports a port in use before it starts any member', async () => {
     const blocker = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => blocker.listen(port + 2, '127.0.0.1', resolve));
     const { system, said, ended } = up(['--data', join(folder.path, 'ports')]);
@@ -418,7 +418,7 @@ describe('concordat up', () => {
     expect(system.children).toEqual([]);
   });
 
-  it('stops in the middle of its start', async () => {
+  it('stops all processes when interrupted during startup', async () => {
     const { system, ended, says } = up(['--data', join(folder.path, 'early')]);
     await says('starting 4 members');
     system.stop();
@@ -426,7 +426,7 @@ describe('concordat up', () => {
     expect(system.watched.size).toBe(0);
   });
 
-  it('makes nothing where --nodes and the genesis disagree', async () => {
+  it('fails without adding a member when --nodes differs from the existing genesis', async () => {
     const data = join(folder.path, 'kept');
     const { said, ended } = up(['--data', data, '--nodes', '4']);
     expect(await ended).toBe(EXIT.usage);

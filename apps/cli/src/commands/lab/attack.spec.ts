@@ -4,7 +4,7 @@ import { createGenesis, createMemberKeys, EXIT, writeGenesisFile } from '@concor
 import { startTestBroker, temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 
-describe('concordat attack refuses', () => {
+describe('concordat attack', () => {
   const folder = temporaryFolder();
   const local = join(folder.path, 'local');
   const foreign = join(folder.path, 'foreign');
@@ -31,23 +31,23 @@ describe('concordat attack refuses', () => {
       'genesis.json cannot be read (ENOENT)',
     ],
     [
-      'a swarm that is not up',
+      'a swarm that is not running',
       ['flood', '--data', local],
       EXIT.unreachable,
       '`concordat up` is not running for the swarm in',
     ],
     ['an unknown attack', ['bribe', '--data', local], EXIT.usage, 'Allowed choices are flood, equivocate, withhold'],
     ['a strength above 1', ['flood', '--strength', '2'], EXIT.usage, 'a number above 0, at most 1'],
-  ])('%s', async (_, args, exitCode, says) => {
+  ])('rejects %s', async (_, args, exitCode, says) => {
     const ended = await run(['attack', ...args]);
     expect(ended).toMatchObject({ exitCode, out: '' });
     expect(ended.err).toContain(says);
   });
 
   it.each([
-    ['who is no member', ['--data', local, '--member', 'node-9'], 'there is no member node-9'],
-    ['a swarm that would stop', ['--data', join(folder.path, 'small')], 'tolerates no faulty member'],
-  ])('%s', async (_, args, says) => {
+    ['an unknown member', ['--data', local, '--member', 'node-9'], 'there is no member node-9'],
+    ['a swarm that tolerates no fault', ['--data', join(folder.path, 'small')], 'tolerates no faulty member'],
+  ])('with a running broker, rejects %s', async (_, args, says) => {
     const broker = await startTestBroker();
     const ended = await run(['attack', 'flood', '--nats', broker.url, ...args]);
     await broker.stop();
@@ -55,7 +55,7 @@ describe('concordat attack refuses', () => {
     expect(ended.err).toContain(says);
   });
 
-  it('a broker elsewhere, and a network fault without `up`', async () => {
+  it('rejects a non-local broker, and a partition attack on a swarm that `up` does not run', async () => {
     const broker = await startTestBroker();
     // The command does not count 0.0.0.0 as local. If it connected anyway, it would reach only the test's own broker.
     const elsewhere = `nats://0.0.0.0:${new URL(broker.url).port}`;

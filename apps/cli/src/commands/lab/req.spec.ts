@@ -30,11 +30,11 @@ describe('concordat req', () => {
 
   const req = (...args: string[]): ReturnType<typeof run> => run(['req', ...args], { NATS_URL: broker.url });
 
-  it.each(['{"value":1}', '', 'no JSON at all'])('sends %j as it is, and prints the reply', async (payload) => {
+  it.each(['{"value":1}', '', 'no JSON at all'])('sends %j unchanged, and prints the reply', async (payload) => {
     expect(await req('echo', payload)).toEqual({ exitCode: EXIT.done, out: `${payload}\n`, err: '' });
   });
 
-  it('prints the reply of a service error, and ends with 1', async () => {
+  it('prints an error reply, and exits with code 1', async () => {
     expect(await req('refuse')).toEqual({
       exitCode: EXIT.no,
       out: '{"error":{"code":"NOT_FOUND"}}\n',
@@ -43,12 +43,12 @@ describe('concordat req', () => {
   });
 
   it.each([
-    ['nobody listens', ['void'], EXIT.unreachable, 'NO_RESPONDERS'],
-    ['nobody answers', ['silence', '{}', '--timeout-ms', '50'], EXIT.unreachable, 'TIMEOUT'],
+    ['the subject has no subscriber', ['void'], EXIT.unreachable, 'NO_RESPONDERS'],
+    ['the request times out', ['silence', '{}', '--timeout-ms', '50'], EXIT.unreachable, 'TIMEOUT'],
     ['there is no server', ['echo', '{}', '--nats', 'nats://127.0.0.1:1'], EXIT.unreachable, 'UNREACHABLE'],
-    ['the subject is none', ['a b'], EXIT.usage, 'USAGE'],
-    ['the address is none', ['echo', '{}', '--nats', 'nats://'], EXIT.usage, 'USAGE'],
-  ])('ends as documented when %s', async (_, args, exitCode, code) => {
+    ['the subject is invalid', ['a b'], EXIT.usage, 'USAGE'],
+    ['the address is invalid', ['echo', '{}', '--nats', 'nats://'], EXIT.usage, 'USAGE'],
+  ])('returns the documented exit code and error code when %s', async (_, args, exitCode, code) => {
     const answer = await req(...args, '--json');
     expect({ exitCode: answer.exitCode, out: answer.out }).toEqual({ exitCode, out: '' });
     expect(JSON.parse(answer.err)).toMatchObject({ error: { code } });

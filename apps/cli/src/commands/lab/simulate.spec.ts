@@ -3,7 +3,7 @@ import { EXIT } from '@concordat/tooling';
 import { run } from '../../testing/captured';
 
 describe('concordat simulate', () => {
-  it('replays one seed: the same report but for its time', async () => {
+  it('produces the same report for the same seed, apart from timings', async () => {
     const [first, second] = [
       await run(['simulate', '--seed', '11', '--json']),
       await run(['simulate', '--seed', '11', '--json']),
@@ -14,7 +14,7 @@ describe('concordat simulate', () => {
     expect(timeless(first.out)).toMatchObject({ first_seed: 11, schedules: 1, canary: null, violations: [] });
   });
 
-  it('runs --count seeds, and shows people what was hit', async () => {
+  it('runs --count seeds, and prints the fault coverage', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '400', '--count', '3', '--jobs', '1']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('3 from seed 400');
@@ -23,7 +23,7 @@ describe('concordat simulate', () => {
     expect(out).toContain('equivocating-leader');
   }, 60_000);
 
-  it('lets clients use the shared state with --shared-state, and only then', async () => {
+  it('simulates key-value clients only with --shared-state', async () => {
     const reportWith = async (...flags: string[]): Promise<SimulateReport> =>
       JSON.parse((await run(['simulate', '--seed', '11', '--json', ...flags])).out) as SimulateReport;
     const report = await reportWith('--shared-state');
@@ -33,26 +33,26 @@ describe('concordat simulate', () => {
     expect(await reportWith()).not.toHaveProperty('shared_state');
   });
 
-  it('lets clients use tickets with --tickets, and shows what they reached', async () => {
+  it('simulates approval tickets with --tickets, and prints their coverage', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--tickets']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ granted +│ 1 /);
   });
 
-  it.each(['--shared-state', '--messages'])('refuses --tickets beside %s', async (flag) => {
+  it.each(['--shared-state', '--messages'])('rejects --tickets together with %s', async (flag) => {
     const { exitCode, err } = await run(['simulate', '--tickets', flag]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(`pass --tickets or ${flag}, not both.`);
   });
 
-  it('adds unordered reads with --unordered-reads, which needs clients that write', async () => {
+  it('simulates reads with --unordered-reads, which requires --shared-state or --tickets', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--shared-state', '--unordered-reads']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ accepted +│ [1-9]/);
     expect((await run(['simulate', '--unordered-reads'])).err).toContain('requires --shared-state or --tickets.');
   }, 60_000);
 
-  it('lets operators act with --operators, and shows what they reached', async () => {
+  it('simulates operator actions with --operators, and prints their coverage', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ applied_put +│ 1 /);
@@ -61,7 +61,7 @@ describe('concordat simulate', () => {
     );
   });
 
-  it('draws a fresh seed when none is named', async () => {
+  it('picks a random seed when none is given', async () => {
     const seeds = new Set<number>();
     for (let index = 0; index < 2; index++) {
       const { out } = await run(['simulate', '--count', '1', '--json']);
@@ -72,7 +72,7 @@ describe('concordat simulate', () => {
 });
 
 describe('concordat simulate --protocol hotstuff', () => {
-  it('runs schedules of the linear engine, with its own steps and strategies', async () => {
+  it('reports coverage of the phases and attack strategies specific to HotStuff', async () => {
     const { exitCode, out } = await run(['simulate', '--protocol', 'hotstuff', '--seed', '3', '--json']);
     const { protocol, coverage, violations } = JSON.parse(out) as SimulateReport;
     expect({ exitCode, protocol, violations }).toEqual({ exitCode: EXIT.done, protocol: 'hotstuff', violations: [] });
@@ -81,7 +81,7 @@ describe('concordat simulate --protocol hotstuff', () => {
     expect(Object.keys(coverage['loss'] ?? {})).toEqual(expect.arrayContaining(['propose', 'vote', 'timeout', 'sync']));
   });
 
-  it('refuses an engine that there is none of', async () => {
+  it('rejects an unknown consensus engine', async () => {
     const { exitCode, err } = await run(['simulate', '--protocol', 'raft']);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('pbft, hotstuff');
@@ -91,14 +91,14 @@ describe('concordat simulate --protocol hotstuff', () => {
 describe('concordat simulate --messages', () => {
   const SIZES = ['--members', '4', '7', '10'];
 
-  it('prints both engines by size, and how their messages grow', async () => {
+  it('reports quadratic message growth for PBFT and linear growth for HotStuff', async () => {
     const { exitCode, out } = await run(['simulate', '--messages', ...SIZES]);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/pbft messages +-?[\d.]+ [-+] [\d.]+ n \+ 1\.\d+ n\^2, R\^2 = (1|0\.9999)/);
     expect(out).toMatch(/hotstuff messages +-?[\d.]+ \+ [34]\.\d+ n, R\^2 = (1|0\.99)/);
   }, 60_000);
 
-  it('prints the same for machines, but for the time', async () => {
+  it('prints the costs per engine and swarm size as JSON with --json', async () => {
     const { out } = await run(['simulate', '--messages', ...SIZES, '--json']);
     const { costs, fits, decisions } = JSON.parse(out) as MessagesReport;
     expect(costs.map(({ protocol, members }) => [protocol, members])).toEqual(
@@ -111,7 +111,7 @@ describe('concordat simulate --messages', () => {
     );
   }, 60_000);
 
-  it('without enough sizes there is no fit; sizes without it are a mistake', async () => {
+  it('fits no curve to only two swarm sizes, and rejects --members without --messages', async () => {
     const { out } = await run(['simulate', '--messages', '--members', '4', '7', '--json']);
     expect((JSON.parse(out) as MessagesReport).fits).toEqual({ pbft: null, hotstuff: null });
     expect((await run(['simulate', '--members', '4'])).exitCode).toBe(EXIT.usage);

@@ -25,7 +25,7 @@ describe('concordat add-node --detach', () => {
     folder.remove();
   });
 
-  it('has one more member run, by the name that is asked for or the next one, and says why not', async () => {
+  it('adds a member with the requested or the next free id, and reports an id that is taken', async () => {
     const add = (...args: string[]) => run(['add-node', '--detach', '--data', folder.path, ...args]);
     expect(await add()).toMatchObject({
       exitCode: 0,

@@ -31,7 +31,7 @@ const membershipOf = (genesis: Genesis) =>
     proves: (proof, { nodeId }) => toBase64Url(proof) === 'Cf8A' && nodeId === 'node-3',
   });
 
-describe('commands that change the member table', () => {
+describe('membership commands', () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   let genesis: Genesis;
@@ -121,7 +121,7 @@ describe('commands that change the member table', () => {
   const what = (...args: string[]): Promise<Captured> => ask('what-if', ...args);
   const key = (node: string): string => join(folder.path, node, 'key.json');
 
-  it('join and rotate prove the new key; the operator beside the genesis signs; all that they say arrives', async () => {
+  it('`join` and `rotate` prove possession of the new key, and sign with the default operator key', async () => {
     const more = ['--capability', 'planning', '--capability', 'vision', '--initial-reputation', '0.25', '--f', '1'];
     const joined = await ask('join', '--node-id', 'node-4', '--key', file('new.json'), ...more);
     expect(joined).toMatchObject({
@@ -139,7 +139,7 @@ describe('commands that change the member table', () => {
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
-  it('signs above a nonce of the future only when the operator says so', async () => {
+  it('exceed a previously used future-dated nonce only with --nonce-above', async () => {
     const score = ['reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
     const ahead = Date.now() + 3_600_000;
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
@@ -151,7 +151,7 @@ describe('commands that change the member table', () => {
     expect((await ask(...score, '--nonce-above', String(ahead + 1))).exitCode).toBe(EXIT.done);
   });
 
-  it('leave, reputation, isolate and release', async () => {
+  it("`leave`, `reputation`, `isolate` and `release` update the next epoch's member table", async () => {
     const rows: readonly (readonly string[])[] = [
       ['reputation', '--node-id', 'node-2', '--score', '0', '--reason', 'säumig'],
       ['isolate', '--node-id', 'node-3', '--evidence', file('proof')],
@@ -166,7 +166,7 @@ describe('commands that change the member table', () => {
     ]);
   });
 
-  it('goes on by itself in a local swarm above what a clock that was ahead numbered, but not by a year', async () => {
+  it('in a local swarm, automatically exceed a nonce dated an hour ahead, but not a year ahead', async () => {
     const local = { ...genesis, local: true } as const;
     writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
     membership = membershipOf(local);
@@ -190,7 +190,7 @@ describe('commands that change the member table', () => {
     }
   });
 
-  it('upgrade tells what the asked member knows, if that is news', async () => {
+  it("`upgrade` records a member's protocol version only if it is newer than the recorded one", async () => {
     const told = () => membership.next?.members.map(({ protocol }) => protocol);
     expect(await ask('upgrade')).toMatchObject({
       exitCode: EXIT.done,
@@ -205,7 +205,7 @@ describe('commands that change the member table', () => {
     expect(await ask('upgrade')).toMatchObject({ exitCode: EXIT.no, err: expect.stringContaining(outdated) as string });
   });
 
-  it('isolate takes the newest proof of the asked member when none is named', async () => {
+  it('`isolate` uses the newest evidence from the contacted member by default', async () => {
     expect((await ask('isolate', '--node-id', 'node-3')).exitCode).toBe(EXIT.done);
     expect(server.requests.some(({ url }) => url === `/api/v1/evidence/${'2'.repeat(64)}`)).toBe(true);
     expect(await ask('isolate', '--node-id', 'node-2')).toMatchObject({
@@ -214,7 +214,7 @@ describe('commands that change the member table', () => {
     });
   });
 
-  it('a quorum of members may sign instead', async () => {
+  it('accept signatures from a quorum of members instead of an operator', async () => {
     const keys = (...nodes: string[]): string[] => nodes.flatMap((node) => ['--member-key', key(node)]);
     expect((await ask('leave', '--node-id', 'node-3', '--f', '0', ...keys('node-0', 'node-1'))).exitCode).toBe(EXIT.no);
     expect(membership.next).toBeUndefined();
@@ -224,45 +224,40 @@ describe('commands that change the member table', () => {
 
   const failures: readonly [name: string, args: () => string[], exitCode: ExitCode, says: string][] = [
     [
-      'a stranger',
+      'a key that does not belong to an operator',
       () => ['release', '--node-id', 'node-1', '--operator-key', file('stranger.json')],
       EXIT.no,
       'approved neither',
     ],
-    ['what the rules forbid', () => ['leave', '--node-id', 'node-9'], EXIT.no, 'node-9 is not a member'],
+    ['the removal of a non-member', () => ['leave', '--node-id', 'node-9'], EXIT.no, 'node-9 is not a member'],
     [
-      'both sorts of keys',
+      '--operator-key together with --member-key',
       () => ['release', '--node-id', 'node-1', '--operator-key', file('operator.json'), '--member-key', key('node-0')],
       EXIT.usage,
       'not both',
     ],
     [
-      'a score that is none',
+      'a reputation score above 1',
       () => ['reputation', '--node-id', 'node-1', '--score', '2'],
       EXIT.usage,
       'behavior_score: must be a number from 0 to 1',
     ],
     [
-      'a number that is none',
+      'a non-numeric reputation score',
       () => ['reputation', '--node-id', 'node-1', '--score', 'bad'],
       EXIT.usage,
       'It must be a number',
     ],
     [
-      'evidence that is not there',
+      'a missing evidence file',
       () => ['isolate', '--node-id', 'node-1', '--evidence', file('none')],
       EXIT.usage,
       'cannot be read (ENOENT)',
     ],
-    [
-      'a key that is not there',
-      () => ['join', '--node-id', 'node-4', '--key', file('none')],
-      EXIT.usage,
-      'does not exist',
-    ],
+    ['a missing key file', () => ['join', '--node-id', 'node-4', '--key', file('none')], EXIT.usage, 'does not exist'],
   ];
   it.each(failures.map(([name, args, exitCode, says]) => ({ name, args, exitCode, says })))(
-    'refuses $name',
+    'reject $name',
     async ({ args, exitCode, says }) => {
       const said = await ask(...args());
       expect(said.err).toContain(says);
@@ -271,7 +266,7 @@ describe('commands that change the member table', () => {
     },
   );
 
-  it('ends with 1 when the wait was too short, unless it was told not to wait', async () => {
+  it('exit with code 1 if a change is not yet effective, or with --no-wait not yet accepted', async () => {
     status = 'accepted';
     const args = ['reputation', '--node-id', 'node-1', '--score', '1'];
     expect((await ask(...args)).exitCode).toBe(EXIT.no);
@@ -280,7 +275,7 @@ describe('commands that change the member table', () => {
     expect((await ask(...args, '--no-wait')).exitCode).toBe(EXIT.no);
   });
 
-  it('what-if shows the margin before and after, and asks for nothing', async () => {
+  it('`what-if` shows the fault tolerance before and after a change, without submitting it', async () => {
     const { exitCode, out } = await what('join', '--node-id', 'node-4');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatchInlineSnapshot(`
@@ -308,7 +303,7 @@ describe('commands that change the member table', () => {
     expect(membership.next).toBeUndefined();
   });
 
-  it('what-if previews a join in a swarm whose members have BLS keys', async () => {
+  it('`what-if` previews a join in a swarm whose members have BLS keys', async () => {
     const members = genesis.table.members.map((member) => ({ ...member, bls: blsKeyOf(suite.generate().privateKey) }));
     jest
       .spyOn(membership, 'next', 'get')
@@ -318,7 +313,7 @@ describe('commands that change the member table', () => {
     expect(JSON.parse(out)).toMatchObject({ before: { n: 4 }, after: { n: 5 } });
   });
 
-  it('what-if goes on from what is decided already, and says why not', async () => {
+  it('`what-if` includes changes that are already decided, and explains an invalid change', async () => {
     await ask('join', '--node-id', 'node-4', '--key', file('new.json'));
     const { out } = await what('leave', '--node-id', 'node-4', '--json');
     expect(JSON.parse(out)).toMatchObject({ pending: true, before: { n: 5, quorum: 4 }, after: { n: 4, quorum: 3 } });
@@ -333,7 +328,7 @@ describe('commands that change the member table', () => {
       expect((await what(...args)).exitCode).toBe(EXIT.done);
   });
 
-  it('epochs shows the chain that it verified, and writes it down', async () => {
+  it('`epochs` verifies, prints and saves the epoch chain', async () => {
     const said = await ask('epochs', '--out', file('epochs.json'));
     expect(said.exitCode).toBe(EXIT.done);
     expect(said.out).toMatch(/^│ 0 +│ 1 +│ 4 │ 1 │ 3 +│ node-0, node-1, node-2, node-3 │ [0-9a-f]{64} │$/m);

@@ -90,7 +90,7 @@ const why = {
   what_would_help: ['Start node-2.'],
 };
 
-describe('commands that ask a member', () => {
+describe('proposal and status commands', () => {
   const folder = temporaryFolder();
   let server: FakeServer;
   let proposeAnswer: FakeAnswer;
@@ -139,7 +139,7 @@ describe('commands that ask a member', () => {
     { text: 'plain words', value: 'plain words' },
     { text: '{"action":', value: '{"action":' },
   ];
-  it('waits for the word of all members, and says who did not approve', async () => {
+  it('`propose --unanimous` waits, and names the member that did not approve', async () => {
     const rejected = { ...active, status: 'rejected', reason: 'not approved by node-2', missing: ['node-2'] };
     proposeAnswer = { body: { ...accepted, ...rejected } };
     const { exitCode, out } = await ask('propose', 'x', '--unanimous');
@@ -150,20 +150,20 @@ describe('commands that ask a member', () => {
     expect([exitCode, out]).toEqual([EXIT.no, expect.stringMatching(/reason\s+not approved by node-2/) as string]);
   });
 
-  it.each(values)('proposes $text', async ({ text, value }) => {
+  it.each(values)('`propose` sends the value $text', async ({ text, value }) => {
     const { exitCode, out } = await ask('propose', text, '--json');
     expect({ exitCode, out: JSON.parse(out) as unknown }).toEqual({ exitCode: EXIT.done, out: accepted });
     expect(server.requests).toEqual([{ method: 'POST', url: '/api/v1/propose', body: { value } }]);
   });
 
-  it('passes every option of a proposal on', async () => {
+  it('`propose` sends all its options in the request', async () => {
     const options = ['--category', 'configuration', '--priority', 'high', '--proposer', 'me', '--timeout-ms', '2000'];
     await ask('propose', 'x', ...options);
     const expected = { value: 'x', category: 'configuration', priority: 'high', proposer_id: 'me', timeout_ms: 2000 };
     expect(server.requests.map(({ body }) => body)).toEqual([expected]);
   });
 
-  it('waits for the decision, and shows it', async () => {
+  it('`propose --wait` prints the decision', async () => {
     proposeAnswer = { body: { ...accepted, ...decided } };
     const { exitCode, out } = await ask('propose', 'x', '--wait');
     expect(server.requests[0]?.url).toBe('/api/v1/propose?wait=true');
@@ -185,7 +185,7 @@ describe('commands that ask a member', () => {
     { status: 'decided', options: [], exitCode: EXIT.done },
     { status: 'decided', options: ['--wait', '--json', '--priority', 'high'], exitCode: EXIT.done },
     { status: 'expired', options: ['--timeout-ms', '2000'], exitCode: EXIT.no },
-  ])('decide is propose --wait: $status with $options', async ({ status, options, exitCode }) => {
+  ])('`decide` behaves like `propose --wait`: $status with $options', async ({ status, options, exitCode }) => {
     proposeAnswer = { body: { ...accepted, ...decided, status } };
     const ofDecide = await ask('decide', 'x', ...options);
     expect(ofDecide).toEqual(await ask('propose', 'x', '--wait', ...options));
@@ -194,28 +194,28 @@ describe('commands that ask a member', () => {
     expect(server.requests[0]).toEqual(server.requests[1]);
   });
 
-  it('writes the certificate of a decision to a file', async () => {
+  it("`propose --cert` writes the decision's certificate to a file", async () => {
     proposeAnswer = { body: decided };
     const file = join(folder.path, 'decided.json');
     expect((await ask('propose', 'x', '--cert', file)).exitCode).toBe(EXIT.done);
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
-  it('writes the certificate of an earlier decision to a file', async () => {
+  it('`get --cert` writes the certificate of an earlier decision to a file', async () => {
     const file = join(folder.path, 'earlier.json');
     const { out } = await ask('get', 'node-1:0:7', '--cert', file);
     expect(out).toContain(`certificate       ${file}`);
     expect(readFileSync(file, 'utf8')).toBe(`${JSON.stringify(decided.certificate, null, 2)}\n`);
   });
 
-  it('says that the proposal is decided even when the file cannot be written', async () => {
+  it('`propose --cert` reports the decision even when the file cannot be written', async () => {
     proposeAnswer = { body: decided };
     const { exitCode, err } = await ask('propose', 'x', '--cert', join(folder.path, 'missing', 'c.json'));
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain('node-1:0:7 is decided, but its certificate cannot be written');
   });
 
-  it('ends with 1, and writes nothing, when the proposal is not decided', async () => {
+  it('`propose --cert` exits with code 1 and writes no file when the proposal is not decided', async () => {
     proposeAnswer = { body: { ...decided, status: 'expired' } };
     const file = join(folder.path, 'expired.json');
     expect((await ask('propose', 'x', '--cert', file)).exitCode).toBe(EXIT.no);
@@ -226,11 +226,11 @@ describe('commands that ask a member', () => {
     ['node-1:0:7', EXIT.done],
     ['node-1:0:8', EXIT.no],
     ['node-1:0:9', EXIT.no],
-  ])('get %s ends with %i', async (id, exitCode) => {
+  ])('`get` succeeds only for a decided proposal: %s exits with code %i', async (id, exitCode) => {
     expect((await ask('get', id)).exitCode).toBe(exitCode);
   });
 
-  it('explains why a proposal is not decided', async () => {
+  it('`why` explains why a proposal is not decided', async () => {
     const { exitCode, out } = await ask('why', 'node-1:0:8');
     expect(server.requests[0]?.url).toBe('/api/v1/why?proposal_id=node-1%3A0%3A8');
     expect(exitCode).toBe(EXIT.no);
@@ -258,14 +258,14 @@ describe('commands that ask a member', () => {
     expect(JSON.parse(asJson.out)).toEqual(why);
   });
 
-  it('says of a decided proposal that it is, and ends with 0', async () => {
+  it('`why` reports a decided proposal, and exits with code 0', async () => {
     const { exitCode, out } = await ask('why', 'node-1:0:7');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toContain('It is decided, at sequence 9.');
     expect(out).not.toContain('missing');
   });
 
-  it('shows which links are down', async () => {
+  it('`status` shows which links between members are down', async () => {
     const connectivity = { links_down: [{ from: 'node-1', to: 'node-0' }] };
     statusAnswer = { body: { ...clusterStatus, status: 'partitioned', connectivity } };
     const { out } = await ask('status');
@@ -273,7 +273,7 @@ describe('commands that ask a member', () => {
     expect(out).toContain('links down         node-1 to node-0');
   });
 
-  it('shows who does not vote, and why', async () => {
+  it('`status` shows which member does not vote, and why', async () => {
     const [first, ...others] = clusterStatus.node_statuses;
     const why = 'its clock is 3 hours ahead of the others';
     const nodes = [{ ...first, state: 'wrong-clock', not_voting_because: why }, ...others];
@@ -281,7 +281,7 @@ describe('commands that ask a member', () => {
     expect((await ask('status')).out).toContain(`not voting         node-0: ${why}`);
   });
 
-  it('shows the swarm, and ends with 1 when it cannot decide', async () => {
+  it('`status` lists the members, and exits with code 1 when consensus is impossible', async () => {
     const possible = await ask('status');
     expect(possible.exitCode).toBe(EXIT.done);
     expect(possible.out).toMatchInlineSnapshot(`
@@ -307,7 +307,7 @@ describe('commands that ask a member', () => {
     expect((await ask('status')).exitCode).toBe(EXIT.no);
   });
 
-  it('lists decisions, and lets no value steer the terminal', async () => {
+  it('`history` escapes terminal control characters in decided values', async () => {
     const { exitCode, out } = await ask('history', '--limit', '3', '--cursor', 'c d');
     expect(server.requests[0]?.url).toBe('/api/v1/history?limit=3&cursor=c%20d&scope=proposals');
     expect(exitCode).toBe(EXIT.done);
@@ -318,11 +318,11 @@ describe('commands that ask a member', () => {
   const failures = [
     { name: 'a bad request', status: 400, code: 'INVALID_VALUE', exitCode: EXIT.usage },
     { name: 'too large a request', status: 413, code: 'TOO_LARGE', exitCode: EXIT.usage },
-    { name: 'something unknown', status: 404, code: 'NOT_FOUND', exitCode: EXIT.no },
-    { name: 'a full pool', status: 429, code: 'POOL_FULL', exitCode: EXIT.no },
+    { name: 'a not-found error', status: 404, code: 'NOT_FOUND', exitCode: EXIT.no },
+    { name: 'a full request pool', status: 429, code: 'POOL_FULL', exitCode: EXIT.no },
     { name: 'no quorum', status: 503, code: 'NO_QUORUM', exitCode: EXIT.no },
   ];
-  it.each(failures)('maps $name ($status) to exit code $exitCode', async ({ status, code, exitCode }) => {
+  it.each(failures)('`propose` maps $name ($status) to exit code $exitCode', async ({ status, code, exitCode }) => {
     proposeAnswer = { status, body: { error: { code, message: 'because' } } };
     const answer = await ask('propose', 'x', '--json');
     expect({ ...answer, err: JSON.parse(answer.err) as unknown }).toEqual({
@@ -332,7 +332,7 @@ describe('commands that ask a member', () => {
     });
   });
 
-  it('tells something else than a member from a member', async () => {
+  it('`status` detects a server that is not a Concordat member', async () => {
     for (const body of ['<html>', '{"hello":"world"}']) {
       statusAnswer = { body };
       const { exitCode, err } = await ask('status');
@@ -341,7 +341,7 @@ describe('commands that ask a member', () => {
     }
   });
 
-  it('says how to start a swarm when nobody answers', async () => {
+  it('`status` explains how to start a swarm when the connection is refused', async () => {
     const gone = await FakeServer.listen({});
     const { url } = gone;
     await gone.close();

@@ -27,7 +27,7 @@ describe('concordat history', () => {
     body: { total_decisions: 5_000, success_rate: 1, recent_decisions: decisions, next_cursor: next },
   });
 
-  it('goes on where a page had to end before enough was found', async () => {
+  it('fetches further pages when a page has fewer entries than --limit', async () => {
     const pages: Record<string, FakeAnswer> = {
       '': page('9-0-0'),
       '9-0-0': page('5-0-0', decision(2)),
@@ -42,13 +42,13 @@ describe('concordat history', () => {
     ]);
   });
 
-  it('shows everything, with what it is about, on demand', async () => {
+  it('includes internal requests and a category column with --all', async () => {
     answer = (query) => page(null, decision(1, query.get('scope') === 'all' ? 'log_head' : 'general'));
     expect((await history('--all')).out).toMatch(/category.*\n.*\n.*log_head/);
     expect((await history()).out).not.toContain('general');
   });
 
-  it('asks a member that knows no scopes for everything, and leaves out the rest itself', async () => {
+  it('filters on the client if the member does not support the scope parameter', async () => {
     const refusal = { error: { code: 'INVALID_FIELD', message: 'scope is not known' } };
     answer = (query) =>
       query.has('scope')
@@ -58,7 +58,7 @@ describe('concordat history', () => {
     expect(idsIn(await history('--json', '--all'))).toHaveLength(3);
   });
 
-  it('says so where nothing was proposed', async () => {
+  it('reports that no proposal has been decided when the history is empty', async () => {
     answer = () => page(null);
     expect(await history()).toMatchObject({
       exitCode: EXIT.done,

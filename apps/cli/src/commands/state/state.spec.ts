@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 afterAll(folder.remove);
 
-describe('before anybody is asked', () => {
+describe('local input validation of the state and lock commands', () => {
   it.each([
     [['lock', 'a'], "missing required argument 'command'"],
     [['lock', '--', 'make', 'test'], "only the lock's name before --"],
@@ -44,23 +44,23 @@ describe('before anybody is asked', () => {
     [['state', 'namespace', 'a/'], 'exactly one of --writer, --closed and --open'],
     [['state', 'namespace', 'a/', '--writer', 'me'], 'writers[0]: must be a client id'],
     [['state'], 'specify a command'],
-  ])('%j is refused', async (args, says) => {
+  ])('rejects %j', async (args, says) => {
     const { exitCode, out, err } = await run(args);
     expect({ exitCode, out }).toEqual({ exitCode: EXIT.usage, out: '' });
     expect(err).toContain(says);
   });
 
-  it('a file in UTF-16 is checked', async () => {
+  it('`state import --dry-run` accepts a UTF-16 file', async () => {
     writeFileSync(at('windows.jsonl'), Buffer.from('\uFEFF{"key":"ä","value":"1"}\r\n', 'utf16le'));
     const { out } = await run(['state', 'import', at('windows.jsonl'), '--prefix', 'ä', '--dry-run', ...genesis]);
     expect(out).toBe('1 would be imported\n');
   });
 });
 
-describe('the key that signs', () => {
+describe("the client's signing key", () => {
   const id = (env: Record<string, string>, ...args: string[]) => run(['state', 'id', ...genesis, ...args], env);
 
-  it('is made once, for its owner alone', async () => {
+  it('is generated once, in an owner-only file', async () => {
     const env = { HOME: at('home') };
     const [first, second] = [await id(env), await id(env)];
     expect(first.out).toMatch(/^[\w-]{43}\n$/);
@@ -69,7 +69,7 @@ describe('the key that signs', () => {
     expect((await id({ ...env, XDG_CONFIG_HOME: at('config') })).out).not.toBe(first.out);
   });
 
-  it('is the one of the flag, else of the setting', async () => {
+  it('comes from --key, or else from CONCORDAT_KEY_FILE', async () => {
     const [flag, setting] = [at('keys/node-0/key.json'), at('keys/node-1/key.json')];
     const env = { CONCORDAT_KEY_FILE: setting };
     expect(JSON.parse((await id(env, '--json', '--key', flag)).out)).toMatchObject({ file: flag });
@@ -77,26 +77,26 @@ describe('the key that signs', () => {
   });
 
   it.each([
-    ['without a home', {}, 'specify a key file with --key'],
-    ['with a home that is no folder', { HOME: at('binary') }, 'cannot be stored in'],
-    ['where it is named and missing', { CONCORDAT_KEY_FILE: at('none') }, at('none')],
-  ])('is asked for %s', async (_, env, says) => {
+    ['without HOME', {}, 'specify a key file with --key'],
+    ['when HOME is not a directory', { HOME: at('binary') }, 'cannot be stored in'],
+    ['when the configured file is missing', { CONCORDAT_KEY_FILE: at('none') }, at('none')],
+  ])('is reported as unavailable %s', async (_, env, says) => {
     expect(await id(env)).toMatchObject({ exitCode: EXIT.usage, err: expect.stringContaining(says) as string });
   });
 });
 
-describe('what a member sees', () => {
+describe('lock inspection', () => {
   const claim = { lease: 4, owner: 'o', value: 'host\u001b[2J', fence: 5, left_ms: 8_200 };
   const lock = { name: 'a', permits: 1, held: 1, waiting: 1, holders: [claim], waiters: [{ ...claim, fence: null }] };
 
-  it.each([[['state', 'why', 'a']], [['why', '--lock', 'a']]])('of a lock is told by %j as text', async (args) => {
+  it.each([[['state', 'why', 'a']], [['why', '--lock', 'a']]])('%j prints holders and waiters', async (args) => {
     const server = await FakeServer.listen({ 'GET /api/v1/state/lock': () => ({ body: { revision: 6, lock } }) });
     const { out } = await run([...args, '--server', server.url]);
     await server.close();
     expect(out).toMatch(/^a: 1 of 1 held, 1 waiting\n.*holds.* 5 .*8\.2 s.*host\\u001b\[2J.*waits 1/s);
   });
 
-  it('of locks is asked for page by page', async () => {
+  it('`state locks` fetches all pages', async () => {
     const server = await FakeServer.listen({
       'GET /api/v1/state/locks': ({ url }) => {
         const more = !url.includes('after=a');

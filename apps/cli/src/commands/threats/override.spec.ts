@@ -8,7 +8,7 @@ import { run, type Captured } from '../../testing/captured';
 
 const suite = signatureSuite('ed25519');
 
-describe('overrides', () => {
+describe('concordat override', () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   let genesis: Genesis;
@@ -54,7 +54,7 @@ describe('overrides', () => {
   const override = (...args: string[]): Promise<Captured> =>
     run(['override', ...args, '--genesis', file('genesis.json'), '--orchestrator', server.url]);
 
-  it("are signed with the operator's key beside the genesis", async () => {
+  it('signs with the operator key stored next to the genesis, and fails with a non-operator key', async () => {
     expect(await override('level', 'maximum')).toEqual({ exitCode: EXIT.done, out: 'so be it\n', err: '' });
     expect(heard.at(-1)).toEqual({ kind: 'level', level: 'maximum' });
     const stranger = await override('level', 'minimal', '--operator-key', join(folder.path, 'node-0', 'key.json'));
@@ -64,12 +64,12 @@ describe('overrides', () => {
     });
   });
 
-  it('a view change names the view that the members are in', async () => {
+  it("`view-change` sends the members' current epoch and view", async () => {
     expect((await override('view-change', '--server', server.url)).exitCode).toBe(EXIT.done);
     expect(heard.at(-1)).toEqual({ kind: 'members', command: { kind: 'view-change', epoch: 2, view: 7 } });
   });
 
-  it("a release carries the operator's own approval, as members want it", async () => {
+  it("`release` includes the operator's signature on the membership change", async () => {
     expect((await override('release', '--node-id', 'node-2')).exitCode).toBe(EXIT.done);
     const sent = heard.at(-1);
     if (sent?.kind !== 'change') throw new Error('it changes the member table');
@@ -81,7 +81,7 @@ describe('overrides', () => {
     expect(suite.verify(operator, bytes, fromBase64Url(sent.approval))).toBe(true);
   });
 
-  it('speak of clocks where an earlier change was numbered by one that was ahead, and only there', async () => {
+  it('mentions clock skew in a nonce error only if the last nonce is dated in the future', async () => {
     const told = async (highest: number): Promise<string> => {
       refusal = `nonce 7 is not above ${highest}, operator 0's last`;
       return (await override('release', '--node-id', 'node-2')).out;
@@ -90,7 +90,7 @@ describe('overrides', () => {
     expect(await told(7)).toBe("nonce 7 is not above 7, operator 0's last\n");
   });
 
-  it('name what is wrong', async () => {
+  it('reports an unknown protection level and a missing --node-id', async () => {
     expect((await override('level', 'huge')).err).toMatch(/minimal, standard, enhanced, maximum/);
     expect((await override('release')).err).toMatch(/--node-id/);
   });

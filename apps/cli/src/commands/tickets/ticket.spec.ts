@@ -20,7 +20,7 @@ beforeAll(async () => {
 });
 afterAll(folder.remove);
 
-describe('before a member is asked', () => {
+describe('local input validation of `concordat ticket`', () => {
   it.each([
     [['run', '--', 'make'], "required option '--kind"],
     [['run', '--kind', 'k', 'make'], 'only options before --'],
@@ -62,17 +62,17 @@ describe('before a member is asked', () => {
     [['halt'], 'exactly one of --all, --kind and --agent'],
     [['halt', '--kind', ''], 'must be 1 to 64'],
     [['resume', '--all', '--kind', 'k'], 'exactly one of --all, --kind and --agent'],
-  ])('%# is refused', async (args, says) => {
+  ])('rejects invalid arguments with a usage error (case %#)', async (args, says) => {
     const { exitCode, out, err } = await run(['ticket', ...args], HOME);
     expect({ exitCode, out }).toEqual({ exitCode: EXIT.usage, out: '' });
     expect(err).toContain(says);
   });
 
-  it('a run without a home asks for --store', async () => {
+  it('`run` requires --store when HOME is not set', async () => {
     expect((await run(['ticket', 'run', '--kind', 'k', '--', 'make'])).err).toContain('pass --store');
   });
 
-  it('a salt is made once, for its owner alone', async () => {
+  it('creates the salt file once, readable only by its owner', async () => {
     const ask = ['ticket', ...ASK, '--salt-file', at('salt'), ...genesis];
     await run(ask, HOME);
     const first = readFileSync(at('salt'), 'utf8');
@@ -81,26 +81,26 @@ describe('before a member is asked', () => {
     expect([readFileSync(at('salt'), 'utf8'), statSync(at('salt')).mode & 0o777]).toEqual([first, 0o600]);
   });
 
-  it.each(['ftp://127.0.0.1/secret', 'secret'])('the webhook %s is refused, and not quoted', async (url) => {
+  it.each(['ftp://127.0.0.1/secret', 'secret'])('rejects the webhook URL %s without printing it', async (url) => {
     const { exitCode, err } = await run(['ticket', 'watch', '--webhook', url]);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toMatch(/^concordat: the webhook must be an address that begins with http:\/\/ or https:\/\/\.\n$/);
   });
 });
 
-describe('whoami', () => {
-  it('needs no swarm, and names the key that a swarm will know', async () => {
+describe('concordat ticket whoami', () => {
+  it('prints the same client id as `state id`, without a swarm', async () => {
     const { out } = await run(['ticket', 'whoami'], HOME);
     expect(out).toMatch(/^[\w-]{43}\n$/);
     expect((await run(['state', 'id', ...genesis], HOME)).out).toBe(out);
   });
 
-  it('says of a second key what `concordat key` has said', async () => {
+  it('prints for --key the client id that `concordat key` reported', async () => {
     const made = JSON.parse((await run(['key', at('alice.json'), '--json'])).out) as { readonly client_id: string };
     expect((await run(['ticket', 'whoami', '--key', at('alice.json')])).out).toBe(`${made.client_id}\n`);
   });
 
-  it('refuses a genesis that is named and missing', async () => {
+  it('rejects a missing --genesis file', async () => {
     expect((await run(['ticket', 'whoami', '--genesis', at('none')], HOME)).exitCode).toBe(EXIT.usage);
   });
 });
