@@ -38,12 +38,12 @@ function server() {
   return { sent, askServer: askServer as typeof ask };
 }
 
-describe('a vote in the browser', () => {
+describe('a vote on a ticket from the browser', () => {
   it.each([
     ['arguments', { arguments: '{"amount":9,"invoice":17}' }, { arguments: { amount: 9, invoice: 17 } }],
     ['kind', { kind: 'look' }, { kind: 'look' }],
     ['resource', { resource: 'sandbox' }, { resource: 'sandbox' }],
-  ])("carries the digest and the cost of what is shown, not the server's digest: other %s", async (_, told, shown) => {
+  ])("signs the displayed action and cost, not the server's digest: altered %s", async (_, told, shown) => {
     const { sent, askServer } = server();
     const voter = await openVoter(askServer, SEED);
     const failure = await voter
@@ -56,7 +56,7 @@ describe('a vote in the browser', () => {
     expect(failure).toContain('not counted: it needs an access token with the proposer role');
   });
 
-  it('has the same client id in each tab, and another for another key', async () => {
+  it('uses the same client id for the same key, and a different id for another key', async () => {
     const seeds = [SEED, SEED, new Uint8Array(32)];
     const [first, again, other] = await Promise.all(seeds.map((seed) => openVoter(server().askServer, seed)));
     expect([again?.id === first?.id, other?.id === first?.id]).toEqual([true, false]);
@@ -69,7 +69,7 @@ describe('a vote in the browser', () => {
     expect([failure, sent]).toEqual([expect.stringMatching(/not counted: reason.* 512 /), []]);
   });
 
-  it('is not called lost where members may have counted it', () => {
+  it('is reported as unconfirmed and safe to resend if its outcome is unknown', () => {
     const doubt = new StateError('UNKNOWN_OUTCOME', '', { cause: new Error('no answer') });
     expect(failureText(doubt)).toBe(
       'Members have not confirmed your vote. You can safely send it again: it counts only once. (no answer)',
@@ -77,22 +77,22 @@ describe('a vote in the browser', () => {
   });
 });
 
-describe('what is shown for a vote', () => {
+describe('verification of the displayed action before a vote', () => {
   const DIFFERS = expect.stringContaining('not the requested action') as string;
 
   it.each([
-    ['the same in another order', '{ "invoice": 17,\n"amount": 90.0 }', SALT, undefined],
+    ['reordered fields', '{ "invoice": 17,\n"amount": 90.0 }', SALT, undefined],
     ['another amount', '{"amount":9000,"invoice":17}', SALT, DIFFERS],
     ['another salt', '{"amount":90,"invoice":17}', `${SALT}!`, DIFFERS],
     ['no salt', '{"amount":90,"invoice":17}', '', DIFFERS],
     ['a short salt', '{"amount":90,"invoice":17}', 'x', 'salt: must be text of 16 characters or more.'],
-    ['a number that is rounded', '{"amount":1e400}', SALT, expect.stringContaining('arguments.amount') as string],
-    ['no JSON', '{amount', SALT, 'The arguments are not valid JSON.'],
-  ])('is checked against the digest, when pasted: %s', (_, text, salt, fault) => {
+    ['a number out of range', '{"amount":1e400}', SALT, expect.stringContaining('arguments.amount') as string],
+    ['invalid JSON', '{amount', SALT, 'The arguments are not valid JSON.'],
+  ])("checks pasted arguments against the ticket's digest: %s", (_, text, salt, fault) => {
     expect(problemWith(shownAction(hidden, { text, salt }), hidden.digest)).toEqual(fault);
   });
 
-  it('is checked against the digest, when it is in the log', () => {
+  it("checks stored arguments against the ticket's digest", () => {
     const { digest } = askedTicket();
     expect(problemWith(shownAction(askedTicket()), digest)).toBeUndefined();
     expect(problemWith(shownAction(askedTicket({ arguments: '{}' })), digest)).toEqual(DIFFERS);

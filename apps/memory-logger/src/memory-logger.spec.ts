@@ -105,7 +105,7 @@ async function until(holds: () => boolean, stepMs = 0): Promise<void> {
   }
 }
 
-it('a clock that is a year ahead for some minutes costs the log nothing', async () => {
+it('loses no log entries when the local clock temporarily jumps a year ahead', async () => {
   const { files, swarm, memoryLogger } = await begun(9);
   swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
@@ -121,7 +121,7 @@ it('a clock that is a year ahead for some minutes costs the log nothing', async 
   expect(left).toBe(9);
 });
 
-it("entries go when they are old by the members' time too", async () => {
+it("prunes log entries that are expired by both the local clock and the members' time", async () => {
   const { files, swarm, memoryLogger } = await begun(9);
   jest.setSystemTime(Date.now() + YEAR_MS);
   await savePosition(files, { next: 1, time: Date.now() });
@@ -133,7 +133,7 @@ it("entries go when they are old by the members' time too", async () => {
   expect(files.chain.tree.base.size).toBe(8);
 });
 
-it('a clock that is a year behind makes no entry so old that it is dropped', async () => {
+it("timestamps an entry with the members' time if the local clock is a year behind", async () => {
   const { files, swarm, memoryLogger } = await begun(1);
   const time = Date.now();
   await savePosition(files, { next: 1, time });
@@ -148,7 +148,7 @@ it('a clock that is a year behind makes no entry so old that it is dropped', asy
   expect(readEntry(text)).toMatchObject({ at: time, event: { kind: 'note' } });
 });
 
-it('nothing is written to an older copy of a log, though members come back later than the logger', async () => {
+it('appends nothing to a rolled-back log, even if the members respond only after the logger has started', async () => {
   const { files, swarm, memoryLogger } = await begun(1);
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(30_000);
@@ -164,7 +164,7 @@ it('nothing is written to an older copy of a log, though members come back later
   expect(size).toBe(1);
 });
 
-it('a logger asks who the members are now, when none answers that it knows from the genesis', async () => {
+it('requests the current membership if no member from the genesis responds', async () => {
   const { files, asked, memoryLogger } = await begun(1);
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(60_000);
@@ -173,7 +173,7 @@ it('a logger asks who the members are now, when none answers that it knows from 
   expect([...asked].filter((subject) => subject.includes('epochs'))).not.toEqual([]);
 });
 
-it('a disk that fails while old entries are dropped ends the process, as when entries are written', async () => {
+it('treats a disk failure during pruning as fatal', async () => {
   const { files, fatal, memoryLogger } = await begun(1);
   // After this failure the archive rejects all operations, even if disk space becomes available again.
   const full = new StorageFailure(folder, 'index', new Error('ENOSPC'));
@@ -186,7 +186,7 @@ it('a disk that fails while old entries are dropped ends the process, as when en
   expect(fatal).not.toEqual([]);
 });
 
-it('proofs that members found while the logger was away are asked for: they are told once', async () => {
+it('asks the members for evidence that was published while the logger was down', async () => {
   const { files, swarm, asked, memoryLogger } = await begun(1);
   swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();

@@ -1,6 +1,6 @@
 import { PeriodicTask } from './periodic-task';
 
-describe('a periodic task with a maximum period', () => {
+describe('a periodic task with backoff', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 

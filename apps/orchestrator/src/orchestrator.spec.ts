@@ -56,11 +56,11 @@ const WITHOUT_PROGRESS = {
 };
 const level = (orchestrator: Orchestrator): unknown => orchestrator.health()['protection_level'];
 
-describe('the protection level that an operator chooses', () => {
+describe("an operator's override of the protection level", () => {
   const notes = new NoteWriter(id, operator, Date.now);
   const choose = (chosen: ProtectionLevel): SignedNote => notes.write('override', { kind: 'level', level: chosen });
 
-  it('stands, though an earlier choice is said again after a restart', async () => {
+  it('stays in effect if an earlier override is replayed after a restart', async () => {
     const saved = (): SavedState => new SavedState(folder, () => undefined);
     const [earlier, later] = [choose('minimal'), choose('maximum')];
     const { orchestrator } = begun(saved());
@@ -80,13 +80,13 @@ describe('the protection level that an operator chooses', () => {
     await expect(begun(saved).orchestrator.override(choose('minimal'))).rejects.toMatchObject({ status: 403 });
   });
 
-  it("is accepted in a successor whose orchestrator has kept the old swarm's data directory", async () => {
+  it("is accepted in a successor swarm that reuses the old swarm's data directory", async () => {
     const saved = new SavedState(join(folder, 'inherited'), () => undefined);
     saved.writeProgress({ swarm_id: 'b'.repeat(64), epoch: 1, revision: 7 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).resolves.toMatchObject({ done: true });
   });
 
-  it('holds and is reported on a full disk, too, where the operator is told that it ends with a restart', async () => {
+  it('takes effect on a full disk, with a warning that it could not be saved', async () => {
     const write = (): never => {
       throw Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
     };
@@ -96,7 +96,7 @@ describe('the protection level that an operator chooses', () => {
     expect([level(orchestrator), published]).toEqual(['maximum', ['bft.test.threat.o.response']]);
   });
 
-  it('is told again to monitors that were away, or began later', async () => {
+  it('is published again after a restart, for monitors that missed it', async () => {
     jest.useFakeTimers();
     const { orchestrator, said } = begun({
       ...WITHOUT_PROGRESS,

@@ -33,13 +33,13 @@ describe('settings of a security monitor', () => {
     APPOINTMENT_FILE: appointmentOf('security-monitor'),
   };
 
-  it('have defaults for everything but who it is', () => {
+  it('have defaults for everything except the identity files', () => {
     const { settings, identity, detection } = configure(env);
     expect([settings.HTTP_PORT, settings.PROTECTION_LEVEL, identity.nodeId]).toEqual([8101, 'standard', 'm']);
     expect(detection).toEqual(DETECTION_DEFAULTS);
   });
 
-  it('mean the same with what files of settings bring along', () => {
+  it('ignore surrounding quotes and carriage returns', () => {
     const plain = {
       ...env,
       DETECT_LATE_SHARE: '0.25',
@@ -51,7 +51,7 @@ describe('settings of a security monitor', () => {
     expect(configure(messy).settings).toEqual(configure(plain).settings);
   });
 
-  it('change what is tolerated', () => {
+  it('can override a detection threshold', () => {
     const { detection } = configure({ ...env, DETECT_LATE_SHARE: '0.25' });
     expect(detection).toEqual({ ...DETECTION_DEFAULTS, lateShare: 0.25 });
   });
@@ -59,5 +59,5 @@ describe('settings of a security monitor', () => {
   it.each([
     ['DETECT_REPLAYS must be a number above 0', { DETECT_REPLAYS: '0' }],
     ['appoints a orchestrator', { APPOINTMENT_FILE: appointmentOf('orchestrator') }],
-  ])('are refused by name: %s', (says, wrong) => expect(() => configure({ ...env, ...wrong })).toThrow(says));
+  ])('are rejected with the error: %s', (says, wrong) => expect(() => configure({ ...env, ...wrong })).toThrow(says));
 });

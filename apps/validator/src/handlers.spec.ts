@@ -7,7 +7,7 @@ import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { validatorHandlers } from './handlers';
 import { golden, goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
 
-describe('a validator over REST', () => {
+describe("the validator's REST API", () => {
   let swarm: WatchedSwarm;
   let app: NestFastifyApplication;
 
@@ -35,7 +35,7 @@ describe('a validator over REST', () => {
     return { status: response.statusCode, body: response.json<Record<string, unknown>>() };
   }
 
-  it('judges messages, certificates and proofs, and counts what it said', async () => {
+  it('validates messages, certificates and evidence, and counts the verdicts in its metrics', async () => {
     const message = toBase64Url(goldenMessage('commit'));
     expect(await post('message', { message })).toMatchObject({
       status: 200,
@@ -49,7 +49,7 @@ describe('a validator over REST', () => {
     expect([await swarm.series(series), await swarm.series('validator_valid_ratio')]).toEqual([2, 0.75]);
   });
 
-  it('counts what it checked of the traffic, though nobody asked it', async () => {
+  it('includes messages observed on the bus in its statistics', async () => {
     const busy = new WatchedSwarm();
     await busy.validator.start();
     const { get_validator_status: handler } = validatorHandlers(busy.validator, busy.metrics);
@@ -66,7 +66,7 @@ describe('a validator over REST', () => {
     expect(await status()).toMatchObject({ total_validations: 4, success_rate: 0.75, average_confidence: 1 });
   });
 
-  it('reads a proof in either form', async () => {
+  it('accepts evidence as JSON fields or as base64url bytes', async () => {
     const { fields, hex } = golden('sdk/client', 'evidence-equivocation') as {
       fields: Record<string, unknown>;
       hex: string;
@@ -77,7 +77,7 @@ describe('a validator over REST', () => {
     expect(await post('evidence', { ...fields, accused: 'nobody' })).toMatchObject({ body: { verdict: 'invalid' } });
   });
 
-  it('judges a ballot by its record, and each vote by its paper', async () => {
+  it('validates a ballot record and individual votes, and rejects a copied vote', async () => {
     const record = goldenCertificate('ballot') as { casts: { voter: number; vote: string }[] };
     expect(await post('ballot', record)).toMatchObject({
       status: 200,
@@ -99,14 +99,14 @@ describe('a validator over REST', () => {
     ['message', { message: '', more: 1 }, 'more'],
     ['evidence', { proof: 7 }, 'proof'],
     ['certificate', { swarm_key: {} }, 'body'],
-  ])('refuses what is no question: %s %j', async (kind, payload, field) => {
+  ])('returns 400 for a malformed %s request: %j', async (kind, payload, field) => {
     expect(await post(kind, payload)).toMatchObject({
       status: 400,
       body: { error: { code: 'INVALID_FIELD', details: [{ field }] } },
     });
   });
 
-  it('says how it is, and which proofs it has', async () => {
+  it('returns its health, its stored evidence and the epoch chain', async () => {
     const get = async (url: string): Promise<unknown> => (await app.inject({ method: 'GET', url })).json();
     expect(await get('/health')).toEqual({ status: 'healthy', epoch: 1, members: ['n0', 'n1', 'n2', 'n3'] });
     expect(await get('/api/v1/evidence')).toMatchObject({ evidence: [{ node_id: 'n2' }], next: null });

@@ -10,11 +10,11 @@ const commit = (letter: string, at = 9): Draft => ({
 });
 const changed = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, (bytes[at] ?? 0) ^ 1);
 
-describe('a message', () => {
+describe('message validation', () => {
   const swarm = new WatchedSwarm();
 
   it.each(['commit', 'pre-prepare', 'view-change', 'new-view', 'checkpoint', 'decided', 'status', 'fetch-observer'])(
-    'of a member is valid: %s',
+    'accepts a valid %s message',
     async (name) => {
       const bytes = goldenMessage(name);
       const verdict = await swarm.validator.checkMessage(bytes);
@@ -22,7 +22,7 @@ describe('a message', () => {
     },
   );
 
-  it('tells who said what and where, and who signed the certificate inside', async () => {
+  it('returns the kind, the sender and the signers of the embedded certificate', async () => {
     const { details, kind } = await swarm.validator.checkMessage(goldenMessage('decided'));
     expect(kind).toBe('decided');
     expect(details).toMatchObject({ sender: expect.stringMatching(/^n\d$/) as string, weight: 3, quorum_weight: 3 });
@@ -33,12 +33,12 @@ describe('a message', () => {
     ['in its signature', 70, 'bad_signature'],
     ['in its sender', 11, 'bad_signature'],
     ['in its version', 0, 'unsupported_version'],
-  ])('that was changed %s is not', async (_, at, code) => {
+  ])('rejects a message that was modified %s', async (_, at, code) => {
     const verdict = await swarm.validator.checkMessage(changed(goldenMessage('commit'), at));
     expect(verdict).toMatchObject({ verdict: 'invalid', confidence: 1, details: { code } });
   });
 
-  it('that is taken from anybody names no sender: nobody looks at its signature', async () => {
+  it('reports no sender for an epoch change, whose signature is not checked', async () => {
     const verdict = await swarm.validator.checkMessage(changed(goldenMessage('epoch-change'), 70));
     expect(verdict).toMatchObject({
       verdict: 'valid',
@@ -47,7 +47,7 @@ describe('a message', () => {
     expect(verdict.details['sender']).toBeNull();
   });
 
-  it('that is true but out of time is valid, and said to be odd', async () => {
+  it('accepts a message whose sequence is far ahead, but flags it as irregular', async () => {
     const late = swarm.signAs(2, { ...commit('a'), sequence: sequence(9_000) });
     for (const sender of [0, 1, 3]) await swarm.validator.checkMessage(swarm.signAs(sender, commit('a', 8_000)));
     const { verdict, details } = await swarm.validator.checkMessage(late);
@@ -55,12 +55,12 @@ describe('a message', () => {
     expect(details['irregularities']).toMatchObject([{ code: 'far-ahead', confidence: 0.5 }]);
   });
 
-  it('that contradicts another one becomes a proof, though nobody else heard it', async () => {
+  it('publishes evidence when two submitted messages contradict each other', async () => {
     for (const letter of ['a', 'b']) await swarm.validator.checkMessage(swarm.signAs(1, commit(letter)));
     expect(swarm.published.map(([subject]) => subject)).toEqual([`bft.${swarm.genesis.swarm}.threat.v.evidence`]);
   });
 
-  it('that starts a view as its VIEW-CHANGEs do not say becomes a proof, too', async () => {
+  it('creates evidence from a NEW-VIEW that contradicts its VIEW-CHANGEs', async () => {
     const none = { view: view(1), sequence: sequence(0) };
     const parts = [1, 2, 3].map((sender) =>
       swarm.signedMessage(sender, { kind: 'viewChange', ...none, stable: undefined, prepared: [] }),
@@ -73,7 +73,7 @@ describe('a message', () => {
     expect(swarm.validator.evidence().map(({ kind }) => kind)).toContain('contradictory-new-view');
   });
 
-  it('makes a proof that is kept, though the broker does not carry it', async () => {
+  it('stores evidence that is too large for the broker', async () => {
     const small = new WatchedSwarm('genesis', 100);
     for (const letter of ['a', 'b'])
       expect(await small.validator.checkMessage(small.signAs(1, commit(letter)))).toMatchObject({ verdict: 'valid' });
@@ -81,7 +81,7 @@ describe('a message', () => {
   });
 });
 
-describe('a certificate', () => {
+describe('certificate validation', () => {
   const swarm = new WatchedSwarm();
   swarm.answers.set('cluster.epochs', goldenCertificate('epochs'));
   const check = (certificate: object, key?: unknown) => swarm.validator.checkCertificate(certificate, key);
@@ -90,22 +90,22 @@ describe('a certificate', () => {
     ['decision-epoch-1', { epoch: 1, sequence: 33, committed_by: ['n0', 'n1', 'n2'], weight: 3, quorum_weight: 3 }],
     ['epochs', { epoch: 1, cluster_size: 4 }],
     ['swarm-key', { epoch: 1, claimed_by: ['n0', 'n1', 'n2'] }],
-  ])('holds by the epochs that members told of: %s', async (name, details) => {
+  ])('accepts a valid %s certificate, using epochs fetched from members', async (name, details) => {
     const certificate = goldenCertificate(name);
     expect(await check(certificate)).toMatchObject({ verdict: 'valid', kind: certificate['format'], details });
   });
 
-  it('of a decision does not hold for another sequence', async () => {
+  it('rejects a decision certificate with a changed sequence', async () => {
     const certificate = { ...goldenCertificate('decision-epoch-1'), sequence: 34 };
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 1 });
   });
 
-  it('of an epoch that nobody told of does not hold as far as is known', async () => {
+  it('rejects a certificate from an unknown epoch, with reduced confidence', async () => {
     const certificate = { ...goldenCertificate('decision-epoch-1'), epoch: 7 };
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 0.9 });
   });
 
-  it("under the swarm's signature needs the swarm's key: its sender's, or what members say", async () => {
+  it('verifies a threshold signature only with a valid swarm key from the caller or the members', async () => {
     const compact = goldenCertificate('decision-compact');
     await expect(check(compact)).rejects.toMatchObject({ status: 503, code: 'SWARM_KEY_UNKNOWN' });
     expect(await check(compact, goldenCertificate('swarm-key'))).toMatchObject({ verdict: 'valid' });
@@ -115,23 +115,23 @@ describe('a certificate', () => {
     expect(await check(compact)).toMatchObject({ verdict: 'valid', details: { key_epoch: 1 } });
   });
 
-  it('of a form that nobody knows is unreadable', async () => {
+  it('reports an unknown format as unreadable', async () => {
     expect(await check({ format: 'constructor' })).toMatchObject({ verdict: 'invalid', kind: 'unreadable' });
   });
 
-  it('of the linear engine holds beside its own genesis', async () => {
+  it('accepts a HotStuff certificate in a HotStuff swarm', async () => {
     const linear = new WatchedSwarm('genesis-hotstuff');
     const verdict = await linear.validator.checkCertificate(goldenCertificate('decision-hotstuff'), undefined);
     expect(verdict).toMatchObject({ verdict: 'valid' });
   });
 });
 
-describe('what is said on the bus', () => {
+describe('validation of bus traffic', () => {
   const hear = (swarm: WatchedSwarm, ...messages: readonly Uint8Array[]): void => {
     for (const bytes of messages) swarm.deliver(`bft.${swarm.genesis.swarm}.consensus.n1.commit`, bytes);
   };
 
-  it('becomes a proof as soon as it is a contradiction: told once, kept, and valid to whoever asks', async () => {
+  it('stores and publishes valid evidence once when a member equivocates', async () => {
     const swarm = new WatchedSwarm();
     await swarm.validator.start();
     hear(swarm, swarm.signAs(1, commit('a')), swarm.signAs(1, commit('b')), swarm.signAs(1, commit('c')));
@@ -147,7 +147,7 @@ describe('what is said on the bus', () => {
     expect(await swarm.series('byzantine_detections{kind="equivocation"}')).toBe(1);
   });
 
-  it('is heard in an epoch that begins, from its first message on', async () => {
+  it('detects equivocation in the first messages of a new epoch', async () => {
     const swarm = new WatchedSwarm();
     await swarm.validator.start();
     const { answers, validator } = swarm;
@@ -168,7 +168,7 @@ describe('what is said on the bus', () => {
     expect(swarm.published).toHaveLength(1);
   });
 
-  it('and what others have proven is judged, and kept without being told again', async () => {
+  it('verifies and stores evidence from another validator without republishing it', async () => {
     const [finder, listener] = [new WatchedSwarm(), new WatchedSwarm()];
     for (const swarm of [finder, listener]) await swarm.validator.start();
     hear(finder, finder.signAs(1, commit('a')), finder.signAs(1, commit('b')));
@@ -180,8 +180,8 @@ describe('what is said on the bus', () => {
   });
 });
 
-describe('a validator that begins anew while no member answers', () => {
-  it('has its proofs again once it knows the epochs that they are about', async () => {
+describe('a validator that restarts while no member responds', () => {
+  it('restores its saved evidence once it has fetched the required epochs', async () => {
     const before = new WatchedSwarm();
     before.answers.set('cluster.epochs', goldenCertificate('epochs'));
     await before.validator.start();

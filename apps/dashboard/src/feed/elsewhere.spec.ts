@@ -4,8 +4,8 @@ import { linkedTicket } from './views';
 const sample = { at: 1, rate: 2, latencyMs: null, givenUp: 0 };
 const hash = (carried: unknown): string => `#carry=${encodeURIComponent(JSON.stringify(carried))}`;
 
-describe('what comes along from the page of another server', () => {
-  it('is its charts and its colours', () => {
+describe('page state passed in the URL on failover to another server', () => {
+  it('includes the chart samples and the colour theme', () => {
     const carried = { from: 'node-0', theme: 'dark', history: { samples: [sample], last: { at: 1, total: 9 } } };
     expect(takeCarried(hash(carried))).toEqual({ ...carried, history: { samples: [sample] } });
   });
@@ -17,7 +17,7 @@ describe('what comes along from the page of another server', () => {
     expect([linkedTicket(), takeCarried(address.hash)?.from]).toEqual([7, 'node-0']);
   });
 
-  it('is only what charts can be made of, and not without end', () => {
+  it('drops invalid values and limits the number of chart samples', () => {
     const samples = [...Array.from({ length: 1_000 }, () => sample), null, { ...sample, rate: 'much' }];
     const taken = takeCarried(hash({ from: 'node-0', theme: 'red', history: { samples } }));
     expect([taken?.theme, taken?.history.samples.length]).toEqual([undefined, 238]);
@@ -31,5 +31,5 @@ describe('what comes along from the page of another server', () => {
     hash(null),
     hash({ from: 'node-0' }),
     hash({ from: 'your bank', history: { samples: [] } }),
-  ])('is nothing for %j', (text) => expect(takeCarried(text)).toBeUndefined());
+  ])('is ignored for the invalid URL fragment %j', (text) => expect(takeCarried(text)).toBeUndefined());
 });

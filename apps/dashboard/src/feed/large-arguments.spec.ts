@@ -9,7 +9,7 @@ const serving = (...parts: readonly string[]) =>
   ((_: string, { part }: { part: number }) =>
     Promise.resolve({ text: parts[part], more: part + 1 < parts.length })) as unknown as typeof ask;
 
-describe('large arguments', () => {
+describe('large ticket arguments fetched in parts', () => {
   it('are joined from their parts', async () => {
     expect(await fetchArguments(serving('"a', 'bc', 'd"'), ticket)).toBe('"abcd"');
   });

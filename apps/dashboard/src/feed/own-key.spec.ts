@@ -4,8 +4,8 @@ function storageOf(kept: string | null = null) {
   return { getItem: () => kept, setItem: (_: string, value: string) => void (kept = value) };
 }
 
-describe("a browser's key", () => {
-  it('is made only when it is asked for, and never replaced', () => {
+describe("the signing key in the browser's local storage", () => {
+  it('is created only on request, and is never replaced', () => {
     const [storage, other] = [storageOf(), storageOf()];
     expect(keptKey(storage)).toBeUndefined();
     createKey(storage);
@@ -16,7 +16,7 @@ describe("a browser's key", () => {
     expect(keptKey(other)).not.toEqual(first);
   });
 
-  it('is refused when it is damaged, in words that do not repeat it', () => {
+  it('is rejected when damaged, with an error that does not reveal the key', () => {
     expect(() => keptKey(storageOf('0123'))).toThrow(
       /^concordat\.key in this browser's local storage is not a valid key$/,
     );

@@ -1,6 +1,6 @@
 import { poll } from './poll';
 
-describe('what is asked again and again', () => {
+describe('polling', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -15,7 +15,7 @@ describe('what is asked again and again', () => {
     return { scene, stop };
   }
 
-  it('is asked each second, also after a failure, until it is stopped', async () => {
+  it('sends a request every second until stopped, also after a failure', async () => {
     const { scene, stop } = polling((count) =>
       count === 2 ? Promise.reject(new Error('no')) : Promise.resolve(count),
     );
@@ -25,7 +25,7 @@ describe('what is asked again and again', () => {
     expect(scene).toMatchObject({ asked: 3, heard: [1, 'Error: no', 3] });
   });
 
-  it('is not asked while nobody sees it', async () => {
+  it('pauses while the page is hidden', async () => {
     const { scene, stop } = polling((count) => Promise.resolve(count));
     scene.isHidden = true;
     await jest.advanceTimersByTimeAsync(5_000);
@@ -35,7 +35,7 @@ describe('what is asked again and again', () => {
     expect(scene.heard).toEqual([1, 2]);
   });
 
-  it('is asked once at a time, and drops an answer that comes after its end', async () => {
+  it('sends one request at a time, and ignores a response that arrives after the stop', async () => {
     const { scene, stop } = polling((count) => new Promise((answer) => setTimeout(answer, 3_000, count)));
     await jest.advanceTimersByTimeAsync(2_500);
     stop();

@@ -6,7 +6,7 @@ import { Store } from './store';
 jest.mock('./requests');
 jest.mock('./live-stream');
 
-describe('a page whose clock is set back', () => {
+describe("the live page after the browser's clock is set back", () => {
   let store: Store;
 
   // Simulate ten decisions per second. Then leave one proposal pending and set the clock back.
@@ -29,7 +29,7 @@ describe('a page whose clock is set back', () => {
   });
   afterAll(() => jest.useRealTimers());
 
-  it('tells of a proposal that waits', () => expect(store.state.stuck).toBe('node-0:0:1'));
+  it('still reports a stuck proposal', () => expect(store.state.stuck).toBe('node-0:0:1'));
 
-  it('shows the rate of now', () => expect(recentRate(store.state.history, store.state.now)).toBe(0));
+  it('shows the current decision rate', () => expect(recentRate(store.state.history, store.state.now)).toBe(0));
 });

@@ -8,10 +8,10 @@ it.each([
   [6, ['a'], ['b', 'c', 'd', 'e', 'f'], 'b, c, d, e and f'],
   [2, ['node-0'], ['a', 'b', 'node-1'], 'a and b, or a quorum of members (missing: node-1)'],
   [1, ['node-0'], ['node-1'], 'a quorum of members (missing: node-1)'],
-])('says who is missing with the threshold %i and the approvals of %j', (threshold, approved, missing, text) => {
+])('lists the missing approvers for threshold %i and approvals by %j', (threshold, approved, missing, text) => {
   expect(missingText({ threshold, approvals: approved.map(signer), missing: missing.map(signer) })).toBe(text);
 });
 
-it('says that several operators with a threshold of 1 act alone', () => {
+it('explains that each operator can act alone if the approval threshold is 1', () => {
   expect(thresholdText(1, 3)).toContain('each of the 3 operators can act alone');
 });

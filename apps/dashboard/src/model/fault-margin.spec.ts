@@ -4,53 +4,53 @@ import { faultMargin } from './fault-margin';
 const down = { state: 'unreachable', total_decisions: null } as const;
 const liar = { state: 'byzantine', isolated: true, weight: 0 } as const;
 
-describe('who may fail next', () => {
+describe('faultMargin', () => {
   it.each([
-    { name: 'one of four', status: swarm(4), spare: 1, missing: 0, needed: [] },
-    { name: 'two of seven', status: swarm(7), spare: 2, missing: 0, needed: [] },
-    { name: 'nobody of one', status: swarm(1), spare: 0, missing: 0, needed: ['node-0'] },
+    { name: 'tolerates one failure among four members', status: swarm(4), spare: 1, missing: 0, needed: [] },
+    { name: 'tolerates two failures among seven members', status: swarm(7), spare: 2, missing: 0, needed: [] },
+    { name: 'tolerates no failure with a single member', status: swarm(1), spare: 0, missing: 0, needed: ['node-0'] },
     {
-      name: 'nobody, once one of four is down',
+      name: 'tolerates no further failure if one of four members is down',
       status: swarm(4, { 2: down }),
       ...{ spare: 0, missing: 0, needed: ['node-0', 'node-1', 'node-3'] },
     },
     {
-      name: 'nobody, once one of four is isolated',
+      name: 'tolerates no further failure if one of four members is isolated',
       status: swarm(4, { 3: liar }),
       ...{ spare: 0, missing: 0, needed: ['node-0', 'node-1', 'node-2'] },
     },
     {
-      name: 'one that catches up counts: it votes',
+      name: 'counts a member that is catching up as a voter',
       status: swarm(4, { 1: { state: 'behind' } }),
       ...{ spare: 1, missing: 0, needed: [] },
     },
     {
-      name: 'nobody, while the clock of one of four is wrong',
+      name: 'tolerates no further failure if one of four members has a wrong clock',
       status: swarm(4, { 1: { state: 'wrong-clock' } }),
       ...{ spare: 0, missing: 0, needed: ['node-0', 'node-2', 'node-3'] },
     },
     {
-      name: 'who hears too few says so, though others may decide',
+      name: 'reports a missing member if too few are reachable, even if others may have a quorum',
       status: swarm(4, { 1: down, 2: down }, { consensus_possible: true }),
       ...{ spare: 0, missing: 1, needed: ['node-0', 'node-3'] },
     },
     {
-      name: 'two down of four: one must come back',
+      name: 'needs one member to recover if two of four are down',
       status: swarm(4, { 1: down, 2: down }),
       ...{ spare: 0, missing: 1, needed: ['node-0', 'node-3'] },
     },
     {
-      name: 'three down of four: two must come back',
+      name: 'needs two members to recover if three of four are down',
       status: swarm(4, { 0: down, 1: down, 2: down }),
       ...{ spare: 0, missing: 2, needed: ['node-3'] },
     },
     {
-      name: 'where votes are weighted, the heaviest counts',
+      name: 'assumes that the member with the highest voting weight fails first',
       status: swarm(4, { 0: { weight: 3 } }, { quorum: 5 }),
       ...{ spare: 0, missing: 0, needed: ['node-0'] },
     },
     {
-      name: 'the smaller side of a split does not help the greater one',
+      name: 'does not count the minority side of a network partition',
       status: swarm(
         7,
         {},

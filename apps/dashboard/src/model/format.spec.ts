@@ -2,15 +2,15 @@ import { swarm } from '../testing/answers';
 import { lookOf } from './member-look';
 import { agoText, durationText, grouped, listed, rateText } from './format';
 
-describe('words and numbers for people', () => {
+describe('display formatting', () => {
   it.each([
     [[], 'nobody'],
     [['a'], 'a'],
     [['a', 'b'], 'a and b'],
     [['a', 'b', 'c', 'd', 'e'], 'a, b, c and 2 more'],
-  ])('%j is %j', (names, text) => expect(listed(names)).toBe(text));
+  ])('formats the list %j as %j', (names, text) => expect(listed(names)).toBe(text));
 
-  it('times and counts are short', () => {
+  it('formats durations, ages, counts and rates compactly', () => {
     expect([37.6, 1_240].map(durationText)).toEqual(['38 ms', '1.2 s']);
     expect([900, 12_000, 180_000, 7_200_000].map(agoText)).toEqual(['just now', '12 s ago', '3 min ago', '2 h ago']);
     expect([7, 1_234, 1_234_567].map(grouped)).toEqual(['7', '1\u2009234', '1\u2009234\u2009567']);
@@ -24,7 +24,7 @@ describe('words and numbers for people', () => {
     [{ state: 'unreachable' }, 'down', 'unreachable'],
     [{ state: 'byzantine' }, 'proven', 'proven Byzantine'],
     [{ isolated: true }, 'proven', 'proven Byzantine'],
-  ] as const)('a member with %j looks %s', (change, kind, label) => {
+  ] as const)('shows a member with the status %j as %s', (change, kind, label) => {
     const [node] = swarm(1, { 0: change }).node_statuses;
     if (node === undefined) throw new Error('no member');
     expect(lookOf(node, new Set())).toEqual({ kind, label });

@@ -12,8 +12,8 @@ const look = (total: number, durations: readonly (number | null)[]) => ({
 });
 const NONE: History = { samples: [] };
 
-describe('what the charts show', () => {
-  it('rates are decisions by time, latencies those that are new since the last look', () => {
+describe('chart history', () => {
+  it('computes rate and latency from the decisions since the previous sample', () => {
     let history = withSample(NONE, look(10, [900]), 1_000);
     expect(history.samples).toEqual([]);
     history = withSample(history, look(12, [30, 10, 900]), 2_000);
@@ -26,21 +26,21 @@ describe('what the charts show', () => {
   });
 
   it.each([
-    ['nobody looked for long', look(500, []), 60_000],
-    ['the server knows less than the one before', look(3, []), 2_000],
-    ['nobody answers', answerWith(null), 2_000],
-  ])('says nothing about the time between when %s', (_, answer, at) => {
+    ['the previous poll was long ago', look(500, []), 60_000],
+    ['the decision count has decreased', look(3, []), 2_000],
+    ['no member responds', answerWith(null), 2_000],
+  ])('adds no sample when %s', (_, answer, at) => {
     const history = withSample(withSample(NONE, look(10, []), 1_000), answer, at);
     expect(history.samples).toEqual([]);
   });
 
-  it('forgets what is too old', () => {
+  it('drops samples that are older than the history window', () => {
     let history = NONE;
     for (let at = 0; at <= 2 * HISTORY_MS; at += 1_000) history = withSample(history, look(at / 1_000, [5]), at);
     expect(history.samples).toHaveLength(HISTORY_MS / 1_000 + 1);
   });
 
-  it('marks where a leader failed, and draws what is there', () => {
+  it('marks leader failures, and scales bars to the chart height', () => {
     const samples = [3, 3, 4, 0].map((givenUp, index) => ({
       at: index * 1_000,
       rate: index,
@@ -66,5 +66,5 @@ describe('what the charts show', () => {
     [11, 20],
     [0.04, 0.05],
     [501, 1_000],
-  ])('a chart of %d ends at %d', (value, max) => expect(niceMax(value)).toBeCloseTo(max));
+  ])('rounds an axis maximum of %d up to %d', (value, max) => expect(niceMax(value)).toBeCloseTo(max));
 });

@@ -40,14 +40,14 @@ function faultsOf(labels: readonly (Label | undefined)[], type: TypeSize): strin
 const place = (captions: readonly (Caption | undefined)[], type: TypeSize): readonly (Label | undefined)[] =>
   labelsOf(captions, { ...RING, labelRadius: RING.radius + seatRadiusFor(captions.length, RING.radius) + 12 }, type);
 
-describe('names around the ring', () => {
+describe('member labels in the ring diagram', () => {
   const sizes = Array.from({ length: 25 }, (_, index) => index + 1);
 
   it.each([
     ['short names', 'node-', ''],
     ['long names', 'planning-agent-eu-west-', ''],
     ['long names, all with a note', 'planning-agent-eu-west-', 'catching up'],
-  ])('%s lie on nothing, and within the drawing, however many there are', (_, name, note) => {
+  ])('stay inside the diagram without overlap for 1 to 25 members: %s', (_, name, note) => {
     for (const type of [TYPE, LARGE_TYPE])
       for (const count of sizes) {
         const labels = place(
@@ -58,12 +58,12 @@ describe('names around the ring', () => {
       }
   });
 
-  it('none is left out of thirteen on a small screen', () => {
+  it('are all shown for 13 members on a small screen', () => {
     const captions = Array.from({ length: 13 }, (_, index) => ({ name: `node-${index}`, note: 'catching up' }));
     expect(place(captions, LARGE_TYPE).map((label) => label?.name)).toEqual(captions.map(({ name }) => name));
   });
 
-  it('none is left out of nine, and each can be told from the others', () => {
+  it('keep the distinguishing suffix of nine long names', () => {
     const captions = Array.from({ length: 9 }, (_, index) => ({
       name: `planning-agent-eu-west-${index}`,
       note: 'leads',
@@ -72,7 +72,7 @@ describe('names around the ring', () => {
     expect(names.every((name, index) => name?.endsWith(`-${index}`))).toBe(true);
   });
 
-  it('stay with their members where some have none', () => {
+  it('stay next to their members when other members have no label', () => {
     const labels = place([undefined, { name: 'b', note: '' }, undefined, { name: 'd', note: '' }], TYPE);
     expect(labels.map((label) => label?.name)).toEqual([undefined, 'b', undefined, 'd']);
     expect(labels.map((label) => label?.anchor)).toEqual([undefined, 'start', undefined, 'end']);
@@ -81,5 +81,7 @@ describe('names around the ring', () => {
   it.each([
     ['node-7', 6, 'node-7'],
     ['planning-agent-eu-west-8', 12, 'plan…-west-8'],
-  ])('%s in %d letters', (name, letters, short) => expect(shortName(name, letters)).toBe(short));
+  ])('shortens the name %s to at most %d characters', (name, letters, short) =>
+    expect(shortName(name, letters)).toBe(short),
+  );
 });

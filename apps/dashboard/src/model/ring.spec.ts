@@ -3,8 +3,8 @@ import { chord, seatRadiusFor, seats } from './ring';
 const RADIUS = 100;
 const CENTRE = { x: 0, y: 0 };
 
-describe('the ring', () => {
-  it('seats four members at the top, right, bottom and left', () => {
+describe('ring diagram layout', () => {
+  it('places four members at the top, right, bottom and left', () => {
     const four = seats(4, { centre: CENTRE, radius: RADIUS });
     expect(four.map(({ x, y }) => [x + 0, y + 0])).toEqual([
       [0, -100],
@@ -14,7 +14,7 @@ describe('the ring', () => {
     ]);
   });
 
-  it.each([1, 2, 4, 7, 31, 100])('%d members do not touch each other', (count) => {
+  it.each([1, 2, 4, 7, 31, 100])('keeps neighbours apart in a ring of %d members', (count) => {
     const seatRadius = seatRadiusFor(count, RADIUS);
     const [first, second] = seats(count, { centre: CENTRE, radius: RADIUS });
     const apart = second === undefined ? Infinity : Math.hypot(second.x - (first?.x ?? 0), second.y - (first?.y ?? 0));
@@ -22,7 +22,7 @@ describe('the ring', () => {
     expect(apart).toBeGreaterThan(count > 60 ? 0 : 2 * seatRadius);
   });
 
-  it('links end at the edges of those that they link', () => {
+  it("ends a link at the edges of the two members' circles", () => {
     expect(chord({ x: 0, y: 0 }, { x: 30, y: 40 }, 5)).toEqual({ from: { x: 3, y: 4 }, to: { x: 27, y: 36 } });
   });
 });

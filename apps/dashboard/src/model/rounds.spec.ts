@@ -7,26 +7,32 @@ const decided: LiveFrame = { type: 'decided', ...at, decisions: [{ proposal_id: 
 const after = (...frames: readonly LiveFrame[]): Rounds =>
   frames.reduce<Rounds>((rounds, frame, index) => withFrame(rounds, frame, index), []);
 
-describe('batches on their way', () => {
+describe('progress display of batches', () => {
   it.each([
-    { name: 'a proposal is a vote', frames: [proposal], step: 'proposed', voters: ['node-0'], progress: 1 / 6 },
     {
-      name: 'votes count once each',
+      name: "counts a proposal as the leader's vote",
+      frames: [proposal],
+      step: 'proposed',
+      voters: ['node-0'],
+      progress: 1 / 6,
+    },
+    {
+      name: 'counts a duplicate vote once',
       frames: [proposal, vote('prepare', 'node-1'), vote('prepare', 'node-1')],
       ...{ step: 'proposed', voters: ['node-0', 'node-1'], progress: 2 / 6 },
     },
     {
-      name: 'who commits has seen it prepared, and late votes for the step before change nothing',
+      name: 'marks a batch as prepared at the first COMMIT, and ignores later PREPAREs',
       frames: [proposal, vote('prepare', 'node-1'), vote('commit', 'node-2'), vote('prepare', 'node-3')],
       ...{ step: 'prepared', voters: ['node-2'], progress: 4 / 6 },
     },
     {
-      name: 'what is decided stays decided',
+      name: 'ignores votes for a decided batch',
       frames: [proposal, vote('commit', 'node-2'), decided, vote('commit', 'node-3')],
       ...{ step: 'decided', voters: ['node-2'], progress: 1 },
     },
     {
-      name: 'a proposal of a later view begins it anew',
+      name: 'resets the progress on a proposal in a later view',
       frames: [proposal, vote('commit', 'node-2'), { ...proposal, view: 1 }],
       ...{ step: 'proposed', voters: ['node-0'], progress: 1 / 6 },
     },
@@ -36,12 +42,12 @@ describe('batches on their way', () => {
     expect(round === undefined ? NaN : progressOf(round, 3)).toBeCloseTo(progress);
   });
 
-  it('leaves out what holds nothing', () =>
+  it('omits empty batches', () =>
     expect(after({ ...proposal, proposals: [] }, vote('prepare', 'node-1'), { ...decided, decisions: [] })).toEqual(
       [],
     ));
 
-  it('keeps the newest few, in order, however many come', () => {
+  it('keeps only the six newest batches, in sequence order', () => {
     const many = Array.from({ length: 100 }, (_, index) => ({ ...decided, sequence: 100 - index }));
     expect(after(...many).map(({ sequence }) => sequence)).toEqual([95, 96, 97, 98, 99, 100]);
   });

@@ -7,74 +7,74 @@ const wrongClock = { state: 'wrong-clock', not_voting_because: 'its clock is 3 h
 const gone = Object.fromEntries([0, 1, 2, 3, 4, 5, 6].map((index) => [index, down]));
 const liar = { state: 'byzantine', isolated: true, weight: 0 } as const;
 
-describe('how the swarm is, in words', () => {
+describe('swarm status summary', () => {
   it.each([
     [
-      'all well',
+      'four healthy members',
       swarm(4),
       'good',
       'All four members agree',
       'Any one of them can fail or lie, and decisions continue.',
     ],
-    ['more to spare', swarm(7), 'good', 'All seven members agree', 'Any two of them can fail'],
-    ['one member', swarm(1), 'care', 'One member decides alone', 'decisions stop if this member fails'],
+    ['seven healthy members', swarm(7), 'good', 'All seven members agree', 'Any two of them can fail'],
+    ['a single-member swarm', swarm(1), 'care', 'One member decides alone', 'decisions stop if this member fails'],
     [
-      'one down',
+      'one unreachable member',
       swarm(4, { 0: down }),
       'care',
       'node-0 is down, decisions continue',
       'all three remaining members are needed',
     ],
     [
-      'a liar',
+      'a proven Byzantine member',
       swarm(4, { 3: liar }),
       'care',
       'node-3 was caught lying, decisions continue',
       'Signed messages prove it',
     ],
-    ['one behind', swarm(4, { 1: { state: 'behind' } }), 'good', 'node-1 is catching up', 'Any one of them'],
+    ['a lagging member', swarm(4, { 1: { state: 'behind' } }), 'good', 'node-1 is catching up', 'Any one of them'],
     [
-      'no quorum',
+      'a lost quorum',
       swarm(4, { 1: down, 2: down }),
       'bad',
       'No decisions now',
       'without node-1 and node-2. Decisions resume as soon as one more',
     ],
     [
-      'one with a wrong clock',
+      'a member with a wrong clock',
       swarm(4, { 3: wrongClock }),
       'care',
       'node-3 cannot vote, decisions continue',
       'node-3: its clock is 3 hours ahead of the others. No further failure can be tolerated: all three',
     ],
     [
-      'one with a wrong clock, and one down',
+      'a member with a wrong clock while another is down',
       swarm(4, { 2: down, 3: wrongClock }, { consensus_possible: false }),
       'bad',
       'No decisions now',
       'node-3: its clock is 3 hours ahead of the others',
     ],
     [
-      'two of nine are heard, who may know of others',
+      'a swarm in which only two of nine members are reachable',
       swarm(9, gone, { consensus_possible: true }),
       'bad',
       'Only node-7 and node-8 are reachable',
       'too few for a quorum',
     ],
     [
-      'hears nobody',
+      'a member that reaches no other member',
       swarm(4, { 0: down, 1: down, 2: down }),
       'bad',
       'node-3 reaches no other member',
       'they continue without it',
     ],
-  ] as const)('%s', (_, status, tone, headline, detail) => {
+  ] as const)('describes %s', (_, status, tone, headline, detail) => {
     const situation = situationOf(answerWith(status), 'connected');
     expect(situation).toMatchObject({ tone, headline });
     expect(situation.detail).toContain(detail);
   });
 
-  it('says when members are there and do not reach each other', () => {
+  it('reports a network partition between running members', () => {
     const sides = [
       ['node-0', 'node-1'],
       ['node-2', 'node-3'],
@@ -87,7 +87,7 @@ describe('how the swarm is, in words', () => {
     expect(situationOf(answerWith(status), 'connected').detail).toContain('The members cannot reach each other');
   });
 
-  it('says whom it does not reach, and never that all is well then', () => {
+  it('reports connection and access problems instead of a healthy status', () => {
     const answer = answerWith(swarm(4));
     expect(situationOf(undefined, 'connecting')).toMatchObject({ tone: 'unknown', headline: 'Connecting' });
     expect(situationOf(answer, 'lost')).toMatchObject({ tone: 'unknown', headline: 'node-0 does not respond' });

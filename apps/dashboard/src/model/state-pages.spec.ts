@@ -8,15 +8,15 @@ const answer = {
 } as unknown as StateAnswer;
 const second = { prefix: 'a/', keys: ['a/2'], locks: ['a/k'], leases: [5] };
 
-describe('pages of the shared state', () => {
-  it('are asked for behind the last item of the page before', () => {
+describe('pagination of the shared state', () => {
+  it('requests the items after the last item of the previous page', () => {
     expect(requestOf(BEGINNING)).toEqual({ prefix: '' });
     expect(requestOf({ ...second, keys: ['a/2', 'a/4'] })).toEqual({
       ...{ prefix: 'a/', keys_after: 'a/4', locks_after: 'a/k', leases_after: 5 },
     });
   });
 
-  it('are turned one list at a time, as far as there are any', () => {
+  it('pages each list separately, and stops at the first and last page', () => {
     expect(nextPage(second, 'keys', answer)).toEqual({ ...second, keys: ['a/2', 'a/4'] });
     expect(nextPage(second, 'leases', answer)).toEqual({ ...second, leases: [5, 7] });
     expect(nextPage(second, 'locks', answer)).toBeUndefined();
@@ -24,7 +24,7 @@ describe('pages of the shared state', () => {
     expect(previousPage(BEGINNING, 'keys')).toBeUndefined();
   });
 
-  it('begin anew with another prefix, but for the leases', () => {
+  it('resets the key and lock lists, but not the lease list, when the prefix changes', () => {
     expect(withPrefix(second, 'b/')).toEqual({ prefix: 'b/', keys: [], locks: [], leases: [5] });
   });
 
@@ -33,7 +33,7 @@ describe('pages of the shared state', () => {
     [withPrefix(BEGINNING, 'b/'), 'keys', 'There are no keys with this prefix.'],
     [withPrefix(BEGINNING, 'b/'), 'leases', 'There are no leases.'],
     [second, 'keys', 'There are no more keys.'],
-  ] as const)('say why they are empty: %#', (place, list, text) => {
+  ] as const)('explains why a list is empty (case %#)', (place, list, text) => {
     expect(emptyText(place, list)).toBe(text);
   });
 });

@@ -1,22 +1,22 @@
 import type { Claim, StateAnswer } from './answers';
 import { bytesText, ownerText, queueText, sharesOf, timeText, valueText, visible } from './state-text';
 
-describe('the shared state in words', () => {
+describe('formatting of the shared state', () => {
   it.each([
     ['<b>größe</b> 🙂', '<b>größe</b> 🙂'],
     ['a\nb\tc', 'a\\nb\\tc'],
     ['\u001b[31m', '\\u{1b}[31m'],
     ['pay\u202egnp.exe', 'pay\\u{202e}gnp.exe'],
     ['con\u200bfig\u2028\u{e0041}', 'con\\u{200b}fig\\u{2028}\\u{e0041}'],
-  ])('writes out what cannot be seen: %j', (text, shown) => {
+  ])('escapes only the invisible characters in %j', (text, shown) => {
     expect(visible(text)).toBe(shown);
   });
 
-  it('marks a value of which only the beginning has come', () => {
+  it('marks a truncated value with an ellipsis', () => {
     expect([valueText({ value: 'ä', bytes: 2 }), valueText({ value: 'ä', bytes: 3 })]).toEqual(['ä', 'ä…']);
   });
 
-  it('tells sizes, times and owners', () => {
+  it('formats sizes, durations and owners', () => {
     expect([0, 1_023, 1_536, 65_536, 2 ** 28].map(bytesText)).toEqual([
       '0 B',
       '1023 B',
@@ -32,7 +32,7 @@ describe('the shared state in words', () => {
     [{ permits: 1, held: 1, waiting: 1 }, ''],
     [{ permits: 1, held: 1, waiting: 2 }, '1 more waiting'],
     [{ permits: 3, held: 3, waiting: 9 }, '3 of 3 permits taken, 2 more holders, 8 more waiting'],
-  ])('counts who is not named in a queue: %j', (counts, text) => {
+  ])('counts the unlisted holders and waiters of a lock with %j', (counts, text) => {
     const named = [{} as Claim];
     expect(queueText({ name: 'a', ...counts, holders: named, waiters: named })).toBe(text);
   });
@@ -44,7 +44,7 @@ describe('the shared state in words', () => {
     [199, 200, 99.5, '99 %, nearly full', 'care'],
     [300, 200, 100, 'full', 'bad'],
     [0, 0, 100, 'full', 'bad'],
-  ])('tells how full %d of %d is', (used, limit, percent, percentText, tone) => {
+  ])('formats a usage of %d with a limit of %d', (used, limit, percent, percentText, tone) => {
     const answer = { usage: { bytes: 0, keys: used, leases: 0 }, limits: { bytes: 1, keys: limit, leases: 1 } };
     const [, keys] = sharesOf(answer as StateAnswer);
     expect(keys).toEqual({ title: 'Keys', percent, percentText, tone, detail: `${used} of ${limit}` });

@@ -8,8 +8,8 @@ const awaited = [
 const budget = { name: 'pay', limit: 100, window_ms: 0, window_start: 0, spent: 50, reserved: 0 };
 const halt = { scope: 'all', name: '', reason: '', by: ADA, revision: 9 } as const;
 
-describe('words about tickets', () => {
-  it('offer a vote only to a key that is awaited, and that the policy still names', () => {
+describe('ticket display', () => {
+  it('offers voting only to a pending approver that the policy still lists', () => {
     expect([ADA, BOB, EVE, undefined].map((id) => mayVote({ awaited }, id))).toEqual([true, false, false, false]);
   });
 
@@ -30,7 +30,7 @@ describe('words about tickets', () => {
       countedText({ id: 5, state: 'refused', reason: 'too few approve' }),
       'Your vote is counted. Ticket 5 is refused: too few approve.',
     ],
-  ])('say %j', (text, expected) => {
+  ])('produces the text %j', (text, expected) => {
     expect(text).toBe(expected);
   });
 
@@ -42,7 +42,7 @@ describe('words about tickets', () => {
       { percentText: 'spent', tone: 'bad' },
     ],
     [{ window_ms: 60_000 }, { detail: '50 spent and 0 reserved of 100; resets in 45 s' }],
-  ])('count what is reserved of a budget as taken: %j', (changed, share) => {
+  ])('shows budget usage as spent plus reserved: %j', (changed, share) => {
     expect(budgetShare({ ...budget, ...changed }, 15_000)).toMatchObject(share);
   });
 });

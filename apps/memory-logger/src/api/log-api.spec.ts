@@ -29,7 +29,7 @@ async function signedRootOfTwo(files: AuditLogFiles): Promise<string | undefined
   return (proof as { readonly head: Signed<LogHead> } | undefined)?.head.value.root;
 }
 
-it('never signs two heads of one size, though the power fails before an entry is on the disk', async () => {
+it('never signs two different Merkle roots for one log size, even if a power loss drops an entry', async () => {
   const roots: (string | undefined)[] = [];
   for (const through of [2, 3]) {
     const files = await open();
@@ -44,7 +44,7 @@ it('never signs two heads of one size, though the power fails before an entry is
   expect(new Set(roots.filter((root) => root !== undefined)).size).toBeLessThanOrEqual(1);
 });
 
-it('answers an empty page at the end of the log, and FUTURE_CURSOR beyond it', async () => {
+it('returns an empty page at the end of the log, and FUTURE_CURSOR beyond the end', async () => {
   const files = await open();
   files.append({ kind: 'gap', from: 4, through: 4 }, 0, false);
   await files.flush();

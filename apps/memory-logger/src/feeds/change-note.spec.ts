@@ -8,12 +8,12 @@ const put = { op: 'put', key: 'k' };
 it.each([
   ['a change of the member table in full', dismiss, dismiss],
   [
-    'a write without its value',
+    'an approved write without the written value',
     { kind: 'state', request: { ...put, value: 'secret' } },
     { kind: 'state', request: put },
   ],
   ['the approvers of a large change', null, null],
-])('records %s', (_, change, logged) => {
+])('the audit log records %s', (_, change, logged) => {
   const note = changeNoteOf({ kind: 'terms', key: '', revision: 3, value: JSON.stringify({ ...record, change }) });
   expect(ticketNoteIn(ticketEvent(note))).toEqual({ about: 'change', ...record, change: logged });
 });

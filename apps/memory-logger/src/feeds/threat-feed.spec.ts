@@ -57,7 +57,7 @@ const appointment = appoint(
 );
 const said = (note: object): Uint8Array => utf8Bytes(JSON.stringify(note));
 
-it('logs what an appointed guard says, as it was said, once', () => {
+it("logs an appointed guard's threat report unchanged, and rejects a replay", () => {
   const { feed, logged, refused } = feedOf();
   const note = new NoteWriter(SWARM, guard, () => NOW, appointment).write('threat', threat);
   for (const _ of [1, 2]) feed.onMessage(said(note), 'bft.s.threat.monitor.report');
@@ -66,20 +66,24 @@ it('logs what an appointed guard says, as it was said, once', () => {
 });
 
 it.each([
-  ['a stranger', said(new NoteWriter(SWARM, signerOf(), () => NOW, appointment).write('threat', threat)), 'report'],
   [
-    'a guard in a matter that is not its own',
+    'a threat report signed by an unknown key',
+    said(new NoteWriter(SWARM, signerOf(), () => NOW, appointment).write('threat', threat)),
+    'report',
+  ],
+  [
+    'a threat report sent on the subject for responses',
     said(new NoteWriter(SWARM, guard, () => NOW, appointment).write('threat', threat)),
     'response',
   ],
-  ['what is no note', utf8Bytes('{'), 'report'],
-])('logs nothing of %s', (_, bytes, kind) => {
+  ['a malformed message', utf8Bytes('{'), 'report'],
+])('does not log %s', (_, bytes, kind) => {
   const { feed, logged, refused } = feedOf();
   feed.onMessage(bytes, `bft.s.threat.monitor.${kind}`);
   expect([logged.length, refused.length]).toEqual([0, 1]);
 });
 
-it('logs a proof of misbehaviour that convicts, once for each fault', async () => {
+it('logs valid evidence once, also across a restart, and rejects invalid evidence', async () => {
   const golden = (library: string, name: string): Record<string, unknown> =>
     JSON.parse(readFileSync(join(__dirname, `../../../../libs/${library}/golden/${name}.json`), 'utf8')) as never;
   const genesis = genesisFromJson(golden('core/protocol', 'genesis')['fields']);
@@ -100,7 +104,7 @@ it('logs a proof of misbehaviour that convicts, once for each fault', async () =
   expect(restarted.logged).toEqual([]);
 });
 
-it('one speaker cannot push out what others said', () => {
+it('rate-limits each sender separately', () => {
   let now = 0;
   const budget = new SenderRateLimit(() => now, 100);
   expect([budget.allows('a', 60), budget.allows('a', 60), budget.allows('b', 60)]).toEqual([true, false, true]);
@@ -108,7 +112,7 @@ it('one speaker cannot push out what others said', () => {
   expect(budget.allows('a', 60)).toBe(true);
 });
 
-it('bytes that are no proof do not pile up while members are asked for later epochs', () => {
+it('limits the queue of unverified evidence while newer epochs are being fetched', () => {
   const { feed, refused } = feedOf(undefined, undefined, { catchUp: () => new Promise(() => undefined) });
   for (let count = 0; count < 1_000; count++) feed.onMessage(new Uint8Array(1_000), 'bft.s.threat.anybody.evidence');
   expect(refused.length).toBeGreaterThan(900);

@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 afterEach(() => files.close());
 
-it('a log goes on behind its last decision, or behind what was looked at since and left out', async () => {
+it('resumes logging after the last log entry or the saved position, whichever is later', async () => {
   expect(await findPosition(files)).toEqual({ next: 4, time: 3 });
   await savePosition(files, { next: 9, time: 8 });
   expect(await findPosition(files)).toEqual({ next: 9, time: 8 });
@@ -34,7 +34,7 @@ it('a log goes on behind its last decision, or behind what was looked at since a
   expect(await findPosition(files)).toEqual({ next: 12, time: 8 });
 });
 
-it('a log goes on where it stopped, though its last decision was dropped for its age', async () => {
+it('resumes logging at the saved position although the last logged decision was pruned', async () => {
   await savePosition(files, { next: 4, time: 3 });
   // Simulate a week with reports from the guards but no decisions.
   for (let at = 10; at < 20; at++) {
@@ -46,12 +46,12 @@ it('a log goes on where it stopped, though its last decision was dropped for its
   expect(await findPosition(files)).toEqual({ next: 4, time: 3 });
 });
 
-it('a log that lost its end does not go on behind what it lost', async () => {
+it('ignores a saved position that lies beyond the end of a truncated log', async () => {
   await files.setBookmark(JSON.stringify({ next: 9, time: 8, size: 5, root: batch }));
   expect(await findPosition(files)).toEqual({ next: 4, time: 3 });
 });
 
-it("whoever does not have the log's key cannot have it leave decisions out", async () => {
+it("ignores a saved position that was modified without the log's key", async () => {
   await savePosition(files, { next: 4, time: 3 });
   const sealed = utf8Text((await files.archive.bookmark())!);
   await files.archive.setBookmark(utf8Bytes(sealed.replace('"next":4', '"next":9')));

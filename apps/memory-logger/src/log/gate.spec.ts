@@ -4,7 +4,7 @@ import { Gate } from './gate';
 const decision: LogEvent = { kind: 'gap', from: 1, through: 2 };
 const note: LogEvent = { kind: 'note', subject: 'threat', speaker: 'monitor', note: {} };
 
-it('a log that is full of what no member has witnessed takes no more notes, and asks for no decisions', () => {
+it('a full audit log rejects threat reports, but accepts decisions that were already fetched', () => {
   const written: LogEvent[] = [];
   let hasRoom = true;
   const gate = new Gate(

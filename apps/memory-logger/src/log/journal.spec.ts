@@ -4,7 +4,7 @@ import { Journal } from './journal';
 
 const event: LogEvent = { kind: 'gap', from: 1, through: 1 };
 
-describe('a journal', () => {
+describe('audit log journal', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -30,18 +30,18 @@ describe('a journal', () => {
   }
 
   it.each([
-    ['after ten entries', 10, false, 0, [false]],
-    ['after a second', 1, false, 1_000, [false]],
-    ['not before', 9, false, 999, []],
-    ['at once for a critical one', 1, true, 0, [true]],
-  ])('goes to the disk %s', async (_, count, critical, afterMs, expected) => {
+    ['flushes after ten entries', 10, false, 0, [false]],
+    ['flushes after one second', 1, false, 1_000, [false]],
+    ['does not flush nine entries within the first second', 9, false, 999, []],
+    ['flushes a critical entry immediately', 1, true, 0, [true]],
+  ])('%s', async (_, count, critical, afterMs, expected) => {
     const { told, journal } = begun();
     for (let at = 0; at < count; at++) journal.record(event, critical);
     await jest.advanceTimersByTimeAsync(afterMs);
     expect(told).toEqual(expected);
   });
 
-  it('tells of a disk that failed, and never rejects', async () => {
+  it('reports a failed flush to its callback instead of rejecting', async () => {
     const { told, journal } = begun(true);
     journal.record(event);
     await journal.flush();
@@ -49,14 +49,14 @@ describe('a journal', () => {
   });
 });
 
-describe('a gate', () => {
+describe('audit log write gate', () => {
   const gateOf = () => {
     const written: boolean[] = [];
     const write = (_: LogEvent, critical: boolean): void => void written.push(critical);
     return { written, gate: new Gate(write, () => true) };
   };
 
-  it('holds events back until the log may go on', () => {
+  it('buffers events until the gate is opened', () => {
     const { written, gate } = gateOf();
     expect([gate.pass(event, true), gate.pass(event, false), written.length]).toEqual([true, true, 0]);
     gate.open();
@@ -64,14 +64,14 @@ describe('a gate', () => {
     expect(written).toEqual([true, false, true]);
   });
 
-  it('lets nothing into a log that is not the one that members witnessed', () => {
+  it('writes neither buffered nor new events after the gate is closed', () => {
     const { written, gate } = gateOf();
     gate.pass(event, true);
     gate.close();
     expect([gate.pass(event, true), written]).toEqual([false, []]);
   });
 
-  it('holds no more than it may', () => {
+  it('buffers at most 1,024 events', () => {
     const { gate } = gateOf();
     const passed = Array.from({ length: 1_025 }, () => gate.pass(event, false));
     expect(passed.filter((each) => !each)).toHaveLength(1);

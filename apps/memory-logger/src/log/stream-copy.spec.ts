@@ -48,7 +48,7 @@ function copyOf(isAway: (index: number) => boolean) {
   return { memory, indexes, stored, broker };
 }
 
-it('is said to be kept only when that is known, and is whole again after the broker has lost some of it', async () => {
+it("reports the log's JetStream copy as unconfirmed after a disconnect, and resends lost entries", async () => {
   const { memory, indexes, stored, broker } = copyOf(() => false);
   await memory.copy();
   expect([memory.missing, indexes()]).toEqual([undefined, [0, 1, 2]]);
@@ -61,7 +61,7 @@ it('is said to be kept only when that is known, and is whole again after the bro
   expect([memory.missing, indexes()]).toEqual([undefined, [0, 1, 2]]);
 });
 
-it('has all entries in the end, though the broker did not take one of them at first', async () => {
+it('copies all log entries to JetStream although the broker first rejects one', async () => {
   let isAway = true;
   const { memory, indexes } = copyOf((index) => isAway && index === 0);
   await memory.copy();

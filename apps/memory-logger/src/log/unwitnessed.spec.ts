@@ -2,7 +2,7 @@ import { Unwitnessed } from './unwitnessed';
 
 it.each([
   {
-    name: 'nothing waits',
+    name: 'is 0 if all entries are confirmed',
     looks: [
       [5, 5, 0],
       [5, 5, 60_000],
@@ -10,7 +10,7 @@ it.each([
     seconds: [0, 0],
   },
   {
-    name: 'entries wait, and the members witness nothing',
+    name: 'grows while members confirm nothing',
     looks: [
       [6, 5, 1_000],
       [7, 5, 16_000],
@@ -19,7 +19,7 @@ it.each([
     seconds: [0, 15, 30],
   },
   {
-    name: 'a log that always grows is witnessed again and again',
+    name: 'stays 0 while members keep confirming a growing log',
     looks: [
       [6, 5, 0],
       [8, 6, 15_000],
@@ -28,7 +28,7 @@ it.each([
     seconds: [0, 0, 0],
   },
   {
-    name: 'an entry comes after a long silence',
+    name: 'excludes the idle time before a new entry',
     looks: [
       [5, 5, 0],
       [6, 5, 9_000_000],
@@ -37,7 +37,7 @@ it.each([
     ],
     seconds: [0, 0, 15, 0],
   },
-] as const)('$name', ({ looks, seconds }) => {
+] as const)('the wait for members to confirm audit log entries $name', ({ looks, seconds }) => {
   const log = new Unwitnessed();
   expect(looks.map(([size, witnessed, ms]) => log.sample(size, witnessed, ms))).toEqual(seconds);
 });

@@ -45,7 +45,7 @@ function swarmWith(history: readonly WatchedChange[], compacted = 0) {
   return { actions, start };
 }
 
-it('executes each override once, also across a restart', async () => {
+it('executes each approved operator override once, also across a restart', async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM), applied(3, RECONCILE)]);
   const first = start();
   await Promise.all([first.poll(), first.outcomeAt(3)]);
@@ -60,7 +60,7 @@ it('does not execute a command that is older than a minute', async () => {
   expect(await overrides.outcomeAt(3)).toMatchObject({ done: true });
 });
 
-it('adopts a level from compacted history once', async () => {
+it('applies an approved protection level once, even if its history was compacted', async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM, 0)], 5);
   await start().poll();
   await start().poll();

@@ -59,7 +59,7 @@ function changesOf(
   return { changes, handedIn, log, rounds: () => round };
 }
 
-describe('a change that an operator approved', () => {
+describe('a rejected membership change from an operator', () => {
   const release: Operation = { kind: 'release', nonce: 7, node_id: 'n3' };
   const [{ publicKey }] = keys as [(typeof keys)[0]];
   const approvals = [{ publicKey, signature: new Uint8Array(64) }];
@@ -85,7 +85,7 @@ describe('a change that an operator approved', () => {
     'n3 is not isolated',
   );
 
-  it('is refused with the reason, not with the nonce that the refusal used up', async () => {
+  it('reports the original reason, not the resulting used-nonce error', async () => {
     for (const refusals of [
       { n0: used, n1: refused },
       { n0: refused, n1: used },
@@ -93,14 +93,14 @@ describe('a change that an operator approved', () => {
       expect(await after(refusals)).toEqual({ done: false, code: 'NONCE_USED', detail: 'n3 is not isolated' });
   });
 
-  it('is refused with the nonce where nothing else is wrong with it, and says who is silent', async () => {
+  it('reports the used nonce or the missing response if there is no other reason', async () => {
     expect(await after({ n0: used, n1: used })).toMatchObject({ detail: 'nonce 7 is not above 7' });
     expect(await after({})).toEqual({ done: false, code: '', detail: 'no answer' });
   });
 });
 
-describe("a change by the members' consent", () => {
-  it('is handed in when a quorum approves the same', async () => {
+describe("a membership change that needs the members' approval", () => {
+  it('is submitted once a quorum approves the same operation', async () => {
     const { changes, handedIn } = changesOf([[answerOf(0, 1), answerOf(1, 1), answerOf(2, 1), declined(3)]]);
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
     const one = { verb: 'cluster.isolate', approvals: 3 };
@@ -110,14 +110,14 @@ describe("a change by the members' consent", () => {
     ]);
   });
 
-  it('is not held up by a member that keeps it to itself, and not left to the one that it is about', async () => {
+  it('succeeds although one member stalls, and is not submitted to the accused member', async () => {
     const all = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes, handedIn } = changesOf([all], [], 'n0');
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
     expect(handedIn.map(({ node }) => node)).not.toContain('n3');
   });
 
-  it('waits until they agree: one that is behind names another nonce', async () => {
+  it('is retried until a quorum approves the same nonce', async () => {
     const { changes, handedIn } = changesOf([
       [answerOf(0, 2), answerOf(1, 1), answerOf(2, 2), declined(3)],
       [answerOf(0, 2), answerOf(1, 2), answerOf(2, 2), declined(3)],
@@ -126,7 +126,7 @@ describe("a change by the members' consent", () => {
     expect(handedIn).toHaveLength(2);
   });
 
-  it("counts no consent that is not its member's own", async () => {
+  it("ignores an approval that is not signed with the responding member's key", async () => {
     const forged = answerOf(3, 1, 9);
     const stolen = answerOf(3, 1, 2);
     for (const lie of [forged, stolen]) {
@@ -139,26 +139,26 @@ describe("a change by the members' consent", () => {
     }
   });
 
-  it('is asked for anew when another change took the nonce', async () => {
+  it('collects new approvals if another change has used the nonce', async () => {
     const first = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes, handedIn } = changesOf([first, first.map((_, member) => answerOf(member, 2))], ['NONCE_USED']);
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
     expect(handedIn).toHaveLength(4);
   });
 
-  it('is given up when more than f members refuse', async () => {
+  it('is abandoned when more than f members refuse', async () => {
     const { changes, rounds } = changesOf([[declined(0), declined(1), answerOf(2, 1), answerOf(3, 1)]]);
     expect(await changes.byConsent(isolate)).toEqual({ done: false, detail: 'no' });
     expect(rounds()).toBe(1);
   });
 
-  it('goes on being asked for while members are only slow', async () => {
+  it('is retried when members do not respond', async () => {
     const all = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes } = changesOf([[silent(0), silent(1), silent(2), answerOf(3, 1)], all]);
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
   });
 
-  it('is one at a time', async () => {
+  it('starts only after the previous change has finished', async () => {
     const { changes, log } = changesOf([[0, 1, 2, 3].map((member) => answerOf(member, 1))]);
     await Promise.all([changes.byConsent(isolate), changes.byConsent(isolate)]);
     const once = ['asks', 'hands in', 'hands in'];

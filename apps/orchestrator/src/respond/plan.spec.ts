@@ -16,7 +16,7 @@ const suspected: SuspectedThreat = {
 };
 const proven: Threat = { ...suspected, certainty: 'proven', kind: 'equivocation', level: 'low', proofs: [] };
 
-describe('what is done about a threat', () => {
+describe('threat response planning', () => {
   it.each([
     ['minimal', 'critical', 0],
     ['standard', 'medium', 0],
@@ -24,15 +24,15 @@ describe('what is done about a threat', () => {
     ['enhanced', 'low', 0],
     ['enhanced', 'medium', 2],
     ['maximum', 'low', 2],
-  ] as const)('%s protection answers a suspicion of level %s with %i countermeasures', (level, of, count) => {
+  ] as const)('at %s protection, a suspected %s threat gets %i countermeasures', (level, of, count) => {
     expect(planFor({ ...suspected, level: of }, POLICIES[level], 'n0')).toHaveLength(count);
   });
 
-  it('a proven one is answered at every level', () => {
+  it('responds to a proven threat at every protection level', () => {
     for (const policy of Object.values(POLICIES)) expect(planFor(proven, policy, 'n0')).not.toEqual([]);
   });
 
-  it('no suspicion isolates anybody', () => {
+  it('never isolates a member for a threat that is only suspected', () => {
     const planned = THREAT_KINDS.flatMap((kind) =>
       planFor({ ...suspected, kind, level: 'critical' }, POLICIES.maximum, 'n1'),
     );
@@ -42,12 +42,12 @@ describe('what is done about a threat', () => {
     );
   });
 
-  it('a suspect that leads loses the lead, once', () => {
+  it('plans a single view change if the suspect is the leader', () => {
     expect(planFor(suspected, POLICIES.enhanced, 'n1')[0]).toBe('view-change');
     expect(planFor({ ...suspected, kind: 'slow-leader' }, POLICIES.enhanced, 'n1')).toEqual(['view-change']);
   });
 
-  it('no leader is given up for what another one did, whom the members gave up themselves', () => {
+  it('plans no view change if the suspect is no longer the leader', () => {
     for (const kind of ['slow-leader', 'censorship'] as const)
       expect(planFor({ ...suspected, kind, level: 'high' }, POLICIES.standard, 'n2')).not.toContain('view-change');
   });
@@ -56,14 +56,14 @@ describe('what is done about a threat', () => {
     ['minimal', 'critical', []],
     ['standard', 'low', ['view-change']],
     ['enhanced', 'low', ['view-change']],
-  ] as const)('%s protection gives up a leader that holds things up, reported as %s: %j', (level, of, planned) => {
+  ] as const)('at %s protection, a slow or censoring leader with threat level %s causes %j', (level, of, planned) => {
     for (const kind of ['slow-leader', 'censorship'] as const) {
       expect(planFor({ ...suspected, kind, level: of }, POLICIES[level], 'n1')).toEqual(planned);
       expect(planFor({ ...suspected, kind, level: 'low', members: [] }, POLICIES.standard, 'n1')).toEqual([]);
     }
   });
 
-  it('one that is over is left alone', () => {
+  it('plans nothing for a threat that has ended', () => {
     expect(planFor({ ...suspected, level: 'critical', over: true }, POLICIES.maximum, 'n1')).toEqual([]);
   });
 });

@@ -36,17 +36,17 @@ function responderOf(answers: readonly MemberAnswer[], monotonicMs = () => 0, le
 }
 
 it.each([
-  ['is cut in the middle of a character', `${'x'.repeat(10)}${'😀'.repeat(600)}`],
-  ['is cut so one further on', `${'x'.repeat(11)}${'😀'.repeat(600)}`],
-  ['has half a character', 'no \ud83d'],
-])('a refusal whose text %s keeps nothing from being answered and reported', async (_, refused) => {
+  ['is too long, with surrogate pairs at even offsets', `${'x'.repeat(10)}${'😀'.repeat(600)}`],
+  ['is too long, with surrogate pairs at odd offsets', `${'x'.repeat(11)}${'😀'.repeat(600)}`],
+  ['contains a lone surrogate', 'no \ud83d'],
+])("reports all countermeasures although a member's error text %s", async (_, refused) => {
   const { responder, reports } = responderOf([{ node: 'n1', body: undefined, refused }]);
   await responder.onThreat(threat);
   await responder.onProof('n1', 'f'.repeat(64), 'AA');
   expect(new Set(reports.map(({ action }) => action))).toEqual(new Set(['limit-clients', 'watch-closely', 'isolate']));
 });
 
-it('two threats at a time are both answered, by what the members are asked for once', async () => {
+it('sends one command for two concurrent threats, and reports a response to each', async () => {
   const { responder, reports, asked } = responderOf([{ node: 'n1', body: {}, refused: undefined }]);
   await Promise.all([responder.onThreat(threat), responder.onThreat({ ...threat, id: 'another' })]);
   await responder.onThreat(threat);
@@ -58,14 +58,14 @@ it('two threats at a time are both answered, by what the members are asked for o
   ]);
 });
 
-describe('a leader that is slow', () => {
+describe('response to a slow leader', () => {
   const SECOND_MS = 1_000;
   const slow = (leader: string): SuspectedThreat => ({
     ...{ id: `slow ${leader}`, certainty: 'suspected', kind: 'slow-leader', level: 'low', members: [leader] },
     ...{ reasons: [], since: 0, seen: 0, over: false, score: 0.5 },
   });
 
-  it('is given up at once; where each successor is slow too, ever more seldom', async () => {
+  it('requests a view change immediately, and backs off if the next leaders are slow too', async () => {
     let now = 0;
     let changes = 0;
     const leader = (): string => `n${String(changes % 4)}`;
@@ -80,7 +80,7 @@ describe('a leader that is slow', () => {
     expect(changedAt).toEqual([0, 60, 180, 420, 900, 1_380, 1_860, 2_340, 2_820, 3_300]);
   });
 
-  it('is given up when more others agree than may lie; else they are asked again soon', async () => {
+  it('retries the view change after 5 s if at most f other members agreed', async () => {
     let now = 0;
     const answers: MemberAnswer[] = [
       ...['n0', 'n1'].map((node) => ({ node, body: {}, refused: undefined })),

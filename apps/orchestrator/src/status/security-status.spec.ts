@@ -27,14 +27,14 @@ const statusOf = (said: readonly MemberStatus[]) =>
   });
 
 it.each([
-  ['of the same epoch', { current_view: 9_000, executed_sequence: 9_000_000, current_leader: 'n3' }],
-  ['of one that there is not', { epoch: 7, current_view: 1, current_leader: 'n3', view_changes_count: 9_000 }],
-])('one liar does not tell people where the swarm is: a lie %s', (_, lie) => {
+  ['a false view and sequence', { current_view: 9_000, executed_sequence: 9_000_000, current_leader: 'n3' }],
+  ['a nonexistent epoch', { epoch: 7, current_view: 1, current_leader: 'n3', view_changes_count: 9_000 }],
+])('the security status ignores one Byzantine member that reports %s', (_, lie) => {
   const status = statusOf([honest, { ...honest, executed_sequence: 99 }, honest, { ...honest, ...lie }]);
   expect(status.consensus).toMatchObject({ current_view: 5, sequence_number: 100, primary_node: 'n1' });
   expect(status.metrics).toMatchObject({ consensus_rounds: 100, view_changes: 5 });
 });
 
-it('says nothing where one member alone answers', () => {
+it('reports no view, sequence or leader if only one member responds', () => {
   expect(statusOf([honest]).consensus).toMatchObject({ current_view: null, sequence_number: null, primary_node: null });
 });

@@ -11,7 +11,7 @@ const table = {
 const committee = new Committee(table, nativeHash);
 const entry = (id: string, node: string, of: number) => ({ id, node_id: node, epoch: of });
 
-it('asks for the newest proof about each member that is not isolated, however long a list is', () => {
+it('selects the newest usable proof against each non-isolated member, even from a very long list', () => {
   const flood = Array.from({ length: 10_000 }, (_, at) => entry(`x${at}`, 'n1', 4));
   const evidence = [
     ...flood,

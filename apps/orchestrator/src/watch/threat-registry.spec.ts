@@ -14,8 +14,8 @@ const threat: Threat = {
   score: 0.5,
 };
 
-describe('the book of threats', () => {
-  it('holds each threat once, by its worst of now, until it is over', () => {
+describe('ThreatRegistry', () => {
+  it('counts each threat once, and reports the highest level among active threats', () => {
     const book = new ThreatRegistry(
       () => 1_000,
       () => 0,
@@ -35,7 +35,7 @@ describe('the book of threats', () => {
     ]);
   });
 
-  it('no guard ends what another one sees', () => {
+  it('does not let one guard end a threat that another guard reported', () => {
     const book = new ThreatRegistry(
       () => 1_000,
       () => 0,
@@ -45,7 +45,7 @@ describe('the book of threats', () => {
     expect(book.current).toEqual([threat]);
   });
 
-  it('forgets what nobody speaks of any more, and events after a day', () => {
+  it('expires a threat after 30 s without a report, and its events after a day', () => {
     let now = 1_000;
     const book = new ThreatRegistry(
       // A wall clock that keeps running backwards.

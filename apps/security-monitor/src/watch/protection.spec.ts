@@ -9,8 +9,8 @@ const response = (action: Response['action'], detail = '', done = true): Respons
   took_ms: 1,
 });
 
-describe('how little is tolerated', () => {
-  it('is what the orchestrator chose last', () => {
+describe("the security monitor's protection level", () => {
+  it("follows the orchestrator's last valid level change", () => {
     const protection = new Protection('standard');
     protection.onResponse(response('level', 'maximum'), 0);
     expect(protection.level(0)).toBe('maximum');
@@ -19,7 +19,7 @@ describe('how little is tolerated', () => {
     expect(protection.level(0)).toBe('maximum');
   });
 
-  it('is a level less for a minute after a threat, and never less than that', () => {
+  it('rises by at most one level for a minute after a threat', () => {
     const protection = new Protection('standard');
     for (const atMs of [0, 1_000]) protection.onResponse(response('watch-closely'), atMs);
     expect([1_000, 60_999, 61_000].map((atMs) => protection.level(atMs))).toEqual(['enhanced', 'enhanced', 'standard']);

@@ -5,13 +5,13 @@ import { type Digest } from '@concordat/protocol';
 import { ProofFolder } from './proof-folder';
 import { type KeptProof } from './proofs';
 
-describe('the folder of proofs', () => {
+describe('the evidence directory', () => {
   const root = mkdtempSync(join(tmpdir(), 'concordat-proofs-'));
   afterAll(() => rmSync(root, { recursive: true }));
   const proof = (digit: string): KeptProof =>
     ({ id: digit.repeat(64) as Digest, bytes: Uint8Array.of(Number(digit)) }) as KeptProof;
 
-  it('keeps them over restarts, and reads nothing else', () => {
+  it('keeps proofs across restarts, ignores other files, and reports a failed write', () => {
     const failures: unknown[] = [];
     const folder = new ProofFolder(join(root, 'proofs'), (error) => failures.push(error));
     for (const digit of ['1', '2', '3']) folder.save(proof(digit));

@@ -31,18 +31,18 @@ function certifiedByRetiredKeys(): SnapshotParts {
 
 describe('a snapshot', () => {
   it.each<[string, () => RecordedSwarm, number, number]>([
-    ['of a new swarm', () => new RecordedSwarm(), 0, 0],
+    ['in a new swarm', () => new RecordedSwarm(), 0, 0],
     ['before the first checkpoint', () => new RecordedSwarm().put(3), 0, 3],
-    ['with many pages', () => new RecordedSwarm().put(10, 'x'.repeat(3000)), 8, 10],
+    ['with many Merkle tree pages', () => new RecordedSwarm().put(10, 'x'.repeat(3000)), 8, 10],
     ['in protocol 2', () => new RecordedSwarm({ protocol: 2 }).put(6), 4, 6],
     ['across epochs', () => new RecordedSwarm().put(5).endEpoch().beginEpoch().put(2), 4, 7],
-  ])('has the state of the members %s', (_, create, base, keys) => {
+  ])("restores the members' state %s", (_, create, base, keys) => {
     const swarm = create();
     const { state, pages } = read(swarm.snapshot(base), { swarmId: swarm.id });
     expect([state.usage.keys, pages?.digest]).toEqual([keys, swarm.ledger.pages()?.digest]);
   });
 
-  it('forgets clients at checkpoints, as the members do', () => {
+  it('evicts old clients at checkpoints during replay, as the members do', () => {
     const swarm = new RecordedSwarm({ clientsMax: 8 }).put(11);
     swarm.time += 3_600_000;
     const { state } = read(swarm.put(2).snapshot());
@@ -53,7 +53,7 @@ describe('a snapshot', () => {
   const { header, records } = valid;
   const minority = Object.assign(new RecordedSwarm(), { signers: 2 }).put(4);
   it.each<[string, SnapshotParts, string, SnapshotTrust?]>([
-    ['another swarm', valid, 'it belongs to swarm', { swarmId: ZERO_DIGEST }],
+    ['an unexpected swarm id', valid, 'it belongs to swarm', { swarmId: ZERO_DIGEST }],
     ['a changed state', flipped(valid, 0, 64), 'does not match its certificate'],
     ['an omitted state', { header: { ...header, state_bytes: 0 }, records: [] }, 'must not be 0'],
     ['an oversized state', { header: { ...header, state_bytes: 2 ** 30 + 1 }, records }, 'exceeds the limit'],
@@ -62,22 +62,27 @@ describe('a snapshot', () => {
     ['an additional record', { header, records: [...records, records[0]!] }, 'data follows'],
     ['a missing decision', { header, records: records.toSpliced(1, 1) }, 'decision 5 is missing'],
     ['a changed batch', flipped(valid, 1, -90), 'decision 5'],
-    ['a checkpoint of a minority', minority.snapshot(4), 'checkpoint: '],
-    ['a decision of a minority', minority.snapshot(), 'decision 1: '],
+    ['a checkpoint signed by less than a quorum', minority.snapshot(4), 'checkpoint: '],
+    ['a decision signed by less than a quorum', minority.snapshot(), 'decision 1: '],
     ['a checkpoint of an ended epoch', certifiedByRetiredKeys(), 'is not in epoch 0'],
     ['a decision of an ended epoch', new RecordedSwarm().endEpoch().put(1).snapshot(), 'after the end of its epoch'],
     [
-      'a state before the pin',
+      'a state older than the pinned epoch',
       new RecordedSwarm().endEpoch().beginEpoch().snapshot(4),
       'before the pinned',
       { pin: { epoch: 1 } },
     ],
-    ['another table than the pin', valid, 'not the pinned', { pin: { epoch: 0, tableHash: ZERO_DIGEST } }],
+    [
+      'a member table that differs from the pinned one',
+      valid,
+      'not the pinned',
+      { pin: { epoch: 0, tableHash: ZERO_DIGEST } },
+    ],
   ])('is invalid with %s', (...[, parts, reason, trust]) => {
     expect(() => read(parts, trust)).toThrow(reason);
   });
 
-  it('is invalid wherever its file is cut off', () => {
+  it('is invalid if its file is truncated or declares an oversized record', () => {
     for (let size = statSync(writeSnapshot(file, valid)).size - 1; size >= 0; size -= 97) {
       truncateSync(file, size);
       expect(() => readSnapshot(file, {})).toThrow(CertificateError);
@@ -105,7 +110,7 @@ describe('a snapshot', () => {
   });
 });
 
-describe('a successor', () => {
+describe('a successor swarm recovered from a snapshot', () => {
   const first = new RecordedSwarm().put(6);
   const saved = read(first.snapshot(4));
   const second = new RecordedSwarm({}, saved).put(1);
@@ -115,7 +120,7 @@ describe('a successor', () => {
     expect(predecessorOf(read(first.snapshot()), second.time)).toEqual(predecessor);
   });
 
-  it('has a successor itself, even before its first checkpoint', () => {
+  it('can itself be recovered from a snapshot, even before its first checkpoint', () => {
     const third = new RecordedSwarm({}, read(second.snapshot()));
     const { state } = read(third.snapshot());
     expect(third.genesis.predecessor).toMatchObject({ swarmId: second.id, originId: first.id });
@@ -123,7 +128,7 @@ describe('a successor', () => {
     expect(state.revision).toBeGreaterThan(read(second.snapshot()).state.revision);
   });
 
-  it('proves its initial state with its genesis', () => {
+  it('rejects a snapshot whose initial state does not match the genesis', () => {
     expect(() => read(flipped(second.snapshot(), 0, 39))).toThrow('does not match the genesis');
   });
 
@@ -137,7 +142,7 @@ describe('a successor', () => {
     expect(() => predecessorOf(read(second.snapshot()), second.time)).toThrow('the snapshot is newer');
   });
 
-  it('has an id that covers its predecessor', () => {
+  it('has a swarm id that depends on every predecessor field of the genesis', () => {
     expect(genesisFromJson(genesisToJson(second.genesis))).toEqual(second.genesis);
     for (const [field, value] of Object.entries(predecessor)) {
       const changed = { ...predecessor, [field]: typeof value === 'number' ? 1 : ZERO_DIGEST };
@@ -148,7 +153,7 @@ describe('a successor', () => {
   it.each([
     ['requires protocol 3', { table: new RecordedSwarm({ protocol: 2 }).genesis.table }],
     ['must be an integer from 0 to 8000000000000', { predecessor: { ...predecessor, stoppedAt: 8e12 + 1 } }],
-  ])('has a genesis field that %s', (reason, change) => {
+  ])('rejects an invalid genesis with the error: %s', (reason, change) => {
     expect(() => genesisFromJson(genesisToJson({ ...second.genesis, ...change }))).toThrow(reason);
   });
 });

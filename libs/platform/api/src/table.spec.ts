@@ -12,8 +12,8 @@ import { ALL_OPERATIONS, type NamedOperation, OPERATIONS, operationsOf, endpoint
 
 const twice = (all: readonly unknown[]) => all.filter((one, index) => all.indexOf(one) !== index);
 
-describe('the table of operations', () => {
-  it('has every entry of every topic, and no name twice', () => {
+describe('the table of API operations', () => {
+  it('contains every declared operation exactly once', () => {
     const exported = readdirSync(join(__dirname, 'operations')).flatMap((file) =>
       Object.entries(jest.requireActual<Record<string, object>>(`./operations/${file}`)),
     );
@@ -23,7 +23,7 @@ describe('the table of operations', () => {
     expect(names.sort()).toEqual(Object.keys(OPERATIONS).sort());
   });
 
-  it.each(ALL_OPERATIONS)('$name can name a tool, is served, and takes its example', (operation) => {
+  it.each(ALL_OPERATIONS)('$name has a valid name and an endpoint, and accepts its example', (operation) => {
     const { name, http, verb, request, document, example, deprecated } = operation;
     expect(name).toMatch(/^[a-z][a-z_]{2,63}$/);
     expect(http ?? verb).toMatch(/\w/);
@@ -31,14 +31,14 @@ describe('the table of operations', () => {
     expect(example && (document ?? request)?.safeParse(example).error).toBeUndefined();
   });
 
-  it('has no field that the Python client takes for an option of its own', () => {
+  it('has no request field named like an option of the Python client', () => {
     const all = ALL_OPERATIONS.flatMap(({ request, document }) => [request, document]);
     const names = all.flatMap((schema) => (schema instanceof z.ZodObject ? Object.keys(schema.shape) : []));
     expect(names).toContain('timeout_ms');
     expect(names.filter((name) => ['timeout', 'headers'].includes(name))).toEqual([]);
   });
 
-  it.each(SERVICES)('gives a %s no route twice, and no two forms one name', (service) => {
+  it.each(SERVICES)('has no duplicate route or schema title for the %s service', (service) => {
     const served = [...operationsOf(service), ...operationsOf('page')];
     expect(twice(served.flatMap(({ http }) => http?.replaceAll(/\{\w+\}/g, '*') ?? []))).toEqual([]);
     const forms = new Set(served.flatMap(({ request, document, answer }) => [request, document, answer]));
@@ -47,7 +47,7 @@ describe('the table of operations', () => {
     );
   });
 
-  it('gives each verb to one service, and to one operation or a list and its item', () => {
+  it('assigns each NATS endpoint to one service, and to one operation or a list/get pair', () => {
     const verbs = SERVICES.flatMap(endpointsOf);
     expect(twice(verbs)).toEqual([]);
     // No endpoint name may start with another endpoint's name and a dot. Its subject could be confused with
@@ -62,7 +62,7 @@ describe('the table of operations', () => {
     }
   });
 
-  it('lets nothing change without a token but what comes signed', () => {
+  it('allows only known signed or read-only POST operations without a write token', () => {
     const posts = (role: string) =>
       ALL_OPERATIONS.filter((each) => each.role === role && each.http?.startsWith('POST')).map(({ name }) => name);
     expect(posts('anybody')).toEqual(['relay_vote', 'command_member', 'witness_log_head']);
@@ -75,7 +75,7 @@ describe('the table of operations', () => {
     ]);
   });
 
-  it('leaves a changed log to its verifier', () => {
+  it('accepts malformed entries in log exports and proofs, so that the verifier can report them', () => {
     const changed = { index: 0, event: {} };
     const page = { format: '', swarm_id: '', log: '', from: 0, next: null, entries: [changed] };
     expect(
@@ -86,7 +86,7 @@ describe('the table of operations', () => {
   });
 });
 
-describe('an entry', () => {
+describe('an API operation definition', () => {
   const answer = z.object({ colour: openEnum(['red']), size: added('0.3.0', z.int(), 'In cm.') });
   const paint: NamedOperation = {
     ...{
@@ -109,7 +109,7 @@ describe('an entry', () => {
     deprecated: { since: '0.3.0', use: 'spray_box' },
   };
 
-  it('is all that OpenAPI and the docs need', () => {
+  it('generates both the OpenAPI entry and the row in the docs', () => {
     const { paths, components } = openApiDocument('member', [paint]);
     expect(paths['/api/v1/boxes/{box}']?.['post']).toMatchObject({
       operationId: 'paint_box',
@@ -132,12 +132,12 @@ describe('an entry', () => {
     );
   });
 
-  it('reads the answers of earlier and later releases, and no wrong ones', () => {
+  it('accepts responses of older and newer releases, and rejects invalid responses', () => {
     const answers = [{ colour: 'red' }, { colour: 'blue', size: 1, weight: 2 }, { colour: 1 }, {}];
     expect(answers.map((each) => answer.safeParse(each).success)).toEqual([true, true, false, false]);
   });
 
-  it('is refused where HTTP would lose a field or a rule of it', () => {
+  it('is rejected if its HTTP mapping would lose a field or a validation rule', () => {
     expect(() => httpParts({ ...paint, query: ['layers'] })).toThrow('layers');
     expect(() => httpParts({ ...paint, request: paint.request!.refine(() => false) })).toThrow('refinements');
   });

@@ -59,21 +59,21 @@ function furtherEpochs(): Epochs {
   return epochs;
 }
 
-describe('a proof is judged alike by all who execute in an epoch, whichever later ones they know', () => {
+describe('verification of evidence during execution', () => {
   it.each([
-    ['within the bounds of the epoch', [1, 2, 3], true],
-    ['beyond them, though not beyond those of the next', [1, 2, 3, 4, 5], false],
-  ])('%s', (_, senders, holds) => {
+    ["accepts evidence within the current epoch's size limits", [1, 2, 3], true],
+    ["rejects evidence that fits only the next epoch's size limits", [1, 2, 3, 4, 5], false],
+  ])('%s, whether or not later epochs are known', (_, senders, holds) => {
     const proof = contradiction(senders);
     for (const epochs of [new Epochs(nativeHash, table), furtherEpochs()])
       expect(judge.proves(epochs, epoch(0), proof, LIAR)).toBe(holds);
   });
 
-  it('proves nothing against another member', () => {
+  it('rejects evidence used against a member other than the accused', () => {
     expect(judge.proves(furtherEpochs(), epoch(0), contradiction([1, 2, 3]), OTHER)).toBe(false);
   });
 
-  it('proves nothing against who has another key by now', () => {
+  it('rejects evidence against a member whose key has since changed', () => {
     const { publicKey } = suite.generate();
     for (const current of [0, 1])
       expect(judge.proves(furtherEpochs(), epoch(current), contradiction([1, 2, 3]), { ...LIAR, publicKey })).toBe(
@@ -81,14 +81,14 @@ describe('a proof is judged alike by all who execute in an epoch, whichever late
       );
   });
 
-  it('is taken in the epoch of the lie and in the next, no longer', () => {
+  it('accepts evidence only in the epoch of the fault and in the next epoch', () => {
     const epochs = furtherEpochs();
     const proof = contradiction([1, 2, 3]);
     expect([0, 1, 2].map((current) => judge.proves(epochs, epoch(current), proof, LIAR))).toEqual([true, true, false]);
   });
 });
 
-describe('two statements of one signer in the linear engine', () => {
+describe('equivocation evidence in HotStuff', () => {
   const linear = new TestSwarm('ed25519', 4, 'linear', 'hotstuff');
   const by = createExecutionVerifier({ swarmId: linear.id, hash: nativeHash, suite });
   const epochs = new Epochs(nativeHash, linear.committee.table);
@@ -113,7 +113,7 @@ describe('two statements of one signer in the linear engine', () => {
   const [a, b] = [someDigest('a'), someDigest('b')];
   const once = ['proposal', 'vote', 'timeout'] as const;
 
-  it.each(once)('convict for a second %s in one view, whatever its height', (kind) => {
+  it.each(once)('is valid for two conflicting %s messages in one view, at any height', (kind) => {
     expect(
       proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 9, digest: b })),
     ).toBe(true);
@@ -122,7 +122,7 @@ describe('two statements of one signer in the linear engine', () => {
     ).toBe(true);
   });
 
-  it.each(once)('do not convict for a %s in each of two views, nor for one twice', (kind) => {
+  it.each(once)('is invalid for %s messages in different views or with the same digest', (kind) => {
     const first = { view: 5, sequence: 9, digest: a };
     expect(proves(proofOf([kind, kind], first, { ...first, view: 6, digest: b }))).toBe(false);
     expect(proves(proofOf([kind, kind], first, { ...first, view: 6, sequence: 8, digest: b }))).toBe(false);
@@ -130,7 +130,7 @@ describe('two statements of one signer in the linear engine', () => {
     expect(proves(proofOf([kind, kind], first, { ...first, sequence: 10 }))).toBe(false);
   });
 
-  it('do not convict across kinds: a leader votes for its own block, and may give its view up', () => {
+  it('is invalid for two messages of different kinds', () => {
     for (const one of once)
       for (const two of once)
         if (one !== two)
@@ -139,18 +139,18 @@ describe('two statements of one signer in the linear engine', () => {
           ).toBe(false);
   });
 
-  it.each(once)('do not convict for a second %s that another signed', (kind) =>
+  it.each(once)('is invalid for %s messages signed by another member', (kind) =>
     expect(
       proves(proofOf([kind, kind], { view: 5, sequence: 9, digest: a }, { view: 5, sequence: 9, digest: b }, 2)),
     ).toBe(false),
   );
 
-  it('do not convict for what binds nobody', () => {
+  it('is invalid for non-binding messages such as STATUS', () => {
     for (const kind of ['status', 'syncInfo', 'stable', 'decided'] as const)
       expect(proves(proofOf([kind, kind], { view: 5, digest: a }, { view: 5, digest: b }))).toBe(false);
   });
 
-  it('convict for two CHECKPOINTs of one height, and not of two', () => {
+  it('is valid for conflicting CHECKPOINTs only at the same height', () => {
     const kinds = ['checkpoint', 'checkpoint'] as const;
     expect(proves(proofOf(kinds, { sequence: 8, digest: a }, { sequence: 8, digest: b }))).toBe(true);
     expect(proves(proofOf(kinds, { sequence: 8, digest: a }, { sequence: 16, digest: b }))).toBe(false);

@@ -2,7 +2,7 @@ import { portableHash } from '@concordat/protocol';
 import * as fc from 'fast-check';
 import { nativeHash } from './hash';
 
-it('is the core’s hash, and a plain array of its own', () => {
+it('nativeHash equals portableHash, and returns a Uint8Array with its own buffer', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       const hash = nativeHash(bytes);
@@ -13,7 +13,7 @@ it('is the core’s hash, and a plain array of its own', () => {
   );
 });
 
-it('takes its input in any number of parts of any size', () => {
+it('hashing several parts equals hashing their concatenation', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 3000 }), { maxLength: 4 }), (parts) => {
       const whole = Uint8Array.from(parts.flatMap((part) => [...part]));
@@ -24,7 +24,7 @@ it('takes its input in any number of parts of any size', () => {
   );
 });
 
-it('hashes a view, not the buffer under it', () => {
+it('hashes only the bytes of a subarray, not its underlying buffer', () => {
   const whole = Uint8Array.from({ length: 100 }, (_, i) => i);
   expect(nativeHash(whole.subarray(10, 20))).toEqual(portableHash(whole.slice(10, 20)));
 });

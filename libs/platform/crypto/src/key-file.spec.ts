@@ -40,8 +40,8 @@ function shownBy(error: unknown): string {
   return `${error.message} ${error.stack ?? ''} ${JSON.stringify(error)} ${error.cause === undefined ? '' : shownBy(error.cause)}`;
 }
 
-describe.each(['ed25519', 'rsa-pss-2048'] as const)('%s', (scheme) => {
-  it('comes back as it was written', () => {
+describe.each(['ed25519', 'rsa-pss-2048'] as const)('a key file for %s', (scheme) => {
+  it('returns the key that was written', () => {
     const key = createKeyFile(path, scheme);
     expect(readKeyFile(path)).toEqual(key);
     expect(key.scheme).toBe(scheme);
@@ -53,7 +53,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('%s', (scheme) => {
     });
   });
 
-  it('refuses a public key of another private key', () => {
+  it('is rejected if its public key does not match its private key', () => {
     createKeyFile(path, scheme);
     const fields = JSON.parse(readFileSync(path, 'utf8')) as Record<string, string>;
     const other = signatureSuite(scheme).generate();
@@ -62,25 +62,28 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('%s', (scheme) => {
   });
 });
 
-it.each([0o000, 0o022, 0o077, 0o277])('is its owner’s alone and leaves nothing else behind, under umask %#', (mask) => {
-  const before = process.umask(mask);
-  try {
-    createKeyFile(path, 'ed25519');
-  } finally {
-    process.umask(before);
-  }
-  expect(statSync(path).mode & 0o777).toBe(0o600);
-  expect(readdirSync(folder)).toEqual(['n0.key']);
-});
+it.each([0o000, 0o022, 0o077, 0o277])(
+  'creates a key file with mode 600 and no temporary file (umask case %#)',
+  (mask) => {
+    const before = process.umask(mask);
+    try {
+      createKeyFile(path, 'ed25519');
+    } finally {
+      process.umask(before);
+    }
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+    expect(readdirSync(folder)).toEqual(['n0.key']);
+  },
+);
 
-it('never replaces a key', () => {
+it('never overwrites an existing key file', () => {
   const key = createKeyFile(path, 'ed25519');
   expect(failureOf(() => createKeyFile(path, 'ed25519')).code).toBe('exists');
   expect(readKeyFile(path)).toEqual(key);
   expect(readdirSync(folder)).toEqual(['n0.key']);
 });
 
-it.each([0o640, 0o604, 0o620, 0o610, 0o666])('is refused when others may access it (mode %o)', (mode) => {
+it.each([0o640, 0o604, 0o620, 0o610, 0o666])('rejects a key file that other users can access (mode %o)', (mode) => {
   createKeyFile(path, 'ed25519');
   chmodSync(path, mode);
   const error = failureOf(() => readKeyFile(path));
@@ -90,7 +93,7 @@ it.each([0o640, 0o604, 0o620, 0o610, 0o666])('is refused when others may access 
   expect(() => readKeyFile(path)).not.toThrow();
 });
 
-it('looks at the file behind a link', () => {
+it('checks the permissions of the key file that a symbolic link points to', () => {
   createKeyFile(path, 'ed25519');
   const link = join(folder, 'link');
   symlinkSync(path, link);
@@ -99,7 +102,7 @@ it('looks at the file behind a link', () => {
   expect(failureOf(() => readKeyFile(link)).code).toBe('exposed');
 });
 
-describe('what cannot be used', () => {
+describe('key file errors', () => {
   const secret = toBase64Url(new Uint8Array(32).fill(0x5a));
   const publicKey = toBase64Url(signatureSuite('ed25519').publicKeyOf(new Uint8Array(32).fill(0x5a)));
   const fields = { format: 'concordat.key.v1', scheme: 'ed25519', public_key: publicKey, private_key: secret };
@@ -107,9 +110,9 @@ describe('what cannot be used', () => {
     { name: 'another format', text: JSON.stringify({ ...fields, format: 'concordat.key.v2' }), code: 'wrong_format' },
     { name: 'another scheme', text: JSON.stringify({ ...fields, scheme: 'ecdsa' }), code: 'wrong_format' },
     { name: 'no scheme', text: JSON.stringify({ ...fields, scheme: undefined }), code: 'wrong_format' },
-    { name: 'a field too many', text: JSON.stringify({ ...fields, comment: secret }), code: 'malformed' },
+    { name: 'an unknown field', text: JSON.stringify({ ...fields, comment: secret }), code: 'malformed' },
     { name: 'a field that is missing', text: JSON.stringify({ ...fields, public_key: undefined }), code: 'malformed' },
-    { name: 'a key that is no text', text: JSON.stringify({ ...fields, private_key: 7 }), code: 'malformed' },
+    { name: 'a non-string key', text: JSON.stringify({ ...fields, private_key: 7 }), code: 'malformed' },
     {
       name: 'a key that is not base64url',
       text: JSON.stringify({ ...fields, private_key: `${secret}=` }),
@@ -120,13 +123,13 @@ describe('what cannot be used', () => {
       text: JSON.stringify({ ...fields, private_key: secret.slice(0, 40) }),
       code: 'malformed',
     },
-    { name: 'text that breaks off in the key', text: JSON.stringify(fields).slice(0, -20), code: 'malformed' },
-    { name: 'text that is the key', text: secret, code: 'malformed' },
-    { name: 'a list', text: JSON.stringify([secret]), code: 'malformed' },
-    { name: 'nothing', text: '', code: 'malformed' },
+    { name: 'truncated JSON', text: JSON.stringify(fields).slice(0, -20), code: 'malformed' },
+    { name: 'a bare key without JSON', text: secret, code: 'malformed' },
+    { name: 'a JSON array', text: JSON.stringify([secret]), code: 'malformed' },
+    { name: 'an empty file', text: '', code: 'malformed' },
     { name: 'a large file', text: JSON.stringify({ ...fields, comment: 'x'.repeat(20_000) }), code: 'malformed' },
   ];
-  it.each(rows)('$name: $code, with no word of the key', ({ text, code }) => {
+  it.each(rows)('reports $name as $code, without revealing the key', ({ text, code }) => {
     writeFileSync(path, text, { mode: 0o600 });
     const error = failureOf(() => readKeyFile(path));
     expect(error).toMatchObject({ code, path });
@@ -134,7 +137,7 @@ describe('what cannot be used', () => {
     for (let i = 0; i + 8 <= secret.length; i++) expect(shownBy(error)).not.toContain(secret.slice(i, i + 8));
   });
 
-  it('a file that is not there, a folder, a folder that is not there', () => {
+  it('distinguishes missing, unreadable and unwritable paths', () => {
     expect(failureOf(() => readKeyFile(path)).code).toBe('missing');
     mkdirSync(path, { mode: 0o700 });
     expect(failureOf(() => readKeyFile(path)).code).toBe('unreadable');

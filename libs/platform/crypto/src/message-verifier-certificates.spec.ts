@@ -17,7 +17,7 @@ const swarm = new TestSwarm();
 const drafts = swarm.drafts();
 const messages = swarm.messages();
 
-describe('certificates inside', () => {
+describe('verification of certificates in PBFT messages (Q = quorum size)', () => {
   const at = { sequence: 1, digest: messages.batch.batch.digest };
   const good = swarm.commitCertificate([0, 1, 3], at);
   const decided = (signatures: readonly VoteSignature[]): Signed =>
@@ -42,11 +42,11 @@ describe('certificates inside', () => {
   const rows = [
     { name: 'a commit certificate of Q', message: decided(commits(0, 1, 3)), code: 'accepted' },
     { name: 'a commit certificate of Q - 1', message: decided(commits(0, 1)), code: 'bad_certificate' },
-    { name: 'a commit certificate of nobody', message: decided([]), code: 'bad_certificate' },
-    { name: 'a signer that stands twice', message: decided(commits(0, 1, 1)), code: 'malformed' },
-    { name: 'signers that do not ascend', message: decided(commits(3, 1, 0)), code: 'malformed' },
-    { name: 'a signer that is no member', message: decided(commits(1, 2, 4)), code: 'bad_certificate' },
-    { name: "signers with another's signature", message: decided(borrowed), code: 'bad_certificate' },
+    { name: 'a commit certificate without signers', message: decided([]), code: 'bad_certificate' },
+    { name: 'a duplicate signer', message: decided(commits(0, 1, 1)), code: 'malformed' },
+    { name: 'unsorted signers', message: decided(commits(3, 1, 0)), code: 'malformed' },
+    { name: 'a signer that is not a member', message: decided(commits(1, 2, 4)), code: 'bad_certificate' },
+    { name: 'signers with a copied signature', message: decided(borrowed), code: 'bad_certificate' },
     {
       name: 'PREPAREs in place of COMMITs',
       message: decided(swarm.votes('prepare', [1, 2, 3], at)),
@@ -62,14 +62,16 @@ describe('certificates inside', () => {
     { name: 'a prepared certificate that counts the leader twice', message: viewChange(0, 1), code: 'bad_certificate' },
     { name: 'a checkpoint certificate of Q', message: stable(1, 2, 3), code: 'accepted' },
     { name: 'a checkpoint certificate of Q - 1', message: stable(1, 2), code: 'bad_certificate' },
-    { name: 'a NEW-VIEW over Q', message: newView([0, 1, 2], 1), code: 'accepted' },
-    { name: 'a NEW-VIEW over Q - 1', message: newView([0, 1], 1), code: 'bad_certificate' },
-    { name: 'a NEW-VIEW with an entry that another signed', message: newView([0, 1, 2], 2), code: 'bad_certificate' },
+    { name: 'a NEW-VIEW with Q VIEW-CHANGEs', message: newView([0, 1, 2], 1), code: 'accepted' },
+    { name: 'a NEW-VIEW with Q - 1 VIEW-CHANGEs', message: newView([0, 1], 1), code: 'bad_certificate' },
+    { name: 'a NEW-VIEW entry not signed by the leader', message: newView([0, 1, 2], 2), code: 'bad_certificate' },
   ];
-  it.each(rows)('$name: $code', ({ message, code }) => expect(verifyCode(swarm.messageVerifier(), message)).toBe(code));
+  it.each(rows)('returns $code for $name', ({ message, code }) =>
+    expect(verifyCode(swarm.messageVerifier(), message)).toBe(code),
+  );
 });
 
-describe('a vote that was verified', () => {
+describe('the cache of verified votes', () => {
   const at = { view: 0, sequence: 9, digest: someDigest('batch') };
   const later = (view: number, senders: readonly number[] = [1, 2]): Signed => {
     const prepared = [swarm.preparedCertificate(senders, at)];
@@ -82,7 +84,7 @@ describe('a vote that was verified', () => {
     return { opener: swarm.messageVerifier({ suite }), checks };
   }
 
-  it('is not verified again in a certificate: a flood of VIEW-CHANGEs costs one check each', () => {
+  it('reduces VIEW-CHANGEs with the same certificate to one signature check each', () => {
     const { opener: messageVerifier, checks } = watched();
     expect(verifyCode(messageVerifier, later(1))).toBe('accepted');
     const first = checks();
@@ -91,7 +93,7 @@ describe('a vote that was verified', () => {
     expect(checks()).toBe(first + 10);
   });
 
-  it('is known from when it came alone', () => {
+  it("skips the check of a certificate's votes that already arrived individually", () => {
     const { opener: messageVerifier, checks } = watched();
     for (const sender of [1, 2])
       expect(
@@ -104,7 +106,7 @@ describe('a vote that was verified', () => {
     expect(checks()).toBe(2 + 1 + 1);
   });
 
-  it('vouches for nothing else: neither for another signature nor for another slot, phase or sender', () => {
+  it('does not match a vote with another digest, sequence, signature or sender', () => {
     const { opener: messageVerifier } = watched();
     expect(verifyCode(messageVerifier, later(1))).toBe('accepted');
     const [certificate] = [swarm.preparedCertificate([1, 2], at)];
@@ -135,7 +137,7 @@ describe('a vote that was verified', () => {
     }
   });
 
-  it('is remembered in bounded number: thousands of others push it out, and it is verified again', () => {
+  it('is bounded, so an evicted vote is verified again', () => {
     const { opener: messageVerifier, checks } = watched();
     expect(verifyCode(messageVerifier, later(1))).toBe('accepted');
     const { n, table } = swarm.committee;
@@ -151,7 +153,7 @@ describe('a vote that was verified', () => {
   });
 });
 
-describe('in the linear engine', () => {
+describe('verification of certificates in HotStuff messages (Q = quorum size)', () => {
   const linear = new TestSwarm('ed25519', 4, 'linear', 'hotstuff');
   const said = linear.drafts();
   const block = { view: 5, sequence: 9, digest: someDigest('block') };
@@ -168,15 +170,15 @@ describe('in the linear engine', () => {
   const justify = linear.quorumCertificate([0, 1, 3], block);
   const timeouts = linear.timeoutCertificate([1, 2, 3], 7, highest);
   const rows = [
-    { name: 'a chain with votes of Q', message: decided({}), code: 'accepted' },
+    { name: 'a block chain with Q votes', message: decided({}), code: 'accepted' },
     {
-      name: 'a chain with votes of Q - 1',
+      name: 'a block chain with Q - 1 votes',
       message: decided(linear.chainCertificate([0, 1], place)),
       code: 'bad_certificate',
     },
     { name: 'COMMITs without a chain', message: decided({ chain: undefined as never }), code: 'malformed' },
     {
-      name: 'a height near the greatest that a field holds',
+      name: 'the maximum block height',
       message: linear.signMessage(2, {
         ...said.decided.draft,
         sequence: sequenceOf(Number.MAX_SAFE_INTEGER),
@@ -184,7 +186,7 @@ describe('in the linear engine', () => {
       }),
       code: 'bad_certificate',
     },
-    { name: 'both certificates of Q', message: sync(justify, timeouts), code: 'accepted' },
+    { name: 'quorum and timeout certificates of Q', message: sync(justify, timeouts), code: 'accepted' },
     {
       name: 'a quorum certificate of Q - 1',
       message: sync(linear.quorumCertificate([0, 1], block), timeouts),
@@ -196,12 +198,12 @@ describe('in the linear engine', () => {
       code: 'bad_certificate',
     },
     {
-      name: 'a voter that stands twice',
+      name: 'a duplicate voter',
       message: sync(linear.quorumCertificate([0, 1, 1], block), timeouts),
       code: 'malformed',
     },
     {
-      name: 'a voter that is no member',
+      name: 'a voter that is not a member',
       message: sync(linear.quorumCertificate([0, 1, 4], block), timeouts),
       code: 'bad_certificate',
     },
@@ -211,11 +213,11 @@ describe('in the linear engine', () => {
       code: 'bad_certificate',
     },
   ];
-  it.each(rows)('$name: $code', ({ message, code }) =>
+  it.each(rows)('returns $code for $name', ({ message, code }) =>
     expect(verifyCode(linear.messageVerifier(), message)).toBe(code),
   );
 
-  it('votes and timeouts that came alone are not verified again in certificates', () => {
+  it('does not verify votes and timeouts again that already arrived individually', () => {
     const { suite, checks } = counting();
     const messageVerifier = linear.messageVerifier({ suite });
     for (const sender of [0, 1, 3])
@@ -238,7 +240,7 @@ describe('in the linear engine', () => {
     expect(checks()).toBe(3 + 3 + 3 + 1);
   });
 
-  it('a flood of TIMEOUTs over the same certificates costs one check each', () => {
+  it('needs no further signature checks for a repeated TIMEOUT', () => {
     const { suite, checks } = counting();
     const messageVerifier = linear.messageVerifier({ suite });
     const flood = (): string =>
@@ -252,7 +254,7 @@ describe('in the linear engine', () => {
     expect(checks()).toBe(first);
   });
 
-  it('a vote that was verified vouches for no other, and for no timeout', () => {
+  it("does not accept a cached vote's signature for another vote or a timeout", () => {
     const messageVerifier = linear.messageVerifier();
     expect(verifyCode(messageVerifier, sync(justify, timeouts))).toBe('accepted');
     const [vote] = listedSignatures(justify.signatures);
@@ -270,7 +272,7 @@ describe('in the linear engine', () => {
     expect(messageVerifier.verifyStatement(said, timeout!.signature)).toBe(false);
   });
 
-  it('at most as many are remembered as for PBFT', () => {
+  it('limits the signature cache to the same size as for PBFT', () => {
     const { suite, checks } = counting();
     const messageVerifier = linear.messageVerifier({ suite });
     const message = sync(justify, timeouts);

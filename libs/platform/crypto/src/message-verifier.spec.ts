@@ -56,17 +56,17 @@ const said = [
   ),
 ];
 
-it('there is a message of every kind', () =>
+it('the test fixtures include a message of every kind', () =>
   expect(new Set(said.map(({ kind }) => kind))).toEqual(new Set(Object.keys(MESSAGE_KINDS))));
 
 const openCode = (message: Signed, by = messageVerifier): string => openCodeBy(by, message);
 
-describe('open', () => {
-  it.each(said)('accepts a valid $kind of $engine and gives it back whole', ({ opener: messageVerifier, message }) => {
+describe('message verification', () => {
+  it.each(said)('accepts and decodes a valid $engine $kind message', ({ opener: messageVerifier, message }) => {
     expect(messageVerifier.verify(encodeMessage(message))).toEqual(message);
   });
 
-  it.each(said)('refuses a $kind of $engine with any byte changed', ({ kind, opener: messageVerifier, message }) => {
+  it.each(said)('rejects a $engine $kind with any byte changed', ({ kind, opener: messageVerifier, message }) => {
     const bytes = encodeMessage(message);
     const verdicts = new Set<string>();
     for (let at = 0; at < bytes.length; at++) {
@@ -81,7 +81,7 @@ describe('open', () => {
   });
 
   it.each(said)(
-    'refuses a $kind of $engine that is cut short or has bytes after its end',
+    'rejects a $engine $kind message that is truncated or has trailing bytes',
     ({ kind, opener: messageVerifier, message }) => {
       const bytes = encodeMessage(message);
       const payloadAt = HEADER_BYTES + 2 + 64;
@@ -95,7 +95,7 @@ describe('open', () => {
     },
   );
 
-  it('never throws, whatever comes, and accepts canonical bytes only', () => {
+  it('never throws on random input, and accepts only canonical encodings', () => {
     const valid = said.map(({ message }) => encodeMessage(message));
     const junk = fc.uint8Array({ maxLength: 400 });
     const spliced = fc
@@ -116,7 +116,7 @@ describe('open', () => {
     );
   });
 
-  it('never throws over a payload that a member signed for', () => {
+  it('rejects a random payload signed by a member, without throwing', () => {
     fc.assert(
       fc.property(fc.constantFrom(...said), fc.uint8Array({ minLength: 1, maxLength: 300 }), (one, payload) => {
         const { kind, by, opener: messageVerifier } = one;
@@ -145,12 +145,12 @@ describe('open', () => {
   const later = { ...swarm.statement('prepare', 1, { sequence: 1 }), epoch: epoch(1) };
   const rows: { name: string; message: Signed; code: string }[] = [
     {
-      name: 'a sender outside the table',
+      name: 'a sender that is not a member',
       message: swarm.signMessage(4, draft, stranger.signStatement),
       code: 'not_a_member',
     },
     {
-      name: "a stranger's signature in a member's name",
+      name: "a non-member's signature in a member's name",
       message: swarm.signMessage(1, draft, stranger.signStatement),
       code: 'bad_signature',
     },
@@ -165,12 +165,12 @@ describe('open', () => {
       code: 'wrong_epoch',
     },
     {
-      name: 'a proposal by another than the leader',
+      name: 'a proposal from a non-leader',
       message: swarm.signMessage(1, drafts.prePrepare.draft),
       code: 'not_the_leader',
     },
     {
-      name: 'a NEW-VIEW by another than the leader',
+      name: 'a NEW-VIEW from a non-leader',
       message: swarm.signMessage(2, drafts.newView.draft),
       code: 'not_the_leader',
     },
@@ -196,16 +196,16 @@ describe('open', () => {
       code: 'bad_signature',
     },
     {
-      name: 'a batch that is not the one signed for',
+      name: 'a batch that does not match the signed digest',
       message: swarm.signMessage(0, { ...drafts.prePrepare.draft, digest: someDigest('other') }),
       code: 'bad_digest',
     },
   ];
-  it.each(rows)('refuses $name: $code', ({ message, code }) => expect(openCode(message)).toBe(code));
+  it.each(rows)('rejects $name: $code', ({ message, code }) => expect(openCode(message)).toBe(code));
 });
 
 describe('verifyStatement', () => {
-  it('holds members of its own epoch to their own key', () => {
+  it('accepts only an unmodified statement that its sender signed in the current epoch', () => {
     const statement = swarm.statement('commit', 1, { sequence: 1 });
     const by = (signer: MemberSigner, change: Partial<Statement> = {}): boolean => {
       const said = { ...statement, ...change };
@@ -221,8 +221,8 @@ describe('verifyStatement', () => {
   });
 });
 
-describe('the order of the checks', () => {
-  it('asks admit for members of the epoch only, and before any signature', () => {
+describe('order of checks in message verification', () => {
+  it('runs the admission filter after the membership check and before any signature check', () => {
     const { suite, checks } = counting();
     const asked: MessageKind[] = [];
     const closed = swarm.messageVerifier({
@@ -239,14 +239,14 @@ describe('the order of the checks', () => {
     expect(checks()).toBe(0);
   });
 
-  it('spends one signature check on a message that is not its sender’s, whatever it holds', () => {
+  it("stops after one signature check if the sender's signature is invalid", () => {
     const { suite, checks } = counting();
     const forged = { ...messages.viewChange, signature: messages.commit.signature };
     expect(openCode(forged, swarm.messageVerifier({ suite }))).toBe('bad_signature');
     expect(checks()).toBe(1);
   });
 
-  it('refuses an oversized message unread', () => {
+  it('rejects an oversized message before any signature check', () => {
     const { suite, checks } = counting();
     const { messageBytesMax } = wireLimits(swarm.committee.table);
     const huge = new Uint8Array(messageBytesMax + 1);
@@ -255,23 +255,23 @@ describe('the order of the checks', () => {
     expect(checks()).toBe(0);
   });
 
-  it('is refused to be built for another scheme than the table’s', () => {
+  it("throws at construction if the signature scheme differs from the member table's", () => {
     expect(() => swarm.messageVerifier({ suite: signatureSuite('rsa-pss-2048') })).toThrow(InvariantError);
   });
 });
 
-describe('envelopes', () => {
+describe('verification of request envelopes', () => {
   const { envelopes } = messages.requests;
   const byClient = envelopes[0]!;
   const byGateway = envelopes[1]!;
 
-  it('opens what a client or a gateway signed', () => {
+  it('accepts an envelope signed by a client or a gateway', () => {
     for (const envelope of swarm.envelopes())
       expect(messageVerifier.verifyEnvelopeBytes(envelope.bytes)).toEqual(envelope);
   });
 
   it.each(swarm.envelopes().map((envelope) => ({ kind: envelope.signer.kind, bytes: envelope.bytes })))(
-    'refuses an envelope of a $kind with any byte changed',
+    'rejects a $kind envelope with any byte changed',
     ({ bytes }) => {
       for (let at = 0; at < bytes.length; at++) {
         expect(['malformed', 'inauthentic_request']).toContain(
@@ -286,12 +286,12 @@ describe('envelopes', () => {
   const inauthentic = swarm.member(1).signEnvelope(gatewayBody('n2', 1n, 'x'));
   const rows = [
     {
-      name: 'an envelope that another member signed than it names',
+      name: "an envelope signed in another member's name",
       bytes: inauthentic.bytes,
       code: 'inauthentic_request',
     },
     {
-      name: 'a gateway that is no member',
+      name: 'a gateway that is not a member',
       bytes: swarm.member(1).signEnvelope(gatewayBody('n9', 1n, 'x')).bytes,
       code: 'inauthentic_request',
     },
@@ -301,13 +301,13 @@ describe('envelopes', () => {
       code: 'inauthentic_request',
     },
     { name: 'an oversized envelope', bytes: oversized, code: 'oversized' },
-    { name: 'no bytes', bytes: new Uint8Array(0), code: 'malformed' },
+    { name: 'empty input', bytes: new Uint8Array(0), code: 'malformed' },
   ];
-  it.each(rows)('refuses $name: $code', ({ bytes, code }) =>
+  it.each(rows)('rejects $name: $code', ({ bytes, code }) =>
     expect(codeOf(messageVerifier.verifyEnvelopeBytes(bytes))).toBe(code),
   );
 
-  it('refuses a proposal and a relay that hold one inauthentic envelope', () => {
+  it('rejects a PRE-PREPARE or REQUESTS message that contains one forged envelope', () => {
     const mixed = [...envelopes, inauthentic];
     const batch = createBatch(nativeHash, millis(1_700_000_000_000), mixed);
     expect(openCode(swarm.signMessage(0, { ...drafts.prePrepare.draft, batch, digest: batch.digest }))).toBe(
@@ -316,7 +316,7 @@ describe('envelopes', () => {
     expect(openCode(swarm.signMessage(1, { ...drafts.requests.draft, envelopes: mixed }))).toBe('inauthentic_request');
   });
 
-  it('checks an envelope once, though it comes again', () => {
+  it('verifies a repeated envelope only once', () => {
     const { suite, checks } = counting();
     const fresh = swarm.messageVerifier({ suite });
     expect(openCode(messages.requests, fresh)).toBe('accepted');
@@ -327,7 +327,7 @@ describe('envelopes', () => {
     expect(checks()).toBe(4);
   });
 
-  it('remembers no failure, and forgets beyond its bound', () => {
+  it('does not cache failures, and evicts entries beyond the cache limit', () => {
     const { suite, checks } = counting();
     const small = swarm.messageVerifier({ suite, envelopeCacheMax: 2 });
     for (let i = 0; i < 3; i++) expect(small.verifyEnvelope(inauthentic)).toBe(false);
@@ -339,7 +339,7 @@ describe('envelopes', () => {
     expect(checks()).toBe(3 + 8);
   });
 
-  it('does not take a changed signature for one that it remembers', () => {
+  it('rejects a cached envelope whose signature was changed', () => {
     const fresh = swarm.messageVerifier();
     expect(codeOf(fresh.verifyEnvelopeBytes(byClient.bytes))).toBe('accepted');
     const last = byClient.bytes.length - 1;
@@ -349,14 +349,14 @@ describe('envelopes', () => {
   });
 });
 
-describe('memory', () => {
+describe('memory use of message verification', () => {
   const inChunk = (bytes: Uint8Array): Buffer => {
     const chunk = Buffer.alloc(64 * 1024);
     chunk.set(bytes, 1000);
     return chunk.subarray(1000, 1000 + bytes.length);
   };
 
-  it('keeps no view on the chunk that a message came in', () => {
+  it('keeps no reference to the larger network buffer that contained a message', () => {
     const vote = messageVerifier.verify(inChunk(encodeMessage(messages.commit)));
     const proposal = messageVerifier.verify(inChunk(encodeMessage(messages.prePrepare)));
     const envelope = messageVerifier.verifyEnvelopeBytes(inChunk(swarm.envelopes()[0]!.bytes));
@@ -374,14 +374,14 @@ describe('memory', () => {
     }
   });
 
-  it('does not copy a message that has its buffer to itself', () => {
+  it('does not copy a message that fills its whole buffer', () => {
     const bytes = encodeMessage(messages.prePrepare);
     const opened = messageVerifier.verify(bytes) as typeof messages.prePrepare;
     expect(opened.batch!.envelopes[0]!.bytes.buffer).toBe(bytes.buffer);
   });
 });
 
-it('works with RSA-PSS from end to end', () => {
+it('verifies all message kinds and envelopes with RSA-PSS signatures', () => {
   const rsa = new TestSwarm('rsa-pss-2048');
   const all = rsa.messages();
   const opens = rsa.messageVerifier();

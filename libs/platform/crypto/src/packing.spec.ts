@@ -59,8 +59,8 @@ const reasonOf = (bytes: Uint8Array): string => {
 };
 const payloadOf = (bytes: Uint8Array): Uint8Array => bytes.subarray(SIGNATURE_END);
 
-describe('a packed message', () => {
-  it('is shorter, keeps header and signature as they are, and opens to what was signed', () => {
+describe('message compression', () => {
+  it('shrinks a message, keeps its header and signature, and decodes to the original', () => {
     expect(packed.length).toBeLessThan(plain.length / 2);
     expect(packed.subarray(1, SIGNATURE_END)).toEqual(plain.subarray(1, SIGNATURE_END));
     expect(messageVerifier.verify(packed)).toEqual(message);
@@ -71,7 +71,7 @@ describe('a packed message', () => {
   const rows = [swarm, linear].flatMap((by) =>
     by.kinds.map((kind) => ({ kind, by, engine: by.committee.table.engine })),
   );
-  it.each(rows)('of kind $kind of $engine opens as the plain one does', ({ kind, by }) => {
+  it.each(rows)('round-trips a $engine $kind message', ({ kind, by }) => {
     const original = by.messages()[kind];
     const bytes = encodeMessage(original);
     const travels = packMessage(bytes, wireLimits(by.committee.table), deflate);
@@ -79,13 +79,13 @@ describe('a packed message', () => {
     expect(by.messageVerifier().verify(travels)).toEqual(original);
   });
 
-  it('is not made of what would not be shorter', () => {
+  it('is skipped if the result would not be shorter', () => {
     const vote = encodeMessage(swarm.messages().commit);
     expect(packMessage(vote, limits, deflate)).toBe(vote);
     expect(packMessage(plain, limits, (bytes) => bytes)).toBe(plain);
   });
 
-  it('is not made of what is taken without a signature, and refused there', () => {
+  it('is neither applied to nor accepted for unauthenticated messages', () => {
     for (const bytes of [
       encodeMessage(swarm.messages().epochChange),
       encodeMessage(
@@ -102,35 +102,35 @@ describe('a packed message', () => {
     }
   });
 
-  it('is no canonical form: what is stored or convicts is read plain', () => {
+  it('is rejected by the canonical decoder used for storage and evidence', () => {
     expect(decodeFrame(packed, limits)).toMatchObject({ code: 'unsupported_version' });
   });
 });
 
-describe('bytes that only look packed', () => {
+describe('message decompression', () => {
   const payload = payloadOf(plain);
   const stream = deflate(payload);
   const bomb = deflateRawSync(new Uint8Array(64 * 1024 * 1024));
 
   it.each([
     ['a length above the largest message', forged(limits.messageBytesMax, stream), 'oversized'],
-    ['the greatest length there is', forged(0xffff_ffff, stream), 'oversized'],
-    ['a length of nothing', forged(0, stream), 'malformed'],
-    ['a length one too short', forged(payload.length - 1, stream), 'malformed'],
-    ['a length one too long', forged(payload.length + 1, stream), 'malformed'],
-    ['more than was announced: a bomb', forged(4096, bomb.subarray(0, 2048)), 'malformed'],
+    ['a declared length of 2^32 - 1', forged(0xffff_ffff, stream), 'oversized'],
+    ['a declared length of 0', forged(0, stream), 'malformed'],
+    ['a declared length one byte too short', forged(payload.length - 1, stream), 'malformed'],
+    ['a declared length one byte too long', forged(payload.length + 1, stream), 'malformed'],
+    ['a decompression bomb', forged(4096, bomb.subarray(0, 2048)), 'malformed'],
     ['a stream that is cut short', forged(payload.length, stream.subarray(0, -1)), 'malformed'],
     ['bytes after the stream', forged(payload.length, Uint8Array.from([...stream, 0])), 'malformed'],
-    ['no stream', forged(payload.length, new Uint8Array(0)), 'malformed'],
-    ['noise', forged(payload.length, nativeHash(payload)), 'malformed'],
-    ['a stream that saves nothing', forged(payload.length, payload), 'malformed'],
-    ['no length', plain.with(0, PACKED_VERSION).subarray(0, SIGNATURE_END + 3), 'malformed'],
+    ['empty compressed data', forged(payload.length, new Uint8Array(0)), 'malformed'],
+    ['random bytes', forged(payload.length, nativeHash(payload)), 'malformed'],
+    ['data that is no shorter than the original', forged(payload.length, payload), 'malformed'],
+    ['a truncated length field', plain.with(0, PACKED_VERSION).subarray(0, SIGNATURE_END + 3), 'malformed'],
     ['other content of the same length', forged(payload.length, deflate(payload.with(7, 1))), 'bad_digest'],
-  ])('are refused: %s', (_, bytes, code) => {
+  ])('rejects %s', (_, bytes, code) => {
     expect(reasonOf(bytes)).toMatch(new RegExp(`^${code}: `));
   });
 
-  it('inflate nothing before membership, slot and signature were checked', () => {
+  it('runs only after the membership, admission and signature checks', () => {
     const bytes = forged(4096, bomb.subarray(0, 2048));
     expect(codeOf(messageVerifier.verify(bytes.with(SIGNATURE_END - 1, (bytes[SIGNATURE_END - 1] ?? 0) ^ 1)))).toBe(
       'bad_signature',
@@ -140,7 +140,7 @@ describe('bytes that only look packed', () => {
     expect(codeOf(swarm.messageVerifier({ admit }).verify(bytes))).toBe('redundant');
   });
 
-  it('never make more than was announced, nor throw', () => {
+  it('never exceeds the declared length, and never throws', () => {
     expect(inflate(bomb, 1000)).toBeUndefined();
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.integer({ min: 1, max: 4096 }), (bytes, length) => {
@@ -152,7 +152,7 @@ describe('bytes that only look packed', () => {
     );
   });
 
-  it('give back whatever was deflated, as a plain array', () => {
+  it('returns the original bytes as a plain Uint8Array', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 5000 }), (bytes) => {
         const inflated = inflate(deflate(bytes), bytes.length);

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { RecentCache } from './recent-cache';
 
 describe('RecentCache', () => {
-  it('holds at most its bound, whatever is done', () => {
+  it('never exceeds its capacity under random reads and writes', () => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.array(fc.tuple(fc.boolean(), fc.nat(20))), (max, steps) => {
         const cache = new RecentCache<number>(max);
@@ -15,7 +15,7 @@ describe('RecentCache', () => {
     );
   });
 
-  it('keeps a key in use through a flood of others', () => {
+  it('keeps a frequently read key while many other keys are added', () => {
     const cache = new RecentCache<string>(8);
     cache.set('used', 'value');
     for (let i = 0; i < 100; i++) {
@@ -24,7 +24,7 @@ describe('RecentCache', () => {
     }
   });
 
-  it('always has the last half of its bound', () => {
+  it('always keeps the newest entries, up to half of its capacity', () => {
     const cache = new RecentCache<number>(8);
     for (let i = 0; i < 100; i++) {
       cache.set(String(i), i);
@@ -32,7 +32,7 @@ describe('RecentCache', () => {
     }
   });
 
-  it.each([0, 1, 2.5, Number.NaN])('refuses a bound of %p', (max) => {
+  it.each([0, 1, 2.5, Number.NaN])('rejects a capacity of %p', (max) => {
     expect(() => new RecentCache(max)).toThrow(RangeError);
   });
 });

@@ -59,7 +59,7 @@ function verify(key: Uint8Array, signed: Uint8Array, signature: Uint8Array): boo
 }
 
 describe('rsa-pss-2048', () => {
-  it('accepts what it signs, and signs differently every time', () => {
+  it('verifies its own signatures, which differ on every call', () => {
     expect(publicKey).toHaveLength(294);
     expect(good).toHaveLength(256);
     expect(suite.publicKeyOf(privateKey)).toEqual(publicKey);
@@ -83,13 +83,13 @@ describe('rsa-pss-2048', () => {
     { name: '257 bytes', message, signature: Uint8Array.from([0, ...good]) },
     { name: 'no bytes', message, signature: new Uint8Array(0) },
     { name: 'zeros', message, signature: new Uint8Array(256) },
-    { name: 'ones', message, signature: new Uint8Array(256).fill(0xff) },
+    { name: 'all bits set', message, signature: new Uint8Array(256).fill(0xff) },
   ];
-  it.each(signatures)('refuses a signature: $name', (row) => {
+  it.each(signatures)('rejects an invalid signature: $name', (row) => {
     expect(verify(publicKey, row.message, row.signature)).toBe(false);
   });
 
-  it('refuses the same signature with the modulus added', () => {
+  it('rejects a valid signature with the modulus added', () => {
     const { key, honest, signature } = shifted();
     expect(verify(key, message, honest)).toBe(true);
     expect(verify(key, message, signature)).toBe(false);
@@ -105,7 +105,7 @@ describe('rsa-pss-2048', () => {
     { name: 'an Ed25519 key', key: spki(generateKeyPairSync('ed25519').publicKey) },
     { name: 'a byte after the end', key: Uint8Array.from([...publicKey, 0]) },
     { name: 'another encoding of the same key', key: otherEncoding },
-    { name: 'a length in too many bytes', key: longLength },
+    { name: 'a non-minimal DER length', key: longLength },
     {
       name: 'PKCS #1',
       key: Uint8Array.from(
@@ -126,16 +126,16 @@ describe('rsa-pss-2048', () => {
     { name: 'zeros', key: new Uint8Array(294) },
     { name: 'no bytes', key: new Uint8Array(0) },
   ];
-  it.each(keys)('refuses a key: $name', ({ key }) => {
+  it.each(keys)('rejects an unsupported public key: $name', ({ key }) => {
     expect(suite.acceptsKey(key)).toBe(false);
     expect(verify(key, message, good)).toBe(false);
   });
 
-  it('says no to a modulus that is no product of two primes, without throwing', () => {
+  it('returns false for a key with an even modulus, without throwing', () => {
     expect(verify(evenModulus, message, good)).toBe(false);
   });
 
-  it('refuses private keys of other shapes, without repeating them', () => {
+  it('rejects unsupported or malformed private keys', () => {
     const small = Uint8Array.from(rsa(1024).privateKey.export({ format: 'der', type: 'pkcs8' }));
     for (const bad of [small, new Uint8Array(32).fill(0x41), new Uint8Array(0), publicKey]) {
       expect(() => suite.sign(bad, message)).toThrow(RangeError);

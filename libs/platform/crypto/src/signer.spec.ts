@@ -4,12 +4,12 @@ import { signatureSuite } from './signature-suite';
 import { createClientSigner, createSigner } from './signer';
 import { gatewayBody, request, TestSwarm } from './testing/swarm';
 
-describe.each(['ed25519', 'rsa-pss-2048'] as const)('%s', (scheme) => {
+describe.each(['ed25519', 'rsa-pss-2048'] as const)('a signer for %s', (scheme) => {
   const swarm = new TestSwarm(scheme);
   const suite = signatureSuite(scheme);
   const domain = { swarmId: swarm.id, tableHash: swarm.committee.hash };
 
-  it('signs a statement with the domain in front', () => {
+  it('signs a statement with the domain separation prefix', () => {
     const statement = swarm.statement('commit', 1, { sequence: 3 });
     const signer = swarm.member(1);
     expect(signer.publicKey).toEqual(swarm.keys[1]!.publicKey);
@@ -18,7 +18,7 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('%s', (scheme) => {
     );
   });
 
-  it('signs envelopes in its own name only', () => {
+  it("signs a member's gateway envelope, but refuses to sign in a client's name", () => {
     const envelope = swarm.member(1).signEnvelope(gatewayBody('n1', 1n, 'x'));
     const signed = envelopeSigningBytes(swarm.id, envelope.bodyHash);
     expect(suite.verify(swarm.member(1).publicKey, signed, envelope.signature)).toBe(true);
@@ -27,14 +27,14 @@ describe.each(['ed25519', 'rsa-pss-2048'] as const)('%s', (scheme) => {
     expect(() => swarm.member(1).signEnvelope(body)).toThrow(InvariantError);
   });
 
-  it('signs for a client with the key that the envelope names', () => {
+  it("signs a client envelope that contains the client's public key", () => {
     const envelope = swarm.client.signEnvelope({ firstNonce: 1n, requests: [request('x')] });
     expect(envelope.signer).toEqual({ kind: 'client', publicKey: swarm.client.publicKey });
     const signed = envelopeSigningBytes(swarm.id, envelope.bodyHash);
     expect(suite.verify(swarm.client.publicKey, signed, envelope.signature)).toBe(true);
   });
 
-  it('refuses bytes that are no private key, without repeating them', () => {
+  it('rejects an invalid private key without revealing it in the error', () => {
     const privateKey = new Uint8Array(31).fill(0x41);
     for (const create of [
       () => createSigner({ suite, privateKey, hash: nativeHash, domain }),

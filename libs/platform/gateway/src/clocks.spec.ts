@@ -16,22 +16,26 @@ function apart(clocks: readonly (number | null)[], weights: readonly number[] = 
   return Object.fromEntries([...found].map(([member, ms]) => [member, Math.round((10 * ms) / HOUR_MS) / 10]));
 }
 
-describe('who cannot vote for its clock', () => {
+describe('detection of members with a wrong clock', () => {
   it.each([
-    ['nobody while all agree', [0, 9_000, -9_000], {}],
-    ['nobody while no clock is known', [null, null, null], {}],
-    ['one that is ahead', [0, 0, 3 * HOUR_MS], { 3: 3 }],
-    ['one that is behind', [0, -HOUR_MS, 0], { 2: -1 }],
-    ['this member itself', [HOUR_MS, HOUR_MS + 500, HOUR_MS], { 0: -1 }],
-    ['this member itself, though another one is down', [HOUR_MS, HOUR_MS, null], { 0: -1 }],
-    ['one by another release may agree with either of two', [null, null, HOUR_MS], {}],
-    ['all, where no quorum agrees', [0, HOUR_MS, HOUR_MS], { 0: -1, 1: -1, 2: 1, 3: 1 }],
-    ['all, where two are of other times than the rest', [0, HOUR_MS, -HOUR_MS], { 0: -1, 1: -1, 2: 1, 3: -1 }],
-  ])('%s', (_, clocks, expected) => {
+    ['no member if all clocks are within the tolerance', [0, 9_000, -9_000], {}],
+    ['no member if the other clocks are unknown', [null, null, null], {}],
+    ['a member whose clock is ahead', [0, 0, 3 * HOUR_MS], { 3: 3 }],
+    ['a member whose clock is behind', [0, -HOUR_MS, 0], { 2: -1 }],
+    ['the local member if all others agree on another time', [HOUR_MS, HOUR_MS + 500, HOUR_MS], { 0: -1 }],
+    ['the local member even if one other clock is unknown', [HOUR_MS, HOUR_MS, null], { 0: -1 }],
+    ['no member if two clocks differ and the other two are unknown', [null, null, HOUR_MS], {}],
+    ['all members if the clocks split two against two', [0, HOUR_MS, HOUR_MS], { 0: -1, 1: -1, 2: 1, 3: 1 }],
+    [
+      'all members if one of four clocks is ahead and one is behind',
+      [0, HOUR_MS, -HOUR_MS],
+      { 0: -1, 1: -1, 2: 1, 3: -1 },
+    ],
+  ])('reports %s', (_, clocks, expected) => {
     expect(apart(clocks)).toEqual(expected);
   });
 
-  it('counts weight, not members', () => {
+  it('uses voting weight, not the number of members', () => {
     expect(apart([HOUR_MS, HOUR_MS, HOUR_MS, HOUR_MS], [3, 3, 2, 2, 2])).toEqual({ 0: -1 });
     expect(apart([0, HOUR_MS, HOUR_MS, HOUR_MS], [3, 3, 2, 2, 2])).toEqual({ 0: -1, 1: -1, 2: 1, 3: 1, 4: 1 });
   });
@@ -42,6 +46,6 @@ it.each([
   [-HOUR_MS, 'its clock is 60 minutes behind the others'],
   [12_400, 'its clock is 12 seconds ahead of the others'],
   [-50 * 24 * HOUR_MS, 'its clock is 50 days behind the others'],
-])('%d ms are told in words', (ms, words) => {
+])('describes a clock offset of %d ms in words', (ms, words) => {
   expect(describeClockOffset(ms)).toBe(words);
 });

@@ -39,51 +39,51 @@ const well = {
   lose: false,
 };
 
-describe('who reaches whom', () => {
+describe('connectivity analysis', () => {
   const rows: readonly [string, Readonly<Record<number, readonly number[]>>, Partial<ReturnType<typeof told>>][] = [
-    ['all is well', { 1: [], 2: [], 3: [] }, { lose: true }],
+    ['all links work', { 1: [], 2: [], 3: [] }, { lose: true }],
     [
-      'one is down',
+      'one member is down',
       { 1: [3], 2: [3] },
       { inReach: '0,1,2', down: '3>1 3>2 3>0', groups: '0,1,2=3', silent: '3', able: '0,1,2' },
     ],
     [
-      'one is deaf: it hears nobody, all hear it',
+      'one member can send but not receive',
       { 1: [], 2: [], 3: [0, 1, 2] },
       { inReach: '0,1,2', down: '0>3 1>3 2>3', oneWay: '0>3 1>3 2>3', groups: '0,1,2=3 3=1', able: '0,1,2' },
     ],
     [
-      'two halves',
+      'the swarm is split in half',
       { 1: [2, 3] },
       { inReach: '0,1', down: '2>1 3>1 2>0 3>0', groups: '0,1=2', silent: '2,3', able: '' },
     ],
     [
-      'this member hears nobody',
+      'the local member receives no messages',
       {},
       { inReach: '0', down: '1>0 2>0 3>0', groups: '0=1', silent: '1,2,3', able: '', others: true },
     ],
     [
-      'nobody hears this member',
+      "no member receives the local member's messages",
       { 1: [0], 2: [0], 3: [0] },
       { inReach: '0', down: '0>1 0>2 0>3', oneWay: '0>1 0>2 0>3', groups: '0=1 1,2,3=3', able: '1,2,3', others: true },
     ],
     [
-      'this member reaches one that reaches the rest',
+      'the local member reaches only one peer, which reaches all others',
       { 1: [] },
       { inReach: '0,1', down: '2>0 3>0', oneWay: '', groups: '0,1,2,3=4', able: '1,2,3' },
     ],
-    ['one link between others, one way', { 1: [], 2: [], 3: [2] }, { down: '2>3', oneWay: '2>3' }],
+    ['a link between two peers is down in one direction', { 1: [], 2: [], 3: [2] }, { down: '2>3', oneWay: '2>3' }],
     [
-      'no quorum of members that reach each other: each other pair is apart',
+      'one-way link failures leave no connected quorum',
       { 1: [2], 2: [3], 3: [1] },
       { down: '2>1 3>2 1>3', oneWay: '2>1 3>2 1>3', able: '' },
     ],
   ];
-  it.each(rows)('when %s', (_, heard, expected) => {
+  it.each(rows)('reports links and groups when %s', (_, heard, expected) => {
     expect(told(picture(four, heard))).toEqual({ ...well, ...expected });
   });
 
-  it('can lose one more only while whoever it is leaves members that reach a quorum of them', () => {
+  it('tolerates another failure only if a connected quorum remains after any member fails', () => {
     const seven = [1, 1, 1, 1, 1, 1, 1];
     const all = { 1: [], 2: [], 3: [], 4: [], 5: [], 6: [] };
     expect(picture(seven, all).canLoseOneMore).toBe(true);
@@ -95,19 +95,19 @@ describe('who reaches whom', () => {
     expect(picture([1, 1, 1, 1, 3, 3], { 2: [1], 3: [1], 4: [1], 5: [1] }).canLoseOneMore).toBe(false);
   });
 
-  it('counts weights: the light half may hold the quorum', () => {
+  it('uses voting weights to determine whether the unreachable members may have a quorum', () => {
     // The total weight is 10 and the faulty weight is at most 3, so a quorum needs weight 7.
     const seen = told(picture([1, 1, 1, 1, 3, 3], { 1: [2, 3, 4, 5] }));
     expect(seen).toMatchObject({ inReach: '0,1', groups: '0,1=2', others: true, able: '' });
   });
 
-  it('counts on nobody who is proven to lie', () => {
+  it('does not count a proven Byzantine member towards a quorum', () => {
     expect(told(picture(four, { 1: [], 2: [], 3: [] }, [3])).able).toBe('0,1,2');
     expect(told(picture(four, { 1: [], 3: [] }, [2])).able).toBe('0,1,3');
     expect(told(picture(four, { 1: [], 2: [] }, [2])).able).toBe('');
   });
 
-  it('an observer reaches whom it hears, and stands in no group', () => {
+  it('lists the members that an observer reaches, but puts the observer in no group', () => {
     const seen = viewConnectivity({
       committee: committeeOf(four),
       self: memberIndex(0xffff),

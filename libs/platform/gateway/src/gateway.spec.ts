@@ -91,8 +91,8 @@ class Bench {
 const idsOf = (results: readonly (AcceptedProposal | Rejection)[]): string[] =>
   results.map((result) => (isRejection(result) ? result.code : result.proposalId));
 
-describe('callers without a key', () => {
-  it('share one signature when they come in the same turn', async () => {
+describe('proposals that the gateway signs for callers without a key', () => {
+  it('share one envelope if they arrive in the same event loop turn', async () => {
     const bench = new Bench();
     const answers = [bench.propose('a'), bench.propose('b', { proposer: 'planner' })];
     expect(bench.signed).toHaveLength(0);
@@ -109,7 +109,7 @@ describe('callers without a key', () => {
     });
   });
 
-  it('have envelopes of their own in different turns', async () => {
+  it('get separate envelopes in different event loop turns', async () => {
     const bench = new Bench();
     const first = bench.propose('a');
     bench.endTurn();
@@ -131,7 +131,7 @@ describe('callers without a key', () => {
     bench.proposals.onCommitted(blockOf(1, [envelope]), []);
   };
 
-  it('are not refused for ever because one of them was lost: what expired holds no nonces back', async () => {
+  it('are accepted again once a lost proposal that blocked the nonce window expires', async () => {
     const bench = new Bench();
     await proposeOne(bench);
     for (let i = 0; i < 7; i++) {
@@ -144,7 +144,7 @@ describe('callers without a key', () => {
     expect(bench.gateway.outstanding).toBe(1);
   });
 
-  it('hear at once that their envelope did not outlive an epoch, and hold no nonces back', async () => {
+  it('stop waiting and release their nonces when their envelope is dropped', async () => {
     const bench = new Bench();
     const answer = bench.propose('a');
     bench.endTurn();
@@ -155,7 +155,7 @@ describe('callers without a key', () => {
     expect([bench.gateway.outstanding, bench.proposals.size]).toEqual([0, 0]);
   });
 
-  it('have their envelope signed anew, under the same nonces, when its key went out of office on the way', async () => {
+  it("are signed again with the same nonces if the epoch's key has changed", async () => {
     const bench = new Bench();
     const verdicts = [reject('wrong_epoch', 'a key of the epoch before'), undefined];
     bench.verdict = () => Promise.resolve(verdicts.shift());
@@ -167,7 +167,7 @@ describe('callers without a key', () => {
     expect(bench.gateway.outstanding).toBe(1);
   });
 
-  it('fail when their envelope cannot be signed anew', async () => {
+  it('fail if their envelope cannot be signed again', async () => {
     const bench = new Bench();
     bench.verdict = () => {
       // The envelope has been signed once by now. Make the second signing fail.
@@ -182,7 +182,7 @@ describe('callers without a key', () => {
     expect(bench.gateway.outstanding).toBe(0);
   });
 
-  it('hold later nonces back with those that were signed anew, too', async () => {
+  it('still occupy the nonce window after they are signed again', async () => {
     const bench = new Bench();
     let refuse: (rejection: Rejection) => void = () => undefined;
     bench.verdict = () => new Promise((resolve) => (refuse = resolve));
@@ -203,13 +203,13 @@ describe('callers without a key', () => {
   });
 
   const rows: readonly [string, readonly number[], readonly number[]][] = [
-    ['as many as an envelope may have', [1, 1, 1], [3]],
-    ['one more than that', [1, 1, 1, 1], [3, 1]],
-    ['more bytes than an envelope may share', [200, 200, 10], [1, 2]],
-    ['a large one between small ones', [10, 900, 10], [1, 1, 1]],
-    ['a large one alone', [900], [1]],
+    ['exactly the request limit', [1, 1, 1], [3]],
+    ['one above the request limit', [1, 1, 1, 1], [3, 1]],
+    ['more than the byte limit', [200, 200, 10], [1, 2]],
+    ['a large proposal between small ones', [10, 900, 10], [1, 1, 1]],
+    ['a single large proposal', [900], [1]],
   ];
-  it.each(rows)('are packed in order: %s', async (_, sizes, groups) => {
+  it.each(rows)('are packed into envelopes in order: %s', async (_, sizes, groups) => {
     const bench = new Bench();
     const answers = sizes.map((size) => bench.propose('x'.repeat(size)));
     bench.endTurn();
@@ -218,13 +218,13 @@ describe('callers without a key', () => {
     expect(ids).toEqual(sizes.map((_, index) => `n1:7:${String(index + 1)}`));
   });
 
-  it('are refused when no envelope could hold the proposal', async () => {
+  it('are rejected if they are too large for an envelope', async () => {
     const bench = new Bench();
     expect(await bench.propose('x'.repeat(1000))).toMatchObject({ code: 'oversized' });
     expect(bench.nextNonce).toBe(1n);
   });
 
-  it('are refused beyond the bound of those that wait', async () => {
+  it('are rejected when the limit of pending proposals is reached', async () => {
     const bench = new Bench({ pendingMax: 2 });
     void bench.propose(1);
     void bench.propose(2);
@@ -232,7 +232,7 @@ describe('callers without a key', () => {
     expect(bench.gateway.waiting).toBe(2);
   });
 
-  it('all hear the reason when the pool refuses their envelope', async () => {
+  it('all get the rejection code when the pool rejects their envelope', async () => {
     const bench = new Bench();
     bench.verdict = () => Promise.resolve(reject('pool_full', 'full'));
     const answers = [bench.propose(1), bench.propose(2)];
@@ -241,7 +241,7 @@ describe('callers without a key', () => {
     expect([bench.gateway.outstanding, bench.proposals.size]).toEqual([0, 0]);
   });
 
-  it('all hear of a host that stopped, and of a counter that failed', async () => {
+  it('fail if the host has stopped or the nonce counter fails', async () => {
     const stopped = new Bench();
     stopped.verdict = () => Promise.reject(new Error('stopped'));
     const first = stopped.propose(1);
@@ -255,14 +255,14 @@ describe('callers without a key', () => {
   });
 });
 
-describe('the span of outstanding nonces', () => {
+describe("the gateway's nonce window", () => {
   const fill = async (bench: Bench, count: number): Promise<string[]> => {
     const answers = Array.from({ length: count }, (_, index) => bench.propose(index));
     bench.endTurn();
     return idsOf(await Promise.all(answers));
   };
 
-  it('stays below the window, and frees when the oldest is executed', async () => {
+  it('rejects proposals while full, and advances when the oldest envelope is executed', async () => {
     const bench = new Bench();
     expect(await fill(bench, 10)).toEqual([
       ...[1, 2, 3, 4, 5, 6].map((nonce) => `n1:7:${String(nonce)}`),
@@ -275,14 +275,14 @@ describe('the span of outstanding nonces', () => {
     expect(await fill(bench, 3)).toEqual(['n1:7:8', 'n1:7:9', 'n1:7:10']);
   });
 
-  it('counts the numbers that a counter skips', async () => {
+  it('includes nonces that the counter has skipped', async () => {
     const bench = new Bench();
     expect(await fill(bench, 1)).toEqual(['n1:7:1']);
     bench.nextNonce = 9n;
     expect(await fill(bench, 1)).toEqual(['pool_full']);
   });
 
-  it('signs nothing for those that are refused', async () => {
+  it('rejects excess proposals before they are signed', async () => {
     const bench = new Bench({ requestsMax: 20 });
     expect(new Set(await fill(bench, 9))).toEqual(
       new Set(['n1:7:1', ...Array.from({ length: 8 }, (_, i) => `n1:7:${String(i + 2)}`)]),
@@ -292,11 +292,11 @@ describe('the span of outstanding nonces', () => {
   });
 });
 
-describe('clients with a key', () => {
+describe('envelopes signed by clients', () => {
   const own = clientEnvelope(5, 40, 'a', 'b');
   const open: Partial<GatewayPorts> = { openEnvelope: () => own };
 
-  it('hand in their own envelope under their own ids', async () => {
+  it('are submitted unchanged, with proposal ids based on the client id', async () => {
     const bench = new Bench({}, open);
     const client = own.signerKey.slice(2);
     const accepted = await bench.gateway.submit(own.bytes);
@@ -305,16 +305,20 @@ describe('clients with a key', () => {
   });
 
   it.each([
-    ['that cannot be opened', {}, 'malformed'],
-    ["of another member's gateway", { openEnvelope: () => gatewayEnvelope('n2', 1, 'x') }, 'inauthentic_request'],
-    ['with a value that is no JSON', { ...open, isJson: () => false }, 'malformed'],
-  ] as const)('are refused with an envelope %s', async (_, ports, code) => {
+    ['cannot be decoded', {}, 'malformed'],
+    [
+      "come from another member's gateway",
+      { openEnvelope: () => gatewayEnvelope('n2', 1, 'x') },
+      'inauthentic_request',
+    ],
+    ['contain a value that is not JSON', { ...open, isJson: () => false }, 'malformed'],
+  ] as const)('are rejected if they %s', async (_, ports, code) => {
     const bench = new Bench({}, ports);
     expect(await bench.gateway.submit(own.bytes)).toMatchObject({ code });
     expect([bench.submitted.length, bench.proposals.size]).toEqual([0, 0]);
   });
 
-  it('may hand in the same envelope twice: both wait for one decision', async () => {
+  it('can be submitted twice, and both callers get the same decision', async () => {
     const bench = new Bench({}, open);
     const first = await bench.gateway.submit(own.bytes);
     bench.verdict = () => Promise.resolve(reject('redundant', 'waits already'));
@@ -325,7 +329,7 @@ describe('clients with a key', () => {
     expect((await Promise.all(executions)).map((execution) => execution?.block.sequence)).toEqual([4, 4]);
   });
 
-  it('get the answer once more when they missed it, and a refusal when the nonce went to another content', async () => {
+  it('return the earlier result on a retry, but are rejected if other content used the nonce', async () => {
     const executed = { block: blockOf(6, [own]), envelopeIndex: 0, outcomes: Uint8Array.of(0, 0), durationMs: 1 };
     const again = new Bench({}, { ...open, executionOf: () => Promise.resolve(executed) });
     const other = new Bench({}, open);
@@ -334,7 +338,7 @@ describe('clients with a key', () => {
     expect(await other.gateway.submit(own.bytes)).toMatchObject({ code: 'nonce_used' });
   });
 
-  it('get the answer once more also when their envelope came out as refused, whose nonces are not used', async () => {
+  it('return the earlier result on a retry, also if their requests were refused at execution', async () => {
     const executed = { block: blockOf(6, [own]), envelopeIndex: 0, outcomes: Uint8Array.of(3, 3), durationMs: 1 };
     const bench = new Bench({}, { ...open, executionOf: () => Promise.resolve(executed) });
     bench.verdict = () => Promise.resolve(reject('redundant', 'it was ordered'));
@@ -342,7 +346,7 @@ describe('clients with a key', () => {
     expect(bench.proposals.submitted).toBe(0);
   });
 
-  it('are forgotten when the pool refuses them', async () => {
+  it('are no longer tracked after the pool rejects them', async () => {
     const bench = new Bench({}, open);
     bench.verdict = () => Promise.resolve(reject('pool_full', 'full'));
     expect(await bench.gateway.submit(own.bytes)).toMatchObject({ code: 'pool_full' });
@@ -350,9 +354,9 @@ describe('clients with a key', () => {
   });
 });
 
-describe('bounds from the table', () => {
+describe('packLimits', () => {
   const table = { batchRequestsMax: 1000 } as Parameters<typeof packLimits>[0];
-  it('keep certificates small and fit the smallest batch', () => {
+  it('caps the requests and bytes per envelope, and lowers the caps for small batches', () => {
     expect(packLimits(table, 500_000, 500)).toEqual({
       requestsMax: 100,
       sharedBytesMax: 32_768,

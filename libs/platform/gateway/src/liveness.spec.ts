@@ -28,27 +28,27 @@ const look = (
 const states = ({ members }: SwarmView): string[] => members.map((member) => member.state);
 const all = [peer(1), peer(2), peer(3)];
 
-describe('the swarm as a member sees it', () => {
-  it('counts the silence of a quiet peer from the end of its interval', () => {
+describe('swarm health as seen by one member', () => {
+  it("starts an idle peer's silence timeout at the end of its heartbeat interval", () => {
     const quiet = state(all.map((each) => ({ ...each, silentFrom: millis(2_000) })));
     expect([3_000, 3_001].map((now) => look(quiet, now).health)).toEqual(['healthy', 'partitioned']);
   });
 
   const rows: readonly [string, ReplicaState, number, Partial<SwarmView>][] = [
     [
-      'all are heard',
+      'healthy when all peers are reachable',
       state(all),
       1_100,
       { health: 'healthy', healthy: 4, reachesQuorum: true, canLoseOneMore: true, faultMargin: 1, behind: 0 },
     ],
     [
-      'the client table is full',
+      'degraded when the client table is full',
       state(all, { clients: 20_000 }),
       1_100,
       { health: 'degraded', healthy: 4, reachesQuorum: true },
     ],
     [
-      'one is silent',
+      'degraded when one peer is silent',
       state([peer(1), peer(2)]),
       1_100,
       {
@@ -61,60 +61,65 @@ describe('the swarm as a member sees it', () => {
       },
     ],
     [
-      'two are silent to both',
+      'partitioned when two of four members are silent',
       state([peer(1, { unheard: membersOf(2, 3) })]),
       1_100,
       { health: 'partitioned', reachesQuorum: false, consensusPossible: false, canLoseOneMore: false, faultMargin: -1 },
     ],
-    ['nobody was ever heard', state([]), 1_100, { health: 'partitioned', healthy: 1 }],
-    ['all were heard just in time', state(all), 2_000, { health: 'healthy' }],
-    ['all were heard too long ago', state(all), 2_001, { health: 'partitioned', healthy: 1 }],
+    ['partitioned when no peer has ever sent a message', state([]), 1_100, { health: 'partitioned', healthy: 1 }],
+    ['healthy exactly at the silence timeout', state(all), 2_000, { health: 'healthy' }],
+    ['partitioned just after the silence timeout', state(all), 2_001, { health: 'partitioned', healthy: 1 }],
     [
-      'one has equivocated',
+      'degraded when one peer has equivocated',
       state(all, { proven: [memberIndex(2)] }),
       1_100,
       { health: 'degraded', healthy: 3, byzantine: ['n2' as never], consensusPossible: true, canLoseOneMore: false },
     ],
-    ['a view change is under way', state(all, { promisedView: view(1) }), 1_100, { health: 'degraded', healthy: 4 }],
-    ['one lags a little', state([peer(1), peer(2), peer(3, { executed: sequence(30) })]), 1_100, { health: 'healthy' }],
+    ['degraded during a view change', state(all, { promisedView: view(1) }), 1_100, { health: 'degraded', healthy: 4 }],
     [
-      'one lags far',
+      'healthy when one peer lags within the limit',
+      state([peer(1), peer(2), peer(3, { executed: sequence(30) })]),
+      1_100,
+      { health: 'healthy' },
+    ],
+    [
+      'degraded when one peer lags beyond the limit',
       state([peer(1), peer(2), peer(3, { executed: sequence(29) })]),
       1_100,
       { health: 'degraded', healthy: 3, consensusPossible: true, faultMargin: 1 },
     ],
     [
-      'one claims to be far ahead',
+      'healthy when only one peer claims to be far ahead',
       state([peer(1), peer(2), peer(3, { executed: sequence(9_999) })]),
       1_100,
       { health: 'healthy' },
     ],
     [
-      'two are far ahead',
+      'degraded when two peers are far ahead',
       state([peer(1), peer(2, { executed: sequence(99) }), peer(3, { executed: sequence(99) })]),
       1_100,
       { health: 'degraded', healthy: 2, reachesQuorum: true, behind: 49 },
     ],
     [
-      'one says not to hear this member',
+      "degraded when one peer does not receive this member's messages",
       state([peer(1), peer(2), peer(3, { unheard: membersOf(0) })]),
       1_100,
       { health: 'degraded', healthy: 4, reachesQuorum: true, consensusPossible: true },
     ],
     [
-      'two say not to hear this member: it is mute',
+      "partitioned when two peers do not receive this member's messages",
       state([peer(1), peer(2, { unheard: membersOf(0) }), peer(3, { unheard: membersOf(0) })]),
       1_100,
       { health: 'partitioned', reachesQuorum: false, consensusPossible: true },
     ],
     [
-      'a link between two others is down',
+      'degraded when a link between two peers is down',
       state([peer(1), peer(2), peer(3, { unheard: membersOf(2) })]),
       1_100,
       { health: 'degraded', reachesQuorum: true, consensusPossible: true, canLoseOneMore: false },
     ],
     [
-      'links between others leave no quorum',
+      'degraded, with consensus impossible, when link failures between peers leave no quorum',
       state([
         peer(1, { unheard: membersOf(2) }),
         peer(2, { unheard: membersOf(3) }),
@@ -124,24 +129,24 @@ describe('the swarm as a member sees it', () => {
       { health: 'degraded', reachesQuorum: true, consensusPossible: false },
     ],
     [
-      'one is heard that hears the rest',
+      'partitioned, with consensus possible, when the only reachable peer reaches all others',
       state([peer(1)]),
       1_100,
       { health: 'partitioned', reachesQuorum: false, consensusPossible: true },
     ],
     [
-      'one has another history',
+      "degraded when one peer's log has diverged",
       state([peer(1), peer(2), peer(3, { headDigest: digest('b'.repeat(64)) })]),
       1_100,
       { health: 'degraded' },
     ],
   ];
-  it.each(rows)('when %s', (_, replica, now, expected) => {
+  it.each(rows)('is %s', (_, replica, now, expected) => {
     expect(look(replica, now)).toMatchObject(expected);
   });
 
   const three = new Map([[memberIndex(3), 10_800_000]]);
-  it('counts on nobody whose clock keeps it from voting, and says by how much that is wrong', () => {
+  it('does not count a member with a wrong clock as a voter, and reports its offset', () => {
     const seen = look(state(all), 1_100, undefined, three);
     expect(seen).toMatchObject({ health: 'degraded', healthy: 3, consensusPossible: true, faultMargin: 0 });
     expect(seen.members[3]).toMatchObject({ state: 'wrong-clock', clockAheadMs: 10_800_000, inReach: true });
@@ -149,7 +154,7 @@ describe('the swarm as a member sees it', () => {
     expect(withoutOne).toMatchObject({ reachesQuorum: true, consensusPossible: false, faultMargin: -1 });
   });
 
-  it('counts on who is behind with PBFT, where that votes all the same, and not with HotStuff', () => {
+  it('counts a lagging member as a voter in PBFT, but not in HotStuff', () => {
     const late = state([peer(1), peer(2), peer(3, { executed: sequence(1) })]);
     const options = { self: memberIndex(0), silenceMaxMs: 1_000, lagMax: 20 };
     const marginOf = (engine: 'pbft' | 'hotstuff'): number =>
@@ -157,7 +162,7 @@ describe('the swarm as a member sees it', () => {
     expect([marginOf('pbft'), marginOf('hotstuff')]).toEqual([1, 0]);
   });
 
-  it('counts on nobody who is isolated, though no proof is here', () => {
+  it('does not count an isolated member, even without local evidence against it', () => {
     const committee = committeeOf([1, 1, 1, 1, 1, 1, 1]);
     const members = committee.table.members.map((member, index) => ({ ...member, isolated: index === 6 }));
     const options = { self: memberIndex(0), silenceMaxMs: 1_000, lagMax: 20 };
@@ -168,7 +173,7 @@ describe('the swarm as a member sees it', () => {
     expect(seen).toMatchObject({ healthy: 6, consensusPossible: true, canLoseOneMore: true, faultMargin: 1 });
   });
 
-  it('names the leader, and every state', () => {
+  it("reports the leader and each member's state", () => {
     const seen = look(
       state([peer(1), peer(3, { executed: sequence(1) })], { leader: memberIndex(1), proven: [memberIndex(1)] }),
     );
@@ -177,19 +182,19 @@ describe('the swarm as a member sees it', () => {
     expect(seen.members.map(({ executed }) => executed)).toEqual([50, 50, undefined, 1]);
   });
 
-  it('says who is in reach', () => {
+  it('reports a member as reachable only if messages pass in both directions', () => {
     const seen = look(state([peer(1), peer(2, { unheard: membersOf(0) })]));
     expect(seen.members.map(({ inReach }) => inReach)).toEqual([true, true, false, false]);
     expect(seen.members.map((member) => member.view)).toEqual([0, 0, 0, undefined]);
   });
 
-  it('counts weight, not members', () => {
+  it('computes the quorum from voting weight, not the number of members', () => {
     const weights = [3, 3, 2, 2, 2];
     expect(look(state([peer(1), peer(2)]), 1_100, weights).reachesQuorum).toBe(true);
     expect(look(state([peer(2), peer(3)]), 1_100, weights).reachesQuorum).toBe(false);
   });
 
-  it('needs nobody in a swarm of one', () => {
+  it('is healthy without peers in a single-member swarm', () => {
     expect(look(state([]), 1_100, [1])).toMatchObject({
       health: 'healthy',
       reachesQuorum: true,

@@ -46,7 +46,7 @@ const decisions = new Decisions([
 ]);
 const clientName = client.signerKey.slice(2);
 
-describe('a proposal by id', () => {
+describe('proposal lookup', () => {
   const proposals = new Proposals({ seenMax: 10, waitersMax: 10 });
   proposals.track(waiting);
   const progress = new Map<Digest, EnvelopeProgress>([[waiting.id, someProgress]]);
@@ -59,29 +59,29 @@ describe('a proposal by id', () => {
     [`${clientName}:41`, { status: 'rejected' }],
     [`${clientName}:42`, { status: 'rejected' }],
     ['n1:2:9', { status: 'active', progress: someProgress, proposer: 'me', requestIndex: 0 }],
-  ])('is told of: %s', async (id, expected) => {
+  ])('returns the status of proposal %s', async (id, expected) => {
     expect(await lookup.find(id)).toMatchObject({ proposalId: id, ...expected });
   });
 
   it.each([
-    ['another view than the signed one', 'n1:3:7'],
-    ['another view while it is active', 'n1:0:9'],
-    ['no view for a gateway', 'n1:7'],
-    ['a view for a client', `${clientName}:2:40`],
-    ['an unknown number', 'n1:2:1000'],
+    ["a decided proposal's id with the wrong view", 'n1:3:7'],
+    ["a pending proposal's id with the wrong view", 'n1:0:9'],
+    ["a gateway's proposal id without a view", 'n1:7'],
+    ["a client's proposal id with a view", `${clientName}:2:40`],
+    ['an unknown nonce', 'n1:2:1000'],
     ['an unknown node', 'n9:2:7'],
-    ['no id at all', 'nonsense'],
+    ['a malformed id', 'nonsense'],
     ['an empty id', ''],
-  ])('is unknown with %s', async (_, id) => {
+  ])('finds nothing for %s', async (_, id) => {
     expect(await lookup.find(id)).toBeUndefined();
   });
 
-  it('waits no longer once the pool lets go of it', async () => {
+  it('does not find a pending proposal that the pool has dropped', async () => {
     const idle = new ProposalLookup(proposals, decisions, () => undefined);
     expect(await idle.find('n1:2:9')).toBeUndefined();
   });
 
-  it('is named when it has waited for longest, whoever signed it, and not once it is decided', () => {
+  it('returns the oldest proposal that is still pending, from any signer', () => {
     const later = clientEnvelope(5, 12, 'later');
     const seen = new Proposals({ seenMax: 10, waitersMax: 10 });
     for (const envelope of [gateway, waiting, later]) seen.track(envelope);
@@ -94,14 +94,14 @@ describe('a proposal by id', () => {
     expect(oldest.oldestWaiting()).toBeUndefined();
   });
 
-  it('tells a client of its very envelope only', async () => {
+  it('returns an execution result only for exactly the same envelope', async () => {
     expect(await lookup.executionOf(client)).toMatchObject({ envelopeIndex: 1, outcomes: Uint8Array.of(0, 3, 1) });
     expect(await lookup.executionOf(clientEnvelope(1, 40, 'other', 'c1', 'c2'))).toBeUndefined();
     expect(await lookup.executionOf(clientEnvelope(2, 40, 'c0'))).toBeUndefined();
   });
 });
 
-describe('the history', () => {
+describe('decision history', () => {
   const bounds: HistoryBounds = { requestsMax: 10, valueBytesMax: 1_000, blocksMax: 100 };
   const many = new Decisions(
     Array.from({ length: 5 }, (_, i) =>
@@ -119,12 +119,12 @@ describe('the history', () => {
     return pages;
   };
 
-  it('lists what was decided, newest first, and nothing else', async () => {
+  it('lists only decided requests, newest first', async () => {
     expect(await walk(decisions, {})).toEqual([[`${clientName}:40`, 'n1:2:7', 'n2:2:1']]);
     expect(await walk(new Decisions([]), {})).toEqual([[]]);
   });
 
-  it.each([1, 2, 3, 4, 14, 15, 100])('is the same in pages of %i', async (requestsMax) => {
+  it.each([1, 2, 3, 4, 14, 15, 100])('returns the same decisions with a page size of %i', async (requestsMax) => {
     const [whole = []] = await walk(many, { requestsMax: 1_000 });
     expect(whole).toHaveLength(15);
     const pages = await walk(many, { requestsMax });
@@ -132,7 +132,7 @@ describe('the history', () => {
     for (const page of pages) expect(page.length).toBeLessThanOrEqual(requestsMax);
   });
 
-  it('is the same when values or blocks end a page', async () => {
+  it('returns the same decisions when the byte or block limit ends a page', async () => {
     const [whole = []] = await walk(many, {});
     const rest = (await walk(many, { requestsMax: 1_000 })).flat();
     expect(rest.slice(0, whole.length)).toEqual(whole);
@@ -140,7 +140,7 @@ describe('the history', () => {
     expect((await walk(many, { blocksMax: 2 })).flat()).toEqual(rest);
   });
 
-  it('counts neither towards a page nor its bytes what it leaves out', async () => {
+  it('does not count filtered-out requests towards the page limits', async () => {
     const headOf = (nonce: number): Authentic =>
       unsignedEnvelope({
         signer: { kind: 'gateway', nodeId: nodeId('n3'), acceptedView: view(2) },
@@ -157,15 +157,15 @@ describe('the history', () => {
   });
 
   it.each(['', '0-0-0', '1-0', '1-0-0-0', '01-0-0', '1-0-x', '-1-0-0', '99999999999999999-0-0', '1-0-0 '])(
-    'has no cursor %p',
+    'rejects the malformed cursor %p',
     (text) => {
       expect(parseCursor(text)).toBeUndefined();
     },
   );
 });
 
-describe('what was dropped or taken over', () => {
-  it('a proposal whose decision was dropped is told from one that nobody knows', async () => {
+describe('lookup after pruning or state transfer', () => {
+  it('reports a pruned decision as pruned, not as unknown', async () => {
     const dropped: DecisionsView = {
       find: () => Promise.resolve({ sequence: 7, envelopeIndex: 0, requestIndex: 0 }),
       get: () => Promise.resolve(undefined),
@@ -176,7 +176,7 @@ describe('what was dropped or taken over', () => {
     expect(found).toEqual({ status: 'pruned', proposalId: 'n1:2:7', sequence: 7 });
   });
 
-  it('counts go on from what the state says', () => {
+  it('continues the decision count from the transferred state', () => {
     const totals = new DecidedTotals(10, 100, 3);
     totals.onInstalled(64, 500);
     totals.onCommitted(blockOf(65, [client]));
@@ -184,8 +184,8 @@ describe('what was dropped or taken over', () => {
   });
 });
 
-describe('decisions up to a sequence', () => {
-  it('are counted for the recent past, and for members that are ahead as far as it is known here', () => {
+describe('the decision count up to a sequence', () => {
+  it('is kept only for recent sequences, and is the latest total for future sequences', () => {
     const totals = new DecidedTotals(10, 100, 3);
     totals.onCommitted(blockOf(11, [gateway], ['decided', 'expired']));
     totals.onCommitted(blockOf(12, [client]));

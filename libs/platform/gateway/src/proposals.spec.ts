@@ -11,7 +11,7 @@ const key = (id: string): ProposalKey => {
 const fresh = (limits = {}): Proposals => new Proposals({ seenMax: 100, waitersMax: 100, ...limits });
 const idsOf = (found: readonly { id: string }[]): string[] => found.map(({ id }) => id);
 
-describe('proposals that were seen', () => {
+describe('tracked proposals', () => {
   const mine = gatewayEnvelope('n1', 5, 'a', 'b');
   const theirs = clientEnvelope(1, 5, 'a');
 
@@ -24,14 +24,14 @@ describe('proposals that were seen', () => {
     ['n2:2:5', []],
     [`${theirs.signerKey.slice(2)}:5`, [theirs.id]],
     [`${theirs.signerKey.slice(2)}:6`, []],
-  ])('are found by id: %s', (id, found) => {
+  ])('are returned only if they match the id %s', (id, found) => {
     const proposals = fresh();
     for (const envelope of [mine, theirs, mine]) proposals.track(envelope);
     expect(idsOf(proposals.find(key(id)))).toEqual(found);
     expect(proposals.size).toBe(2);
   });
 
-  it('are found side by side when one nonce has two contents', () => {
+  it('are both returned if two different envelopes use the same nonce', () => {
     const proposals = fresh();
     const other = clientEnvelope(1, 5, 'other');
     proposals.track(theirs);
@@ -46,7 +46,7 @@ describe('proposals that were seen', () => {
     expect([proposals.size, proposals.find(key('n1:2:5'))]).toEqual([0, []]);
   });
 
-  it('are bounded: the oldest go first', () => {
+  it('are evicted oldest first at the limit', () => {
     const proposals = fresh({ seenMax: 3 });
     for (let nonce = 0; nonce < 10; nonce++) proposals.track(gatewayEnvelope('n1', nonce, 'x'));
     expect(proposals.size).toBe(3);
@@ -55,11 +55,11 @@ describe('proposals that were seen', () => {
   });
 });
 
-describe('waiting callers', () => {
+describe('callers that wait for an envelope to be executed', () => {
   const envelope = gatewayEnvelope('n1', 1, 'a', 'b');
   const filler = gatewayEnvelope('n2', 1, 'x', 'y', 'z');
 
-  it('hear what became of their envelope', async () => {
+  it('all receive the execution result', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     const waiting = [1, 2].map(() => proposals.executionOf(submission, millis(10)));
@@ -71,14 +71,14 @@ describe('waiting callers', () => {
     expect(proposals.waiters).toBe(0);
   });
 
-  it('hear it at once when it is executed already', async () => {
+  it('receive the result immediately if the envelope is already executed', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     proposals.onCommitted(blockOf(7, [envelope]), [DURATION_UNKNOWN]);
     expect(await proposals.executionOf(submission, millis(10))).toMatchObject({ durationMs: undefined });
   });
 
-  it('go home when their deadline passes, and not before', async () => {
+  it('time out at their deadline, and not before', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     const early = proposals.executionOf(submission, millis(10));
@@ -92,7 +92,7 @@ describe('waiting callers', () => {
     expect(await late).toBeDefined();
   });
 
-  it('are all that keeps an envelope whose deadlines have passed: what never comes to execution is not kept for ever', async () => {
+  it('keep an expired envelope tracked only until they time out', async () => {
     const proposals = fresh();
     const submission = proposals.open(envelope);
     proposals.sweep(millis(1_000_000), millis(1_000_000));
@@ -108,7 +108,7 @@ describe('waiting callers', () => {
   it.each([
     ['the envelope is dropped', (proposals: Proposals) => proposals.drop(envelope.id)],
     ['the member stops', (proposals: Proposals) => proposals.close()],
-  ])('go home when %s', async (_, end) => {
+  ])('stop waiting when %s', async (_, end) => {
     const proposals = fresh();
     const waiting = proposals.executionOf(proposals.open(envelope), millis(10));
     end(proposals);
@@ -116,7 +116,7 @@ describe('waiting callers', () => {
     expect(proposals.waiters).toBe(0);
   });
 
-  it('are bounded', async () => {
+  it('return without a result if the limit of waiters is reached', async () => {
     const proposals = fresh({ waitersMax: 1 });
     const submission = proposals.open(envelope);
     void proposals.executionOf(submission, millis(10));
@@ -125,8 +125,8 @@ describe('waiting callers', () => {
   });
 });
 
-describe('the estimate', () => {
-  it('follows known durations only', () => {
+describe('the estimated decision latency', () => {
+  it('is a moving average that ignores unknown durations', () => {
     const proposals = fresh();
     const envelopes = [1, 2, 3].map((nonce) => gatewayEnvelope('n1', nonce, 'x'));
     proposals.onCommitted(blockOf(1, envelopes), [DURATION_UNKNOWN, DURATION_UNKNOWN, DURATION_UNKNOWN]);

@@ -1,6 +1,6 @@
 import { busLog } from './bus-log';
 
-it('writes one refusal of the broker in ten seconds, and how many there were', () => {
+it('logs one broker permission error per ten seconds, with the number of suppressed errors', () => {
   const lines: object[] = [];
   let nowMs = 0;
   const logger = { info: (fields: object) => lines.push(fields), warn: (fields: object) => lines.push(fields) };

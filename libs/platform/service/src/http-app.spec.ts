@@ -57,13 +57,13 @@ describe('an HTTP application', () => {
   const codeOf = (response: { json<T>(): T }) => response.json<{ error?: { code: string } }>().error?.code;
 
   it.each([
-    ['an answer', 'GET', '/read', 200],
-    ['what does not exist', 'GET', '/nowhere', 404],
-    ['what breaks', 'GET', '/break', 500],
-    ['a body that is none', 'POST', '/do', 415],
+    ['a successful request', 'GET', '/read', 200],
+    ['an unknown route', 'GET', '/nowhere', 404],
+    ['an internal error', 'GET', '/break', 500],
+    ['an unsupported content type', 'POST', '/do', 415],
     ['a body that is too large', 'POST', '/do?large', 413],
     ['a path that is badly escaped', 'GET', '/%zz', 400],
-  ] as const)('heads %s', async (_, method, url, status) => {
+  ] as const)('sets the request id and node state headers for %s', async (_, method, url, status) => {
     const app = await open();
     const payload = method === 'GET' ? undefined : 'x'.repeat(url.endsWith('large') ? 1_001 : 1);
     const type = url.endsWith('large') ? 'application/json' : 'text/plain';
@@ -82,7 +82,7 @@ describe('an HTTP application', () => {
   it.each([
     ['nonsense\r\n\r\n', 400, 'MALFORMED_HTTP'],
     [`GET /read HTTP/1.1\r\nhost: x\r\nlong: ${'x'.repeat(100_000)}\r\n\r\n`, 431, 'HEADERS_TOO_LARGE'],
-  ])('answers what is no request (%#)', async (bytes, status, code) => {
+  ])('returns a JSON error for an unparsable HTTP request (case %#)', async (bytes, status, code) => {
     const app = await open();
     await app.listen(0, '127.0.0.1');
     const socket = connect((app.getHttpServer().address() as AddressInfo).port, '127.0.0.1');
@@ -104,14 +104,14 @@ describe('an HTTP application', () => {
     expect(codeOf(response)).toBe(code);
   });
 
-  it('logs what breaks under the name of its request, and tells nobody else', async () => {
+  it('logs an internal error with the request id, and hides the cause from the client', async () => {
     const app = await open();
     const response = await app.inject({ method: 'GET', url: '/break', headers: { 'x-request-id': 'r1' } });
     expect(response.body).not.toContain('secret');
     expect(logged).toEqual([{ err: expect.any(TypeError) as unknown, request_id: 'r1' }]);
   });
 
-  it('takes no more requests of a client than it may send, by name, else by address', async () => {
+  it('rate-limits clients by token name, or by IP address if they have no token', async () => {
     const access: Access = {
       who: (authorization) => ({ name: authorization?.replace('Bearer ', '') ?? '', role: 'reader' }),
     };
@@ -128,7 +128,7 @@ describe('an HTTP application', () => {
     expect((await ask('10.0.0.3')).statusCode).toBe(200);
   });
 
-  describe('that listens on this machine only', () => {
+  describe('Host and Origin checks', () => {
     const accessPolicy = {
       originCheck: new OriginCheck('127.0.0.1', ['https://board.example']),
       leastRoleOf: byMethod,
@@ -143,7 +143,7 @@ describe('an HTTP application', () => {
       ['evil.example:8002', 403],
       ['localhost.evil.example', 403],
       ['127.0.0.1.evil.example', 403],
-    ])('answers %s with %i', async (host, status) => {
+    ])('on loopback, responds to Host %s with status %i', async (host, status) => {
       const response = await (await open(accessPolicy)).inject({ url: '/read', headers: { host } });
       expect(response.statusCode).toBe(status);
     });
@@ -156,7 +156,7 @@ describe('an HTTP application', () => {
       ['[fd00::7]:8002', 200],
       ['evil.example:8002', 403],
       ['192.168.1.7.evil.example', 403],
-    ])('or elsewhere and knows its names, answers %s with %i', async (host, status) => {
+    ])('on all interfaces with configured host names, responds to Host %s with status %i', async (host, status) => {
       const app = await open({ originCheck: new OriginCheck('0.0.0.0', [], ['node-0']) });
       const response = await app.inject({ url: '/read', headers: { host, origin: `http://${host}` } });
       expect(response.statusCode).toBe(status);
@@ -168,14 +168,14 @@ describe('an HTTP application', () => {
       ['https://evil.example', 403],
       ['http://localhost:3000', 403],
       ['null', 403],
-    ])('does what a page of %s asks for: %i', async (origin, status) => {
+    ])('allows a POST only from a trusted origin: %s (%i)', async (origin, status) => {
       const app = await open(accessPolicy);
       const headers = { host: 'localhost:8002', origin };
       const response = await app.inject({ method: 'POST', url: '/do', headers, payload: {} });
       expect(response.statusCode).toBe(status === 200 ? 201 : status);
     });
 
-    it('lets pages read where it was told to, and no others', async () => {
+    it('sends CORS headers only to configured origins', async () => {
       const app = await open(accessPolicy);
       const ask = async (method: 'GET' | 'OPTIONS', origin: string) => {
         const headers = { host: 'localhost', origin, 'access-control-request-method': 'POST' };

@@ -19,7 +19,7 @@ class Slow {
 @Module({})
 class House {}
 
-describe('requests that are being answered', () => {
+describe('graceful HTTP shutdown', () => {
   let app: NestFastifyApplication;
   let requests: OpenRequests;
   beforeEach(async () => {
@@ -42,7 +42,7 @@ describe('requests that are being answered', () => {
     return [response];
   };
 
-  it('are waited for, and their answers end the connection', async () => {
+  it('waits for in-flight requests, and responds with Connection: close', async () => {
     const [response] = await ask();
     let hasEnded = false;
     const ending = requests.end(10_000).then(() => (hasEnded = true));
@@ -53,7 +53,7 @@ describe('requests that are being answered', () => {
     await ending;
   });
 
-  it('that nobody has read yet are answered, too', async () => {
+  it('responds to a request that was sent but not yet read', async () => {
     const { port } = app.getHttpServer().address() as AddressInfo;
     const socket = connect(port, '127.0.0.1');
     const exchange = async (): Promise<string> => {
@@ -71,7 +71,7 @@ describe('requests that are being answered', () => {
     expect(await last).toMatch(/^HTTP\/1.1 404[^]*connection: close/);
   });
 
-  it('come once more from whoever was answered late', async () => {
+  it('serves a follow-up request from a client that just got a slow response', async () => {
     const [response] = await ask();
     const fromMs = performance.now();
     expect(await settledWithin(() => performance.now() - fromMs > 200, 5_000)).toBe(true);
@@ -86,7 +86,7 @@ describe('requests that are being answered', () => {
     await ended;
   });
 
-  it('are not waited for without end', async () => {
+  it('stops waiting for in-flight requests at the timeout', async () => {
     const [response] = await ask();
     await requests.end(20);
     const failed = expect(response).rejects.toThrow();
@@ -94,7 +94,7 @@ describe('requests that are being answered', () => {
     await failed;
   });
 
-  it('that are gone are not waited for', async () => {
+  it('does not wait for a request that the client aborted', async () => {
     const gone = new AbortController();
     const response = fetch(`${await app.getUrl()}/slow`, { signal: gone.signal });
     const failed = expect(response).rejects.toThrow();

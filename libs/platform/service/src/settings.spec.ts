@@ -4,12 +4,12 @@ import { ADDRESS_SETTINGS, integerSetting, readSettings } from './settings';
 const SCHEMAS = { FOLDER: z.string(), PORT: integerSetting(1, 100) };
 
 describe('settings from the environment', () => {
-  it('are parsed; those that are not given, or set to nothing, have their defaults', () => {
+  it('are parsed, with defaults for missing or empty values', () => {
     const env = { FOLDER: 'here', PORT: '', OTHER: 'x' };
     expect(readSettings(SCHEMAS, { PORT: '7' }, env)).toEqual({ settings: { FOLDER: 'here', PORT: 7 }, problems: [] });
   });
 
-  it('are refused by their names, all at once', () => {
+  it('are all reported by name if they are missing or invalid', () => {
     const { problems } = readSettings(SCHEMAS, {}, { PORT: '101' });
     expect(problems).toEqual([
       { key: 'FOLDER', message: 'is missing' },
@@ -17,7 +17,7 @@ describe('settings from the environment', () => {
     ]);
   });
 
-  it.each(['nats://me:hidden', 'me:hidden'])('are not repeated where a broker’s address broke off: %s', (url) => {
+  it.each(['nats://me:hidden', 'me:hidden'])('hide an invalid broker URL in the error message: %s', (url) => {
     const { NATS_URL, CORS_ORIGINS } = ADDRESS_SETTINGS;
     const env = { NATS_URL: url, CORS_ORIGINS: 'http://a/b' };
     const [broker, origins] = readSettings({ NATS_URL, CORS_ORIGINS }, {}, env).problems;

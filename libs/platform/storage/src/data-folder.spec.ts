@@ -19,7 +19,7 @@ describe('DataFolder', () => {
     folder = join(temporaryFolder(), 'a', 'data');
   });
 
-  it('is made for its owner only, and keeps what was put into it', async () => {
+  it('is created with owner-only permissions, and keeps its data when reopened', async () => {
     const first = await open(folder);
     expect(statSync(folder).mode & 0o777).toBe(0o700);
     for (const name of readdirSync(folder).filter((file) => file.endsWith('.log'))) {
@@ -49,7 +49,7 @@ describe('DataFolder', () => {
       rmSync(join(folder, name), { recursive: true });
   }
 
-  it.each([/^votes-/, /^(votes-.*|state)$/])('is refused when %p is gone, and says what to do', async (gone) => {
+  it.each([/^votes-/, /^(votes-.*|state)$/])('fails to open, with recovery advice, if %p is deleted', async (gone) => {
     await (await used()).close();
     lose(gone);
     const refusal = {
@@ -61,7 +61,7 @@ describe('DataFolder', () => {
     await expect(open(folder)).rejects.toMatchObject(refusal);
   });
 
-  it('goes on without its decisions, and says that they are lost', async () => {
+  it('opens without its decision files, and reports the loss', async () => {
     await (await used()).close();
     lose(/^decisions-/);
     const opened = await open(folder);
@@ -70,7 +70,7 @@ describe('DataFolder', () => {
     await opened.close();
   });
 
-  it.each([/^state$/, /^(state|index)$/])('never gives out a used number when %p is gone', async (gone) => {
+  it.each([/^state$/, /^(state|index)$/])('never reuses a nonce after %p is deleted', async (gone) => {
     const first = await used();
     const last = await first.gatewayCounter.next(1000);
     await first.close();
@@ -85,14 +85,14 @@ describe('DataFolder', () => {
     await opened.close();
   });
 
-  it('is not opened by a second process when `state` is deleted under the first', async () => {
+  it('stays locked if its `state` directory is deleted while it is open', async () => {
     const first = await used();
     lose(/^state$/);
     await expect(open(folder)).rejects.toMatchObject({ name: 'FolderInUse' });
     await first.close().catch(() => undefined);
   });
 
-  it('opens without its index, which is derived', async () => {
+  it('rebuilds a deleted index', async () => {
     const first = await open(folder);
     first.decisions.append(sketchDecision(1));
     await first.close();
@@ -102,13 +102,13 @@ describe('DataFolder', () => {
     await second.close();
   });
 
-  it('types the failure to make a folder', async () => {
+  it('throws a StorageFailure if the directory cannot be created', async () => {
     const file = join(temporaryFolder(), 'file');
     writeFileSync(file, '');
     await expect(open(join(file, 'data'))).rejects.toMatchObject({ name: 'StorageFailure', operation: 'create' });
   });
 
-  it('is open once at a time in one process', async () => {
+  it('cannot be opened twice in one process', async () => {
     const first = await open(folder);
     await expect(open(folder)).rejects.toMatchObject({
       name: 'FolderInUse',
@@ -129,7 +129,7 @@ describe('DataFolder and other processes', () => {
     folder = join(temporaryFolder(), 'data');
   });
 
-  it('is open in one process at a time', async () => {
+  it('can be opened by only one process at a time', async () => {
     const owner = new Child(file, 'hold', folder);
     expect(await owner.nextReport()).toEqual({ opened: folder });
     await expect(open(folder)).rejects.toMatchObject({ name: 'FolderInUse', folder });
@@ -140,14 +140,14 @@ describe('DataFolder and other processes', () => {
     await (await open(folder)).close();
   });
 
-  it('is free at once when its owner was killed', async () => {
+  it('can be opened immediately after the owning process is killed', async () => {
     const owner = new Child(file, 'hold', folder);
     await owner.nextReport();
     await owner.kill();
     await (await open(folder)).close();
   });
 
-  it('has everything that was durable when a process was killed in the middle of its work', async () => {
+  it('keeps all durable data when the process is killed while writing', async () => {
     let nonce = 0;
     for (let life = 0; life < 5; life++) {
       const child = new Child(file, 'work', folder);

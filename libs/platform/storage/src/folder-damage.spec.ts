@@ -107,8 +107,8 @@ async function damage(file: string, change: (path: string) => void): Promise<'wh
   return first;
 }
 
-describe('a data folder', () => {
-  it('answers as before, or is refused by name, with any bit of a file flipped', async () => {
+describe('a damaged data directory', () => {
+  it('returns only correct data, or names the corrupt vote log, after a bit flip in any file', async () => {
     const outcomes = new Set<string>();
     let seed = 1;
     const draw = (below: number): number => (seed = (seed * 48_271) % 2_147_483_647) % below;
@@ -132,7 +132,7 @@ describe('a data folder', () => {
     ['cut in half', (path: string) => truncateSync(path, readFileSync(path).length >> 1)],
     ['emptied', (path: string) => truncateSync(path, 0)],
     ['deleted', (path: string) => rmSync(path)],
-  ])('does so with any file %s', async (_, change) => {
+  ])('returns only correct data, or names the corrupt vote log, if any file is %s', async (_, change) => {
     for (const file of files()) await damage(file, change);
     expect(existsSync(folder)).toBe(true);
   });

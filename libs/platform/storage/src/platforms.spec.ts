@@ -34,7 +34,7 @@ function failSyncs(code: string): void {
 }
 
 describe('a directory sync', () => {
-  it.each(['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'])('is skipped where the file system has none, after %s', (code) => {
+  it.each(['EPERM', 'EISDIR', 'EINVAL', 'ENOTSUP'])('is skipped if it is unsupported (%s)', (code) => {
     failSyncs(code);
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).not.toThrow();
   });
@@ -44,7 +44,7 @@ describe('a directory sync', () => {
     expect(() => nodeFileSystem.syncFolder(temporaryFolder())).toThrow(code);
   });
 
-  it('makes the name of a new log key durable', () => {
+  it('is required when a log key file is created', () => {
     failSyncs('EIO');
     expect(() => readLogKey(join(temporaryFolder(), 'key'))).toThrow('EIO');
   });
@@ -57,7 +57,7 @@ describe('on macOS', () => {
     jest.spyOn(fsPromises, 'open').mockImplementation(async (...args) => Object.assign(await open(...args), { sync }));
   }
 
-  it("a reserved number counts only after the drive's cache is flushed", async () => {
+  it("writing a counter also flushes the drive's cache", async () => {
     const level = await openLevel(temporaryFolder(), 1 << 20, '');
     const stored: boolean[] = [];
     simulate('darwin');

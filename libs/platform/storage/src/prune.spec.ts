@@ -47,8 +47,8 @@ async function restart(folder: string, fileSystem: MemoryFileSystem) {
   return { oldestSequence, stored, repairs: data.repairs };
 }
 
-describe('pruning a stopped member', () => {
-  it('needs no free space, and changes no vote', async () => {
+describe('pruning the decisions of a stopped member', () => {
+  it('needs no free disk space, and leaves the vote log unchanged', async () => {
     const { folder, fileSystem } = await stopped();
     const votes = fileSystem.contents(join(folder, 'votes-1.log')).slice();
     const usedBytes = (): number =>
@@ -68,11 +68,11 @@ describe('pruning a stopped member', () => {
   });
 
   it.each([
-    ['the state', [state(4), stable(8)], state(1), 4],
-    ['the stable checkpoint', [state(8), stable(4)], state(1), 4],
-    ['the last synced state', [state(4), stable(8)], state(8), 4],
-    ['the start, without a checkpoint', [state(8)], state(1), 1],
-  ])('keeps the decisions after %s', async (_, durable, last, oldestSequence) => {
+    ['the decisions after the saved state', [state(4), stable(8)], state(1), 4],
+    ['the decisions after the stable checkpoint', [state(8), stable(4)], state(1), 4],
+    ['the decisions after the last synced state', [state(4), stable(8)], state(8), 4],
+    ['all decisions if there is no stable checkpoint', [state(8)], state(1), 1],
+  ])('keeps %s', async (_, durable, last, oldestSequence) => {
     const { folder, fileSystem } = await stopped(durable, last);
     await pruneDecisions(folder, { keep: 1, fileSystem });
     expect(await restart(folder, fileSystem)).toMatchObject({ oldestSequence, repairs: [] });
@@ -132,7 +132,7 @@ describe('pruning a stopped member', () => {
     expect(await restart(folder, disk)).toEqual(expected);
   });
 
-  it('does not hide the loss of a kept file', async () => {
+  it('still lets the store report the loss of a retained file', async () => {
     const { folder, fileSystem } = await stopped();
     await pruneDecisions(folder, { keep: 3, fileSystem });
     fileSystem.remove(join(folder, 'decisions-7.log'));

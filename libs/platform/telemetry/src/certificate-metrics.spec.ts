@@ -22,7 +22,7 @@ describe('createCertificateMetrics', () => {
     writeFileSync(file, certificate.toString('pem'));
   }
 
-  it('tells when the certificate in the file ends, a renewed one too; half a file changes nothing', async () => {
+  it('reports the expiry time, follows a renewal, and ignores a partially written file', async () => {
     const meters = createMeters(undefined, { processMetrics: false });
     createCertificateMetrics(meters).follow(
       { HTTP_TLS_CERT_FILE: file, NATS_TLS_CERT_FILE: '' },

@@ -32,7 +32,7 @@ it.each([
   [-0.5, 0],
   [0, 0],
   [250, 0.25],
-])('reports a sample that is %d ms late as %d s of lag, until the next scrape', async (lateMs, lagSeconds) => {
+])('reports a timer that is %d ms late as %d s of event loop lag, for one scrape', async (lateMs, lagSeconds) => {
   const registry = new Registry();
   const scrape = async () => (await registry.getSingleMetric(LAG_P99)?.get())?.values[0]?.value;
   meterEventLoop(registry, 1_000);
@@ -44,7 +44,7 @@ it.each([
 it.each([
   [100, 1_000],
   [5_000, 5_000],
-])('with an interval of %i ms, samples every %i ms while the process is idle', (sampleMs, idleMs) => {
+])('with an interval of %i ms, samples event loop lag every %i ms while the process is idle', (sampleMs, idleMs) => {
   meterEventLoop(new Registry(), sampleMs);
   const delays = [1, 0.01, 0.01, 0.2].map((share) => {
     utilization = share;

@@ -3,8 +3,8 @@ import { ClosedHistogram, createHistogram } from './histograms';
 
 const SHAPE = { name: 'waits', help: 'Waits.', buckets: [1] };
 
-describe.each([1, 256, 1000])('after %d measurements', (count) => {
-  it('each scrape of a histogram has all of them, once', async () => {
+describe.each([1, 256, 1000])('a histogram with %d observations', (count) => {
+  it('counts each observation exactly once in every scrape', async () => {
     const registry = new Registry();
     const histogram = createHistogram(registry, SHAPE);
     for (let i = 0; i < count; i++) histogram.observe(2);
@@ -12,7 +12,7 @@ describe.each([1, 256, 1000])('after %d measurements', (count) => {
       expect(text).toContain(`waits_sum ${2 * count}\nwaits_count ${count}\n`);
   });
 
-  it('they stand under their label', async () => {
+  it('counts the observations only under their own label', async () => {
     const registry = new Registry();
     const histogram = new ClosedHistogram(registry, { ...SHAPE, label: 'of', values: ['a', 'b'] });
     for (let i = 0; i < count; i++) histogram.observe('b', 2);

@@ -33,18 +33,21 @@ describe('createLogger', () => {
       'Authorization',
       'clientSecret',
     ].map((field) => ({ name: `a field ${field}`, fields: { [field]: SECRET } })),
-    { name: 'bytes in a field seed', fields: { seed: Buffer.from(SECRET) } },
-    { name: 'the second level', fields: { config: { password: SECRET } } },
-    { name: 'the fifth level', fields: { a: { b: { c: { d: { token: SECRET } } } } } },
-    { name: 'below what is looked at', fields: { a: { b: { c: { d: { e: { f: { g: { token: SECRET } } } } } } } } },
-    { name: 'inside an array', fields: { members: [{ name: 'n1' }, { key: SECRET }] } },
-    { name: 'inside a map', fields: { headers: new Map([['authorization', SECRET]]) } },
-    { name: 'inside a set', fields: { members: new Set([{ key: SECRET }]) } },
+    { name: 'a binary field named seed', fields: { seed: Buffer.from(SECRET) } },
+    { name: 'a nested object', fields: { config: { password: SECRET } } },
+    { name: 'an object five levels deep', fields: { a: { b: { c: { d: { token: SECRET } } } } } },
+    {
+      name: 'an object beyond the depth limit',
+      fields: { a: { b: { c: { d: { e: { f: { g: { token: SECRET } } } } } } } },
+    },
+    { name: 'an array', fields: { members: [{ name: 'n1' }, { key: SECRET }] } },
+    { name: 'a Map', fields: { headers: new Map([['authorization', SECRET]]) } },
+    { name: 'a Set', fields: { members: new Set([{ key: SECRET }]) } },
     { name: "a class's field", fields: { wallet: new Wallet() } },
     { name: "an error's field", fields: { err: Object.assign(new Error('failed'), { token: SECRET }) } },
     { name: "an error's cause", fields: { err: new Error('failed', { cause: { password: SECRET } }) } },
-    { name: 'a circle', fields: { cycle } },
-  ])('does not write $name', ({ fields }) => {
+    { name: 'a circular object', fields: { cycle } },
+  ])('redacts a secret in $name', ({ fields }) => {
     const { log, lines } = logger();
     log.info(fields, 'happened');
     log.child(fields).info('happened');
@@ -61,7 +64,7 @@ describe('createLogger', () => {
     }
   });
 
-  it('does not write an error that is logged alone, but its words and stack', () => {
+  it("logs an error's message and stack, but redacts its secret fields", () => {
     const { log, lines } = logger();
     log.error(Object.assign(new Error('disk is full'), { password: SECRET }));
     expect(lines[0]).not.toContain(SECRET);
@@ -71,7 +74,7 @@ describe('createLogger', () => {
     expect(err['stack']).toContain('logger.spec.ts');
   });
 
-  it("does not write an HTTP request's credentials", () => {
+  it("redacts an HTTP request's credentials", () => {
     const { log, lines } = logger();
     const request = Object.assign(new IncomingMessage(new Socket()), { url: '/status', method: 'GET' });
     Object.assign(request.headers, { authorization: SECRET, cookie: SECRET, accept: 'text/html' });
@@ -86,7 +89,7 @@ describe('createLogger', () => {
     }
   });
 
-  it('writes the rest: name, fields, level, time, public keys, sizes of bytes', () => {
+  it('logs non-secret fields unchanged, and byte arrays as their length', () => {
     const { log, lines } = logger({ fields: { node: 'n1' } });
     log.warn({ publicKey: 'abc', digest: Uint8Array.of(1, 2), nested: { sequence: 7 } }, 'late by %d ms', 12);
     const entry = JSON.parse(lines[0] ?? '') as Record<string, unknown>;
@@ -111,19 +114,19 @@ describe('createLogger', () => {
     expect(logger({ env }).log.level).toBe(level);
   });
 
-  it('does not start with a level that does not exist', () => {
+  it('throws for an unknown log level', () => {
     expect(() => logger({ env: { LOG_LEVEL: 'loud' } })).toThrow(
       "LOG_LEVEL must be one of trace, debug, info, warn, error, fatal, silent, not 'loud'",
     );
   });
 
-  it('writes lines for people when asked, without the secrets', () => {
+  it('writes human-readable lines in pretty mode, with secrets redacted', () => {
     const { log, lines } = logger({ pretty: true });
     log.info({ view: 3, token: SECRET }, 'entered');
     expect(lines[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{3} INFO {2}test entered view=3 token="\[censored\]"\n$/);
   });
 
-  it('pretty: copes with a line that lacks everything', () => {
+  it('pretty-prints a line without time, level, name or message', () => {
     expect(prettyLine('{"a":1}')).toBe('      a=1\n');
   });
 });

@@ -76,7 +76,7 @@ describe('createMetrics', () => {
     { name: 'bus_connected', expected: ['0'] },
     { name: 'bus_reconnects_total', expected: ['0'] },
     { name: 'bus_dropped_messages_total', expected: zeros('reason', ['disconnected', 'overflow']) },
-  ])('shows $name from the start', async ({ name, expected }) => {
+  ])('exports $name as 0 at startup', async ({ name, expected }) => {
     const { body } = await node().scrape();
     expect(series(body, name)).toEqual(expected);
   });
@@ -87,7 +87,7 @@ describe('createMetrics', () => {
     for (const { help } of described) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 
-  it('counts what it is told, where it is told', async () => {
+  it('increments each counter under the given label', async () => {
     const metrics = node();
     metrics.consensusRounds.inc(3);
     metrics.rejections.inc('bad_signature');
@@ -118,7 +118,7 @@ describe('createMetrics', () => {
     ]);
   });
 
-  it('takes totals over from the bus, and samples before each scrape', async () => {
+  it('reads the bus statistics before each scrape', async () => {
     const metrics = node();
     let drops = 5;
     const stats = () => ({ droppedDisconnected: drops, droppedOverflow: 0, reconnects: 2 });
@@ -131,7 +131,7 @@ describe('createMetrics', () => {
     expect(['bus_connected', 'bus_reconnects_total'].flatMap((name) => series(body, name))).toEqual(['1', '2']);
   });
 
-  it('keeps nodes of one process apart, and out of the global registry', async () => {
+  it('keeps the metrics of two nodes in one process separate, and out of the global registry', async () => {
     const [a, b] = [node(), createMetrics(new Registry(), { detectionKinds: ['replay'], processMetrics: false })];
     a.consensusRounds.inc();
     b.detections.inc('replay', 2);
@@ -144,7 +144,7 @@ describe('createMetrics', () => {
     expect(register.getMetricsAsArray()).toEqual([]);
   });
 
-  it('adds the lag of the event loop, memory and CPU, and nothing else of the process', async () => {
+  it('exports only event loop lag, memory and CPU as process metrics', async () => {
     const metrics = createMetrics();
     const { body } = await metrics.scrape();
     const own = metrics.registry.getMetricsAsArray().filter(({ name }) => /^(process|nodejs)_/.test(name));

@@ -2,7 +2,7 @@ import { DEFAULT_LIMITS } from '@concordat/shared-state';
 import { createMeters } from './meters';
 import { createStateMetrics } from './state-metrics';
 
-it('the gauges of the shared state tell its usage, its limits and their ratios, also of a limit of 0', async () => {
+it("exports the shared state's usage, limits and usage ratios, also for a limit of 0", async () => {
   const meters = createMeters(undefined, { processMetrics: false });
   createStateMetrics(meters).sample({
     revision: 7,

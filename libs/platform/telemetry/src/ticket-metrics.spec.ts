@@ -60,8 +60,8 @@ function scraper() {
   };
 }
 
-describe('the metrics of tickets', () => {
-  it('tell what is open, for how long, what has ended, budgets and halts', async () => {
+describe('ticket metrics', () => {
+  it('report open and ended tickets, the longest wait, budgets and halts', async () => {
     const [{ state, run, end }, scrape] = [stateOf(), scraper()];
     end('a', 30, 'done');
     end('b', 20, 'unsure');
@@ -81,7 +81,7 @@ describe('the metrics of tickets', () => {
     expect((await scrape(state, 60_000)).join()).not.toContain('ticket_budget_spent');
   });
 
-  it('count each end once, also across a state that is taken over', async () => {
+  it('count each ended ticket once, also across a state transfer', async () => {
     const [first, second, scrape] = [stateOf(), stateOf(), scraper()];
     first.end('a', 0, 'done');
     await scrape(first.state);
@@ -91,7 +91,7 @@ describe('the metrics of tickets', () => {
     expect(await scrape(second.state)).toContain('tickets_ended_total{state="done"} 3');
   });
 
-  it('name the 32 fullest budgets, and drop one that others have passed', async () => {
+  it('export only the 32 budgets that are currently most used', async () => {
     const [{ state, run, end }, scrape] = [stateOf(), scraper()];
     const limits = async (nowMs: number) => (await scrape(state, nowMs)).filter((line) => line.includes('_limit'));
     for (let n = 0; n < 40; n++) run({ op: 'set_budget', name: `b${n}`, limit: 1 });

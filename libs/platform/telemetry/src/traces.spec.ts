@@ -14,8 +14,8 @@ const SPAN = {
 };
 const OPTIONS = { service: 'consensus-node', fields: { swarm: 'local' } };
 
-describe('traces', () => {
-  it('reach the collector with the ids and times that they were given, at the latest when they stop', async () => {
+describe('trace export', () => {
+  it('sends spans with their ids and times to the collector, at the latest on stop', async () => {
     const server = createServer();
     const arrived = new Promise<string>((done) =>
       server.once('request', (request, response) => {
@@ -50,7 +50,7 @@ describe('traces', () => {
     server.close();
   });
 
-  it('that nobody takes hold up nobody', async () => {
+  it('stops promptly if the collector is unreachable', async () => {
     const sink = await openTraces({ ...OPTIONS, url: 'http://127.0.0.1:1/v1/traces' });
     for (let n = 0; n < 10_000; n++) sink.write(SPAN);
     const startMs = performance.now();

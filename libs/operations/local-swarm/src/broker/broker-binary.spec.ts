@@ -18,7 +18,7 @@ function script(path: string, text: string): void {
   writeFileSync(path, `#!/bin/sh\nPATH=/usr/bin:/bin\n${text}\n`, { mode: 0o755 });
 }
 
-describe('a nats-server for who has none', () => {
+describe('automatic download of nats-server', () => {
   const top = temporaryFolder();
   afterAll(top.remove);
   let env: Record<'HOME' | 'TMPDIR' | 'PATH', string>;
@@ -34,32 +34,32 @@ describe('a nats-server for who has none', () => {
     script(join(env.PATH, 'dpkg-deb'), 'mkdir -p "$3/usr/sbin" && cp "$2" "$3/usr/sbin/nats-server"');
   });
 
-  it('is fetched by several at once, and found from then on', async () => {
+  it('supports concurrent downloads, and then uses the cached binary', async () => {
     expect(new Set(await Promise.all([binary(), binary(), binary()]))).toEqual(new Set([cachedBinary(inHome())]));
     expect(readdirSync(inHome())).toHaveLength(1);
     apt('exit 1');
     expect(await binary()).toBe(cachedBinary(inHome()));
   });
 
-  it('is fetched with package lists of its own where the system has none', async () => {
+  it('fetches its own apt package lists if the system has none', async () => {
     apt(`case "$*" in *lists*update) touch lists/ok;; *) test -e lists/ok && echo '#!/bin/sh' > n.deb;; esac`);
     expect(await binary()).toBe(cachedBinary(inHome()));
   });
 
-  it.each(['', '#!/bin/sh\nexit 1'])('is not taken from the cache when it is damaged (%#)', async (content) => {
+  it.each(['', '#!/bin/sh\nexit 1'])('does not use a damaged cached binary (case %#)', async (content) => {
     writeFileSync(await binary(), content);
     apt('exit 1');
     await expect(binary()).rejects.toThrow('fetching it failed');
   });
 
-  it('goes to the temporary folder for a user without a home', async () => {
+  it('caches in the temporary directory if the user has no home directory', async () => {
     expect(await binary({ HOME: '/dev/null' })).toBe(cachedBinary(inTemporary()));
   });
 
   it.each([
     ['the cache', inTemporary],
-    ['the folder above it', () => env.TMPDIR],
-  ])('is never run where others can write to %s', async (_, folder) => {
+    ["the cache's parent directory", () => env.TMPDIR],
+  ])('never runs the cached binary if other users can write to %s', async (_, folder) => {
     const trace = join(env.TMPDIR, 'ran');
     script(cachedBinary(inTemporary()), `touch '${trace}'`);
     chmodSync(folder(), 0o777);
@@ -67,7 +67,7 @@ describe('a nats-server for who has none', () => {
     expect(existsSync(trace)).toBe(false);
   });
 
-  it('ends with one sentence that names the command that helps, and no password', async () => {
+  it('fails with a one-line error that suggests a command and contains no password', async () => {
     apt('echo "W: first\nE: Failed to fetch http://me:secret@mirror/x" >&2; exit 100');
     await expect(binary()).rejects.toThrow(
       /^.*\(apt-get: E: Failed to fetch http:\/\/mirror\/x\): run `.*apt-get install nats-server`.*$/,

@@ -15,7 +15,7 @@ describe('the broker of a local swarm', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
 
-  it('comes back on the same port after kill -9, and is guarded all the time', async () => {
+  it('restarts on the same port after kill -9, and registers the new process for cleanup', async () => {
     const watched = new Set<number>();
     const ends: BrokerEnd[] = [];
     const onEnd = (end: BrokerEnd): void => void ends.push(end);
@@ -32,7 +32,7 @@ describe('the broker of a local swarm', () => {
     expect(ends).toHaveLength(1);
   });
 
-  it('begins a new store where nats-server refuses the old one, says so and keeps that', async () => {
+  it('moves a damaged JetStream store aside, starts with a new one, and reports the repair', async () => {
     const storeDir = join(folder.path, 'nats');
     mkdirSync(storeDir);
     writeFileSync(join(storeDir, 'jetstream'), 'a file in the place of a folder');
@@ -46,7 +46,7 @@ describe('the broker of a local swarm', () => {
     expect(next.repaired).toEqual([]);
   });
 
-  it('keeps every store that was put aside', async () => {
+  it('does not overwrite an earlier backup of a damaged store', async () => {
     const storeDir = join(folder.path, 'often');
     const options = { env: process.env, anyPort: true, storeDir, reaper: reaperOf(new Set()), onEnd: () => undefined };
     for (const life of ['first', 'second']) {
@@ -59,7 +59,7 @@ describe('the broker of a local swarm', () => {
     expect(kept).toEqual(['first', 'second']);
   });
 
-  it('leaves the store in its place where nats-server does not start without it either', async () => {
+  it('keeps the store in place if nats-server also fails with an empty store', async () => {
     const storeDir = join(folder.path, 'good');
     mkdirSync(storeDir);
     writeFileSync(join(storeDir, 'decisions'), 'good');
@@ -78,13 +78,13 @@ describe('the broker of a local swarm', () => {
     expect(readdirSync(folder.path).filter((name) => name.startsWith('good'))).toEqual(['good']);
   });
 
-  it('says what to do where there is no nats-server', async () => {
+  it('fails with NO_NATS_SERVER if the binary is missing', async () => {
     const env = { NATS_SERVER_BIN: '/does/not/exist' };
     const starting = startBroker({ env, anyPort: true, reaper: reaperOf(new Set()), onEnd: () => undefined });
     await expect(starting).rejects.toMatchObject({ code: 'NO_NATS_SERVER', exitCode: EXIT.no });
   });
 
-  it('takes no other port than the one that is asked for', async () => {
+  it('fails if the requested port is in use', async () => {
     const server = await startTestBroker();
     const options = { env: process.env, anyPort: false, reaper: reaperOf(new Set()), onEnd: () => undefined };
     await expect(startBroker({ ...options, port: server.port })).rejects.toThrow('choose another with --nats-port');

@@ -33,7 +33,7 @@ describe('the control socket of a running swarm', () => {
       page: { parse: () => undefined, handle: () => Promise.reject(new Error('there is no page')) },
     });
 
-  it('gives a member back when whoever asked for a detour is gone', async () => {
+  it("restores a rerouted member's broker address when the client disconnects", async () => {
     open();
     const client = await ControlClient.connect(folder.path);
     expect(await client.detour({})).toBe('nats://127.0.0.1:4222');
@@ -43,7 +43,7 @@ describe('the control socket of a running swarm', () => {
     await eventually('the member is back', () => (detours.get('node-1') === undefined ? true : undefined));
   });
 
-  it('gives a member back once when that is asked for', async () => {
+  it("restores a member's broker address on request, and not again on disconnect", async () => {
     open();
     const client = await ControlClient.connect(folder.path);
     await client.detour({ 'node-1': WAY });
@@ -57,7 +57,7 @@ describe('the control socket of a running swarm', () => {
     next.close();
   });
 
-  it('serves one asker for a member at a time', async () => {
+  it('lets only one client at a time reroute a member', async () => {
     open();
     const [one, other] = [await ControlClient.connect(folder.path), await ControlClient.connect(folder.path)];
     await one.detour({ 'node-1': WAY });
@@ -68,9 +68,9 @@ describe('the control socket of a running swarm', () => {
   });
 
   it.each([
-    ['a node that is not there', { 'node-9': WAY }, 'this swarm has no member node-9'],
-    ['a way that leaves the machine', { 'node-1': 'nats://example.org:4222' }, 'must be on this machine'],
-  ])('refuses %s', async (_, asked, says) => {
+    ['an unknown member', { 'node-9': WAY }, 'this swarm has no member node-9'],
+    ['a member to a remote host', { 'node-1': 'nats://example.org:4222' }, 'must be on this machine'],
+  ])('refuses to reroute %s', async (_, asked, says) => {
     open();
     const client = await ControlClient.connect(folder.path);
     await expect(client.detour(asked)).rejects.toThrow(says);
@@ -78,17 +78,17 @@ describe('the control socket of a running swarm', () => {
     client.close();
   });
 
-  it('says so while the swarm starts', async () => {
+  it('rejects commands while the swarm is starting', async () => {
     const client = await ControlClient.connect(folder.path);
     await expect(client.detour({})).rejects.toThrow('the swarm is not up yet');
     client.close();
   });
 
-  it('keeps a second one away', async () => {
+  it('prevents a second server in the same directory', async () => {
     await expect(ControlServer.listen(folder.path)).rejects.toMatchObject({ code: 'ALREADY_UP', exitCode: EXIT.no });
   });
 
-  it('takes the place of one that was killed, and says where none runs', async () => {
+  it('reports NOT_UP for the stale socket of a killed server, and replaces that socket', async () => {
     const left = join(folder.path, 'left');
     mkdirSync(left);
     const script = `require('node:net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))`;
@@ -98,7 +98,7 @@ describe('the control socket of a running swarm', () => {
     await (await ControlServer.listen(left)).close();
   });
 
-  it('is for its owner alone, whatever files are for by default, and wherever the folder is', async () => {
+  it('is accessible only to its owner, even with umask 0', async () => {
     const open = join(folder.path, 'open');
     mkdirSync(open, { mode: 0o777 });
     const before = process.umask(0);
@@ -112,7 +112,7 @@ describe('the control socket of a running swarm', () => {
     }
   });
 
-  it('lies in its folder however long the name of that is', async () => {
+  it('works in a directory with a very long path', async () => {
     const long = join(folder.path, 'x'.repeat(200));
     mkdirSync(long);
     const listening = await ControlServer.listen(long);
@@ -126,7 +126,7 @@ describe('the control socket of a running swarm', () => {
     ]);
   });
 
-  it('takes no orders while it stops, and has the next one wait for its end', async () => {
+  it('rejects commands during shutdown, and makes the next server wait for the shutdown', async () => {
     open();
     server.beginStop();
     const next = ControlServer.listen(folder.path);

@@ -14,7 +14,7 @@ class FakeAttack extends EventEmitter {
   }
 }
 
-describe('orders of the live page', () => {
+describe('handler for commands from the live page', () => {
   let attack: FakeAttack;
   let done: string[];
   let orders: LivePageHandler;
@@ -44,7 +44,7 @@ describe('orders of the live page', () => {
     });
   });
 
-  it('kill a member, which stays dead until it is started', async () => {
+  it('kills a member, and keeps it down until a start command', async () => {
     const runs = [
       { node_id: 'node-0', runs: true },
       { node_id: 'node-1', runs: false },
@@ -58,7 +58,7 @@ describe('orders of the live page', () => {
     expect(await orders.handle({ kill: 'node-9' })).toEqual({ error: 'this swarm has no member node-9' });
   });
 
-  it('run one attack at a time, and tell what it says, up to a bound', async () => {
+  it('runs one simulated attack at a time, and returns a limited amount of its output', async () => {
     await orders.handle({ attack: 'flood' });
     expect(await orders.handle({ attack: 'replay' })).toEqual({ error: 'the attack "flood" is still running' });
     for (let line = 0; line < 1_000; line++) attack.stderr.write(`${'x'.repeat(1_000)}\n`);
@@ -73,11 +73,12 @@ describe('orders of the live page', () => {
     expect(done.slice(1)).toEqual(['watches 7', 'forgets 7']);
   });
 
-  it.each([{}, { kill: 7 }, { attack: 'bribe' }, { kill: 'node-0', start: 'node-0' }])('%j is none', (order) =>
-    expect(orders.parse(order)).toBeUndefined(),
+  it.each([{}, { kill: 7 }, { attack: 'bribe' }, { kill: 'node-0', start: 'node-0' }])(
+    'rejects the command %j',
+    (order) => expect(orders.parse(order)).toBeUndefined(),
   );
 
-  it.each([{ look: true }, { kill: 'node-0' }, { attack: 'flood' }])('%j is one', (order) =>
+  it.each([{ look: true }, { kill: 'node-0' }, { attack: 'flood' }])('accepts the command %j', (order) =>
     expect(orders.parse(order)).toEqual(order),
   );
 });

@@ -19,7 +19,7 @@ describe('the address file', () => {
   beforeEach(() => writeAddresses(folder.path, ADDRESSES));
   afterAll(() => folder.remove());
 
-  it('is read as it was written', () => {
+  it('returns the addresses that were written', () => {
     expect(readAddresses(folder.path)).toMatchObject(ADDRESSES);
   });
 
@@ -35,7 +35,7 @@ describe('the address file', () => {
     { nodes: [null] },
     { nodes: [{ node_id: 'node-0', url: 'http://member.example:8002' }] },
     { guards: [{ url: 'http://127.0.0.1:8101' }] },
-  ])('is ignored with %j', (change) => {
+  ])('is ignored if it has the invalid field %j', (change) => {
     writeFileSync(file, JSON.stringify({ ...(JSON.parse(readFileSync(file, 'utf8')) as object), ...change }));
     expect(readAddresses(folder.path)).toBeUndefined();
   });

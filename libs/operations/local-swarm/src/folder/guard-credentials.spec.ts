@@ -7,7 +7,7 @@ import { openSwarmState } from './state-folder';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
-describe('papers of a guard', () => {
+describe('generated guard credentials', () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
   const scene = (name: string) => {
@@ -25,7 +25,7 @@ describe('papers of a guard', () => {
     return { genesisFile, at };
   };
 
-  it('are what a guard accepts as its own', () => {
+  it('are accepted only by a guard with the matching role', () => {
     const { genesisFile, at } = scene('accepted');
     const { keyFile, appointmentFile } = at(Date.now());
     const env = { GENESIS_FILE: genesisFile, KEY_FILE: keyFile, APPOINTMENT_FILE: appointmentFile };
@@ -35,7 +35,7 @@ describe('papers of a guard', () => {
     expect(() => configureGuard(GUARD_SETTINGS, addresses, env, 'memory-logger')).toThrow('appoints a orchestrator');
   });
 
-  it('stay until less than a month is left, and the key stays for good', () => {
+  it('are renewed with the same key when less than a month of validity remains', () => {
     const { at } = scene('renewed');
     const nowMs = Date.now();
     const read = (papers: GuardCredentials): string[] =>
@@ -46,7 +46,7 @@ describe('papers of a guard', () => {
     expect([sameKey, renewed === appointment]).toEqual([key, false]);
   });
 
-  it('name a new key where the old one is damaged, which is kept', () => {
+  it('get a new key if the key file is damaged, and keep a backup of that file', () => {
     const { at } = scene('damaged-key');
     const { keyFile, appointmentFile } = at(Date.now());
     const good = readFileSync(keyFile, 'utf8');
@@ -58,7 +58,7 @@ describe('papers of a guard', () => {
     expect(readFileSync(`${keyFile}.damaged`, 'utf8')).toBe(good.slice(0, 20));
   });
 
-  it('are made anew where they were damaged', () => {
+  it('are reissued if the appointment file is damaged', () => {
     const { at } = scene('damaged');
     const { appointmentFile } = at(Date.now());
     const good = readFileSync(appointmentFile, 'utf8');

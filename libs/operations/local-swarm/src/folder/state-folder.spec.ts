@@ -12,7 +12,7 @@ describe('the state folder of a local swarm', () => {
   const fresh = (): string => join(temporary.path, `swarm-${runs++}`);
   afterAll(temporary.remove);
 
-  it('is made once, with keys for their owner only, and then stands', () => {
+  it('is created once with owner-only key files, and is unchanged when reopened', () => {
     const folder = fresh();
     const made = openSwarmState({ folder, swarm: 'local' });
     expect(made.created).toBe(true);
@@ -23,7 +23,7 @@ describe('the state folder of a local swarm', () => {
     expect(readFileSync(made.genesisFile, 'utf8')).toBe(text);
   });
 
-  it('names the engine that was asked for, and whoever asks for none takes the one that is there', () => {
+  it('stores the requested engine, and reuses it if no engine is specified', () => {
     const folder = fresh();
     const made = openSwarmState({ folder, swarm: 'local', form: { protocol: 'hotstuff' } });
     expect(made.genesis.table.engine).toBe('hotstuff');
@@ -31,7 +31,7 @@ describe('the state folder of a local swarm', () => {
       expect(openSwarmState({ folder, swarm: 'local', ...options })).toEqual({ ...made, created: false });
   });
 
-  it('goes on where an interrupted run stopped before the genesis was written', () => {
+  it('reuses the keys of a run that was interrupted before it wrote the genesis', () => {
     const folder = fresh();
     mkdirSync(join(folder, 'node-0'), { recursive: true });
     const { publicKey } = createKeyFile(join(folder, 'node-0', 'key.json'), 'ed25519');
@@ -40,7 +40,7 @@ describe('the state folder of a local swarm', () => {
     expect(genesis.table.members[0]?.publicKey).toEqual(publicKey);
   });
 
-  it('opens whatever became of a key: the member says itself what is wrong, and another key votes only once it joined', () => {
+  it('opens despite lost or damaged keys, and marks a member with a new key as joined after genesis', () => {
     const folder = fresh();
     const { members } = openSwarmState({ folder, swarm: 'local' });
     const [lost, changed, damaged] = members.map(({ keyFile }) => keyFile) as [string, string, string, string];
@@ -51,7 +51,7 @@ describe('the state folder of a local swarm', () => {
     expect(joined).toEqual([false, true, false, false]);
   });
 
-  describe('whose members have voted', () => {
+  describe('after members have voted', () => {
     const voted = (): { folder: string; genesisFile: string; text: string } => {
       const folder = fresh();
       const { genesis, genesisFile } = openSwarmState({ folder, swarm: 'local' });
@@ -64,11 +64,11 @@ describe('the state folder of a local swarm', () => {
       ['is gone', () => undefined],
       ['is damaged', (text: string) => text.slice(0, 100)],
       [
-        'is that of another swarm',
+        'belongs to another swarm',
         (text: string) =>
           text.replace(/"random": "./, (found) => `${found.slice(0, -1)}${found.endsWith('0') ? 1 : 0}`),
       ],
-    ])('gets its genesis back from the copy when it %s', (_, spoil) => {
+    ])('restores the genesis from its copy if the file %s', (_, spoil) => {
       const { folder, genesisFile, text } = voted();
       const spoiled = spoil(text);
       rmSync(genesisFile);
@@ -81,7 +81,7 @@ describe('the state folder of a local swarm', () => {
       expect(readFileSync(genesisFile, 'utf8')).toBe(text);
     });
 
-    it('starts whatever is in the place of the genesis or of its copy', () => {
+    it('restores the genesis or its copy if a directory has replaced the file', () => {
       const { folder, genesisFile, text } = voted();
       for (const file of [genesisFile, join(folder, 'genesis-copy.json')]) {
         rmSync(file);
@@ -91,7 +91,7 @@ describe('the state folder of a local swarm', () => {
       }
     });
 
-    it('is refused with a sentence where the copy is another one, too: nobody votes for a swarm that is not theirs', () => {
+    it('fails to open if both the genesis and its copy belong to another swarm', () => {
       const { folder, genesisFile } = voted();
       const other = openSwarmState({ folder: fresh(), swarm: 'local' });
       for (const file of [genesisFile, join(folder, 'genesis-copy.json')])
@@ -123,31 +123,31 @@ describe('the state folder of a local swarm', () => {
       says: 'contains a swarm that uses "pbft", but --protocol is "hotstuff": choose another --data or --swarm, or delete',
     },
     {
-      name: 'another form of certificates',
+      name: 'another certificate format',
       spoil: () => undefined,
       form: { certificates: 'bls-aggregate' },
       says: 'contains a swarm that uses "signature-list", but --certificates is "bls-aggregate"',
     },
     {
-      name: 'a key of the swarm that it has not',
+      name: '--threshold if the swarm has no threshold key',
       spoil: () => undefined,
       form: { threshold: true },
       says: 'contains a swarm without a swarm key, but --threshold requires one',
     },
     {
-      name: 'a profile that it was not made with',
+      name: 'another profile',
       spoil: () => undefined,
       form: { profile: 'edge' },
       says: 'contains a swarm that was not created with --profile edge: choose another --data or --swarm',
     },
-    { name: 'another swarm', spoil: () => undefined, swarm: 'other', says: 'contains swarm local, not other' },
+    { name: 'another swarm name', spoil: () => undefined, swarm: 'other', says: 'contains swarm local, not other' },
     {
-      name: 'a genesis that is no JSON',
+      name: 'a genesis that is not JSON',
       spoil: (folder) => writeFileSync(join(folder, 'genesis.json'), '{'),
       says: 'is not JSON',
     },
     {
-      name: 'members that have voted without their genesis',
+      name: 'member data but no genesis',
       spoil: (folder) => {
         mkdirSync(join(folder, 'node-0', 'data'));
         rmSync(join(folder, 'genesis.json'));
@@ -156,7 +156,7 @@ describe('the state folder of a local swarm', () => {
       says: 'contains a member of another swarm (data)',
     },
   ];
-  it.each(refused)('refuses $name', ({ spoil, nodes, swarm = 'local', form = {}, says }) => {
+  it.each(refused)('fails to reopen with $name', ({ spoil, nodes, swarm = 'local', form = {}, says }) => {
     const folder = fresh();
     openSwarmState({ folder, swarm: 'local' });
     spoil(folder);

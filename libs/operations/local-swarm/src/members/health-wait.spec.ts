@@ -14,7 +14,7 @@ describe('the health of a starting member', () => {
   it.each<[string, object, boolean]>([
     ['a full client table alone does not fail the start', {}, true],
     ['a full client table does not hide an unreachable member', { out_of_reach: ['node-2'] }, false],
-    ['a degraded member with room in its client table is not well', { clients: 99 }, false],
+    ['a member that is degraded for another reason than a full client table is unhealthy', { clients: 99 }, false],
   ])('%s', (_title, change, expected) => {
     expect(isWell({ ...FULL, ...change } as unknown as AnswerOf<'get_health'>)).toBe(expected);
   });

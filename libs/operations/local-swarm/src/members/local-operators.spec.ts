@@ -23,7 +23,7 @@ describe('the operators of a local swarm', () => {
     expect(new LocalOperators(access, later).requester.settings.operatorKey).toBe(file('operator-west.json'));
   });
 
-  it('do not begin a change with too few keys, and count a copied key once', () => {
+  it('cannot start a change with too few distinct operator keys', () => {
     const { access, table, file } = scene('few');
     writeFileSync(file('operator-3.json'), '{');
     expect(new LocalOperators(access, table).threshold).toBe(2);

@@ -23,7 +23,7 @@ function runningProcess(nodeId: string): MemberProcess {
   return made;
 }
 
-describe('the members of a swarm that starts', () => {
+describe('waiting for a quorum at swarm startup', () => {
   const servers: FakeServer[] = [];
   afterEach(async () => {
     await Promise.all(servers.splice(0).map((server) => server.close()));
@@ -59,7 +59,7 @@ describe('the members of a swarm that starts', () => {
     return missingOf(standings, 'here').map(missingText);
   };
 
-  it('are not waited for when they have ended again and again, or are isolated; each is told how it gets back', async () => {
+  it('skips isolated and repeatedly crashing members, and explains how to recover each', async () => {
     const ready = { ready: true };
     const isolated = { ready: false, votes: false, isolated: true };
     expect(await said([ready, ready, ready, ready, ready, isolated, { deaths: 2 }], 60_000)).toEqual([
@@ -68,7 +68,7 @@ describe('the members of a swarm that starts', () => {
     ]);
   });
 
-  it('are no quorum as long as none of them says so', async () => {
+  it('reports why each member is not participating if no quorum forms in time', async () => {
     const alone = { ready: false };
     expect(await said([alone, alone, { deaths: 1 }, { deaths: 2 }], 300)).toEqual([
       'node-0 is not participating: it exchanges messages with no quorum',

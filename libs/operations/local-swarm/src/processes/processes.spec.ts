@@ -11,12 +11,12 @@ import { RestartPolicy } from './restart-policy';
 describe('RestartPolicy', () => {
   const options = { delayMinMs: 10, delayMaxMs: 35, settledAfterMs: 1000, quickDeathsMax: 4 };
 
-  it('waits longer after each quick death, and gives up', () => {
+  it('increases the delay after each early crash, and finally gives up', () => {
     const policy = new RestartPolicy(options);
     expect([0, 999, 0, 0, 0].map((livedMs) => policy.onDeath(livedMs))).toEqual([10, 20, 35, 35, undefined]);
   });
 
-  it('starts over once a process has lived', () => {
+  it('resets the delay once a process has run long enough', () => {
     const policy = new RestartPolicy(options);
     expect([0, 0, 1000, 0].map((livedMs) => policy.onDeath(livedMs))).toEqual([10, 20, 10, 20]);
   });
@@ -58,7 +58,7 @@ describe('MemberProcess', () => {
   beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate'] }));
   afterEach(() => jest.useRealTimers());
 
-  it('is started again until the policy gives up', async () => {
+  it('restarts until the restart policy gives up', async () => {
     const { member, children, ends, ended } = keeper();
     member.start();
     children[0]?.end(1, null);
@@ -75,7 +75,7 @@ describe('MemberProcess', () => {
     await member.stop();
   });
 
-  it('is not started again once it is stopped while it waits', async () => {
+  it('does not restart if it is stopped during the restart delay', async () => {
     const { member, children, ended } = keeper();
     member.start();
     children[0]?.end(1, null);
@@ -85,7 +85,7 @@ describe('MemberProcess', () => {
     expect(children).toHaveLength(1);
   });
 
-  it('stays dead after a crash that was asked for, until it is started anew', async () => {
+  it('stays down after a requested crash until it is explicitly restarted', async () => {
     const { member, children, ends } = keeper();
     member.start();
     await member.crash();
@@ -97,7 +97,7 @@ describe('MemberProcess', () => {
     await member.stop();
   });
 
-  it('says why a process could not be spawned at all, and tries again', async () => {
+  it('reports why spawning failed, and retries', async () => {
     const ends: MemberEnd[] = [];
     const member = new MemberProcess(spec, {
       spawn: () => {
@@ -116,7 +116,7 @@ describe('MemberProcess', () => {
     await member.stop();
   });
 
-  it('takes a process that cannot be started for one that ended', async () => {
+  it('treats an error event of the child process as an exit', async () => {
     const { member, children, ends, ended } = keeper();
     member.start();
     children[0]?.emit('error', new Error('ENOENT'));
@@ -127,7 +127,7 @@ describe('MemberProcess', () => {
 });
 
 describe('processLifetime', () => {
-  it('takes the same Ctrl-C from several senders for one, and a later one for impatience', () => {
+  it('treats simultaneous signals as one stop request, and a later Ctrl-C as a forced stop', () => {
     const source = new EventEmitter();
     let nowMs = 0;
     const lifetime = processLifetime(source, () => nowMs);
@@ -148,17 +148,17 @@ describe('processLifetime', () => {
   });
 });
 
-describe('lastLines', () => {
+describe('process log files', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
 
-  it('reads the end of a large log', () => {
+  it('lastLines reads the end of a large log', () => {
     const file = join(folder.path, 'member.log');
     writeFileSync(file, Array.from({ length: 10_000 }, (_, n) => `line ${n}\n`).join(''));
     expect(lastLines(file, 2)).toEqual(['line 9998', 'line 9999']);
   });
 
-  it('leaves out what earlier runs wrote, unless the log was begun anew', () => {
+  it('lastLines skips the output of earlier runs, unless the log was truncated', () => {
     const file = join(folder.path, 'earlier.log');
     writeFileSync(file, 'old\nnew\n');
     expect(lastLines(file, 9, 4)).toEqual(['new']);
@@ -166,7 +166,7 @@ describe('lastLines', () => {
     expect(lastLines(file, 9, 100)).toEqual(['old', 'new']);
   });
 
-  it('tells what a process said when it ended, and nothing of its log for machines', () => {
+  it('exitMessage returns the final error message, and ignores JSON log lines', () => {
     const file = join(folder.path, 'words.log');
     writeFileSync(file, '{"msg":"started"}\nconsensus-node: the disk: it is full\n');
     expect(exitMessage(file)).toBe('the disk: it is full');
@@ -174,14 +174,14 @@ describe('lastLines', () => {
     expect([exitMessage(file), exitMessage(join(folder.path, 'missing'))]).toEqual([undefined, undefined]);
   });
 
-  it('tells what a process mended in this run', () => {
+  it('repairsIn returns only the repairs of the current run', () => {
     const file = join(folder.path, 'repairs.log');
     const line = (repair: string): string => `${JSON.stringify({ level: 'error', repair, msg: 'mended' })}\n`;
     writeFileSync(file, `${line('an old one')}${line('the index')}{"msg":"started"}\n{"repair":"cut o`);
     expect(repairsIn(file, line('an old one').length)).toEqual(['the index']);
   });
 
-  it('are written to a new log where the old one cannot be written to, or its folder is gone', () => {
+  it('openLog creates a new log if the path is unwritable or its directory is missing', () => {
     const file = join(folder.path, 'gone', 'member.log');
     for (const spoil of [() => undefined, () => mkdirSync(file)]) {
       rmSync(file, { force: true });
@@ -193,7 +193,7 @@ describe('lastLines', () => {
     }
   });
 
-  it('finds nothing where there is no log', () => {
+  it('lastLines returns no lines for a missing log', () => {
     expect(lastLines(join(folder.path, 'missing'), 2)).toEqual([]);
   });
 });

@@ -25,20 +25,20 @@ async function reaper(text: string, kill: (pid: number, signal: NodeJS.Signals |
   return pauses;
 }
 
-describe('the reaper', () => {
-  it('ends what is left when its input ends', async () => {
+describe('the reaper of orphaned processes', () => {
+  it('terminates the processes that are still registered when its input closes', async () => {
     const { sent, kill } = processes({ 10: 'SIGTERM', 11: 'SIGTERM', 12: 'SIGTERM' });
     expect(await reaper('+10\n+11\n-10\n+12\n', kill)).toBe(1);
     expect(sent).toEqual(['SIGTERM 11', 'SIGTERM 12']);
   });
 
-  it('kills who does not heed SIGTERM', async () => {
+  it('sends SIGKILL to a process that ignores SIGTERM', async () => {
     const { sent, kill } = processes({ 10: 'SIGKILL', 11: 'SIGTERM' });
     expect(await reaper('+10\n+11\n', kill)).toBe(50);
     expect(sent).toEqual(['SIGTERM 10', 'SIGTERM 11', 'SIGKILL 10']);
   });
 
-  it('never signals a whole group, nor init, nor what is no process', async () => {
+  it('ignores process groups, PID 1 and malformed PIDs', async () => {
     const { sent, kill } = processes({});
     expect(await reaper('+0\n+-5\n+1\n+x\n*7\n', kill)).toBe(0);
     expect(sent).toEqual([]);

@@ -51,7 +51,7 @@ describe('a group of services', () => {
   it.each([
     ['member', 7, 2],
     ['validator', 8, 0],
-  ] as const)('after seven failures, has started the %s %i times', async (name, starts, exitCode) => {
+  ] as const)('starts a %s that fails seven times %i times in total', async (name, starts, exitCode) => {
     const ended = run('broker', name);
     jest.useFakeTimers();
     for (let failures = 0; failures < 7; failures++) {

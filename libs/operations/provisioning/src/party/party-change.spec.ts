@@ -23,11 +23,17 @@ afterAll(root.remove);
 const after = (...changes: PartyChange[]): EpochTable =>
   changes.reduce((table, change) => tableAfter(table, partyChange(folder, table, change)), four);
 
-describe('a change of parties', () => {
+describe('adding and removing parties (organisations)', () => {
   it.each<[string, PartyChange[], string, number, number]>([
     ['replaces a party', [{ removed: 'd', added: 'e' }], 'a b c e', 1, 3],
-    ['keeps the threshold a majority', [{ added: 'e' }, { added: 'f' }], 'a b c d e f', 1, 4],
-    ['keeps f among six', [{ added: 'e' }, { added: 'f' }, { removed: 'd', added: 'g' }], 'a b c e f g', 1, 4],
+    ['raises the operator threshold to remain a majority', [{ added: 'e' }, { added: 'f' }], 'a b c d e f', 1, 4],
+    [
+      'keeps f unchanged when one of six parties is replaced',
+      [{ added: 'e' }, { added: 'f' }, { removed: 'd', added: 'g' }],
+      'a b c e f g',
+      1,
+      4,
+    ],
     ['lowers f on request', [{ removed: 'd', f: 0, operatorThreshold: 2 }], 'a b c', 0, 2],
   ])('%s', (_, changes, parties, f, operatorThreshold) => {
     const table = after(...changes);
@@ -44,7 +50,7 @@ describe('a change of parties', () => {
     [[{ removed: 'x', added: 'e' }], 'x is not an operator'],
     [[{ added: 'x' }], 'x is not a trusted party'],
     [[{ added: 'other' }], 'not created to join this swarm'],
-  ])('refuses %j', (changes, message) => expect(() => after(...changes)).toThrow(message));
+  ])('rejects the invalid change %j', (changes, message) => expect(() => after(...changes)).toThrow(message));
 
   it.each<PartyChange>([
     { removed: 'd', added: 'e' },
@@ -54,7 +60,7 @@ describe('a change of parties', () => {
     expect(tableAfter(table, partyChange(folder, table, change))).toEqual(after(change));
   });
 
-  it('needs a quorum without the new party', () => {
+  it('requires a quorum of healthy members without counting the new party', () => {
     const healthy = ['a', 'b', 'c'];
     checkQuorum(after({ removed: 'd', added: 'e' }), healthy);
     expect(() => checkQuorum(after({ added: 'e' }), healthy)).toThrow('needs 4 votes');

@@ -48,7 +48,7 @@ function received(file: PublicFile): PublicFile {
 const signedByDelta = (change: Partial<Party>): PublicFile =>
   received(signParty({ ...delta.own(), ...change }, read(delta, 'authority/ca-key.pem')));
 
-describe('founding', () => {
+describe("founding a swarm from the parties' public files", () => {
   it('gives the same genesis for any order of the files', () => {
     const { table } = found();
     foundParty(delta, [...honest, fileOf(delta)].reverse(), { swarm: 'prod' });
@@ -62,34 +62,38 @@ describe('founding', () => {
   });
 
   it.each<[string, () => Partial<Party>, string]>([
-    ['configuration in its host', () => ({ host: 'a"]\n}\ninclude "x' }), 'must be a host name'],
+    ['configuration injected into its host name', () => ({ host: 'a"]\n}\ninclude "x' }), 'must be a host name'],
     ['a path as its name', () => ({ name: '../alpha' }), 'must be 1 to 40 characters'],
-    ['a second authority', () => ({ ca: delta.own().ca + alpha.own().ca }), 'exactly one self-signed'],
-    ['a copied authority', () => ({ ca: alpha.own().ca }), 'exactly one self-signed'],
-    ['a copied key', () => ({ operator: alpha.own().operator }), 'does not prove that the operator key'],
+    ['two CA certificates', () => ({ ca: delta.own().ca + alpha.own().ca }), 'exactly one self-signed'],
+    ["another party's CA certificate", () => ({ ca: alpha.own().ca }), 'exactly one self-signed'],
+    [
+      "another party's operator key",
+      () => ({ operator: alpha.own().operator }),
+      'does not prove that the operator key',
+    ],
     ['an unproven BLS key', () => ({ bls_possession: alpha.own().bls_possession }), 'BLS key is invalid'],
-    ['a copied address', () => ({ host: alpha.own().host }), 'alpha and delta both use the address'],
+    ["another party's address", () => ({ host: alpha.own().host }), 'alpha and delta both use the address'],
     ['too many bytes', () => ({ ca: ' '.repeat(16_384) }), 'the limit is 16384'],
   ])('rejects a file with %s', (_, change, message) => {
     expect(() => found(signedByDelta(change()))).toThrow(message);
     expect(existsSync(alpha.path('genesis.json'))).toBe(false);
   });
 
-  it('rejects a file that was changed on its way', () => {
+  it('rejects a file that was modified after signing', () => {
     expect(() => received({ ...fileOf(delta), party: { ...delta.own(), route_port: 1 } })).toThrow('was changed');
   });
 
-  it.each(['beta', 'beta-validator'])('rejects a second owner of the name %s', async (name) => {
+  it.each(['beta', 'beta-validator'])('rejects a party whose name %s is already in use', async (name) => {
     const other = fileOf(await newParty(join(root.path, 'other'), name));
     expect(() => found(other)).toThrow(`both use the name ${name}`);
   });
 
-  it('rejects a substitute for the own file', async () => {
+  it("fails if the local party's own file was substituted", async () => {
     honest[0] = fileOf(await newParty(join(root.path, 'other'), 'alpha'));
     expect(found).toThrow('none of the files equals');
   });
 
-  it('rejects an expired authority', () => {
+  it('rejects an expired CA certificate', () => {
     skipDays(3_651);
     expect(found).toThrow('has expired');
   });
@@ -111,17 +115,17 @@ describe('founding', () => {
   }, 120_000);
 });
 
-describe('a founded party', () => {
+describe('a party (organisation) of a founded swarm', () => {
   beforeEach(() => void found());
 
-  it('trusts other authorities only for routes', () => {
+  it("trusts other parties' CAs only for routes between NATS servers", () => {
     const { ca, natsCa } = readContextFile(alpha.path('context.json'));
     const ofMember = alpha.path('member', partyServices(alpha, ['member'])[0]!.settings()['NATS_TLS_CA_FILE']!);
     for (const file of [ca!, natsCa!, ofMember]) expect(readFileSync(file, 'utf8')).toBe(alpha.own().ca);
     expect(read(alpha, 'broker/parties-ca.pem')).toContain(delta.own().ca);
   });
 
-  it('accepts another authority for a name only after distrust', async () => {
+  it('accepts a different CA for a peer only after the old CA is distrusted', async () => {
     const other = fileOf(await newParty(join(root.path, 'other'), 'delta'));
     expect(() => trustParties(alpha, [other])).toThrow('another certificate authority');
     distrustParty(alpha, 'delta');
@@ -130,7 +134,7 @@ describe('a founded party', () => {
     expect(read(alpha, 'broker/parties-ca.pem')).toContain(other.party.ca);
   });
 
-  it('renews certificates only with its own authority', async () => {
+  it('needs its own CA to renew TLS certificates', async () => {
     const before = read(alpha, 'broker/tls.pem');
     renameSync(alpha.path('authority'), alpha.path('offline'));
     expect(await renewParty(alpha, {})).toBe(false);
@@ -143,7 +147,7 @@ describe('a founded party', () => {
     expect(renewed.verify(new X509Certificate(honest[0]!.party.ca).publicKey)).toBe(true);
   });
 
-  it('follows a peer to a new address and a renewed CA certificate', async () => {
+  it("accepts a peer's new address and renewed CA certificate", async () => {
     const before = delta.own().ca;
     skipDays(3_600);
     expect(await renewParty(delta, { host: '::1' })).toBe(true);
@@ -152,7 +156,7 @@ describe('a founded party', () => {
     expect(read(alpha, 'broker/parties-ca.pem')).not.toContain(before);
   });
 
-  it('grants access up to the limit of tokens', () => {
+  it('issues at most 256 access tokens, with unique names', () => {
     const tokens = Array.from({ length: 255 }, (_, index) => ({ name: index === 0 ? 'admin' : `token-${index}` }));
     writeFileSync(alpha.path('tokens.json'), JSON.stringify(tokens));
     expect(() => grantAccess(alpha, 'token-1', alpha.path('taken'))).toThrow('already has access');

@@ -10,12 +10,12 @@ function objectSchemas(node: unknown, path = ''): [string, Schema][] {
   return (node as Schema)['type'] === 'object' ? [[path, node as Schema], ...below] : below;
 }
 
-describe.each(SERVICES)('the OpenAPI document of a %s suits code generators', (service) => {
+describe.each(SERVICES)('the OpenAPI document of the %s service', (service) => {
   const document = openApiDocument(service);
   const pathsWhere = (isFaulty: (schema: Schema) => boolean): string[] =>
     objectSchemas(document.components).flatMap(([path, schema]) => (isFaulty(schema) ? [path] : []));
 
-  it('names a server', () => {
+  it('declares a server URL', () => {
     expect(document['servers']).toEqual([expect.objectContaining({ url: '/' })]);
   });
 

@@ -57,16 +57,16 @@ const aggregate = (signers: readonly number[], signature = sumOf(signers)): Aggr
   signature,
 });
 
-describe('a certificate with an aggregate, made by a forger', () => {
+describe('verification of a certificate with an independently built BLS aggregate', () => {
   const rows: readonly [string, AggregateSignature, string][] = [
-    ['of a quorum', aggregate([0, 1, 3]), 'accepted'],
+    ['signed by a quorum', aggregate([0, 1, 3]), 'accepted'],
     [
-      'of Q - 1',
+      'one signer short of a quorum',
       aggregate([0, 3]),
       'quorum certificate: the signers have a total weight of 2, which is below the quorum of 3',
     ],
     [
-      'of a stranger',
+      'that lists a non-member',
       { ...aggregate([0, 1, 2]), signers: [0, 1, 4].map(memberIndex) },
       'a member set contains an index that is outside the member table',
     ],
@@ -91,12 +91,12 @@ describe('a certificate with an aggregate, made by a forger', () => {
       'quorum certificate: the aggregate signature is invalid',
     ],
     [
-      'that is no point',
+      'that is not a curve point',
       aggregate([0, 1, 2], new Uint8Array(96)),
       'quorum certificate: the aggregate signature is invalid',
     ],
   ];
-  it.each(rows)('%s: %s', (_, signatures, verdict) => {
+  it.each(rows)('returns the expected verdict for an aggregate %s: %s', (_, signatures, verdict) => {
     const justify: QuorumCertificate = { ...block, signatures };
     const sync = swarm.signMessage(2, {
       kind: 'syncInfo',
@@ -109,14 +109,14 @@ describe('a certificate with an aggregate, made by a forger', () => {
   });
 });
 
-describe('shares', () => {
+describe('BLS signature shares', () => {
   const add = createShareAdder(swarm.committee, domain);
   const shareOf = (signer: number): VoteSignature => ({
     sender: memberIndex(signer),
     signature: createShareSigner(swarm.keys[signer]!.privateKey, domain)(said),
   });
 
-  it('are what the forger makes of the same keys', () => {
+  it('match those of an independent BLS implementation', () => {
     for (const signer of [0, 1, 2, 3]) expect(shareOf(signer).signature).toEqual(encodeG2(forged(signer)));
   });
 
@@ -124,18 +124,18 @@ describe('shares', () => {
     expect(add(said, [0, 1, 3].map(shareOf))).toEqual(aggregate([0, 1, 3])));
 
   const wrong: readonly [string, Uint8Array][] = [
-    ["another's", encodeG2(forged(2))],
+    ['signed by another member', encodeG2(forged(2))],
     ['of another block', encodeG2(forged(1, bytesOf({ ...said, digest: someDigest('other') })))],
     ['of another phase', encodeG2(forged(1, bytesOf({ ...said, kind: 'commit' })))],
     ['outside the subgroup', encodeG2(forged(1).add(strayG2()))],
-    ['no point', new Uint8Array(96)],
+    ['not a curve point', new Uint8Array(96)],
   ];
-  it.each(wrong)('that do not hold are found: %s', (_, signature) =>
+  it.each(wrong)('are identified as invalid: %s', (_, signature) =>
     expect(add(said, [shareOf(0), { sender: memberIndex(1), signature }, shareOf(3)])).toEqual([1]),
   );
 });
 
-it('golden files of another implementation hold here', () => {
+it('verifies BLS signatures in golden files from another implementation', () => {
   const golden = (file: string): Record<string, unknown> =>
     JSON.parse(readFileSync(join(__dirname, '../../../../core/protocol/golden', file), 'utf8')) as Record<
       string,
@@ -152,10 +152,10 @@ it('golden files of another implementation hold here', () => {
   );
 });
 
-describe('keys of a table', () => {
+describe('BLS keys of a member table', () => {
   const keys = swarm.committee.table.members.flatMap(({ bls }) => bls ?? []);
 
-  it('check an aggregate without the committee', () => {
+  it("verify an aggregate only with the signers' keys and valid proofs of possession", () => {
     const signature = sumOf([0, 2]);
     expect(verifyAggregateByKeys([keys[0]!, keys[2]!], bytesOf(said), signature)).toBe(true);
     expect(verifyAggregateByKeys([keys[0]!, keys[1]!], bytesOf(said), signature)).toBe(false);
@@ -164,7 +164,7 @@ describe('keys of a table', () => {
     expect(verifyAggregateByKeys([keys[0]!, unproven], bytesOf(said), signature)).toBe(false);
   });
 
-  it('name the member whose key is refused', () => {
+  it('are rejected with the index of the member whose key is invalid', () => {
     const members = [{ bls: keys[0]! }, { bls: { ...keys[1]!, possession: keys[0]!.possession } }];
     expect(readBlsKeys(members)).toMatchObject({ code: 'bad_possession', member: 1 });
     expect(readBlsKeys([{}])).toMatchObject({ code: 'malformed', member: 0 });

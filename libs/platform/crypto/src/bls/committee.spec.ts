@@ -41,17 +41,17 @@ const ten = committeeOf(10);
 const pick = (...members: readonly number[]): VoteSignature[] => members.map((index) => partials[index]!);
 const codeOf = (verdict: unknown): string => (isBlsRefusal(verdict) ? verdict.code : 'accepted');
 
-describe('an aggregate', () => {
+describe('a BLS aggregate signature', () => {
   const aggregate = held(ten.aggregate(pick(9, 0, 3)));
 
-  it('has a canonical set of signers and their sum, whatever their order', () => {
+  it('has the same signer bitmap and signature for any order of signers', () => {
     expect(aggregate.signers).toEqual(Uint8Array.of(0b0000_1001, 0b0000_0010));
     const sum = [0, 3, 9].map((who) => signWith(scalarOf(who), MESSAGE)).reduce((a, b) => a.add(b));
     expect(aggregate.signature).toEqual(encodeG2(sum));
     expect(held(ten.aggregate(pick(0, 3, 9)))).toEqual(aggregate);
   });
 
-  it('holds here and at @noble/curves', () => {
+  it('is valid in this implementation and in @noble/curves', () => {
     expect(ten.verifyAggregate(MESSAGE, aggregate)).toEqual([0, 3, 9]);
     expect(
       nobleVerifies(
@@ -62,36 +62,36 @@ describe('an aggregate', () => {
     ).toBe(true);
   });
 
-  it('that @noble/curves made holds here', () => {
+  it('is accepted when created by @noble/curves', () => {
     const sum = [1, 2].map((who) => signWith(scalarOf(who), OTHER)).reduce((a, b) => a.add(b));
     expect(ten.verifyAggregate(OTHER, { signers: Uint8Array.of(0b110), signature: encodeG2(sum) })).toEqual([1, 2]);
   });
 
-  it('of one is that one signature', () => {
+  it("equals the signer's signature if there is only one signer", () => {
     const alone = held(ten.aggregate(pick(4)));
     expect(alone).toEqual({ signers: Uint8Array.of(0b1_0000), signature: partials[4]!.signature });
     expect(ten.verifyAggregate(MESSAGE, alone)).toEqual([4]);
   });
 
   const rows: readonly { name: string; changed: Partial<BlsAggregate>; code: string; message?: Uint8Array }[] = [
-    { name: 'nobody', changed: { signers: new Uint8Array() }, code: 'no_signers' },
-    { name: 'an empty byte for nobody', changed: { signers: Uint8Array.of(0) }, code: 'bad_bitmap' },
-    { name: 'an empty byte behind', changed: { signers: Uint8Array.of(9, 2, 0) }, code: 'bad_bitmap' },
-    { name: 'a surplus bit', changed: { signers: Uint8Array.of(9, 0b0000_0110) }, code: 'not_a_member' },
-    { name: 'a surplus byte', changed: { signers: Uint8Array.of(9, 2, 1) }, code: 'not_a_member' },
-    { name: 'a very long set', changed: { signers: new Uint8Array(1 << 20).fill(1) }, code: 'not_a_member' },
+    { name: 'no signers', changed: { signers: new Uint8Array() }, code: 'no_signers' },
+    { name: 'a bitmap of one zero byte', changed: { signers: Uint8Array.of(0) }, code: 'bad_bitmap' },
+    { name: 'a trailing zero byte in the bitmap', changed: { signers: Uint8Array.of(9, 2, 0) }, code: 'bad_bitmap' },
+    { name: 'an extra bitmap bit', changed: { signers: Uint8Array.of(9, 0b0000_0110) }, code: 'not_a_member' },
+    { name: 'an extra bitmap byte', changed: { signers: Uint8Array.of(9, 2, 1) }, code: 'not_a_member' },
+    { name: 'a 1 MiB bitmap', changed: { signers: new Uint8Array(1 << 20).fill(1) }, code: 'not_a_member' },
     { name: 'one signer too many', changed: { signers: Uint8Array.of(0b1101, 2) }, code: 'bad_signature' },
     { name: 'one signer too few', changed: { signers: Uint8Array.of(0b0001, 2) }, code: 'bad_signature' },
     { name: 'another signer', changed: { signers: Uint8Array.of(0b0011, 2) }, code: 'bad_signature' },
     { name: 'another message', changed: {}, message: OTHER, code: 'bad_signature' },
     { name: 'the empty message', changed: {}, message: new Uint8Array(), code: 'bad_signature' },
-    { name: 'the signature of one', changed: { signature: partials[0]!.signature }, code: 'bad_signature' },
+    { name: "only one signer's signature", changed: { signature: partials[0]!.signature }, code: 'bad_signature' },
   ];
-  it.each(rows)('with $name: $code', ({ changed, message, code }) => {
+  it.each(rows)('is rejected with $name: $code', ({ changed, message, code }) => {
     expect(codeOf(ten.verifyAggregate(message ?? MESSAGE, { ...aggregate, ...changed }))).toBe(code);
   });
 
-  it('names the first place outside the committee', () => {
+  it('is rejected with the index of the first signer that is not a member', () => {
     expect(ten.verifyAggregate(MESSAGE, { ...aggregate, signers: Uint8Array.of(9, 0b110) })).toMatchObject({
       member: 10,
     });
@@ -100,7 +100,7 @@ describe('an aggregate', () => {
     });
   });
 
-  it('with any other bit of its signers, its signature or its message is refused', () => {
+  it('is rejected if any bit of its bitmap, signature or message is flipped', () => {
     for (let bit = 0; bit < 16; bit++) {
       const signers = flipped(aggregate.signers, bit);
       expect(codeOf(ten.verifyAggregate(MESSAGE, { ...aggregate, signers }))).not.toBe('accepted');
@@ -115,36 +115,49 @@ describe('an aggregate', () => {
   });
 });
 
-describe('signatures to add up', () => {
+describe('BLS signature aggregation', () => {
   const rows = [
-    { name: 'none', votes: [], code: 'no_signers' },
-    { name: 'a signer twice', votes: pick(1, 2, 1), code: 'signer_twice' },
-    { name: 'a signer twice, first unreadable', votes: [vote(1, new Uint8Array(96)), ...pick(1)], code: 'malformed' },
-    { name: 'a signer who is no member', votes: pick(1, 10), code: 'not_a_member' },
-    { name: 'a negative place', votes: [vote(-1, partials[0]!.signature)], code: 'not_a_member' },
-    { name: 'a place that is no integer', votes: [vote(0.5, partials[0]!.signature)], code: 'not_a_member' },
-    { name: 'no point', votes: [...pick(1), vote(2, bigEndian(1n | (1n << 767n), 96))], code: 'not_on_curve' },
+    { name: 'an empty list', votes: [], code: 'no_signers' },
+    { name: 'a duplicate signer', votes: pick(1, 2, 1), code: 'signer_twice' },
+    {
+      name: 'a duplicate signer whose first signature is malformed',
+      votes: [vote(1, new Uint8Array(96)), ...pick(1)],
+      code: 'malformed',
+    },
+    { name: 'a non-member', votes: pick(1, 10), code: 'not_a_member' },
+    { name: 'a negative member index', votes: [vote(-1, partials[0]!.signature)], code: 'not_a_member' },
+    { name: 'a fractional member index', votes: [vote(0.5, partials[0]!.signature)], code: 'not_a_member' },
+    {
+      name: 'a point off the curve',
+      votes: [...pick(1), vote(2, bigEndian(1n | (1n << 767n), 96))],
+      code: 'not_on_curve',
+    },
   ];
-  it.each(rows)('$name: $code', ({ votes, code }) => {
+  it.each(rows)('rejects $name: $code', ({ votes, code }) => {
     expect(codeOf(ten.aggregate(votes))).toBe(code);
   });
 
   it.each([
-    { name: 'a stray point', bytes: encodeG2(strayG2()), sum: 'outside_subgroup', alone: 'outside_subgroup' },
     {
-      name: 'the identity',
+      name: 'a point outside the subgroup',
+      bytes: encodeG2(strayG2()),
+      sum: 'outside_subgroup',
+      alone: 'outside_subgroup',
+    },
+    {
+      name: 'the identity point',
       bytes: Uint8Array.of(0xc0, ...new Uint8Array(95)),
       sum: 'bad_signature',
       alone: 'identity_point',
     },
-    { name: "another's", bytes: partials[5]!.signature, sum: 'bad_signature', alone: 'bad_signature' },
-  ])('$name spoils the sum, and is found', ({ bytes, sum, alone }) => {
+    { name: "another member's signature", bytes: partials[5]!.signature, sum: 'bad_signature', alone: 'bad_signature' },
+  ])('yields an invalid aggregate from $name, and identifies the sender', ({ bytes, sum, alone }) => {
     const votes = [...pick(1), vote(2, bytes), ...pick(3)];
     expect(codeOf(ten.verifyAggregate(MESSAGE, held(ten.aggregate(votes))))).toBe(sum);
     expect(ten.findBad(MESSAGE, votes)).toMatchObject([{ code: alone, member: 2 }]);
   });
 
-  it('are each checked alone, too', () => {
+  it('can also verify each signature individually', () => {
     expect(ten.verify(MESSAGE, partials[3]!)).toBeUndefined();
     expect(ten.verify(MESSAGE, vote(4, partials[3]!.signature))).toMatchObject({ code: 'bad_signature', member: 4 });
     expect(ten.verify(MESSAGE, partials[10]!)).toMatchObject({ code: 'not_a_member', member: 10 });
@@ -155,7 +168,7 @@ describe('signatures to add up', () => {
 const subset = fc.uniqueArray(fc.integer({ min: 0, max: 39 }), { minLength: 1, maxLength: 40 });
 const ascending = (members: readonly number[]): number[] => [...members].sort((a, b) => a - b);
 
-it('any subset of 40 aggregates and holds; no other subset holds with its signature', () => {
+it('an aggregate from any subset of 40 members is valid for exactly that subset', () => {
   fc.assert(
     fc.property(subset, subset, (members, others) => {
       const right = held(forty.aggregate(pick(...members)));
@@ -181,7 +194,7 @@ it('any subset of 40 aggregates and holds; no other subset holds with its signat
 describe('findBad', () => {
   const wrong = signers.map((signer, who) => vote(who, signer.sign(OTHER)));
 
-  it('names exactly those whose signature does not hold, and what is left holds', () => {
+  it('returns exactly the invalid signatures, and the rest form a valid aggregate', () => {
     fc.assert(
       fc.property(subset, subset, (members, liars) => {
         const votes = members.map((who) => (liars.includes(who) ? wrong[who]! : partials[who]!));
@@ -199,12 +212,12 @@ describe('findBad', () => {
     );
   });
 
-  it('has nobody to name where all signed, or nobody', () => {
+  it('returns nothing if all signatures are valid or the list is empty', () => {
     expect(forty.findBad(MESSAGE, partials)).toEqual([]);
     expect(forty.findBad(MESSAGE, [])).toEqual([]);
   });
 
-  it('gives each its own reason, and counts the first signature in a name', () => {
+  it('gives a reason for each invalid signature, and uses only the first one per signer', () => {
     const votes = [
       ...pick(0),
       vote(1, new Uint8Array(96)),
@@ -225,7 +238,7 @@ describe('findBad', () => {
     ]);
   });
 
-  it('may keep two that are wrong alone and right together, names both apart, and never an honest one', () => {
+  it('may miss two invalid signatures that cancel out, but never blames an honest signer', () => {
     const offset = signWith(99n, OTHER);
     const high = vote(0, encodeG2(signWith(scalarOf(0), MESSAGE).add(offset)));
     const low = vote(1, encodeG2(signWith(scalarOf(1), MESSAGE).add(offset.negate())));
@@ -236,7 +249,7 @@ describe('findBad', () => {
     expect(ten.findBad(MESSAGE, [high, ...pick(2), low, wrong[3]!]).map((bad) => bad.member)).toEqual([0, 1, 3]);
   });
 
-  it('finds the one that makes the sum the identity', () => {
+  it('finds a signature that makes the aggregate the identity point', () => {
     const rest = [1, 2].map((who) => signWith(scalarOf(who), MESSAGE)).reduce((a, b) => a.add(b));
     const votes = [vote(0, encodeG2(rest.negate())), ...pick(1, 2)];
     expect(ten.verifyAggregate(MESSAGE, held(ten.aggregate(votes)))).toMatchObject({ code: 'identity_point' });
@@ -244,7 +257,7 @@ describe('findBad', () => {
   });
 });
 
-it('a committee keeps its keys, whatever becomes of the bytes that it was given', () => {
+it('a BLS committee is unaffected by later changes to its input buffers', () => {
   const members = [member(0), member(1)];
   const two = held(loadBlsCommittee(members));
   members[0]!.publicKey.fill(0);
@@ -253,7 +266,7 @@ it('a committee keeps its keys, whatever becomes of the bytes that it was given'
   expect(two.verifyAggregate(MESSAGE, held(two.aggregate(pick(0, 1))))).toEqual([0, 1]);
 });
 
-it('a committee of nobody certifies nothing', () => {
+it('an empty BLS committee rejects every aggregate', () => {
   const nobody = held(loadBlsCommittee([]));
   expect(
     codeOf(nobody.verifyAggregate(MESSAGE, { signers: Uint8Array.of(1), signature: partials[0]!.signature })),
@@ -263,7 +276,7 @@ it('a committee of nobody certifies nothing', () => {
   ).toBe('no_signers');
 });
 
-it('a refusal tells what, whose and why', () => {
+it('a BLS rejection contains the code, the invalid part, the member and the reason', () => {
   expect(ten.verify(MESSAGE, vote(4, new Uint8Array(3)))).toEqual({
     refused: true,
     code: 'malformed',

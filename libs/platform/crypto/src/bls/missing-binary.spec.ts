@@ -6,14 +6,14 @@ jest.mock('@chainsafe/blst', () => {
   throw new Error('no binary');
 });
 
-it('says what is missing when BLS is wanted, and stops nothing else', () => {
+it('without the native BLS library, BLS key generation names the missing package and Ed25519 still works', () => {
   const ed25519 = createEd25519Suite();
   const { publicKey, privateKey } = ed25519.generate();
   expect(ed25519.verify(publicKey, publicKey, ed25519.sign(privateKey, publicKey))).toBe(true);
   expect(() => generateBlsKey()).toThrow('BLS needs @chainsafe/blst, which does not load on this platform');
 });
 
-it('verifies signatures and proofs of possession in plain JavaScript', () => {
+it('without the native BLS library, verifies signatures and proofs of possession in JavaScript', () => {
   const publicKey = encodeG1(keyPoint(1));
   const sign = (message: Uint8Array): Uint8Array => encodeG2(signWith(scalarOf(1), message));
   const signature = sign(text('signed'));

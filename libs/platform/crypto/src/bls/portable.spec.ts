@@ -11,15 +11,19 @@ const KEY = encodeG1(keyPoint(0));
 const SIGNATURE = encodeG2(signWith(scalarOf(0), MESSAGE));
 
 it.each([
-  { name: 'the honest one', accepted: true },
+  { name: 'a valid signature', accepted: true },
   { name: 'another message', message: text('b message') },
   { name: 'another key', key: encodeG1(keyPoint(1)) },
-  { name: 'the other sign', signature: flipped(SIGNATURE, 5) },
-  { name: 'no flag', signature: flipped(SIGNATURE, 7) },
-  { name: '95 bytes', signature: SIGNATURE.subarray(1) },
+  { name: 'a flipped sign bit', signature: flipped(SIGNATURE, 5) },
+  { name: 'a missing compression flag', signature: flipped(SIGNATURE, 7) },
+  { name: 'a signature of 95 bytes', signature: SIGNATURE.subarray(1) },
   { name: 'a key of 47 bytes', key: KEY.subarray(1) },
-  { name: 'the identity', signature: hex(`c0${'00'.repeat(95)}`) },
-  { name: 'identities', key: hex(`c0${'00'.repeat(47)}`), signature: hex(`c0${'00'.repeat(95)}`) },
+  { name: 'the identity as signature', signature: hex(`c0${'00'.repeat(95)}`) },
+  {
+    name: 'the identity as key and signature',
+    key: hex(`c0${'00'.repeat(47)}`),
+    signature: hex(`c0${'00'.repeat(95)}`),
+  },
   { name: 'a key outside the subgroup', key: encodeG1(strayG1()) },
   { name: 'a key plus torsion', key: encodeG1(keyPoint(0).add(torsionG1())) },
   { name: 'a point outside the subgroup', signature: encodeG2(strayG2()) },
@@ -30,7 +34,7 @@ it.each([
     signature: encodeG2(signWith(scalarOf(0), possessionMessage(KEY))),
   },
 ])(
-  'both implementations say the same to $name',
+  'native and JavaScript BLS verification agree on $name',
   ({ key = KEY, message = MESSAGE, signature = SIGNATURE, accepted }) => {
     const verdict = accepted === true;
     expect(isBlsSignature(key, message, signature)).toBe(verdict);
@@ -38,7 +42,7 @@ it.each([
   },
 );
 
-describe('an aggregate', () => {
+describe('native and JavaScript BLS aggregate verification', () => {
   const owner = (who: number): BlsKey => member(who) as BlsKey;
   const sumOf = (...signers: readonly number[]): Uint8Array =>
     encodeG2(signers.map((who) => signWith(scalarOf(who), MESSAGE)).reduce((a, b) => a.add(b)));
@@ -49,20 +53,20 @@ describe('an aggregate', () => {
   const long = { publicKey: new Uint8Array(1 << 20), possession: new Uint8Array(96) };
 
   it.each<[string, readonly BlsKey[], Uint8Array, boolean]>([
-    ['of all who are named', [owner(0), owner(1), owner(2)], sumOf(0, 1, 2), true],
-    ['again, with keys that are known', [owner(2), owner(0)], sumOf(0, 2), true],
-    ['of one too few', [owner(0), owner(1), owner(2)], sumOf(0, 1), false],
-    ['of a key without its proof', [owner(0), unproven], sumOf(0, 1), false],
-    ['of a key twice', [owner(0), owner(0)], sumOf(0, 0), false],
-    ['of keys that cancel out', [owner(0), cancels], sumOf(1), false],
-    ['of a key of any length', [owner(0), long], sumOf(0), false],
-    ['of nobody', [], sumOf(0), false],
+    ['accepts an aggregate of all listed signers', [owner(0), owner(1), owner(2)], sumOf(0, 1, 2), true],
+    ['accepts an aggregate of previously seen keys', [owner(2), owner(0)], sumOf(0, 2), true],
+    ['rejects an aggregate that lacks one signer', [owner(0), owner(1), owner(2)], sumOf(0, 1), false],
+    ['rejects a key with an invalid proof of possession', [owner(0), unproven], sumOf(0, 1), false],
+    ['rejects a duplicate key', [owner(0), owner(0)], sumOf(0, 0), false],
+    ['rejects keys that cancel out', [owner(0), cancels], sumOf(1), false],
+    ['rejects an oversized key', [owner(0), long], sumOf(0), false],
+    ['rejects an empty signer list', [], sumOf(0), false],
   ])('%s', (_, keys, signature, accepted) => {
     expect(verifyAggregateByKeys(keys, MESSAGE, signature)).toBe(accepted);
     expect(verifyPortableAggregate(keys, MESSAGE, signature)).toBe(accepted);
   });
 
-  it('of a message that only proofs may sign is none', () => {
+  it('rejects a message that is reserved for proofs of possession', () => {
     const message = possessionMessage(KEY);
     const signature = encodeG2(signWith(scalarOf(0), message));
     expect(verifyAggregateByKeys([owner(0)], message, signature)).toBe(false);

@@ -16,7 +16,7 @@ const bareVerdict = (keys: readonly Uint8Array[], signature: Uint8Array, message
     Signature.fromBytes(signature),
   );
 
-describe('a key made from the keys of others', () => {
+describe("a BLS rogue key derived from other members' keys", () => {
   const attacker = scalarOf(66);
   const others = [0, 1, 2];
   const sumOfOthers = others.map(keyPoint).reduce((a, b) => a.add(b));
@@ -25,7 +25,7 @@ describe('a key made from the keys of others', () => {
   const forged = encodeG2(signWith(attacker, MESSAGE));
   const honest = others.map(member);
 
-  it('signs for all of them, where nobody asks for a proof', () => {
+  it('can forge an aggregate if proofs of possession are not checked', () => {
     const keys = [...honest.map(({ publicKey }) => publicKey), rogueKey];
     expect(bareVerdict(keys, forged)).toBe(true);
   });
@@ -53,7 +53,7 @@ describe('a key made from the keys of others', () => {
     { name: "a member's proof", possession: honest[0]!.possession, code: 'bad_possession' },
     { name: "a signature minus the others' proofs", possession: encodeG2(difference), code: 'bad_possession' },
     { name: 'its signature of the message', possession: forged, code: 'bad_possession' },
-  ])('is no member with $name', ({ possession, code }) => {
+  ])('is rejected when presented with $name', ({ possession, code }) => {
     expect(loadBlsCommittee([...honest, { publicKey: rogueKey, possession }])).toMatchObject({
       refused: true,
       code,
@@ -61,7 +61,7 @@ describe('a key made from the keys of others', () => {
     });
   });
 
-  it('would prove itself if the proof did not say for which key it is', () => {
+  it('could forge a proof of possession if the proof did not include the public key', () => {
     const constant = text('I have my key');
     const proof = signWith(attacker, constant).add(
       others
@@ -72,7 +72,7 @@ describe('a key made from the keys of others', () => {
     expect(bareVerdict([rogueKey], encodeG2(proof), constant)).toBe(true);
   });
 
-  it('cannot get its proof as a vote of those whose keys it is made from', () => {
+  it("cannot have its proof-of-possession message accepted as an honest member's vote", () => {
     const loaded = loadBlsCommittee(honest);
     if (isBlsRefusal(loaded)) throw new Error(loaded.reason);
     const message = possessionMessage(rogueKey);
@@ -85,7 +85,7 @@ describe('a key made from the keys of others', () => {
   });
 });
 
-it('a key plus torsion would be the same key a second time, with a proof: no pairing sees the difference', () => {
+it("rejects a member's BLS key plus a torsion point, although its proof passes the pairing check", () => {
   const publicKey = encodeG1(keyPoint(0).add(torsionG1()));
   const possession = encodeG2(signWith(scalarOf(0), possessionMessage(publicKey)));
   expect(bareVerdict([publicKey], possession, possessionMessage(publicKey))).toBe(true);
@@ -95,11 +95,11 @@ it('a key plus torsion would be the same key a second time, with a proof: no pai
   });
 });
 
-it('a copied key with its copied proof is refused', () => {
+it('rejects a duplicate BLS key with a copied proof of possession', () => {
   expect(loadBlsCommittee([member(0), member(1), member(0)])).toMatchObject({ code: 'duplicate_key', member: 2 });
 });
 
-describe('two keys of one owner that cancel out', () => {
+describe('two BLS keys of one owner that cancel out', () => {
   const negated = encodeG1(bls12_381.G1.Point.BASE.multiply(R - scalarOf(0)));
   const possession = encodeG2(signWith(R - scalarOf(0), possessionMessage(negated)));
   const loaded = loadBlsCommittee([member(0), { publicKey: negated, possession }, member(1)]);
@@ -109,14 +109,14 @@ describe('two keys of one owner that cancel out', () => {
     vote(1, encodeG2(signWith(R - scalarOf(0), MESSAGE))),
   ];
 
-  it('certify nothing by themselves', () => {
+  it('do not form a valid aggregate on their own', () => {
     const aggregate = loaded.aggregate(partials);
     if (isBlsRefusal(aggregate)) throw new Error(aggregate.reason);
     expect(loaded.verifyAggregate(MESSAGE, aggregate)).toMatchObject({ code: 'identity_point' });
     expect(loaded.findBad(MESSAGE, partials)).toEqual([]);
   });
 
-  it('add nothing to the signature of another, and are not signed for by it', () => {
+  it('form an aggregate with a third signer that is valid only for the signed message', () => {
     const all = loaded.aggregate([...partials, vote(2, encodeG2(signWith(scalarOf(1), MESSAGE)))]);
     if (isBlsRefusal(all)) throw new Error(all.reason);
     expect(loaded.verifyAggregate(MESSAGE, all)).toEqual([0, 1, 2]);

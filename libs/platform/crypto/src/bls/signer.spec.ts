@@ -14,7 +14,7 @@ import { createBlsSigner, generateBlsKey } from './signer';
 
 const MESSAGES = [new Uint8Array(), text('x'), text('a statement'), new Uint8Array(145).fill(7), new Uint8Array(4096)];
 
-it.each([0, 1, 2])('makes the keys, signatures and proofs that @noble/curves makes (%i)', (who) => {
+it.each([0, 1, 2])('creates the same BLS key, signatures and proof as @noble/curves (key %i)', (who) => {
   const signer = createBlsSigner(privateKeyOf(who));
   expect(signer.publicKey).toEqual(encodeG1(keyPoint(who)));
   expect(signer.provePossession()).toEqual(member(who).possession);
@@ -25,7 +25,7 @@ it.each([0, 1, 2])('makes the keys, signatures and proofs that @noble/curves mak
   }
 });
 
-it('makes a fresh key that can be read back', () => {
+it('generates a new BLS key that a signer can load', () => {
   const { publicKey, privateKey } = generateBlsKey();
   const signer = createBlsSigner(privateKey);
   expect(signer.publicKey).toEqual(publicKey);
@@ -34,13 +34,13 @@ it('makes a fresh key that can be read back', () => {
   expect(generateBlsKey().privateKey).not.toEqual(privateKey);
 });
 
-it('proves what it holds, whatever became of the public key that it handed out', () => {
+it('creates a correct proof of possession after the caller overwrites the public key buffer', () => {
   const signer = createBlsSigner(privateKeyOf(0));
   signer.publicKey.fill(0);
   expect(signer.provePossession()).toEqual(member(0).possession);
 });
 
-it('signs no proof of possession as if it were a message', () => {
+it('refuses to sign a message that is reserved for proofs of possession', () => {
   const signer = createBlsSigner(privateKeyOf(0));
   expect(() => signer.sign(possessionMessage(signer.publicKey))).toThrow('proofs of possession');
   expect(() => signer.sign(text(POSSESSION_PURPOSE))).toThrow('proofs of possession');
@@ -48,14 +48,14 @@ it('signs no proof of possession as if it were a message', () => {
 });
 
 it.each([
-  { name: 'nothing', bytes: new Uint8Array() },
+  { name: 'empty input', bytes: new Uint8Array() },
   { name: '31 bytes', bytes: new Uint8Array(31).fill(1) },
   { name: '33 bytes', bytes: new Uint8Array(33).fill(1) },
   { name: 'zero', bytes: new Uint8Array(32) },
-  { name: 'r', bytes: bigEndian(R, 32) },
-  { name: 'r + 1', bytes: bigEndian(R + 1n, 32) },
+  { name: 'the group order r', bytes: bigEndian(R, 32) },
+  { name: 'the group order plus 1', bytes: bigEndian(R + 1n, 32) },
   { name: '2^256 - 1', bytes: new Uint8Array(32).fill(0xff) },
-])('refuses $name as a private key, without a word of it', ({ bytes }) => {
+])('rejects $name as a BLS private key, without revealing the key in the error', ({ bytes }) => {
   let error: unknown;
   try {
     createBlsSigner(bytes);
@@ -67,6 +67,6 @@ it.each([
   expect((error as Error).cause).toBeUndefined();
 });
 
-it('takes r - 1, the greatest private key', () => {
+it('accepts the largest BLS private key, r - 1', () => {
   expect(createBlsSigner(bigEndian(R - 1n, 32)).publicKey).toHaveLength(48);
 });

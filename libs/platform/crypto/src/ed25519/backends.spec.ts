@@ -20,7 +20,7 @@ function sodium(): Ed25519Backend {
 const backends = [sodium(), nodeBackend(), portableBackend()];
 const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));
 
-describe.each(backends)('$name', (backend) => {
+describe.each(backends)('Ed25519 backend $name', (backend) => {
   it.each(RFC_8032)('signs and accepts RFC 8032 $name', ({ seed, publicKey, message, signature }) => {
     expect(backend.publicKeyOf(hex(seed))).toEqual(hex(publicKey));
     expect(backend.sign(hex(seed), hex(message))).toEqual(hex(signature));
@@ -29,7 +29,7 @@ describe.each(backends)('$name', (backend) => {
     expect(backend.verify(hex(publicKey), hex(message), hex(signature))).toBe(true);
   });
 
-  it.each(SIGNATURE_ROWS)('says $accepted to $name', ({ publicKey, message, signature, accepted }) => {
+  it.each(SIGNATURE_ROWS)('verify returns $accepted for $name', ({ publicKey, message, signature, accepted }) => {
     expect(backend.verify(publicKey, message, signature)).toBe(accepted);
     // Verify a second time to test the cached path. The first successful verification stored the parsed public key in a
     // cache.
@@ -43,7 +43,7 @@ describe.each(backends)('$name', (backend) => {
     expect(() => backend.publicKeyOf(seed)).toThrow(RangeError);
   });
 
-  it('keeps its verdict on a key whose bytes change after it was prepared', () => {
+  it('verifies correctly after the buffer of a cached public key is overwritten', () => {
     const seed = new Uint8Array(32).fill(7);
     const publicKey = backend.publicKeyOf(seed);
     const message = hex('00');
@@ -55,7 +55,7 @@ describe.each(backends)('$name', (backend) => {
     expect(backend.verify(reused, message, signature)).toBe(false);
   });
 
-  it('judges keys as exact arithmetic does', () => {
+  it('accepts exactly the public keys that are points of prime order', () => {
     for (const { publicKey } of SIGNATURE_ROWS)
       expect(backend.acceptsKey(publicKey)).toBe(isPrimeOrderPoint(publicKey));
     fc.assert(
@@ -67,27 +67,27 @@ describe.each(backends)('$name', (backend) => {
     );
   });
 
-  it('returns plain arrays, whose slice copies', () => {
+  it('returns plain Uint8Arrays, not Buffers', () => {
     const seed = new Uint8Array(32).fill(9);
     for (const bytes of [backend.publicKeyOf(seed), backend.sign(seed, seed)])
       expect(Buffer.isBuffer(bytes)).toBe(false);
   });
 });
 
-it('asks rows that only the written rule keeps out', () => {
+it('the Ed25519 test vectors correctly record which signatures a lax verifier accepts', () => {
   for (const { name, publicKey, message, signature, lax } of SIGNATURE_ROWS) {
     if (publicKey.length !== 32 || signature.length !== 64) continue;
     expect([name, laxVerify(publicKey, message, signature)]).toEqual([name, lax]);
   }
 });
 
-it('refuses S and R by their encoding alone, before any backend is asked', () => {
+it("rejects invalid encodings of Ed25519's R and S without calling a backend", () => {
   const refused = SIGNATURE_ROWS.filter(({ signature }) => !isAcceptableSignature(signature)).map(({ name }) => name);
   const R_AND_S = /^(S |R of small order|R with y|a signature of zeros|6[35] bytes|an empty signature)/;
   expect(refused).toEqual(SIGNATURE_ROWS.map(({ name }) => name).filter((name) => R_AND_S.test(name)));
 });
 
-it('knows all encodings of small order', () => {
+it('recognises all encodings of small-order Ed25519 points', () => {
   const canonical = TORSION_ENCODINGS.filter(isCanonicalY);
   expect(TORSION_ENCODINGS).toHaveLength(14);
   expect(TORSION_ENCODINGS.filter((encoding) => isCanonicalY(encoding) && isSmallOrder(encoding))).toEqual(canonical);
@@ -95,7 +95,7 @@ it('knows all encodings of small order', () => {
   expect(isSmallOrder(hex('03'.padEnd(64, '0')))).toBe(false);
 });
 
-it('agrees on random signatures with random damage', () => {
+it('all Ed25519 backends agree on randomly corrupted signatures', () => {
   const seeds = fc.uint8Array({ minLength: 32, maxLength: 32 });
   fc.assert(
     fc.property(seeds, fc.uint8Array({ maxLength: 64 }), fc.nat(63), fc.nat(255), (seed, message, at, bits) => {
@@ -111,12 +111,12 @@ it('agrees on random signatures with random damage', () => {
   );
 });
 
-it('takes sodium-native where it loads, once per process', () => {
+it('selects sodium-native if it loads, and reuses that backend', () => {
   expect(fastestEd25519().name).toBe('sodium-native');
   expect(fastestEd25519()).toBe(fastestEd25519());
 });
 
-it('feeds node:crypto a key that OpenSSL itself encodes the same way', () => {
+it('the node:crypto backend encodes a public key as OpenSSL does', () => {
   const publicKey = nodeBackend().publicKeyOf(new Uint8Array(32));
   const key = createPublicKey({
     key: { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(publicKey).toString('base64url') },

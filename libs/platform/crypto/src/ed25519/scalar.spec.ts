@@ -5,7 +5,7 @@ import { ed25519Scalar } from './scalar';
 
 const { publicKeyOf } = fastestEd25519();
 
-it('a key pair for signing is one for ristretto255, too', () => {
+it('converts an Ed25519 key pair to a matching ristretto255 key pair', () => {
   for (let value = 0; value < 16; value++) {
     const seed = new Uint8Array(32).fill(value);
     const point = group.scale(group.base, integerOf(ed25519Scalar(seed)));
@@ -13,11 +13,11 @@ it('a key pair for signing is one for ristretto255, too', () => {
   }
 });
 
-it('a public key that signs nothing acceptable is none there either', () => {
+it('refuses to convert a small-order Ed25519 public key to ristretto255', () => {
   for (const encoding of TORSION_ENCODINGS)
     expect(isThresholdRefusal(ristrettoOfEd25519(encoding, 'a key', 3))).toBe(true);
 });
 
-it('a seed has 32 bytes', () => {
+it('rejects an Ed25519 seed that is shorter than 32 bytes', () => {
   expect(() => ed25519Scalar(new Uint8Array(31))).toThrow(RangeError);
 });

@@ -12,10 +12,10 @@ const down = 'no reachable member receives its messages: it is down or cut off';
 const block = { view: VIEW, sequence: sequence(51), proposed: sequence(51) };
 const signers = membersOf(0, 1, 2);
 
-describe('why a proposal is not decided, where views go on with each block', () => {
+describe('diagnosis of a pending proposal in HotStuff', () => {
   const rows: readonly { name: string; given: Waiting; expected: Partial<Why>; missing?: readonly string[] }[] = [
     {
-      name: 'the leader of the view is there and has not proposed it, though other blocks are under way',
+      name: 'the reachable leader has proposed other blocks, but not this request',
       given: { progress: { view: VIEW, proposed: sequence(53) } },
       expected: {
         leader: 'n3' as never,
@@ -28,7 +28,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       missing: ['n3: it is reachable, but has not proposed the request yet'],
     },
     {
-      name: 'the leader of the view is down, and leads the next one too',
+      name: 'the leader of this view and the next is down',
       given: {
         heard: { 0: [3], 2: [3] },
         progress: { view: view(6) },
@@ -44,7 +44,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       missing: [`n3: ${down}`],
     },
     {
-      name: 'votes for its block are on their way to the leader of the next view',
+      name: 'the next leader has not yet sent the certificate for the block',
       given: { progress: { ...block, phase: 'prepare' } },
       expected: {
         phase: 'prepare',
@@ -62,7 +62,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       ],
     },
     {
-      name: 'the member that counts the votes knows who has not voted',
+      name: 'specific members have not voted, if the local member collects the votes',
       given: { self: 0, progress: { ...block, phase: 'prepare', voters: membersOf(0, 3) } },
       expected: {
         have: { members: ['n0', 'n3'] as never, weight: 2 },
@@ -71,7 +71,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       missing: ['n1: it is reachable, but has not voted yet', 'n2: it is reachable, but has not voted yet'],
     },
     {
-      name: 'the leader of the next view, to whom the votes go, is down',
+      name: 'the next leader, which collects the votes, is down',
       given: { heard: { 2: [0], 3: [0] }, progress: { ...block, phase: 'prepare' } },
       expected: {
         reasons: [
@@ -82,7 +82,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       missing: [`n0: ${down}`, 'n3: it is reachable, but has not produced a certified block yet'],
     },
     {
-      name: 'its block is certified, and the two on top of it are not; those below it hold nothing up',
+      name: 'a certified block needs two more certificates',
       given: {
         progress: {
           ...block,
@@ -115,7 +115,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       },
     },
     {
-      name: 'this member gave its view up, and no quorum has',
+      name: 'the local member requests a view change without a quorum',
       given: {
         failedViews: 1,
         progress: { ...block, phase: 'prepare' },
@@ -133,7 +133,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       missing: ['n0', 'n2', 'n3'].map((name) => `${name}: it is reachable, but has not requested a view change`),
     },
     {
-      name: 'the window is full',
+      name: 'the sequence window is full',
       given: { progress: { view: VIEW, proposed: sequence(64) } },
       expected: {
         reasons: [
@@ -142,7 +142,7 @@ describe('why a proposal is not decided, where views go on with each block', () 
       },
     },
     {
-      name: 'it is decided, and not executed here',
+      name: 'the proposal is decided but not yet executed locally',
       given: { failedViews: 1, progress: { ...block, phase: 'decided', voters: signers } },
       expected: {
         reasons: [
@@ -152,21 +152,21 @@ describe('why a proposal is not decided, where views go on with each block', () 
       missing: [],
     },
     {
-      name: 'the epoch ends, and its block is in it',
+      name: 'only a certificate is missing, if the block lies before the end of the epoch',
       given: { progress: { ...block, phase: 'commit', voters: signers }, state: { boundary: sequence(72) } },
       expected: {
         reasons: ["The proposal's block at sequence 51 is in phase COMMIT and needs 1 more certificate to be decided."],
       },
     },
     {
-      name: 'its deadline has passed, and its block was proposed before',
+      name: 'only a certificate is missing, if the deadline passed after the block was proposed',
       given: { expiresAt: 1_000, progress: { ...block, phase: 'commit', voters: signers } },
       expected: {
         reasons: ["The proposal's block at sequence 51 is in phase COMMIT and needs 1 more certificate to be decided."],
       },
     },
   ];
-  it.each(rows)('$name', ({ given, expected, missing }) => {
+  it.each(rows)('reports that $name', ({ given, expected, missing }) => {
     const answer = whyOf({ ...given, table, state: { ...state, ...given.state } });
     expect(answer).toMatchObject({ status: 'active', ...expected });
     if (missing !== undefined) expect(answer.missing.map(({ nodeId, why }) => `${nodeId}: ${why}`)).toEqual(missing);

@@ -10,7 +10,7 @@ const missing = ({ missing: members }: Why): string[] =>
   members.map(({ nodeId, why: reason }) => `${nodeId}: ${reason}`);
 const down = 'no reachable member receives its messages: it is down or cut off';
 
-describe('why a proposal is not decided', () => {
+describe('diagnosis of a pending proposal in PBFT', () => {
   const rows: readonly { name: string; given: Waiting; expected: Partial<Why>; missing?: readonly string[] }[] = [
     {
       name: 'members are down and no side has a quorum',
@@ -35,7 +35,7 @@ describe('why a proposal is not decided', () => {
       missing: [`n2: ${down}`, `n3: ${down}`],
     },
     {
-      name: 'the swarm is in parts, and the other part knows nobody either',
+      name: 'the local member is in a minority partition',
       given: { weights: [1, 1, 1, 1, 1, 1, 1], heard: { 0: [2, 3, 4, 5, 6] } },
       expected: {
         reasons: [
@@ -45,7 +45,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'this member alone is cut off',
+      name: 'the local member is cut off',
       given: { heard: {} },
       expected: {
         reasons: [
@@ -56,7 +56,7 @@ describe('why a proposal is not decided', () => {
       missing: [`n0: ${down}`, `n2: ${down}`, `n3: ${down}`],
     },
     {
-      name: 'this member is heard by nobody, and hears all',
+      name: 'the local member can receive but not send',
       given: {
         heard: { 0: [1], 2: [1], 3: [1] },
         progress: { phase: 'prepare', sequence: sequence(51), voters: membersOf(1), proposed: sequence(51) },
@@ -73,7 +73,7 @@ describe('why a proposal is not decided', () => {
       ),
     },
     {
-      name: 'the leader is silent',
+      name: 'the leader is unreachable',
       given: { heard: { 2: [0], 3: [0] }, state: { timer } },
       expected: {
         leader: 'n0' as never,
@@ -84,7 +84,7 @@ describe('why a proposal is not decided', () => {
       missing: [`n0: ${down}`],
     },
     {
-      name: 'the leader does not hear this member',
+      name: "the leader does not receive the local member's messages",
       given: { heard: { ...all, 0: [1] }, state: { timer: { ...timer, envelope: undefined } } },
       expected: {
         timer: { ...timer, envelope: undefined, runsOutInMs: 300, isOwn: false } as never,
@@ -92,7 +92,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'the leader is there and does not propose',
+      name: 'the reachable leader has not proposed the request',
       given: { state: { timer } },
       expected: {
         reasons: ['The leader n0 has not proposed the request yet. 3 envelopes are waiting at this member.'],
@@ -103,7 +103,7 @@ describe('why a proposal is not decided', () => {
       missing: ['n0: it is reachable, but has not proposed the request yet'],
     },
     {
-      name: 'this member leads and has not come to it',
+      name: 'the local member is the leader and has not proposed the request',
       given: { self: 0 },
       expected: {
         reasons: [
@@ -112,7 +112,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'it waits behind a full pipeline',
+      name: 'the proposal waits behind a full pipeline',
       given: {
         progress: {
           proposed: sequence(58),
@@ -128,7 +128,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'the window is full',
+      name: 'the sequence window is full',
       given: {
         progress: {
           proposed: sequence(64),
@@ -142,7 +142,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'its own sequence lacks votes of members that are there',
+      name: 'votes are missing because of a failed link and a Byzantine member',
       given: {
         heard: { 0: [], 2: [0], 3: [] },
         state: { proven: membersOf(3) },
@@ -161,7 +161,7 @@ describe('why a proposal is not decided', () => {
       ],
     },
     {
-      name: 'its deadline has passed, and no leader has proposed it',
+      name: 'the deadline passed before a leader proposed the request',
       given: { expiresAt: 1_000 },
       expected: {
         reasons: [
@@ -171,7 +171,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'its deadline has passed, and it was proposed before',
+      name: 'only votes are missing, if the deadline passed after the request was proposed',
       given: {
         expiresAt: 1_000,
         progress: { phase: 'prepare', sequence: sequence(51), voters: membersOf(0, 1), proposed: sequence(51) },
@@ -179,7 +179,7 @@ describe('why a proposal is not decided', () => {
       expected: { reasons: ["The proposal's sequence 51 still needs PREPARE votes from 1 member, out of n2, n3."] },
     },
     {
-      name: 'this member asks for another view, and no quorum does',
+      name: 'the local member requests a view change without a quorum',
       given: { progress: { phase: 'view-change' }, state: { promisedView: view(1), asking: membersOf(1) } },
       expected: {
         phase: 'view-change',
@@ -192,7 +192,7 @@ describe('why a proposal is not decided', () => {
       missing: ['n0', 'n2', 'n3'].map((name) => `${name}: it is reachable, but has not requested a view change`),
     },
     {
-      name: 'a quorum asks for another view, and its leader is down',
+      name: 'a quorum requests a view whose leader is down',
       given: {
         heard: { 0: [2], 3: [2] },
         progress: { phase: 'view-change' },
@@ -224,7 +224,7 @@ describe('why a proposal is not decided', () => {
       missing: [],
     },
     {
-      name: 'the epoch ends',
+      name: 'the proposal must wait for the next epoch',
       given: { state: { boundary: sequence(72) } },
       expected: {
         reasons: ['The epoch ends at sequence 72 and has reached 50. No new requests are ordered until it ends.'],
@@ -232,7 +232,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'it is decided, and something before it is not',
+      name: 'an earlier sequence blocks the decided proposal',
       given: {
         progress: {
           phase: 'decided',
@@ -249,7 +249,7 @@ describe('why a proposal is not decided', () => {
       },
     },
     {
-      name: 'it is decided, and not executed here',
+      name: 'the proposal is decided but not yet executed locally',
       given: {
         progress: { phase: 'decided', sequence: sequence(53), voters: membersOf(0, 1, 2), proposed: sequence(53) },
       },
@@ -261,7 +261,7 @@ describe('why a proposal is not decided', () => {
       missing: [],
     },
     {
-      name: 'it has a quorum and moves on',
+      name: 'nothing delays a proposal that has a quorum of votes',
       given: {
         progress: { phase: 'prepare', sequence: sequence(51), voters: membersOf(0, 1, 2), proposed: sequence(51) },
       },
@@ -269,7 +269,7 @@ describe('why a proposal is not decided', () => {
       missing: [],
     },
     {
-      name: 'this member only follows',
+      name: 'the local member has no vote',
       given: {
         state: { votes: false },
         progress: { phase: 'prepare', sequence: sequence(51), voters: membersOf(0, 2, 3), proposed: sequence(51) },
@@ -277,7 +277,7 @@ describe('why a proposal is not decided', () => {
       expected: { reasons: ['This member has no vote in this epoch and only follows the log.'] },
     },
     {
-      name: 'weights count, not members',
+      name: 'voting weight is missing, if votes are weighted',
       given: {
         // The total weight is 9 and the faulty weight is at most 3, so a quorum needs weight 7.
         weights: [2, 2, 2, 1, 1, 1],
@@ -293,14 +293,14 @@ describe('why a proposal is not decided', () => {
       missing: ['n1: this member has not voted yet', 'n2: it is reachable, but has not voted yet'],
     },
   ];
-  it.each(rows)('$name', ({ given, expected, missing: awaited }) => {
+  it.each(rows)('reports that $name', ({ given, expected, missing: awaited }) => {
     const answer = why(given);
     expect(answer).toMatchObject({ status: 'active', ...expected });
     if (awaited !== undefined) expect(missing(answer)).toEqual(awaited);
   });
 });
 
-describe('why of a proposal that was ordered', () => {
+describe('diagnosis of an ordered proposal', () => {
   const committee = committeeOf([1, 1, 1, 1]);
   const block = blockOf(
     4,
@@ -319,7 +319,7 @@ describe('why of a proposal that was ordered', () => {
   it.each([
     [1, 1_000_000 + 3_600_000, "the signer's clock is behind: the deadline was 60 minutes before the swarm's time"],
     [3, 1_000, "the signer's clock is ahead: the deadline was 17 minutes after the swarm's time"],
-  ])('with outcome %i for a clock that is wrong', (requestIndex, logTime, words) => {
+  ])("names the signer's wrong clock as the reason why request %i failed", (requestIndex, logTime, words) => {
     const executed = executedIn({ ...record, logTime: millis(logTime) }, 0);
     const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);
     expect(settled && whySettled(settled, committee).reasons[0]).toContain(words);
@@ -337,23 +337,26 @@ describe('why of a proposal that was ordered', () => {
     ],
     [2, 'rejected', rejected, ['Propose it again as a new request.']],
     [3, 'rejected', rejected, ['Propose it again as a new request.']],
-  ] as const)('with outcome %i', (requestIndex, status, reason, help) => {
-    const executed = executedIn(record, 0);
-    const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);
-    if (settled === undefined) throw new Error('it is settled');
-    expect(whySettled(settled, committee)).toEqual({
-      status,
-      phase: 'decided',
-      view: 3,
-      leader: 'n3',
-      sequence: 4,
-      have: { members: ['n0', 'n2', 'n3'], weight: 3 },
-      need: 3,
-      missing: [],
-      linksDown: [],
-      timer: undefined,
-      reasons: [reason],
-      whatWouldHelp: help,
-    });
-  });
+  ] as const)(
+    'reports the status, reason and advice for request %i of a batch',
+    (requestIndex, status, reason, help) => {
+      const executed = executedIn(record, 0);
+      const settled = executed === undefined ? undefined : settledRequest(executed, requestIndex, proposalId);
+      if (settled === undefined) throw new Error('it is settled');
+      expect(whySettled(settled, committee)).toEqual({
+        status,
+        phase: 'decided',
+        view: 3,
+        leader: 'n3',
+        sequence: 4,
+        have: { members: ['n0', 'n2', 'n3'], weight: 3 },
+        need: 3,
+        missing: [],
+        linksDown: [],
+        timer: undefined,
+        reasons: [reason],
+        whatWouldHelp: help,
+      });
+    },
+  );
 });

@@ -36,7 +36,7 @@ const open = (name = 'kept'): Promise<DurableStream> =>
   DurableStream.open(bus, { name, subjects: [name], ageMaxMs: 3_600_000, bytesMax: 1 << 20 });
 const append = (stream: DurableStream, id: string): Promise<void> => stream.append('kept', id, Uint8Array.of(1));
 
-describe('a stream whose broker comes back', () => {
+describe('a JetStream stream after a broker restart', () => {
   let broker: NatsServer;
   let stream: DurableStream;
 
@@ -57,7 +57,7 @@ describe('a stream whose broker comes back', () => {
     await append(stream, 'only acknowledged');
   });
 
-  it('is still there, with one replica, after it was opened again on a single server', async () => {
+  it('keeps its messages and one replica after it was reopened on a single server', async () => {
     await open();
     await restart('whole');
     const { config, state } = await (await bus.connection.jetstreamManager()).streams.info('kept');
@@ -67,15 +67,15 @@ describe('a stream whose broker comes back', () => {
   describe.each([
     ['older', true],
     ['whole', false],
-  ])('with its %s disk has lost something: %s', (disk, hasLost) => {
-    it('for a writer that went on behind what others wrote since', async () => {
+  ])("with the %s copy of the broker's disk, hasLost returns %s", (disk, hasLost) => {
+    it('for a writer that has since appended after another writer', async () => {
       await restart(disk);
       await append(await open(), 'of another writer');
       await append(stream, 'next');
       expect(await stream.hasLost()).toBe(hasLost);
     });
 
-    it('for one that found all there, and has written nothing', async () => {
+    it('for a writer that opened the stream but appended nothing', async () => {
       const idle = await open();
       await restart(disk);
       expect(await idle.hasLost()).toBe(hasLost);
@@ -83,7 +83,7 @@ describe('a stream whose broker comes back', () => {
   });
 });
 
-describe('a stream in a cluster', () => {
+describe('a JetStream stream in a NATS cluster', () => {
   async function freePort(): Promise<number> {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -108,7 +108,7 @@ describe('a stream in a cluster', () => {
     }
   }
 
-  it.each([2, 3])('of %i servers has as many replicas, also one that was made with a single one', async (servers) => {
+  it.each([2, 3])('gets a replica on each of %i servers, even if created with one replica', async (servers) => {
     const ports = await Promise.all(Array.from({ length: servers }, freePort));
     const routes = JSON.stringify(ports.map((port) => `nats://127.0.0.1:${port}`));
     for (const port of ports) {

@@ -28,8 +28,8 @@ afterEach(async () => {
   for (const resource of open.splice(0).reverse()) await (resource.close ?? resource.stop)?.();
 });
 
-describe('a broker that dies and comes back', () => {
-  it('drops and counts meanwhile, and delivers to the old subscriptions afterwards', async () => {
+describe('NatsBus during a broker outage', () => {
+  it('drops and counts messages while disconnected, and restores subscriptions on reconnect', async () => {
     const first = await broker();
     const events: string[] = [];
     const bus = await connected(first.url, { onStatus: ({ kind }) => events.push(kind) });
@@ -56,7 +56,7 @@ describe('a broker that dies and comes back', () => {
     expect(events).toEqual(['connected', 'disconnected', 'connected']);
   });
 
-  it('closes while there is no broker', async () => {
+  it('closes without waiting for a reconnect', async () => {
     const gone = await broker();
     const bus = await connected(gone.url, { reconnectDelayMinMs: 60_000, reconnectDelayMaxMs: 60_000 });
     await gone.stop('SIGKILL');
@@ -67,7 +67,7 @@ describe('a broker that dies and comes back', () => {
     expect(performance.now() - startMs).toBeLessThan(30_000);
   });
 
-  it('hears of a broker that is about to go', async () => {
+  it('reports that the broker has entered lame duck mode', async () => {
     const leaving = await broker();
     const events: BusStatus[] = [];
     await connected(leaving.url, { onStatus: (status) => events.push(status) });
@@ -76,8 +76,8 @@ describe('a broker that dies and comes back', () => {
   });
 });
 
-describe('a broker that accepts and does not read', () => {
-  it('bounds what waits for it, and recovers', async () => {
+describe('NatsBus with a broker that stops reading', () => {
+  it('drops messages above the outbound buffer limit, and recovers when the broker resumes', async () => {
     const stalled = await broker();
     const bus = await connected(stalled.url, { outboundBytesMax: 1_000_000 });
     const got: number[] = [];
@@ -96,8 +96,8 @@ describe('a broker that accepts and does not read', () => {
   });
 });
 
-describe('the first connection', () => {
-  it('fails at once, and says where, when nobody listens', async () => {
+describe('the first connection to NATS', () => {
+  it('fails with the address, but not the password, if no broker is listening', async () => {
     const gone = await broker();
     await gone.stop();
     const failure = await connectBus({ url: `nats://someone:hunter2@127.0.0.1:${gone.port}`, name: 'test' }).catch(
@@ -127,12 +127,12 @@ describe('the first connection', () => {
   });
 });
 
-describe('credentials and permissions', () => {
+describe('NatsBus credentials and permissions', () => {
   const users = (permissions: string): string =>
     `authorization { users: [{ user: m, password: right, permissions: ${permissions} }] }`;
   const anything = '{ publish: ">", subscribe: ">" }';
 
-  it('takes user and password from the URL, an nkey, or a token', async () => {
+  it('authenticates with a password in the URL, an nkey, or a token', async () => {
     const key = createUser();
     const withUser = await broker({ config: users(anything) });
     const withNkey = await broker({ config: `authorization { users: [{ nkey: ${key.getPublicKey()} }] }` });
@@ -145,7 +145,7 @@ describe('credentials and permissions', () => {
     expect(buses.map((bus) => bus.status())).toEqual(['connected', 'connected', 'connected']);
   });
 
-  it('names a refused user, and not the password', async () => {
+  it('reports an authorization failure without revealing the password', async () => {
     const { url } = await broker({ config: users(anything) });
     const failure = (await connected(url, { credentials: { kind: 'user', user: 'm', password: 'wrong' } }).catch(
       (error: unknown) => error,
@@ -155,7 +155,7 @@ describe('credentials and permissions', () => {
     expect(failure.message).not.toContain('wrong');
   });
 
-  it('keeps trying when it is refused later, for as long as it takes', async () => {
+  it('keeps reconnecting after authentication failures until it is accepted', async () => {
     const first = await broker({ config: users(anything) });
     const events: BusStatus[] = [];
     const options = {
@@ -174,7 +174,7 @@ describe('credentials and permissions', () => {
     await eventually('the reconnect', () => bus.status() === 'connected');
   });
 
-  it('reports what the broker refuses, and subscribes again when it may', async () => {
+  it('reports denied subjects, and subscribes again once the broker permits it', async () => {
     const first = await broker({ config: users('{ publish: "t.ok", subscribe: "t.ok" }') });
     const faults: BusStatus[] = [];
     const onStatus = (status: BusStatus): void => {

@@ -15,8 +15,8 @@ function pipe() {
 
 const turn = (): Promise<void> => Promise.resolve().then(() => undefined);
 
-describe('OutboundBudget', () => {
-  it('admits up to its bound, and again what was acknowledged', async () => {
+describe('OutboundLimit', () => {
+  it('admits bytes up to the limit, and frees capacity when bytes are acknowledged', async () => {
     const { budget, probes } = pipe();
     for (let sent = 0; sent < 8; sent += 1) budget.onSent(100);
     expect([budget.admits(0), budget.admits(1), probes.length]).toEqual([true, false, 8]);
@@ -25,7 +25,7 @@ describe('OutboundBudget', () => {
     expect([budget.admits(100), budget.admits(101)]).toEqual([true, false]);
   });
 
-  it('asks once for many small messages', () => {
+  it('requests one acknowledgement for many small messages', () => {
     const { budget, probes } = pipe();
     for (let sent = 0; sent < 99; sent += 1) budget.onSent(1);
     expect(probes).toHaveLength(0);
@@ -33,14 +33,14 @@ describe('OutboundBudget', () => {
     expect(probes).toHaveLength(1);
   });
 
-  it('lets one message through an empty pipe, however large', () => {
+  it('admits one oversized message if no bytes are in flight', () => {
     const { budget } = pipe();
     expect(budget.admits(10_000)).toBe(true);
     budget.onSent(10_000);
     expect(budget.admits(1)).toBe(false);
   });
 
-  it('starts over with a new connection, whatever the old one still says', async () => {
+  it('resets for a new connection, and ignores acknowledgements from the old one', async () => {
     const { budget, probes } = pipe();
     budget.onSent(400);
     budget.onSent(400);

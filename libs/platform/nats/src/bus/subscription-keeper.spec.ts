@@ -55,10 +55,10 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe('a subscription limit', () => {
+describe('an exceeded subscription limit on the broker', () => {
   const subjects = ['a', 'b', 'c', 'd', 'e'];
 
-  it('is reported until the broker raises it', async () => {
+  it('is reported until the broker raises the limit', async () => {
     await start({ limit: 3 });
     listen(subjects);
     await bus.flush();
@@ -68,7 +68,7 @@ describe('a subscription limit', () => {
     expect(await working(subjects)).toEqual(subjects);
   });
 
-  it('is noticed on the server of a reconnect', async () => {
+  it('is detected after a reconnect', async () => {
     await start({});
     listen(subjects);
     await server.stop('SIGKILL');
@@ -78,7 +78,7 @@ describe('a subscription limit', () => {
     expect(await working(subjects)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('costs optional subscriptions before required ones', async () => {
+  it('drops optional subscriptions in favour of required ones', async () => {
     await start({ limit: 3 });
     listen(['a', 'b'], { optional: true });
     listen(['c', 'd', 'e']);
@@ -88,8 +88,8 @@ describe('a subscription limit', () => {
   });
 });
 
-describe('a permission', () => {
-  it('is reported when a reload revokes it from a queue group, until another one grants it', async () => {
+describe('a denied subscription', () => {
+  it('is reported for a queue group until a broker reload restores the permission', async () => {
     await start({});
     listen(['a', 'b'], { queue: 'q' });
     await bus.flush();
@@ -101,7 +101,7 @@ describe('a permission', () => {
     expect(await working(['a', 'b'])).toEqual(['a', 'b']);
   });
 
-  it('is required for the inbox', async () => {
+  it('is reported for the reply inbox until the permission is granted', async () => {
     await start({ deny: '_INBOX.>' });
     bus.subscriptions.addInbox();
     await bus.flush();
@@ -113,7 +113,7 @@ describe('a permission', () => {
     expect(Buffer.from(bytes).toString()).toBe('yes');
   });
 
-  it('is not required for an optional subscription', async () => {
+  it('is not reported if the subscription is optional', async () => {
     await start({ deny: 'a' });
     listen(['a'], { optional: true });
     listen(['b']);

@@ -6,7 +6,7 @@ import { Backoff } from './backoff';
 import { brokerAccess, type BrokerFileError } from './broker-access';
 import { connectionOptions } from '../bus/bus-options';
 
-describe('files that open a broker', () => {
+describe('broker credentials and TLS options', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-access-'));
   const file = (name: string, text: string): string => {
     writeFileSync(join(folder, name), text);
@@ -16,7 +16,7 @@ describe('files that open a broker', () => {
   const seed = Buffer.from(user.getSeed()).toString();
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('give an inbox that follows from the nkey, and TLS where the address asks for it', () => {
+  it('derive the inbox prefix from the nkey, and enable TLS for a tls:// address', () => {
     const options = (url: string, nkeyFile?: string) =>
       connectionOptions(
         { url, name: 'test', ...brokerAccess({ nkeyFile }) },
@@ -28,7 +28,7 @@ describe('files that open a broker', () => {
     expect([open.tls, open.inboxPrefix, open.authenticator]).toEqual([undefined, undefined, undefined]);
   });
 
-  it("take a credentials file in an nkey's place", () => {
+  it('accept a .creds file in place of an nkey file', () => {
     const jwt = '-----BEGIN NATS USER JWT-----\na.b.c\n------END NATS USER JWT------\n';
     const creds = `${jwt}\n-----BEGIN USER NKEY SEED-----\n${seed}\n------END USER NKEY SEED------\n`;
     const { authenticator } = connectionOptions(
@@ -43,12 +43,12 @@ describe('files that open a broker', () => {
   });
 
   it.each([
-    ['no nkey', { nkeyFile: file('none', 'SUsecret') }, 'nkeyFile'],
+    ['an invalid nkey', { nkeyFile: file('none', 'SUsecret') }, 'nkeyFile'],
     ["an account's nkey", { nkeyFile: file('account', Buffer.from(createAccount().getSeed()).toString()) }, 'nkeyFile'],
     ['an absent file', { caFile: join(folder, 'absent') }, 'caFile'],
     ['not a PEM certificate', { caFile: file('ca', 'SUsecret') }, 'caFile'],
     ['a certificate without its key', { certFile: file('cert', 'x') }, 'keyFile'],
-  ] as const)('are refused by name, and without what is in them: %s', (_, files, which) => {
+  ] as const)('are rejected with the option name but without the file content: %s', (_, files, which) => {
     let thrown: unknown;
     try {
       brokerAccess(files);

@@ -1,15 +1,15 @@
 import { brokerAddresses } from './broker-address';
 
-describe('addresses of brokers', () => {
+describe('broker address parsing', () => {
   it.each([
-    ['one', 'nats://127.0.0.1:4222', 'nats://127.0.0.1:4222'],
-    ['one without a scheme', 'broker:4222', 'nats://broker:4222'],
-    ['one with a password', 'nats://me:a%2Fb@broker', 'nats://me:a%2Fb@broker'],
-    ['several', 'tls://a:4222, tls://b:4222,', 'tls://a:4222,tls://b:4222'],
-    ['TLS in capital letters', 'TLS://a', 'tls://a'],
-    ['the scheme that brokers have elsewhere', 'tcp://me:pw@a:4222', 'nats://me:pw@a:4222'],
-    ['one of IPv6', 'nats://[::1]:4222', 'nats://[::1]:4222'],
-  ])('are read: %s', (_, text, url) => expect(brokerAddresses(text)).toEqual({ url }));
+    ['a single address', 'nats://127.0.0.1:4222', 'nats://127.0.0.1:4222'],
+    ['an address without a scheme', 'broker:4222', 'nats://broker:4222'],
+    ['an address with a password', 'nats://me:a%2Fb@broker', 'nats://me:a%2Fb@broker'],
+    ['a comma-separated list', 'tls://a:4222, tls://b:4222,', 'tls://a:4222,tls://b:4222'],
+    ['an upper-case scheme', 'TLS://a', 'tls://a'],
+    ['tcp:// as an alias of nats://', 'tcp://me:pw@a:4222', 'nats://me:pw@a:4222'],
+    ['an IPv6 address', 'nats://[::1]:4222', 'nats://[::1]:4222'],
+  ])('accepts %s', (_, text, url) => expect(brokerAddresses(text)).toEqual({ url }));
 
   it.each([
     '',
@@ -20,11 +20,11 @@ describe('addresses of brokers', () => {
     'http://127.0.0.1:8002',
     'nats://a nats://b',
     '"nats://a"',
-  ])('are none: %j', (text) =>
+  ])('rejects %j', (text) =>
     expect(brokerAddresses(text)).toMatchObject({ fault: expect.stringMatching(/^must be/) as string }),
   );
 
-  it('say what a password needs, and nothing of it', () => {
+  it('explains that a password needs percent-encoding, without revealing the password', () => {
     const { fault } = brokerAddresses('nats://me:sec/ret@broker') as { readonly fault: string };
     expect(fault).toContain('%2F');
     expect(fault).not.toMatch(/sec|ret/);

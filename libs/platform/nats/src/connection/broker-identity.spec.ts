@@ -12,9 +12,9 @@ it.each([
   ['a configured name', 'nats-0', ['nats-0', 'nats-1'], ['nats-0']],
   ['a configured address', '10.0.0.1', ['10.0.0.1', 'nats-1'], ['10.0.0.1']],
   ['an advertised address', '10.0.0.2', ['10.0.0.1', 'nats-1'], ['10.0.0.2', 'nats-1']],
-  ['an advertised address among addresses', 'fd00::2', ['fd00::1'], ['fd00::2']],
+  ['an advertised address, with no configured names', 'fd00::2', ['fd00::1'], ['fd00::2']],
   ['an advertised name', 'nats-2', ['nats-0'], ['nats-2']],
-])('accepts only the right hosts for %s', (_, host, named, accepted) => {
+])("selects the hosts that a broker's TLS certificate may list when connecting to %s", (_, host, named, accepted) => {
   expect(acceptedHosts(host, named)).toEqual(accepted);
 });
 
@@ -23,7 +23,7 @@ it.each([
   ['fd00::2', ['fd00::1', 'localhost'], false],
   ['::1', ['localhost', '127.0.0.1'], false],
   ['a.example.org', ['*.example.org'], true],
-])('compares %s with a certificate for %j', async (host, listed, isValid) => {
+])('checks whether host %s matches a TLS certificate for %j', async (host, listed, isValid) => {
   const { cert } = await issueCertificate(folder, listed);
   expect(checkBrokerIdentity([host], new X509Certificate(cert).toLegacyObject()) === undefined).toBe(isValid);
 });

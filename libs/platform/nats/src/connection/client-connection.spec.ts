@@ -14,7 +14,7 @@ import { issueCertificate, type TestCertificate } from '../testing/certificates'
 import { eventually } from '../testing/eventually';
 import { connectClient } from './client-connection';
 
-it('finds a broker by its name without a name server, and comes back to it, whichever of its addresses answers', async () => {
+it('connects and reconnects to a broker at localhost without querying a DNS server', async () => {
   const questions = [jest.spyOn(dns, 'resolve4'), jest.spyOn(dns, 'resolve6')];
   const first = await startBroker();
   const bus = await connectBus({ url: `nats://localhost:${first.port}`, name: 'test' });
@@ -27,7 +27,7 @@ it('finds a broker by its name without a name server, and comes back to it, whic
   await second.stop();
 });
 
-it('completes a request without creating an error, and forgets the request', async () => {
+it('completes a request without allocating an Error, and leaves no pending request behind', async () => {
   const broker = await startBroker();
   const connection = await connectClient({ servers: `nats://127.0.0.1:${broker.port}`, noAsyncTraces: true });
   try {
@@ -43,7 +43,7 @@ it('completes a request without creating an error, and forgets the request', asy
   }
 });
 
-describe('a broker with a certificate', () => {
+describe('a TLS connection to a broker', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-tls-'));
   const cleanups: (() => unknown)[] = [];
   afterEach(async () => {
@@ -106,7 +106,7 @@ describe('a broker with a certificate', () => {
       (error: unknown) => (error as Error).message,
     );
 
-  describe.each([undefined, 'first'] as const)('with the greeting %s', (greeting) => {
+  describe.each([undefined, 'first'] as const)('with the TLS handshake mode %s', (greeting) => {
     it.each([
       ['a name, with a certificate for it', 'localhost', ['localhost'], /^connected$/],
       [
@@ -122,7 +122,7 @@ describe('a broker with a certificate', () => {
         ['localhost', '10.0.0.1'],
         /not valid for 127\.0\.0\.1: it lists DNS:localhost/,
       ],
-    ])('is verified as the host that the user named: %s', async (_, host, listed, expected) => {
+    ])('verifies the certificate against the configured host: %s', async (_, host, listed, expected) => {
       const certificate = await issueCertificate(folder, listed);
       const { port, names } = await serve(certificate, greeting && { greeting });
       expect(await outcomeOf(`tls://${host}:${port}`, { tls: { caFile: certificate.certFile } })).toMatch(expected);
@@ -133,7 +133,7 @@ describe('a broker with a certificate', () => {
   it.each([
     ['an address', '127.0.0.1', ['127.0.0.1']],
     ['a name', 'localhost', ['localhost']],
-  ])('follows the cluster to an advertised address, from %s', async (_, host, listed) => {
+  ])('fails over to an advertised cluster address after connecting to %s', async (_, host, listed) => {
     const certificate = await issueCertificate(folder, listed);
     const advertised = await serve(certificate);
     const named = await serve(certificate, { info: { connect_urls: [`127.0.0.1:${advertised.port}`] } });
@@ -143,7 +143,7 @@ describe('a broker with a certificate', () => {
     expect(bus.server).toBe(`127.0.0.1:${advertised.port}`);
   });
 
-  it('reconnects to a server with handshake_first, also behind a proxy that ends TLS', async () => {
+  it('reconnects to a server with handshake_first, also behind a TLS-terminating proxy', async () => {
     const certificate = await issueCertificate(folder, ['127.0.0.1']);
     const server = await serve(certificate, { greeting: 'first', info: { tls_required: false } });
     const bus = await connected(`tls://127.0.0.1:${server.port}`, { tls: { caFile: certificate.certFile } });
@@ -152,7 +152,7 @@ describe('a broker with a certificate', () => {
     await expect(bus.flush()).resolves.toBeUndefined();
   });
 
-  it('connects to a server that is only slow to greet', async () => {
+  it('connects to a server that sends its INFO line late', async () => {
     const certificate = await issueCertificate(folder, ['127.0.0.1']);
     const { port, sockets } = await serve(certificate, { greeting: 'late' });
     expect(await outcomeOf(`tls://127.0.0.1:${port}`, { tls: { caFile: certificate.certFile } })).toBe('connected');
@@ -166,7 +166,7 @@ describe('a broker with a certificate', () => {
     );
   });
 
-  it('discards plaintext that follows the greeting', async () => {
+  it('discards plaintext that follows the INFO line', async () => {
     const certificate = await issueCertificate(folder, ['127.0.0.1']);
     const { port } = await serve(certificate, { afterInfo: "-ERR 'Authorization Violation'\r\n" });
     expect(await outcomeOf(`tls://127.0.0.1:${port}`, { tls: { caFile: certificate.certFile } })).toBe('connected');

@@ -11,11 +11,11 @@ describe('faultOf', () => {
     { data: 'ACCOUNT_EXPIRED', code: 'authentication_failed' },
     { data: 'PERMISSIONS_VIOLATION', code: 'permission_denied' },
     { data: 'NATS_PROTOCOL_ERR', code: 'protocol_error' },
-  ])('calls $data $code', ({ data, code }) => {
+  ])('maps the NATS error $data to $code', ({ data, code }) => {
     expect(faultOf({ type: Events.Error, data }, connection())).toEqual({ kind: 'fault', code, reason: data });
   });
 
-  it("passes on the broker's words where the client kept them", () => {
+  it("uses the broker's error message as the reason, if available", () => {
     const withWords = connection({ lastError: new Error("'Slow Consumer'") });
     expect(faultOf({ type: Events.Error, data: 'NATS_PROTOCOL_ERR' }, withWords)).toMatchObject({
       reason: "'Slow Consumer'",

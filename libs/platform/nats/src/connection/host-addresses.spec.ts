@@ -11,13 +11,13 @@ class Names {
   );
 }
 
-describe('the addresses of a broker', () => {
+describe("DNS resolution of a broker's host", () => {
   let names: Names;
   beforeEach(() => {
     names = new Names();
   });
 
-  it('are what is told now', async () => {
+  it('returns the latest DNS result, and skips the lookup for an IP address', async () => {
     for (const told of [['10.0.0.1'], ['10.0.0.2', '::1']]) {
       const found = names.addresses.of('broker');
       names.asked.at(-1)?.tell(told);
@@ -27,7 +27,7 @@ describe('the addresses of a broker', () => {
     expect(names.asked.map(({ host }) => host)).toEqual(['broker', 'broker']);
   });
 
-  it('are the last ones while nobody tells them, and one question is open however often they are wanted', async () => {
+  it('returns the last known addresses while DNS hangs or fails, with one lookup at a time', async () => {
     const first = names.addresses.of('broker');
     names.asked[0]?.tell(['10.0.0.1']);
     await first;
@@ -44,7 +44,7 @@ describe('the addresses of a broker', () => {
     expect(await fourth).toEqual(['10.0.0.7']);
   });
 
-  it('are an error where none were ever known', async () => {
+  it('fails on a DNS error or timeout if no earlier result is known', async () => {
     const found = names.addresses.of('nowhere');
     names.asked[0]?.fail();
     await expect(found).rejects.toThrow('ENOTFOUND nowhere');

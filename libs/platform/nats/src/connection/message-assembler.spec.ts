@@ -13,7 +13,7 @@ it('returns a message that spans several reads in one buffer', () => {
   ]);
 });
 
-it('returns all bytes in order and no split payload, wherever the reads end', () => {
+it('returns all bytes in order and never splits a payload, for any read boundaries', () => {
   const payload = 'x\r\nMSG b 2 999\r\n';
   const withHeaders = 'NATS/1.0\r\n\r\n77';
   const stream = [
@@ -33,7 +33,7 @@ it('returns all bytes in order and no split payload, wherever the reads end', ()
   }
 });
 
-it('passes a payload above the limit on as it arrives, and assembles the next one', () => {
+it('forwards an oversized payload without buffering, and assembles the next message', () => {
   expect(assembled(`MSG a 1 ${ASSEMBLED_BYTES_MAX}\r\nx`)).toHaveLength(0);
   const large = [`MSG a 1 ${ASSEMBLED_BYTES_MAX + 1}\r\nx`, 'x'.repeat(ASSEMBLED_BYTES_MAX)];
   expect(assembled(...large, '\r\nMSG a 1 2\r\na', 'b\r\n')).toEqual([...large, '\r\n', 'MSG a 1 2\r\nab\r\n']);

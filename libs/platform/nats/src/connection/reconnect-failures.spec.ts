@@ -59,11 +59,11 @@ describe('a bus with a TLS broker', () => {
   it.each([
     ['is down', () => undefined, 'CONNECTION_REFUSED. Check'],
     ['has an expired certificate', () => tls(expired), 'certificate has expired. Renew'],
-    ['has another authority', () => tls(unknown), 'authority in NATS_TLS_CA_FILE'],
+    ['has a certificate from an unknown CA', () => tls(unknown), 'authority in NATS_TLS_CA_FILE'],
     ['has no TLS', () => '', 'TLS is required'],
     ['rejects the credentials', () => `${tls(valid)}\nauthorization { token: other }`, 'Authorization Violation'],
     [
-      'rejects the certificate',
+      'rejects the client certificate',
       () => tls(valid, `, verify: true, ca_file: "${expired.certFile}"`),
       'NATS_TLS_CERT_FILE',
     ],
@@ -72,7 +72,7 @@ describe('a bus with a TLS broker', () => {
     await expectReason(reason);
   });
 
-  it('names its certificate if a reset hides the alert of the server', async () => {
+  it("points to the client certificate if a connection reset hides the server's TLS alert", async () => {
     await restart(undefined);
     const resetting = createServer((socket) => {
       socket.on('error', () => undefined).write('INFO {"version":"2.10.0","tls_required":true}\r\n');
@@ -106,7 +106,7 @@ describe('a bus with a TLS broker', () => {
   });
 });
 
-it('limits the number of servers, and the length and characters of a reason', () => {
+it('ReconnectFailures limits the number of servers, and truncates and sanitises each reason', () => {
   const failures = new ReconnectFailures();
   for (let index = 0; index <= FAILED_SERVERS_MAX; index++) failures.add(`s${index}`, new Error('old'));
   failures.add('s0', new Error(`\u001b\n${'x'.repeat(REASON_LENGTH_MAX + 1)}`));

@@ -43,43 +43,51 @@ function run(phases: readonly Phase[], random = 0.5, start = 'a') {
 const CUT_OFF: Phase = { ms: 60_000, trouble: { a: 'cut-off' }, scores: { a: 1, b: 2, c: 3 } };
 
 it.each<[string, readonly Phase[], string]>([
-  ['stays without trouble', [{ ms: HOUR_MS, scores: { a: 1, b: 3 } }], ''],
+  ['does not switch while there is no problem', [{ ms: HOUR_MS, scores: { a: 1, b: 3 } }], ''],
   [
-    'stays through a short trouble',
+    'does not switch during a brief outage',
     [
       { ...CUT_OFF, ms: 1_000 },
       { ms: 60_000, scores: EQUAL },
     ],
     '',
   ],
-  ['stays when a quorum is really down', [{ ms: HOUR_MS, trouble: everywhere('cut-off'), scores: EQUAL }], ''],
-  ['stays when a member only claims to wait', [{ ms: HOUR_MS, trouble: everywhere('reported'), scores: EQUAL }], ''],
-  ['stays when no other server answers', [{ ...CUT_OFF, scores: { a: 0 }, isUnexplained: true }], ''],
-  ['does not guess at a worse server', [{ ...CUT_OFF, scores: { a: 2, b: 1 }, isUnexplained: true }], ''],
-  ['takes the best server, and stays while its own is worse', [CUT_OFF], 'c'],
-  ['stays away while its own server is down', [CUT_OFF, { ms: HOUR_MS, scores: {} }], 'c'],
-  ['returns when its own server has recovered', [CUT_OFF, { ms: 10_000, scores: EQUAL }], 'ca'],
   [
-    'prefers its own among equally good servers',
+    'does not switch if no server reaches a quorum',
+    [{ ms: HOUR_MS, trouble: everywhere('cut-off'), scores: EQUAL }],
+    '',
+  ],
+  [
+    'does not switch only because a peer reports a stall',
+    [{ ms: HOUR_MS, trouble: everywhere('reported'), scores: EQUAL }],
+    '',
+  ],
+  ['does not switch if no other server responds', [{ ...CUT_OFF, scores: { a: 0 }, isUnexplained: true }], ''],
+  ['does not try a worse server', [{ ...CUT_OFF, scores: { a: 2, b: 1 }, isUnexplained: true }], ''],
+  ['switches to the best server while the preferred one is worse', [CUT_OFF], 'c'],
+  ['does not return while the preferred server is down', [CUT_OFF, { ms: HOUR_MS, scores: {} }], 'c'],
+  ['returns to the preferred server after it recovers', [CUT_OFF, { ms: 10_000, scores: EQUAL }], 'ca'],
+  [
+    'chooses the preferred server among equally good ones',
     [CUT_OFF, { ms: 3_000, trouble: { c: 'stalled' }, scores: { a: 2, b: 2, c: 1 } }],
     'ca',
   ],
-])('%s', (_, phases, route) => {
+])('NATS server selection %s', (_, phases, route) => {
   expect(run(phases).route).toBe(route);
 });
 
-it('makes no survey on its own server without trouble', () => {
+it('does not probe other NATS servers while the preferred server works', () => {
   expect(run([{ ms: HOUR_MS, scores: EQUAL }]).surveys).toBe(0);
 });
 
-it('returns to its own server after an ordinary reconnect', () => {
+it('returns to the preferred NATS server after an ordinary reconnect', () => {
   expect(run([{ ms: 10_000, scores: EQUAL }], 0.5, 'b').route).toBe('a');
 });
 
 it.each([
   [0, 1_000],
   [0.99, 2_000],
-])('jitters its patience: with the random number %d it switches after %d ms', (random, atMs) => {
+])('adds jitter to a server switch: the random number %d gives a delay of %d ms', (random, atMs) => {
   expect(run([CUT_OFF], random).switches).toEqual([{ atMs, to: 'c' }]);
 });
 
@@ -88,20 +96,20 @@ it('finds a better server within 5 s, however long the outage has lasted', () =>
   expect(run([outage, { ...CUT_OFF, ms: 5_250 }], 0.99).route).toBe('c');
 });
 
-describe('trouble that no survey explains', () => {
+describe('a stall while all NATS servers appear equally healthy', () => {
   const stall: Phase = { ms: 10_000, trouble: everywhere('stalled'), scores: EQUAL, isUnexplained: true };
 
-  it('causes a bounded number of guesses, even if a faulty member pauses it', () => {
+  it('causes a limited number of server switches, even if the stall is intermittent', () => {
     const phases = Array.from({ length: 500 }, () => [stall, { ms: 1_000, scores: {} }]).flat();
     expect(run(phases).switches).toHaveLength(GUESSES_MAX);
   });
 
-  it('causes guesses again after a calm period', () => {
+  it('causes server switches again after a period without problems', () => {
     const long = { ...stall, ms: HOUR_MS };
     expect(run([long, { ms: CALM_MS + 1_000, scores: {} }, long]).switches).toHaveLength(2 * GUESSES_MAX);
   });
 
-  it('keeps the process away from its own server twice as long each time', () => {
+  it('doubles the wait before each return to the preferred server', () => {
     const { switches } = run([{ ...stall, ms: 900_000, trouble: { a: 'stalled' } }], 0);
     const away = switches.flatMap(({ atMs, to }, index) =>
       to === 'a' ? [atMs - (switches[index - 1]?.atMs ?? 0)] : [],

@@ -21,7 +21,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('startNatsServer', () => {
-  it('starts on a free port with what was asked, and is gone after stop', async () => {
+  it('starts on a free port with the given options, and exits on stop', async () => {
     const lines: string[] = [];
     const server = await startBroker({
       maxPayloadBytes: 4_096,
@@ -38,7 +38,7 @@ describe('startNatsServer', () => {
     expect(lines.some((line) => line.includes('Server is ready'))).toBe(true);
   });
 
-  it('says that the port is in use', async () => {
+  it('fails with port_in_use if the port is taken', async () => {
     const first = await startBroker();
     try {
       const failure = await startBroker({ port: first.port }).catch((error: unknown) => error);
@@ -52,19 +52,19 @@ describe('startNatsServer', () => {
 
   it.each([
     {
-      name: 'a configuration that it does not take',
+      name: 'an invalid configuration',
       options: { config: 'no_such_option: 1' },
       code: 'exited',
       says: 'no_such_option',
     },
-    { name: 'a binary that is not there', options: { binary: '/nowhere/nats-server' }, code: 'exited', says: 'ENOENT' },
-  ])('passes on what it said: $name', async ({ options, code, says }) => {
+    { name: 'a missing binary', options: { binary: '/nowhere/nats-server' }, code: 'exited', says: 'ENOENT' },
+  ])('reports the cause of a failed start: $name', async ({ options, code, says }) => {
     const failure = (await startBroker(options).catch((error: unknown) => error)) as NatsServerError;
     expect(failure).toMatchObject({ name: 'NatsServerError', code });
     expect(failure.message).toContain(says);
   });
 
-  it('ends a process that never gets ready', async () => {
+  it('times out if the process never becomes ready', async () => {
     const binary = join(folder, 'mute');
     writeFileSync(binary, '#!/bin/sh\necho starting >&2\nexec sleep 60\n');
     chmodSync(binary, 0o755);
@@ -83,13 +83,13 @@ describe('findNatsServer', () => {
     return path;
   };
 
-  it('takes NATS_SERVER_BIN, and nothing else when it is wrong', () => {
+  it('uses NATS_SERVER_BIN, and does not fall back to PATH if that file is missing', () => {
     const chosen = binary('mine');
     expect(findNatsServer({ NATS_SERVER_BIN: chosen, PATH: '/usr/sbin' })).toBe(chosen);
     expect(findNatsServer({ NATS_SERVER_BIN: join(folder, 'misspelt'), PATH: '/usr/sbin' })).toBeUndefined();
   });
 
-  it('looks through PATH in order, past folders and files that cannot run', () => {
+  it('searches PATH, and skips missing directories and non-executable files', () => {
     const found = binary('nats-server');
     expect(findNatsServer({ PATH: `/nowhere:${folder}`, NATS_SERVER_BIN: '' })).toBe(found);
     chmodSync(found, 0o644);

@@ -6,7 +6,7 @@ const failing = (error: unknown) => (): void => {
   throw error;
 };
 
-describe('HandlerGuard', () => {
+describe('HandlerRunner', () => {
   const outside: (() => void)[] = [];
   beforeEach(() => {
     outside.length = 0;
@@ -16,13 +16,13 @@ describe('HandlerGuard', () => {
   });
   afterEach(() => jest.restoreAllMocks());
 
-  it('reports what is no Error as one', () => {
+  it('wraps a thrown non-Error value in an Error', () => {
     const errors: Error[] = [];
     new HandlerRunner({ onError: (error) => errors.push(error) }).run(failing('text'), BYTES, 't');
     expect(errors).toEqual([new Error('text')]);
   });
 
-  it('ends the process for an InvariantError that nobody takes, and delivers nothing more', () => {
+  it('rethrows an unhandled InvariantError on the next tick, and stops delivering messages', () => {
     const guard = new HandlerRunner({});
     const bug = new InvariantError('two digests');
     const delivered: string[] = [];
@@ -36,7 +36,7 @@ describe('HandlerGuard', () => {
   it.each([
     { name: 'onError', thrown: new Error('handler') },
     { name: 'onFatal', thrown: new InvariantError('handler') },
-  ])('throws the exception of $name itself outside', ({ thrown }) => {
+  ])('rethrows an exception from the $name callback on the next tick', ({ thrown }) => {
     const own = new Error('listener');
     const guard = new HandlerRunner({ onError: failing(own), onFatal: failing(own) });
     expect(() => guard.run(failing(thrown), BYTES, 't')).not.toThrow();

@@ -93,22 +93,26 @@ const refusal = (status: number, code: string, message: string, details?: unknow
   message: message.replace(/\s+/g, ' '),
 });
 
-describe('plain JSON', () => {
+describe('NATS service requests', () => {
   beforeEach(async () => {
     await swarm.member(Api);
   });
 
   it.each([
-    { name: 'JSON in, JSON out', payload: '{"a":[1,"é"]}', body: { echo: { a: [1, 'é'] } } },
-    { name: 'an empty payload as {}', payload: '', body: { echo: {} } },
-    { name: 'a promise', payload: '{"kind":"promise"}', body: { from: 'promise' } },
-    { name: "an observable's first value", payload: '{"kind":"observable"}', body: { from: 'first' } },
-    { name: 'nothing as null', payload: '{"kind":"nothing"}', body: null },
-  ])('answers: $name', async ({ payload, body }) => {
+    {
+      name: 'parses a JSON request and returns a JSON response',
+      payload: '{"a":[1,"é"]}',
+      body: { echo: { a: [1, 'é'] } },
+    },
+    { name: 'treats an empty payload as {}', payload: '', body: { echo: {} } },
+    { name: 'returns the result of a promise', payload: '{"kind":"promise"}', body: { from: 'promise' } },
+    { name: "returns an observable's first value", payload: '{"kind":"observable"}', body: { from: 'first' } },
+    { name: 'returns undefined as null', payload: '{"kind":"nothing"}', body: null },
+  ])('$name', async ({ payload, body }) => {
     expect(await swarm.ask('bft.s1.api.propose', payload)).toEqual({ body, code: undefined, message: undefined });
   });
 
-  it('answers on its own subject too, and tells the handler subject and headers', async () => {
+  it('also responds on the member-specific subject, and passes subject and headers to the handler', async () => {
     const extra = headers();
     extra.set('X-Trace', 't1');
     const answer = await swarm.ask('bft.s1.api.propose.n1', '{"kind":"context"}', { timeout: 5_000, headers: extra });
@@ -118,29 +122,33 @@ describe('plain JSON', () => {
     });
   });
 
-  it('hands raw bytes to a handler that takes them', async () => {
+  it('passes unparsed bytes to a raw handler', async () => {
     const { body } = await swarm.ask('bft.s1.api.submit', Uint8Array.of(0, 0xff, 0x7b));
     expect(body).toEqual({ bytes: '00ff7b', isBytes: true });
     expect((await swarm.ask('bft.s1.api.submit')).body).toEqual({ bytes: '', isBytes: true });
   });
 });
 
-describe('errors', () => {
+describe('NATS service errors', () => {
   it.each([
     {
       name: 'an ApiError',
       kind: 'refused',
       answer: refusal(429, 'POOL_FULL', 'no room:\r\ntry again', { retryAfterMs: 50 }),
     },
-    { name: 'one that comes later', kind: 'refused later', answer: refusal(404, 'NOT_FOUND', 'no such proposal') },
-    { name: 'details that are no JSON', kind: 'odd details', answer: refusal(400, 'ODD', 'details are no JSON') },
-    { name: 'details that do not fit', kind: 'large details', answer: refusal(400, 'LARGE', 'details are large') },
+    { name: 'an asynchronous ApiError', kind: 'refused later', answer: refusal(404, 'NOT_FOUND', 'no such proposal') },
+    { name: 'an error with non-JSON details', kind: 'odd details', answer: refusal(400, 'ODD', 'details are no JSON') },
     {
-      name: 'an answer that does not fit',
+      name: 'an error with oversized details',
+      kind: 'large details',
+      answer: refusal(400, 'LARGE', 'details are large'),
+    },
+    {
+      name: 'an oversized result',
       kind: 'large',
       answer: refusal(500, 'REPLY_TOO_LARGE', "the response is 2000002 bytes, but the broker's limit is 1048576"),
     },
-  ])('tells the caller of $name', async ({ kind, answer }) => {
+  ])('returns an error response for $name', async ({ kind, answer }) => {
     const { logged } = await swarm.member(Api);
     expect(await swarm.ask('bft.s1.api.propose', JSON.stringify({ kind }))).toEqual(answer);
     expect(logged).toEqual([]);
@@ -149,7 +157,7 @@ describe('errors', () => {
   it.each([
     { kind: 'failed', log: 'Error: password of the database is hunter2 | handler failed' },
     { kind: 'no json', log: 'TypeError: Do not know how to serialize a BigInt | handler failed' },
-  ])('tells the caller nothing of anything else, and logs it: $kind', async ({ kind, log }) => {
+  ])('logs an unexpected error, and returns only a generic 500: $kind', async ({ kind, log }) => {
     const { logged } = await swarm.member(Api);
     expect(await swarm.ask('bft.s1.api.propose', JSON.stringify({ kind }))).toEqual(
       refusal(500, 'INTERNAL', 'internal error'),
@@ -157,7 +165,7 @@ describe('errors', () => {
     expect(logged).toEqual([log]);
   });
 
-  it('tells the owner of an InvariantError', async () => {
+  it('reports an InvariantError to onFatal', async () => {
     const fatal: string[] = [];
     await swarm.member(Api, { onFatal: (error) => fatal.push(error.message) });
     expect(await swarm.ask('bft.s1.api.propose', '{"kind":"bug"}')).toEqual(refusal(500, 'INTERNAL', 'internal error'));
@@ -165,11 +173,11 @@ describe('errors', () => {
   });
 
   it.each([
-    { name: 'no JSON', payload: '{"a":', status: 400, code: 'MALFORMED_JSON' },
-    { name: 'text', payload: 'hello', status: 400, code: 'MALFORMED_JSON' },
-    { name: 'no UTF-8', payload: Uint8Array.of(0x22, 0xff, 0x22), status: 400, code: 'MALFORMED_JSON' },
-    { name: 'too much', payload: JSON.stringify('x'.repeat(600)), status: 413, code: 'PAYLOAD_TOO_LARGE' },
-  ])('refuses a request that is $name, and answers the next', async ({ payload, status, code }) => {
+    { name: 'truncated JSON', payload: '{"a":', status: 400, code: 'MALFORMED_JSON' },
+    { name: 'plain text', payload: 'hello', status: 400, code: 'MALFORMED_JSON' },
+    { name: 'invalid UTF-8', payload: Uint8Array.of(0x22, 0xff, 0x22), status: 400, code: 'MALFORMED_JSON' },
+    { name: 'too large', payload: JSON.stringify('x'.repeat(600)), status: 413, code: 'PAYLOAD_TOO_LARGE' },
+  ])('rejects a request that is $name, and serves the next one', async ({ payload, status, code }) => {
     const { logged } = await swarm.member(Api, { payloadBytesMax: 500 });
     const answer = await swarm.ask('bft.s1.api.propose', payload);
     expect(answer).toMatchObject({ code: String(status), body: { error: { code } } });
@@ -177,13 +185,13 @@ describe('errors', () => {
     expect(logged).toEqual([]);
   });
 
-  it("keeps a verb's own limit", async () => {
+  it("applies an endpoint's own payload limit instead of the default", async () => {
     await swarm.member(Api, { payloadBytesMax: 500 });
     expect((await swarm.ask('bft.s1.api.submit', new Uint8Array(1_000))).code).toBeUndefined();
     expect((await swarm.ask('bft.s1.api.submit', new Uint8Array(1_001))).code).toBe('413');
   });
 
-  it('refuses at once what is above its bound, and takes more when there is room', async () => {
+  it('returns 503 above the in-flight limit, and accepts requests again below it', async () => {
     await swarm.member(Api, { inFlightMax: 2 });
     const waiting = [1, 2].map(() => swarm.ask('bft.s1.api.cluster.status'));
     await eventually('two requests', () => held.length === 2);
@@ -199,7 +207,7 @@ describe('errors', () => {
     expect((await next).body).toEqual({ ok: true });
   });
 
-  it('does nothing for a message that wants no answer', async () => {
+  it('ignores a message without a reply subject', async () => {
     const { bus } = await swarm.member(Api);
     swarm.client.publish('bft.s1.api.cluster.status', '{}');
     await swarm.client.flush();
@@ -208,12 +216,12 @@ describe('errors', () => {
   });
 });
 
-describe('the services API', () => {
+describe('the NATS services API', () => {
   const control = async (subject: string): Promise<Record<string, unknown>> =>
     (await swarm.ask(subject)).body as Record<string, unknown>;
   const verbs = ['propose', 'submit', 'cluster-status'];
 
-  it('answers $SRV.PING, INFO and STATS for ready members and for all', async () => {
+  it('responds to $SRV.PING and INFO for the shared and the member-specific service', async () => {
     await swarm.member(Api);
     const identity = { version: '1.2.3', metadata: { swarm: 's1', node: 'n1' } };
     expect(await control('$SRV.PING.concordat')).toMatchObject({ ...identity, name: 'concordat' });
@@ -247,12 +255,12 @@ describe('the services API', () => {
   });
 });
 
-describe('readiness', () => {
+describe('NATS service readiness', () => {
   const ask = async (subject: string): Promise<unknown> => (await swarm.ask(subject)).body;
   const answers = async (): Promise<unknown[]> =>
     Promise.all(Array.from({ length: 100 }, () => ask('bft.s1.api.health')));
 
-  it('shares requests among ready members, and leaves out the others', async () => {
+  it('distributes requests only among ready members', async () => {
     await swarm.member(named('a'), { node: 'a' });
     const b = await swarm.member(named('b'), { node: 'b' });
     expect([...new Set(await answers())].sort()).toEqual(['a', 'b']);
@@ -265,7 +273,7 @@ describe('readiness', () => {
     expect([...new Set(await answers())].sort()).toEqual(['a', 'b']);
   });
 
-  it('is not ready until it says so', async () => {
+  it('serves only the member-specific subject until setReady(true)', async () => {
     const { strategy } = await swarm.member(named('a'), { ready: false });
     await expect(ask('bft.s1.api.health')).rejects.toMatchObject({ code: '503' });
     expect(await ask('bft.s1.api.health.n1')).toBe('a');
@@ -273,7 +281,7 @@ describe('readiness', () => {
     expect(await ask('bft.s1.api.health')).toBe('a');
   });
 
-  it('ends where the last word was, however fast they follow', async () => {
+  it('applies the last of several concurrent setReady calls', async () => {
     const { strategy } = await swarm.member(named('a'), { ready: false });
     await Promise.all([true, false, true, true, false].map((ready) => strategy.setReady(ready)));
     await expect(ask('bft.s1.api.health')).rejects.toMatchObject({ code: '503' });
@@ -283,7 +291,7 @@ describe('readiness', () => {
     expect(body).toMatchObject({ endpoints: [{ num_requests: 100 }] });
   });
 
-  it('answers what it has begun before it closes', async () => {
+  it('completes in-flight requests before it closes', async () => {
     const member = await swarm.member(Api);
     const waiting = swarm.ask('bft.s1.api.cluster.status');
     await eventually('the request', () => held.length === 1);
@@ -300,8 +308,8 @@ describe('readiness', () => {
   });
 });
 
-describe('a broker that goes or refuses', () => {
-  it('answers again after a reconnect, in the state that was asked for meanwhile', async () => {
+describe('a NATS service during broker failures', () => {
+  it('responds after a reconnect if it became ready while disconnected', async () => {
     const other = await ServiceSwarm.start();
     const { strategy, bus } = await other.member(named('a'), { ready: false });
     await other.broker.stop('SIGKILL');
@@ -316,7 +324,7 @@ describe('a broker that goes or refuses', () => {
     await again.close();
   });
 
-  it('does not wait for a broker that is away before it closes', async () => {
+  it('closes without waiting for a disconnected broker', async () => {
     const never = new Promise<never>(() => undefined);
     const connection = { closed: () => never, isClosed: () => false };
     const subscriptions = { add: () => ({ drain: () => never }) };
@@ -328,7 +336,7 @@ describe('a broker that goes or refuses', () => {
     await strategy.close();
   });
 
-  it('reports a refused subject, and answers on the others', async () => {
+  it('reports a denied subject, and responds on the other subjects', async () => {
     const user = (permissions: string): string => `{ user: m, password: secret, permissions: ${permissions} }`;
     const denying = await ServiceSwarm.start({
       config: `authorization { users: [${user('{ subscribe: { deny: "bft.s1.api.health" } }')}, { user: any }] }
@@ -342,10 +350,10 @@ describe('a broker that goes or refuses', () => {
   });
 });
 
-describe('patterns that the API does not have', () => {
+describe('a NATS service with an unsupported handler pattern', () => {
   it.each([
     { name: 'a wildcard', decorate: MessagePattern('cluster.*'), says: 'invalid NATS subject' },
-    { name: 'an event', decorate: EventPattern('health'), says: "'health': @EventPattern is not supported" },
+    { name: 'an @EventPattern', decorate: EventPattern('health'), says: "'health': @EventPattern is not supported" },
   ])('does not start with $name', async ({ decorate, says }) => {
     class Odd {
       handle(): void {
@@ -358,8 +366,8 @@ describe('patterns that the API does not have', () => {
   });
 });
 
-describe('beside HTTP', () => {
-  it('keeps codes and details when it is attached to an HTTP application', async () => {
+describe('a NATS service attached to an HTTP application', () => {
+  it('preserves error codes and details, and initialises modules once', async () => {
     const bus = await connectBus({ url: swarm.broker.url, name: 'hybrid' });
     const logger = { error: () => undefined };
     const strategy = new NatsServiceStrategy({ bus, swarm: 's1', node: 'n1', version: '0.0.1', logger });

@@ -9,7 +9,7 @@ import { readApiTokens } from './api-tokens';
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 const entry = (name: string, role = 'reader', token = name) => ({ name, role, token_sha256: sha256(token) });
 
-describe('tokens of callers', () => {
+describe('API token authentication', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-tokens-'));
   const file = join(folder, 'tokens.json');
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -20,7 +20,7 @@ describe('tokens of callers', () => {
     return { access: readApiTokens(file, problems), problems };
   }
 
-  it('name who carries them', () => {
+  it('returns the name and role for a valid bearer token', () => {
     const { access, problems } = read([entry('web', 'reader', 'abc.DEF_1~+/-=='), entry('ops', 'operator')]);
     expect(problems).toEqual([]);
     expect(access?.who('Bearer abc.DEF_1~+/-==')).toEqual({ name: 'web', role: 'reader' });
@@ -38,7 +38,7 @@ describe('tokens of callers', () => {
     'Bearer ops ops',
     `Bearer ${sha256('ops')}`,
     `Bearer ${'x'.repeat(5_000_000)}`,
-  ])('that are none name nobody (%#)', (authorization) => {
+  ])('rejects a missing or invalid Authorization header (case %#)', (authorization) => {
     expect(read([entry('ops', 'operator')]).access?.who(authorization)).toBeUndefined();
   });
 
@@ -54,14 +54,14 @@ describe('tokens of callers', () => {
     [[{ ...entry('ops'), token: 'secret' }], /^\[0\] has an unknown field/],
     [[entry('ops'), entry('ops', 'reader', 'other')], /^\[1\]\.name is a duplicate/],
     [[entry('ops'), entry('web', 'reader', 'ops')], /^\[1\]\.token_sha256 is a duplicate/],
-  ])('in a file that holds %j are refused, and not told', (content, message) => {
+  ])('rejects an invalid token file without revealing secrets: %j', (content, message) => {
     const { access, problems } = read(content);
     expect(access).toBeUndefined();
     expect(problems).toEqual([{ key: 'API_TOKENS_FILE', message: expect.stringMatching(message) as string }]);
     expect(JSON.stringify(problems)).not.toContain('secret');
   });
 
-  it('in no file are missed', () => {
+  it('reports a missing token file', () => {
     const problems: SettingProblem[] = [];
     expect(readApiTokens(join(folder, 'nowhere'), problems)).toBeUndefined();
     expect(problems).toEqual([{ key: 'API_TOKENS_FILE', message: expect.stringContaining('ENOENT') as string }]);

@@ -13,7 +13,7 @@ import { followCertificate, readCertificate } from './certificate';
 
 const P256 = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-describe('the certificate of an HTTP server', () => {
+describe('the TLS certificate of an HTTP server', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-certificate-'));
   const [certFile, keyFile] = [join(folder, 'tls.pem'), join(folder, 'tls-key.pem')];
   afterAll(() => rmSync(folder, { recursive: true }));
@@ -30,7 +30,7 @@ describe('the certificate of an HTTP server', () => {
     writeFileSync(certFile, certificate.toString('pem'));
   }
 
-  it('is taken anew when its files are renewed, without a restart', async () => {
+  it('is reloaded without a restart when its files are renewed', async () => {
     await issue('first');
     const problems: SettingProblem[] = [];
     const certificate = readCertificate({ HTTP_TLS_CERT_FILE: certFile, HTTP_TLS_KEY_FILE: keyFile }, problems);
@@ -64,12 +64,12 @@ describe('the certificate of an HTTP server', () => {
       'ENOENT',
     ],
     [
-      'a file is another',
+      'the certificate file contains a key',
       { HTTP_TLS_CERT_FILE: keyFile, HTTP_TLS_KEY_FILE: keyFile },
       'HTTP_TLS_CERT_FILE',
       'not a matching PEM certificate and key',
     ],
-  ])('is refused by name when %s', (_, settings, key, message) => {
+  ])('is rejected with the name of the setting when %s', (_, settings, key, message) => {
     const problems: SettingProblem[] = [];
     expect(readCertificate(settings, problems)).toBeUndefined();
     expect(problems).toEqual([{ key, message: expect.stringContaining(message) as string }]);

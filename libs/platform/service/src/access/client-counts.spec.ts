@@ -1,6 +1,6 @@
 import { ClientCounts } from './client-counts';
 
-describe('requests of clients', () => {
+describe('per-client request counts for rate limiting', () => {
   const clock = jest.spyOn(performance, 'now');
   const wallClock = jest.spyOn(Date, 'now');
   afterAll(() => jest.restoreAllMocks());
@@ -11,7 +11,7 @@ describe('requests of clients', () => {
     return told;
   };
 
-  it('are counted anew after a second, whatever was done to the machine’s clock', () => {
+  it('reset after one second, even if the wall clock is set back', () => {
     const counts = new ClientCounts();
     clock.mockReturnValue(500);
     wallClock.mockReturnValue(1_800_000_000_000);
@@ -27,7 +27,7 @@ describe('requests of clients', () => {
     expect(askedBy(counts, 'a')).toEqual([1, 1_000]);
   });
 
-  it('are forgotten of whom began longest ago, where there are too many', () => {
+  it('evict the oldest client when there are too many clients', () => {
     const counts = new ClientCounts();
     for (let client = 0; client <= 10_000; client++) askedBy(counts, String(client));
     expect(askedBy(counts, '10000')[0]).toBe(2);

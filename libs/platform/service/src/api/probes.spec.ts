@@ -4,7 +4,7 @@ import { OPEN_ACCESS } from '../access/access-policy';
 import { controllersModule, createTestApp } from '../testing/test-app';
 import { BARE_GUARD } from '../testing/bare-guard';
 
-describe("a guard's probes", () => {
+describe("a guard's readiness and liveness probes", () => {
   const reasons: string[] = [];
   let app: NestFastifyApplication;
   beforeAll(async () => {
@@ -26,20 +26,20 @@ describe("a guard's probes", () => {
     return [response.statusCode, response.json<unknown>()];
   };
 
-  it('tell whether it takes part, and why not; that it lives depends on nobody', async () => {
+  it('report not ready with a reason, but still alive, when the broker is unreachable', async () => {
     expect(await ask('/readyz')).toEqual([200, { ready: true, reasons: [] }]);
     reasons.push('it cannot reach the broker');
     expect(await ask('/readyz')).toEqual([503, { ready: false, reasons }]);
     expect(await ask('/livez')).toEqual([200, { alive: true }]);
   });
 
-  it('are answered while a client with the same address asks more often than it may', async () => {
+  it('are exempt from the rate limit', async () => {
     const urls = ['/health', '/health', '/livez', '/readyz'];
     const answers = await Promise.all(urls.map((url) => ask(url, '10.0.0.1')));
     expect(answers.slice(1).map(([status]) => status)).toEqual([429, 200, 503]);
   });
 
-  it('are described', async () => {
+  it('appear in the OpenAPI document', async () => {
     const [, document] = await ask('/api/docs/openapi.json');
     expect(document).toHaveProperty(['paths', '/readyz', 'get', 'responses', '503']);
     expect(document).toHaveProperty(['paths', '/livez', 'get', 'responses', '200']);

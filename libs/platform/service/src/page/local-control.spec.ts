@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LocalControl } from './local-control';
 
-describe('the control socket as a server of the page uses it', () => {
+describe("the live page's client for the control socket", () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-control-'));
   const path = join(folder, 'up.sock');
   const uncaught = jest.fn();
@@ -32,16 +32,16 @@ describe('the control socket as a server of the page uses it', () => {
 
   const look = (): Promise<unknown> => new LocalControl(path).order({ look: true });
 
-  it('gives what it says', async () => {
+  it("returns the socket's response", async () => {
     await up((socket) => socket.end('{"members":[]}\n'));
     expect(await look()).toEqual({ members: [] });
   });
 
   it.each([
-    ['is gone', undefined],
-    ['hangs up', (socket: Socket) => socket.destroy()],
-    ['stands still', () => undefined],
-  ])('says so when `up` %s, and nothing else ends', async (_, answer) => {
+    ['is not running', undefined],
+    ['closes the connection', (socket: Socket) => socket.destroy()],
+    ['does not respond', () => undefined],
+  ])('fails with NO_CONTROL, without crashing, if the control server %s', async (_, answer) => {
     if (answer !== undefined) await up(answer);
     await expect(look()).rejects.toMatchObject({ status: 503, code: 'NO_CONTROL' });
   });

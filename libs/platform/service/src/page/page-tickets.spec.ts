@@ -24,7 +24,7 @@ function membersThat(answer: (name: string, question: Fields) => object) {
   return { asked, members: { ofMembers } as Pick<PageAnswers, 'ofMembers'> };
 }
 
-describe("the page's tickets", () => {
+describe("the live page's ticket list", () => {
   const ticket = (id: number, kind: string) => ({ id, kind, policy: 'p', policy_version: 1, waiting_for: ['a', 'b'] });
   const recorded = {
     rule: 2,
@@ -41,7 +41,7 @@ describe("the page's tickets", () => {
       : { tickets: [], next: null };
   };
 
-  it('name the awaited by the policy of the ask, and say whom an operator has struck out since', async () => {
+  it("lists pending approvers from the ticket's policy version, and marks those removed since", async () => {
     const { asked } = await pageTickets(membersThat(answer).members, {});
     const awaited = (isNamed: boolean) => [
       { id: 'a', name: 'Ada', may_vote: true },
@@ -53,7 +53,7 @@ describe("the page's tickets", () => {
     });
   });
 
-  it('come in pages, with the fullest budgets, and with one question for each policy', async () => {
+  it('is paginated, includes the most used budgets, and fetches each policy version once', async () => {
     const { asked, members } = membersThat(answer);
     const told = await pageTickets(members, { party: 'a', asked_before: 9, unsure_before: 3 });
     expect(told).toMatchObject({ budgets: budgets.slice(6), budgets_in_all: 30 });
@@ -68,7 +68,7 @@ describe("the page's tickets", () => {
   });
 });
 
-describe("the page's votes", () => {
+describe("the live page's vote relay", () => {
   const members = ['n0', 'n1', 'n2', 'n3'].map((name) => ({
     nodeId: nodeId(name),
     publicKey: portableHash(asciiBytes(name)),
@@ -87,17 +87,17 @@ describe("the page's votes", () => {
     return portableClientSigner(genesis).signEnvelope({ firstNonce: 1n, requests }).bytes;
   };
 
-  it('go to a member as they were signed', async () => {
+  it('forwards a signed vote to a member unchanged', async () => {
     const [swarm, envelope] = [membersThat(() => ({ results: [] })), signed('state', VOTE)];
     expect(await passVoteOn(swarm.members, genesis, envelope)).toEqual({ results: [] });
     expect(swarm.asked).toEqual([['submit_state', { envelope: toBase64Url(envelope) }]]);
   });
 
   it.each([
-    ['a write beside a vote', () => signed('state', VOTE, { op: 'put', key: 'a', value: '' })],
+    ['an envelope with both a vote and a write', () => signed('state', VOTE, { op: 'put', key: 'a', value: '' })],
     ['a proposal that looks like a vote', () => signed('general', VOTE)],
-    ['what is no envelope', () => new Uint8Array(3)],
-  ])('are all that it hands in: not %s', async (_, envelope) => {
+    ['a malformed envelope', () => new Uint8Array(3)],
+  ])('rejects %s', async (_, envelope) => {
     const swarm = membersThat(() => ({}));
     await expect(passVoteOn(swarm.members, genesis, envelope())).rejects.toMatchObject({ code: 'MALFORMED_ENVELOPE' });
     expect(swarm.asked).toEqual([]);

@@ -74,7 +74,7 @@ describe('the live page', () => {
   }
   const nobody: PageAsk = () => Promise.reject(new Error('no responders'));
 
-  it('is sent with a policy that lets nothing in from elsewhere, packed, and once', async () => {
+  it('is served with a strict Content-Security-Policy, gzip and an ETag', async () => {
     const app = await serve(nobody);
     const first = await app.inject({ url: '/', headers: { 'accept-encoding': 'gzip, br' } });
     expect(gunzipSync(first.rawPayload).toString()).toBe(HTML);
@@ -89,16 +89,16 @@ describe('the live page', () => {
     expect([again.statusCode, again.body]).toEqual([304, '']);
   });
 
-  it.each(['/page/page.mjs.map', '/page/..%2Fnode', '/page/other.css'])('has nothing else to give: %s', async (url) => {
+  it.each(['/page/page.mjs.map', '/page/..%2Fnode', '/page/other.css'])('returns 404 for %s', async (url) => {
     expect((await (await serve(nobody)).inject(url)).statusCode).toBe(404);
   });
 
-  it('says so where it is not built', async () => {
+  it('returns NOT_FOUND if the page has not been built', async () => {
     const app = await serve(nobody, { bundle: 'elsewhere/node' });
     expect((await app.inject('/')).json()).toMatchObject({ error: { code: 'NOT_FOUND' } });
   });
 
-  it('shows null for whoever does not answer', async () => {
+  it('returns null for each service that does not respond', async () => {
     const app = await serve((verb) => (verb === 'log.status' ? Promise.resolve({ size: 2 }) : nobody(verb)));
     const { statusCode, json } = await app.inject('/api/v1/page');
     expect([statusCode, json()]).toEqual([
@@ -110,7 +110,7 @@ describe('the live page', () => {
     ]);
   });
 
-  it('asks members by name when none is ready, and believes the one that is furthest', async () => {
+  it('queries each member if none is ready, and uses the status with the highest sequence', async () => {
     const app = await serve((verb, _question, options) => {
       if (verb !== 'cluster.status' || options?.node === undefined) return nobody(verb);
       return Promise.resolve({ ...status, executed_sequence: options.node === 'n0' ? 3 : 9 });
@@ -118,7 +118,7 @@ describe('the live page', () => {
     expect((await app.inject('/api/v1/page')).json()).toMatchObject({ status: { executed_sequence: 9 } });
   });
 
-  it('lists decisions without the weight of their values, and asks once for all who look', async () => {
+  it('lists decisions without their full values, and shares one query among concurrent viewers', async () => {
     const entry = { category: 'general', view: 0, duration_ms: 5, vote_count: 3, timestamp: 't' };
     const recent = [{ ...entry, proposal_id: 'n0:0:1', decided_value: 'x'.repeat(60_000) }];
     let asked = 0;
@@ -132,7 +132,7 @@ describe('the live page', () => {
     expect(asked).toBe(1);
   });
 
-  it('passes refusals of members on', async () => {
+  it("forwards a member's error, and returns 503 if no member responds", async () => {
     const app = await serve(() => Promise.reject(new ApiError(404, 'UNKNOWN_PROPOSAL', 'nobody knows it')));
     expect((await app.inject('/api/v1/page/why/n0:0:9')).json()).toEqual({
       error: { code: 'UNKNOWN_PROPOSAL', message: 'nobody knows it' },
@@ -141,7 +141,7 @@ describe('the live page', () => {
     expect((await alone.inject('/api/v1/page/decisions/n0:0:9')).statusCode).toBe(503);
   });
 
-  it('reads one page of the shared state without ordering anything, and without the weight of values and queues', async () => {
+  it('reads a page of the shared state without consensus, and truncates values and lock queues', async () => {
     const claims = Array.from({ length: 100 }, (_, lease) => ({ lease }));
     const told: Readonly<Record<string, object>> = {
       'state.usage': { revision: 9, usage: { keys: 1 }, limits: { keys: 2 }, namespaces: [] },
@@ -168,14 +168,14 @@ describe('the live page', () => {
     expect((await app.inject('/api/v1/page/state?read=latest')).statusCode).toBe(400);
   });
 
-  it('says why there is no shared state to show', async () => {
+  it('returns the reason if the shared state is unavailable', async () => {
     const old = await serve(() => Promise.reject(new ApiError(400, 'NOT_SUPPORTED', 'it needs protocol 2')));
     expect((await old.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NOT_SUPPORTED' } });
     const alone = await serve(nobody);
     expect((await alone.inject('/api/v1/page/state')).json()).toMatchObject({ error: { code: 'NO_MEMBER' } });
   });
 
-  describe('its buttons', () => {
+  describe('commands that control a local swarm', () => {
     const press = async (
       headers: Readonly<Record<string, string>>,
       payload: object,
@@ -187,7 +187,7 @@ describe('the live page', () => {
     };
     const own = { host: '127.0.0.1:8002', origin: HERE };
 
-    it('work for the page that this server sent', async () => {
+    it("are accepted from the server's own origin", async () => {
       expect((await press(own, { kill: 'n1' })).statusCode).toBe(200);
       expect(orders).toEqual([{ kill: 'n1' }]);
       expect((await press(own, { kill: 'n9' })).json()).toMatchObject({ error: { message: 'there is no n9 here' } });
@@ -197,14 +197,14 @@ describe('the live page', () => {
       ['another website', { ...own, origin: 'https://example.org' }],
       ['another server on this machine', { ...own, origin: OTHER }],
       ['a page without an origin', { ...own, origin: 'null' }],
-      ['no browser at all', { host: own.host }],
-      ['a name that somebody leads here', { host: 'example.org:8002', origin: 'http://example.org:8002' }],
-    ])('do nothing for %s', async (_, headers) => {
+      ['a client without an Origin header', { host: own.host }],
+      ['a foreign host name (DNS rebinding)', { host: 'example.org:8002', origin: 'http://example.org:8002' }],
+    ])('are rejected from %s', async (_, headers) => {
       expect((await press(headers, { kill: 'n1' })).statusCode).toBe(403);
       expect(orders).toEqual([]);
     });
 
-    it('do nothing for other machines, nor for what is no JSON, nor for what is no order', async () => {
+    it('are rejected if they come from another machine, are not JSON, or are malformed', async () => {
       expect((await press(own, { kill: 'n1' }, true, '10.0.0.7')).json()).toMatchObject({
         error: { code: 'FOREIGN_PAGE' },
       });
@@ -216,7 +216,7 @@ describe('the live page', () => {
       expect(orders).toEqual([]);
     });
 
-    it('are not there in a swarm that is not local', async () => {
+    it('are unavailable if the swarm is not local', async () => {
       expect((await press(own, { kill: 'n1' }, false)).json()).toMatchObject({ error: { code: 'NOT_LOCAL' } });
       genesis.local = false;
       try {

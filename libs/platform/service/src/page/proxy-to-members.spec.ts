@@ -12,7 +12,7 @@ const REQUEST = [
   'Upgrade: websocket',
 ];
 
-describe('a guard leads watchers to members', () => {
+describe("a guard's WebSocket proxy to members", () => {
   const servers: Server[] = [];
   const listen = async (server: Server): Promise<string> => {
     servers.push(server);
@@ -47,7 +47,7 @@ describe('a guard leads watchers to members', () => {
     return heard;
   }
 
-  it('to the first that answers, with all that is said both ways', async () => {
+  it('connects to the first member that responds, and forwards data in both directions', async () => {
     const dead = createServer();
     const gone = await listen(dead);
     dead.close();
@@ -57,17 +57,17 @@ describe('a guard leads watchers to members', () => {
     );
   });
 
-  it('under a path, and past a reverse proxy whose member is down', async () => {
+  it("skips a member that returns 502, and keeps the path prefix of a member's URL", async () => {
     const down = await listen(createServer((_, response) => response.writeHead(502).end()));
     expect(await watch([down, `${await listen(member())}/swarm`], 'early words;')).toContain('/swarm/ws/page-1?');
   });
 
-  it('and passes on that one refuses', async () => {
+  it("forwards a member's 401 response", async () => {
     const refusing = createServer((_, response) => response.writeHead(401).end('who are you'));
     expect(await watch([await listen(refusing)], 'who are you')).toMatch(/^HTTP\/1\.1 401 .*who are you/s);
   });
 
-  it('and says that there is none', async () => {
+  it('returns 503 if there is no member', async () => {
     expect(await watch([], 'never')).toMatch(/^HTTP\/1\.1 503 /);
   });
 
@@ -77,12 +77,12 @@ describe('a guard leads watchers to members', () => {
     ['http://127.0.0.1:1/ws/a', 404],
     ['/api/v1/health', 404],
     ['/ws/a/../../metrics', 404],
-  ])('and nobody to %s', async (path, status) => {
+  ])('returns 404 for the path %s', async (path, status) => {
     const asked = [`GET ${path} HTTP/1.1`, ...REQUEST.slice(1)];
     expect(await watch([await listen(member())], 'early words;', asked)).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
   });
 
-  it('and nobody whom it does not know itself, nor headers that are about the connection', async () => {
+  it('rejects an unauthenticated client, and tolerates Trailer and Content-Length headers', async () => {
     const members = [await listen(member())];
     expect(await watch(members, 'never', [...REQUEST, 'Authorization: Bearer no'])).toMatch(/^HTTP\/1\.1 401 /);
     expect(await watch(members, 'early words;', [...REQUEST, 'Trailer: x', 'Content-Length: 0'])).toMatch(

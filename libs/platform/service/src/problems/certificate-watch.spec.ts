@@ -33,7 +33,7 @@ function fileWith(...certificates: readonly X509Certificate[]): string {
 }
 
 it.each(['HTTP_TLS_CERT_FILE', 'NATS_TLS_CERT_FILE', 'NATS_TLS_CA_FILE'])(
-  'reports %s from two weeks before its expiry',
+  'reports the certificate in %s from two weeks before its expiry',
   async (setting) => {
     const problemsAt = async (days: number) => certificateProblems({ [setting]: fileWith(await issue(days)) }, []);
     const message = expect.stringContaining(setting) as string;
@@ -47,7 +47,7 @@ it('reports an intermediate certificate that expires first', async () => {
   expect(certificateProblems({}, [await issue(99), await issue(1, 'CN=authority', 'CN=root')])).toHaveLength(1);
 });
 
-it("considers only the newest certificate of the broker's authority in a bundle", async () => {
+it("checks the expiry of only the newest certificate of the broker's CA in a CA bundle", async () => {
   const old = await issue(1, 'CN=authority');
   const broker = [await issue(99), old];
   const others = [await issue(-1, 'CN=a', 'CN=a'), await issue(99, 'CN=b', 'CN=b')];
@@ -57,7 +57,7 @@ it("considers only the newest certificate of the broker's authority in a bundle"
   expect(problemsWith(old, await issue(99, 'CN=authority'))).toEqual([]);
 });
 
-it('notices renewals, and probes the broker only while its certificate expires soon', async () => {
+it('detects renewed certificates, and probes the broker only while its certificate expires soon', async () => {
   const renewed = await issue(99);
   let broker = [await issue(1)];
   const refreshBrokerCertificates = jest.fn(() => {

@@ -17,14 +17,14 @@ const guard: DeclaredSettings = {
 
 const rowsIn = (table = ''): string[] => table.split('\n').slice(2);
 
-describe('the tables of settings', () => {
-  it('list once what all services have with the same default', () => {
+describe('the generated reference tables of settings', () => {
+  it('list a setting once if all services share it with the same default', () => {
     const tables = settingsTables({ member, guard });
     expect(rowsIn(tables['common'])).toEqual(['| `WAIT_MS` | `5` | 1 to 50 | A wait. |']);
     expect(rowsIn(tables['guard'])).toEqual(['| `PORT` | `2` | 0 to 9 | Own port. |']);
   });
 
-  it('say what is required, and which values a setting takes', () => {
+  it('show required settings and allowed values', () => {
     expect(rowsIn(settingsTables({ member, guard })['member'])).toEqual([
       '| `PORT` | `1` | 0 to 9 | Shared port. |',
       '| `FILE` | required |  | A file. |',

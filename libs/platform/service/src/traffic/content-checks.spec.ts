@@ -2,10 +2,10 @@ import { ContentChecks } from './content-checks';
 
 const turn = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-describe('messages whose content is to be checked', () => {
+describe('the queue of messages that await content checks', () => {
   const bounds = { messagesMax: 3, bytesMax: 100 };
 
-  it('wait in a bounded queue; what does not fit is counted, and heard of no more', async () => {
+  it('drops and counts messages above its limit, and processes the rest in order', async () => {
     const opened: number[] = [];
     let unchecked = 0;
     const checks = new ContentChecks(

@@ -84,7 +84,7 @@ const begun = async (count = 0): Promise<Bench> => {
 let bench: Bench;
 afterEach(() => bench.log.archive.close());
 
-it('an entry that was flushed outlives a power loss, with all before it; a torn end does no harm', async () => {
+it('flushed audit log entries survive a power loss with a torn write', async () => {
   bench = await begun(20);
   const { chain } = bench.log;
   const root = toHex(chain.tree.root());
@@ -102,7 +102,7 @@ it('an entry that was flushed outlives a power loss, with all before it; a torn 
   }
 });
 
-it('what waits becomes durable together, in one trip to the disk', async () => {
+it('flushes all buffered audit log entries with one fsync', async () => {
   bench = await begun();
   const before = bench.disk.count('sync');
   for (let at = 0; at < 500; at++) bench.log.append(event(at + 1), at, false);
@@ -110,7 +110,7 @@ it('what waits becomes durable together, in one trip to the disk', async () => {
   expect([bench.log.durableSize, bench.disk.count('sync') - before]).toEqual([500, 1]);
 });
 
-it('a failed fsync ends it: nothing is appended after what may be lost', async () => {
+it('rejects further appends after a failed fsync', async () => {
   bench = await begun(3);
   bench.disk.fault = (operation) => (operation === 'sync' ? platformError('EIO') : undefined);
   bench.log.append(event(4), 0, false);
@@ -118,7 +118,7 @@ it('a failed fsync ends it: nothing is appended after what may be lost', async (
   expect(() => bench.log.append(event(5), 0, false)).toThrow('EIO');
 });
 
-describe('a log that somebody changed is found out at the next start, and while it runs', () => {
+describe('audit log damage detection', () => {
   const edit = (disk: MemoryFileSystem, path: string, from: string, to: string): void => {
     const text = Buffer.from(disk.contents(path)).toString();
     expect(text).toContain(from);
@@ -129,12 +129,12 @@ describe('a log that somebody changed is found out at the next start, and while 
     ['an entry of a later file', (disk, files) => edit(disk, files[1]!, '"from":12', '"from":21')],
     ['a MAC', (disk, files) => edit(disk, files[1]!, ' {', '0 {')],
     [
-      'a line less',
+      'a file by removing a line',
       (disk, files) => disk.put(files[0]!, disk.contents(files[0]!).subarray(disk.contents(files[0]!).indexOf(10) + 1)),
     ],
-    ['an older file cut off', (disk, files) => disk.put(files[0]!, disk.contents(files[0]!).subarray(0, 700))],
+    ['an older file by truncating it', (disk, files) => disk.put(files[0]!, disk.contents(files[0]!).subarray(0, 700))],
   ];
-  it.each(rows)('%s', async (what, change) => {
+  it.each(rows)('detects tampering with %s', async (what, change) => {
     bench = await begun(17);
     const { disk, files } = bench;
     change(disk, files);
@@ -146,7 +146,7 @@ describe('a log that somebody changed is found out at the next start, and while 
   it.each([
     ['one file', (path: string, files: string[]) => path !== files[1]],
     ['all files', () => false],
-  ])('without %s', async (_, keep) => {
+  ])('fails to open after the deletion of %s', async (_, keep) => {
     bench = await begun(20);
     const { files } = bench;
     const left = bench.disk.copy((path) => keep(path, files));
@@ -154,8 +154,8 @@ describe('a log that somebody changed is found out at the next start, and while 
   });
 
   it.each([
-    ['goes on: nothing is only there', false],
-    ['is noticed after entries were dropped, whose receipts are there', true],
+    ['is tolerated if no entries were pruned', false],
+    ['prevents opening if it contained pruning receipts', true],
   ])('a damaged archive %s', async (_, isPruned) => {
     bench = await begun(20);
     const before = await bench.texts();
@@ -174,7 +174,7 @@ describe('a log that somebody changed is found out at the next start, and while 
     }
   });
 
-  it('where it was cut at the end, by its last witnessed head alone', async () => {
+  it('detects a removed last entry by comparison with a known log head', async () => {
     bench = await begun(20);
     const head = { size: 20, root: toHex(bench.log.chain.tree.root()) };
     const last = bench.files.at(-1)!;
@@ -187,11 +187,11 @@ describe('a log that somebody changed is found out at the next start, and while 
   });
 });
 
-describe('old entries', () => {
+describe('audit log pruning', () => {
   const retention: Retention = { before: 12, criticalBefore: 0, bytesMax: 1 << 20, witnessed: 20 };
   const signer = { swarmId: digest('a'.repeat(64)), log: 'logger', signer: key, now: 99 };
 
-  it('go with a receipt; critical ones are kept and proven, and the rest still holds', async () => {
+  it('issues a receipt, archives critical entries with inclusion proofs, and keeps the Merkle root', async () => {
     bench = await begun(20);
     const root = toHex(bench.log.chain.tree.root());
     const receipt = await bench.log.prune(retention, signer);
@@ -208,7 +208,7 @@ describe('old entries', () => {
     expect((await bench.texts()).map((text) => (readEntry(text) as LogEntry).index)[0]).toBe(size);
   });
 
-  it('that were kept go in their time, with the receipts that they alone needed, and the oldest when they are too many', async () => {
+  it('removes archived entries by age or size limit, together with unneeded receipts', async () => {
     bench = await begun(40);
     for (const before of [12, 24]) await bench.log.prune({ ...retention, before, witnessed: 40 }, signer);
     const indexes = async (): Promise<number[]> => (await bench.log.archive.kept(0, 100)).map(({ index }) => index);
@@ -224,7 +224,7 @@ describe('old entries', () => {
     await bench.open();
   });
 
-  it('stay while no member has witnessed them, and go before their time when there is no room', async () => {
+  it('keeps entries that members have not confirmed, and prunes early above the size limit', async () => {
     bench = await begun(20);
     expect(await bench.log.prune({ ...retention, witnessed: 2 }, signer)).toBeUndefined();
     expect(await bench.log.prune({ ...retention, before: 0 }, signer)).toBeUndefined();
@@ -233,7 +233,7 @@ describe('old entries', () => {
     expect(bench.log.bytes).toBeLessThan(4_000);
   });
 
-  it('are no damage when they go while the log is being verified', async () => {
+  it('does not make a concurrent verification report damage', async () => {
     bench = await begun(40);
     const { disk, log } = bench;
     const open = disk.open.bind(disk);
@@ -249,7 +249,7 @@ describe('old entries', () => {
     expect(await verifying).toBeUndefined();
   });
 
-  it('whose files were still there when the power failed are gone after the next start', async () => {
+  it('stays in effect after a power loss that left the pruned files on disk', async () => {
     bench = await begun(20);
     const disk = bench.disk.copy();
     const receipt = await bench.log.prune(retention, signer);

@@ -5,7 +5,7 @@ import { readLogKey } from './log-key';
 
 afterAll(removeTemporaryFolders);
 
-it('a disk that is full when a key is made leaves nothing behind: the next start makes one, and later ones read it', () => {
+it('leaves no partial log key on a full disk, and creates the key at the next start', () => {
   const folder = temporaryFolder();
   const path = join(folder, 'log-key');
   const write = fs.writeFileSync;

@@ -21,7 +21,7 @@ describe('GatewayCounter', () => {
   });
   afterEach(() => level.close());
 
-  it('counts from 1, in rows without gaps', async () => {
+  it('issues consecutive ranges of numbers, starting at 1', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 10 });
     expect([await counter.next(), await counter.next(4), await counter.next(10), await counter.next()]).toEqual([
       1n,
@@ -32,7 +32,7 @@ describe('GatewayCounter', () => {
     await counter.settle();
   });
 
-  it('begins where it is told, and only when it begins', async () => {
+  it('uses the configured first number only at the first start', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 10, first: 5_000n });
     expect(await counter.next(3)).toBe(5_000n);
     await counter.settle();
@@ -40,7 +40,7 @@ describe('GatewayCounter', () => {
     expect(await (await GatewayCounter.open(level, { blockSize: 10, first: 9_000n })).next()).toBe(5_020n);
   });
 
-  it('gives no number twice, to however many ask at once, in however many lives', async () => {
+  it('never issues a number twice, across concurrent calls and restarts', async () => {
     const given: bigint[] = [];
     for (let life = 0; life < 5; life++) {
       const counter = await GatewayCounter.open(level, { blockSize: 7 });
@@ -56,7 +56,7 @@ describe('GatewayCounter', () => {
     expect(given.length).toBe(5 * (5 * 28 + 15));
   });
 
-  it('gives out nothing before its reservation is durable', async () => {
+  it('issues a number only after its reservation is durable', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 2 });
     let reserved = 5n;
     const put = level.put.bind(level) as (key: Uint8Array, value: Uint8Array, options: object) => Promise<void>;
@@ -72,7 +72,7 @@ describe('GatewayCounter', () => {
     await counter.settle();
   });
 
-  it('gives out nothing any more when a reservation failed', async () => {
+  it('fails until it is reopened after a reservation could not be written', async () => {
     const counter = await GatewayCounter.open(level, { blockSize: 2 });
     jest.spyOn(level, 'put').mockRejectedValue(new Error('ENOSPC'));
     const drawn = await Promise.allSettled(Array.from({ length: 9 }, () => counter.next()));
@@ -84,7 +84,7 @@ describe('GatewayCounter', () => {
     expect(await (await GatewayCounter.open(level, { blockSize: 2 })).next()).toBe(5n);
   });
 
-  it.each([0, -1, 1.5, 11])('draws no %d numbers', async (count) => {
+  it.each([0, -1, 1.5, 11])('rejects a request for %d numbers', async (count) => {
     const counter = await GatewayCounter.open(level, { blockSize: 10 });
     await expect(counter.next(count)).rejects.toThrow(RangeError);
   });

@@ -8,7 +8,7 @@ import { removeTemporaryFolders, temporaryFolder } from '../testing/temporary-fo
 
 afterAll(removeTemporaryFolders);
 
-describe('a number that must not go back', () => {
+describe('a monotonic number stored in two databases', () => {
   const KEY = asciiBytes('number');
   let first: Level;
   let second: Level;
@@ -24,7 +24,7 @@ describe('a number that must not go back', () => {
     await second.close();
   });
 
-  it('is the greater one when a damaged database has forgotten what was written last', async () => {
+  it('returns the higher copy if one database has lost the last write', async () => {
     await number.write(5n);
     const older = (await first.get(KEY))!;
     await number.write(9n);
@@ -37,7 +37,7 @@ describe('a number that must not go back', () => {
     expect(await number.read()).toBe(12n);
   });
 
-  it('is not taken from a place where any bit of it changed', async () => {
+  it('ignores a corrupted copy', async () => {
     await number.write(9n);
     for (let at = 0; at < 12; at++) {
       const value = Uint8Array.from((await second.get(copyKey('number')))!);
@@ -49,7 +49,7 @@ describe('a number that must not go back', () => {
     expect(await number.read()).toBeUndefined();
   });
 
-  it('of the first release has no checksum and no copy; where it may be an older one, it is what is safe', async () => {
+  it("reads the first release's format without a checksum, unless a higher safe value is given", async () => {
     await first.put(KEY, new Writer(8).bigU64(7n).bytes());
     expect([await number.read(), await number.read(1_000n)]).toEqual([7n, 1_000n]);
   });

@@ -17,7 +17,7 @@ describe('the file of elapsed lease times', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('is empty in a folder of 0.2.0, and then returns the last write, also after a crash during a write', async () => {
+  it('reads as empty if missing, and returns the last complete write after a crash', async () => {
     expect(await file.read()).toEqual([]);
     await file.write(TIMES);
     writeFileSync(join(folder, 'lease-times.next'), 'half');

@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => level.close());
 
-it('gives each life numbers above all of the lives before, wherever it is told to begin', async () => {
+it('starts each run with higher message numbers than all earlier runs, for any requested start', async () => {
   const first = await MessageNumbers.open(level, 7_000n);
   const second = await MessageNumbers.open(level, 1n);
   const third = await MessageNumbers.open(level, 9_000n);
@@ -23,7 +23,7 @@ it('gives each life numbers above all of the lives before, wherever it is told t
   expect(fourth.first).toBe(1n << 60n);
 });
 
-it('tells the next life what was heard last', async () => {
+it('restores the last received message number of each peer after a restart', async () => {
   const numbers = await MessageNumbers.open(level);
   expect(numbers.received).toEqual([]);
   void numbers.save([['aa', 3n]]);

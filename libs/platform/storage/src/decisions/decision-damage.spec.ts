@@ -44,7 +44,7 @@ const files = (disk: MemoryFileSystem): number[] =>
     .sort((a, b) => a - b);
 
 describe('a damaged decision store', () => {
-  it('cuts a torn tail that was never durable', async () => {
+  it('truncates a torn record that was never durable', async () => {
     const disk = await eightDecisions(false);
     const newest = files(disk).at(-1)!;
     disk.put(path(newest), disk.contents(path(newest)).subarray(0, -1));
@@ -89,7 +89,7 @@ describe('a damaged decision store', () => {
     return [missing, store.repairs];
   }
 
-  it('loses the last decision with its tail, and says so when it was durable, as the index proves', async () => {
+  it('reports the loss of a truncated last decision that the index shows was durable', async () => {
     const disk = await eightDecisions(true);
     const newest = files(disk).at(-1)!;
     disk.put(path(newest), disk.contents(path(newest)).subarray(0, -1));
@@ -98,7 +98,7 @@ describe('a damaged decision store', () => {
     expect(repairs).toEqual([expect.stringContaining(`${path(newest)} is corrupt`)]);
   });
 
-  it.each([true, false])('goes on without any one of its files (index kept: %s)', async (kept) => {
+  it.each([true, false])('opens and reports the loss if any one file is missing (index kept: %s)', async (kept) => {
     const whole = await eightDecisions(true);
     cpSync(join(folder, 'index'), keptIndex, { recursive: true });
     const numbers = files(whole);
@@ -114,7 +114,7 @@ describe('a damaged decision store', () => {
     }
   });
 
-  it('keeps each damaged file beside the mended one, once, and says where', async () => {
+  it('saves one backup of each damaged file, and reports its path', async () => {
     const disk = await eightDecisions(true);
     const second = path(files(disk)[1]!);
     const spoil = (): Uint8Array => {
@@ -139,7 +139,7 @@ describe('a damaged decision store', () => {
     expect(Buffer.from(disk.contents(`${second}.damaged`)).equals(first)).toBe(true);
   });
 
-  it('begins again where all files are gone, and says so', async () => {
+  it('starts empty and reports the loss if all files are missing', async () => {
     await eightDecisions(true);
     forgetIndex();
     const store = await open(new MemoryFileSystem(), true);
@@ -148,7 +148,7 @@ describe('a damaged decision store', () => {
     await store.close();
   });
 
-  it('loses one decision when any byte of a file is damaged that must be read at the start', async () => {
+  it('loses at most one decision if a corrupted byte is found at startup', async () => {
     const whole = await eightDecisions(true);
     const first = whole.contents(path(1));
     const inFirst = files(whole)[1]! - 1;
@@ -164,7 +164,7 @@ describe('a damaged decision store', () => {
     }
   });
 
-  it('notices damage in an old block when it is asked for, still serves the others, and mends it at the next start', async () => {
+  it('detects a corrupted old decision on read, serves the others, and repairs the file at restart', async () => {
     const disk = await eightDecisions(true);
     const bytes = disk.contents(path(1));
     bytes[bytes.length >> 1]! ^= 1;
@@ -181,7 +181,7 @@ describe('a damaged decision store', () => {
     expect(repairs).toEqual([expect.stringContaining(`has lost decisions ${String(missing[0])} and`)]);
   });
 
-  it('does not take a block for durable that was written during the flush of another', async () => {
+  it('does not treat a decision appended during a running flush as durable', async () => {
     forgetIndex();
     const disk = new MemoryFileSystem();
     const store = await open(disk);
@@ -204,7 +204,7 @@ describe('a damaged decision store', () => {
     await again.close();
   });
 
-  it('opens after a death at any operation while files are begun', async () => {
+  it('keeps flushed decisions after a crash at any step of file rotation', async () => {
     forgetIndex();
     const run = async (disk: MemoryFileSystem): Promise<number> => {
       const store = await open(disk);

@@ -75,8 +75,8 @@ async function again(
   return open(options);
 }
 
-describe('a gap', () => {
-  it.each(WAYS)('is not here, and no error; %s', async (way) => {
+describe('a gap of skipped sequences in the decision store', () => {
+  it.each(WAYS)('reads as missing decisions, without an error (store: %s)', async (way) => {
     let store = await open();
     append(store, 1, 3);
     store.appendGap({ from: 4, through: 9 });
@@ -101,7 +101,7 @@ describe('a gap', () => {
     expect(await newest(store, 2)).toEqual([13, 12]);
   });
 
-  it.each(WAYS)('at the end is filled when the state did not come after all; %s', async (way) => {
+  it.each(WAYS)('can be filled with decisions if it is at the end (store: %s)', async (way) => {
     let store = await open();
     append(store, 1, 3);
     store.appendGap({ from: 4, through: 9 });
@@ -116,7 +116,7 @@ describe('a gap', () => {
     expect(() => append(store, 10)).toThrow('cannot append block 10: the last stored sequence is 5');
   });
 
-  it.each(WAYS)('at the end grows with a later state, and another may follow; %s', async (way) => {
+  it.each(WAYS)('can be extended at the end, and be followed by another gap (store: %s)', async (way) => {
     let store = await open();
     store.appendGap({ from: 1, through: 8 });
     store.appendGap({ from: 1, through: 16 });
@@ -134,7 +134,7 @@ describe('a gap', () => {
     expect(store.statistics.requests.decided).toBe(2);
   });
 
-  it('neither overlaps what is here nor leaves anything out', async () => {
+  it('must start directly after the last stored sequence', async () => {
     const store = await open();
     append(store, 1, 3);
     expect(() => store.appendGap({ from: 3, through: 9 })).toThrow(
@@ -152,7 +152,7 @@ describe('a gap', () => {
     );
   });
 
-  it('may stand where a file is full', async () => {
+  it('can lie at a file boundary', async () => {
     let store = await open({ segmentBytesMax: 200 });
     append(store, 1, 2);
     store.appendGap({ from: 3, through: 6 });
@@ -166,7 +166,7 @@ describe('a gap', () => {
   });
 });
 
-describe('a gap whose state did not become durable', () => {
+describe('reopening a gap in the decision store after an incomplete state transfer', () => {
   const options = { segmentBytesMax: 200 };
 
   /**
@@ -194,22 +194,25 @@ describe('a gap whose state did not become durable', () => {
     expect([...store.statistics.decidedByView.values()]).toEqual([5]);
   }
 
-  it.each(WAYS.filter((way) => way !== 'without its index'))('is filled, whatever stood behind it; %s', async (way) => {
-    let store = await again(await withMuchBehind(), way, options);
-    await store.reopenGap(6);
-    await expectReopened(store);
-    // Requests that were decided are still found.
-    expect(await store.find('g:gateway', nonceOf(21))).toMatchObject({ sequence: 21 });
-    store = await again(store, way, options);
-    await expectReopened(store);
-    append(store, 6, 14);
-    store = await again(store, way, options);
-    expect(store.gaps).toEqual([]);
-    expect(sequencesOf(await store.read(4, 30, ALL))).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);
-    expect(store.statistics.requests.decided).toBe(14);
-  });
+  it.each(WAYS.filter((way) => way !== 'without its index'))(
+    'discards later records so that the gap can be filled (store: %s)',
+    async (way) => {
+      let store = await again(await withMuchBehind(), way, options);
+      await store.reopenGap(6);
+      await expectReopened(store);
+      // Requests that were decided are still found.
+      expect(await store.find('g:gateway', nonceOf(21))).toMatchObject({ sequence: 21 });
+      store = await again(store, way, options);
+      await expectReopened(store);
+      append(store, 6, 14);
+      store = await again(store, way, options);
+      expect(store.gaps).toEqual([]);
+      expect(sequencesOf(await store.read(4, 30, ALL))).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14]);
+      expect(store.statistics.requests.decided).toBe(14);
+    },
+  );
 
-  it.each(WAYS)('grows when only another gap stood behind it; %s', async (way) => {
+  it.each(WAYS)('lets the gap be extended if only another gap followed it (store: %s)', async (way) => {
     let store = await open();
     store.appendGap({ from: 1, through: 8 });
     store.appendGap({ from: 9, through: 16 });
@@ -223,7 +226,7 @@ describe('a gap whose state did not become durable', () => {
     expect(store.statistics.requests.decided).toBe(1);
   });
 
-  it('that a state lies in is filled from there on', async () => {
+  it('allows appending from a sequence inside the gap', async () => {
     let store = await open(options);
     append(store, 1, 3);
     store.appendGap({ from: 4, through: 9 });
@@ -235,7 +238,7 @@ describe('a gap whose state did not become durable', () => {
     expect(await newest(store)).toEqual([8, 7, 3, 2, 1]);
   });
 
-  it('changes nothing for a sequence where no gap begins, or one with nothing behind it', async () => {
+  it('changes nothing if the sequence is outside a gap or the gap is already last', async () => {
     const store = await open();
     append(store, 1, 2);
     store.appendGap({ from: 3, through: 8 });
@@ -249,9 +252,9 @@ describe('a gap whose state did not become durable', () => {
   });
 
   it.each([
-    ['a kill', (torn: MemoryFileSystem) => torn.copy()],
+    ['a process kill', (torn: MemoryFileSystem) => torn.copy()],
     ['a power loss', (torn: MemoryFileSystem) => torn.crash()],
-  ])('is reopened after %s at any operation of that', async (_, restart) => {
+  ])('can be repeated after %s at any disk operation', async (_, restart) => {
     for (let fatal = 0, isOver = false; !isOver; fatal++) {
       rmSync(join(folder, 'index'), { recursive: true, force: true });
       disk = new MemoryFileSystem();
@@ -279,8 +282,8 @@ describe('a gap whose state did not become durable', () => {
   });
 });
 
-describe('retention', () => {
-  it.each(WAYS)('drops whole files below a sequence, and keeps sums and outcomes; %s', async (way) => {
+describe('decision store retention', () => {
+  it.each(WAYS)('deletes the files below a sequence, and keeps the later decisions (store: %s)', async (way) => {
     const options = { segmentBytesMax: 200 };
     let store = await open(options);
     append(store, 1, 9);
@@ -303,14 +306,14 @@ describe('retention', () => {
     expect(await newest(store)).toEqual([10]);
   });
 
-  it('keeps what shares a file with something newer', async () => {
+  it('keeps old decisions that share a file with newer ones', async () => {
     const store = await open();
     append(store, 1, 9);
     await store.dropBelow(9);
     expect(store.oldestSequence).toBe(1);
   });
 
-  it('finishes after a crash what it had begun', async () => {
+  it('completes an interrupted deletion at the next start', async () => {
     let store = await open({ segmentBytesMax: 200 });
     append(store, 1, 5);
     disk.fault = (operation) => (operation === 'remove' ? platformError('EIO') : undefined);
@@ -327,7 +330,7 @@ describe('retention', () => {
     ).toEqual(['decisions-4.log', 'decisions-5.log']);
   });
 
-  it('a file that is missing above what was given up is a gap, and said to be lost', async () => {
+  it('reports a missing retained file as lost, and records a gap', async () => {
     const store = await open({ segmentBytesMax: 200 });
     append(store, 1, 5);
     await store.dropBelow(3);

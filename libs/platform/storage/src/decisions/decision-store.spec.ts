@@ -61,7 +61,7 @@ describe('DecisionStore', () => {
     disk = new MemoryFileSystem();
   });
 
-  it.each(['pending', 'indexed', 'reopened', 'reindexed'])('serves what was appended, %s', async (state) => {
+  it.each(['pending', 'indexed', 'reopened', 'reindexed'])('returns appended decisions (state: %s)', async (state) => {
     let store = await open(folder, disk, { segmentBytesMax: 1500 });
     const records = [1, 2, 3, 4, 5, 6, 7].map((n) => sketchDecision(n, n === 4 ? [] : [decided(n * 10, 3)], n >> 1));
     for (const record of records) store.append(record);
@@ -88,7 +88,7 @@ describe('DecisionStore', () => {
     ]);
   });
 
-  it('reads no more bytes than asked for, and never nothing', async () => {
+  it('limits a read to the requested bytes, but returns at least one decision', async () => {
     const store = await open(folder, disk);
     for (let n = 1; n <= 5; n++) store.append(sketchDecision(n, [decided(n)]));
     await store.settle();
@@ -97,7 +97,7 @@ describe('DecisionStore', () => {
     expect(await Promise.all([0, bytesOfOne, bytesOfOne * 2, bytesOfOne * 9].map(count))).toEqual([1, 1, 2, 4]);
   });
 
-  it('takes the next sequence only, and no record that contradicts itself', async () => {
+  it('rejects an out-of-order sequence and an inconsistent record', async () => {
     const store = await open(folder, disk);
     expect(() => store.append(sketchDecision(2))).toThrow(RangeError);
     store.append(sketchDecision(1));
@@ -108,7 +108,7 @@ describe('DecisionStore', () => {
     expect(store.lastSequence).toBe(2);
   });
 
-  it('has flushed decisions after a power loss, and none that would leave a gap', async () => {
+  it('keeps all flushed decisions after a power loss, without gaps', async () => {
     const store = await open(folder, disk, { segmentBytesMax: 1200 });
     for (let n = 1; n <= 9; n++) store.append(sketchDecision(n, [decided(n)]));
     await store.flush();
@@ -154,7 +154,7 @@ describe('DecisionStore', () => {
     expect((await open(folder, after)).lastSequence).toBe(9);
   });
 
-  it('indexes without being asked, after a time or when much waits', async () => {
+  it('flushes automatically after an interval or when many index entries are pending', async () => {
     const indexed = async (options: Partial<DecisionStoreOptions>): Promise<void> => {
       const store = await open(temporaryFolder(), new MemoryFileSystem(), options);
       store.append(sketchDecision(1, [decided(1), decided(2)]));
@@ -165,7 +165,7 @@ describe('DecisionStore', () => {
     await indexed({ pendingEntriesMax: 12 });
   });
 
-  it('holds no more entries in memory than its bound', async () => {
+  it('throws BufferFull at the limit of pending index entries', async () => {
     const store = await open(folder, disk, { pendingEntriesMax: 4 });
     store.append(sketchDecision(1, [decided(1), decided(2), decided(3)]));
     expect(() => store.append(sketchDecision(2))).toThrow(BufferFull);
@@ -174,7 +174,7 @@ describe('DecisionStore', () => {
     expect(store.lastSequence).toBe(2);
   });
 
-  it.each(['write', 'sync'] as const)('stays closed after a failed %s', async (operation) => {
+  it.each(['write', 'sync'] as const)('rejects all further writes after a failed %s', async (operation) => {
     const store = await open(folder, disk);
     store.append(sketchDecision(1));
     await store.flush();
@@ -213,7 +213,7 @@ describe('DecisionStore', () => {
       decidedByView: new Map([[3, 2]]),
     };
 
-    it('survive any death without counting a block twice or not at all', async () => {
+    it('count each batch exactly once across a crash', async () => {
       let store = await open(folder, disk);
       store.append(sketchDecision(1, sketches, 3));
       expect({ ...store.statistics }).toEqual(sums);
@@ -229,7 +229,7 @@ describe('DecisionStore', () => {
       ]);
     });
 
-    it('count the newest thousand views apart, in bounded space', async () => {
+    it('keep per-view counts for only the newest 1,000 views', async () => {
       let store = await open(folder, disk, { segmentBytesMax: 20_000 });
       for (let n = 1; n <= 1010; n++) store.append(sketchDecision(n, [decided(n)], n));
       await store.settle();
@@ -256,13 +256,13 @@ describe('DecisionStore', () => {
       outcomes: new Array<'duplicate'>(count).fill('duplicate'),
     });
 
-    it('names the place where a request was decided, not where it was executed again', async () => {
+    it('returns the position where a request was decided, not that of a later duplicate', async () => {
       const store = await storeOf([decided(1), decided(5, 4)], [duplicate(5, 4)], [duplicate(7, 2)]);
       expect(await store.find('g:gateway', 7n)).toEqual(found(1, 1, 2));
       expect(await store.find('g:gateway', 8n)).toEqual(found(1, 1, 3));
     });
 
-    it('tells overlapping envelopes with the same first nonce apart', async () => {
+    it('distinguishes overlapping envelopes with the same first nonce', async () => {
       const store = await storeOf(
         [decided(5, 2)],
         [{ firstNonce: 5, outcomes: ['duplicate', 'duplicate', 'decided', 'expired'] }],
@@ -282,7 +282,7 @@ describe('DecisionStore', () => {
       expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 1));
     });
 
-    it('falls back to the most telling outcome', async () => {
+    it('prefers the outcome expired to refused or duplicate for an undecided request', async () => {
       const store = await storeOf([
         { firstNonce: 4, outcomes: ['refused', 'expired', 'duplicate'] },
         { firstNonce: 3, outcomes: ['duplicate', 'expired', 'duplicate'] },
@@ -293,7 +293,7 @@ describe('DecisionStore', () => {
       expect(await store.find('g:gateway', 6n)).toEqual(found(1, 0, 2, 'duplicate'));
     });
 
-    it('keeps signers apart, also where one name begins like another', async () => {
+    it('distinguishes signers even if one name is a prefix of another', async () => {
       const store = await storeOf([
         { ...decided(7), gateway: 'a' },
         { ...decided(7), gateway: 'ab' },

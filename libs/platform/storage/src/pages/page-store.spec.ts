@@ -48,8 +48,8 @@ async function work(store: PageStore, named: number[], through = VERSIONS.length
   }
 }
 
-describe('the store of pages', () => {
-  it('writes the pages that the version before lacks, and gives the versions back', async () => {
+describe('the store of Merkle tree pages', () => {
+  it('writes only the changed pages of each version, and loads the versions after a crash', async () => {
     const disk = new MemoryFileSystem();
     const store = open(disk, 1 << 20);
     await work(store, [], 0);
@@ -63,13 +63,13 @@ describe('the store of pages', () => {
     expect(loaded[1]!.pagesBeyond(loaded[0])).toEqual(added);
   });
 
-  it('takes room for what the versions have, not for all that they ever had', async () => {
+  it('reclaims the disk space of obsolete pages', async () => {
     const [tidy, ample] = [new MemoryFileSystem(), new MemoryFileSystem()];
     for (const store of [open(tidy), open(ample, 1 << 20)]) await work(store, []).then(() => store.close());
     expect(bytesOn(tidy)).toBeLessThan(bytesOn(ample) / 2);
   });
 
-  it('has what a start needs after a power loss before any step of a flush or a copy', async () => {
+  it('keeps all required versions after a power loss at any step of a flush or compaction', async () => {
     const disk = new MemoryFileSystem();
     const named: number[] = [];
     const losses: { left: MemoryFileSystem; named: number[] }[] = [];
@@ -93,7 +93,7 @@ describe('the store of pages', () => {
   });
 
   it.each<Operation>(['create', 'syncFolder', 'write', 'sync', 'remove'])(
-    'fails for good at any %s that finds the disk full, and has lost nothing',
+    'fails permanently, without data loss, if any %s finds the disk full',
     async (failing) => {
       const whole = new MemoryFileSystem();
       await work(open(whole), [], 11);
@@ -110,7 +110,7 @@ describe('the store of pages', () => {
     },
   );
 
-  it('writes on where a file takes few bytes at a time, and fails where it takes none', async () => {
+  it('continues after a short write, and fails if no bytes are written', async () => {
     const disk = new MemoryFileSystem();
     const store = open(disk);
     disk.fault = () => ({ bytesMax: 1000 });
@@ -128,7 +128,7 @@ describe('the store of pages', () => {
     await expect(open(disk.crash()).load(rootsOf([0]))).resolves.toHaveLength(1);
   });
 
-  it('keeps the old files when it is closed in the middle of a copy', async () => {
+  it('keeps the old files if it is closed during compaction', async () => {
     const [disk, tree] = [new MemoryFileSystem(), new PageTree(hash)];
     for (let key = 0; key < 20; key++) change(tree, key, key, 60_000);
     const [store, version] = [open(disk), tree.commit()];
@@ -150,7 +150,7 @@ describe('the store of pages', () => {
     await expect(open(disk).load(rootsOf([0]))).resolves.toHaveLength(1);
   });
 
-  it('gathers the small files of many starts', async () => {
+  it('merges the small files left by many restarts', async () => {
     const disk = new MemoryFileSystem();
     for (let n = 1; n <= 70; n++) disk.put(`${FOLDER}/pages-${n}.log`, new Uint8Array(0));
     const store = open(disk, 1 << 20);
@@ -158,7 +158,7 @@ describe('the store of pages', () => {
     expect(pathsOf(disk).length).toBeLessThanOrEqual(2);
   });
 
-  it.each([0, 10, 36, 100, -1])('names a page whose byte %i is damaged, unless it has another copy', async (at) => {
+  it.each([0, 10, 36, 100, -1])('reports a page with byte %i corrupted, unless an intact copy exists', async (at) => {
     const disk = new MemoryFileSystem();
     await work(open(disk, 1 << 20), [], 0);
     const bytes = disk.contents(pathsOf(disk)[0]!);

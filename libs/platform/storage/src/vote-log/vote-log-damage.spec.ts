@@ -37,7 +37,7 @@ async function threeFiles(): Promise<MemoryFileSystem> {
 }
 
 describe('a damaged vote log', () => {
-  it.each([1, 2, 3])('with any bit of file %i flipped is refused, or loses exactly its last group', async (number) => {
+  it.each([1, 2, 3])('is rejected, or loses at most its last write, if any bit of file %i flips', async (number) => {
     const whole = await threeFiles();
     const bytes = whole.contents(path(number));
     const last = number === 3 ? bytes.length - 57 - 19 : Number.POSITIVE_INFINITY;
@@ -62,7 +62,7 @@ describe('a damaged vote log', () => {
     }
   });
 
-  it.each([1, 2])('with old file %i cut anywhere below what was durable is refused', async (number) => {
+  it.each([1, 2])('is rejected if durable records are truncated from the older file %i', async (number) => {
     const whole = await threeFiles();
     const bytes = whole.contents(path(number)).slice();
     for (let length = 0; length < bytes.length - 57; length++) {
@@ -72,7 +72,7 @@ describe('a damaged vote log', () => {
     }
   });
 
-  it.each([1, 2, 3])('without file %i is refused by the name of the file', async (number) => {
+  it.each([1, 2, 3])("is rejected with the file's path if file %i is missing", async (number) => {
     const disk = (await threeFiles()).copy((name) => name !== path(number));
     await expect(open(disk)).rejects.toMatchObject({
       name: 'StorageCorruption',
@@ -81,19 +81,19 @@ describe('a damaged vote log', () => {
     });
   });
 
-  it('is refused when it is gone as a whole and must be there; nothing is made then', async () => {
+  it('is rejected, and not recreated, if it must exist but all its files are missing', async () => {
     const disk = new MemoryFileSystem();
     await expect(open(disk, true)).rejects.toMatchObject({ name: 'StorageCorruption', path: path(1) });
     expect(disk.list(FOLDER)).toEqual([]);
   });
 
-  it('is refused when a file stands under the name of another', async () => {
+  it('is rejected if one file was overwritten with another', async () => {
     const disk = await threeFiles();
     disk.put(path(1), disk.contents(path(2)));
     await expect(open(disk)).rejects.toMatchObject({ name: 'StorageCorruption', path: path(1) });
   });
 
-  it('is refused when the first file of all is damaged beyond its beginning', async () => {
+  it('is rejected if its only file was overwritten with zeros', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     log.append(record(1));
@@ -103,7 +103,7 @@ describe('a damaged vote log', () => {
   });
 });
 
-it('refuses a newest file whose base is damaged, although nothing follows it', async () => {
+it('is rejected if the initial records of the newest file are corrupted, even with no later records', async () => {
   const disk = new MemoryFileSystem();
   const log = await open(disk);
   log.rotate([record(1)]);
@@ -112,7 +112,7 @@ it('refuses a newest file whose base is damaged, although nothing follows it', a
   expect(disk.list(FOLDER)).toContain('votes-2.log');
 });
 
-it('is torn until something was written behind what is left: a start that comes to nothing takes no notice of it along', async () => {
+it('reports a torn write at every start while nothing new is written', async () => {
   const disk = await threeFiles();
   disk.put(path(3), disk.contents(path(3)).subarray(0, -5));
   for (let start = 0; start < 3; start++) {
@@ -124,7 +124,7 @@ it('is torn until something was written behind what is left: a start that comes 
   expect(log.tornTail).toBe(true);
 });
 
-it('is torn no more once something is written behind what is left', async () => {
+it('stops reporting a torn write once a new record is written', async () => {
   const disk = await threeFiles();
   disk.put(path(3), disk.contents(path(3)).subarray(0, -5));
   const log = await open(disk);
@@ -136,7 +136,7 @@ it('is torn no more once something is written behind what is left', async () => 
   expect((await open(disk)).tornTail).toBe(false);
 });
 
-it('does not bring back what stood behind a torn group', async () => {
+it('never restores records that followed a torn write', async () => {
   const disk = new MemoryFileSystem();
   const log = await open(disk);
   disk.holdsSyncs = true;
@@ -169,7 +169,7 @@ describe('a vote log under power losses', () => {
     { weight: 2, arbitrary: fc.record<Step>({ kind: fc.constant('crash'), keep: fc.nat(1000) }) },
   );
 
-  it('has every record whose sync returned, in order, whenever the power fails', async () => {
+  it('keeps the last synced record after a power loss at any time', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
         let disk = new MemoryFileSystem();
@@ -201,7 +201,7 @@ describe('a vote log under power losses', () => {
   });
 
   it.each(['power loss', 'process death'] as const)(
-    'opens after a %s at any operation of rotation and deletion, with everything that was promised',
+    'keeps its durable records after a %s at any step of file rotation and deletion',
     async (death) => {
       const scenario = async (log: VoteLog): Promise<void> => {
         log.rotate([record(2)]);

@@ -22,7 +22,7 @@ async function appendAndSync(log: VoteLog, ...numbers: number[]): Promise<void> 
 }
 
 describe('VoteLog', () => {
-  it('begins empty, and says that it is new', async () => {
+  it('starts empty, and reports isNew only at the first start', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     expect([log.isNew, log.tornTail, log.replayedCount]).toEqual([true, false, 0]);
@@ -30,7 +30,7 @@ describe('VoteLog', () => {
     expect([again.isNew, again.tornTail, again.takeRecords()]).toEqual([false, false, []]);
   });
 
-  it('gives back every synced record in order, once', async () => {
+  it('replays every synced record once, in order', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     await appendAndSync(log, 1, 2);
@@ -43,7 +43,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk.crash()))).toEqual([1, 2, 3]);
   });
 
-  it('goes on where it ended', async () => {
+  it('appends after the existing records across restarts', async () => {
     let disk = new MemoryFileSystem();
     for (let n = 1; n <= 5; n++) {
       await appendAndSync(await open(disk), n);
@@ -52,7 +52,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk))).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('does not say that a record is durable while only an earlier commit is under way', async () => {
+  it('does not include a record in a sync that started before the append', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     disk.holdsSyncs = true;
@@ -64,7 +64,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk.crash()))).toEqual([1]);
   });
 
-  it('needs no sync when all is durable', async () => {
+  it('skips the disk sync if all records are already durable', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     await appendAndSync(log, 1);
@@ -73,7 +73,7 @@ describe('VoteLog', () => {
     expect(disk.operations).toHaveLength(before);
   });
 
-  it('makes everything durable at once with syncNow, also behind a commit under way', async () => {
+  it('makes all records durable with syncNow, even while another sync is running', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     disk.holdsSyncs = true;
@@ -87,7 +87,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk.crash()))).toEqual([1, 2]);
   });
 
-  it('holds no more than its bound', async () => {
+  it('throws BufferFull at the limit of unsynced bytes', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk, { pendingBytesMax: 2 * (RECORD_OVERHEAD_BYTES + 3) });
     log.append(record(1));
@@ -98,7 +98,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk.crash()))).toEqual([1, 2, 3]);
   });
 
-  it('refuses a record that cannot be kept without harm to the others', async () => {
+  it('rejects an invalid record without affecting other records', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     log.append(record(1));
@@ -108,7 +108,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk.crash()))).toEqual([1]);
   });
 
-  it('takes a short write to its end', async () => {
+  it('completes a short write', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     disk.fault = (operation) => (operation === 'write' ? { bytesMax: 7 } : undefined);
@@ -117,7 +117,7 @@ describe('VoteLog', () => {
   });
 
   describe('rotation', () => {
-    it('begins a file with the base, durable when it returns', async () => {
+    it('starts a new file with the given records, which are durable on return', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk, { segmentBytesMax: 200 });
       expect(log.isSegmentFull).toBe(false);
@@ -131,7 +131,7 @@ describe('VoteLog', () => {
       expect([again.segmentCount, again.tornTail]).toEqual([2, false]);
     });
 
-    it('does not close a file under a commit', async () => {
+    it('does not close a file while its sync is running', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);
       disk.holdsSyncs = true;
@@ -145,7 +145,7 @@ describe('VoteLog', () => {
       expect(sequences(await open(disk.crash()))).toEqual([1, 1, 2]);
     });
 
-    it('drops the oldest files whose records are all below, never the newest, and never from the middle', async () => {
+    it('deletes only the oldest files with no record above a sequence, and never the newest file', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);
       await appendAndSync(log, 5);
@@ -166,7 +166,7 @@ describe('VoteLog', () => {
       expect(again.dropBelow(99)).toBe(0);
     });
 
-    it('knows after a restart what each file holds', async () => {
+    it("restores each file's highest sequence after a restart", async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);
       await appendAndSync(log, 5);
@@ -187,7 +187,7 @@ describe('VoteLog', () => {
   ] as const)('after $name', ({ operation, code }) => {
     const failure = { name: 'StorageFailure', path: VOTES_1, operation, cause: { code } };
 
-    it('stays closed, and tries nothing again', async () => {
+    it('rejects all further writes, and does not retry', async () => {
       const disk = new MemoryFileSystem();
       const log = await open(disk);
       await appendAndSync(log, 1);
@@ -210,7 +210,7 @@ describe('VoteLog', () => {
     });
   });
 
-  it('keeps no half of a group that a full disk cut', async () => {
+  it('discards a partial write caused by a full disk', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     await appendAndSync(log, 1);
@@ -231,7 +231,7 @@ describe('VoteLog', () => {
     expect(sequences(await open(disk.crash()))).toEqual([1, 3]);
   });
 
-  it('writes again what a dead process could not sync: its pages look clean and would be lost', async () => {
+  it('makes records durable at restart whose fsync failed in the previous process', async () => {
     const disk = new MemoryFileSystem();
     const log = await open(disk);
     await appendAndSync(log, 1);
