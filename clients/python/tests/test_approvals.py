@@ -73,7 +73,7 @@ class TicketMember(Member):
         return any(wanted <= set(parse_qsl(urlsplit(call.path).query)) for call in self.calls[::-1])
 
 
-class Waits(unittest.TestCase):
+class AwaitApproval(unittest.TestCase):
     def setUp(self) -> None:
         self.member = TicketMember(self)
         self.swarm = AsyncSwarm(self.member.url)
@@ -98,7 +98,7 @@ class Waits(unittest.TestCase):
 
         run(main())
 
-    def test_a_vote_that_the_shared_watch_has_passed_is_seen(self) -> None:
+    def test_sees_a_vote_that_the_shared_watch_received_before_the_wait_began(self) -> None:
         async def vote(_: object) -> None:
             self.member.change("b", "granted")
             await eventually(self.member.is_watched)
@@ -112,7 +112,7 @@ class Waits(unittest.TestCase):
 
         run(main())
 
-    def test_a_vote_that_was_compacted_is_seen(self) -> None:
+    def test_sees_a_vote_whose_change_was_compacted(self) -> None:
         async def main() -> None:
             call = await self.waiting()
             with self.member.changed:
@@ -122,7 +122,7 @@ class Waits(unittest.TestCase):
 
         run(main())
 
-    def test_a_lapse_in_an_outage_requests_the_original_arguments_again(self) -> None:
+    def test_a_ticket_that_expires_in_an_outage_is_requested_again_with_the_original_arguments(self) -> None:
         async def main() -> None:
             payment = {"cents": 1}
             call = await self.waiting(payment)
@@ -137,7 +137,7 @@ class Waits(unittest.TestCase):
 
         run(main())
 
-    def test_a_blocking_call_ends_at_its_limit_or_when_it_is_stopped(self) -> None:
+    def test_a_blocking_call_ends_at_its_wait_limit_or_stop_event(self) -> None:
         stop = threading.Event()
         call = functools.partial(self.swarm.blocking.tickets.await_approval, "pay", "a", 1)
         for options in {"wait": 0}, {"wait": 0.05}, {"stop": stop, "on_waiting": lambda _: stop.set()}:
@@ -152,12 +152,12 @@ class Bank:
     protected = require_approval(pay)
 
 
-class Decorator(unittest.TestCase):
-    def test_it_keeps_what_frameworks_inspect(self) -> None:
+class RequireApprovalDecorator(unittest.TestCase):
+    def test_preserves_the_signature_docstring_and_coroutine_flag(self) -> None:
         for read in inspect.signature, inspect.getdoc, inspect.iscoroutinefunction:
             self.assertEqual(read(Bank().protected), read(Bank().pay))
 
-    def test_the_function_gets_what_approvers_see(self) -> None:
+    def test_the_function_receives_the_arguments_shown_to_approvers(self) -> None:
         bank = Bank()
         invoices = [17]
         call = Invocation(Bank.pay, "pay", {"cost": lambda _, each, *a, **k: each.pop()}, (bank, invoices), {"to": "b"})
@@ -171,11 +171,11 @@ class Decorator(unittest.TestCase):
         self.assertEqual(Invocation(lambda cls: cls, "book", {}, ("first",), {}).arguments, {"cls": "first"})
         self.assertRaisesRegex(TypeError, "would hide", Invocation, Bank().pay, "pay", {}, ([1],), {"invoices": []})
 
-    def test_an_argument_does_not_take_the_place_of_self(self) -> None:
+    def test_an_argument_is_not_mistaken_for_self(self) -> None:
         method: Any = Bank().protected
         self.assertRaisesRegex(TypeError, "on the class", run, method.run([17], 2.0))
 
-    def test_it_rejects_what_it_cannot_protect(self) -> None:
+    def test_rejects_unsupported_functions_and_options(self) -> None:
         cases: list[tuple[str, Any, Any]] = [
             ("unknown option", Bank.pay, {"costs": 1}),
             ("database store", Bank.pay, {"store": sqlite_store(folder_of(self) / "bank.db")}),
@@ -189,14 +189,14 @@ class Decorator(unittest.TestCase):
         for message, function, options in cases:
             self.assertRaisesRegex(TypeError, message, require_approval, function, **options)
 
-    def test_it_says_why_it_has_no_swarm(self) -> None:
+    def test_the_error_explains_why_no_local_swarm_can_be_used(self) -> None:
         pay = require_approval(Bank().pay)
         self.assertRaisesRegex(SwarmError, "run `concordat up`", run, pay.with_options(swarm=folder_of(self))([17]))
         with mock.patch.dict("os.environ", CONCORDAT_CONTEXT="production"):
             self.assertRaisesRegex(SwarmError, "CONCORDAT_CONTEXT is set", run, pay([17]))
 
 
-class RepeatedCalls(unittest.TestCase):
+class RepeatedApprovalCalls(unittest.TestCase):
     def setUp(self) -> None:
         swarm = Swarm(Member(self).url, genesis=GENESIS, key=PAYER)
         self.protect = require_approval(swarm=swarm, store=folder_of(self), wait=0)
@@ -225,7 +225,7 @@ class RepeatedCalls(unittest.TestCase):
         for _ in range(2):
             self.assert_waits(pay.with_options(resource="savings")(Bank(), [2]))
 
-    def test_it_prints_how_to_vote_once_for_each_ticket(self) -> None:
+    def test_prints_the_voting_instructions_once_per_ticket(self) -> None:
         pay = self.protect(Bank().pay)
         for number in 2, 3, 2:
             self.ticket["id"] = number
@@ -234,7 +234,7 @@ class RepeatedCalls(unittest.TestCase):
 
 
 class StoredResults(Executor):
-    def test_each_call_says_that_the_stored_result_is_incomplete(self) -> None:
+    def test_each_call_warns_that_the_stored_result_is_incomplete(self) -> None:
         pay = require_approval(lambda **_: object(), kind="pay", key="a", swarm=self.swarm, store=self.store)
         for _ in range(2):
             with self.assertLogs("concordat_client", "WARNING"):

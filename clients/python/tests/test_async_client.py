@@ -15,7 +15,7 @@ from .fakes import GENESIS, Call, Member
 from .test_state_waiters import LockMember
 
 
-class Calls(unittest.TestCase):
+class AsyncCalls(unittest.TestCase):
     def test_every_blocking_call_has_an_async_form(self) -> None:
         swarm = AsyncSwarm(Member(self).url)
         pairs = [(getattr(swarm.blocking, name), getattr(swarm, name)) for name in ("state", "tickets", "changes")]
@@ -54,7 +54,7 @@ class Calls(unittest.TestCase):
         self.assertEqual(len(member.calls), THREADS_MAX)
 
 
-class Locks(unittest.TestCase):
+class AsyncLocks(unittest.TestCase):
     def setUp(self) -> None:
         self.member = LockMember(self)
         self.swarm = AsyncSwarm(self.member.url)
@@ -67,7 +67,7 @@ class Locks(unittest.TestCase):
         await held.lost.wait()
         return held.fence
 
-    def test_waiters_hold_no_thread_each(self) -> None:
+    def test_waiters_do_not_need_one_thread_each(self) -> None:
         count = 3 * THREADS_MAX
 
         async def main() -> None:
@@ -104,7 +104,7 @@ class Locks(unittest.TestCase):
 
     # Each poll gets a new thread, which knows nothing about the previous poll.
     @mock.patch("concordat_client.pools.IDLE_SECONDS", 0)
-    def test_a_waiter_leaves_a_member_that_hides_its_turn(self) -> None:
+    def test_a_waiter_switches_members_if_one_hides_that_the_lock_was_granted(self) -> None:
         def hide(call: Call) -> Any:
             return {"holders": [], "queued": True} if "lease=" in call.path else self.member.respond(call)
 

@@ -24,7 +24,7 @@ from .ticket_fakes import PAYER, PAYMENT
 USER = contextvars.ContextVar[str]("user")
 
 
-class AsyncEffects(Executor):
+class AsyncWithTicket(Executor):
     def setUp(self) -> None:
         super().setUp()
         self.gates: dict[str, Callable[[], None]] = {}
@@ -38,7 +38,7 @@ class AsyncEffects(Executor):
         self.runs += 1
         return "paid"
 
-    def test_it_runs_once_in_the_task_of_the_caller(self) -> None:
+    def test_the_action_runs_once_in_the_task_of_the_caller(self) -> None:
         async def effect(*_: object) -> list[object]:
             return [await self.effect(), USER.get(), id(asyncio.current_task())]
 
@@ -57,13 +57,13 @@ class AsyncEffects(Executor):
         pay = with_ticket(AsyncSwarm(*self.swarm.servers, genesis=GENESIS, key=PAYER), kind="pay", store=self.store)
         self.assertEqual(run(pay(effect)(" 5\n", PAYMENT))["result"], "paid")
 
-    def test_a_missing_await_is_not_done(self) -> None:
+    def test_an_action_that_returns_an_unawaited_coroutine_has_an_unknown_outcome(self) -> None:
         async def effect(*_: object) -> object:
             return self.effect()
 
         self.assertRaisesRegex(StateError, "^UNSURE", run, self.pay(effect))
 
-    def test_an_exception_that_is_falsy_is_not_done(self) -> None:
+    def test_an_action_that_raises_a_falsy_exception_has_an_unknown_outcome(self) -> None:
         class Errors(Exception):
             def __len__(self) -> int:
                 return 0
@@ -78,17 +78,17 @@ class AsyncEffects(Executor):
         run(gate.cancel_at(self.pay(self.effect)))
         return self.runs, [each["outcome"] for each in self.finished[-1:]]
 
-    def test_a_cancellation_before_the_start_keeps_the_approval(self) -> None:
+    def test_a_cancellation_before_the_ticket_starts_keeps_the_approval(self) -> None:
         with mock.patch.object(self.store, "check", lambda: self.gates["check"](), create=True):
             self.assertEqual(self.cancelled_at("check"), (0, []))
 
-    def test_a_cancellation_during_the_start_runs_nothing(self) -> None:
+    def test_a_cancellation_while_the_ticket_starts_skips_the_action(self) -> None:
         self.assertEqual(self.cancelled_at("start"), (0, ["no_effect"]))
 
-    def test_a_cancellation_after_the_effect_still_reports_it(self) -> None:
+    def test_a_cancellation_after_the_action_still_reports_the_outcome(self) -> None:
         self.assertEqual(self.cancelled_at("finish"), (1, ["done"]))
 
-    def test_a_cancellation_just_before_the_effect_runs_nothing(self) -> None:
+    def test_a_cancellation_just_before_the_action_skips_the_action(self) -> None:
         posted = threading.Event()
         post = AsyncCall._post
 
@@ -119,7 +119,7 @@ class AsyncEffects(Executor):
         await begun.wait()
         await cancel(task)
 
-    def test_a_cancellation_during_the_effect_is_unsure(self) -> None:
+    def test_a_cancellation_during_the_action_reports_an_unknown_outcome(self) -> None:
         run(self.interrupt(lambda _: None))
         self.assertEqual(self.response(), ("unsure", None))
         self.assertRaisesRegex(StateError, "^UNSURE", run, self.pay(self.effect))
@@ -131,7 +131,7 @@ class AsyncEffects(Executor):
         with contextlib.closing(sqlite3.connect(self.folder / "bank.db")) as database:
             self.assertRaisesRegex(sqlite3.Error, "no such table", database.execute, "SELECT * FROM paid")
 
-    def test_effects_with_a_blocking_transaction_take_turns_but_can_nest(self) -> None:
+    def test_actions_with_a_blocking_transaction_run_one_at_a_time_but_can_nest(self) -> None:
         """An effect that waited for the row lock of a suspended effect would stop the event loop forever."""
         self.use(mock.Mock(id="pool", rolls_back=True, once=lambda _, work: work(None)))
         is_suspended = threading.Event()
@@ -152,7 +152,7 @@ class AsyncEffects(Executor):
         run(main())
         self.assertEqual(self.runs, 2)
 
-    def test_a_fractional_cost_is_told_to_count_in_cents(self) -> None:
+    def test_a_non_integer_cost_is_rejected_with_advice_to_count_in_cents(self) -> None:
         tickets: Any = self.swarm.tickets
         for cost in 19.99, 20.0, decimal.Decimal("19.99"):
             pay = with_ticket(self.swarm, kind="pay", store=self.store, cost=mock.Mock(return_value=cost))(self.effect)

@@ -56,7 +56,7 @@ class BadMembers(unittest.TestCase):
         self.good = Member(self)
         self.good.answer = lambda _: {"fine": True}
 
-    def test_an_answer_has_a_limit(self) -> None:
+    def test_a_response_above_the_size_limit_is_rejected(self) -> None:
         for self.bad.answer in (
             sending(OK + b"content-length: 1000000000000000\r\n\r\n"),
             sending(OK + b"\r\n", MEBIBYTE, 80),
@@ -65,7 +65,7 @@ class BadMembers(unittest.TestCase):
             with self.assertRaisesRegex(SwarmError, "limit of 67108864 bytes"):
                 Swarm(self.bad.url).call("get_health", timeout=WAIT_SECONDS)
 
-    def test_the_next_member_is_asked_after_what_is_no_answer(self) -> None:
+    def test_the_next_member_is_tried_after_a_malformed_response(self) -> None:
         for self.bad.answer in (
             sending(b"what\r\n\r\n"),
             sending(OK + b"content-length: 99\r\n\r\n{}"),
@@ -82,7 +82,7 @@ class BadMembers(unittest.TestCase):
         self.assertRaisesRegex(SwarmError, "this client does not follow", Swarm(self.bad.url, token="secret").status)
         self.assertEqual(self.good.calls, [])
 
-    def test_a_trickled_answer_ends_at_the_deadline_also_through_a_proxy(self) -> None:
+    def test_a_trickled_response_times_out_with_or_without_a_proxy(self) -> None:
         for head in OK + b"x-slow: ", OK + b"content-length: 9999\r\n\r\n":
             self.bad.answer = sending(head, b" ", 500, 0.01)
             self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.bad.url).call, "get_health", timeout=0.1)
@@ -95,7 +95,7 @@ class BadMembers(unittest.TestCase):
         with mock.patch("concordat_client.members.SHARE_SECONDS_MIN", 0):
             self.assertEqual(Swarm(self.bad.url, self.good.url).call("get_health", timeout=2), {"fine": True})
 
-    def test_a_watch_leaves_a_member_that_sends_no_batches(self) -> None:
+    def test_a_watch_switches_members_after_a_malformed_or_empty_batch_list(self) -> None:
         self.good.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}
         for count in 1, 0:
             self.bad.answer = mock.Mock(side_effect=[{"batches": [None] * count}, SwarmError(400, "ASKED_AGAIN", "")])
@@ -123,13 +123,13 @@ class BadMembers(unittest.TestCase):
         self.bad.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}
         self.assertEqual(next(swarm.watch(after=0))["cursor"], 1)
 
-    def test_events_follow_no_redirect(self) -> None:
+    def test_the_event_stream_does_not_follow_redirects(self) -> None:
         self.bad.answer = sending(b"HTTP/1.1 302 Found\r\nlocation: ws%s/moved\r\n\r\n" % self.good.url[4:].encode())
         with self.assertRaisesRegex(SwarmError, "this client does not follow"):
             asyncio.run(frames(Swarm(self.bad.url, token="secret"), lambda: None))
         self.assertEqual(self.good.calls, [])
 
-    def test_close_ends_events(self) -> None:
+    def test_close_ends_the_event_stream(self) -> None:
         async def greet(socket: Any) -> None:
             await socket.send('{"type": "hello"}')
             await socket.wait_closed()

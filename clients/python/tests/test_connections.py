@@ -26,7 +26,7 @@ class Connections(unittest.TestCase):
         self.first.answer = self.first.honestly
         raise ConnectionError
 
-    def test_a_connection_is_kept_and_a_forked_child_opens_its_own(self) -> None:
+    def test_a_connection_is_reused_and_a_forked_child_opens_its_own(self) -> None:
         child = os.fork()
         if child == 0:
             try:
@@ -39,7 +39,7 @@ class Connections(unittest.TestCase):
         self.assertIs(after, before)
         self.assertIsNot(childs, before)
 
-    def test_a_pickled_copy_signs_with_its_own_key(self) -> None:
+    def test_a_pickled_client_signs_with_a_different_key(self) -> None:
         swarm = Swarm(self.first.url, genesis=GENESIS)
         signers = {each.decide(1)["proposal_id"].split(":")[0] for each in (swarm, pickle.loads(pickle.dumps(swarm)))}
         self.assertEqual(len(signers), 2)
@@ -49,12 +49,12 @@ class Connections(unittest.TestCase):
         self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", self.swarm.decide, 1)
         self.assertEqual(self.counts(), (1, 0))
 
-    def test_a_question_is_asked_again_on_a_new_connection(self) -> None:
+    def test_a_read_is_retried_on_a_new_connection_after_a_disconnect(self) -> None:
         self.first.answer = self.hang_up_once
         self.swarm.status()
         self.assertEqual(self.counts(), (2, 0))
 
-    def test_an_answer_about_the_state_that_comes_drop_by_drop_has_no_more_time(self) -> None:
+    def test_a_state_read_times_out_if_the_response_arrives_byte_by_byte(self) -> None:
         sent_whole = []
 
         def drip(head: bytes, call: Call) -> None:
@@ -71,13 +71,13 @@ class Connections(unittest.TestCase):
             self.assertRaisesRegex(SwarmError, "UNREACHABLE", Swarm(self.first.url).state.get, "a", timeout=0.2)
         self.assertEqual(sent_whole, [])
 
-    def test_an_unsigned_proposal_passes_over_a_member_that_has_stopped(self) -> None:
+    def test_an_unsigned_proposal_skips_a_stopped_member(self) -> None:
         self.first.stop()
         self.first.calls[0].connection.shutdown(socket.SHUT_RDWR)
         self.swarm.decide(1)
         self.assertEqual(self.counts(), (0, 1))
 
-    def test_a_lone_caller_stays_and_concurrent_ones_spread(self) -> None:
+    def test_sequential_calls_use_one_member_and_concurrent_calls_use_several(self) -> None:
         for value in range(3):
             self.swarm.decide(value)
         self.assertEqual(self.counts(), (3, 0))
@@ -91,14 +91,14 @@ class Connections(unittest.TestCase):
         proposals = [sum("propose" in call.path for call in each.calls) for each in (self.first, self.second)]
         self.assertEqual(proposals, [6, 3])
 
-    def test_a_member_that_is_behind_is_waited_for_with_own_decisions_only(self) -> None:
+    def test_a_client_waits_for_a_lagging_member_only_for_its_own_decisions(self) -> None:
         name = self.swarm.decide(1)["proposal_id"]
         statuses = iter(["active", "active", "decided"])
         self.first.answer = lambda _: {"proposal_id": name, "status": next(statuses)}
         self.assertRaisesRegex(SwarmError, "ACTIVE", Swarm(self.first.url).decision, name)
         self.assertEqual(self.swarm.decision(name)["status"], "decided")
 
-    def test_a_proxy_is_taken_for_other_machines_only(self) -> None:
+    def test_the_http_proxy_is_used_only_for_remote_members(self) -> None:
         with mock.patch.dict(os.environ, {"http_proxy": self.second.url}, clear=True):
             Swarm(self.first.url).status()
             with mock.patch("concordat_client.connections.is_local", return_value=False):

@@ -47,23 +47,23 @@ def enter_next_epoch(member: Member, first_state: bytes = bytes(32)) -> None:
     member.answer = lambda call: results(call, TRUE, SIGNERS[2:], epoch=1)
 
 
-class RetiredKeys(TwoMembers):
+class EpochConfirmation(TwoMembers):
     def setUp(self) -> None:
         super().setUp()
         self.first.answer = lambda call: results(call, FALSE) if call.envelope else NOT_FOUND()
         enter_next_epoch(self.second)
 
-    def test_a_liar_with_a_retired_key_is_passed_over(self) -> None:
+    def test_a_byzantine_member_that_signs_with_a_retired_key_is_skipped(self) -> None:
         for name, self.first.confirm in FALSE_CONFIRMATIONS.items():
             with self.subTest(name):
                 self.assertEqual(self.swarm().state.get("a"), TRUE)
 
-    def test_alone_it_is_not_believed(self) -> None:
+    def test_a_read_fails_if_the_only_member_sends_a_false_confirmation(self) -> None:
         for name, self.first.confirm in FALSE_CONFIRMATIONS.items():
             with self.subTest(name), self.assertRaises(SwarmError):
                 self.swarm(self.first).state.get("a", timeout=0.3)
 
-    def test_a_confirmation_expires_by_either_clock(self) -> None:
+    def test_a_confirmation_expires_by_the_monotonic_or_the_wall_clock(self) -> None:
         self.assertGreaterEqual(Moment(time.monotonic() - CONFIRMATION_SECONDS, time.time()).age, CONFIRMATION_SECONDS)
         state = self.swarm(self.first).state
         self.assertEqual(state.get("a"), FALSE)
@@ -72,7 +72,7 @@ class RetiredKeys(TwoMembers):
         with mock.patch("concordat_client.state.epoch_confirmer.time", after_suspension):
             self.assertRaises(SwarmError, state.get, "a", timeout=0.3)
 
-    def test_with_old_members_the_certificate_of_the_request_confirms(self) -> None:
+    def test_with_older_members_the_certificate_of_the_request_confirms_the_epoch(self) -> None:
         def answer(call: Call) -> Any:
             if call.envelope:
                 return results(call, TRUE)
@@ -86,19 +86,19 @@ class RetiredKeys(TwoMembers):
         # A new client must not accept the replayed certificate as proof that the epoch is still current.
         self.assertRaises(SwarmError, self.swarm(self.first).state.get, "a", timeout=0.3)
 
-    def test_a_proven_read_of_an_ended_epoch_is_refused(self) -> None:
+    def test_a_read_proof_from_an_ended_epoch_is_rejected(self) -> None:
         proof = proof_of("m", ROOT, RIGHT)
         self.second.answer = lambda _: {**verify_key(GENESIS, proof, "m")}
         with self.assertRaisesRegex(UnprovenError, "epoch 0, which has ended"):
             self.swarm(self.second).state.get("m", read="proven", timeout=1)
 
-    def test_a_proven_read_may_show_the_state_in_which_the_epoch_began(self) -> None:
+    def test_a_read_proof_of_the_initial_state_of_the_current_epoch_is_accepted(self) -> None:
         proof = proof_of("m", ROOT, RIGHT)
         enter_next_epoch(self.second, unhex(proof["checkpoint"]["state_digest"]))
         self.second.answer = lambda _: {**verify_key(GENESIS, proof, "m")}
         self.assertEqual(self.swarm(self.second).state.get("m", read="proven")["revision"], 9)
 
-    def test_a_refused_token_is_reported_before_a_write_is_sent(self) -> None:
+    def test_an_invalid_token_is_reported_before_a_write_is_sent(self) -> None:
         with mock.patch.object(self.first, "about_epochs", side_effect=SwarmError(401, "UNAUTHENTICATED", "")):
             self.assertRaisesRegex(SwarmError, "^UNAUTHENTICATED", self.swarm(self.first).state.put, "a", "1")
         self.assertEqual(self.first.calls, [])
@@ -110,20 +110,20 @@ class RetiredKeys(TwoMembers):
         self.addCleanup(CLOSED.reset, CLOSED.set((closed,)))
         self.assertRaises(Closed, confirmer.verify, closed.set, time.monotonic() + 1)
 
-    def test_a_pinned_client_does_not_believe_a_quorum_of_older_keys(self) -> None:
+    def test_a_client_with_a_pinned_epoch_rejects_a_quorum_of_an_earlier_epoch(self) -> None:
         alone = pickle.loads(pickle.dumps(self.swarm(self.first, pin=EpochPin(1))))
         self.assertRaisesRegex(UnprovenError, "epoch 1 cannot be verified", alone.state.put, "a", "1", timeout=1)
         self.assertEqual(self.first.calls, [])
         self.assertEqual(self.swarm(pin=EpochPin(1, NEXT.hash.hex())).state.get("a"), TRUE)
         self.assertRaisesRegex(UnprovenError, "not the pinned", self.swarm(pin=EpochPin(1, "0" * 64)).state.get, "a")
 
-    def test_a_pinned_verifier_refuses_earlier_epochs(self) -> None:
+    def test_a_verifier_with_a_pinned_epoch_rejects_earlier_epochs(self) -> None:
         genesis, chain = golden("genesis"), golden("epochs")
         verify_decision(genesis, golden("decision-epoch-1"), chain, pin=EpochPin(1))
         with self.assertRaisesRegex(VerificationError, "before the pinned epoch 1"):
             verify_decision(genesis, golden("decision"), chain, pin=EpochPin(1))
 
-    def test_an_invalid_pin_is_named(self) -> None:
+    def test_an_invalid_epoch_pin_raises_value_error(self) -> None:
         for pin in 3, EpochPin(-1), EpochPin(1, "ab"):
             self.assertRaisesRegex(ValueError, "^pin", self.swarm, pin=pin)
         self.assertRaisesRegex(ValueError, "genesis", Swarm, pin=EpochPin(1))

@@ -30,7 +30,7 @@ class Signing(unittest.TestCase):
         self.doCleanups()
         return signed
 
-    def test_each_library_signs_as_plain_python_does_and_in_its_place(self) -> None:
+    def test_each_native_library_replaces_pure_python_and_produces_the_same_signatures(self) -> None:
         plain = self.signed_without("cryptography", "nacl")
         with mock.patch.object(ed25519, "_base", side_effect=AssertionError("it computes in plain Python")):
             self.assertEqual(self.signed_without("nacl"), plain)

@@ -43,7 +43,7 @@ class OperatorRequests(TwoMembers):
             self.assertRaisesRegex(StateError, "table is full", swarm.state.put, "a", "1", timeout=1)
         self.assertEqual(len(set(nonces)), 2)
 
-    def test_room_is_reserved_for_operators_from_protocol_3_on(self) -> None:
+    def test_client_table_space_is_reserved_for_operators_since_protocol_3(self) -> None:
         for protocol, key, expected in (2, OPERATOR, False), (3, OPERATOR, True), (3, Key(), False):
             members = [{**member, "protocol": protocol} for member in GENESIS["members"]]
             genesis = {**GENESIS, "members": members, "operators": [base64url(OPERATOR.public)]}

@@ -31,7 +31,7 @@ WRITES: dict[str, Callable[[Swarm], object]] = {
 
 
 @mock.patch.object(batching, "GRACE_SECONDS", 0)
-class Outcomes(unittest.TestCase):
+class FailedWriteOutcomes(unittest.TestCase):
     def swarm(self, *answers: Answer | None, **options: Any) -> Swarm:
         self.members = [Member(self) for _ in answers]
         for member, answer in zip(self.members, answers):
@@ -40,7 +40,7 @@ class Outcomes(unittest.TestCase):
         self.addCleanup(swarm.close)
         return swarm
 
-    def test_a_signed_proposal_is_unknown_without_the_refusals_of_f_plus_one(self) -> None:
+    def test_a_signed_proposal_has_an_unknown_outcome_without_f_plus_one_equal_rejections(self) -> None:
         cases = {
             "the only member refuses": [CONFLICT],
             "two refuse after one has hung up": [HANGS_UP, CONFLICT, CONFLICT],
@@ -53,21 +53,21 @@ class Outcomes(unittest.TestCase):
                 self.swarm(*answers, genesis=GENESIS).decide(1, timeout=0.2)
             self.assertFalse(raised.exception.is_retryable)
 
-    def test_it_is_refused_when_f_plus_one_agree(self) -> None:
+    def test_a_signed_proposal_fails_definitely_after_f_plus_one_equal_rejections(self) -> None:
         self.assertRaisesRegex(SwarmError, "^NONCE_USED", self.swarm(CONFLICT, CONFLICT, genesis=GENESIS).decide, 1)
         self.assertRaisesRegex(SwarmError, "^EXPIRED", self.swarm(EXPIRED, EXPIRED, genesis=GENESIS).decide, 1)
 
-    def test_a_wrong_token_is_refused_before_it_is_sent_to_the_only_member(self) -> None:
+    def test_an_invalid_token_is_reported_before_a_proposal_is_sent_to_the_only_member(self) -> None:
         swarm = self.swarm(None, genesis=GENESIS)
         with mock.patch.object(self.members[0], "about_epochs", refusing(401, "UNAUTHENTICATED")):
             self.assertRaisesRegex(SwarmError, "^UNAUTHENTICATED", swarm.decide, 1)
         self.assertEqual(self.members[0].calls, [])
 
-    def test_it_goes_to_the_next_member_whatever_one_says(self) -> None:
+    def test_a_signed_proposal_is_sent_to_the_next_member_after_one_rejection(self) -> None:
         for lie in CONFLICT, EXPIRED, refusing(429, "POOL_FULL"), mock.Mock(return_value={"status": "active"}):
             self.assertEqual(self.swarm(lie, None, genesis=GENESIS).decide(1, timeout=5)["decided_value"], 1)
 
-    def test_an_unsigned_write_that_may_be_taken_is_unknown_and_not_sent_again(self) -> None:
+    def test_an_unsigned_write_that_may_have_executed_has_an_unknown_outcome_and_is_not_resent(self) -> None:
         for answer in HANGS_UP, refusing(503, "STOPPING"), refusing(408, "HTTP_408"), mock.Mock(return_value={}):
             swarm = self.swarm(answer, None)
             for name, write in WRITES.items():
@@ -75,12 +75,12 @@ class Outcomes(unittest.TestCase):
                     self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", write, Swarm(*swarm.servers))
             self.assertEqual(self.members[1].calls, [])
 
-    def test_a_later_refusal_does_not_hide_an_earlier_try(self) -> None:
+    def test_the_outcome_stays_unknown_if_a_retry_is_rejected_after_a_lost_response(self) -> None:
         swarm = self.swarm(HANGS_UP, refusing(409, "WRONG_STATE"))
         self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME.*why WRONG_STATE", Swarm(*swarm.servers).tickets.revoke, 1)
         self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME", swarm.call, "cast_vote", ballot="b")
 
-    def test_an_unsigned_write_that_never_left_goes_to_the_next_member(self) -> None:
+    def test_an_unsigned_write_is_sent_to_the_next_member_if_connecting_fails(self) -> None:
         done = {"proposal_id": "n0:0:1", "status": "decided", "revision": 1}
         (url,) = self.swarm(lambda _: done).servers
         released, resolve = threading.Event(), socket.getaddrinfo

@@ -50,27 +50,27 @@ class SignedProposals(unittest.TestCase):
 
         self.member.answer = answer
 
-    def test_threads_share_one_call_and_each_gets_a_whole_certificate(self) -> None:
+    def test_threads_share_one_request_and_each_gets_a_complete_certificate(self) -> None:
         proven = [verify_decision(GENESIS, each.result()["certificate"]) for each in self.together(range(20))]
         self.assertEqual(proven, [b"%d" % each for each in range(20)])
         self.assertEqual(len(self.member.calls), 1)
 
-    def test_a_lone_caller_waits_for_nobody(self) -> None:
+    def test_a_single_caller_has_no_batching_delay(self) -> None:
         with mock.patch.object(self.batcher._changed, "wait", side_effect=AssertionError):
             self.assertEqual([self.swarm.decide(each)["decided_value"] for each in range(5)], list(range(5)))
 
-    def test_a_refused_request_fails_alone(self) -> None:
+    def test_a_rejected_request_does_not_fail_others_in_its_envelope(self) -> None:
         self.refuse(lambda call: "bad" in call.values, 400, "MALFORMED_ENVELOPE")
         self.assertEqual(list(map(fate, self.together([1, "bad", 2]))), [1, "UNKNOWN_OUTCOME", 2])
 
-    def test_an_expired_request_fails_alone(self) -> None:
+    def test_an_expired_request_does_not_fail_others_in_its_envelope(self) -> None:
         self.assertEqual(list(map(fate, self.together([1, "late", 2]))), [1, "UNKNOWN_OUTCOME", 2])
 
-    def test_a_rate_limit_gets_requests_one_by_one(self) -> None:
+    def test_requests_are_resent_individually_after_a_rate_limit_error(self) -> None:
         self.refuse(lambda call: len(call.values) > 1, 429, "RATE_LIMITED")
         self.assertEqual(list(map(fate, self.together([1, 2]))), [1, 2])
 
-    def test_a_short_timeout_ends_alone_whoever_has_the_turn(self) -> None:
+    def test_a_timeout_of_one_request_does_not_fail_others_in_its_envelope(self) -> None:
         recovered = threading.Event()
         self.refuse(lambda _: not recovered.is_set(), 503, "NO_QUORUM")
         for values in ["hasty", "patient"], ["patient", "hasty"]:
@@ -81,7 +81,7 @@ class SignedProposals(unittest.TestCase):
             recovered.set()
             self.assertEqual(fate(calls["patient"]), "patient")
 
-    def test_a_lost_answer_and_then_a_refusal_decide_nothing_twice(self) -> None:
+    def test_a_lost_response_followed_by_a_rejected_retry_executes_nothing_twice(self) -> None:
         def lose(call: Call) -> None:
             self.member.honestly(call)
             self.refuse(lambda again: again.envelope == call.envelope, 400, "INVALID_FIELD", "deadline")
@@ -91,7 +91,7 @@ class SignedProposals(unittest.TestCase):
         self.assertEqual(list(map(fate, self.together([1, 2]))), [1, 2])
         self.assertEqual(len(self.member.executed), 2)
 
-    def test_another_request_under_the_same_nonce_is_no_decision(self) -> None:
+    def test_a_certificate_for_another_request_with_the_same_nonce_is_rejected(self) -> None:
         def swap(call: Call) -> object:
             other = sign_envelope(self.key, EPOCH.swarm_id, read_envelope(call.envelope)[2], [create_request(2, 1, {})])
             self.member.answer = self.member.honestly
@@ -100,7 +100,7 @@ class SignedProposals(unittest.TestCase):
         self.member.answer = swap
         self.assertRaisesRegex(SwarmError, "NONCE_USED", self.swarm.decide, 1)
 
-    def test_a_false_certificate_is_no_decision(self) -> None:
+    def test_a_forged_certificate_is_rejected(self) -> None:
         other = certificate_of(b"another envelope")
         forgeries: list[Callable[[bytes], Any]] = [
             lambda _: other,
@@ -114,17 +114,17 @@ class SignedProposals(unittest.TestCase):
                 [type(each.exception()) for each in self.together([1, 2])], [VerificationError, VerificationError]
             )
 
-    def test_the_next_member_makes_up_for_a_false_certificate(self) -> None:
+    def test_the_next_member_is_tried_after_an_invalid_certificate(self) -> None:
         honest = Member(self)
         honest.executed, self.member.certify = self.member.executed, lambda _: {}
         self.assertEqual(Swarm(self.member.url, honest.url, genesis=GENESIS).decide(1)["decided_value"], 1)
 
-    def test_an_older_member_is_asked_for_each_certificate(self) -> None:
+    def test_certificates_are_fetched_separately_from_an_older_member(self) -> None:
         self.refuse(lambda call: "certificate" in call.path, 400, "INVALID_FIELD", "certificate is not known")
         self.assertEqual([self.swarm.decide(each)["decided_value"] for each in (1, 2)], [1, 2])
         self.assertEqual(sum("certificate" in call.path for call in self.member.calls), 1)
 
-    def test_bad_input_is_named_and_not_sent(self) -> None:
+    def test_invalid_input_raises_a_specific_error_before_sending(self) -> None:
         self.assertRaisesRegex(ValueError, "category must be", self.swarm.decide, 1, category="other")
         self.assertRaisesRegex(ValueError, "timeout", self.swarm.decide, 1, timeout=1e30)
         self.assertRaisesRegex(SwarmError, "value has 70002 bytes", self.swarm.decide, "x" * 70000)
@@ -136,8 +136,8 @@ class SignedProposals(unittest.TestCase):
         self.assertEqual(self.member.calls, [])
 
 
-class Bounds(unittest.TestCase):
-    def test_an_envelope_keeps_to_its_own_limits_and_the_swarms(self) -> None:
+class BatcherLimits(unittest.TestCase):
+    def test_an_envelope_stays_within_the_size_limits_of_the_client_and_the_swarm(self) -> None:
         for limits, size, fitting in (
             ({}, 1, 100),
             ({}, 60000, 4),
@@ -149,7 +149,7 @@ class Bounds(unittest.TestCase):
                 indexes = [callers.enter_context(batcher.pending(request, True))[1] for _ in range(fitting + 1)]
             self.assertEqual(indexes, [*range(fitting), 0])
 
-    def test_a_stuck_request_is_not_overtaken_by_a_whole_window(self) -> None:
+    def test_later_requests_cannot_push_a_pending_request_out_of_the_nonce_window(self) -> None:
         batcher, request = Batcher({**GENESIS, "nonce_window": 64}), create_request(1, 1, {})
 
         def send() -> int:

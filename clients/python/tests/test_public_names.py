@@ -47,19 +47,19 @@ def undocumented(source: str) -> Iterator[str]:
 
 
 class Docstrings(unittest.TestCase):
-    def test_every_public_function_class_and_method_has_one(self) -> None:
+    def test_every_public_function_class_and_method_has_a_docstring(self) -> None:
         exported = [getattr(concordat_client, name) for name in concordat_client.__all__]
         sources = [inspect.getsource(each) for each in exported if callable(each)]
         self.assertGreater(len(sources), 40)
         self.assertEqual([name for source in sources for name in undocumented(source)], [])
 
-    def test_a_missing_one_is_found(self) -> None:
+    def test_the_check_detects_a_missing_docstring(self) -> None:
         source = "class A:\n def b(self): ...\n def _c(self): ...\n def d(self): 'Text.'"
         self.assertEqual(list(undocumented(source)), ["A", "A.b"])
 
 
 class DeprecatedNames(unittest.TestCase):
-    def test_they_are_the_same_objects(self) -> None:
+    def test_each_deprecated_name_is_an_alias_of_the_current_name(self) -> None:
         for path, old, new in ALIASES:
             module = importlib.import_module(f"concordat_client{path}")
             with self.subTest(f"{path}.{old}"):
@@ -67,12 +67,12 @@ class DeprecatedNames(unittest.TestCase):
                 self.assertTrue(path or old in concordat_client.__all__)
         self.assertIs(Tickets.ask, Tickets.request)
 
-    def test_passes_equals_is_retryable(self) -> None:
+    def test_the_error_attribute_named_passes_equals_is_retryable(self) -> None:
         errors = SwarmError(503, "BEHIND", ""), SwarmError(400, "INVALID_FIELD", ""), StateError(503, "BEHIND", "")
         self.assertEqual([each.passes for each in errors], [True, False, False])
         self.assertEqual([each.is_retryable for each in errors], [True, False, False])
 
-    def test_stores_accept_the_keyword_leave(self) -> None:
+    def test_stores_accept_the_keyword_leave_as_an_alias_of_grant(self) -> None:
         done = StoredOutcome(outcome="done", cost=1)
         stores: list[Any] = [file_store(folder_of(self)), sqlite_store(folder_of(self) / "bank.db")]
         for store in stores:

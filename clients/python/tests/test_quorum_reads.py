@@ -58,22 +58,22 @@ class QuorumReads(unittest.TestCase):
     def revision(self) -> int:
         return self.swarm.state.get("a")["revision"]
 
-    def test_a_read_is_not_ordered_although_the_revisions_differ(self) -> None:
+    def test_a_read_bypasses_consensus_even_if_members_are_at_different_revisions(self) -> None:
         self.member.read = lambda question: response(question, [(0, 0, 3), (1, 0, 4), (2, 0, 5), (0, 0, 8)])
         self.assertEqual(self.revision(), 5)
         self.assertEqual(self.member.calls, [])
 
-    def test_after_a_lie_the_read_is_ordered(self) -> None:
+    def test_a_read_falls_back_to_consensus_after_an_invalid_response(self) -> None:
         for name, lie in LIES.items():
             with self.subTest(name):
                 self.member.read = asked = mock.Mock(side_effect=lie)
                 self.assertEqual((self.revision(), asked.call_count), (ORDERED, 1))
 
-    def test_the_response_to_an_earlier_question_is_rejected(self) -> None:
+    def test_a_replayed_response_to_an_earlier_request_is_rejected(self) -> None:
         first: dict[str, Any] = {}
         self.member.read = lambda question: first.setdefault("response", response(question, QUORUM))
         self.assertEqual([self.revision(), self.revision()], [5, ORDERED])
 
-    def test_an_older_member_is_not_asked_again_immediately(self) -> None:
+    def test_quorum_reads_pause_after_an_older_member_responds_with_404(self) -> None:
         self.member.read = asked = mock.Mock(side_effect=SwarmError(404, "NOT_FOUND", ""))
         self.assertEqual([self.revision(), self.revision(), asked.call_count], [ORDERED, ORDERED, 1])

@@ -10,7 +10,7 @@ from .fakes import GENESIS, WAIT_SECONDS, Call, Member, certificate_of
 
 
 @mock.patch.object(members, "PROBE_SECONDS", WAIT_SECONDS)
-class FaultySecondMember(unittest.TestCase):
+class LoadBalancingWithAFaultyMember(unittest.TestCase):
     def setUp(self) -> None:
         self.usual, self.other = Member(self), Member(self)
 
@@ -20,7 +20,7 @@ class FaultySecondMember(unittest.TestCase):
         swarm._members._busy[self.usual.url] += 1
         return swarm
 
-    def test_its_word_fails_no_signed_proposal(self) -> None:
+    def test_a_false_response_does_not_fail_a_signed_proposal(self) -> None:
         no_text: Any = None
         lies = [
             {"status": "expired"},
@@ -36,18 +36,18 @@ class FaultySecondMember(unittest.TestCase):
                 self.assertEqual([swarm.decide(each)["decided_value"] for each in (1, 2)], [1, 2])
                 self.assertEqual(answer.call_count, 2)
 
-    def test_it_gets_no_proposal_while_it_is_dead(self) -> None:
+    def test_a_member_that_is_down_receives_no_proposal(self) -> None:
         self.other.answer = mock.Mock(side_effect=ConnectionError)
         self.assertEqual(self.busy_swarm().decide(1)["status"], "decided")
         self.assertEqual([call.path for call in self.other.calls], ["/api/v1/health"])
 
-    def test_it_cannot_certify_what_was_ordered_after_its_deadline(self) -> None:
+    def test_a_certificate_for_a_request_ordered_after_its_deadline_is_rejected(self) -> None:
         def lie(call: Call) -> object:
             return {"status": "decided", "certified": [0], "certificate": certificate_of(call.envelope, 2**52)}
 
         self.other.answer = lie
         self.assertRaisesRegex(SwarmError, "EXPIRED", self.busy_swarm(genesis=GENESIS).decide, "late")
 
-    def test_it_writes_no_value_into_a_certificate(self) -> None:
+    def test_a_forged_decided_value_is_removed_from_the_certificate(self) -> None:
         self.other.certify = lambda envelope: {**certificate_of(envelope), "decided_value": 2}
         self.assertNotIn("decided_value", self.busy_swarm(genesis=GENESIS).decide(1)["certificate"])

@@ -16,7 +16,7 @@ from .fakes import GENESIS, Call, Member, until
 from .state_fakes import attested, results
 
 
-class LeaseTime(unittest.TestCase):
+class LeaseExpiry(unittest.TestCase):
     """Uses a fake clock, which advances only by the duration of each request."""
 
     def setUp(self) -> None:
@@ -43,7 +43,7 @@ class LeaseTime(unittest.TestCase):
             self.now = now
             self.leases._changed.notify()
 
-    def test_it_counts_from_before_the_grant_and_no_unconfirmed_renewal(self) -> None:
+    def test_the_ttl_counts_from_the_lease_request_and_ignores_unconfirmed_renewals(self) -> None:
         self.takes, self.ended = 20, None
         lease = self.leases.grant(30, 30)
         until(lambda: len(self.renewals) > 1)
@@ -51,7 +51,7 @@ class LeaseTime(unittest.TestCase):
         self.now = 30
         self.assertTrue(lease.lost.is_set())
 
-    def test_it_counts_from_before_a_renewal_which_serves_all_leases(self) -> None:
+    def test_one_renewal_extends_all_leases_from_the_time_it_was_sent(self) -> None:
         one, other = self.leases.grant(30, 30), self.leases.grant(3000, 30)
         self.takes = 5
         self.go_to(10)
@@ -65,21 +65,21 @@ class LeaseTime(unittest.TestCase):
         until(lambda: lease._lost.at > 3000)
         self.assertEqual(self.renewals, [[lease.id]])
 
-    def test_a_late_confirmation_revives_nothing(self) -> None:
+    def test_a_late_renewal_response_does_not_revive_an_expired_lease(self) -> None:
         lease = self.leases.grant(30, 30)
         self.takes = 25
         self.go_to(10)
         until(lambda: not self.leases._is_renewing)
         self.assertEqual((len(self.renewals), lease.lost.is_set()), (1, True))
 
-    def test_one_that_has_ended_is_lost_alone(self) -> None:
+    def test_the_end_of_one_lease_does_not_affect_another(self) -> None:
         one, other = self.leases.grant(30, 30), self.leases.grant(30, 30)
         self.ended = [one.id]
         self.go_to(10)
         until(one.lost.is_set)
         self.assertFalse(other.lost.is_set())
 
-    def test_a_grant_that_outlasts_its_ttl_gives_no_lease(self) -> None:
+    def test_a_lease_request_fails_if_it_takes_as_long_as_the_ttl(self) -> None:
         self.takes = 30
         self.assertRaisesRegex(StateError, "^LEASE_ENDED", self.leases.grant, 30, 60)
 
@@ -106,7 +106,7 @@ class Locks(unittest.TestCase):
     def asked(self) -> list[str]:
         return [call.values[0]["op"] for call in self.member.calls if call.envelope]
 
-    def test_the_fence_is_the_revision_of_its_own_acquired(self) -> None:
+    def test_the_fencing_token_is_the_revision_at_which_the_lease_acquired_the_lock(self) -> None:
         response = ("acquired", "a", 4, 6), ("acquired", "a", 3, 7), ("acquired", "ab", 4, 8)
         self.changes = [dict(zip(("kind", "key", "lease", "revision"), each)) for each in response]
         with self.state.lock("a", ttl=600) as held:
@@ -115,22 +115,22 @@ class Locks(unittest.TestCase):
         held.release()
         self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
 
-    def test_a_waiter_whose_changes_are_gone_asks_again(self) -> None:
+    def test_a_waiter_repeats_its_acquire_request_after_compaction(self) -> None:
         self.changes, self.fences = None, [None, 8]
         with self.state.lock("a", ttl=600) as held:
             self.assertEqual(held.fence, 8)
 
-    def test_who_gives_up_leaves_the_queue(self) -> None:
+    def test_a_waiter_leaves_the_queue_when_it_times_out(self) -> None:
         self.assertRaisesRegex(StateError, "^LOCK_TIMEOUT", self.state.lock, "a", ttl=600, wait=0.1)
         self.assertEqual(self.asked(), ["grant", "acquire", "revoke"])
 
-    def test_closing_the_client_gives_it_up(self) -> None:
+    def test_closing_the_client_releases_the_lock(self) -> None:
         self.fences = [5]
         with self.swarm:
             held = self.state.lock("a", ttl=600)
         self.assertEqual((self.asked(), held.lost.is_set()), (["grant", "acquire", "revoke"], True))
 
-    def test_a_forked_child_neither_holds_nor_releases_it(self) -> None:
+    def test_a_forked_child_neither_holds_nor_releases_the_lock_of_its_parent(self) -> None:
         self.fences, parent = [5], self.state.id
         with self.state.lock("a", ttl=600) as held:
             child = os.fork()

@@ -16,16 +16,16 @@ ENTRY = {"key": "m", "value": "3", "revision": 5, "created": 3, "version": 2, "l
 
 
 class CanonicalJson(unittest.TestCase):
-    def test_it_escapes_what_rfc_8785_does_and_no_more(self) -> None:
+    def test_escapes_only_the_characters_that_rfc_8785_requires(self) -> None:
         plain = "/\x7f\x80\u00e9\u2028\u2029\ufeff\U0001f600"
         escaped = r'"\u0000\b\t\n\u000b\f\r\u001f\"\\'
         self.assertEqual(canonical('\0\b\t\n\v\f\r\x1f"\\' + plain), f'{escaped}{plain}"'.encode())
 
-    def test_it_sorts_by_utf_16(self) -> None:
+    def test_sorts_keys_by_utf_16_code_units(self) -> None:
         value: Any = {"\ufb33": [], "\U0001f600": None, "b": (1, True), "a": {}}
         self.assertEqual(canonical(value), '{"a":{},"b":[1,true],"\U0001f600":null,"\ufb33":[]}'.encode())
 
-    def test_it_names_what_has_no_such_form(self) -> None:
+    def test_rejects_an_unsupported_value_and_reports_its_path(self) -> None:
         for wrong in "\ud800", 1.0, 2**53, b"", {1: 1}:
             with self.subTest(wrong=ascii(wrong)), self.assertRaisesRegex(ValueError, r"^then\[0\]\.value: "):
                 canonical({"then": [{"value": wrong}]})
@@ -38,7 +38,7 @@ class CanonicalJson(unittest.TestCase):
 
 
 class KeyProofs(unittest.TestCase):
-    def test_they_show_values_and_absence(self) -> None:
+    def test_a_valid_proof_shows_the_value_or_absence_of_a_key(self) -> None:
         self.assertEqual(verify_key(GENESIS, proof_of("m", ROOT, RIGHT), "m")["entry"], ENTRY)
         for key, page in ("c", LEFT), ("l", LEFT), ("ma", RIGHT), ("z", RIGHT):
             found = verify_key(GENESIS, proof_of(key, ROOT, page), key)
@@ -46,7 +46,7 @@ class KeyProofs(unittest.TestCase):
         found = verify_key(GENESIS, proof_of("m", root=None), "m")
         self.assertEqual((found["entry"], found["revision"]), (None, 0))
 
-    def test_no_forgery_holds(self) -> None:
+    def test_forged_proofs_are_rejected(self) -> None:
         true, forged = proof_of("m", ROOT, RIGHT), leaf(m="forged")
         state, signed = true["state"], true["checkpoint"]["signatures"]
 
@@ -82,7 +82,7 @@ class ProvenReads(unittest.TestCase):
         self.true: Any = {"revision": 9, "entry": ENTRY, "proof": proof_of("m", ROOT, RIGHT)}
         self.honest.answer = lambda _: self.true
 
-    def test_a_liar_is_refused_or_passed_over(self) -> None:
+    def test_a_forged_response_is_rejected_and_the_next_member_is_tried(self) -> None:
         lies: list[Any] = [
             {**self.true, "entry": {**ENTRY, "value": "forged"}},
             {**self.true, "entry": None},
@@ -96,10 +96,10 @@ class ProvenReads(unittest.TestCase):
             both = Swarm(self.liar.url, self.honest.url, genesis=GENESIS)
             self.assertEqual(both.state.get("m", read="proven"), self.true)
 
-    def test_an_older_checkpoint_than_was_asked_for_is_refused(self) -> None:
+    def test_a_proof_older_than_the_requested_revision_is_rejected(self) -> None:
         self.liar.answer = lambda _: {**self.true, "revision": 10}
         with self.assertRaisesRegex(UnprovenError, "before 10"):
             Swarm(self.liar.url, genesis=GENESIS).state.get("m", read="proven", at_least=10)
 
-    def test_they_take_a_genesis(self) -> None:
+    def test_a_proven_read_requires_a_genesis(self) -> None:
         self.assertRaisesRegex(ValueError, "genesis", Swarm(self.honest.url).state.get, "m", read="proven")

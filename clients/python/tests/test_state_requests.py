@@ -51,13 +51,13 @@ class TwoMembers(unittest.TestCase):
 
 
 class SignedRequests(TwoMembers):
-    def test_after_a_lie_the_next_member_gets_the_same_envelope(self) -> None:
+    def test_the_same_envelope_is_sent_to_the_next_member_after_an_unverifiable_response(self) -> None:
         for name, self.first.answer in LIES.items():
             with self.subTest(name):
                 self.assertEqual(self.swarm().state.put("a", "1"), 7)
                 self.assertEqual(self.first.calls[-1].envelope, self.second.calls[-1].envelope)
 
-    def test_with_a_liar_alone_the_outcome_is_unknown(self) -> None:
+    def test_a_write_has_an_unknown_outcome_if_the_only_member_is_byzantine(self) -> None:
         for name, lie in LIES.items():
             # Use a new member, because the previous client's last request may still arrive at the old one.
             liar = Member(self)
@@ -66,24 +66,24 @@ class SignedRequests(TwoMembers):
                 self.swarm(liar).state.put("a", "1", timeout=0.15)
             self.assertLessEqual(len({call.envelope for call in liar.calls if call.envelope}), 1)
 
-    def test_a_swarm_of_protocol_1_gets_no_write_so_its_refusal_stands(self) -> None:
+    def test_a_write_to_a_protocol_1_swarm_fails_as_not_supported_before_it_is_sent(self) -> None:
         genesis = {**GENESIS, "members": [{**member, "protocol": 1} for member in GENESIS["members"]]}
         self.first.answer = mock.Mock(side_effect=SwarmError(400, "NOT_SUPPORTED", "it takes protocol 2"))
         state = self.swarm(self.first, genesis=genesis).state
         self.assertRaisesRegex(SwarmError, "^NOT_SUPPORTED", state.put, "a", "1")
         self.assertEqual([call for call in self.first.calls if b'"op":"put"' in call.envelope], [])
 
-    def test_a_forged_read_is_unproven(self) -> None:
+    def test_a_forged_read_result_raises_unproven_error(self) -> None:
         self.first.answer = LIES["one signer twice"]
         with self.assertRaisesRegex(UnprovenError, "1 of the required 2"):
             self.swarm(self.first).state.get("a", timeout=1)
 
-    def test_a_signed_failure_is_reworded_after_it_is_verified(self) -> None:
+    def test_a_signed_error_message_is_reworded_for_users_after_verification(self) -> None:
         failure = {"revision": 1, "error": "NOT_PERMITTED", "message": "it takes an operator's key"}
         self.first.answer = executing(lambda _: failure)
         self.assertRaisesRegex(StateError, "must be signed with an operator's key", self.swarm().state.put, "a", "1")
 
-    def test_failures_are_reworded_as_in_typescript(self) -> None:
+    def test_error_messages_are_reworded_as_in_the_typescript_client(self) -> None:
         path = Path(__file__).resolve().parents[3] / "libs/features/shared-state/src/testing/plain-messages.json"
         for example in json.loads(path.read_text(encoding="utf-8")):
             self.assertEqual(plain_message(example["error"], example["signed"]), example["plain"])
@@ -94,7 +94,7 @@ class SignedRequests(TwoMembers):
         self.first.answer = executing(lambda _: None)
         self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME", self.swarm().state.put, "a", "1")
 
-    def test_what_stood_behind_a_full_batch_is_signed_anew_until_its_time_is_over(self) -> None:
+    def test_a_request_skipped_in_a_full_batch_is_retried_with_a_new_nonce_until_its_timeout(self) -> None:
         full = {"revision": 1, "error": "ENVELOPE_FULL", "message": "the requests before it fill the batch"}
         self.first.answer = executing(mock.Mock(side_effect=[full, TRUE]))
         self.assertEqual(self.swarm().state.put("a", "1"), 7)
@@ -103,17 +103,17 @@ class SignedRequests(TwoMembers):
         with mock.patch("concordat_client.state.signed.ROUND_PAUSE_SECONDS", 60):
             self.assertRaisesRegex(StateError, "^ENVELOPE_FULL", self.swarm().state.put, "a", "1")
 
-    def test_a_write_that_reached_nobody_is_not_called_unknown(self) -> None:
+    def test_a_write_that_was_never_sent_fails_with_a_connection_error(self) -> None:
         self.first.stop()
         self.assertRaisesRegex(SwarmError, "^REFUSED_CONN", self.swarm(self.first).state.put, "a", "1", timeout=0.2)
 
-    def test_a_read_without_a_result_is_signed_anew(self) -> None:
+    def test_a_read_without_a_result_is_retried_in_a_new_envelope(self) -> None:
         self.first.answer = LIES["a used nonce"]
         self.assertEqual(self.swarm().state.get("a"), TRUE)
         self.assertNotEqual(self.first.calls[0].envelope, self.second.calls[0].envelope)
         self.assertEqual(self.second.calls[0].path, "/api/v1/state/read")
 
-    def test_a_failure_keeps_its_details_in_another_process(self) -> None:
+    def test_a_state_error_keeps_its_details_when_pickled(self) -> None:
         full = {"revision": 1, "error": "STATE_FULL", "message": "full", "limit": "keys", "max": 3}
         self.first.answer = executing(lambda _: full)
         with self.assertRaises(StateError) as raised:
@@ -121,7 +121,7 @@ class SignedRequests(TwoMembers):
         error = pickle.loads(pickle.dumps(raised.exception))
         self.assertEqual((error.status, error.code, error.limit, error.max), (507, "STATE_FULL", "keys", 3))
 
-    def test_clients_with_one_key_sign_with_their_own(self) -> None:
+    def test_clients_that_share_an_identity_sign_with_separate_delegated_keys(self) -> None:
         swarm = self.swarm(key=STRANGER)
         for each in swarm, pickle.loads(pickle.dumps(swarm)):
             each.state.put("a", "1")
@@ -129,7 +129,7 @@ class SignedRequests(TwoMembers):
         self.assertEqual(len({STRANGER.public, *(read_envelope(call.envelope)[1][0] for call in self.first.calls)}), 3)
         self.assertEqual({call.values[0]["as"]["key"] for call in self.first.calls}, {base64url(STRANGER.public)})
 
-    def test_only_voters_of_the_newest_epoch_count(self) -> None:
+    def test_only_signatures_of_voting_members_of_the_newest_epoch_count(self) -> None:
         n0, n1, n2, n3 = GENESIS["members"]
         members = [{**n0, "public_key": base64url(STRANGER.public)}, {**n1, "isolated": True}, n2, n3]
         table = {**GENESIS, "epoch": 1, "base_sequence": 8, "members": members}
@@ -144,7 +144,7 @@ class SignedRequests(TwoMembers):
             self.first.answer = mock.Mock(side_effect=lambda call, by=former: results(call, FALSE, [by, SIGNERS[2]]))
             self.assertRaises(UnprovenError, state.get, "a", timeout=0.5)
 
-    def test_bad_input_is_named_before_anything_is_sent(self) -> None:
+    def test_invalid_input_raises_a_specific_error_before_sending(self) -> None:
         state: Any = self.swarm().state
         calls: dict[str, Callable[[], object]] = {
             "key: must not be empty": lambda: state.get(""),
@@ -165,12 +165,12 @@ class SignedRequests(TwoMembers):
 
 
 class UnsignedRequests(TwoMembers):
-    def test_a_write_that_may_be_taken_is_not_sent_again(self) -> None:
+    def test_a_write_that_may_have_executed_is_not_resent(self) -> None:
         for self.first.answer in LIES["hanging up"], mock.Mock(side_effect=SwarmError(503, "NOT_EXECUTED", "")):
             self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME", self.swarm(genesis=None).state.put, "a", "1")
         self.assertEqual((len(self.first.calls), self.second.calls), (2, []))
 
-    def test_one_that_is_not_taken_goes_to_the_next_member(self) -> None:
+    def test_a_write_rejected_with_no_quorum_is_sent_to_the_next_member(self) -> None:
         self.first.answer = mock.Mock(side_effect=SwarmError(503, "NO_QUORUM", ""))
         self.second.answer = lambda _: {"revision": 7}
         self.assertEqual(self.swarm(genesis=None).state.put("a", "1"), 7)
@@ -188,7 +188,7 @@ def watched(call: Call, most: int = 2, **other: Any) -> dict[str, Any]:
 
 
 class Watches(TwoMembers):
-    def test_a_liar_neither_drops_nor_withholds_a_change(self) -> None:
+    def test_a_byzantine_member_cannot_make_a_watch_miss_a_change(self) -> None:
         lies: dict[str, Callable[[Call], Any]] = {
             "leaves one out": lambda call: {**watched(call), "changes": CHANGES[1:2]},
             "skips ahead": lambda call: {**watched(call, most=0), "revision": 3},
@@ -205,6 +205,6 @@ class Watches(TwoMembers):
             with self.subTest(name):
                 self.assertEqual(list(itertools.islice(self.swarm().state.watch(after=0, stop=stop), 3)), CHANGES)
 
-    def test_it_is_compacted_when_more_than_f_say_so(self) -> None:
+    def test_a_watch_fails_if_more_than_f_members_report_compaction(self) -> None:
         self.first.answer = self.second.answer = mock.Mock(side_effect=SwarmError(410, "COMPACTED", ""))
         self.assertRaisesRegex(StateError, "^COMPACTED", next, self.swarm().state.watch(after=0))

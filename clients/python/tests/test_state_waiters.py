@@ -92,7 +92,7 @@ class LockMember(Member):
         return {"holders": holders, "queued": lease in self.queue[1:]}
 
 
-class Waiters(unittest.TestCase):
+class LockWaiters(unittest.TestCase):
     def start(self, knows_lease: bool = True) -> None:
         self.member = LockMember(self, knows_lease)
         self.swarm = Swarm(self.member.url)
@@ -113,11 +113,11 @@ class Waiters(unittest.TestCase):
         self.assertEqual(len({turn.result() for turn in turns}), 30)
         self.assertLess(len(self.member.calls), 7 * 30)
 
-    def test_each_needs_a_constant_number_of_requests(self) -> None:
+    def test_each_waiter_needs_a_constant_number_of_requests(self) -> None:
         self.start()
         self.check_linear()
 
-    def test_each_needs_a_constant_number_of_requests_at_a_member_of_0_2_0(self) -> None:
+    def test_each_waiter_needs_a_constant_number_of_requests_with_a_version_0_2_0_member(self) -> None:
         self.start(knows_lease=False)
         self.check_linear()
 
@@ -130,7 +130,7 @@ class Waiters(unittest.TestCase):
             self.take_turn(wait=0)
         self.assertEqual(self.requests(), ["acquire", "acquire"])
 
-    def test_an_invalid_ttl_does_not_disable_the_single_request(self) -> None:
+    def test_an_invalid_ttl_does_not_disable_single_request_locking(self) -> None:
         self.start()
         self.first.release()
         with self.assertRaisesRegex(StateError, "ttl: must be"):
@@ -138,7 +138,7 @@ class Waiters(unittest.TestCase):
         self.take_turn()
         self.assertEqual(self.requests(), ["acquire", "revoke"] * 2)
 
-    def test_a_member_of_0_2_0_is_asked_for_a_lease_first(self) -> None:
+    def test_a_version_0_2_0_member_gets_separate_lease_and_lock_requests(self) -> None:
         self.start(knows_lease=False)
         self.first.release()
         self.take_turn()
@@ -159,7 +159,7 @@ class Waiters(unittest.TestCase):
         self.take_turn()
         self.assertEqual(self.member.leases, set())
 
-    def test_a_false_hint_gives_no_lock(self) -> None:
+    def test_a_false_watch_response_does_not_grant_the_lock(self) -> None:
         self.start()
         self.member.lies = 2
         turn = self.pool.submit(self.take_turn)
@@ -168,7 +168,7 @@ class Waiters(unittest.TestCase):
         self.first.release()
         self.assertGreater(turn.result(), self.first.lease)
 
-    def test_one_queues_again_after_an_outage_longer_than_its_ttl(self) -> None:
+    def test_a_waiter_queues_again_after_an_outage_longer_than_its_ttl(self) -> None:
         self.start()
         turn = self.pool.submit(self.take_turn, 1)
         until(lambda: len(self.member.queue) == 2)
@@ -208,7 +208,7 @@ class Waiters(unittest.TestCase):
         self.assertRaisesRegex(StateError, "^LEASE_ENDED", turn.result)
         self.assertEqual(self.member.leases, set())
 
-    def test_a_first_lease_is_asked_for_again_if_the_swarm_has_granted_others_meanwhile(self) -> None:
+    def test_a_failed_first_lease_request_is_retried_if_other_leases_were_granted_meanwhile(self) -> None:
         def overloaded() -> None:
             self.swarm.state.lease(600)
             raise ConnectionError
@@ -236,7 +236,7 @@ class FutureRevisions(unittest.TestCase):
 
         return Swarm(*map(member, refusals))
 
-    def test_they_are_an_error_whatever_members_say(self) -> None:
+    def test_reads_and_watches_fail_whether_members_report_future_revision_or_behind(self) -> None:
         for refusal in SwarmError(400, "FUTURE_REVISION", ""), SwarmError(503, "BEHIND", ""):
             swarm = self.swarm_of(refusal)
             with self.subTest(refusal.code):
@@ -244,14 +244,14 @@ class FutureRevisions(unittest.TestCase):
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", swarm.state.get, "a", at_least=9, read="latest")
                 self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, swarm.tickets.watch(after=9))
 
-    def test_they_are_an_error_where_a_member_of_0_2_0_reports_no_changes(self) -> None:
+    def test_a_watch_fails_if_a_version_0_2_0_member_reports_no_changes(self) -> None:
         self.assertRaisesRegex(StateError, "^FUTURE_REVISION", next, self.swarm_of(None).state.watch(after=9))
 
-    def test_one_liar_ends_no_watch(self) -> None:
+    def test_a_false_future_revision_error_from_one_member_does_not_end_a_watch(self) -> None:
         swarm = self.swarm_of(SwarmError(400, "FUTURE_REVISION", ""), None)
         self.assertEqual(next(swarm.state.watch(after=4))["revision"], 5)
 
-    def test_a_future_cursor_takes_three_members_in_a_row(self) -> None:
+    def test_a_decision_watch_fails_after_three_consecutive_future_cursor_errors(self) -> None:
         member = Member(self)
 
         def refuse(_: Call) -> Any:

@@ -33,12 +33,12 @@ from .ticket_fakes import PAYER, PAYMENT, folder_of, receipt_of, started
 DONE = StoredOutcome(outcome="done", cost=1, result="1")
 
 
-class Stores(unittest.TestCase):
+class TicketStores(unittest.TestCase):
     def each(self) -> list[Callable[[], TicketStore]]:
         folder = folder_of(self)
         return [lambda: file_store(folder / "a" / "b"), lambda: sqlite_store(folder / "bank.db")]
 
-    def test_of_all_that_race_one_does_the_work(self) -> None:
+    def test_only_one_of_several_concurrent_calls_runs_the_action(self) -> None:
         def race(open_store: Callable[[], TicketStore], work: mock.Mock) -> str:
             store = open_store()
             self.assertEqual(store.once(StoredGrant("t"), work), DONE)
@@ -50,13 +50,13 @@ class Stores(unittest.TestCase):
                 ids = set(threads.map(race, [open_store] * 6, [work] * 6))
             self.assertEqual((open_store().once(StoredGrant("t"), work), work.call_count, len(ids)), (DONE, 1, 1))
 
-    def test_a_ticket_that_comes_after_a_later_one_of_its_resource_does_not_run(self) -> None:
+    def test_a_ticket_with_a_stale_fencing_token_does_not_run(self) -> None:
         fences = [Fence("a", 9), Fence("a", 10), Fence("a", 8), Fence("b", 7)]
         for open_store in self.each():
             ends = [open_store().once(StoredGrant(str(each.value), each), lambda _: DONE) for each in fences]
             self.assertEqual(ends, [DONE, DONE, STALE_FENCE, DONE])
 
-    def test_a_store_that_was_emptied_under_its_executor_runs_nothing(self) -> None:
+    def test_a_store_that_was_replaced_after_opening_refuses_to_run_a_ticket(self) -> None:
         for open_store in file_store, sqlite_store:
             folder, work = folder_of(self), mock.Mock(return_value=DONE)
             store = open_store(folder / "store")
@@ -67,13 +67,13 @@ class Stores(unittest.TestCase):
                 store.once(StoredGrant("t"), work)
             work.assert_not_called()
 
-    def test_a_database_in_memory_is_refused(self) -> None:
+    def test_an_in_memory_database_is_rejected(self) -> None:
         with self.assertRaisesRegex(ValueError, "must name a file"):
             sqlite_store(":memory:")
 
 
 class KeyFiles(unittest.TestCase):
-    def test_only_a_whole_key_pair_that_others_cannot_read_is_taken(self) -> None:
+    def test_only_a_complete_ed25519_key_pair_with_private_file_permissions_is_accepted(self) -> None:
         file, key = folder_of(self) / "key.json", Key(b"s" * 32)
         pair = {"public_key": base64url(key.public), "private_key": base64url(b"s" * 32)}
         fields = {"format": "concordat.key.v1", "scheme": "ed25519", **pair}
@@ -130,56 +130,56 @@ class Executor(unittest.TestCase):
         return self.finished[-1]["outcome"], self.finished[-1].get("cost")
 
 
-class WithFiles(Executor):
-    def test_the_effect_gets_what_was_digested(self) -> None:
+class ExecutorWithFileStore(Executor):
+    def test_the_action_receives_the_canonical_form_of_the_approved_arguments(self) -> None:
         self.assertEqual(
             self.pay(lambda given, _: repr(given), {"invoice": 17, "amount": 90.0})["result"],
             "{'amount': 90, 'invoice': 17}",
         )
         self.assertEqual(self.response(), ("done", 90))
 
-    def test_it_books_what_the_effect_charges(self) -> None:
+    def test_records_the_cost_that_the_action_charges(self) -> None:
         for charge in 0, 40.0:
             self.use(file_store(self.folder / str(charge)))
             self.pay(lambda _, context, charge=charge: context.charge(charge))
             self.assertEqual(self.response(), ("done", charge))
 
-    def test_an_error_makes_it_unsure_and_its_words_stay_here(self) -> None:
+    def test_an_unexpected_error_reports_an_unknown_outcome_without_the_error_message(self) -> None:
         effect = mock.Mock(side_effect=OSError("password"))
         self.assertIs(self.assert_ends("UNSURE", effect).__cause__, effect.side_effect)
         self.assert_ends("UNSURE", effect)
         self.assertEqual((effect.call_count, len(self.finished), self.response()), (1, 1, ("unsure", None)))
         self.assertNotIn("password", str(self.finished))
 
-    def test_an_effect_says_what_it_has_done(self) -> None:
+    def test_an_effect_error_sets_the_reported_outcome_and_cost(self) -> None:
         for error, cost in (EffectError("failed", "\U0001f600" * 200, 3), 3), (EffectError("no_effect", "\ud800"), 0):
             self.use(file_store(self.folder / error.outcome))
             self.assert_ends(error.outcome.upper(), mock.Mock(side_effect=error))
             self.assertEqual(self.response(), (error.outcome, cost))
             self.assertLessEqual(len(self.finished[-1]["reason"].encode()), 512)
 
-    def test_an_end_that_the_swarm_has_not_taken_is_told_again(self) -> None:
+    def test_an_unreported_outcome_is_reported_again_by_the_next_call(self) -> None:
         effect, self.refusals = mock.Mock(return_value=1), {"finish": "STATE_FULL"}
         self.assertEqual(self.assert_ends("UNREPORTED", effect).result, 1)
         self.refusals = {"start": "WRONG_STATE"}
         self.assertEqual(self.pay(effect), {"result": 1, "ticket": self.ticket, "repeated": True})
         self.assertEqual((effect.call_count, self.response()), (1, ("done", 90)))
 
-    def test_a_start_that_is_not_repeated_bars_the_effect_for_good(self) -> None:
+    def test_the_action_never_runs_after_a_repeated_start_is_rejected_by_a_halt(self) -> None:
         effect, self.refusals = mock.Mock(), {"start": "HALTED"}
         self.assert_ends("NO_EFFECT", effect)
         self.refusals = {}
         self.assert_ends("NO_EFFECT", effect)
         effect.assert_not_called()
 
-    def test_it_says_nothing_of_another_store_executor_or_deed(self) -> None:
+    def test_reports_no_outcome_for_a_ticket_of_another_store_executor_or_action(self) -> None:
         self.refusals = {"start": "NOT_PERMITTED"}
         for other in {"store": "other"}, {"executor": "other"}, {"digest": "other"}:
             self.ticket = started(**{"store": self.store.id, **other})
             self.assert_ends("NOT_PERMITTED", mock.Mock())
         self.assertEqual(self.finished, [])
 
-    def test_a_receipt_expires_by_this_clock_and_by_its_own_life(self) -> None:
+    def test_a_receipt_expires_by_the_local_clock_and_by_its_maximum_lifetime(self) -> None:
         effect, now = mock.Mock(), int(time.time() * 1000)
         for started_at, use_by in (now - 60_000, now), (now + 60_000, now + 60_250):
             self.use(file_store(self.folder / str(use_by)))
@@ -187,13 +187,13 @@ class WithFiles(Executor):
             self.assertIn("expired", self.assert_ends("NO_EFFECT", effect).message)
         effect.assert_not_called()
 
-    def test_an_exclusive_ticket_leaves_its_fence(self) -> None:
+    def test_an_exclusive_ticket_blocks_tickets_with_a_lower_fencing_token(self) -> None:
         self.ticket.update(exclusive=True, id=6, fence=8)
         self.pay(lambda *_: 1)
         self.ticket.update(id=5, fence=7)
         self.assertIn("later ticket", self.assert_ends("NO_EFFECT", mock.Mock()).message)
 
-    def test_an_effect_that_has_not_run_when_it_returns_is_never_done(self) -> None:
+    def test_a_generator_action_is_never_reported_as_done(self) -> None:
         async def later(*_: object) -> Any:
             yield
 
@@ -201,14 +201,14 @@ class WithFiles(Executor):
             self.pay(later)
         self.assert_ends("UNSURE", lambda *_: (each for each in PAYMENT))
 
-    def test_it_takes_a_genesis_and_a_cost_that_is_whole(self) -> None:
+    def test_requires_a_genesis_and_an_integer_cost(self) -> None:
         with self.assertRaisesRegex(ValueError, "requires `genesis`"):
             with_ticket(Swarm(*self.swarm.servers), kind="pay", store=self.store)
         for amount in None, 0.5:
             self.assert_ends("INVALID_FIELD: cost", mock.Mock(), {"amount": amount})
 
 
-class WithSqlite(Executor):
+class ExecutorWithSqliteStore(Executor):
     def paid_after(self, then: Callable[[sqlite3.Connection], object], code: str | None) -> int:
         """Calls the effect twice with one ticket, and returns the number of committed payments."""
 
@@ -224,13 +224,13 @@ class WithSqlite(Executor):
                 self.assert_ends(code, effect) if code else self.pay(effect)
             return len(database.execute("SELECT * FROM paid").fetchall())
 
-    def test_the_effect_is_kept_once(self) -> None:
+    def test_the_action_is_committed_once_for_two_calls(self) -> None:
         self.assertEqual(self.paid_after(mock.Mock(), None), 1)
 
-    def test_an_error_undoes_the_effect(self) -> None:
+    def test_an_error_rolls_the_action_back(self) -> None:
         self.assertEqual(self.paid_after(mock.Mock(side_effect=OSError()), "NO_EFFECT"), 0)
         self.assertEqual(self.paid_after(mock.Mock(side_effect=EffectError("failed", "no")), "FAILED"), 0)
 
-    def test_the_effect_cannot_commit_without_its_ticket(self) -> None:
+    def test_the_action_cannot_commit_the_transaction_itself(self) -> None:
         self.assertEqual(self.paid_after(lambda database: database.commit(), "NO_EFFECT"), 0)
         self.assertEqual(self.paid_after(lambda database: database.executescript("SELECT 1"), "NO_EFFECT"), 0)

@@ -73,7 +73,7 @@ def own_store() -> Any:
 
 
 class OverlappingCalls(Executor):
-    def test_a_thread_gets_still_running_or_the_first_result(self) -> None:
+    def test_a_second_call_raises_still_running_or_returns_the_result_of_the_first(self) -> None:
         folder = folder_of(self)
         for store in file_store(folder), sqlite_store(folder / "db"), transaction_store(Table()), own_store():
             with self.subTest(store):
@@ -105,13 +105,13 @@ class OverlappingCalls(Executor):
 
 
 class Rollbacks(Executor):
-    def test_a_transaction_that_a_retry_cures_is_retried(self) -> None:
+    def test_a_transaction_is_retried_after_a_transient_error(self) -> None:
         busy = sqlite3.OperationalError("database is locked")
         for error in DatabaseError("40001"), DatabaseError("40P01"), busy, ConnectionResetError():
             self.use(transaction_store(Table((False, error))))
             self.assertEqual(self.pay(mock.Mock(side_effect=[error, 1, 2]))["result"], 2)
 
-    def test_a_commit_whose_answer_is_lost_returns_the_real_result(self) -> None:
+    def test_a_commit_whose_response_is_lost_returns_the_original_result(self) -> None:
         self.use(transaction_store(Table((True, Exception("what now")))))
         answer = self.pay(mock.Mock(side_effect=[(1, 2)]))
         self.assertEqual((answer["result"], answer["repeated"]), ((1, 2), False))
@@ -130,11 +130,11 @@ class Rollbacks(Executor):
         with down, self.assertRaisesRegex(StateError, "^STORE_FAILED"):
             pay(5, PAYMENT, timeout=0.05)
 
-    def test_an_effect_that_hides_the_rollback_is_unsure(self) -> None:
+    def test_an_action_that_hides_a_rollback_has_an_unknown_outcome(self) -> None:
         self.use(transaction_store(Table()))
         self.assert_ends("UNSURE", lambda _, context: context.transaction.clear())
 
-    def test_a_run_is_rolled_back_if_a_call_that_the_lock_did_not_stop_has_committed(self) -> None:
+    def test_a_call_rolls_back_if_a_concurrent_call_bypassed_the_lock_and_committed(self) -> None:
         table = Table()
 
         def work(writes: dict[str, str]) -> StoredOutcome:
@@ -145,7 +145,7 @@ class Rollbacks(Executor):
         ended = transaction_store(table).once(StoredGrant("t"), work)
         self.assertEqual((ended, "paid" in table.rows), ({"outcome": "done", "cost": 1}, False))
 
-    def test_a_deferred_constraint_means_no_effect(self) -> None:
+    def test_a_constraint_violation_at_commit_is_reported_as_no_effect(self) -> None:
         self.use(transaction_store(Table((False, DatabaseError("23503")))))
         self.assert_ends("NO_EFFECT", lambda *_: 1)
 
@@ -167,7 +167,7 @@ class Sqlite(Executor):
         self.use(sqlite_store(self.connection()))
         self.assertEqual(self.pay(settings)["result"], [1, 3])
 
-    def test_an_effect_that_commits_and_fails_is_unsure(self) -> None:
+    def test_an_action_that_commits_and_then_fails_has_an_unknown_outcome(self) -> None:
         def effect(_: object, context: EffectContext) -> None:
             context.transaction.commit()
             raise ValueError
@@ -182,7 +182,7 @@ class Sqlite(Executor):
             sqlite_store(database)
 
 
-class Results(Executor):
+class ActionResults(Executor):
     def assert_warns(self, effect: Any, warning: str) -> tuple[Any, Any]:
         """Runs `effect` under a ticket, repeats the call, and returns both results. Both must give `warning`."""
         self.use(file_store(folder_of(self)))
@@ -192,7 +192,7 @@ class Results(Executor):
         self.assertEqual([first["warning"], repeat["warning"], self.finished[-1]["reason"]], [warning] * 3)
         return first["result"], repeat["result"]
 
-    def test_the_first_caller_gets_the_real_result(self) -> None:
+    def test_a_non_json_result_is_returned_unchanged_at_first_and_stored_as_json_with_a_warning(self) -> None:
         cycle: list[object] = []
         cycle.append(cycle)
         cases: list[tuple[str, object, object]] = [
@@ -241,7 +241,7 @@ class Results(Executor):
             self.assert_warns(lambda _, context, amount=amount: context.charge(amount), warning)
             self.assertEqual(self.response(), ("done", cost))
 
-    def test_a_directory_that_cannot_be_synced_is_no_fault(self) -> None:
+    def test_the_file_store_works_without_support_for_directory_sync(self) -> None:
         def fsync(descriptor: int) -> None:
             if stat.S_ISDIR(os.fstat(descriptor).st_mode):
                 raise OSError(errno.EPERM, "not permitted")

@@ -22,11 +22,11 @@ CHAIN = {
 }
 
 
-class Receipts(unittest.TestCase):
-    def test_f_plus_one_signatures_prove_the_ticket(self) -> None:
+class VerifyReceipt(unittest.TestCase):
+    def test_accepts_a_receipt_with_f_plus_one_signatures(self) -> None:
         self.assertEqual(verify_receipt(GENESIS, RECEIPT), TICKET)
 
-    def test_nothing_else_does(self) -> None:
+    def test_rejects_forged_and_malformed_receipts(self) -> None:
         wrong: dict[str, Any] = {
             "a changed digit": {**RECEIPT, "ticket": {**TICKET, "cost_max": 900}},
             "one signer": receipt_of(TICKET, SIGNERS[:1]),
@@ -45,11 +45,11 @@ class Receipts(unittest.TestCase):
                 verify_receipt(GENESIS, receipt)
 
 
-class Grant(unittest.TestCase):
-    def test_it_holds_up_to_the_cost_and_until_the_clock_may_be_past_its_time(self) -> None:
+class VerifyGrant(unittest.TestCase):
+    def test_accepts_the_approved_action_at_the_maximum_cost_just_before_expiry(self) -> None:
         self.assertEqual(verify_grant(GENESIS, RECEIPT, **ACTION), TICKET)
 
-    def test_it_is_for_one_deed(self) -> None:
+    def test_rejects_a_different_action_a_higher_cost_or_an_expired_receipt(self) -> None:
         others: list[tuple[str, Any]] = [
             ("another executor", {"executor": "x" * 43}),
             ("another kind", {"kind": "refund"}),
@@ -67,32 +67,32 @@ class Grant(unittest.TestCase):
             with self.subTest(other), self.assertRaisesRegex(UnprovenError, signed_bytes):
                 verify_grant(GENESIS, RECEIPT, **{**ACTION, **other})
 
-    def test_a_digest_that_was_made_for_another_kind_or_resource_gives_none(self) -> None:
+    def test_rejects_a_ticket_of_another_kind_or_resource_even_if_the_digest_matches(self) -> None:
         for other in {"kind": "lax"}, {"resource": "lax"}:
             with self.subTest(other), self.assertRaisesRegex(UnprovenError, "another kind"):
                 verify_grant(GENESIS, receipt_of({**TICKET, **other}), **ACTION)
 
-    def test_only_a_started_ticket_gives_it(self) -> None:
+    def test_rejects_a_ticket_that_is_not_in_the_started_state(self) -> None:
         for state in "granted", "unsure", "done":
             with self.subTest(state), self.assertRaisesRegex(UnprovenError, f"is {state}"):
                 verify_grant(GENESIS, receipt_of({**TICKET, "state": state}), **ACTION)
 
-    def test_an_epoch_that_has_ended_proves_the_past_and_gives_no_leave(self) -> None:
+    def test_a_receipt_from_an_ended_epoch_is_valid_but_permits_no_action(self) -> None:
         self.assertEqual(verify_receipt(GENESIS, RECEIPT, CHAIN), TICKET)
         self.assertEqual(verify_grant(GENESIS, receipt_of(TICKET, epoch=NEXT), CHAIN, **ACTION), TICKET)
         with self.assertRaisesRegex(UnprovenError, "epoch 0, which has ended"):
             verify_grant(GENESIS, RECEIPT, CHAIN, **ACTION)
 
 
-class Arguments(unittest.TestCase):
-    def test_what_the_digest_would_not_bind_is_named(self) -> None:
+class ActionDigest(unittest.TestCase):
+    def test_rejects_an_argument_without_an_exact_json_form_and_reports_its_path(self) -> None:
         cycle: list[Any] = []
         cycle.append(cycle)
         for wrong in 2**53, -(2.0**53), 10**400, float("nan"), "\ud800", b"", {1: 1}, {1}, 1j, cycle:
             with self.subTest(type(wrong)), self.assertRaisesRegex(StateError, r"FIELD: arguments\.to\[0\]"):
                 action_digest("pay", "", {"to": [wrong]}, None)
 
-    def test_a_short_salt_is_refused_and_not_shown(self) -> None:
+    def test_rejects_a_short_salt_without_printing_it(self) -> None:
         for salt in "", "s" * 15:
             with self.assertRaisesRegex(StateError, "salt: must be a string of 16 characters or more$"):
                 action_digest("pay", "", PAYMENT, salt)

@@ -28,7 +28,7 @@ def watched(call: Call, *tickets: Any) -> Any:
 
 
 class TicketRequests(TwoMembers):
-    def test_a_false_old_or_other_receipt_is_passed_over(self) -> None:
+    def test_the_next_member_is_tried_after_a_forged_stale_or_unrelated_receipt(self) -> None:
         self.second.answer = lambda _: receipt_of(TICKET)
         for lie in (
             receipt_of(started(cost_max=1), SIGNERS[:1]),
@@ -40,22 +40,22 @@ class TicketRequests(TwoMembers):
                 self.first.answer = mock.Mock(return_value=lie)
                 self.assertEqual(self.swarm().tickets.receipt(TICKET)["ticket"], TICKET)
 
-    def test_a_refusal_has_the_ticket_also_in_another_process(self) -> None:
+    def test_an_error_keeps_its_ticket_when_pickled(self) -> None:
         self.first.answer = executing(lambda _: {"error": "WRONG_STATE", "message": "", "ticket": TICKET})
         with self.assertRaises(StateError) as raised:
             self.swarm().tickets.revoke(5)
         self.assertEqual(pickle.loads(pickle.dumps(raised.exception)).ticket, TICKET)
 
-    def test_with_a_salt_neither_it_nor_the_arguments_are_sent(self) -> None:
+    def test_a_salted_request_sends_neither_the_salt_nor_the_arguments(self) -> None:
         self.first.answer = executing(lambda _: {"ticket": TICKET})
         self.swarm().tickets.request("pay", "k", PAYMENT, salt="s" * 16)
         self.assertEqual(set(self.first.calls[0].values[0]), {"op", "as", "kind", "key", "resource", "digest"})
 
-    def test_a_wait_heeds_its_own_ticket_only(self) -> None:
+    def test_a_wait_ignores_changes_to_other_tickets(self) -> None:
         self.first.answer = lambda call: watched(call, started(id=51, state="refused"), started(state="granted"))
         self.assertEqual(self.swarm().tickets.wait(started(state="asked"))["state"], "granted")
 
-    def test_a_wait_reads_the_ticket_where_changes_are_gone(self) -> None:
+    def test_a_wait_reads_the_ticket_again_after_compaction(self) -> None:
         def answer(call: Call) -> Any:
             if not call.envelope:
                 raise SwarmError(410, "COMPACTED", "")
@@ -74,34 +74,34 @@ class TicketRequests(TwoMembers):
         self.first.answer = answer
         self.assertEqual(self.swarm().tickets.wait(started(state="asked"), stop=stop)["state"], "asked")
 
-    def test_policies_come_from_all_pages(self) -> None:
+    def test_the_policy_list_includes_all_pages(self) -> None:
         pages = {None: {"policies": [{"name": "a"}], "more": True}, "a": {"policies": [{"name": "b"}], "more": False}}
         self.first.answer = executing(lambda request: pages[request.get("after")])
         self.assertEqual([each["name"] for each in self.swarm().tickets.policies()], ["a", "b"])
 
-    def test_without_a_genesis_a_lost_answer_is_an_unknown_outcome(self) -> None:
+    def test_an_unsigned_request_has_an_unknown_outcome_if_its_response_is_lost(self) -> None:
         self.first.answer = self.second.answer = mock.Mock(side_effect=ConnectionResetError())
         with self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
             self.swarm(genesis=None).tickets.request("pay", "k", PAYMENT, timeout=0.05)
 
-    def test_without_a_genesis_a_read_is_no_older_than_the_call(self) -> None:
+    def test_an_unverified_read_ignores_a_response_older_than_the_call(self) -> None:
         self.first.answer = lambda call: {"revision": 8 if "halts" in call.path else 9, "halts": ["ended"]}
         self.second.answer = lambda _: {"revision": 9, "halts": []}
         self.assertEqual(self.swarm(genesis=None).tickets.halts(), [])
 
-    def test_without_a_genesis_a_member_that_is_behind_denies_no_policy(self) -> None:
+    def test_an_unverified_read_finds_a_policy_that_a_lagging_member_lacks(self) -> None:
         self.first.answer = mock.Mock(side_effect=[{"revision": 9}, SwarmError(404, "NO_POLICY", "", {"revision": 8})])
         self.second.answer = lambda _: {"revision": 9, "policy": {"name": "pay"}}
         self.assertEqual(self.swarm(genesis=None).tickets.policy("pay")["name"], "pay")
 
-    def test_a_refused_receipt_brings_no_ticket(self) -> None:
+    def test_a_receipt_error_does_not_expose_an_unverified_ticket(self) -> None:
         refused = SwarmError(409, "WRONG_STATE", "", {"ticket": started(state="done")})
         self.first.answer = self.second.answer = mock.Mock(side_effect=refused)
         with self.assertRaises(StateError) as raised:
             self.swarm().tickets.receipt(TICKET)
         self.assertIsNone(raised.exception.ticket)
 
-    def test_bad_input_is_named_and_not_sent(self) -> None:
+    def test_an_invalid_field_is_rejected_by_name_before_sending(self) -> None:
         tickets: Any = self.swarm().tickets
         for field, call, given in [
             ("kind", tickets.request, {"kind": "pay now", "key": "k", "arguments": 1}),

@@ -32,14 +32,14 @@ def burst(failure: SwarmError | None) -> tuple[list[str], list[Any]]:
     return [each.args[0] for each in members.call.call_args_list], [each.exception() or each.result() for each in calls]
 
 
-class SharedCalls(unittest.TestCase):
-    def test_each_gets_its_own_whole_certificate(self) -> None:
+class BatchedUnsignedProposals(unittest.TestCase):
+    def test_each_proposal_gets_its_own_complete_certificate(self) -> None:
         expected = [{"certificate": {"of": n, "envelope": "e"}} for n in range(3)]
         self.assertEqual(burst(None), (["propose_many"], expected))
 
-    def test_they_go_alone_where_none_was_taken(self) -> None:
+    def test_proposals_are_resent_individually_if_the_batch_request_is_rejected(self) -> None:
         self.assertEqual(burst(SwarmError(404, "NOT_FOUND", "")), (["propose_many"] + ["propose"] * 3, [0, 1, 2]))
 
-    def test_none_is_sent_again_that_may_have_been_taken(self) -> None:
+    def test_proposals_that_may_have_been_accepted_are_not_resent(self) -> None:
         called, got = burst(SwarmError(0, "UNREACHABLE", ""))
         self.assertEqual((called, [each.code for each in got]), (["propose_many"], ["UNREACHABLE"] * 3))

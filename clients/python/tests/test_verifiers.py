@@ -24,16 +24,16 @@ def changed(value: Any) -> Iterator[Any]:
 
 
 class Signatures(unittest.TestCase):
-    def test_the_first_vector_of_rfc_8032(self) -> None:
+    def test_signing_matches_the_first_test_vector_of_rfc_8032(self) -> None:
         key = Key(bytes.fromhex("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60"))
         self.assertEqual(key.sign(b"")[32:].hex(), "5fb8821590a33bacc61e39701cf9b46bd25bf5f0595bbe24655141438e7a100b")
 
-    def test_a_table_gives_what_doubling_gives(self) -> None:
+    def test_multiplication_with_a_precomputed_table_matches_double_and_add(self) -> None:
         table = Multiples(BASE)
         for scalar in 0, 1, 15, 16, 3**150, L - 1, L, 2**256 - 1:
             self.assertEqual(encode(table.times(scalar)), encode(times(scalar, BASE)))
 
-    def test_the_rule_is_the_same_before_and_after_a_key_has_a_table(self) -> None:
+    def test_verification_is_equally_strict_with_and_without_a_precomputed_table(self) -> None:
         # A seed that is not 32 bytes long makes the key sign in pure Python, which lets the test replace its public
         # key.
         key, mixed = Key(), Key(b"mixed")
@@ -49,7 +49,7 @@ class Signatures(unittest.TestCase):
 
 
 class GoldenFiles(unittest.TestCase):
-    def test_a_decision_holds_and_with_any_field_changed_does_not(self) -> None:
+    def test_a_decision_is_valid_and_is_rejected_with_any_field_changed(self) -> None:
         for engine in "", "-hotstuff":
             genesis, certificate = golden(f"genesis{engine}"), golden(f"decision{engine}")
             self.assertEqual(verify_decision(genesis, certificate), b'"c"')
@@ -66,7 +66,7 @@ class GoldenFiles(unittest.TestCase):
         older = {key.replace("commits", "prepares"): value for key, value in golden("decision").items()}
         self.assertRaisesRegex(VerificationError, "no fast path", verify_decision, genesis, older)
 
-    def test_the_chain_proves_the_operator_threshold_the_names_and_the_guards(self) -> None:
+    def test_the_epoch_chain_authenticates_the_operator_threshold_operator_names_and_guards(self) -> None:
         genesis, certificate = golden("genesis"), golden("decision-operators")
         self.assertEqual(verify_decision(genesis, certificate, golden("epochs-operators")), b'"c"')
         for field, forged in ("operator_threshold", 1), ("operator_names", ["a", "b", "c"]), ("guards", []):
@@ -75,13 +75,13 @@ class GoldenFiles(unittest.TestCase):
             with self.assertRaisesRegex(VerificationError, "a different member table"):
                 verify_decision(genesis, certificate, chain)
 
-    def test_a_ballot_holds_and_with_any_field_changed_does_not(self) -> None:
+    def test_a_ballot_is_valid_and_is_rejected_with_any_field_changed(self) -> None:
         for name, status in ("ballot", "chosen"), ("ballot-open", "approved"):
             self.assertEqual(verify_ballot(golden("genesis"), golden(name))["outcome"]["status"], status)
             for forged in changed(golden(name)):
                 self.assertRaises(VerificationError, verify_ballot, golden("genesis"), forged)
 
-    def test_epochs_are_fetched_until_they_are_proven_and_then_no_more(self) -> None:
+    def test_the_epoch_chain_is_fetched_until_it_verifies_and_is_then_cached(self) -> None:
         chain, forged, certificate = golden("epochs"), golden("epochs"), golden("decision-epoch-1")
         del forged["changes"][0]["checkpoint"]["signatures"][1:]
         fetch = mock.Mock(side_effect=[{**chain, "changes": []}, forged, chain])

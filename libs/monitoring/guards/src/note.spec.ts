@@ -41,13 +41,13 @@ const outcome = (kind: NoteKind, note: unknown, of = reader()): string => {
 };
 const onTheWire = (note: SignedNote): SignedNote => JSON.parse(JSON.stringify(note)) as SignedNote;
 
-describe('a note', () => {
-  it('of an appointed guard counts, in its own name', () => {
+describe('verification of signed notes from guards and operators', () => {
+  it('accepts a note from an appointed guard and reports that guard as the sender', () => {
     const note = onTheWire(writer('security-monitor').write('threat', threat));
     expect(reader().read('threat', note)).toEqual({ at: NOW, content: threat, sender: 'g', isOperator: false });
   });
 
-  it('of an operator counts without an appointment, whatever it says', () => {
+  it('accepts commands and threat reports from an operator without an appointment', () => {
     const writes = new NoteWriter(swarmId, operator, () => NOW);
     const heard = [
       reader().read('command', writes.write('command', leave)),
@@ -56,7 +56,7 @@ describe('a note', () => {
     expect(heard).toMatchObject([{ isOperator: true }, { isOperator: true }]);
   });
 
-  it('counts once, and none that was written before it counts after it', () => {
+  it('rejects a repeated note, and one older than the last accepted note, as replays', () => {
     const [writes, reads] = [writer('orchestrator'), reader()];
     const [first, second] = [writes.write('command', leave), writes.write('command', leave)];
     expect(outcome('command', second, reads)).toBe('heard g');
@@ -66,11 +66,11 @@ describe('a note', () => {
   it.each([
     ['too old', -NOTE_AGE_MAX_MS - 1],
     ['from the future', NOTE_AGE_MAX_MS + 1],
-  ])('that is %s does not count', (_, ms) => {
+  ])('rejects a note that is %s', (_, ms) => {
     expect(outcome('command', writer('orchestrator', NOW + ms).write('command', leave))).toMatch(/a clock is wrong/);
   });
 
-  it('counts as soon as the clock of its writer is right again, however far ahead it was', () => {
+  it("accepts notes as soon as the sender's clock, which was an hour ahead, is corrected", () => {
     let now = NOW + 3_600_000;
     const writes = new NoteWriter(swarmId, guard, () => now, appointed('orchestrator', NOW + 7_200_000));
     expect(outcome('command', writes.write('command', leave))).toMatch(/a clock is wrong/);
@@ -78,7 +78,7 @@ describe('a note', () => {
     expect(outcome('command', writes.write('command', leave))).toBe('heard g');
   });
 
-  it('counts after a clock was set back that its writer and its reader share, though the writer began anew', () => {
+  it('accepts notes from a restarted sender after the clocks of sender and receiver are set back', () => {
     let now = NOW + 3_600_000;
     const writes = () => new NoteWriter(swarmId, guard, () => now, appointed('orchestrator', NOW + 7_200_000));
     const reads = new NoteReader({
@@ -97,41 +97,45 @@ describe('a note', () => {
   it.each<[string, unknown, RegExp]>([
     ['of another swarm', good, /appointment's signature is invalid/],
     ['that was changed', { ...good, value: { ...good.value, content: { ...leave, view: 4 } } }, /note's signature/],
-    ['of nobody', { ...good, appointment: undefined }, /not signed by an operator/],
+    ['from a guard without an appointment', { ...good, appointment: undefined }, /not signed by an operator/],
     [
-      'whose guard a stranger appointed',
+      'from a guard appointed by a non-operator',
       { ...good, appointment: appointed('orchestrator', NOW, stranger) },
       /not signed by an operator/,
     ],
-    ['whose appointment has ended', { ...good, appointment: appointed('orchestrator', NOW - 1) }, /has expired/],
+    [
+      'from a guard whose appointment has expired',
+      { ...good, appointment: appointed('orchestrator', NOW - 1) },
+      /has expired/,
+    ],
     [
       "with another guard's appointment",
       { ...good, appointment: appointed('orchestrator', NOW, operator, stranger.publicKey) },
       /a different key/,
     ],
     [
-      'of a guard with another role',
+      'from a guard whose role may not send it',
       writer('security-monitor').write('command', leave),
       /may not send this kind of note/,
     ],
     [
-      'of another sort',
+      'of an unexpected kind',
       writer('orchestrator').write('response', { action: 'isolate', members: [], done: true, detail: '', took_ms: 1 }),
       /value.kind must be command/,
     ],
-    ['that is no object', 'x', /it must be an object/],
-  ])('%s does not count', (name, note, why) => {
+    ['that is not an object', 'x', /it must be an object/],
+  ])('rejects a note %s', (name, note, why) => {
     const of = name === 'of another swarm' ? reader(digest('b'.repeat(64))) : reader();
     expect(outcome('command', note, of)).toMatch(why);
   });
 
-  it('with text that nobody can sign does not count, whoever is appointed', () => {
+  it('rejects a note that contains invalid Unicode, even from an appointed guard', () => {
     const note = writer('security-monitor').write('threat', threat);
     const content = { ...threat, reasons: ['\ud83d'] };
     expect(outcome('threat', { ...note, value: { ...note.value, content } })).toMatch(/note's signature/);
   });
 
-  it('names the field that is wrong', () => {
+  it('names the invalid field when it rejects a malformed note', () => {
     const named = (content: object): string =>
       outcome('threat', { ...good, value: { kind: 'threat', at: NOW, content } });
     expect(named({ ...threat, score: 2 })).toBe('value.content.score must be a number from 0 to 1');
@@ -142,7 +146,7 @@ describe('a note', () => {
   });
 });
 
-describe('with an operator threshold of 2', () => {
+describe('signed notes when two operators must approve each change', () => {
   const listed = { nodeId: 'listed', role: 'orchestrator', publicKey: guard.publicKey, until: NOW } as const;
   const readerOf = (guards: NonNullable<GuardAuthority['guards']>): NoteReader => {
     const table = { operators: [operator.publicKey, signer('second').publicKey], operatorThreshold: 2, guards };
@@ -150,25 +154,25 @@ describe('with an operator threshold of 2', () => {
   };
   const bare = (key: KeySigner): SignedNote => new NoteWriter(swarmId, key, () => NOW).write('command', leave);
 
-  it("one operator's note is rejected", () => {
+  it('rejects a note signed by a single operator', () => {
     expect(outcome('command', bare(operator), readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it("one operator's appointment is rejected", () => {
+  it('rejects a note from a guard that a single operator appointed', () => {
     const note = writer('orchestrator').write('command', leave);
     expect(outcome('command', note, readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it('a listed guard is accepted with or without its old appointment, and is no operator', () => {
+  it('accepts a guard in the member table as a non-operator, with or without its old appointment', () => {
     for (const note of [bare(guard), writer('orchestrator').write('command', leave)])
       expect(readerOf([listed]).read('command', note)).toMatchObject({ sender: 'listed', isOperator: false });
   });
 
-  it('a listed guard is rejected after its term', () => {
+  it('rejects a guard whose entry in the member table has expired', () => {
     expect(outcome('command', bare(guard), readerOf([{ ...listed, until: NOW - 1 }]))).toMatch('not signed by');
   });
 
-  it('an appointment does not change the role of a listed guard', () => {
+  it("uses a guard's role from the member table, even if its appointment names another role", () => {
     const note = writer('orchestrator').write('command', leave);
     expect(outcome('command', note, readerOf([{ ...listed, role: 'memory-logger' }]))).toMatch('may not send');
   });

@@ -33,26 +33,30 @@ const voteAlone = (s: Script): void =>
     s.pass(100);
   });
 
-describe('a flood', () => {
+describe('message flood detection', () => {
   play([
-    { name: 'names who signs far more than the others', play: (s) => votes(s, 400), threats: ['message-flooding n3'] },
     {
-      name: 'is none where everybody signs as much',
+      name: 'accuses a member that signs far more messages than the others',
+      play: (s) => votes(s, 400),
+      threats: ['message-flooding n3'],
+    },
+    {
+      name: 'reports nothing if all members send at the same high rate',
       play: (s) => times(4, (sender) => votes(s, 400, sender)),
       threats: [],
     },
     {
-      name: 'is none where a stranger copies what a member said',
+      name: 'reports nothing for many copies of one signed message',
       play: (s) => times(400, () => s.send('commit', 3, { sequence: 1_000 })),
       threats: [],
     },
     {
-      name: 'is none where the votes of all others are kept from here, while they say that the swarm decides as fast',
+      name: "reports nothing if only one member's votes arrive, but their rate matches the reported decisions",
       play: (s) => voteAlone(s),
       threats: [],
     },
     {
-      name: 'names nobody where all that others say is kept from here',
+      name: 'suspects the sender without accusing it if no message of any other member arrives',
       play: (s) => {
         for (const hidden of [0, 1, 2]) s.quiet.add(hidden);
         voteAlone(s);
@@ -60,7 +64,7 @@ describe('a flood', () => {
       threats: ['message-flooding (n3)'],
     },
     {
-      name: 'is none once they are heard again',
+      name: 'drops the suspicion when messages of the other members arrive again',
       play: (s) => {
         for (const hidden of [0, 1, 2]) s.quiet.add(hidden);
         voteAlone(s);
@@ -70,7 +74,7 @@ describe('a flood', () => {
       threats: [],
     },
     {
-      name: 'is none where a member answers who asked it',
+      name: 'reports nothing if a member sends many decisions in response to a fetch request',
       play: (s) => {
         s.send('fetch', 1, { origin: 'n1', number: 1n, digest: digestOf('ask') }, 'n3');
         times(400, (index) => s.send('decided', 3, { sequence: index + 1 }, 'n1'));
@@ -78,22 +82,22 @@ describe('a flood', () => {
       threats: [],
     },
     {
-      name: 'is one where nobody asked',
+      name: 'accuses a member that sends many unrequested decisions',
       play: (s) => times(400, (index) => s.send('decided', 3, { sequence: index + 1 }, 'n1')),
       threats: ['message-flooding n3'],
     },
     {
-      name: 'is one where requests are passed on without any in them',
+      name: 'accuses a member that forwards many empty request lists',
       play: (s) => times(400, (index) => s.send('requests', 3, { sequence: index, envelopes: [] })),
       threats: ['message-flooding n3'],
     },
   ]);
 });
 
-describe('old messages that are said again', () => {
+describe('replay detection', () => {
   play([
     {
-      name: 'are a replay by nobody in particular, when they speak of now',
+      name: 'reports repeated status messages without accusing a member',
       play: (s) => {
         const old = s.status(2);
         times(3, () => s.send('status', 2, { ...old }));
@@ -101,7 +105,7 @@ describe('old messages that are said again', () => {
       threats: ['replay'],
     },
     {
-      name: 'are one when nobody needs them any more',
+      name: 'reports repeated old votes that no member needs',
       play: (s) => {
         s.decide(['a']);
         s.pass(2_500);
@@ -110,7 +114,7 @@ describe('old messages that are said again', () => {
       threats: ['replay'],
     },
     {
-      name: 'are help for a member that lacks them',
+      name: 'ignores old votes that are resent to a lagging member',
       play: (s) => {
         s.states.set(1, { sequence: 0 });
         s.decide(['a']);
@@ -120,7 +124,7 @@ describe('old messages that are said again', () => {
       threats: [],
     },
     {
-      name: 'are the help of a member that lags, and takes the others to be where it is',
+      name: 'ignores old votes that are resent by a lagging member',
       play: (s) => {
         s.states.set(2, { sequence: 0 });
         s.decide(['a']);
@@ -130,7 +134,7 @@ describe('old messages that are said again', () => {
       threats: [],
     },
     {
-      name: 'are what a member asked for before it was started anew: a view that the others have entered since',
+      name: "ignores a restarted member's repeated VIEW-CHANGE for a view that the others have entered",
       play: (s) => {
         const asks = { view: 1, sequence: 0, digest: digestOf('asks') };
         s.send('viewChange', 2, asks);
@@ -144,33 +148,33 @@ describe('old messages that are said again', () => {
   ]);
 });
 
-describe('bytes that are no message', () => {
+describe('malformed traffic detection', () => {
   play([
     {
-      name: 'name nobody, whoever they claim to be of',
+      name: 'reports messages with invalid signatures without accusing a member',
       play: (s) => times(5, () => s.notice({ kind: 'refused', code: 'bad_signature', signedBy: undefined })),
       threats: ['malformed-traffic'],
     },
     {
-      name: 'name who signed what is wrong in them',
+      name: 'accuses the member that signed invalid content',
       play: (s) => times(5, () => s.notice({ kind: 'refused', code: 'inauthentic_request', signedBy: 'n2' })),
       threats: ['malformed-traffic n2'],
     },
     {
-      name: 'are none when they are of an epoch that is not known here',
+      name: 'ignores messages from an unknown epoch',
       play: (s) => times(50, () => s.notice({ kind: 'refused', code: 'wrong_epoch', signedBy: undefined })),
       threats: [],
     },
   ]);
 });
 
-describe('a proof', () => {
+describe('threat reports from equivocation evidence', () => {
   const prove = (s: Script, accused: string, id = 'a'): void =>
     s.notice({ kind: 'proof', accused, id: id.repeat(64), reason: 'two votes' });
   play([
-    { name: 'names the accused', play: (s) => prove(s, 'n1'), threats: ['equivocation n1'] },
+    { name: 'name the accused member', play: (s) => prove(s, 'n1'), threats: ['equivocation n1'] },
     {
-      name: 'is no news a minute later',
+      name: 'end a minute after the evidence arrived',
       play: (s) => {
         prove(s, 'n1');
         s.atMs += 61_000;
@@ -179,7 +183,7 @@ describe('a proof', () => {
       threats: [],
     },
     {
-      name: 'against two members at a time is one of an attack together',
+      name: 'include a coordinated attack if two members equivocate at the same time',
       members: 7,
       play: (s) => {
         prove(s, 'n1');
@@ -190,11 +194,11 @@ describe('a proof', () => {
   ]);
 });
 
-describe('votes that are missing', () => {
+describe('detection of withheld votes', () => {
   const withhold = (s: Script, count: number): void => times(count, (index) => s.decide([`r${index}`], { member: 2 }));
   play([
     {
-      name: 'show whom it looks like, and accuse nobody: a broker may have lost them',
+      name: 'suspects the member without accusing it, because the broker may have lost the votes',
       play: (s) => {
         withhold(s, 12);
         s.pass(1_200);
@@ -202,7 +206,7 @@ describe('votes that are missing', () => {
       threats: ['selective-participation (n2)'],
     },
     {
-      name: 'are nothing as long as there are few',
+      name: 'ignores a small number of missing votes',
       play: (s) => {
         withhold(s, 6);
         s.pass(1_200);
@@ -210,7 +214,7 @@ describe('votes that are missing', () => {
       threats: [],
     },
     {
-      name: 'are nothing as long as it was a moment, however many there were',
+      name: 'ignores many missing votes within a very short period',
       play: (s) => {
         times(40, (index) => s.decide([`r${index}`], { member: 2, tookMs: 5 }));
         s.pass(1_200);
@@ -218,7 +222,7 @@ describe('votes that are missing', () => {
       threats: [],
     },
     {
-      name: 'are nothing odd of a member that lags behind',
+      name: 'ignores missing votes of a lagging member',
       play: (s) => {
         s.states.set(2, { sequence: 0 });
         withhold(s, 12);
@@ -227,7 +231,7 @@ describe('votes that are missing', () => {
       threats: [],
     },
     {
-      name: 'are nothing odd of a member that was away',
+      name: 'ignores missing votes of a member that was offline',
       play: (s) => {
         times(12, (index) => {
           s.quiet.add(2);
@@ -240,7 +244,7 @@ describe('votes that are missing', () => {
       threats: [],
     },
     {
-      name: 'are nothing odd while messages are lost on their way here',
+      name: 'ignores missing votes while the monitor itself loses messages',
       play: (s) => {
         times(12, (index) => {
           s.decide([`r${index}`], { member: 2 });
@@ -253,7 +257,7 @@ describe('votes that are missing', () => {
   ]);
 });
 
-describe('a member that tells some alone what is for all', () => {
+describe('detection of a member that sends its broadcasts to only some members', () => {
   const whisper = (s: Script): void => {
     s.quiet.add(3);
     times(12, (index) => {
@@ -262,9 +266,9 @@ describe('a member that tells some alone what is for all', () => {
     });
   };
   play([
-    { name: 'is shown', play: whisper, threats: ['selective-participation (n3)'] },
+    { name: 'suspects the member without accusing it', play: whisper, threats: ['selective-participation (n3)'] },
     {
-      name: 'is named once more than f do not hear it',
+      name: 'accuses the member when more than f members report no messages from it',
       play: (s) => {
         for (const deaf of [1, 2]) s.states.set(deaf, { unheard: [3] });
         whisper(s);
@@ -274,25 +278,29 @@ describe('a member that tells some alone what is for all', () => {
   ]);
 });
 
-describe('votes that come late', () => {
+describe('detection of delayed votes', () => {
   const lag = (s: Script, commitMs: number): void => {
     times(12, (index) => s.decide([`r${index}`], { member: 1, commitMs }));
     s.pass(1_200);
   };
   play([
-    { name: 'again and again show who waits', play: (s) => lag(s, 400), threats: ['timing-manipulation (n1)'] },
-    { name: 'by as much as a slow disk takes are nothing', play: (s) => lag(s, 100), threats: [] },
+    {
+      name: 'suspects a member whose votes are repeatedly 400 ms late',
+      play: (s) => lag(s, 400),
+      threats: ['timing-manipulation (n1)'],
+    },
+    { name: 'ignores delays of 100 ms, which a slow disk can cause', play: (s) => lag(s, 100), threats: [] },
   ]);
 });
 
-describe('members that do not hear each other', () => {
+describe('network partition detection', () => {
   const cut = (s: Script, ...sides: readonly (readonly number[])[]): void => {
     for (const side of sides)
       for (const member of side) s.states.set(member, { unheard: sides.filter((other) => other !== side).flat() });
   };
   play([
     {
-      name: 'are a partition, and nobody is to blame',
+      name: 'reports a lasting partition without accusing a member',
       play: (s) => {
         cut(s, [0, 1, 2], [3]);
         s.pass(200);
@@ -302,7 +310,7 @@ describe('members that do not hear each other', () => {
       threats: ['network-partition'],
     },
     {
-      name: 'for a moment are nothing',
+      name: 'ignores a brief loss of connectivity',
       play: (s) => {
         cut(s, [0, 1, 2], [3]);
         s.pass(200);
@@ -313,7 +321,7 @@ describe('members that do not hear each other', () => {
       threats: [],
     },
     {
-      name: 'are all that is known of one that nobody hears at all',
+      name: 'reports only a partition when a member is completely silent',
       play: (s) => {
         s.quiet.add(3);
         s.pass(1_600);
@@ -326,7 +334,7 @@ describe('members that do not hear each other', () => {
     },
   ]);
 
-  it('can decide nothing where no side is a quorum', () => {
+  it('reports that a partition stops the swarm if neither side has a quorum', () => {
     const script = new Script();
     cut(script, [0, 1], [2, 3]);
     script.pass(200);
@@ -345,7 +353,7 @@ const giveUp = (s: Script): void => {
   for (const sender of [1, 2, 3]) s.send('viewChange', sender, { view: 1, digest: digestOf(`vc${sender}`) });
 };
 
-describe('a leader that proposes nothing', () => {
+describe('detection of a leader that proposes nothing', () => {
   const wait = (s: Script): void => {
     relay(s, 'a');
     s.pass(500);
@@ -353,7 +361,7 @@ describe('a leader that proposes nothing', () => {
   };
   play([
     {
-      name: 'is named when members have given it up, and heard it',
+      name: 'accuses the leader if members request a view change while it is reachable',
       play: (s) => {
         wait(s);
         s.pass(1_300);
@@ -361,7 +369,7 @@ describe('a leader that proposes nothing', () => {
       threats: ['slow-leader n0'],
     },
     {
-      name: 'is not when it was out of their reach',
+      name: 'does not accuse a leader that the members could not reach',
       play: (s) => {
         wait(s);
         for (const member of [1, 2, 3]) s.states.set(member, { unheard: [0] });
@@ -370,7 +378,7 @@ describe('a leader that proposes nothing', () => {
       threats: [],
     },
     {
-      name: 'is not when it was down',
+      name: 'does not accuse a leader that was down',
       play: (s) => {
         s.quiet.add(0);
         wait(s);
@@ -381,7 +389,7 @@ describe('a leader that proposes nothing', () => {
   ]);
 });
 
-describe('a leader that lets requests wait', () => {
+describe('detection of a leader that delays requests', () => {
   /**
    * Plays a scenario in which a request repeatedly waits without a decision. During each wait, only the members in
    * `speaking` send messages.
@@ -403,10 +411,14 @@ describe('a leader that lets requests wait', () => {
       s.decide([`r${index}`]);
     });
   play([
-    { name: 'each time is named', play: (s) => order(s, 300), threats: ['slow-leader n0'] },
-    { name: 'for a moment is as good as any', play: (s) => order(s, 100), threats: [] },
     {
-      name: 'and whose votes are as late as its proposals is named, too',
+      name: 'accuses a leader that delays every request by 300 ms',
+      play: (s) => order(s, 300),
+      threats: ['slow-leader n0'],
+    },
+    { name: 'ignores delays of 100 ms', play: (s) => order(s, 100), threats: [] },
+    {
+      name: 'accuses a leader that delays its votes as well as its proposals',
       play: (s) =>
         times(6, (index) => {
           relay(s, `r${index}`);
@@ -416,16 +428,16 @@ describe('a leader that lets requests wait', () => {
         }),
       threats: ['slow-leader n0'],
     },
-    { name: 'while all stand still is not: their machines have no time', play: (s) => stall(s, []), threats: [] },
+    { name: 'ignores delays during which all members are stalled', play: (s) => stall(s, []), threats: [] },
     {
-      name: 'is named though another one is silent meanwhile: no liar excuses it',
+      name: 'accuses the leader even if one other member is silent during the delays',
       play: (s) => stall(s, [1, 3]),
       threats: ['slow-leader n0'],
     },
   ]);
 });
 
-describe('a leader that leaves a request out', () => {
+describe('censorship detection', () => {
   const passOver = (s: Script): void => {
     relay(s, 'left out');
     s.pass(200);
@@ -437,7 +449,7 @@ describe('a leader that leaves a request out', () => {
   };
   play([
     {
-      name: 'and orders later ones is named',
+      name: 'accuses a leader that skips a request and orders later ones',
       play: (s) => {
         passOver(s);
         s.pass(1_300);
@@ -445,7 +457,7 @@ describe('a leader that leaves a request out', () => {
       threats: ['censorship n0'],
     },
     {
-      name: 'that one member alone knows is not: it may have invented it',
+      name: 'does not accuse the leader if only one member reports the skipped request',
       play: (s) => {
         s.send('requests', 1, { digest: digestOf('x'), envelopes: [request('x')] });
         s.states.set(1, { waiting: ['x'] });
@@ -461,7 +473,7 @@ describe('a leader that leaves a request out', () => {
   ]);
 });
 
-describe('a proposal that was lost on its way here, and was decided', () => {
+describe('threat detection after the monitor misses a proposal that was decided', () => {
   const lose = (s: Script): void => {
     relay(s, 'a');
     s.pass(200);
@@ -474,7 +486,7 @@ describe('a proposal that was lost on its way here, and was decided', () => {
   };
   play([
     {
-      name: 'speaks against no leader that is given up later, as for maintenance',
+      name: 'does not accuse the leader at a later view change',
       play: (s) => {
         lose(s);
         s.pass(3_000);
@@ -484,7 +496,7 @@ describe('a proposal that was lost on its way here, and was decided', () => {
       threats: [],
     },
     {
-      name: 'is no request that the leader leaves out',
+      name: 'reports no censorship when later requests are ordered',
       play: (s) => {
         lose(s);
         s.pass(3_000);
@@ -494,7 +506,7 @@ describe('a proposal that was lost on its way here, and was decided', () => {
       threats: [],
     },
     {
-      name: 'is none before members have said that it waits no more, either',
+      name: "reports no censorship if a later request is ordered before the members' next status messages",
       play: (s) => {
         lose(s);
         s.atMs += 150;

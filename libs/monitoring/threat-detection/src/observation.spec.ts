@@ -4,13 +4,13 @@ import { isSignersFault } from './observation';
 const isAtFault = (kind: MessageKind, code: RejectionCode): boolean =>
   isSignersFault(reject(code, ''), { kind } as Statement);
 
-describe('what is wrong in a message', () => {
-  it('is the fault of who signed all of it', () => {
+describe('isSignersFault', () => {
+  it('blames the signer for invalid content that the signature covers', () => {
     expect(isAtFault('viewChange', 'bad_certificate')).toBe(true);
     expect(isAtFault('prePrepare', 'inauthentic_request')).toBe(true);
   });
 
-  it('is nobody’s fault where whoever carries the message can exchange it', () => {
+  it('does not blame the signer for invalid content that can be replaced in transit', () => {
     const exchangeable = [
       ['proposal', 'bad_certificate'],
       ['timeout', 'bad_certificate'],

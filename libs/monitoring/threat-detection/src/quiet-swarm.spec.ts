@@ -21,18 +21,18 @@ function decideWithoutMember3(script: Script): string[] {
   return script.threats();
 }
 
-describe('the monitor of a quiet swarm', () => {
+describe('threat detection in an idle swarm with slow heartbeats', () => {
   it('accuses a member that floods between two heartbeats', () => {
     const script = quietSwarm();
     for (let index = 0; index < 400; index++) script.send('commit', 3, { sequence: 1_000 + index });
     expect(script.threats()).toEqual(['message-flooding n3']);
   });
 
-  it('counts withheld votes from the first request on', () => {
+  it('counts withheld votes from the first request after the idle period', () => {
     expect(decideWithoutMember3(quietSwarm())).toEqual(['selective-participation (n3)']);
   });
 
-  it('does not blame a member that was paused when the work began', () => {
+  it('does not suspect a member that was paused when the idle period ended', () => {
     const script = quietSwarm();
     script.states.set(3, { quietIntervalMs: 1_000 });
     script.status(3);

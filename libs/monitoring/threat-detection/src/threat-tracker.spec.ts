@@ -16,8 +16,8 @@ const PROOF: Sign = { ...FLOOD, kind: 'equivocation', ratio: 10, proofs: ['a'.re
 const told = (threats: readonly Threat[]): string[] =>
   threats.map(({ kind, level, over }) => `${kind} ${level}${over ? ' over' : ''}`);
 
-describe('a threat', () => {
-  it('is reported when it is new, worse, still there after a while, and over', () => {
+describe('ThreatTracker', () => {
+  it('reports a threat when it starts, gets worse, persists for 5 s, and ends', () => {
     const tracker = new ThreatTracker();
     const at = (atMs: number, ...signs: readonly Sign[]): string[] => told(tracker.update(signs, atMs));
     expect(at(0, FLOOD)).toEqual(['message-flooding low']);
@@ -31,7 +31,7 @@ describe('a threat', () => {
     expect(tracker.current).toEqual([]);
   });
 
-  it('keeps its name as long as it lasts, and a later one has another', () => {
+  it('keeps the id of an ongoing threat, and assigns a new id when the threat returns', () => {
     const tracker = new ThreatTracker();
     const looks = [[FLOOD], [FLOOD], [FLOOD], [], [FLOOD]];
     const ids = looks.flatMap((signs, index) => tracker.update(signs, index * 5_000)).map(({ id }) => id);
@@ -39,7 +39,7 @@ describe('a threat', () => {
     expect(ids.at(-1)).not.toBe(ids[0]);
   });
 
-  it('is proven or suspected, and only what is proven or stops the swarm is critical', () => {
+  it('rates a threat as critical only if it is proven or stops the swarm', () => {
     const apart: Sign = { ...FLOOD, kind: 'network-partition', members: [], stopsTheSwarm: true };
     const threats = new ThreatTracker().update([PROOF, { ...FLOOD, ratio: 1_000 }, apart], 0);
     expect(threats.map(({ certainty, level }) => `${certainty} ${level}`)).toEqual([
@@ -49,13 +49,13 @@ describe('a threat', () => {
     ]);
   });
 
-  it('is none below what is tolerated', () => {
+  it('reports no threat below the detection threshold', () => {
     expect(new ThreatTracker().update([{ ...FLOOD, ratio: 0.99 }], 0)).toEqual([]);
   });
 });
 
-describe('a member’s score', () => {
-  it('rises with what is seen, fades by half in 30 s, and says why', () => {
+describe("a member's threat score", () => {
+  it('rises with each finding, halves in 30 s, and lists its reasons', () => {
     const scores = new MemberScores();
     scores.update([{ ...FLOOD, ratio: 2 }], ['n0', 'n1'], 0);
     const scoreAt = (atMs: number): number[] => scores.of(['n0', 'n1'], atMs).map(({ score }) => score);

@@ -1,7 +1,7 @@
 import { type ConnectOptions, StateError, type SwarmClient, UnreachableError } from '@concordat/client';
 import { LastingConnection } from './lasting-connection';
 
-describe('a lasting connection', () => {
+describe('LastingConnection', () => {
   let servers: string[];
   let version: string;
   let closed: unknown[];
@@ -26,7 +26,7 @@ describe('a lasting connection', () => {
     connection = new LastingConnection({ locate, connect, version: () => version });
   });
 
-  it('tries again after the swarm was not found, and after it did not answer', async () => {
+  it('connects on a later call after swarm discovery or the connection has failed', async () => {
     locate.mockRejectedValueOnce(new Error('it does not run'));
     connect.mockRejectedValueOnce(new UnreachableError('no quorum'));
     await expect(reached()).rejects.toMatchObject({ code: 'UNREACHABLE' });
@@ -35,7 +35,7 @@ describe('a lasting connection', () => {
     expect(connect).toHaveBeenCalledTimes(2);
   });
 
-  it('follows a swarm that restarts at other addresses, and lets open work end first', async () => {
+  it('reconnects when the swarm changes addresses, and closes the old client after its calls end', async () => {
     await connection.use(async () => {
       servers = ['b'];
       version = '2';
@@ -47,7 +47,7 @@ describe('a lasting connection', () => {
     expect(closed).toEqual(['a', 'b']);
   });
 
-  it('looks for the swarm after a failure, and keeps a client whose addresses are the same', async () => {
+  it('repeats discovery only after a network failure, and keeps the client if no address changed', async () => {
     await fail(new StateError('NO_POLICY', 'an answer'));
     await reached();
     expect(locate).toHaveBeenCalledTimes(1);

@@ -36,7 +36,7 @@ const CHECK = `
   };
 `;
 
-describe('the verifier in a browser', () => {
+describe('browser bundle of the verifier', () => {
   let code = '';
   let check: Verify;
 
@@ -51,7 +51,7 @@ describe('the verifier in a browser', () => {
     check = (...texts) => JSON.parse(asked(...texts)) as Verdict;
   });
 
-  it('names nothing of Node.js', () => expect(code).not.toMatch(/node:|\brequire\(|\bBuffer\b|\bprocess\./));
+  it('references no Node.js API', () => expect(code).not.toMatch(/node:|\brequire\(|\bBuffer\b|\bprocess\./));
 
   const epochs = golden('sdk/client', 'epochs.json');
   const genesis = golden('core/protocol', 'genesis.json');
@@ -64,11 +64,11 @@ describe('the verifier in a browser', () => {
       [golden('sdk/client', 'decision-operators.json'), genesis, golden('sdk/client', 'epochs-operators.json')],
     ],
     [
-      'a decision of the linear engine',
+      'a HotStuff decision',
       [golden('sdk/client', 'decision-hotstuff.json'), golden('core/protocol', 'genesis-hotstuff.json')],
     ],
     [
-      'a decision with an aggregate',
+      'a decision with an aggregate signature',
       [golden('sdk/client', 'decision-aggregate.json'), golden('core/protocol', 'genesis-aggregate.json')],
     ],
     [
@@ -79,7 +79,7 @@ describe('the verifier in a browser', () => {
     ['the result of a secret ballot', [golden('sdk/client', 'ballot.json'), genesis]],
   ];
 
-  it.each(rows)('finds that %s holds, and that it does not with a byte changed', (_, [text, ...trusted]) => {
+  it.each(rows)('accepts %s, and rejects it with a changed signature', (_, [text, ...trusted]) => {
     expect(check(text, ...trusted)).toEqual({ holds: true });
     const at = text.lastIndexOf('"signature":"') + 30;
     const changed = `${text.slice(0, at)}${text[at] === 'A' ? 'B' : 'A'}${text.slice(at + 1)}`;

@@ -443,20 +443,21 @@ const fieldsOf = (file: string): Record<string, unknown> =>
   (read('sdk/client', 'golden', file) as { fields: Record<string, unknown> }).fields;
 
 describe('golden files', () => {
-  it('are these and no others', () => expect(readdirSync(FOLDER).sort()).toEqual(Object.keys(goldens).sort()));
+  it('the directory contains exactly the expected files', () =>
+    expect(readdirSync(FOLDER).sort()).toEqual(Object.keys(goldens).sort()));
 
-  it.each(Object.keys(goldens))('%s is what this code makes', (file) => {
+  it.each(Object.keys(goldens))('%s matches the output of the current code', (file) => {
     expect(read('sdk/client', 'golden', file)).toEqual(JSON.parse(JSON.stringify(goldens[file])));
   });
 
   it.each([
     ['decision.json', genesis, ['n0', 'n2', 'n3']],
     ['decision-aggregate.json', summing, ['n0', 'n1', 'n3']],
-  ])('%s holds with its genesis alone', (file, trusted, committed) => {
+  ])('%s verifies using only its genesis', (file, trusted, committed) => {
     expect(verifyDecision(fieldsOf(file), trusted, primitives)).toMatchObject({ holds: true, committed_by: committed });
   });
 
-  it('the certificate of the fast path holds, and fails with the votes of a quorum or under another name', () => {
+  it('the fast-path certificate is valid, but not with a vote missing or with PREPAREs given as COMMITs', () => {
     const { prepares, ...place } = fieldsOf('decision-fast.json') as { prepares: unknown[] };
     const verdictOn = (signed: object) =>
       verifyDecision({ ...place, ...signed }, genesis, primitives, { chain: fieldsOf('epochs-fast.json') });
@@ -470,7 +471,7 @@ describe('golden files', () => {
     expect(verdictOn({ prepares, commits: prepares })).toMatchObject({ holds: false });
   });
 
-  it('the certificate of protocol 3 holds, and fails if the chain names another operator threshold', () => {
+  it("the protocol 3 certificate is valid, but not if the epoch chain's operator threshold is changed", () => {
     const text = JSON.stringify(fieldsOf('epochs-operators.json'));
     const verdictWith = (chainText: string) =>
       verifyDecision(fieldsOf('decision-operators.json'), genesis, primitives, { chain: JSON.parse(chainText) });
@@ -478,7 +479,7 @@ describe('golden files', () => {
     expect(verdictWith(text.replace('"operator_threshold":2', '"operator_threshold":3')).holds).toBe(false);
   });
 
-  it('the certificate of the linear engine holds, and fails without one of its blocks', () => {
+  it('the HotStuff certificate is valid, but not with a block removed', () => {
     const certificate = fieldsOf('decision-hotstuff.json') as unknown as ChainedDecision;
     expect(verifyDecision(certificate, linear, primitives)).toMatchObject({
       holds: true,
@@ -494,7 +495,7 @@ describe('golden files', () => {
     });
   });
 
-  it('the certificate holds with the chain, signed by one implementation and verified by another', () => {
+  it('the epoch 1 certificate is valid only with the epoch chain and a quorum of non-isolated signers', () => {
     const certificate = fieldsOf('decision-epoch-1.json');
     const chain = fieldsOf('epochs.json');
     expect(verifyDecision(certificate, genesis, primitives, { chain })).toMatchObject({
@@ -516,7 +517,7 @@ describe('golden files', () => {
   it.each([
     ['evidence-equivocation.json', 'n2'],
     ['evidence-new-view.json', 'n1'],
-  ])('%s proves that %s lied, in either form', (file, liar) => {
+  ])('%s proves that %s is Byzantine, in both JSON and binary form', (file, liar) => {
     const { fields, hex: bytes } = read('sdk/client', 'golden', file) as { fields: unknown; hex: string };
     const across = { chain: fieldsOf('epochs.json') };
     const verdict = verifyEvidence(fields, genesis, primitives, across);
@@ -524,21 +525,21 @@ describe('golden files', () => {
     expect(verifyEvidenceBytes(fromHex(bytes), genesis, primitives, across)).toEqual(verdict);
   });
 
-  it('the record of an open ballot holds', () => {
+  it('the record of an open ballot is valid', () => {
     expect(verifyBallot(fieldsOf('ballot-open.json'), genesis, primitives)).toMatchObject({
       outcome: { status: 'approved' },
       votes: [{ name: 'ada' }, {}, { choice: 'reject' }, {}, {}],
     });
   });
 
-  it('the record of a ballot holds', () => {
+  it('the record of a secret ballot is valid', () => {
     expect(verifyBallot(fieldsOf('ballot.json'), genesis, primitives)).toMatchObject({
       result: [{ votes: 0 }, { votes: 2 }, { votes: 1 }],
       invalid: [{ voter: 3, code: 'bad_choice' }],
     });
   });
 
-  it('the compact certificate holds with the key of the swarm and the chain', () => {
+  it('the compact certificate is valid with the swarm key and the epoch chain', () => {
     const [certificate, key, chain] = ['decision-compact.json', 'swarm-key.json', 'epochs.json'].map(fieldsOf);
     const verifySwarmSignature = isBlsSignature;
     expect(

@@ -79,7 +79,7 @@ describe('golden files of guards', () => {
   it.each([
     ['note', noteOfGuard()],
     ['log', logOfGuard()],
-  ])('%s.json is what this code makes', (name, golden) => {
+  ])('%s.json matches the output of the current code', (name, golden) => {
     const text = `${JSON.stringify(golden, undefined, 2)}\n`;
     if (UPDATE) writeFileSync(join(LIBS, 'monitoring/guards', 'golden', `${name}.json`), text);
     expect(canonicalJson(read('monitoring/guards', name))).toBe(canonicalJson(JSON.parse(text)));

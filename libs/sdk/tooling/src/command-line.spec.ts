@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { commandName, shellWord } from './command-line';
 import { temporaryFolder } from './testing/temporary-folder';
 
-describe('a command that is printed', () => {
+describe('a shell command printed for the user', () => {
   const top = temporaryFolder();
   afterAll(top.remove);
   const at = (path: string): string => join(realpathSync(top.path), path);
@@ -21,18 +21,21 @@ describe('a command that is printed', () => {
   });
 
   it.each([
-    ['in a clone', clone, 'clone/docs', 'none', 'npx concordat'],
-    ['outside of it', clone, '.', 'none', 'concordat'],
-    ['in a project that has it', local, 'app', 'app/node_modules/.bin', 'npx concordat'],
-    ['there, beside a global one', local, 'app/src', 'pre fix/bin', 'npx concordat'],
-    ['outside of that project', local, '.', 'app/node_modules/.bin', at(local.script)],
-    ['installed globally', global, 'app', 'pre fix/bin', 'concordat'],
-    ['installed off the PATH', global, '.', 'none', `'${at(global.script)}'`],
-  ])('runs this installation %s', (_, { root, script }, cwd, path, name) => {
+    ['inside a clone of the repository', clone, 'clone/docs', 'none', 'npx concordat'],
+    ['outside a clone of the repository', clone, '.', 'none', 'concordat'],
+    ['inside a project that depends on it', local, 'app', 'app/node_modules/.bin', 'npx concordat'],
+    ['inside a project, even if a global installation exists', local, 'app/src', 'pre fix/bin', 'npx concordat'],
+    ['outside the project that installed it', local, '.', 'app/node_modules/.bin', at(local.script)],
+    ['when it is installed globally', global, 'app', 'pre fix/bin', 'concordat'],
+    ['when it is not on the PATH', global, '.', 'none', `'${at(global.script)}'`],
+  ])('invokes the current installation %s', (_, { root, script }, cwd, path, name) => {
     expect(commandName({ root: at(root), script: at(script), cwd: at(cwd), searchPath: at(path) })).toBe(name);
   });
 
-  it.each(['a b', 'Grüße', "it's", '$HOME', '{"a":1}', '~', '*', ''])('hands %j to the shell as it is', (word) => {
-    expect(execFileSync('sh', ['-c', `printf '[%s]' ${shellWord(word)}`], { encoding: 'utf8' })).toBe(`[${word}]`);
-  });
+  it.each(['a b', 'Grüße', "it's", '$HOME', '{"a":1}', '~', '*', ''])(
+    'quotes %j so that the shell reads it unchanged',
+    (word) => {
+      expect(execFileSync('sh', ['-c', `printf '[%s]' ${shellWord(word)}`], { encoding: 'utf8' })).toBe(`[${word}]`);
+    },
+  );
 });

@@ -22,14 +22,14 @@ const refusing =
   (_, response) =>
     response.writeHead(status).end(JSON.stringify({ error: { code, message: code } }));
 
-describe('a command that asks one server', () => {
+describe('HttpApi', () => {
   it.each<[string, RequestListener]>([
     ['hangs up', (request) => request.destroy()],
     ['does not answer', () => undefined],
     ['stops', refusing(503, 'STOPPING')],
     ['is a proxy that fails', (_, response) => response.writeHead(502).end('Bad Gateway')],
-    ['answers with something else', (_, response) => response.end('{}')],
-  ])('calls the outcome of a write unknown when the server %s', async (_, listener) => {
+    ['returns an unexpected body', (_, response) => response.end('{}')],
+  ])('fails a write with UNKNOWN_OUTCOME when the server %s', async (_, listener) => {
     const api = await apiOf(listener);
     await expect(api.call('propose', { value: 1 }, { timeoutMs: 300 })).rejects.toMatchObject({
       exitCode: EXIT.unreachable,
@@ -37,7 +37,7 @@ describe('a command that asks one server', () => {
     });
   });
 
-  it("passes on a member's refusal", async () => {
+  it("passes on a member's error code", async () => {
     const api = await apiOf(refusing(401, 'UNAUTHENTICATED'));
     await expect(api.call('propose', { value: 1 })).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
   });
@@ -54,13 +54,13 @@ describe('a command that asks one server', () => {
     },
   );
 
-  it('follows no redirect', async () => {
+  it('does not follow redirects', async () => {
     const api = await apiOf((_, response) => response.writeHead(307, { location: '/moved' }).end());
     await expect(api.call('get_health')).rejects.toThrow('this client does not follow');
     expect(paths).toEqual(['/api/v1/health']);
   });
 
-  it('stops reading an answer that is too large', async () => {
+  it('stops reading a response that is too large', async () => {
     const api = await apiOf((_, response) => response.writeHead(200, { 'content-length': 1e12 }).write('{'));
     await expect(api.call('get_health')).rejects.toThrow('exceeds the limit of 67108864 bytes');
   });

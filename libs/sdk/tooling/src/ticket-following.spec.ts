@@ -24,8 +24,8 @@ function sourceOf(pages: [revision: number, id: number, next: number | null][], 
   return { list, watch };
 }
 
-describe('a follower', () => {
-  it('misses nothing between the open tickets and their changes', async () => {
+describe('following open tickets', () => {
+  it('lists all pages, then watches from the revision of the first page so that no change is missed', async () => {
     const source = sourceOf(
       [
         [10, 9, 9],
@@ -38,7 +38,7 @@ describe('a follower', () => {
     expect(source.watch.mock.calls).toMatchObject([[{ after: 10 }]]);
   });
 
-  it('begins anew when members have forgotten changes, and ends at other refusals', async () => {
+  it('lists the tickets again after COMPACTED, and fails on other errors', async () => {
     const source = sourceOf(
       [
         [10, 9, null],
@@ -51,7 +51,7 @@ describe('a follower', () => {
   });
 });
 
-it('a ticket is told once when it comes to wait for a key', async () => {
+it('waitingFor yields a ticket once when it starts to need action from the given client', async () => {
   const all = streamOf([
     ticketOf({ id: 1, waiting_for: [a, b] }),
     ticketOf({ id: 1, waiting_for: [a] }),

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { temporaryFolder } from './testing/temporary-folder';
 import { makeFile, replaceFile } from './whole-file';
 
-describe('files that are written whole', () => {
+describe('atomic file writes', () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
 
-  it('are made once, whoever else tries, replaced when that is meant, and leave nothing else behind', () => {
+  it('makeFile never overwrites a file, replaceFile does, and neither leaves temporary files', () => {
     const path = join(temporary.path, 'key');
     expect([makeFile(path, 'first'), makeFile(path, 'second')]).toEqual([true, false]);
     expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual(['first', 0o600]);

@@ -22,7 +22,7 @@ const RULES = [
 ];
 const EXITED = { stdout: '', stderr: '', interrupted: false };
 
-describe('the hook, with the events of Claude Code', () => {
+describe('approval hook for Claude Code tool calls', () => {
   let hook: SwarmClient;
   let endpoint: Endpoint;
 
@@ -67,14 +67,14 @@ describe('the hook, with the events of Claude Code', () => {
   });
   afterEach(() => endpoint.close());
 
-  it("leaves a started call to the user's own permissions", async () => {
+  it("starts the ticket of an approved call without overriding the user's permission settings", async () => {
     const answer = await send('PreToolUse');
     expect(await states()).toEqual(['started']);
     expect(answer.hookSpecificOutput).toBeUndefined();
     expect(answer.systemMessage).toMatch(/ticket settle \d+ no_effect --force --key \/k/);
   });
 
-  it('denies a background call before it asks for a ticket', async () => {
+  it('denies a background call that needs approval, without requesting a ticket', async () => {
     for (const [tool, input] of [
       ['Bash', { run_in_background: true }],
       ['PowerShell', { run_in_background: 'true' }],
@@ -86,7 +86,7 @@ describe('the hook, with the events of Claude Code', () => {
     expect(await denialOf({ tool_input: { command: 'deploy', run_in_background: false } })).toBeUndefined();
   });
 
-  it('keeps the resource of a command that moved to the background at its timeout', async () => {
+  it('keeps the resource locked when a command times out and continues in the background', async () => {
     await send('PreToolUse');
     const response = { ...EXITED, backgroundTaskId: 'b1', timedOutAfterMs: 120_000 };
     const answer = await send('PostToolUse', { tool_response: response });
@@ -113,7 +113,7 @@ describe('the hook, with the events of Claude Code', () => {
     ['PowerShell', 'no exit code', { error: 'The shell was lost' }, 'unsure'],
     ['mcp__a__b', 'an error result', { error: 'No such account' }, 'failed'],
     ['mcp__a__b', 'a timeout', { error: 'MCP error -32001: Request timed out' }, 'unsure'],
-  ])('finishes only what has ended: %s with %s', async (tool, _, report, state) => {
+  ])('records a final outcome only if the call has certainly ended: %s with %s', async (tool, _, report, state) => {
     await send('PreToolUse', { tool_name: tool });
     await send('error' in report ? 'PostToolUseFailure' : 'PostToolUse', { tool_name: tool, ...report });
     expect(await states()).toEqual([state]);
@@ -121,25 +121,28 @@ describe('the hook, with the events of Claude Code', () => {
 
   it.each([
     ['the same rule', 'deploy --force', true],
-    ["another kind's rule", 'migrate', true],
+    ['a rule for another ticket kind', 'migrate', true],
     ['no ticket rule', 'echo secret', false],
-  ])('reports an input that another hook changed to match %s', async (_, command, isRestarted) => {
-    await send('PreToolUse');
-    if (isRestarted) await restart();
-    const answer = await send('PostToolUse', { tool_input: { command }, tool_response: EXITED });
-    expect(await tickets()).toMatchObject([{ state: 'unsure', reason: expect.stringContaining('input') as string }]);
-    expect(answer.systemMessage).toContain('ticket settle');
-    expect(JSON.stringify(await tickets())).not.toContain(command);
-  });
+  ])(
+    'marks the ticket unsure if another hook changed the approved input to match %s',
+    async (_, command, isRestarted) => {
+      await send('PreToolUse');
+      if (isRestarted) await restart();
+      const answer = await send('PostToolUse', { tool_input: { command }, tool_response: EXITED });
+      expect(await tickets()).toMatchObject([{ state: 'unsure', reason: expect.stringContaining('input') as string }]);
+      expect(answer.systemMessage).toContain('ticket settle');
+      expect(JSON.stringify(await tickets())).not.toContain(command);
+    },
+  );
 
-  it('accepts a report with another folder and other ignored fields', async () => {
+  it('accepts a completion event whose working directory and ignored fields have changed', async () => {
     await send('PreToolUse');
     const report = { cwd: '/repo/app', tool_input: { command: 'deploy', description: 'new' }, tool_response: EXITED };
     expect(await send('PostToolUse', report)).toEqual({});
     expect(await states()).toEqual(['done']);
   });
 
-  it('says how to settle the ticket of a call that was denied without an event', async () => {
+  it('explains how to settle a ticket that stays started because no completion event arrived', async () => {
     await send('PreToolUse');
     const [ticket] = await tickets();
     expect(await denialOf({ tool_use_id: 'again' })).toContain(`ticket settle ${ticket?.id} no_effect --force`);
@@ -147,14 +150,14 @@ describe('the hook, with the events of Claude Code', () => {
     expect(await denialOf({ tool_use_id: 'once more' })).toBeUndefined();
   });
 
-  it('frees the resource of a call that auto mode denied', async () => {
+  it("releases the resource of a call that Claude Code's auto mode denied", async () => {
     await send('PreToolUse');
     expect(await send('PermissionDenied', { reason: 'Blocked by classifier' })).toEqual({});
     expect(await states()).toEqual(['no_effect']);
     expect(await denialOf(secondDeploy)).toBeUndefined();
   });
 
-  it('guards every tool that runs commands with the rules of the docs', async () => {
+  it('also protects Monitor and PowerShell with the example rules from the docs', async () => {
     const page = readFileSync(join(__dirname, '../../../../../docs/mcp.md'), 'utf8');
     await restart(JSON.parse(/^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(page)![1]!));
     const push = { tool_input: { command: 'git push' } };

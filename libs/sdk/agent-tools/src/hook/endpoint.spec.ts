@@ -29,7 +29,7 @@ const decided = (permissionDecision: string, words: string, status = 200) => ({
   },
 });
 
-describe('the endpoint of the hook', () => {
+describe('HTTP endpoint of the approval hook', () => {
   const before = jest.fn<Promise<Verdict>, Parameters<Gate['before']>>();
   const after = jest.fn<ReturnType<Gate['after']>, Parameters<Gate['after']>>();
   let told: CallLogEntry[];
@@ -67,40 +67,40 @@ describe('the endpoint of the hook', () => {
       { ...decided('deny', 'WAIT: why'), systemMessage: 'Concordat: ticket 7 is waiting; the call has not run.' },
     ],
     ['pass', { status: 200 }],
-  ])('says %s', async (decision, answer) => {
+  ])('returns the hook response for the verdict "%s", and does not log the tool input', async (decision, answer) => {
     before.mockResolvedValue({ decision, reason: 'why', ticket: 7 });
     expect(await send()).toEqual(answer);
     expect(JSON.stringify(told)).not.toContain('secret');
   });
 
   it.each<[string, Sent, string]>([
-    ['no JSON', { body: '{"a": secret' }, 'must be JSON'],
-    ['no UTF-8', { body: Buffer.from(JSON.stringify(CALL).replace('secret', '\xff'), 'latin1') }, 'UTF-8'],
-    ['null', { body: 'null' }, 'hook_event_name'],
-    ['another event', callWith({ hook_event_name: 'Stop' }), 'hook_event_name'],
-    ['no session', callWith({ session_id: undefined }), 'session_id'],
+    ['invalid JSON', { body: '{"a": secret' }, 'must be JSON'],
+    ['invalid UTF-8', { body: Buffer.from(JSON.stringify(CALL).replace('secret', '\xff'), 'latin1') }, 'UTF-8'],
+    ['null as its body', { body: 'null' }, 'hook_event_name'],
+    ['an unsupported event', callWith({ hook_event_name: 'Stop' }), 'hook_event_name'],
+    ['no session id', callWith({ session_id: undefined }), 'session_id'],
     ['a list as input', callWith({ tool_input: [] }), 'tool_input'],
-    ['a form', { headers: { 'content-type': 'text/plain' } }, 'application/json'],
-    ['a PUT', { method: 'PUT' }, 'POST'],
-    ['too much', callWith({ more: 'x'.repeat(BODY_BYTES_MAX) }), `larger than ${BODY_BYTES_MAX} bytes`],
-  ])('denies %s', async (_, sent, words) => {
+    ['a content type other than JSON', { headers: { 'content-type': 'text/plain' } }, 'application/json'],
+    ['the method PUT', { method: 'PUT' }, 'POST'],
+    ['an oversized body', callWith({ more: 'x'.repeat(BODY_BYTES_MAX) }), `larger than ${BODY_BYTES_MAX} bytes`],
+  ])('denies a request with %s', async (_, sent, words) => {
     expect(await send(sent)).toEqual(decided('deny', words));
     expect(before).not.toHaveBeenCalled();
     expect(JSON.stringify(told)).not.toContain('secret');
   });
 
-  it('denies with status 200 when the gate fails', async () => {
+  it('denies the call with HTTP status 200 when the approval check throws', async () => {
     before.mockRejectedValue(new Error('no member answers'));
     expect(await send()).toEqual(decided('deny', 'no member answers'));
   });
 
-  it('refuses a foreign Host and any Origin', async () => {
+  it('rejects a request with a non-local Host header or any Origin header', async () => {
     for (const headers of [{ host: 'other.example' }, { host: 'localhost.other.example' }, { origin: 'null' }])
       expect(await send({ headers })).toEqual(decided('deny', 'rejects requests from web pages', 403));
     expect(before).not.toHaveBeenCalled();
   });
 
-  it('reports how a tool ended, and says when it cannot', async () => {
+  it("forwards a tool's outcome, and warns the user if it cannot be reported to the swarm", async () => {
     expect(await send(callWith({ hook_event_name: 'PostToolUse' }))).toEqual({ status: 200 });
     after.mockRejectedValue(new Error('no member answers'));
     expect(await send(callWith({ hook_event_name: 'PostToolUseFailure' }))).toEqual({
@@ -110,7 +110,7 @@ describe('the endpoint of the hook', () => {
     expect(after.mock.calls.map(([, event]) => event)).toEqual(['PostToolUse', 'PostToolUseFailure']);
   });
 
-  it('tells the gate of an agent that has gone', async () => {
+  it('aborts the approval check when the agent disconnects', async () => {
     holdCalls();
     const agent = new AbortController();
     const sent = send({ signal: agent.signal });
@@ -120,7 +120,7 @@ describe('the endpoint of the hook', () => {
     expect(await eventually('the end', () => told[0]?.outcome)).toBe('deny: the agent has disconnected');
   });
 
-  it('denies calls beyond its limit, and those that wait when it stops', async () => {
+  it('denies calls above the concurrency limit, and denies waiting calls at shutdown', async () => {
     holdCalls();
     const waiting = Promise.all(Array.from({ length: CALLS_MAX }, () => send()));
     await arrived(CALLS_MAX);
@@ -129,7 +129,7 @@ describe('the endpoint of the hook', () => {
     expect(await waiting).toEqual(Array(CALLS_MAX).fill(decided('deny', 'stopping')));
   });
 
-  it('names a port that is in use', async () => {
+  it('fails with an error that names the port if the port is in use', async () => {
     const port = Number(new URL(endpoint.url).port);
     await expect(openEndpoint({ gate: { before, after }, port, log: jest.fn() })).rejects.toThrow(`port ${port}`);
   });

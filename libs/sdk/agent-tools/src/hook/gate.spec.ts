@@ -18,7 +18,7 @@ const callOf = (tool: string, input: ToolCall['tool_input'] = {}, more: Partial<
   ...more,
 });
 
-describe('the gate of the hook', () => {
+describe("the hook's approval check for tool calls", () => {
   let member: LoneMember;
   let hook: SwarmClient;
   let approver: SwarmClient;
@@ -58,25 +58,25 @@ describe('the gate of the hook', () => {
     ['Bash', { command: 'rm -r x' }, 'deny'],
     ['Bash', { command: 'git \\\n push' }, 'wait'],
     ['Bash', { command: ['git', 'push'] }, 'wait'],
-  ])('goes by the first rule: %s %j', async (tool, input, decision) => {
+  ])('applies the first matching rule to %s %j', async (tool, input, decision) => {
     expect(await before(callOf(tool, input))).toMatchObject({ decision });
   });
 
-  it('says to count the cost of a rule in cents', () => {
+  it('rejects a rule with a fractional cost, and suggests counting in cents', () => {
     const rules = [{ tool: 'Pay', ticket: { kind: 'act', cost: 19.99 } }];
     expect(() => parseRules({ rules }, 'a test')).toThrow(/rules.0.ticket.cost: .* in cents/);
   });
 
-  it("gives the ticket's link", async () => {
+  it('includes a link to the ticket in its response', async () => {
     const { reason, ticket } = await before(callOf('Pay'), { linkOf: (id) => `https://page.test/#ticket=${id}` });
     expect(reason).toContain(`https://page.test/#ticket=${ticket!}`);
   });
 
-  it('denies a call that no rule is about', async () => {
+  it('denies a call that matches no rule', async () => {
     for (const tool of ['WebFetch', 'Reader']) expect(await before(callOf(tool))).toMatchObject({ decision: 'deny' });
   });
 
-  it('finds the same ticket after a wait, and allows it once it is granted', async () => {
+  it('reuses the pending ticket for a retried call, and allows the call after approval', async () => {
     const push = (description: string): ToolCall => callOf('Bash', { command: 'git push', description });
     const waiting = await before(push('Push it'));
     expect(await before(push('Try again'))).toEqual({ ...waiting, decision: 'wait' });
@@ -89,7 +89,7 @@ describe('the gate of the hook', () => {
     ]);
   });
 
-  it('allows one of many tries at one ticket', async () => {
+  it('allows only one of several concurrent calls for the same ticket', async () => {
     const call = callOf('Pay');
     await before(call);
     await approver.tickets.vote(await newest(), true);
@@ -99,16 +99,16 @@ describe('the gate of the hook', () => {
 
   it.each<[string, Partial<ToolCall>]>([
     ['input', { tool_input: { amount: 9000 } }],
-    ['folder', { cwd: '/other' }],
+    ['working directory', { cwd: '/other' }],
     ['tool', { tool_name: 'Write' }],
     ['session', { session_id: 'other' }],
-  ])('gives no leave for another %s', async (_, other) => {
+  ])('does not apply an approval to a call with a different %s', async (_, other) => {
     await before(callOf('Pay', { amount: 90 }));
     await approver.tickets.vote(await newest(), true);
     expect(await before(callOf('Pay', { amount: 90 }, other))).toMatchObject({ decision: 'wait' });
   });
 
-  it('denies a call that has run, unless its rule lets it repeat', async () => {
+  it('denies a call that has already run, unless its rule allows repeats', async () => {
     await setPolicy({ rule: 0 });
     const run = async (call: ToolCall): Promise<string> => {
       const { decision } = await before(call);
@@ -123,27 +123,27 @@ describe('the gate of the hook', () => {
     expect((await tickets()).map(({ state }) => state)).toEqual(Array(7).fill('failed'));
   });
 
-  it('says why approvers refuse, and does not ask them again', async () => {
+  it("returns the approver's reason for a rejection, and does not request approval again", async () => {
     const verdict = before(callOf('Pay'), { waitMs: 10_000 });
     await approver.tickets.vote(await newest(), false, { reason: 'not on a Friday' });
     expect((await verdict).reason).toContain('not on a Friday');
     expect(await before(callOf('Pay'))).toEqual({ ...(await verdict), decision: 'deny' });
   });
 
-  it("quotes an approver's reason in signed order", async () => {
+  it("escapes right-to-left characters in an approver's reason", async () => {
     await before(callOf('Pay'));
     await approver.tickets.vote(await newest(), false, { reason: '\u05d0 9000 10 \u202e' });
     expect((await before(callOf('Pay'))).reason).toContain('\\u05d0 9000 10 \\u202e');
   });
 
-  it('asks anew after a ticket has lapsed', async () => {
+  it('requests a new ticket after the previous one has expired', async () => {
     await before(callOf('Pay'));
     member.order({ op: 'expire_tickets', tickets: [[(await newest()).id, 0]] });
     await before(callOf('Pay'));
     expect((await tickets()).map(({ state }) => state)).toEqual(['asked', 'lapsed']);
   });
 
-  it('has a call wait for an exclusive resource', async () => {
+  it('makes a call wait while another call uses its exclusive resource', async () => {
     await setPolicy({ rule: 0, exclusive: true });
     const first = callOf('Pay');
     await before(first);
@@ -160,7 +160,7 @@ describe('the gate of the hook', () => {
     expect(await newest()).toMatchObject({ state: 'started' });
   });
 
-  it('starts nothing after a halt, or for an agent that has gone', async () => {
+  it('does not start a ticket after the agent disconnects or an operator halts tickets', async () => {
     const gone = new AbortController();
     const verdict = before(callOf('Pay'), { waitMs: 10_000 }, gone);
     const ticket = await newest();
@@ -172,7 +172,7 @@ describe('the gate of the hook', () => {
     expect(await newest()).toMatchObject({ state: 'granted' });
   });
 
-  it('does not allow a start that is older than its receipt may be', async () => {
+  it('denies a call if starting its ticket took longer than the receipt is valid', async () => {
     await setPolicy({ rule: 0, receipt_ms: 500 });
     const [start, now] = [hook.tickets.start.bind(hook.tickets), performance.now.bind(performance)];
     jest
@@ -184,12 +184,12 @@ describe('the gate of the hook', () => {
     expect([verdict.decision, (await newest()).state]).toEqual(['deny', 'no_effect']);
   });
 
-  it('gives up in time when the swarm is silent', async () => {
+  it('fails within its timeout when the swarm is down', async () => {
     member.isDown = true;
     await expect(before(callOf('Pay'), { timeoutMs: 100 })).rejects.toThrow(/down|did not respond/);
   });
 
-  it('finishes a call that has changed the folder', async () => {
+  it('finishes the right ticket after a call has changed the working directory', async () => {
     await setPolicy({ rule: 0 });
     const [other, call] = [callOf('Pay'), callOf('Bash', { command: 'cd app && git push' })];
     for (const each of [call, other]) await before(each);
@@ -197,7 +197,7 @@ describe('the gate of the hook', () => {
     expect((await tickets()).map(({ state }) => state)).toEqual(['started', 'done']);
   });
 
-  it('takes back a start whose answer was lost', async () => {
+  it('ends a ticket as no_effect if the response to its start is lost, and allows a retry', async () => {
     await setPolicy({ rule: 0 });
     const start = hook.tickets.start.bind(hook.tickets);
     jest.spyOn(hook.tickets, 'start').mockImplementationOnce(async (...given) => {
@@ -209,7 +209,7 @@ describe('the gate of the hook', () => {
     expect(await before(callOf('Pay'))).toMatchObject({ decision: 'allow' });
   });
 
-  it('shows all of a large input, and denies one above 1 MiB', async () => {
+  it('shows approvers a large input in full, and rejects an input above 1 MiB', async () => {
     const input = { content: '😀\n'.repeat(20_000), file_path: 'a' };
     await before(callOf('Write', input));
     const ticket = await approver.tickets.vote(await newest(), true);
@@ -222,13 +222,13 @@ describe('the gate of the hook', () => {
     await expect(before(callOf('Write', { content: 'x'.repeat(1024 * 1024) }))).rejects.toThrow('1 MiB');
   });
 
-  it('denies a large input with fields that no preview would show, in protocol 2', async () => {
+  it("in protocol 2, rejects a large input with too many fields for the approvers' preview", async () => {
     await found(2);
     const fields = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`a${at}`, 'x'.repeat(1100)]));
     await expect(before(callOf('Pay', { ...fields, to: 'mallory' }))).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
   });
 
-  it('binds all of a large input, and shows its ends in protocol 2', async () => {
+  it('in protocol 2, previews the start and end of a large input, but binds the approval to all of it', async () => {
     await found(2);
     const write = (middle: string) => ({
       content: `A${'😀'.repeat(9000)}${middle}${'\0'.repeat(9000)}Z`,
@@ -249,7 +249,7 @@ describe('the gate of the hook', () => {
   });
 });
 
-describe('a rules file', () => {
+describe('rules file of the approval hook', () => {
   it.each([
     [[], 'the file: '],
     [{ rules: [{ tool: '(', pass: true }] }, 'rules.0.tool: must be a regular expression'],
@@ -258,7 +258,7 @@ describe('a rules file', () => {
     [{ rules: [{ tool: 'a', pass: true, deny: 'no' }] }, 'rules.0: must have exactly one of'],
     [{ rules: [{ tool: 'a', pass: true, inputs: {} }] }, 'inputs'],
     [{ rules: [{ tool: 'a', ticket: { kind: 'a b' } }] }, 'rules.0.ticket.kind: must be 1 to 64'],
-  ])('%j is refused', (json, says) => {
+  ])('rejects the invalid content %j', (json, says) => {
     expect(() => parseRules(json, 'rules.json')).toThrow(says);
   });
 
@@ -267,7 +267,7 @@ describe('a rules file', () => {
     ['Bash|PowerShell', '.*', ['Monitor']],
     ['Bash|PowerShell|Monitor', '.*', []],
     ['Bash', 'Bash|Read', []],
-  ])('that guards %s and passes %s leaves %j unguarded', (guarded, passed, tools) => {
+  ])('with a ticket rule for %s and a pass rule for %s, reports %j as unprotected', (guarded, passed, tools) => {
     const rules = [
       { tool: guarded, input: { command: 'push' }, ticket: { kind: 'push' } },
       { tool: passed, pass: true },
@@ -275,7 +275,7 @@ describe('a rules file', () => {
     expect(unrestrictedTools(parseRules({ rules }, 'rules.json'))).toEqual(tools);
   });
 
-  it('name the other command tools also where a rule guards every command of Bash', () => {
+  it('reports PowerShell and Monitor as unprotected even if every Bash command needs a ticket', () => {
     const rules = [
       { tool: 'Bash', ticket: { kind: 'run' } },
       { tool: '.*', pass: true },

@@ -42,7 +42,7 @@ async function joinedParts(call: Server, name: string, given: object, field: str
   return text;
 }
 
-describe('the tools as a host sees them', () => {
+describe('MCP server tools', () => {
   let requester: SwarmClient;
   let agent: SwarmClient;
   let call: Server;
@@ -61,12 +61,12 @@ describe('the tools as a host sees them', () => {
     await member.operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, ...parties });
   });
 
-  it.each([19.99, '19.99'])('say to count a cost of %j in cents', async (cost) => {
+  it.each([19.99, '19.99'])('reject the fractional cost %j, and suggest counting in cents', async (cost) => {
     const answer = await call('ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: {}, cost_max: cost });
     expect(answer['message']).toMatch(/^cost_max: .* in cents/);
   });
 
-  it('give the link of each ticket', async () => {
+  it('return a link with each ticket', async () => {
     const { id } = await ask('k', {});
     expect(await call('ticket_wait', { ticket: id, wait_ms: 0 })).toMatchObject({ ticket: { link: linkOf(id) } });
     expect(await call('ticket_list', {})).toMatchObject({ tickets: [{ link: linkOf(id) }] });
@@ -77,7 +77,7 @@ describe('the tools as a host sees them', () => {
     expect(await call('ticket_wait', { ticket: String(id), wait_ms: 0 })).toMatchObject({ ticket: { id } });
   });
 
-  it('give each argument one type, and use only keywords that all providers accept', () => {
+  it('declare one type per argument, and use only schema keywords that all model providers accept', () => {
     const keywords = ['type', 'description', 'enum', 'minimum', 'maximum', 'minLength', 'maxLength'];
     for (const { inputSchema } of servedTools({ use: (work) => work(agent) }, 5000)) {
       expect(['type', 'properties', 'required']).toEqual(expect.arrayContaining(Object.keys(inputSchema)));
@@ -88,7 +88,7 @@ describe('the tools as a host sees them', () => {
     }
   });
 
-  it('take JSON, numbers and booleans as text, and placeholders for optional arguments', async () => {
+  it('accept JSON, numbers and booleans as strings, and treat empty optional arguments as absent', async () => {
     const sent = { kind: 'pay', idempotency_key: 17, arguments: '{"amount": 90}', cost_max: '90' };
     expect(await call('ticket_ask', { ...sent, resource: null, purpose: null, again: 0 })).toMatchObject({
       ticket: { idempotency_key: '17', arguments: { amount: 90 }, cost_max: 90 },
@@ -100,7 +100,7 @@ describe('the tools as a host sees them', () => {
     });
   });
 
-  it('keep a zero that has a meaning, and store a value that the host has parsed', async () => {
+  it('do not treat if_revision 0 as absent, and store an object value as JSON text', async () => {
     const put = { key: 'k', value: { a: 1 }, idempotency_key: 'first', if_revision: '0' };
     await call('state_put', put);
     expect(await call('state_get', { key: 'k' })).toMatchObject({ value: '{"a":1}' });
@@ -120,7 +120,7 @@ describe('the tools as a host sees them', () => {
     ['decide', { value: '[0.10000000000000000001]', value_is_json: true, idempotency_key: 'k' }, 'value'],
     ['ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: '{"a":0.10000000000000000001}' }, 'arguments'],
     ['ticket_ask', { kind: 'pay', idempotency_key: 'k', arguments: '{"to":"a","to":"b"}' }, 'arguments'],
-  ])('refuse what has no clear meaning: %s %j', async (name, given, field) => {
+  ])('reject ambiguous or invalid arguments: %s %j', async (name, given, field) => {
     expect(await call(name, given)).toMatchObject({
       error: 'INVALID_FIELD',
       message: expect.stringContaining(field) as string,
@@ -136,13 +136,13 @@ describe('the tools as a host sees them', () => {
     [{ value: '{"a": [1]}', value_is_json: true }, { a: [1] }],
     [{ value: '42', value_is_json: 'true' }, 42],
     [{ value: { a: 1 }, value_is_json: true }, { a: 1 }],
-  ])('decide %j as %j', async (given, decided) => {
+  ])('convert the decide arguments %j to the proposed value %j', async (given, decided) => {
     const decide = jest.spyOn(agent, 'decide').mockResolvedValue({ proposalId: 'p', sequence: 1 } as Decision);
     await call('decide', { ...given, idempotency_key: 'k' });
     expect(decide.mock.calls.map(([proposed]) => proposed)).toEqual([decided]);
   });
 
-  it('return a value and a list whole while they fit one answer', async () => {
+  it('return a value or a list without paging if it fits in one response', async () => {
     const value = '7'.repeat(23_900);
     await agent.state.put('k', value);
     expect(await call('state_get', { key: 'k' })).toHaveProperty('value', value);
@@ -150,7 +150,7 @@ describe('the tools as a host sees them', () => {
     expect((await call('ticket_list', {}))['tickets']).toHaveLength(3);
   });
 
-  it('list large tickets in pages that lose none', async () => {
+  it('list large tickets in pages without omitting any', async () => {
     const asked: Ticket[] = [];
     for (const length of [10, 3000, 3000, 3000, 3000, 16_000, 10, 16_000, 10])
       asked.unshift(await ask(`k${asked.length}`, { text: '7'.repeat(length) }));
@@ -165,7 +165,7 @@ describe('the tools as a host sees them', () => {
     );
   });
 
-  it('approve a ticket that is too large only after all its parts were read', async () => {
+  it('allow approval of an oversized ticket only after all its parts were read', async () => {
     const given = { text: `${LIGATURE.repeat(1500)}😀"\n`, to: 'mallory' };
     const ticket = await ask('large', given);
     const wait = { ticket: ticket.id, wait_ms: 0 };
@@ -178,7 +178,7 @@ describe('the tools as a host sees them', () => {
       expect(await server('ticket_vote', voteOn(ticket, true))).toMatchObject({ ticket: { state: 'granted' } });
   });
 
-  it('approve uploaded arguments only after all of them were read', async () => {
+  it('allow approval of a ticket with uploaded arguments only after they were read in full', async () => {
     const given = { text: '😀"\n'.repeat(10_000), to: 'mallory' };
     const ticket = await ask('uploaded', given);
     const wait = { ticket: ticket.id, wait_ms: 0 };
@@ -190,22 +190,25 @@ describe('the tools as a host sees them', () => {
     });
   });
 
-  it('reject a ticket that is too large without reading it', async () => {
+  it('allow a vote against an oversized ticket without reading it', async () => {
     const ticket = await ask('large', LIGATURE.repeat(5000));
     expect(await call('ticket_vote', voteOn(ticket, false))).toMatchObject({ ticket: { id: ticket.id } });
   });
 
-  it.each(['7', '\u0001', '😀'])('read the largest value of %j in parts that lose nothing', async (character) => {
-    const key = LIGATURE.repeat(170);
-    const value = character.repeat(character === '\u0001' ? 8000 : BOUNDS.valueBytes / Buffer.byteLength(character));
-    const revision = await agent.state.put(key, value);
-    expect(await call('state_get', { key })).not.toHaveProperty('value');
-    expect((await joinedParts(call, 'state_get', { key, revision }, 'value_part')) === value).toBe(true);
-    await agent.state.put(key, `changed`);
-    expect(await call('state_get', { key, revision, offset: 2 })).toMatchObject({ error: 'CONFLICT' });
-  });
+  it.each(['7', '\u0001', '😀'])(
+    'return a maximum-size value of %j characters in parts, without loss',
+    async (character) => {
+      const key = LIGATURE.repeat(170);
+      const value = character.repeat(character === '\u0001' ? 8000 : BOUNDS.valueBytes / Buffer.byteLength(character));
+      const revision = await agent.state.put(key, value);
+      expect(await call('state_get', { key })).not.toHaveProperty('value');
+      expect((await joinedParts(call, 'state_get', { key, revision }, 'value_part')) === value).toBe(true);
+      await agent.state.put(key, `changed`);
+      expect(await call('state_get', { key, revision, offset: 2 })).toMatchObject({ error: 'CONFLICT' });
+    },
+  );
 
-  it('keep errors small', async () => {
+  it('keep error responses within the size limit', async () => {
     await ask('used', LIGATURE.repeat(5000));
     expect(await call('ticket_ask', { kind: 'pay', idempotency_key: 'used', arguments: {} })).toMatchObject({
       error: 'KEY_REUSED',

@@ -21,7 +21,7 @@ function serverOf(swarm: SwarmClient, timeoutMs = 5000): Server {
   };
 }
 
-describe('the tools of the shared state', () => {
+describe('MCP tools for the shared state', () => {
   let member: LoneMember;
   let agent: SwarmClient;
   let call: Server;
@@ -44,20 +44,20 @@ describe('the tools of the shared state', () => {
     expect(await call('state_get', { key: 'plan' })).toMatchObject({ value: 'b' });
   });
 
-  it('leaves no lease behind for a claim that it refuses', async () => {
+  it('a rejected lock claim leaves no lease behind', async () => {
     await call('claim', claim);
     const leases = member.state.leases.size;
     expect(JSON.stringify(await call('claim', { ...claim, name: 'other' }))).toContain('KEY_REUSED');
     expect(member.state.leases.size).toBe(leases);
   });
 
-  it('refuses a key that was used for another call', async () => {
+  it('a put fails if the same agent used its idempotency key for a different call', async () => {
     await call('state_put', put);
     expect(await call('state_put', { ...put, value: 'b' })).toMatchObject({ error: 'KEY_REUSED' });
     expect(await serverOf(member.client())('state_put', { ...put, value: 'b' })).toMatchObject({ repeated: false });
   });
 
-  it('puts only at the revision that is named, and repeats that without a conflict', async () => {
+  it('a conditional put succeeds only at the given revision, and its retry does not conflict', async () => {
     const revision = await agent.state.put('plan', 'old');
     expect(await call('state_put', { ...put, if_revision: 0 })).toMatchObject({ error: 'CONFLICT' });
     const first = await call('state_put', { ...put, if_revision: revision });
@@ -69,7 +69,7 @@ describe('the tools of the shared state', () => {
     });
   });
 
-  it('keeps markers on few leases, with which they go', async () => {
+  it('idempotency records share a few leases, and are deleted when those expire', async () => {
     const puts = Array.from({ length: BOUNDS.attached + 4 }, (_, at) => ({ ...put, idempotency_key: `k${at}` }));
     const answers = await Promise.all(puts.map((each) => call('state_put', each)));
     expect(answers.filter((answer) => answer['repeated'] !== false)).toEqual([]);
@@ -80,7 +80,7 @@ describe('the tools of the shared state', () => {
     expect(await call('state_put', put)).toMatchObject({ repeated: false });
   });
 
-  it('gives calls with one key one claim, and others none', async () => {
+  it('lock claims with the same idempotency key share the lock, and other claims fail', async () => {
     const [first, second] = await Promise.all([call('claim', claim), serverOf(agent)('claim', claim)]);
     const { holders } = await agent.state.holders('issue');
     expect([first, second]).toEqual(Array(2).fill({ name: 'issue', fence: holders[0]?.fence }));
@@ -90,19 +90,19 @@ describe('the tools of the shared state', () => {
     expect(await stranger('release', claim)).toEqual({ released: false });
   });
 
-  it('gives a name to one of two agents that claim at once', async () => {
+  it('only one of two agents gets a lock that both claim concurrently', async () => {
     const answers = await Promise.all([call('claim', claim), serverOf(member.client())('claim', claim)]);
     expect(answers.map((answer) => answer['error']).sort()).toEqual(['HELD', undefined]);
   });
 
-  it('a late claim does not take again what was released', async () => {
+  it('a claim that is retried after its release does not acquire the lock again', async () => {
     await call('claim', claim);
     await call('release', claim);
     expect(await serverOf(agent)('claim', claim)).toMatchObject({ error: 'CLAIM_ENDED' });
     expect((await agent.state.holders('issue')).held).toBe(0);
   });
 
-  it('a late release does not end the next claim', async () => {
+  it('a repeated release does not release the lock of a later claim', async () => {
     await call('claim', claim);
     expect(await call('release', claim)).toEqual({ released: true });
     await call('claim', { ...claim, idempotency_key: 'next' });
@@ -110,7 +110,7 @@ describe('the tools of the shared state', () => {
     expect((await agent.state.holders('issue')).held).toBe(1);
   });
 
-  it('proposes once for calls with one key', async () => {
+  it('decide proposes only once for calls with the same idempotency key', async () => {
     const proposed = jest.spyOn(agent, 'decide').mockResolvedValue(decision);
     const answers = await Promise.all([call('decide', decide), call('decide', decide)]);
     answers.push(await serverOf(agent)('decide', { ...decide, value: { b: 2, a: 1 } }));
@@ -118,7 +118,7 @@ describe('the tools of the shared state', () => {
     expect(proposed).toHaveBeenCalledTimes(1);
   });
 
-  it('does not propose again what a server that died may have proposed', async () => {
+  it('decide does not resend a value that a crashed MCP server may have proposed', async () => {
     const proposed = jest.spyOn(agent, 'decide').mockResolvedValue(decision);
     await new Promise<void>((died) => {
       proposed.mockImplementationOnce(() => new Promise(() => died()));
@@ -128,13 +128,13 @@ describe('the tools of the shared state', () => {
     expect(proposed).toHaveBeenCalledTimes(1);
   });
 
-  it('says again why a proposal has no decision', async () => {
+  it('a retry of a failed decide returns the original error', async () => {
     jest.spyOn(agent, 'decide').mockRejectedValue(new UnreachableError('no answer'));
     for (const server of [call, serverOf(agent)])
       expect(await server('decide', decide)).toMatchObject({ error: 'UNKNOWN_OUTCOME', message: 'no answer' });
   });
 
-  it('tells the model to repeat a call that the swarm has not answered, and then acts', async () => {
+  it('a call during an outage tells the model to retry, and the retry succeeds afterwards', async () => {
     const server = serverOf(agent, 300);
     member.isDown = true;
     for (const answer of await Promise.all([server('state_put', put), server('state_get', { key: 'plan' })]))
@@ -143,7 +143,7 @@ describe('the tools of the shared state', () => {
     expect(await server('state_put', put)).toMatchObject({ repeated: false });
   });
 
-  it('names the field that is wrong', async () => {
+  it('an invalid argument causes an error that names the field', async () => {
     expect(await call('decide', { ...decide, value: { n: 2 ** 60 } })).toMatchObject({
       error: 'INVALID_FIELD',
       message: 'value.n: is not a number that JSON can represent exactly: pass it as a string',

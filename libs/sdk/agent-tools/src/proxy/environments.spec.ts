@@ -10,7 +10,7 @@ const lampIn = (environment: string): Partial<ProxyOptions> => ({
   waitMs: 0,
 });
 
-describe('servers that differ only in their environment', () => {
+describe('proxied MCP servers that differ only in their environment variables', () => {
   it('do not share an approval', async () => {
     const hall = await scene.proxy(lampIn('hall'), { rule: 1 });
     const cellar = await scene.proxy(lampIn('cellar'), { rule: 1 });
@@ -23,14 +23,14 @@ describe('servers that differ only in their environment', () => {
     expect(await cellar.call()).toMatchObject({ status, ticket });
   });
 
-  it('each run an identical call after a delivered result', async () => {
+  it('both run an identical call if the first result was delivered', async () => {
     const hall = await scene.proxy(lampIn('hall'));
     await hall.call();
     await hall.stop();
     expect((await (await scene.proxy(lampIn('cellar'))).call()).result).toEqual(DONE);
   });
 
-  it('may be one restarted server, so a lost result is returned with a warning', async () => {
+  it('share an undelivered result, with a warning, because they may be one restarted server', async () => {
     await (await scene.proxy(lampIn('before'))).lose();
     const after = await scene.proxy(lampIn('after'));
     expect((await after.call()).text).toMatch(/stored result.*other environment variables.*"isError":true/);
@@ -38,7 +38,7 @@ describe('servers that differ only in their environment', () => {
     expect((await after.call()).result).toEqual(DONE);
   });
 
-  it('share an unsure run until it is settled', async () => {
+  it('both block a call with an unknown outcome until its ticket is settled', async () => {
     const before = await scene.proxy(lampIn('before'));
     before.result = undefined;
     before.start();

@@ -116,9 +116,9 @@ async function connected(version = '2025-11-25', rule = 0): Promise<{ client: Cl
 
 const events = (body: string): Response => new Response(body, { headers: { 'content-type': 'text/event-stream' } });
 
-describe('the proxy between the official client and an HTTP server', () => {
+describe('MCP proxy between the official MCP client and an HTTP server', () => {
   it.each(['2024-11-05', '2025-03-26', '2025-06-18', '2025-11-25', CURRENT])(
-    'gives valid answers for an output schema in version %s',
+    "returns responses that are valid for the tool's output schema in MCP version %s",
     async (version) => {
       const { client, proxy } = await connected(version, 1);
       expect(await client.callTool(SET)).toMatchObject({ isError: true });
@@ -133,19 +133,22 @@ describe('the proxy between the official client and an HTTP server', () => {
     },
   );
 
-  it.each(['2025-11-25', CURRENT])('relays questions and cancellations in version %s', async (version) => {
-    const { client } = await connected(version);
-    await client.callTool({ name: 'set', arguments: { to: 'ask' } });
-    expect([effects, await scene.states()]).toEqual([['ask'], ['done']]);
-    const stop = new AbortController();
-    const hanging = client.callTool({ name: 'hang' }, { signal: stop.signal });
-    const signal = await eventually('the call', () => signals[0]);
-    stop.abort();
-    await expect(hanging).rejects.toThrow();
-    await eventually('the cancellation', () => signal.aborted || undefined);
-  });
+  it.each(['2025-11-25', CURRENT])(
+    'relays user input requests and cancellations in MCP version %s',
+    async (version) => {
+      const { client } = await connected(version);
+      await client.callTool({ name: 'set', arguments: { to: 'ask' } });
+      expect([effects, await scene.states()]).toEqual([['ask'], ['done']]);
+      const stop = new AbortController();
+      const hanging = client.callTool({ name: 'hang' }, { signal: stop.signal });
+      const signal = await eventually('the call', () => signals[0]);
+      stop.abort();
+      await expect(hanging).rejects.toThrow();
+      await eventually('the cancellation', () => signal.aborted || undefined);
+    },
+  );
 
-  it('renews an expired session with its notifications, and ends it', async () => {
+  it('replaces an expired session, keeps relaying notifications, and closes the session at shutdown', async () => {
     const { proxy } = await connected();
     await proxy.call('a');
     sessions.clear();
@@ -160,11 +163,11 @@ describe('the proxy between the official client and an HTTP server', () => {
   });
 
   it.each([
-    ['a refusal', 'no_effect', () => new Response('hunter2', { status: 401 })],
+    ['HTTP 401', 'no_effect', () => new Response('hunter2', { status: 401 })],
     ['a redirect', 'no_effect', () => new Response(null, { status: 307, headers: { location: '/other' } })],
     ['a gateway timeout', 'unsure', () => new Response(null, { status: 504 })],
     ['an empty stream', 'unsure', () => events('')],
-  ])('records %s as %s', async (_, state, response) => {
+  ])('after %s from the server, records the ticket as %s', async (_, state, response) => {
     const { proxy } = await connected();
     const responses = jest.fn(response);
     override = (__, body) => (body.includes('tools/call') ? responses() : undefined);

@@ -14,8 +14,8 @@ function nextTimer(ms: number): Promise<() => void> {
   return eventually(`a timer of ${ms} ms`, () => mock.calls.find(([, delayMs]) => delayMs === ms)?.[0]);
 }
 
-describe('the limits of a protected call', () => {
-  it('end a round after 10 minutes, and a late answer does not reach the tool', async () => {
+describe('time and size limits of the MCP proxy', () => {
+  it('stops waiting for user input after 10 minutes, and does not forward late input to the tool', async () => {
     const proxy = await scene.proxy();
     proxy.result = { resultType: 'input_required', inputRequests: { sure: {} } };
     const [expire, { result }] = await Promise.all([nextTimer(600_000), proxy.call()]);
@@ -28,7 +28,7 @@ describe('the limits of a protected call', () => {
     expect((await proxy.call()).result).toEqual(DONE);
   });
 
-  it('end a run 60 s after the host has disconnected', async () => {
+  it('marks a running call unsure 60 s after the MCP client disconnects', async () => {
     const proxy = await scene.proxy();
     proxy.result = undefined;
     proxy.start();
@@ -42,7 +42,7 @@ describe('the limits of a protected call', () => {
     expect((await (await scene.proxy()).call()).status).toBe('unsure');
   });
 
-  it('deliver a result above 16 MiB once, and tell a retry only the outcome', async () => {
+  it('delivers a result above 16 MiB once, and returns only the outcome to a retry', async () => {
     const proxy = await scene.proxy();
     const text = 'x'.repeat(16 * 1024 * 1024);
     proxy.result = { content: [{ type: 'text', text }] };

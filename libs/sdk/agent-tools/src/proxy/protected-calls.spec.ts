@@ -16,8 +16,8 @@ const CALL = 'tools/call';
 const MODERN = { _meta: { 'io.modelcontextprotocol/protocolVersion': '2026-07-28' } };
 const approve = async () => scene.approver.vote(await scene.ticket('asked'), true);
 
-describe('a protected call', () => {
-  it('waits for its vote, with progress that increases', async () => {
+describe('a tool call that needs approval in the MCP proxy', () => {
+  it('waits for approval, and sends progress notifications with increasing values', async () => {
     const proxy = await scene.proxy({}, VOTED);
     proxy.result = undefined;
     const id = proxy.start('on', { _meta: { progressToken: 'p' } });
@@ -36,7 +36,7 @@ describe('a protected call', () => {
     expect(steps.at(-1)).toMatchObject({ message: 'tool' });
   });
 
-  it('finds its ticket again, but not through another server', async () => {
+  it('reuses its ticket on a retry, but not for a different MCP server', async () => {
     const proxy = await scene.proxy({ waitMs: 0 }, VOTED);
     const other = await scene.proxy({ waitMs: 0, server: { shown: { name: 'lamp' }, identity: 'other' } }, VOTED);
     const { ticket } = await proxy.call();
@@ -46,7 +46,7 @@ describe('a protected call', () => {
     expect((await proxy.call()).result).toEqual(DONE);
   });
 
-  it('is a new ticket after its result was delivered', async () => {
+  it('runs again when it is repeated after its result was delivered', async () => {
     const proxy = await scene.proxy();
     for (const to of ['on', 'off', 'on']) await proxy.call(to);
     expect(proxy.calls).toEqual([{ to: 'on' }, { to: 'off' }, { to: 'on' }]);
@@ -56,7 +56,7 @@ describe('a protected call', () => {
     expect(readdirSync(join(scene.folder, 'calls'))).toEqual([]);
   });
 
-  it('returns the stored result after a cancellation that crossed the response', async () => {
+  it('returns the stored result on a retry if a cancellation arrived just after the response', async () => {
     const proxy = await scene.proxy();
     proxy.result = '{"content":[],"structuredContent":{"id":9007199254740993}}';
     const id = proxy.start();
@@ -69,7 +69,7 @@ describe('a protected call', () => {
     expect(result['isError']).toBeUndefined();
   });
 
-  it('says that later calls have overtaken a stored result', async () => {
+  it('warns that later calls may have undone its effect when it returns a stored result', async () => {
     const proxy = await scene.proxy();
     await proxy.lose('on');
     await proxy.call('off');
@@ -116,7 +116,7 @@ describe('a protected call', () => {
     expect(proxy.calls).toHaveLength(0);
   });
 
-  it('outlasts a cancellation, a timeout and the host', async () => {
+  it('keeps running after a cancellation and a client disconnect, and stores its result', async () => {
     const proxy = await scene.proxy();
     proxy.result = undefined;
     const id = proxy.start();
@@ -131,7 +131,7 @@ describe('a protected call', () => {
     expect(proxy.server.all(CANCELLED)).toEqual([]);
   });
 
-  it('says that its tool is running, and reports the outcome after an outage', async () => {
+  it('returns "running" at the wait limit, and reports its outcome after a swarm outage', async () => {
     const proxy = await scene.proxy({ waitMs: 1000, timeoutMs: 1000 });
     proxy.result = undefined;
     await eventually('the deadline', async () => (await proxy.call()).status === 'running' || undefined);
@@ -141,7 +141,7 @@ describe('a protected call', () => {
     expect(proxy.calls).toHaveLength(1);
   });
 
-  it('returns the reason for a rejection, and then asks again', async () => {
+  it('returns the reason for a rejection, and requests a new ticket on the next attempt', async () => {
     const proxy = await scene.proxy({ waitMs: 0 }, VOTED);
     await proxy.call();
     await scene.approver.vote(await scene.ticket('asked'), false, { reason: 'too bright' });
@@ -160,7 +160,7 @@ describe('a protected call', () => {
   });
 
   it.each(['done', 'failed', 'no_effect'] as const)(
-    'is unsure after a crash until it is settled as %s',
+    'has an unknown outcome after a server crash until its ticket is settled as %s',
     async (outcome) => {
       const proxy = await scene.proxy();
       proxy.result = undefined;
@@ -190,12 +190,12 @@ describe('a protected call', () => {
     expect((await second).result).toEqual(DONE);
   });
 
-  it('prints the command for operators if there is no policy', async () => {
+  it('returns the command that creates a policy if none exists', async () => {
     const proxy = await scene.proxy({}, { kinds: [] });
     expect((await proxy.call()).text).toContain(`ticket policy set mcp.set --requester ${scene.client.tickets.id!}`);
   });
 
-  it('continues a round only with the state that the proxy gave out', async () => {
+  it('continues after a user input request only with the requestState that the proxy issued', async () => {
     const proxy = await scene.proxy();
     proxy.result = { resultType: 'input_required', inputRequests: { sure: {} }, requestState: 'of the server' };
     const { result } = await proxy.call('on', MODERN);
@@ -207,7 +207,7 @@ describe('a protected call', () => {
     expect(await scene.states()).toEqual(['done']);
   });
 
-  it('follows a task of 2025-11-25 to its result', async () => {
+  it('waits for the result of an asynchronous task in MCP version 2025-11-25', async () => {
     const proxy = await scene.proxy();
     proxy.result = { task: { taskId: 't', status: 'working' } };
     const id = proxy.start('on', { task: {} });
@@ -222,7 +222,7 @@ describe('a protected call', () => {
   it.each([
     ['completed', 'done'],
     ['cancelled', 'unsure'],
-  ])('follows a task of 2026-07-28 until it is %s', async (status, state) => {
+  ])('polls an asynchronous task in MCP version 2026-07-28 until it is %s', async (status, state) => {
     const proxy = await scene.proxy();
     proxy.result = { resultType: 'task', taskId: 't' };
     const id = proxy.start('on', MODERN);
@@ -242,8 +242,8 @@ describe('a protected call', () => {
   });
 });
 
-describe('the records of undelivered calls', () => {
-  it('keep a later call when an earlier one is released or restored', async () => {
+describe("the MCP proxy's records of calls with undelivered results", () => {
+  it('keep the newer record of a call when its older record is released or restored', async () => {
     const records = new CallRecords(scene.folder, '');
     const earlier = await records.open('a');
     earlier.release();

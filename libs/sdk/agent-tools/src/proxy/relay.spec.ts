@@ -12,8 +12,8 @@ const callWith = (params: string): string => `{"jsonrpc":"2.0","id":1,"method":"
 const SET = callWith('{"name":"set"}');
 const GET = { name: 'get' };
 
-describe('the relay of the MCP proxy', () => {
-  it('passes other messages unchanged in both directions, without the swarm', async () => {
+describe('message relay of the MCP proxy', () => {
+  it('forwards messages that need no approval unchanged in both directions, even without a swarm', async () => {
     const proxy = await scene.proxy({ swarm: { use: () => Promise.reject(new Error('no swarm')) } });
     expect(await proxy.call()).toMatchObject({ status: 'error', result: { isError: true } });
     expect(proxy.calls).toHaveLength(0);
@@ -37,25 +37,25 @@ describe('the relay of the MCP proxy', () => {
   });
 
   it.each([
-    ['a batch', `[${SET}]`],
-    ['a nested batch', `[[${SET}]]`],
-    ['a notification', SET.replace('"id":1,', '')],
+    ['a batch around it', `[${SET}]`],
+    ['a nested batch around it', `[[${SET}]]`],
+    ['no id', SET.replace('"id":1,', '')],
     ['a null id', SET.replace('"id":1', '"id":null')],
     ['two messages in a line', `{}${SET}`],
     ['a duplicate method', SET.replace(/}$/, ',"method":"ping"}')],
-    ['a field in another case', SET.replace('"method"', '"Method"')],
-    ['a field that folds to params', callWith('{"name":"get"},"paramſ":{"name":"set"}')],
-    ['a method in another case', SET.replace('tools/call', 'Tools/Call')],
+    ['a field name in a different letter case', SET.replace('"method"', '"Method"')],
+    ['a field that equals "params" after Unicode case folding', callWith('{"name":"get"},"paramſ":{"name":"set"}')],
+    ['a method in a different letter case', SET.replace('tools/call', 'Tools/Call')],
     ['a method in a list', SET.replace('"tools/call"', '["tools/call"]')],
     ['a duplicate name', callWith('{"n\\u0061me":"set","name":"get"}')],
-    ['a name in another case', callWith('{"name":"SET"}')],
+    ['a tool name in a different letter case', callWith('{"name":"SET"}')],
     ['a name in a list', callWith('{"name":["set"]}')],
     ['positional parameters', callWith('["set",{}]')],
     ['a duplicate argument', callWith('{"name":"set","arguments":{"a":{"set":1,"set":2}}}')],
     ['arguments that differ in case', callWith('{"name":"set","arguments":{"to":1,"To":2}}')],
-    ['a rounded number', callWith('{"name":"set","arguments":{"n":1.00000000000000000001}}')],
-    ['a large number', callWith('{"name":"set","arguments":{"n":9007199254740993}}')],
-  ])('refuses %s', async (_, line) => {
+    ['a number that parsing would round', callWith('{"name":"set","arguments":{"n":1.00000000000000000001}}')],
+    ['an integer above 2^53', callWith('{"name":"set","arguments":{"n":9007199254740993}}')],
+  ])('does not forward a protected tool call with %s', async (_, line) => {
     const proxy = await scene.proxy();
     proxy.host.send(line);
     await proxy.call('last');
@@ -64,13 +64,13 @@ describe('the relay of the MCP proxy', () => {
     expect(await scene.states()).toEqual(['done']);
   });
 
-  it.each([1e21, '\ud800'])('does not ask for a retry of the invalid argument %j', async (to) => {
+  it.each([1e21, '\ud800'])('denies the invalid argument %j without suggesting a retry', async (to) => {
     const { status, text } = await (await scene.proxy()).call('', { arguments: { to } });
     expect(status).toBe('denied');
     expect(text).not.toContain('Repeat');
   });
 
-  it('reports the directories that the host offers as roots, in both protocol forms', async () => {
+  it("reports the MCP client's root directories, from a response or from inputResponses", async () => {
     const onRoot = jest.fn();
     const proxy = await scene.proxy({ onRoot });
     proxy.host.send({ id: 1, result: { roots: [{ uri: 'file:///my%20work' }, { uri: 'other:a' }, null] } });
@@ -85,7 +85,7 @@ describe('the relay of the MCP proxy', () => {
     expect(proxy.calls).toHaveLength(0);
   });
 
-  it('ends a waiting call whose id is used again', async () => {
+  it('fails a waiting call when another request reuses its id', async () => {
     const proxy = await scene.proxy({}, { rule: 1 });
     const id = proxy.start();
     await scene.ticket('asked');
@@ -94,7 +94,7 @@ describe('the relay of the MCP proxy', () => {
     expect(proxy.server.all('ping')).toEqual([]);
   });
 
-  it('refuses all calls if a protected name is misspelt', async () => {
+  it('rejects calls if the configuration protects a tool that the server does not have', async () => {
     const proxy = await scene.proxy({ rules: rulesForTools(['sett']), requiredTools: ['sett'] });
     expect((await proxy.call()).text).toMatch(/names sett, but.*get, set/);
     expect(proxy.log.join()).toContain('names sett');
@@ -119,13 +119,13 @@ describe('the relay of the MCP proxy', () => {
     expect(proxy.log.join()).toContain('rule 2 matches none');
   });
 
-  it('names the unprotected tools that may write', async () => {
+  it('logs the tools that need no approval but may write', async () => {
     const proxy = await scene.proxy();
     await proxy.call('', GET);
     expect(proxy.log).toEqual([expect.stringMatching(/need no approval.*: get$/)]);
   });
 
-  it('stops at a message above the limit', async () => {
+  it('stops when a message exceeds the size limit', async () => {
     const proxy = await scene.proxy();
     proxy.host.toProxy.write(Buffer.alloc(MESSAGE_BYTES_MAX + 1));
     expect(String(await proxy.ended)).toContain(`more than ${MESSAGE_BYTES_MAX} bytes`);

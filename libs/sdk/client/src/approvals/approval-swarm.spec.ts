@@ -13,7 +13,7 @@ it.each([
   [{}, 1],
   [{ servers: ['member:2'] }, 2],
   [{ genesis: 'second' }, 2],
-])("shares a waiting call's connection only while the local swarm is the same: %j", async (change, connections) => {
+])('approval calls share a connection only if the local swarm is unchanged: %j', async (change, connections) => {
   const close = jest.fn();
   jest.mocked(connect).mockResolvedValue({ close } as never);
   jest.mocked(readLocalSwarm).mockReturnValue(SWARM);
@@ -24,7 +24,7 @@ it.each([
   expect(close).toHaveBeenCalledTimes(connections);
 });
 
-describe('a waiting call', () => {
+describe('a call that waits for approval from a local swarm', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -35,8 +35,8 @@ describe('a waiting call', () => {
   it.each([
     ['continues if the swarm stops', stopped, false],
     ['continues if a member is added', () => ({ ...SWARM, servers: ['member:1', 'member:2'] }), false],
-    ['ends if the swarm moves', () => ({ ...SWARM, servers: ['member:2'] }), true],
-    ['ends if the swarm is replaced', () => ({ ...SWARM, genesis: 'second' }), true],
+    ['is aborted if all member addresses change', () => ({ ...SWARM, servers: ['member:2'] }), true],
+    ['is aborted if the swarm is replaced', () => ({ ...SWARM, genesis: 'second' }), true],
   ])('%s', async (_, read, isEnded) => {
     jest.mocked(connect).mockResolvedValue({ close: jest.fn() } as never);
     jest.mocked(readLocalSwarm).mockImplementation(read).mockReturnValueOnce(SWARM);

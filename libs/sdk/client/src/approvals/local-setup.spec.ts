@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-it('creates a policy for a new kind, and never replaces a policy of the operators', async () => {
+it('ensureLocalPolicy creates a policy for a new ticket kind, and never replaces an existing policy', async () => {
   const { link, payer } = new TicketScene();
   jest.mocked(connect).mockImplementation(() => Promise.resolve(link.client(OPERATOR.privateKey)));
   const swarm = { folder, genesis: genesisToJson(HISTORY.genesis), servers: [] };
@@ -42,7 +42,7 @@ function addSwarm(name: string): string {
   return swarm;
 }
 
-it('selects the only running swarm of the working directory', () => {
+it('defaultSwarmFolder selects the only swarm in the working directory, and fails for none or several', () => {
   expect(defaultSwarmFolder).toThrow('run `concordat up`');
   const swarm = addSwarm('a');
   expect(defaultSwarmFolder()).toBe(swarm);
@@ -53,7 +53,7 @@ it('selects the only running swarm of the working directory', () => {
   expect(defaultSwarmFolder).toThrow('(a, b)');
 });
 
-it('does not use a local swarm while the environment selects another', () => {
+it('defaultSwarmFolder fails if CONCORDAT_CONTEXT selects another swarm', () => {
   addSwarm('local');
   jest.replaceProperty(process, 'env', { CONCORDAT_CONTEXT: 'prod' });
   expect(defaultSwarmFolder).toThrow('CONCORDAT_CONTEXT is set');

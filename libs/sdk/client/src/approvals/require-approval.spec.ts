@@ -28,8 +28,8 @@ afterEach(() => {
 const base = () => ({ kind: 'pay', swarm: scene.payer, store: folder, onWaiting: scene.approve });
 const pay = (options: RequireApprovalOptions<[Payment]> = {}) => requireApproval(effect, { ...base(), ...options });
 
-describe('a protected function', () => {
-  it('runs once for concurrent and later identical calls, and says that a result is stored', async () => {
+describe('a function wrapped by requireApproval', () => {
+  it('runs once for concurrent and later identical calls, and prints that it returns a stored result', async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     expect(await Promise.all([pay()(PAYMENT), pay()(PAYMENT)])).toEqual(['paid', 'paid']);
     expect(await pay().run({ amount: 90, invoice: 17 })).toMatchObject({ result: 'paid', repeated: true });
@@ -54,7 +54,7 @@ describe('a protected function', () => {
     expect(effect.mock.calls).toEqual([[PAYMENT]]);
   });
 
-  it('keeps its receiver, and has different tickets for different argument lists', async () => {
+  it('preserves `this`, and uses different tickets for different argument lists', async () => {
     function describe(this: { name: string }, ...args: unknown[]) {
       return `${this.name} ${JSON.stringify(args)}`;
     }
@@ -63,7 +63,7 @@ describe('a protected function', () => {
       expect(await bank.pay(...args, undefined)).toBe(`bank ${JSON.stringify(args)}`);
   });
 
-  it('does not take the ticket of another function with the same name', async () => {
+  it('does not use the ticket of another function with the same name', async () => {
     const options = { ...base(), kind: undefined, key: 'same-name' };
     const byCard = () => requireApproval({ pay: () => 'by card' }.pay, options);
     await byCard().request();
@@ -71,7 +71,7 @@ describe('a protected function', () => {
     expect(await byCard()()).toBe('by card');
   });
 
-  it('does not take the ticket of another instance', async () => {
+  it('does not use the ticket of the same method on another object', async () => {
     function transfer(this: { name: string }, currency: string) {
       return `${this.name} ${currency}`;
     }
@@ -82,7 +82,7 @@ describe('a protected function', () => {
     expect(await second.pay.with({ resource: 'second' }).call(second, 'EUR')).toBe('second EUR');
   });
 
-  it('says that a stored result is incomplete, also with a key', async () => {
+  it('warns that a stored result differs from the original, even with an explicit ticket key', async () => {
     const warned = jest.spyOn(process, 'emitWarning').mockReturnValue();
     effect.mockReturnValue(1n);
     await pay({ key: 'invoice-17' })(PAYMENT);
@@ -91,7 +91,7 @@ describe('a protected function', () => {
     expect(warned.mock.calls).toEqual([[expect.stringContaining('BigInt'), 'ConcordatWarning']]);
   });
 
-  it('prints how to vote once for each ticket', async () => {
+  it('prints the voting instructions once per ticket', async () => {
     const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     for (const key of ['a', 'b', 'a'])
       await expect(pay({ key, waitMs: 0, onWaiting: undefined })(PAYMENT)).rejects.toThrow('is waiting');
@@ -109,7 +109,7 @@ describe('a protected function', () => {
   const start = async ({ id, kind, resource }: Ticket) =>
     scene.payer.tickets.start(id, { kind, resource, arguments: PAYMENT, store: (await fileStore(folder)).id });
 
-  it('reports no_effect, and gets a new ticket only in the next call', async () => {
+  it('fails with NO_EFFECT if it reports no effect, and runs again on the next call', async () => {
     await start(await pay().request(PAYMENT));
     effect.mockRejectedValueOnce(new EffectError('no_effect', 'the bank is closed') as never);
     await expect(pay()(PAYMENT)).rejects.toMatchObject({ code: 'NO_EFFECT' });
@@ -132,7 +132,7 @@ describe('a protected function', () => {
     });
   }
 
-  it('replaces a ticket that lapses between its approval and its start', async () => {
+  it('replaces a ticket that expires between its approval and its start', async () => {
     beforeStart((id) => scene.link.expireTicket(id));
     expect(await pay()(PAYMENT)).toBe('paid');
   });
@@ -165,7 +165,7 @@ describe('a protected function', () => {
     expect(await exclusive(PAYMENT)).toBe('paid');
   });
 
-  it('returns its own result although an outage delayed the report', async () => {
+  it('returns the original result object even if reporting the outcome needs a retry', async () => {
     const result = { paid: true };
     effect.mockReturnValue(result);
     jest.spyOn(scene.payer.tickets, 'finish').mockRejectedValueOnce(new StateError('UNKNOWN_OUTCOME', 'no response'));
@@ -183,7 +183,7 @@ describe('a protected function', () => {
 });
 
 describe('requireApproval', () => {
-  it('refuses a store that would run the function again', () => {
+  it('rejects a transactional store, which would run the function again after a rollback', () => {
     expect(() => pay({ store: transactionStore(new MemoryTable()) as never })).toThrow('after a rollback');
   });
 
@@ -191,9 +191,9 @@ describe('requireApproval', () => {
     [{ costMax: 5 }, 'costMax: unknown option'],
     [{ waitMs: '3d' }, 'waitMs must be'],
     [{ swarm: Promise.resolve() }, 'await connect'],
-  ])('refuses %p', (options, message) => expect(() => pay(options as never)).toThrow(message));
+  ])('rejects the invalid options %p', (options, message) => expect(() => pay(options as never)).toThrow(message));
 
-  it('refuses a function without a name or kind, and a generator', () => {
+  it('rejects a generator, and an anonymous function without the option kind', () => {
     expect(() => requireApproval(() => 1)).toThrow("{ kind: 'pay' }");
     expect(() =>
       requireApproval(function* pay() {

@@ -22,10 +22,10 @@ const other = ballotRecord(balloted(history, { votes: [1, 1, 1, 1] }));
 /** Returns the record of a public (non-secret) ballot. */
 const ballotOf = (options?: Parameters<typeof openlyBalloted>[1]) => openBallotRecord(openlyBalloted(history, options));
 
-describe("an open ballot's record", () => {
+describe('verifyBallot with the record of an open (non-secret) ballot', () => {
   const open = ballotOf();
 
-  it('proves who voted how and why, and what follows by the rule and under the cap', () => {
+  it('returns the votes with their reasons, the tally with capped weights, and the outcome', () => {
     const sums = [
       // The two voters of the provider `north` are capped at a quarter of the total weight. So together they count
       // 1.332 instead of 2.
@@ -42,7 +42,7 @@ describe("an open ballot's record", () => {
     expect(verifyBallotText(JSON.stringify(open), history.genesis, primitives)).toEqual(verdict);
   });
 
-  it('may be signed in any epoch that is proven', () => {
+  it('accepts a record signed in a later epoch only with the epoch chain', () => {
     const later = ballotOf({ signedEpoch: 1 });
     expect(verify(later, across)).toMatchObject({ holds: true, epoch: 1 });
     expect(reasonOf(verify(later))).toMatch(/^signed_epoch 1 is unknown to the verifier/);
@@ -57,17 +57,17 @@ describe("an open ballot's record", () => {
       /^casts: the signature/,
     ],
     ['too few signatures', { signatures: open.signatures.slice(1) }, /^signatures: the signers' weight is less/],
-    ['another result', { result: open.result.toReversed() }, /^result/],
-    ['another outcome', { outcome: { status: 'rejected' } }, /^outcome/],
+    ['a changed tally', { result: open.result.toReversed() }, /^result/],
+    ['a changed outcome', { outcome: { status: 'rejected' } }, /^outcome/],
     ['the question of a secret ballot', { question: toBase64Url(parts.question) }, /^question: the ballot is secret/],
-    ['another swarm', { swarm_id: 'ab'.repeat(32) }, /^swarm_id does not match the genesis/],
-  ])('does not hold with %s', (_, change, reason) => {
+    ["another swarm's id", { swarm_id: 'ab'.repeat(32) }, /^swarm_id does not match the genesis/],
+  ])('rejects a record with %s', (_, change, reason) => {
     expect(reasonOf(verify({ ...open, ...change }))).toMatch(reason);
   });
 });
 
-describe("a ballot's record", () => {
-  it('proves its result from the genesis alone', () => {
+describe('verifyBallot with the record of a secret ballot', () => {
+  it('verifies the result using only the genesis', () => {
     expect(verify(record)).toEqual({
       holds: true,
       swarm: 'test',
@@ -87,7 +87,7 @@ describe("a ballot's record", () => {
     expect(verifyBallotText(JSON.stringify(record, null, 2), history.genesis, primitives)).toEqual(verify(record));
   });
 
-  it('names votes that count for nothing', () => {
+  it('lists invalid votes and excludes them from the tally', () => {
     const copied = ballotRecord(balloted(history, { votes: [2, 1, undefined] }));
     expect(verify(copied)).toMatchObject({
       result: [{ votes: 0 }, { votes: 1 }, { votes: 1 }],
@@ -96,7 +96,7 @@ describe("a ballot's record", () => {
     });
   });
 
-  it('may be signed in a later epoch than that of its key', () => {
+  it('accepts a record signed after the epoch of its encryption key, but not before', () => {
     const later = ballotRecord(balloted(history, { keyEpoch: 1, signedEpoch: 2, signers: [0, 1, 2, 3] }));
     expect(verify(later, across)).toMatchObject({ holds: true, epoch: 1 });
     expect(reasonOf(verify(later))).toMatch(/^epoch 1 .* unknown to the verifier/);
@@ -105,7 +105,7 @@ describe("a ballot's record", () => {
   });
 });
 
-describe('it does not hold with', () => {
+describe('verifyBallot with a tampered record', () => {
   const { casts } = record;
   const [first, second, ...rest] = casts;
   const question = parseQuestion(parts.question);
@@ -115,26 +115,26 @@ describe('it does not hold with', () => {
   const rows: readonly (readonly [string, Partial<BallotRecord>, RegExp])[] = [
     ['a vote left out', { casts: casts.slice(1) }, /^signatures: the signature of member 0 is invalid for these casts/],
     ['a vote replaced', { casts: [{ ...first!, vote: second!.vote }, ...casts.slice(1)] }, /^casts: the signature of/],
-    ['a vote twice', { casts: [first!, ...casts] }, /^casts: voter 0 appears twice/],
+    ['a duplicate vote', { casts: [first!, ...casts] }, /^casts: voter 0 appears twice/],
     ['votes out of order', { casts: [second!, first!, ...rest] }, /^casts: voter 0 appears twice or out of order/],
-    ['a stranger’s vote', { casts: [...casts, { ...first!, voter: 9 }] }, /^casts: there is no voter 9/],
-    ['another result', { result: record.result.toReversed() }, /^result/],
-    ['another outcome', { outcome: { status: 'undecided' } }, /^outcome/],
+    ['a vote of an unknown voter', { casts: [...casts, { ...first!, voter: 9 }] }, /^casts: there is no voter 9/],
+    ['a changed tally', { result: record.result.toReversed() }, /^result/],
+    ['a changed outcome', { outcome: { status: 'undecided' } }, /^outcome/],
     ['a vote declared invalid', { invalid: [{ voter: 0, code: 'bad_sum' }] }, /^invalid/],
     [
-      'too few parts',
+      'too few partial decryptions',
       { parts: record.parts.slice(1) },
       /^parts: only 1 members sent valid partial decryptions, but 2 are needed/,
     ],
     [
-      'a part more than is needed',
+      'more partial decryptions than needed',
       { parts: [...record.parts, { ...record.parts[0]!, node_id: 'n3' }] },
       /^parts: must come from at most/,
     ],
-    ['a part twice', { parts: [record.parts[0]!, record.parts[0]!] }, /^parts\[1\].node_id/],
-    ['parts of another ballot', { parts: other.parts }, /^parts: member 1, choice 0: the proof/],
+    ['a duplicate partial decryption', { parts: [record.parts[0]!, record.parts[0]!] }, /^parts\[1\].node_id/],
+    ['partial decryptions of another ballot', { parts: other.parts }, /^parts: member 1, choice 0: the proof/],
     [
-      'a key that too few claim',
+      'an encryption key signed by too few members',
       { key: few.key },
       /the signers have a total weight of 2, which is below the quorum of 3/,
     ],
@@ -142,11 +142,11 @@ describe('it does not hold with', () => {
     ['another question', { question: toBase64Url(asked) }, /^casts: the signature of voter 0/],
     ['another id', { id: 'n0:0:8' }, /^casts: the signature of voter 0/],
   ];
-  it.each(rows)('%s', (_, change, reason) => {
+  it.each(rows)('rejects a secret ballot with %s', (_, change, reason) => {
     expect(reasonOf(verify({ ...record, ...change }))).toMatch(reason);
   });
 
-  it('a rogue key, whose owner reads the votes: members claim the public shares, too', () => {
+  it('rejects a record whose encryption key or public key share was replaced', () => {
     const rogue = toBase64Url(new Uint8Array(32).fill(2).with(0, 4));
     for (const key of [
       { ...record.key, public_key: rogue },
@@ -156,9 +156,9 @@ describe('it does not hold with', () => {
   });
 
   it.each([
-    ['a secret one', record],
-    ['an open one', ballotOf()],
-  ])('any other change, of which these are a sample: %s', (_, whole) => {
+    ['a secret ballot', record],
+    ['an open ballot', ballotOf()],
+  ])('rejects each of a sample of single changes to %s', (_, whole) => {
     const changes = [...mutants(whole as unknown as Json)];
     const step = Math.ceil(changes.length / 97);
     for (let at = 0; at < changes.length; at += step)
@@ -166,15 +166,15 @@ describe('it does not hold with', () => {
   });
 });
 
-describe('a ballot paper', () => {
+describe('ballot papers (the data that a voter needs to vote)', () => {
   const paper = ballotPaper(parts);
   const open = (value: unknown) => verifyBallotPaper(value, history.genesis, primitives);
 
-  it('is what a vote is made for', () => {
+  it('verifies a valid paper and returns its ballot id and question', () => {
     expect(open(paper)).toMatchObject({ holds: true, ballot: 'n0:0:7', question: { question: 'Which one?' } });
   });
 
-  it('of an open ballot names no key; a vote has a reason there, and none in a secret one', () => {
+  it('allows a vote to include a reason in an open ballot, but not in a secret ballot', () => {
     const open_ = open(openBallotPaper(openlyBalloted(history)));
     expect(open_).toMatchObject({ holds: true, ballot: 'n0:0:7', question: { secrecy: 'open' } });
     const voter = { voter: 0, voterKey: new Uint8Array(32) };
@@ -190,7 +190,7 @@ describe('a ballot paper', () => {
     );
   });
 
-  it('is refused with a key that its bearer made, to read the votes', () => {
+  it('rejects a paper with an encryption key that the members did not sign', () => {
     const { public_key: own } = ballotPaper(balloted(history, { secret: 5n })).key;
     const rogue = { ...paper, key: { ...paper.key, public_key: own } };
     expect(open(rogue)).toEqual({ holds: false, reason: 'swarm key: signature of member 0 is invalid' });

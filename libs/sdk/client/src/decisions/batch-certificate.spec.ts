@@ -16,20 +16,20 @@ function certified(options: DecidedOptions = {}) {
 }
 const overWire = (certificate: BatchCertificate): unknown => JSON.parse(JSON.stringify(certificate));
 
-describe('the certificate of a batch', () => {
+describe('batch certificate creation and verification', () => {
   const place = { holds: true, epoch: 0, sequence: 12, view: 3 };
   it.each([
-    ['of PBFT', {}, 1_700_000_000_000, false],
-    ['of the linear engine', { engine: 'hotstuff' }, 1_700_000_000_000, false],
-    ['with one signature for all', { certificateForm: 'bls-aggregate' }, 1_700_000_000_000, false],
-    ['that holds heads of logs alone', { category: 'log_head' }, 1_700_000_000_000, true],
-    ['digest of the empty batch', { isNull: true }, undefined, true],
-  ] as const)('proves its place and time: %s', (_, options, time, isIdle) => {
+    ['a PBFT batch', {}, 1_700_000_000_000, false],
+    ['a HotStuff batch', { engine: 'hotstuff' }, 1_700_000_000_000, false],
+    ['a batch with an aggregate signature', { certificateForm: 'bls-aggregate' }, 1_700_000_000_000, false],
+    ['a batch that contains only audit log heads', { category: 'log_head' }, 1_700_000_000_000, true],
+    ['the null batch', { isNull: true }, undefined, true],
+  ] as const)('returns the log position and timestamp of %s', (_, options, time, isIdle) => {
     const { whole, verify, batch } = certified(options);
     expect(verify(overWire(whole))).toEqual({ ...place, batch, time, isIdle });
   });
 
-  it('does not hold once anything in it is changed', () => {
+  it('rejects any change to a field other than the signatures', () => {
     const { whole, verify } = certified();
     let tried = 0;
     for (const { path, value } of mutants(overWire({ ...whole, commits: [] }) as Json)) {
@@ -42,15 +42,15 @@ describe('the certificate of a batch', () => {
   });
 
   it.each([
-    ['too few members', { signers: [0, 1] }, /^commits: /],
-    ['a quorum whose batch says to hold nothing but heads', { log_heads: ['AQ'] }, /^log_heads: /],
+    ['too few signers', { signers: [0, 1] }, /^commits: /],
+    ['malformed audit log heads', { log_heads: ['AQ'] }, /^log_heads: /],
     [
-      'heads of another batch',
+      'the audit log heads of another batch',
       { log_heads: certified({ category: 'log_head' }).whole.log_heads },
       /^log_heads do not match/,
     ],
-    ['a field that nobody knows', { more: 1 }, 'more is not a known field'],
-  ])('is refused with %s', (_, change, reason) => {
+    ['an unknown field', { more: 1 }, 'more is not a known field'],
+  ])('rejects a certificate with %s', (_, change, reason) => {
     const options = 'signers' in change ? { signers: change.signers } : {};
     const { whole, verify } = certified(options);
     const verdict = verify('signers' in change ? whole : { ...whole, ...change });
@@ -58,14 +58,14 @@ describe('the certificate of a batch', () => {
   });
 });
 
-it('nobody hides a request by calling its batch one of heads', () => {
+it('rejects a certificate that presents ordinary requests as audit log heads', () => {
   const { whole, verify, envelopes } = certified();
   expect(verify({ ...whole, log_heads: envelopes })).toMatchObject({
     reason: 'log_heads contain a request that is not a log head',
   });
 });
 
-it('no gateway makes a certificate that no broker carries, by filling a batch with what it calls heads', () => {
+it('keeps the certificate small for a batch with 1 MB of audit log heads', () => {
   const { committee, certificate, batch } = new Decided({ category: 'log_head' });
   const [envelope] = batch.envelopes;
   if (envelope === undefined) throw new Error('the batch is empty');

@@ -16,8 +16,8 @@ const verify = (certificate: unknown): DecisionVerdict => verifyDecision(certifi
 const reasonOf = (verdict: DecisionVerdict): string => (verdict.holds ? 'holds' : verdict.reason);
 const rowOf = (...views: readonly number[]) => views.map((view) => ({ view, batch: NULL_DIGEST }));
 
-describe('a decision certificate of the linear engine', () => {
-  it('proves what was decided, where, and who voted for the last block', () => {
+describe('a HotStuff decision certificate', () => {
+  it('proves the decided value, its log position, and the voters of the last block', () => {
     expect(verify(whole)).toMatchObject({
       holds: true,
       decided_value: 'two',
@@ -30,7 +30,7 @@ describe('a decision certificate of the linear engine', () => {
     });
   });
 
-  it('has its fields in this order, and no COMMITs', () => {
+  it('ends with the fields batch_digest, chain and votes, instead of commits', () => {
     expect(Object.keys(whole).slice(-3)).toEqual(['batch_digest', 'chain', 'votes']);
     expect(whole.chain).toEqual({
       parent: { view: 2, digest: 'c'.repeat(64) },
@@ -42,7 +42,7 @@ describe('a decision certificate of the linear engine', () => {
     expect(Object.keys(new Decided().decision(0)).slice(-2)).toEqual(['batch_digest', 'commits']);
   });
 
-  it('signs the digest that the specification says, block on block', () => {
+  it('has votes that sign the chained block digest defined in the specification', () => {
     const u64 = (value: number): Buffer => {
       const bytes = Buffer.alloc(8);
       bytes.writeBigUInt64BE(BigInt(value));
@@ -81,27 +81,27 @@ describe('a decision certificate of the linear engine', () => {
   });
 
   it.each([
-    ['gaps below the last three', rowOf(7, 9, 10, 11)],
-    ['blocks that order something', [{ view: 4, batch: '1'.repeat(64) as Digest }, ...rowOf(5)]],
-    ['as many blocks as may be undecided', rowOf(...Array.from({ length: UNDECIDED_MAX }, (_, i) => 4 + i))],
-  ])('holds with %s', (_, above) => {
+    ['skipped views before the last three blocks', rowOf(7, 9, 10, 11)],
+    ['a non-empty descendant block', [{ view: 4, batch: '1'.repeat(64) as Digest }, ...rowOf(5)]],
+    ['the maximum number of descendant blocks', rowOf(...Array.from({ length: UNDECIDED_MAX }, (_, i) => 4 + i))],
+  ])('is valid with %s', (_, above) => {
     const other = new Decided({ engine: 'hotstuff', above });
     expect(reasonOf(verifyDecision(other.decision(0), other.genesis, primitives))).toBe('holds');
   });
 
   it.each([
-    ['one block above', rowOf(4), /fewer than the three required blocks/],
-    ['nothing above', [], /fewer than the three required blocks/],
-    ['a gap in the last three', rowOf(4, 6), /last three views are not consecutive/],
-    ['a gap below them that is too high', rowOf(5, 6), /last three views are not consecutive/],
+    ['only one descendant block', rowOf(4), /fewer than the three required blocks/],
+    ['no descendant block', [], /fewer than the three required blocks/],
+    ['a skipped view before the last block', rowOf(4, 6), /last three views are not consecutive/],
+    ['a skipped view before the second-to-last block', rowOf(5, 6), /last three views are not consecutive/],
     ['views that do not ascend', rowOf(3, 4, 5), /views are not in ascending order/],
     ['too many blocks', rowOf(...Array.from({ length: UNDECIDED_MAX + 1 }, (_, i) => 4 + i)), /the limit is 2048/],
-  ])('does not hold with %s, though a quorum signed', (_, above, reason) => {
+  ])('is invalid with %s, even if a quorum signed it', (_, above, reason) => {
     const other = new Decided({ engine: 'hotstuff', above });
     expect(reasonOf(verifyDecision(other.decision(0), other.genesis, primitives))).toMatch(reason);
   });
 
-  it('counts weight, and distinct members', () => {
+  it('is valid only if the total weight of its signers reaches the quorum', () => {
     const light = new Decided({ engine: 'hotstuff', signers: [0, 3] });
     expect(reasonOf(verifyDecision(light.decision(0), light.genesis, primitives))).toBe(
       'votes: commit certificate: the signers have a total weight of 2, which is below the quorum of 3',
@@ -112,9 +112,9 @@ describe('a decision certificate of the linear engine', () => {
   });
 });
 
-describe('a changed certificate of the linear engine', () => {
+describe('a tampered HotStuff decision certificate', () => {
   it(
-    'fails whatever is changed: every character, number, key and item',
+    'is rejected after a change to any character, number, key or list item',
     () => {
       let tried = 0;
       for (const mutant of mutants(whole as unknown as Json)) {
@@ -129,7 +129,7 @@ describe('a changed certificate of the linear engine', () => {
   );
 
   it(
-    'fails for every other byte of its text',
+    'is rejected after a bit flip in any byte of its text',
     () => {
       const text = decisionText(whole);
       expect(reasonOf(verifyDecisionText(text, decided.genesis, primitives))).toBe('holds');
@@ -153,32 +153,36 @@ describe('a changed certificate of the linear engine', () => {
     ['another view', { ...whole, view: 2 }, /do not ascend|not consecutive/],
     ['another sequence', { ...whole, sequence: 13 }, /votes: .*signature of member 0 is invalid/],
     [
-      'a sequence near the greatest there is',
+      'a sequence of 2^53-1',
       { ...whole, sequence: Number.MAX_SAFE_INTEGER },
       /votes: .*last block exceeds the limit of 2\^53-1/,
     ],
     ['another parent', withChain({ parent: { ...chain.parent, digest: other } }), /signature of member 0 is invalid/],
     ['its parent in another view', withChain({ parent: { ...chain.parent, view: 1 } }), /member 0 is invalid/],
     [
-      'its parent in its own view',
+      'the same view for a block and its parent',
       withChain({ parent: { ...chain.parent, view: 3 } }),
       /views are not in ascending order/,
     ],
-    ['another batch above', withChain({ above: [{ ...first, batch_digest: other }, second] }), /member 0 is invalid/],
+    [
+      'a changed batch in a descendant block',
+      withChain({ above: [{ ...first, batch_digest: other }, second] }),
+      /member 0 is invalid/,
+    ],
     ['another last batch', withChain({ above: [first, { ...second, batch_digest: other }] }), /member 0 is invalid/],
     ['another last view', withChain({ above: [first, { ...second, view: 6 }] }), /not consecutive/],
     ['one block fewer', withChain({ above: [first] }), /fewer than the three required blocks/],
     ['one block more', withChain({ above: [first, second, { ...second, view: 6 }] }), /member 0 is invalid/],
     ['blocks in another order', withChain({ above: [second, first] }), /not consecutive/],
-    ['a block that is none', withChain({ above: [first, second, 7] }), /chain\.above\[2\] must be an object/],
+    ['a block that is not an object', withChain({ above: [first, second, 7] }), /chain\.above\[2\] must be an object/],
     [
-      'a block with more',
+      'an unknown field in a block',
       withChain({ above: [{ ...first, sequence: 13 }, second] }),
       /above\[0\]\.sequence is not a known field/,
     ],
     ['a block without its batch', withChain({ above: [{ view: 4 }, second] }), /above\[0\]\.batch_digest is missing/],
-    ['a parent that is none', withChain({ parent: null }), /chain\.parent must be an object/],
-    ['no list above', withChain({ above: {} }), /chain\.above must be a list/],
+    ['a null parent', withChain({ parent: null }), /chain\.parent must be an object/],
+    ['descendant blocks that are not a list', withChain({ above: {} }), /chain\.above must be a list/],
     ['no chain', { ...whole, chain: null }, /chain must be an object/],
     ['votes without a chain', { ...place, votes }, /votes is not a known field/],
     [
@@ -187,19 +191,25 @@ describe('a changed certificate of the linear engine', () => {
       /commits: commit certificate: a HotStuff certificate must have a chain/,
     ],
     ['a chain with COMMITs', { ...place, chain, commits: votes }, /commits is not a known field/],
-    ['both', { ...whole, commits: votes }, /commits is not a known field/],
+    ['both votes and COMMITs', { ...whole, commits: votes }, /commits is not a known field/],
     [
       'too few votes',
       { ...whole, votes: votes.slice(1) },
       /votes: .*the signers have a total weight of 2, which is below the quorum of 3/,
     ],
-    ['a member twice', { ...whole, votes: [votes[0], votes[0], votes[1]] }, /votes\[1\]: n0 appears twice/],
+    ['a duplicate voter', { ...whole, votes: [votes[0], votes[0], votes[1]] }, /votes\[1\]: n0 appears twice/],
     ['votes in another order', { ...whole, votes: votes.toReversed() }, /out of the member table's order/],
-    ['a stranger', { ...whole, votes: [...votes, { node_id: 'n9', signature: '' }] }, /n9 is not a member/],
+    [
+      'a vote from a non-member',
+      { ...whole, votes: [...votes, { node_id: 'n9', signature: '' }] },
+      /n9 is not a member/,
+    ],
   ];
-  it.each(rows)('fails with %s', (_, certificate, reason) => expect(reasonOf(verify(certificate))).toMatch(reason));
+  it.each(rows)('is rejected with %s', (_, certificate, reason) =>
+    expect(reasonOf(verify(certificate))).toMatch(reason),
+  );
 
-  it('fails in a swarm of the other engine, and the other way round', () => {
+  it('is rejected in a PBFT swarm, as is a PBFT certificate with a HotStuff chain', () => {
     const plain = new Decided();
     expect(reasonOf(verifyDecision(whole, plain.genesis, primitives))).toMatch(/swarm_id does not match the genesis/);
     const { commits: _, ...own } = plain.decision(0, 1) as CommittedDecision;

@@ -77,8 +77,8 @@ const reasonOf = (verdict: { readonly holds: boolean; readonly reason?: string }
 const key = keyIn(2);
 const compact = signed(history.decision(2), 2);
 
-describe("a swarm's key", () => {
-  it('is what a quorum of its epoch claims', () => {
+describe("verification of the swarm's threshold public key", () => {
+  it('accepts a key signed by a quorum of its epoch', () => {
     expect(verifySwarmKey(key, history.genesis, primitives, across)).toMatchObject({
       holds: true,
       epoch: 2,
@@ -89,29 +89,33 @@ describe("a swarm's key", () => {
 
   const rows: readonly [string, SwarmKeyJson, string][] = [
     [
-      'too few claim',
+      'too few members signed it',
       keyIn(2, [0, 1, 2]),
       'swarm key: the signers have a total weight of 3, which is below the quorum of 4',
     ],
-    ['somebody claims with an old key', keyIn(2, [0, 1, 2, 3], 0), 'swarm key: signature of member 1 is invalid'],
     [
-      'it is of no known epoch',
+      'a member signed it with a retired signing key',
+      keyIn(2, [0, 1, 2, 3], 0),
+      'swarm key: signature of member 1 is invalid',
+    ],
+    [
+      'its epoch is unknown',
       { ...key, epoch: 9 },
       'epoch 9 of the swarm key is unknown to the verifier: no epoch chain leads to it from the trusted epoch',
     ],
     [
-      'it is of another epoch',
+      'its epoch does not match its member table',
       { ...key, epoch: 1 },
       `table_hash does not match epoch 1, whose table hash is ${history.committee(1).hash}`,
     ],
   ];
-  it.each(rows)('does not hold when %s', (_, wrong, reason) => {
+  it.each(rows)('rejects the key when %s', (_, wrong, reason) => {
     expect(reasonOf(verifySwarmKey(wrong, history.genesis, primitives, across))).toBe(reason);
   });
 });
 
-describe('a compact certificate', () => {
-  it('proves a decision of its epoch, and of those before', () => {
+describe('a compact (threshold-signed) decision certificate', () => {
+  it("is valid for a decision from the key's epoch or an earlier epoch", () => {
     expect(verify(compact, key)).toMatchObject({ holds: true, epoch: 2, key_epoch: 2, decided_value: { epoch: 2 } });
     expect(verify(signed(history.decision(0), 2), key)).toMatchObject({ holds: true, epoch: 0, key_epoch: 2 });
   });
@@ -124,29 +128,29 @@ describe('a compact certificate', () => {
       'the certificate is signed with the swarm key of epoch 2, but the given key is from epoch 3',
     ],
     [
-      'the key is older',
+      'the key is from an earlier epoch than the decision',
       signed(history.decision(3), 2),
       key,
       'the signing swarm key is from an earlier epoch than the decision',
     ],
     [
-      'another table was signed for',
+      'the signature covers another member table',
       { ...signed(history.decision(2), 3), key_epoch: 2 },
       key,
       'signature: is not a valid signature of the swarm key',
     ],
   ];
-  it.each(rows)('does not hold when %s', (_, certificate, by, reason) => {
+  it.each(rows)('is rejected when %s', (_, certificate, by, reason) => {
     expect(reasonOf(verify(certificate, by))).toBe(reason);
   });
 
-  it('needs the chain that leads to its epoch', () => {
+  it('is rejected without the epoch chain that leads to its epoch', () => {
     expect(reasonOf(verifyCompactDecision(compact, key, history.genesis, primitives))).toMatch(
       /is unknown to the verifier/,
     );
   });
 
-  it('fails with any change of it, or of the key', () => {
+  it('is rejected after any change to the certificate or the key', () => {
     const held: string[] = [];
     for (const { path, value } of mutants(compact as unknown as Json)) if (verify(value, key).holds) held.push(path);
     for (const { path, value } of mutants({ ...key, claims: key.claims.slice(0, 1) } as unknown as Json))
@@ -154,7 +158,7 @@ describe('a compact certificate', () => {
     expect(held).toEqual([]);
   });
 
-  it('as text may be written in any way', () => {
+  it('is accepted with any JSON white space, but not with duplicate keys or invalid JSON', () => {
     const check = (text: string) => reasonOf(verifySwarmSignedText(text, key, history.genesis, primitives, across));
     expect(check(`${JSON.stringify(compact, null, 2)}\n`)).toBe('holds');
     expect(check(JSON.stringify(compact).replace(',', ', '))).toBe('holds');
@@ -163,7 +167,7 @@ describe('a compact certificate', () => {
   });
 });
 
-describe('a checkpoint', () => {
+describe('a threshold-signed checkpoint proof', () => {
   const committee = history.committee(2);
   const checkpoint = {
     sequence: sequence(80),
@@ -174,14 +178,14 @@ describe('a checkpoint', () => {
   const proof = checkpointProof(committee, history.swarmId, checkpoint, signer.sign(bytes));
   const check = (value: unknown) => verifyCheckpointProof(value, key, history.genesis, primitives, across);
 
-  it('holds under the key of its epoch', () => {
+  it('is valid with the swarm key of its epoch', () => {
     expect(check(proof)).toMatchObject({ holds: true, epoch: 2, sequence: 80, state_digest: '7'.repeat(64) });
     expect(verifySwarmSignedText(JSON.stringify(proof), key, history.genesis, primitives, across)).toEqual(
       check(proof),
     );
   });
 
-  it('fails with any change', () => {
+  it('is rejected after any change', () => {
     const held = [...mutants(proof as unknown as Json)].filter(({ value }) => check(value).holds);
     expect(held).toEqual([]);
   });

@@ -13,14 +13,14 @@ const whole = decided.decision(0, 1) as CommittedDecision;
 const verify = (certificate: unknown): DecisionVerdict => verifyDecision(certificate, decided.genesis, primitives);
 const reasonOf = (verdict: DecisionVerdict): string => (verdict.holds ? 'holds' : verdict.reason);
 
-describe('a decision certificate', () => {
+describe('a PBFT decision certificate', () => {
   const rows: readonly [string, number, number, unknown, string][] = [
     ["a gateway's first request", 0, 0, { action: 'one' }, 'n2:0:7'],
     ["a gateway's second request", 0, 1, 'two', 'n2:0:8'],
     ["a client's request", 1, 0, [1, 2.5, 'three'], `${decided.batch.envelopes[1]?.signerKey.slice(2) ?? ''}:40`],
     ['the last envelope of the batch', 4, 0, 3, 'n2:0:11'],
   ];
-  it.each(rows)('proves %s', (_, envelope, request, value, id) => {
+  it.each(rows)('proves that %s was decided', (_, envelope, request, value, id) => {
     expect(verify(decided.decision(envelope, request))).toMatchObject({
       holds: true,
       swarm: 'test',
@@ -36,7 +36,7 @@ describe('a decision certificate', () => {
     });
   });
 
-  it('says who proposed and who signed', () => {
+  it('identifies the proposer and the signer of the request', () => {
     expect(verify(whole)).toMatchObject({
       proposer: 'planner',
       metadata: { why: 'test' },
@@ -45,11 +45,11 @@ describe('a decision certificate', () => {
     expect(verify(decided.decision(1))).toMatchObject({ signed_by: { kind: 'client' } });
   });
 
-  it('survives JSON, and needs no network and no platform', () => {
+  it('verifies with the same result after a JSON round trip', () => {
     expect(verify(JSON.parse(JSON.stringify(whole)))).toEqual(verify(whole));
   });
 
-  it('holds for whichever quorum signed, and for more than a quorum', () => {
+  it('is valid with the signatures of any quorum, or of all members', () => {
     for (const signers of [
       [0, 1, 2],
       [1, 2, 3],
@@ -60,14 +60,14 @@ describe('a decision certificate', () => {
     }
   });
 
-  it('counts weight, not members', () => {
+  it('needs a quorum by voting weight, not by number of signers', () => {
     const light = new Decided({ weights: [3, 3, 2, 2, 2], signers: [2, 3, 4] });
     const heavy = new Decided({ weights: [3, 3, 2, 2, 2], signers: [0, 1, 2] });
     expect(reasonOf(verifyDecision(light.decision(0), light.genesis, primitives))).toMatch(/below the quorum of 8/);
     expect(reasonOf(verifyDecision(heavy.decision(0), heavy.genesis, primitives))).toBe('holds');
   });
 
-  it('fails for another genesis, and says which part differs', () => {
+  it("is rejected with another swarm's genesis, with a reason that names swarm_id", () => {
     expect(verifyDecision(whole, new Decided({ seed: 'b' }).genesis, primitives)).toMatchObject({
       holds: false,
       reason: expect.stringContaining('swarm_id') as string,
@@ -75,9 +75,9 @@ describe('a decision certificate', () => {
   });
 });
 
-describe('a changed certificate', () => {
+describe('a modified PBFT decision certificate', () => {
   it(
-    'fails whatever is changed: every character, number, key and item',
+    'is rejected after a change to any character, number, key or list item',
     () => {
       let tried = 0;
       for (const mutant of mutants(whole as unknown as Json)) {
@@ -92,7 +92,7 @@ describe('a changed certificate', () => {
   );
 
   it.each(['compact', 'indented'])(
-    'fails for every other byte of its %s text',
+    'is rejected after a bit flip in any byte of its %s text',
     (form) => {
       const text = form === 'compact' ? JSON.stringify(whole) : decisionText(whole);
       expect(reasonOf(verifyDecisionText(text, decided.genesis, primitives))).toBe('holds');
@@ -113,16 +113,16 @@ describe('a changed certificate', () => {
   it.each([
     ['four spaces and carriage returns', () => JSON.stringify(whole, null, 4).replaceAll('\n', '\r\n')],
     ['spaces behind colons and commas', () => JSON.stringify(whole, null, 1).replace(/\n */g, ' ')],
-    ['a mark of the byte order', (text: string) => `\ufeff${text}`],
-    ['an escape', (text: string) => text.replace('"n2:', '"\\u006e2:')],
-    ['another form of a number', (text: string) => text.replace('"sequence":12', '"sequence":1.2e1')],
+    ['a byte order mark', (text: string) => `\ufeff${text}`],
+    ['a Unicode escape', (text: string) => text.replace('"n2:', '"\\u006e2:')],
+    ['a number in exponent notation', (text: string) => text.replace('"sequence":12', '"sequence":1.2e1')],
     ['keys in another order', () => JSON.stringify(Object.fromEntries(Object.entries(whole).reverse()))],
-  ])('is the same with %s', (_, change) => expect(asText(change)).toBe('holds'));
+  ])('stays valid when its JSON is written with %s', (_, change) => expect(asText(change)).toBe('holds'));
 
   it.each([
-    ['a key that stands there twice', (text: string) => text.replace('{', '{"view":9,'), 'view appears twice'],
+    ['a duplicate key', (text: string) => text.replace('{', '{"view":9,'), 'view appears twice'],
     [
-      'the same further inside',
+      'a duplicate key in a nested object',
       (text: string) => text.replace('"index":', '"index":0,"ind\\u0065x":'),
       'batch.index appears twice',
     ],
@@ -131,11 +131,11 @@ describe('a changed certificate', () => {
       (text: string) => text.replace('"sequence":12', '"sequence":12.00000000000000000001'),
       'sequence is a number that cannot be represented exactly',
     ],
-    ['no JSON', () => '{', 'not JSON'],
-    ['nothing', () => '', 'not JSON'],
-  ])('fails as text with %s', (_, change, reason) => expect(asText(change)).toContain(reason));
+    ['invalid JSON', () => '{', 'not JSON'],
+    ['no content', () => '', 'not JSON'],
+  ])('is rejected if its text has %s', (_, change, reason) => expect(asText(change)).toContain(reason));
 
-  it('carries the value to its last digit', () => {
+  it('is valid only if a large integer in decided_value matches the request in every digit', () => {
     const long = new Decided({ value: '{"id": 1700000000000000003}' });
     const text = (carried: string): string =>
       `${JSON.stringify(long.decision(0)).slice(0, -1)},"decided_value":${carried}}`;
@@ -152,18 +152,18 @@ describe('a changed certificate', () => {
   const member = (id: string) => commits.find(({ node_id }) => node_id === id) ?? { node_id: id, signature: '' };
   const [envelope1] = [decided.decision(1)];
   const rows: readonly [string, Partial<Record<keyof CommittedDecision, unknown>>, RegExp][] = [
-    ['another swarm', { swarm_id: '0'.repeat(64) }, /swarm_id does not match the genesis/],
+    ["another swarm's id", { swarm_id: '0'.repeat(64) }, /swarm_id does not match the genesis/],
     ['a later epoch', { epoch: 1 }, /epoch 1 is unknown to the verifier/],
-    ['another table', { table_hash: '0'.repeat(64) }, /table_hash does not match epoch 0/],
+    ['a wrong member table hash', { table_hash: '0'.repeat(64) }, /table_hash does not match epoch 0/],
     ['another view', { view: 4 }, /signature of member 0 is invalid/],
     ['another sequence', { sequence: 13 }, /signature of member 0 is invalid/],
     ["another request's id", { proposal_id: 'n2:0:7' }, /proposal_id does not match the request, whose id is n2:0:8/],
     ['another request of the envelope', { request_index: 0 }, /proposal_id does not match/],
-    ['a request that is not there', { request_index: 2 }, /request_index 2 is not in the envelope/],
-    ['the envelope of another place', { envelope: envelope1.envelope }, /request_index 1 is not in the envelope/],
-    ['another place in the batch', { batch: { ...whole.batch, index: 1 } }, /does not show the envelope at that index/],
-    ['a place outside', { batch: { ...whole.batch, index: 5 } }, /not below batch.count/],
-    ['another count with paths of the same length', { batch: { ...whole.batch, count: 6 } }, /count and time/],
+    ['a request index out of range', { request_index: 2 }, /request_index 2 is not in the envelope/],
+    ['another envelope of the batch', { envelope: envelope1.envelope }, /request_index 1 is not in the envelope/],
+    ['a wrong index in the batch', { batch: { ...whole.batch, index: 1 } }, /does not show the envelope at that index/],
+    ['an index outside the batch', { batch: { ...whole.batch, index: 5 } }, /not below batch.count/],
+    ['a wrong envelope count of the same tree depth', { batch: { ...whole.batch, count: 6 } }, /count and time/],
     ['another time', { batch: { ...whole.batch, time: 1 } }, /count and time/],
     ['another digest', { batch_digest: '0'.repeat(64) }, /count and time/],
     [
@@ -172,9 +172,9 @@ describe('a changed certificate', () => {
       /the signers have a total weight of 2, which is below the quorum of 3/,
     ],
     ['no commits', { commits: [] }, /weight of 0, which is below/],
-    ['one member twice', { commits: [member('n0'), member('n0'), member('n1')] }, /appears twice/],
-    ['another order', { commits: [member('n1'), member('n0'), member('n3')] }, /out of the member table's order/],
-    ['a stranger', { commits: [...commits, { node_id: 'n9', signature: '' }] }, /n9 is not a member/],
+    ['a duplicate signer', { commits: [member('n0'), member('n0'), member('n1')] }, /appears twice/],
+    ['unsorted signers', { commits: [member('n1'), member('n0'), member('n3')] }, /out of the member table's order/],
+    ['a non-member as signer', { commits: [...commits, { node_id: 'n9', signature: '' }] }, /n9 is not a member/],
     [
       'one bad signature beyond a quorum',
       { commits: [member('n0'), member('n1'), { ...member('n1'), node_id: 'n2' }, member('n3')] },
@@ -187,14 +187,14 @@ describe('a changed certificate', () => {
       /decided_value does not match the request's value/,
     ],
     ['a chain beside the commits', { chain: {} } as object, /commits is not a known field/],
-    ['padding', { envelope: `${whole.envelope}=` }, /envelope: not base64url/],
+    ['base64 padding', { envelope: `${whole.envelope}=` }, /envelope: not base64url/],
     ['bytes after the envelope', { envelope: `${whole.envelope}AAAA` }, /envelope: /],
   ];
-  it.each(rows)('fails with %s', (_, change, reason) => {
+  it.each(rows)('is rejected with %s', (_, change, reason) => {
     expect(reasonOf(verify({ ...whole, ...change }))).toMatch(reason);
   });
 
-  it("accepts a carried value only when it is the request's own", () => {
+  it("is valid with an added decided_value only if that equals the request's value", () => {
     expect(reasonOf(verify({ ...whole, decided_value: 'two' }))).toBe('holds');
     expect(reasonOf(verify({ ...decided.decision(0), decided_value: { action: 'one' } }))).toBe('holds');
     expect(reasonOf(verify({ ...decided.decision(0), decided_value: { action: 'one', more: 1 } }))).toMatch(
@@ -203,13 +203,13 @@ describe('a changed certificate', () => {
   });
 
   it.each([null, undefined, 1, 'text', [], [whole], {}, { format: 'concordat.decision.v1' }, new Date(0)])(
-    'refuses %p without throwing',
+    'is rejected without an exception when replaced by %p',
     (value) => {
       expect(verify(value).holds).toBe(false);
     },
   );
 
-  it('is refused when its gateway is not a member', () => {
+  it('is rejected if its envelope was signed by a gateway outside the swarm', () => {
     const other = new Decided();
     const foreign = { ...whole, envelope: other.decision(0).envelope };
     expect(reasonOf(verify(foreign))).toMatch(/signature of its gateway is invalid/);

@@ -12,7 +12,7 @@ const RENAMED = [
   ['CertificateFault', 'CertificateError'],
 ] as const;
 
-describe('a name from an earlier release', () => {
+describe('deprecated export names', () => {
   it.each(RENAMED)('%s is an alias of %s', (old, current) => {
     expect(node[old]).toBeInstanceOf(Function);
     expect(node[old]).toBe(node[current]);

@@ -4,7 +4,7 @@ import { changeRequest } from './change-request';
 
 const approvals = [{ publicKey: new Uint8Array(32), signature: new Uint8Array(64).fill(1) }];
 
-it.each(OPERATION_KINDS)('%s has a path and a verb; its body and header give back what was signed', (kind) => {
+it.each(OPERATION_KINDS)('changeRequest encodes the operation %s and its approvals as an API request', (kind) => {
   const operation = { kind, nonce: 7, node_id: 'n1', behavior_score: 1 } as Operation;
   const { path, verb, body, headers } = changeRequest(operation, approvals);
   expect(endpointsOf('member')).toContain(verb);
@@ -14,7 +14,7 @@ it.each(OPERATION_KINDS)('%s has a path and a verb; its body and header give bac
   expect(parseApprovalsText(headers[SIGNATURE_HEADER] ?? '')).toEqual(approvals);
 });
 
-it('what it makes of a whole operation is one', () => {
+it('changeRequest builds a body that parses back to the original operation', () => {
   const { body } = changeRequest({ kind: 'leave', nonce: 1, node_id: 'n1', f: 0 }, approvals);
   expect(parseOperation({ kind: 'leave', ...body })).toEqual({ kind: 'leave', nonce: 1, node_id: 'n1', f: 0 });
 });

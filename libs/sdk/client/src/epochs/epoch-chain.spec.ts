@@ -28,30 +28,30 @@ const lastMade = (options: ChangeOptions, table = tableOf(3)): unknown => ({
   changes: whole.changes.with(2, epochChangeToJson(history.change(table, options), history.committee(2))),
 });
 
-describe('a decision certificate of any epoch', () => {
-  it.each([0, 1, 2, 3])('holds in epoch %i with the chain from the genesis', (of) => {
+describe('decision verification across epochs', () => {
+  it.each([0, 1, 2, 3])('accepts a decision of epoch %i with the epoch chain from the genesis', (of) => {
     expect(verify(history.decision(of))).toMatchObject({ holds: true, epoch: of, trusted_epoch: 0 });
   });
 
-  it('needs no more of the chain than what leads to its epoch', () => {
+  it("needs the epoch chain only up to the decision's epoch", () => {
     for (const at of [0, 1, 2, 3]) {
       expect(reasonOf(verify(history.decision(at), { chain: history.chain(0, at) }))).toBe('holds');
     }
     expect(reasonOf(verify(history.decision(0), {}))).toBe('holds');
   });
 
-  it('survives JSON with its chain', () => {
+  it('accepts a certificate and its chain after a JSON round trip', () => {
     const chain: unknown = JSON.parse(JSON.stringify(whole));
     expect(verify(JSON.parse(JSON.stringify(history.decision(3))), { chain })).toMatchObject({ holds: true });
   });
 
-  it('holds from the table of a later epoch that is trusted', () => {
+  it('can start from a trusted member table of a later epoch', () => {
     const trusted = { trustedTable: tableOf(2), chain: history.chain(2) };
     expect(verify(history.decision(3), trusted)).toMatchObject({ holds: true, epoch: 3, trusted_epoch: 2 });
     expect(reasonOf(verify(history.decision(2), trusted))).toBe('holds');
   });
 
-  it('holds up to the boundary of its epoch, and no further once the chain shows it', () => {
+  it('rejects a sequence after the end of its epoch only if the chain shows that end', () => {
     for (const [of, end] of [32, 64, 96].entries()) {
       expect(reasonOf(verify(history.decision(of, { at: end })))).toBe('holds');
       expect(reasonOf(verify(history.decision(of, { at: end + 1 })))).toBe(
@@ -62,7 +62,7 @@ describe('a decision certificate of any epoch', () => {
     }
   });
 
-  it('names among those who committed only members whose signatures count', () => {
+  it('omits isolated members from the reported signers and their weight', () => {
     const signers = [0, 1, 2, 3, 4];
     const proof = verify(history.decision(3, { signers }));
     expect(proof).toMatchObject({ holds: true, committed_by: ['n0', 'n1', 'n2', 'n4'], weight: 4 });
@@ -85,12 +85,17 @@ describe('a decision certificate of any epoch', () => {
     ],
     ['an epoch before the trusted one', history.decision(1), old, /epoch 1 is before the trusted epoch 2/],
     [
-      'the first sequence of the epoch before',
+      'a sequence that belongs to the previous epoch',
       history.decision(1, { at: 32 }),
       { chain: whole },
       /32 is too early for epoch \d+, which begins after sequence 32/,
     ],
-    ['keys that have left', history.decision(1, { keysOf: 0 }), { chain: whole }, /signature of member 1 is invalid/],
+    [
+      'a signature of a retired key',
+      history.decision(1, { keysOf: 0 }),
+      { chain: whole },
+      /signature of member 1 is invalid/,
+    ],
     [
       'an isolated member in the quorum',
       history.decision(3, { signers: [0, 1, 2, 3] }),
@@ -104,7 +109,7 @@ describe('a decision certificate of any epoch', () => {
       /epoch 0 is 3 epochs old, but the limit is 2/,
     ],
     [
-      'another table',
+      'a wrong member table hash',
       { ...history.decision(1), table_hash: whole.swarm_id },
       { chain: whole },
       /table_hash does not match epoch 1/,
@@ -122,23 +127,23 @@ describe('a decision certificate of any epoch', () => {
       /trusted table of epoch 0 does not match the genesis/,
     ],
     [
-      'a trusted table that is none',
+      'a trusted table without members',
       history.decision(0),
       { trustedTable: { ...tableOf(2), members: [] } },
       /trusted table: members/,
     ],
     [
-      'a trusted table of another scheme',
+      'an empty trusted table of another signature scheme',
       history.decision(0),
       { trustedTable: { ...tableOf(2), signatureScheme: 'rsa-pss-2048', members: [], operators: [] } },
       /trusted table/,
     ],
   ];
-  it.each(rows)('fails with %s', (_, certificate, across, reason) => {
+  it.each(rows)('rejects a decision with %s', (_, certificate, across, reason) => {
     expect(reasonOf(verify(certificate, across))).toMatch(reason);
   });
 
-  it('fails under the chain of another swarm', () => {
+  it('rejects the epoch chain of another swarm', () => {
     const other = new EpochHistory('b');
     expect(reasonOf(verify(history.decision(1), { chain: other.chain() }))).toMatch(/epochs.swarm_id does not match/);
     expect(reasonOf(verify(history.decision(1), { chain: { ...other.chain(), swarm_id: whole.swarm_id } }))).toMatch(
@@ -150,9 +155,9 @@ describe('a decision certificate of any epoch', () => {
 /** The quick test tries only every seventh change. */
 const STRIDE = process.env['QUICK_TEST'] ? 7 : 1;
 
-describe('a changed chain', () => {
+describe('verification of a tampered epoch chain', () => {
   it(
-    'fails whatever is changed: every character, number, key and item',
+    'rejects a change to any character, number, key or list item',
     () => {
       const certificate = history.decision(3);
       let tried = 0;
@@ -168,7 +173,7 @@ describe('a changed chain', () => {
   );
 
   it(
-    'fails whatever is changed in a certificate of a later epoch',
+    'rejects any change to a decision certificate of a later epoch',
     () => {
       const chain = history.chain(0, 1);
       let tried = 0;
@@ -187,15 +192,15 @@ describe('a changed chain', () => {
   const grown = tableOf(3);
   const rows: readonly [string, unknown, RegExp][] = [
     ['a gap', { ...whole, changes: [one, three] }, /changes\[1\]: epoch 3 does not follow 1/],
-    ['another order', { ...whole, changes: [two, one, three] }, /changes\[0\]: .*epoch 2 does not follow 0/],
-    ['a change twice', { ...whole, changes: [one, one, two] }, /changes\[1\]: .*epoch 1 does not follow 1/],
-    ['no beginning', { ...whole, changes: [two, three] }, /changes\[0\]: .*epoch 2 does not follow 0/],
+    ['epochs out of order', { ...whole, changes: [two, one, three] }, /changes\[0\]: .*epoch 2 does not follow 0/],
+    ['a duplicate epoch change', { ...whole, changes: [one, one, two] }, /changes\[1\]: .*epoch 1 does not follow 1/],
+    ['its first change missing', { ...whole, changes: [two, three] }, /changes\[0\]: .*epoch 2 does not follow 0/],
     ['another format', { ...whole, format: 'concordat.epochs.v2' }, new RegExp(`must be ${EPOCH_CHAIN_FORMAT}`)],
-    ['a surplus key', { ...whole, more: 1 }, /epochs.more is not a known field/],
-    ['no list', { ...whole, changes: {} }, /epochs.changes must be a list/],
-    ['nothing', null, /^epochs must be an object/],
+    ['an unknown field', { ...whole, more: 1 }, /epochs.more is not a known field/],
+    ['changes that are not a list', { ...whole, changes: {} }, /epochs.changes must be a list/],
+    ['the value null', null, /^epochs must be an object/],
     [
-      'a table that is refused',
+      'an invalid member table',
       { ...whole, changes: [{ ...one, table: { ...one?.table, f: 9 } }] },
       /changes\[0\].table: f: must be/,
     ],
@@ -205,7 +210,7 @@ describe('a changed chain', () => {
       /changes\[2\]: .*the signers have a total weight of 3, which is below the quorum of 4/,
     ],
     [
-      'a stranger among them',
+      'a non-member as signer',
       {
         ...whole,
         changes: [{ ...one, checkpoint: { ...one?.checkpoint, signatures: [{ node_id: 'n9', signature: '' }] } }],
@@ -218,12 +223,12 @@ describe('a changed chain', () => {
       /member 1 is invalid/,
     ],
     [
-      'a checkpoint that announces nothing',
+      'a checkpoint that announces no next epoch',
       lastMade({ content: { boundary: sequence(0), nextTableHash: digest('0'.repeat(64)) } }),
       /96 is not the last sequence of the old epoch/,
     ],
     [
-      'a checkpoint before the boundary',
+      'a checkpoint before the end of the epoch',
       lastMade({ content: { boundary: sequence(104) } }),
       /96 is not the last sequence of the old epoch/,
     ],
@@ -233,14 +238,14 @@ describe('a changed chain', () => {
       /member table does not match the hash in the certificate/,
     ],
     [
-      'an epoch left out',
+      'two epochs that begin at the same sequence',
       lastMade({}, { ...grown, epoch: 3 as typeof grown.epoch, baseSequence: sequence(64) }),
       /64 is too low: the epoch begins after sequence 64/,
     ],
   ];
-  it.each(rows)('fails with %s', (_, chain, reason) => expect(chainReason({ chain })).toMatch(reason));
+  it.each(rows)('rejects a chain with %s', (_, chain, reason) => expect(chainReason({ chain })).toMatch(reason));
 
-  it('fails when the scheme changes on the way', () => {
+  it('rejects a chain in which the signature scheme changes', () => {
     const rsa = { ...grown, signatureScheme: 'rsa-pss-2048', operators: [] } as const;
     const members = rsa.members.map((member, index) => ({ ...member, publicKey: new Uint8Array(294).fill(index) }));
     expect(chainReason({ chain: lastMade({}, { ...rsa, members }) })).toMatch(
@@ -249,16 +254,16 @@ describe('a changed chain', () => {
   });
 
   it.each([null, 1, 'text', [], {}, { format: EPOCH_CHAIN_FORMAT }, whole.changes])(
-    'refuses value %# without throwing',
+    'rejects malformed input number %# without throwing',
     (chain) => {
       expect(chainReason({ chain })).not.toBe('holds');
     },
   );
 });
 
-describe('the old quorum alone ends an epoch', () => {
+describe('epoch changes with random signers, keys and member tables', () => {
   it(
-    'whoever signs, with whichever keys, for whichever table',
+    'are valid exactly when a quorum of the previous epoch signed and every signature is valid',
     () => {
       const strangers = [0, 1, 2, 3, 4].map(() => history.newKey());
       const signer = fc.record({ index: fc.nat({ max: 4 }), own: fc.boolean() });
@@ -309,11 +314,11 @@ describe('fetchEpochChain', () => {
     (after: number) =>
       Promise.resolve<unknown>(from.chain(after, size));
 
-  it.each([1, 2, 8])('gathers the chain from answers of %i changes', async (size) => {
+  it.each([1, 2, 8])('assembles the chain from pages of %i epoch changes', async (size) => {
     await expect(fetchEpochChain(askedIn(size), genesis, primitives)).resolves.toEqual(whole);
   });
 
-  it('asks no further than it needs to, and begins at the trusted epoch', async () => {
+  it('requests only the changes between the trusted epoch and the required epoch', async () => {
     const asked: number[] = [];
     const ask = (after: number): Promise<unknown> => {
       asked.push(after);
@@ -324,7 +329,7 @@ describe('fetchEpochChain', () => {
     expect(asked).toEqual([1]);
   });
 
-  it('rejects what does not hold, what ends early, and what never ends', async () => {
+  it('rejects a chain that is invalid, ends too early, or exceeds maxEpochAge', async () => {
     const lying = (): Promise<unknown> => Promise.resolve(lastMade({ signers: [0] }));
     await expect(fetchEpochChain(lying, genesis, primitives)).rejects.toThrow(/weight of 1, which is below/);
     await expect(fetchEpochChain(lying, genesis, primitives)).rejects.toBeInstanceOf(CertificateError);
@@ -335,7 +340,7 @@ describe('fetchEpochChain', () => {
   });
 });
 
-it('reads a change as it was written', () => {
+it('an epoch change is unchanged after a JSON round trip', () => {
   for (const at of [0, 1, 2]) {
     const ended = history.committee(at);
     const [change] = history.epochs.changesAfter(ended.epoch, 1);

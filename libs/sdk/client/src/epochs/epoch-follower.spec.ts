@@ -10,8 +10,8 @@ const upgraded = (table: EpochTable): EpochTable => ({
   members: table.members.map((member) => ({ ...member, protocol: NEXT })),
 });
 
-describe('who follows the epochs of a swarm', () => {
-  it('goes no further than it knows the rules, and says so once', async () => {
+describe('EpochFollower', () => {
+  it('stops before an epoch with an unsupported protocol version, and reports the failure once', async () => {
     const failures: string[] = [];
     let learnt = 0;
     let nowMs = 0;

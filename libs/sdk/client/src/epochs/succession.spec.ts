@@ -60,8 +60,8 @@ function succession(signers = [0, 1, 2], signer = operator, successor = next): S
   return signSuccession({ ...state, epochs: chain }, successor, primitives, signer);
 }
 
-describe('a succession', () => {
-  it('proves what the old swarm certified last, and which one goes on', () => {
+describe('a succession record (handover to a new swarm)', () => {
+  it("proves the old swarm's last certified state and the identity of the new swarm", () => {
     const text = JSON.stringify(succession());
     expect(verifySuccessionText(text, old, primitives)).toEqual({
       ...{ holds: true, swarm: 'a', swarm_id: oldId, sequence: 16, state_digest: '5'.repeat(64) },
@@ -74,33 +74,37 @@ describe('a succession', () => {
 
   const made = succession();
   it.each<readonly [string, unknown, string | RegExp]>([
-    ['signed by fewer than a quorum', succession([0, 1]), /^checkpoint: /],
+    ['less than a quorum signed its checkpoint', succession([0, 1]), /^checkpoint: /],
+    ['its signer is not an operator', succession([0, 1, 2], signerOf()), /^key: does not belong to an operator/],
     [
-      'signed by somebody who is no operator',
-      succession([0, 1, 2], signerOf()),
-      /^key: does not belong to an operator/,
-    ],
-    [
-      'to another swarm than was signed',
+      'the successor was replaced after signing',
       { ...made, successor: succession([0, 1, 2], operator, genesisOf('c')).successor },
       /^signature/,
     ],
-    ['to itself', succession([0, 1, 2], operator, old), /^successor: must be a different swarm/],
     [
-      'of another state',
+      'the successor is the old swarm itself',
+      succession([0, 1, 2], operator, old),
+      /^successor: must be a different swarm/,
+    ],
+    [
+      'its state digest was changed',
       { ...made, checkpoint: { ...made.checkpoint, state_digest: '6'.repeat(64) } },
       /^checkpoint: /,
     ],
-    ['of an epoch that nobody knows', { ...made, epoch: 1 }, /^epoch is not in the epoch chain/],
-    ['of another swarm', { ...made, epochs: { ...made.epochs, swarm_id: nextId } }, /^epochs.swarm_id/],
-    ['without a successor that could be one', { ...made, successor: {} }, /^successor: /],
-  ])('%s does not hold', (_, changed, reason) => {
+    ['its epoch is unknown', { ...made, epoch: 1 }, /^epoch is not in the epoch chain/],
+    [
+      'its epoch chain is from another swarm',
+      { ...made, epochs: { ...made.epochs, swarm_id: nextId } },
+      /^epochs.swarm_id/,
+    ],
+    ["the successor's genesis is malformed", { ...made, successor: {} }, /^successor: /],
+  ])('is rejected if %s', (_, changed, reason) => {
     const verdict = verifySuccession(changed, old, primitives);
     expect(verdict).toEqual({ holds: false, reason: expect.stringMatching(reason) as string });
   });
 });
 
-it('the last certified state of an epoch without a checkpoint is the end of the one before', () => {
+it('certifiedState returns the end of the previous epoch if the current epoch has no checkpoint', () => {
   const history = new EpochHistory();
   expect(certifiedState(history.epochs, undefined)).toMatchObject({ epoch: 2, checkpoint: { sequence: 96 } });
   expect(certifiedState(epochs, undefined)).toBeUndefined();

@@ -63,20 +63,20 @@ const claims = [0, 1, 2, 4].map((member) => ({
 const key = swarmKeyToJson(committee, history.swarmId, { ...shared, claims });
 const shares = swarmSharesToJson(committee, history.swarmId, made);
 
-describe('public shares', () => {
+describe("public shares of the swarm's threshold key", () => {
   const check = (value: unknown) => verifySwarmShares(value, key, history.genesis, primitives, across);
 
-  it('are proven by the transcript that a quorum claims', () => {
+  it('are valid if they match the key generation transcript that a quorum signed', () => {
     expect(check(shares)).toMatchObject({ holds: true, publicShares: made.publicShares });
   });
 
-  it('fail with any change', () => {
+  it('are rejected after any change', () => {
     const held = [...mutants(shares as unknown as Json)].filter(({ value }) => check(value).holds);
     expect(held).toEqual([]);
   });
 });
 
-describe("a member's part of the swarm's signature", () => {
+describe("a member's partial threshold signature", () => {
   const proven = verifySwarmShares(shares, key, history.genesis, primitives, across);
   const check = (value: unknown) =>
     proven.holds ? verifySwarmPart(value, proven, history.genesis, primitives) : proven;
@@ -101,14 +101,14 @@ describe("a member's part of the swarm's signature", () => {
     next_table_hash: ZERO_DIGEST,
   };
 
-  it.each([decision, checkpoint])('holds for what it signed: a $what', (part) => {
+  it.each([decision, checkpoint])('is valid for the $what that it signs, and is rejected when corrupted', (part) => {
     const { node_id, epoch, sequence, what } = part;
     expect(check(part)).toEqual({ holds: true, node_id, epoch, sequence, what });
     const held = [...mutants({ ...part, signature: 'AAAA' })].filter(({ value }) => check(value).holds);
     expect(held).toEqual([]);
   });
 
-  it("is nobody else's", () => {
+  it("is rejected under another member's id", () => {
     const { node_id: other } = partOf(2, new Uint8Array(0));
     expect(check({ ...decision, node_id: other })).toEqual({
       holds: false,

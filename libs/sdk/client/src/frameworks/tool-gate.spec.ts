@@ -34,7 +34,7 @@ describe('ToolGate', () => {
     expect(tickets.map((id, _, all) => all.indexOf(id))).toEqual([0, 1, 2, 0]);
   });
 
-  it("runs once for the user's key, whatever the call id", async () => {
+  it('runs a tool once per user-supplied ticket key, even with different call ids', async () => {
     const gate = gateWith({ key: 'invoice-17', onWaiting: scene.approve });
     const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     await gate.run(CALL, effect);
@@ -54,7 +54,7 @@ describe('ToolGate', () => {
     expect((await scene.agent.tickets.list()).tickets).toHaveLength(2);
   });
 
-  it('ends every wait when one fails', async () => {
+  it('aborts the other approval waits when one wait fails', async () => {
     const patient = gateWith();
     const wait = jest.spyOn(patient, 'wait');
     const paused = [patient, gateWith({ waitMs: 0 })].map((gate) => ({ gate, call: CALL }));
@@ -62,7 +62,7 @@ describe('ToolGate', () => {
     await expect(wait.mock.results[0]?.value).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  it('refuses a misspelt option, and a tool that already has a gate', () => {
+  it('rejects an unknown option, and a tool that is already wrapped', () => {
     expect(() => gateWith({ keys: 'invoice-17' } as object)).toThrow('keys: unknown option');
     expect(() => new ToolGate({ [GATE]: gateWith() }, 'pay')).toThrow('wrap it only once');
   });

@@ -95,10 +95,10 @@ const verify = (proof: unknown, by = across): ReturnType<typeof verifyEvidence> 
 describe.each([
   ['equivocation', equivocation, { node_id: 'n2', message: 'commit', ...at }],
   ['a contradictory NEW-VIEW', contradiction(), { node_id: 'n1', message: 'newView', view: 1, sequence: 0 }],
-])('a proof of %s', (_, evidence, place) => {
+])('evidence of %s', (_, evidence, place) => {
   const json = jsonOf(evidence);
 
-  it('holds as JSON, as a file and as bytes, and says the same', () => {
+  it('verifies with the same result as a JSON object, as text and as bytes', () => {
     const { swarmId, genesis } = history;
     const proof = { holds: true, swarm: 'test', swarm_id: swarmId, kind: evidence.kind, epoch: OF, ...place };
     expect(verify(json)).toEqual(proof);
@@ -106,12 +106,12 @@ describe.each([
     expect(verifyEvidenceBytes(encodeEvidence(evidence), genesis, primitives, across)).toEqual(proof);
   });
 
-  it('has the same bytes after it was JSON', () => {
+  it('encodes to the same bytes after a JSON round trip', () => {
     const read = evidenceFromJson(JSON.parse(evidenceText(json)), history.swarmId, history.epochs, nativeHash);
     expect(encodeEvidence(read)).toEqual(encodeEvidence(evidence));
   });
 
-  it('fails whatever is changed in it', () => {
+  it('is rejected after any change', () => {
     let tried = 0;
     for (const mutant of sampledMutants(json as unknown as Json, STRIDE)) {
       const verdict = verify(mutant.value);
@@ -123,7 +123,7 @@ describe.each([
   }, 120_000);
 });
 
-describe('a proof fails', () => {
+describe('verifyEvidence', () => {
   const json = jsonOf(equivocation);
   const rows: readonly [string, () => unknown, string][] = [
     [
@@ -137,20 +137,20 @@ describe('a proof fails', () => {
       'swarm_id does not match the genesis',
     ],
     [
-      'in another format',
+      'in an unknown format',
       () => verify({ ...json, format: 'concordat.evidence.v2' }),
       'format must be concordat.evidence.v1',
     ],
-    ['of another kind', () => verify({ ...json, kind: 'silence' }), 'kind must be equivocation or'],
-    ['against a stranger', () => verify({ ...json, accused: 'n9' }), 'n9 is not a member of epoch 1'],
-    ['that is nothing', () => verify(null), 'the input must be an object'],
+    ['of an unknown kind', () => verify({ ...json, kind: 'silence' }), 'kind must be equivocation or'],
+    ['against a non-member', () => verify({ ...json, accused: 'n9' }), 'n9 is not a member of epoch 1'],
+    ['that is null', () => verify(null), 'the input must be an object'],
     [
-      'that can be read in two ways',
+      'with a duplicate JSON key',
       () => verifyEvidenceText(evidenceText(json).replace('{', '{"epoch":0,'), history.genesis, primitives, across),
       'epoch appears twice',
     ],
   ];
-  it.each(rows)('%s', (_, verdict, reason) =>
+  it.each(rows)('rejects evidence %s', (_, verdict, reason) =>
     expect(verdict()).toMatchObject({ holds: false, reason: expect.stringContaining(reason) as string }),
   );
 });

@@ -38,11 +38,11 @@ const header: LogFile['header'] = {
 const log: LogFile = { header, entries };
 const receipt = pruningReceipt(id, 'logger', chain, { size: 5, at: 9 }, logger);
 
-describe('a log in a file', () => {
+describe('an audit log file', () => {
   const judge = (file: LogFile, heads: KnownHeads = [headAt(4).value]) =>
     verifyLogFile(file, genesis, primitives, heads);
 
-  it('is read as it was written, and proves all that its logger wrote', () => {
+  it('is read back unchanged, and verifies against its signed log head', () => {
     const read = readLogText(logText(log));
     expect(read).toEqual(log);
     expect(judge(read as LogFile)).toEqual({
@@ -55,17 +55,17 @@ describe('a log in a file', () => {
   });
 
   it.each([
-    ['carriage returns, and no end of the last line', logText(log).replaceAll('\n', '\r\n').trimEnd()],
-    ['a mark of the byte order', `\ufeff${logText(log)}`],
+    ['CRLF line endings and no final newline', logText(log).replaceAll('\n', '\r\n').trimEnd()],
+    ['a byte order mark', `\ufeff${logText(log)}`],
     [
-      'four spaces',
+      'indented JSON',
       [header, ...entries.map((text): unknown => JSON.parse(text))]
         .map((each) => JSON.stringify(each, null, 4))
         .join('\n'),
     ],
-  ])('is the same with %s', (_, text) => expect(readLogText(text)).toEqual(log));
+  ])('parses to the same log with %s', (_, text) => expect(readLogText(text)).toEqual(log));
 
-  it('may have lost its beginning, with a receipt', () => {
+  it('is valid without its oldest entries if it has a signed pruning receipt', () => {
     const rest = { header: { ...header, receipts: [receipt] }, entries: entries.slice(5) };
     expect(judge(rest, [headAt(7).value])).toMatchObject({ holds: true, oldest: 5, size: 9 });
   });
@@ -73,50 +73,50 @@ describe('a log in a file', () => {
   const forged = { ...receipt, value: { ...receipt.value, at: 10 } };
   const rows: readonly [what: string, file: LogFile, reason: RegExp][] = [
     [
-      'an entry less at its end',
+      'its last entry missing',
       { header, entries: entries.slice(0, 8) },
       /the log ends here, but a known log head shows that it had 9 entries/,
     ],
-    ['an entry less, and a head that says so', { header: { ...header, head: headAt(8) }, entries }, /head covers 8/],
-    ['entries less at its beginning', { header, entries: entries.slice(5) }, /^entry 0: /],
+    ['a log head that omits the last entry', { header: { ...header, head: headAt(8) }, entries }, /head covers 8/],
+    ['its first entries missing', { header, entries: entries.slice(5) }, /^entry 0: /],
     [
-      "a thief's head",
+      'a log head signed with the wrong key',
       { header: { ...header, head: headAt(9, thief) }, entries },
       /appointment is for a different key/,
     ],
     [
-      'a logger that nobody appointed',
+      'a logger that no operator appointed',
       { header: { ...header, head: headAt(9, thief), appointment: appointed(thief, thief) }, entries },
       /not signed by an operator/,
     ],
-    ['another swarm', { header: { ...header, swarm_id: 'b'.repeat(64) }, entries }, /^swarm_id/],
+    ["another swarm's id", { header: { ...header, swarm_id: 'b'.repeat(64) }, entries }, /^swarm_id/],
     [
-      'a forged receipt',
+      'a forged pruning receipt',
       { header: { ...header, receipts: [forged] }, entries: entries.slice(5) },
       /signature is invalid/,
     ],
   ];
-  it.each(rows)('does not hold with %s', (_, file, reason) => {
+  it.each(rows)('is rejected with %s', (_, file, reason) => {
     const verdict = judge(file);
     expect(verdict.holds ? '' : verdict.reason).toMatch(reason);
   });
 
-  it('does not hold against a head of another past', () => {
+  it('is rejected if it conflicts with a previously known log head', () => {
     const other = { size: 4, root: headAt(3).value.root };
     expect(judge(log, [other])).toMatchObject({ holds: false });
   });
 
   it.each([
-    ['no JSON', 'text\n', 'not JSON'],
-    ['a torn end', logText(log).slice(0, -2), 'is truncated or is not JSON'],
-    ['an entry that says two things', logText(log).replace('{"at":', '{"at":1,"at":'), 'at appears twice'],
-    ['another form', '{"format":"other"}\n', 'swarm_id is missing'],
-  ])('is none: %s', (_, text, reason) =>
+    ['invalid JSON', 'text\n', 'not JSON'],
+    ['a truncated last line', logText(log).slice(0, -2), 'is truncated or is not JSON'],
+    ['a duplicate key in an entry', logText(log).replace('{"at":', '{"at":1,"at":'), 'at appears twice'],
+    ['a header of another format', '{"format":"other"}\n', 'swarm_id is missing'],
+  ])('fails to parse with %s', (_, text, reason) =>
     expect(readLogText(text)).toMatchObject({ holds: false, reason: expect.stringContaining(reason) as string }),
   );
 });
 
-describe('the proof of an entry', () => {
+describe('inclusion proof of an audit log entry', () => {
   const proof = {
     format: ENTRY_PROOF_FORMAT,
     entry: JSON.parse(entries[3]!) as object,
@@ -124,7 +124,7 @@ describe('the proof of an entry', () => {
     ...{ head: headAt(9), appointment: appointed() },
   };
 
-  it('shows that it stands in the log', () => {
+  it('is valid for an entry in the log', () => {
     expect(verifyEntry(proof, genesis, primitives, [headAt(9).value])).toMatchObject({
       holds: true,
       size: 9,
@@ -134,15 +134,15 @@ describe('the proof of an entry', () => {
 
   it.each([
     ['another entry', { entry: JSON.parse(entries[4]!) as object }],
-    ['another head', { head: headAt(8) }],
-    ["a thief's head", { head: headAt(9, thief) }],
-    ['a step less', { path: proof.path.slice(1) }],
-    ['no entry', { entry: {} }],
-  ])('does not hold with %s', (_, change) => {
+    ['another log head', { head: headAt(8) }],
+    ['a log head signed with the wrong key', { head: headAt(9, thief) }],
+    ['a shortened Merkle path', { path: proof.path.slice(1) }],
+    ['an empty entry', { entry: {} }],
+  ])('is invalid with %s', (_, change) => {
     expect(verifyEntry({ ...proof, ...change }, genesis, primitives)).toMatchObject({ holds: false });
   });
 
-  it('does not hold where its reader knows another head of that size', () => {
+  it('is rejected if the verifier knows a different Merkle root for the same log size', () => {
     const heads = [{ size: 9, root: headAt(8).value.root }];
     expect(verifyEntry(proof, genesis, primitives, heads)).toMatchObject({ holds: false });
   });

@@ -21,7 +21,7 @@ function membersWithTable(): { link: StateLink; table: { isFull: boolean } } {
   return { link, table };
 }
 
-describe('a lease holder while the client table is full', () => {
+describe('a lease holder while members reject new clients because their client table is full', () => {
   beforeEach(() => void jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -33,7 +33,7 @@ describe('a lease holder while the client table is full', () => {
     expect(lease.signal.aborted).toBe(false);
   });
 
-  it('keeps a lease whose ttl is longer than members keep a record, and can still write', async () => {
+  it('keeps a lease whose TTL is longer than members remember idle clients, and can still write', async () => {
     const { link, table } = membersWithTable();
     const { state } = link.client();
     const lease = await settled(state.lease(4 * KEPT_MS));

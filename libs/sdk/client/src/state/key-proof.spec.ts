@@ -7,7 +7,7 @@ import { HISTORY, StateLink } from '../testing/state-link';
 const primitives = verifierPrimitives('ed25519');
 const verdictOf = (proof: unknown): unknown => verifyKeyProof(proof, HISTORY, primitives);
 
-describe('the proof of a key', () => {
+describe('Merkle proof of a stored key', () => {
   const link = new StateLink();
   const ofNothing = link.prove('k/100');
   for (let n = 100; n < 400; n++) link.run({ op: 'put', key: `k/${n}`, value: `${n}`.repeat(20) });
@@ -15,18 +15,18 @@ describe('the proof of a key', () => {
   link.run({ op: 'put', key: 'k/100', value: 'later' });
   const later = link.prove('k/100');
 
-  it('shows a value, also with the primitives of browsers', () => {
+  it('proves the value, with both the Node.js and the browser cryptography', () => {
     const entry = { key: 'k/100', value: '100'.repeat(20), revision: 1, created: 1, version: 1, lease: null };
     const shown = { holds: true, key: 'k/100', entry, revision: 300, epoch: 0, sequence: 8 };
     expect(verdictOf(proof)).toEqual(shown);
     expect(verifyKeyProof(proof, HISTORY, portablePrimitives('ed25519'))).toEqual(shown);
   });
 
-  it.each(['a', 'k/1000', 'z'])('shows that %s is absent', (key) => {
+  it.each(['a', 'k/1000', 'z'])('proves that the key %s is absent', (key) => {
     expect(verdictOf(link.prove(key))).toMatchObject({ holds: true, key, entry: null, revision: 301 });
   });
 
-  it('shows that nothing was ever written', () => {
+  it('proves that a key is absent from an empty store', () => {
     expect(verdictOf(ofNothing)).toMatchObject({ holds: true, entry: null, revision: 0 });
   });
 
@@ -39,18 +39,18 @@ describe('the proof of a key', () => {
     ['the claim that nothing was written', { pages: [], state: ofNothing.state }, /^state does not match/],
     ['a later revision', { state: { ...proof.state, revision: 301 } }, /^state does not match/],
     ['too few signatures', link.prove('k/100', [0, 1]), /^checkpoint/],
-    ['another swarm', { swarm_id: 'b'.repeat(64) }, /^swarm_id/],
+    ["another swarm's id", { swarm_id: 'b'.repeat(64) }, /^swarm_id/],
     ['another format', { format: 'concordat.key.v2' }, /^format/],
     ['half of a surrogate pair', { key: '\ud800' }, /key/],
     ['a field that is not known', { entry: null }, /entry/],
-  ])('does not hold with %s', (_, changed, reason) => {
+  ])('is rejected with %s', (_, changed, reason) => {
     expect(verdictOf({ ...proof, ...changed })).toMatchObject({
       holds: false,
       reason: expect.stringMatching(reason) as string,
     });
   });
 
-  it('holds in a later epoch only for who knows that epoch', () => {
+  it('from a later epoch is valid only if the verifier knows that epoch', () => {
     const moved = new StateLink();
     moved.epoch = 2;
     const ofEpoch: KeyProof = moved.prove('k');

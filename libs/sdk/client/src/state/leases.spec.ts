@@ -28,7 +28,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
       honest().finally(() => pause(ms, undefined));
   const renewalsOf = (id: number): number | undefined => link.state.leases.get(id)?.renewals;
 
-  it('renews all leases in one urgent request', async () => {
+  it('renews all leases together in one high-priority request', async () => {
     const leases = await settled(Promise.all([state.lease(3_000), state.lease(9_000)]));
     await pass(10_500);
     // Each lease is renewed ten times. The first renewal is sent twice, with the client's main signing key and with its
@@ -63,7 +63,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     });
   });
 
-  it('disposes of a lock, a lease and the client', async () => {
+  it('revokes the lease when a lock, a lease or the client is disposed', async () => {
     const [lock, lease, last] = await settled(Promise.all([state.lock('a'), state.lease(9_000), state.lease(9_000)]));
     for (const [disposable, id] of [
       [lock, lock.lease],
@@ -76,7 +76,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     }
   });
 
-  it('renews past writes that fill its window', async () => {
+  it('renews a lease even while pending writes fill the send window', async () => {
     const lease = await settled(state.lease(1_500));
     link.all(at('put', silent));
     const puts = Promise.allSettled(
@@ -87,14 +87,14 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     await settled(puts);
   });
 
-  it('keeps a short lease when its member falls silent', async () => {
+  it('keeps a short lease when the connected member stops responding', async () => {
     const lease = await settled(state.lease(1_000));
     link.conduct[0] = silent;
     await pass(5_000);
     expect(lease.signal.aborted).toBe(false);
   });
 
-  it('counts the ttl from before it asked for the grant', async () => {
+  it('counts the TTL from the time it sent the lease request', async () => {
     link.all(at('grant', late(400)));
     const { signal } = await settled(state.lease(3_000));
     link.all(silent);
@@ -104,7 +104,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     expect(signal.reason).toMatchObject({ code: 'LEASE_ENDED' });
   });
 
-  it('counts the ttl from before the last renewal that was confirmed', async () => {
+  it('counts the TTL from the time it sent the last confirmed renewal', async () => {
     const { signal } = await settled(state.lease(3_000));
     link.all(late(500));
     await pass(1_600);
@@ -115,14 +115,14 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     expect(signal.aborted).toBe(true);
   });
 
-  it('knows after a pause that a lease is lost, before any timer', async () => {
+  it('detects an expired lease after a process pause, before any timer fires', async () => {
     const lock = await settled(state.lock('a'));
     const now = jest.spyOn(performance, 'now').mockReturnValue(10_100);
     expect(lock.signal.aborted).toBe(true);
     now.mockRestore();
   });
 
-  it('hears with the next renewal that a lease has ended', async () => {
+  it('detects at the next renewal that the swarm has ended a lease', async () => {
     const lease = await settled(state.lease(9_000));
     link.expire(lease.id);
     await pass(3_100);
@@ -130,7 +130,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     await settled(lease.revoke());
   });
 
-  it('asks for another lease where the grant took longer than the ttl', async () => {
+  it('requests a new lease if the response took longer than the TTL', async () => {
     link.conduct[0] = (asked) => {
       link.conduct[0] = undefined;
       return late(600)(asked);
@@ -138,7 +138,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     expect(await settled(state.lease(500))).toMatchObject({ id: 2, signal: { aborted: false } });
   });
 
-  it('hands a lock on in the order of the queue, each time with a higher fence', async () => {
+  it('passes a lock to waiters in queue order, with increasing fencing tokens', async () => {
     const held = await settled(state.lock('a'));
     const second = link.client().state.elect('a', 'second');
     await pass(100);
@@ -153,7 +153,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     expect([last.fence > next.fence, last.fence]).toEqual([true, link.state.fenceOf('a', last.lease)]);
   });
 
-  it('lets as many hold a semaphore as it has permits', async () => {
+  it('limits the holders of a semaphore to its number of permits', async () => {
     await settled(Promise.all([state.semaphore('a', 2), state.semaphore('a', 2)]));
     await expect(settled(state.semaphore('a', 2, { waitMs: 0 }))).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
     await expect(settled(state.lock('a'))).rejects.toMatchObject({ code: 'CONFLICT' });
@@ -170,7 +170,7 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
     expect([link.state.lock('a').waiting, link.state.leases.size]).toEqual([0, 1]);
   });
 
-  it('asks again where its turn came among changes that are gone', async () => {
+  it('gets the lock even if the change that granted it was compacted', async () => {
     const held = await settled(state.lock('a'));
     link.all(async ({ verb, honest }) => {
       if (verb !== 'state.watch') return honest();
@@ -194,9 +194,9 @@ describe.each([2, 3])('leases and locks of a client, in protocol %i', (protocol)
   });
 
   it.each<[string, MemberBehavior | undefined, number]>([
-    ['answer', undefined, 0],
-    ['are silent', silent, 3],
-  ])('gives up all at close, and leaves no timer, when members %s', async (_, conduct, left) => {
+    ['respond', undefined, 0],
+    ['do not respond', silent, 3],
+  ])('abandons all leases, locks and timers on close when members %s', async (_, conduct, left) => {
     const [lease, lock] = await settled(Promise.all([state.lease(60_000), state.lock('a')]));
     const waiting = Promise.allSettled([state.lock('a')]);
     await pass(100);

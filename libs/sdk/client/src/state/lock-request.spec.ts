@@ -33,7 +33,7 @@ const leases = (): number[] => [...link.state.leases.keys()];
 describe.each([
   ['signs', () => link.client()],
   ['does not sign', () => new SwarmClient({ link })],
-])('a lock call of a client that %s', (_, connect) => {
+])('a lock call of a client that %s its requests', (_, connect) => {
   it('needs one request for a free lock, one for a held lock, and one for the release', async () => {
     link.all(execute);
     const { state } = connect();
@@ -43,7 +43,7 @@ describe.each([
     expect(link.asked.map(operationOf)).toEqual(['lock', 'lock', 'revoke']);
   });
 
-  it('counts the ttl from before it sent the request', async () => {
+  it('counts the TTL from the time it sent the request', async () => {
     delayResponses(400);
     const held = await settled(connect().state.lock('a', { ttlMs: 3_000 }));
     expect(held.leftMs()).toBeLessThanOrEqual(2_600);
@@ -61,7 +61,7 @@ describe.each([
     expect(leases()).toEqual([held.lease]);
   });
 
-  it('repeats its cancellation before it asks for another lease', async () => {
+  it('retries the cancellation of an unanswered request before it requests another lease', async () => {
     const { state } = connect();
     link.all((asked) => (operationOf(asked) === 'lock' ? execute(asked).then(asked.silence) : asked.silence()));
     const waiting = state.lock('a', { ttlMs: 1_000, timeoutMs: 1_000, waitMs: 20_000 });
@@ -99,8 +99,8 @@ describe.each([
   });
 });
 
-describe('a client without a genesis', () => {
-  it.each(['NOT_SUPPORTED', 'INVALID_FIELD'])('needs two requests after %s, and notices an upgrade', async (code) => {
+describe('a lock call of a client that does not know the protocol version', () => {
+  it.each(['NOT_SUPPORTED', 'INVALID_FIELD'])('falls back to two requests after %s, until an upgrade', async (code) => {
     onLock(() => Promise.reject(new RefusedRequest(400, code, code)));
     const { state } = new SwarmClient({ link });
     const requestsOfOneCall = async (): Promise<string[]> => {

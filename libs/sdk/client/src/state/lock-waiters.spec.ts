@@ -41,11 +41,11 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
   }
 
   it.each<[string, number, number, MemberBehavior | undefined]>([
-    ['a lock in one client', 1, 1, undefined],
-    ['a lock in one client each', 40, 1, undefined],
+    ['a lock, all waiters in one client', 1, 1, undefined],
+    ['a lock, one client per waiter', 40, 1, undefined],
     ['a semaphore in ten clients', 10, 3, undefined],
-    ['a lock at members of 0.2.0 over HTTP', 1, 1, refusesLease],
-    ['a semaphore at members of 0.2.0 over NATS', 1, 3, ignoresLease],
+    ['a lock, with version 0.2.0 members over HTTP', 1, 1, refusesLease],
+    ['a semaphore, with version 0.2.0 members over NATS', 1, 3, ignoresLease],
   ])('need a constant number of requests each: %s', async (_, clients, permits, conduct) => {
     link.all(conduct);
     const states = Array.from({ length: clients }, () => link.client().state);
@@ -53,7 +53,7 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
     expect(await requestsPerWaiter(waiters, permits)).toBeLessThan(7);
   });
 
-  it("join a long queue in portions that fit into an envelope's budget", async () => {
+  it('join a long queue with at most 24 requests per envelope', async () => {
     void Promise.allSettled(Array.from({ length: 60 }, () => state.lock('a')));
     await pass(100);
     const joins = link.asked.map(
@@ -66,16 +66,16 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
 
   it.each<[string, MemberBehavior]>([
     [
-      'says that it holds the lock',
+      'falsely reports the waiter as the holder',
       ({ question }) =>
         Promise.resolve({ holders: [{ lease: waitingLease(), fence: Number(question['after']) + 1 }], queued: true }),
     ],
     [
-      'withholds its turn',
+      'hides that the waiter got the lock',
       ({ question }) => pause(Number(question['wait_ms']), undefined).then(() => ({ holders: [], queued: true })),
     ],
-    ['never waits', () => Promise.resolve({ holders: [], queued: true })],
-    ['says that it has left the queue', () => Promise.resolve({ holders: [], queued: false })],
+    ['answers every long poll immediately', () => Promise.resolve({ holders: [], queued: true })],
+    ['falsely reports that the waiter left the queue', () => Promise.resolve({ holders: [], queued: false })],
     ['sends malformed holders', () => Promise.resolve({ holders: [null, { lease: waitingLease(), fence: 'x' }] })],
     ['is silent', silent],
   ])('get the lock, and only in their turn, when a member %s', async (_, conduct) => {
@@ -96,8 +96,8 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
 
   it.each<[string, MemberBehavior | undefined]>([
     ['this version', undefined],
-    ['0.2.0', refusesLease],
-  ])('get a turn that came before the answer to their own request, at members of %s', async (_, conduct) => {
+    ['version 0.2.0', refusesLease],
+  ])('get a lock that was granted before their own response arrived, with members of %s', async (_, conduct) => {
     const first = await settled(link.client().state.semaphore('a', 1));
     link.all(async (asked) => {
       const answer = await (conduct?.(asked) ?? asked.honest());
@@ -132,7 +132,7 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
     expect([held.fence, held.signal.aborted]).toEqual([link.state.fenceOf('a', held.lease), false]);
   });
 
-  it('queue again at once when members end their lease, also while the state is full for a time', async () => {
+  it('queue again when members end their lease, even if the lease limit is temporarily reached', async () => {
     const first = await settled(link.client().state.lock('a'));
     const waiting = state.lock('a', { ttlMs: 3_600_000 });
     await pass(100);
@@ -162,7 +162,7 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
     expect(link.state.lock('a').waiting).toBe(1);
   });
 
-  it('give up at their own deadline during an outage', async () => {
+  it('fail with LOCK_TIMEOUT at their deadline during an outage', async () => {
     await settled(link.client().state.lock('a'));
     const failure = state.lock('a', { waitMs: 25_000 }).catch((thrown: unknown) => [thrown, performance.now()]);
     await pass(100);
@@ -171,7 +171,7 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
     expect(await failure).toEqual([expect.objectContaining({ code: 'LOCK_TIMEOUT' }), expect.closeTo(26_000, -3.5)]);
   });
 
-  it('ask again for a first lease that an overloaded swarm did not grant in time', async () => {
+  it('retry a first lease request that timed out in an overloaded swarm', async () => {
     link.all((asked) =>
       requestsIn(asked.question).some((request) => 'ttl_ms' in request && request.ttl_ms === 9_000)
         ? asked.silence()
@@ -184,7 +184,7 @@ describe.each([2, 3])('waiters of a lock, in protocol %i', (protocol) => {
     expect((await settled(slow)).name).toBe('a');
   });
 
-  it('fail where the swarm has never answered', async () => {
+  it('fail with UNKNOWN_OUTCOME if the swarm has never responded', async () => {
     link.all(silent);
     await expect(settled(state.lock('a', { timeoutMs: 1_000 }))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   });

@@ -12,7 +12,7 @@ afterEach(() => jest.useRealTimers());
 it.each([
   [400, 'NOT_SUPPORTED'],
   [404, 'NOT_FOUND'],
-])('a swarm of protocol 1 gets no write, so its %i %s stays a refusal', async (status, code) => {
+])('a put to a protocol 1 swarm fails with %i %s before the write is sent', async (status, code) => {
   const { genesis, swarmId } = new EpochHistory();
   const sent = new Set<string>();
   const link: SwarmLink = {

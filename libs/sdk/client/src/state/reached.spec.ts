@@ -4,7 +4,7 @@ import { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import { type MemberBehavior, StateLink } from '../testing/state-link';
 
-describe('a revision or cursor that the swarm has not reached', () => {
+describe('requests for a revision or cursor that the swarm has not reached', () => {
   let link: StateLink;
   let client: SwarmClient;
   beforeEach(() => {
@@ -21,15 +21,15 @@ describe('a revision or cursor that the swarm has not reached', () => {
       'envelope' in question ? honest() : Promise.reject(new RefusedRequest(status, code, code));
   const calls: [string, (revision: number) => Promise<unknown>][] = [
     ['a watch', (after) => client.state.watch('k', { after }).next()],
-    ['changes', (after) => client.state.changes('k', after)],
-    ['a read of one member', (atLeast) => client.state.get('k1', { atLeast })],
+    ['a request for changes', (after) => client.state.changes('k', after)],
+    ['a read from one member', (atLeast) => client.state.get('k1', { atLeast })],
     ['a proven read', (atLeast) => client.state.get('k1', { read: 'proven', atLeast })],
     ['a linearizable read', (atLeast) => client.state.get('k1', { read: 'latest', atLeast })],
     ['a linearizable list', (atLeast) => client.state.list('k', { read: 'latest', atLeast })],
   ];
   const withTickets: typeof calls = [...calls, ['a ticket feed', (after) => client.tickets.watch({ after }).next()]];
 
-  it.each(withTickets)('fails %s', async (_, call) => {
+  it.each(withTickets)('%s fails with FUTURE_REVISION', async (_, call) => {
     link.all(refusing(400, 'FUTURE_REVISION'));
     await expect(settled(call(3))).rejects.toMatchObject({
       name: 'StateError',
@@ -38,23 +38,26 @@ describe('a revision or cursor that the swarm has not reached', () => {
     });
   });
 
-  it.each(withTickets)('fails %s at members of 0.2.0, which only say that they are behind', async (_, call) => {
-    link.all(refusing(503, 'BEHIND'));
-    await expect(settled(call(3))).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
-  });
+  it.each(withTickets)(
+    '%s fails with FUTURE_REVISION if version 0.2.0 members respond with BEHIND',
+    async (_, call) => {
+      link.all(refusing(503, 'BEHIND'));
+      await expect(settled(call(3))).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
+    },
+  );
 
-  it('fails a watch without a genesis at a member of 0.2.0, which answers that nothing has changed', async () => {
+  it('an unverified watch fails with FUTURE_REVISION if a version 0.2.0 member reports no changes', async () => {
     const watch = new SwarmClient({ link }).state.watch('k', { after: 3 });
     await expect(settled(watch.next())).rejects.toMatchObject({ code: 'FUTURE_REVISION' });
   });
 
-  it.each(calls)('does not fail %s on the word of a member alone', async (_, call) => {
+  it.each(calls)('%s succeeds if one member falsely responds with FUTURE_REVISION', async (_, call) => {
     link.conduct[0] = refusing(400, 'FUTURE_REVISION');
     link.conduct[1] = refusing(503, 'BEHIND');
     await expect(settled(call(1))).resolves.toBeDefined();
   });
 
-  it('does not end a watch while only a liar answers', async () => {
+  it('a watch keeps retrying while it receives only false FUTURE_REVISION responses', async () => {
     link.all(refusing(400, 'FUTURE_REVISION'));
     const next = client.state.watch('k', { after: 1 }).next();
     await jest.advanceTimersByTimeAsync(5_000);
@@ -62,7 +65,7 @@ describe('a revision or cursor that the swarm has not reached', () => {
     expect(await settled(next)).toMatchObject({ value: { key: 'k2' } });
   });
 
-  it('fails a watch of decisions when f + 2 members in a row say so, and not before', async () => {
+  it('a watch of decisions fails only after f + 2 consecutive FUTURE_CURSOR responses', async () => {
     const future = (): Promise<never> => Promise.reject(new RefusedRequest(400, 'FUTURE_CURSOR', 'not reached'));
     const away = (): Promise<never> => Promise.reject(new UnreachableError('no answer'));
     const batch = (): Promise<object> => Promise.resolve({ executed: 8, batches: [{ cursor: 8, decisions: [] }] });

@@ -30,8 +30,8 @@ const onUnordered = (conduct: MemberBehavior) =>
   link.all((asked) => ('nonce' in asked.question ? conduct(asked) : asked.honest()));
 const refusing = (status: number, code: string) => () => Promise.reject(new RefusedRequest(status, code, code));
 
-describe('the reads of a client with a genesis', () => {
-  it('share one question, and are not ordered', async () => {
+describe('quorum reads of a verifying client', () => {
+  it('share one request when concurrent, and bypass consensus', async () => {
     const calls = [value(), state.list(''), state.holders('a'), client.tickets.get(9)];
     expect(await settled(Promise.allSettled(calls))).toMatchObject([
       { value: 'old' },
@@ -42,19 +42,19 @@ describe('the reads of a client with a genesis', () => {
     expect(sent()).toEqual(['unordered 0']);
   });
 
-  it('are split at the limit of a question', async () => {
+  it('are split at the maximum number of reads per request', async () => {
     await settled(Promise.all(Array.from({ length: READ_BOUNDS.reads + 1 }, value)));
     expect(sizes()).toEqual([READ_BOUNDS.reads, 1]);
   });
 
-  it('are asked again if large results have filled the response', async () => {
+  it('are sent again if earlier large results have filled the response', async () => {
     link.run({ op: 'put', key: 'a', value: 'x'.repeat(65_536) });
     await settled(Promise.all(Array.from({ length: 5 }, value)));
     expect(sizes()).toEqual([5, 3, 1]);
     expect(link.executed).toHaveLength(0);
   });
 
-  it('keep the order of their calls relative to a write of the same turn that affects them', async () => {
+  it('keep their call order relative to a concurrent write of the same key', async () => {
     const calls = [value(), state.get('b'), state.put('a', 'new'), value(), state.list('a'), state.list('b')];
     expect(await settled(Promise.all(calls))).toMatchObject(['old', {}, 2, 'new', { revision: 2 }, {}]);
     expect(link.executed.map(({ requests }) => requests.length)).toEqual([4]);
@@ -69,14 +69,14 @@ describe('the reads of a client with a genesis', () => {
     ['the results are changed', async ({ honest }) => ({ ...(await honest()), results: [{ entry: null }] }), 1],
     ['the revision is changed', async ({ honest }) => ({ ...(await honest()), revision: 2 }), 1],
     ['another key was read', ({ honest }) => honest({ reads: [{ op: 'get', key: 'b' }] }), 1],
-    ['the response is no object', () => Promise.resolve(null), 1],
-  ])('are ordered if %s', async (_, conduct, member) => {
+    ['the response is not an object', () => Promise.resolve(null), 1],
+  ])('fall back to consensus if %s', async (_, conduct, member) => {
     onUnordered(conduct);
     expect(await settled(state.get('a'))).toMatchObject({ revision: 1, entry: { value: 'old' } });
     expect(sent()).toEqual(['unordered 0', `ordered ${member}`]);
   });
 
-  it('reject the response to an earlier question', async () => {
+  it('reject a replayed response to an earlier request', async () => {
     let first: Promise<unknown> | undefined;
     onUnordered(({ honest }) => (first ??= honest()));
     await settled(value());
@@ -84,14 +84,14 @@ describe('the reads of a client with a genesis', () => {
     expect(await settled(value())).toBe('new');
   });
 
-  it('follow the swarm into a new epoch', async () => {
+  it('still bypass consensus after an epoch change', async () => {
     await settled(value());
     link.epoch = 2;
     await settled(value());
     expect(sent()).toEqual(['unordered 0', 'unordered 0']);
   });
 
-  it('reject a quorum of an ended epoch that another address reveals', async () => {
+  it('reject a quorum of an old epoch when a member reveals a newer epoch', async () => {
     link.epoch = 2;
     onUnordered(({ question }) => Promise.resolve(link.read(question, 0)));
     for (const member of [0, 1, 2, 3])
@@ -106,7 +106,7 @@ describe('the reads of a client with a genesis', () => {
     expect(sent()).toHaveLength(0);
   });
 
-  it.each([400, 404])('are ordered for a while after an older member responds with %i', async (status) => {
+  it.each([400, 404])('temporarily use consensus after an older member responds with %i', async (status) => {
     onUnordered(refusing(status, ''));
     await settled(value());
     link.all(undefined);
@@ -124,8 +124,8 @@ describe('the reads of a client with a genesis', () => {
   });
 });
 
-describe('a read queue', () => {
-  it('orders reads while the maximum number of questions is in flight, and recovers', async () => {
+describe('ReadQueue', () => {
+  it('sends reads through consensus only while the maximum number of quorum reads is in flight', async () => {
     const queue = new ReadQueue({
       unordered: () => new Promise((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),
       ordered: () => Promise.resolve({ revision: 2 }),

@@ -7,7 +7,7 @@ import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import type { SwarmState } from './swarm-state';
 
-describe('the shared state of a client with a genesis', () => {
+describe('shared state client that signs requests and verifies responses', () => {
   let link: StateLink;
   let client: SwarmClient;
   let state: SwarmState;
@@ -34,7 +34,7 @@ describe('the shared state of a client with a genesis', () => {
     (asked) =>
       asked.honest().then(() => conduct(asked));
 
-  it('puts the calls of one turn into one envelope, without a timer', async () => {
+  it('batches the calls of one event loop turn into one envelope, without a timer', async () => {
     jest.useFakeTimers({ doNotFake: ['setImmediate'] });
     const answers = await Promise.all([state.put('a', '1'), state.get('a'), state.create('b', '2')]);
     expect(answers).toMatchObject([1, { revision: 1, entry: { value: '1' } }, 2]);
@@ -42,7 +42,7 @@ describe('the shared state of a client with a genesis', () => {
     expect(link.asked.map(({ verb }) => verb)).toEqual(['state.submit', 'state.read']);
   });
 
-  it('shares the nonces of its key with its proposals', async () => {
+  it('uses distinct nonces for a concurrent proposal and write', async () => {
     const nonces = new Set<bigint>();
     link.all(({ verb, question, honest }) => {
       const { envelope } = question;
@@ -60,7 +60,7 @@ describe('the shared state of a client with a genesis', () => {
     ]);
   });
 
-  it('signs with a key of the process in the name of one that is given', async () => {
+  it('signs with a separate key per client instance, on behalf of the configured key', async () => {
     const { privateKey } = signatureSuite('ed25519').generate();
     const [one, other] = [link.client(privateKey).state, link.client(privateKey).state];
     const own = `~${one.id ?? ''}/a`;
@@ -69,7 +69,7 @@ describe('the shared state of a client with a genesis', () => {
     await expect(settled(state.put(own, '3'))).rejects.toMatchObject({ code: 'NOT_PERMITTED' });
   });
 
-  it('tells what is there at a conflict, and which limit is reached', async () => {
+  it('includes the current entry in a CONFLICT error, and the limit in a STATE_FULL error', async () => {
     await settled(state.put('a', '1'));
     await expect(settled(state.update('a', '2', 7))).rejects.toMatchObject({
       name: 'StateError',
@@ -85,7 +85,7 @@ describe('the shared state of a client with a genesis', () => {
     await expect(settled(Promise.all(puts))).rejects.toMatchObject({ code: 'STATE_FULL', limit: 'attached', max: 256 });
   });
 
-  it('deletes a prefix of more keys than one request takes', async () => {
+  it('deletes a prefix that has more keys than one request can delete', async () => {
     await settled(Promise.all(Array.from({ length: 1_001 }, (_, n) => state.put(`p/${n}`, ''))));
     expect(await settled(state.deletePrefix('p/'))).toEqual({ revision: 1_003, deleted: 1_001 });
   });
@@ -103,7 +103,7 @@ describe('the shared state of a client with a genesis', () => {
     ['ttl_ms: must be', () => state.lease(1)],
     ['permits: must be', () => state.semaphore('a', 0)],
     ['waitMs: must be', () => state.lock('a', { waitMs: NaN })],
-  ])('signs nothing where %s', async (message, act) => {
+  ])('rejects invalid input before sending, with the error "%s"', async (message, act) => {
     await expect(settled(act())).rejects.toMatchObject({
       code: 'INVALID_FIELD',
       message: expect.stringContaining(message) as string,
@@ -111,7 +111,7 @@ describe('the shared state of a client with a genesis', () => {
     expect(link.asked).toEqual([]);
   });
 
-  it('sets a deadline that members take, however long it may wait', async () => {
+  it("caps the request deadline at the members' limit, even with a very long timeout", async () => {
     await settled(state.put('a', '', { timeoutMs: 3_600_000 }));
     expect(link.executed[0]?.requests[0]?.expiresAt).toBeLessThan(Date.now() + 110_000);
   });
@@ -126,23 +126,23 @@ describe('the shared state of a client with a genesis', () => {
         Promise.resolve({ results: FORGED, epoch: 0, attestations: link.attest({ envelope: 'e'.repeat(64) }, FORGED) }),
     ],
     [
-      'an ENVELOPE_FULL that nobody signed',
+      'an unsigned ENVELOPE_FULL error',
       after(() => Promise.resolve({ results: [{ revision: 0, error: 'ENVELOPE_FULL', message: '' }] })),
     ],
-    ['nothing that is an answer', after(() => Promise.resolve(null))],
-    ['a refusal of what it has executed', after(refusing(409, 'NONCE_USED'))],
-    ['a refusal of the token, after it has executed', after(refusing(401, 'UNAUTHENTICATED'))],
-    ['a CONFLICT of its own', after(refusing(409, 'CONFLICT'))],
+    ['null', after(() => Promise.resolve(null))],
+    ['NONCE_USED after executing it', after(refusing(409, 'NONCE_USED'))],
+    ['UNAUTHENTICATED after executing it', after(refusing(401, 'UNAUTHENTICATED'))],
+    ['an unsigned CONFLICT error', after(refusing(409, 'CONFLICT'))],
     ['silence', after(({ silence }) => silence())],
-  ])('with %s', (_, conduct) => {
-    it('hands the same envelope to the next member', async () => {
+  ])('when a member responds to a write with %s', (_, conduct) => {
+    it('sends the same envelope to the next member', async () => {
       link.conduct[0] = conduct;
       expect(await settled(state.put('a', '1'))).toBe(1);
       expect(link.asked.map(({ member }) => member)).toEqual([0, 1]);
       expect(link.executed).toHaveLength(1);
     });
 
-    it('says that the outcome is unknown where no member does better', async () => {
+    it('fails with UNKNOWN_OUTCOME if all members respond this way', async () => {
       link.all(conduct);
       await expect(settled(state.put('a', '1', { timeoutMs: 5_000 }))).rejects.toMatchObject({
         code: 'UNKNOWN_OUTCOME',
@@ -151,13 +151,13 @@ describe('the shared state of a client with a genesis', () => {
     });
   });
 
-  it('moves on by one member, however many envelopes find it wanting', async () => {
+  it('switches members only once when several envelopes get invalid responses from one member', async () => {
     link.conduct[0] = signedBy([0]);
     await settled(Promise.all(Array.from({ length: 400 }, (_, n) => state.put(`k${n}`, ''))));
     expect(link.asked.map(({ member }) => member)).toEqual([0, 0, 0, 0, 1, 1, 1, 1]);
   });
 
-  it('follows the epochs, and then believes no keys of an old one', async () => {
+  it("rejects results signed with an old epoch's keys after it learns a newer epoch", async () => {
     link.epoch = 3;
     expect(await settled(state.put('a', '1'))).toBe(1);
     // Forge a result that n0, n1 and n3 sign with their keys of epoch 0. Since then, n1 has rotated its key and n3 has
@@ -167,7 +167,7 @@ describe('the shared state of a client with a genesis', () => {
     expect(await settled(state.put('a', '2'))).toBe(2);
   });
 
-  it('calls a write unknown that members refuse without signatures, and gives their reason', async () => {
+  it("fails a write with UNKNOWN_OUTCOME and the members' reason if their rejections are unsigned", async () => {
     link.conduct[0] = refusing(403, 'FORBIDDEN');
     expect(await settled(state.put('a', '1'))).toBe(1);
     link.all(refusing(403, 'FORBIDDEN'));
@@ -178,7 +178,7 @@ describe('the shared state of a client with a genesis', () => {
     });
   });
 
-  it('does not call a write turned away that another member over HTTP may have executed', async () => {
+  it('fails with UNKNOWN_OUTCOME if one member rejects a write that another may have executed', async () => {
     const refusal = (status: number, code: string) =>
       Promise.resolve({ ok: false, status, text: () => Promise.resolve(JSON.stringify({ error: { code } })) });
     const http = new HttpLink(['http://honest.test', 'http://liar.test'], jest.fn(), undefined, (url) =>
@@ -189,14 +189,14 @@ describe('the shared state of a client with a genesis', () => {
     await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   });
 
-  it('signs anew what stood behind large answers', async () => {
+  it('resends in a new envelope the requests that were skipped after large results', async () => {
     await settled(state.put('large', 'x'.repeat(65_536)));
     const reads = Array.from({ length: 5 }, () => state.get('large'));
     expect((await settled(Promise.all([...reads, state.put('large', 'y'.repeat(65_536))]))).at(-1)).toBe(2);
     expect(link.executed.map(({ requests }) => requests.length)).toEqual([1, 6, 3, 1]);
   });
 
-  it('asks again for a read without a result, and never for a write', async () => {
+  it('retries a read that has no result, but never a write', async () => {
     link.conduct[0] = (asked) => {
       link.conduct[0] = undefined;
       return Promise.resolve({
@@ -211,7 +211,7 @@ describe('the shared state of a client with a genesis', () => {
     ]);
   });
 
-  it('gives up with the reason of its signal, and a read when nobody answers', async () => {
+  it('fails an aborted call with the abort reason, and an unanswered read with UnreachableError', async () => {
     link.all(({ silence }) => silence());
     const stop = new AbortController();
     setTimeout(() => stop.abort(new Error('enough')), 100);
@@ -220,13 +220,13 @@ describe('the shared state of a client with a genesis', () => {
     expect(jest.getTimerCount()).toBe(0);
   });
 
-  it('takes no answer from before the revision that it asks for', async () => {
+  it('ignores a response that is older than the requested minimum revision', async () => {
     await settled(state.put('a', '1'));
     link.conduct[0] = () => Promise.resolve({ revision: 0, entry: null });
     expect(await settled(state.get('a', { atLeast: 1 }))).toMatchObject({ revision: 1, entry: { value: '1' } });
   });
 
-  describe('in a proven read', () => {
+  describe('read with a Merkle proof', () => {
     let old: unknown;
     beforeEach(() => {
       link.run({ op: 'put', key: 'a', value: 'old' });
@@ -240,9 +240,9 @@ describe('the shared state of a client with a genesis', () => {
       ['a forged value', () => ({ ...link.prove('a'), pages: (old as { pages: unknown }).pages })],
       ['a forged absence', () => ({ ...link.prove('a'), pages: [] })],
       ['a proof for another key', () => link.prove('b')],
-      ['a proof below atLeast', () => old],
+      ['a proof older than the requested revision', () => old],
       ['no proof', () => undefined],
-    ])('refuses %s', async (_, proof) => {
+    ])('rejects a response with %s', async (_, proof) => {
       const lie = (): Promise<unknown> => Promise.resolve({ revision: 2, entry: null, proof: proof() });
       link.conduct[0] = lie;
       expect(await read()).toMatchObject(TRUTH);
@@ -250,7 +250,7 @@ describe('the shared state of a client with a genesis', () => {
       await expect(read()).rejects.toThrow(UnprovenError);
     });
 
-    it('takes the entry from the proof alone, in any epoch', async () => {
+    it('returns the entry from the proof and ignores unproven fields, also in a later epoch', async () => {
       link.epoch = 2;
       link.conduct[0] = async ({ verb, honest }) => ({
         ...(await honest()),

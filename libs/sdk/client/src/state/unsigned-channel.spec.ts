@@ -5,7 +5,7 @@ import { settled } from '../testing/fake-time';
 import { type MemberBehavior, StateLink } from '../testing/state-link';
 import type { SwarmState } from './swarm-state';
 
-describe('the shared state of a client without a genesis', () => {
+describe('shared state client that neither signs nor verifies', () => {
   let link: StateLink;
   let state: SwarmState;
   beforeEach(() => {
@@ -37,7 +37,7 @@ describe('the shared state of a client without a genesis', () => {
     expect(performance.now() - startMs).toBeLessThan(2_000);
   });
 
-  it('has no id, and refuses what takes a key or a genesis', async () => {
+  it('has no client id, and rejects calls that need a signing key or a genesis', async () => {
     expect(state.id).toBeUndefined();
     for (const call of [
       () => state.get('a', { read: 'proven' }),
@@ -51,15 +51,15 @@ describe('the shared state of a client without a genesis', () => {
   it.each([
     [429, 'POOL_FULL'],
     [503, 'NO_QUORUM'],
-  ])('takes a write to the next member after %d %s', async (status, code) => {
+  ])('retries a write at the next member after %d %s', async (status, code) => {
     link.conduct[0] = refusing(status, code);
     expect(await settled(state.put('a', '1'))).toBe(1);
   });
 
   it.each<[string, MemberBehavior]>([
-    ['silence', ({ silence }) => silence()],
+    ['a timeout', ({ silence }) => silence()],
     ['NOT_EXECUTED', refusing(503, 'NOT_EXECUTED')],
-  ])('never repeats a write after %s, and does repeat a read', async (_, conduct) => {
+  ])('retries a read, but never a write, after %s', async (_, conduct) => {
     link.all(conduct);
     await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
     expect(link.asked).toHaveLength(1);
@@ -70,7 +70,7 @@ describe('the shared state of a client without a genesis', () => {
   it.each([
     [409, 'CONFLICT', { entry: null }],
     [507, 'STATE_FULL', { limit: 'keys', max: 1 }],
-  ])('tells %d %s with its details, on the word of one member', async (status, code, details) => {
+  ])('reports the error %d %s from a single member, with its details', async (status, code, details) => {
     link.conduct[0] = refusing(status, code, details);
     await expect(settled(state.put('a', '1'))).rejects.toMatchObject({
       name: 'StateError',

@@ -37,7 +37,7 @@ describe('a watch of the shared state', () => {
       };
     };
 
-  it('begins at the call where no revision is given', async () => {
+  it('starts at the current revision if no revision is given', async () => {
     put('k1');
     const changes = state.watch('k');
     await settled(Promise.all([state.put('k2', ''), state.put('other', '')]));
@@ -56,18 +56,18 @@ describe('a watch of the shared state', () => {
     ['answers from a later revision', ({ honest }) => honest({ after: 2 })],
     ['answers from an earlier revision', ({ honest }) => honest({ after: 0 })],
     ['answers about another prefix', ({ honest }) => honest({ prefix: 'k3' })],
-    ['says COMPACTED', () => Promise.reject(compacted(9))],
+    ['falsely responds with COMPACTED', () => Promise.reject(compacted(9))],
     ['is silent', ({ silence }) => silence()],
-    ['tells old news at once', oldNews(0)],
-    ['starves it with old news', oldNews(2_000)],
-  ])('tells each change once and in order when a member %s', async (_, conduct) => {
+    ['returns stale responses immediately', oldNews(0)],
+    ['returns stale responses slowly', oldNews(2_000)],
+  ])('delivers each change once and in order when a member %s', async (_, conduct) => {
     put('k1', 'k2', 'k3');
     link.conduct[0] = conduct;
     expect(await settled(first(2, state.watch('k', { after: 1 })))).toBe('k2 k3');
     expect(performance.now()).toBeLessThan(8_000);
   });
 
-  it('goes on where it was when all members were away', async () => {
+  it('resumes without missing a change after all members were unreachable', async () => {
     const seen = first(4, state.watch('k', { after: 0 }));
     put('k1');
     await jest.advanceTimersByTimeAsync(0);
@@ -79,7 +79,7 @@ describe('a watch of the shared state', () => {
     expect(await settled(seen)).toBe('k1 k2 k3 k4');
   });
 
-  it('stays with an honest member while nothing changes', async () => {
+  it('does not switch away from an honest member while no watched key changes', async () => {
     const seen = first(1, state.watch('k', { after: 0 }));
     for (const key of ['a', 'b', 'c', 'd', 'k']) {
       await jest.advanceTimersByTimeAsync(1_500);
@@ -89,7 +89,7 @@ describe('a watch of the shared state', () => {
     expect(link.asked.filter(({ question, member }) => question['wait_ms'] !== 0 && member !== 0)).toEqual([]);
   });
 
-  it('says so when members agree that the changes are gone, or when none proves its answer', async () => {
+  it('fails if all members report compaction, or if no member sends a verifiable response', async () => {
     link.all(() => Promise.reject(compacted(9)));
     await expect(settled(first(1, state.watch('k', { after: 0 })))).rejects.toMatchObject({
       name: 'StateError',
@@ -100,7 +100,7 @@ describe('a watch of the shared state', () => {
     await expect(settled(first(1, state.watch('k', { after: 0 })))).rejects.toThrow(UnprovenError);
   });
 
-  it('ends with its signal, and with its client', async () => {
+  it('ends when its signal aborts or its client closes', async () => {
     const stop = new AbortController();
     const [stopped, closed] = [first(1, state.watch('k', { signal: stop.signal })), first(1, state.watch('k'))];
     await jest.advanceTimersByTimeAsync(5_000);
@@ -110,7 +110,7 @@ describe('a watch of the shared state', () => {
     expect([await closed, jest.getTimerCount()]).toEqual(['', 0]);
   });
 
-  it.each([{ after: -1 }, { of: 'leases' as 'keys' }])('refuses %j', (options) => {
+  it.each([{ after: -1 }, { of: 'leases' as 'keys' }])('rejects the invalid options %j', (options) => {
     expect(() => state.watch('k', options)).toThrow(/^(after|of): must be/);
   });
 });

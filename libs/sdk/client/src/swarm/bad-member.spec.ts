@@ -24,8 +24,8 @@ const endless =
 
 describe.each([
   ['fetch', undefined],
-  ['connections of its own', quickFetch()],
-])('a client that asks by %s', (_, fetchText) => {
+  ['its own connection pool', quickFetch()],
+])('an HTTP client that uses %s', (_, fetchText) => {
   const link = async (...answers: RawAnswer[]): Promise<HttpLink> =>
     new HttpLink(await Promise.all(answers.map((each) => servers.start(each))), jest.fn(), undefined, fetchText);
 
@@ -37,28 +37,31 @@ describe.each([
   });
 
   it.each<[string, RawAnswer]>([
-    ['sends no HTTP', (socket) => socket.end('what\r\n\r\n')],
+    ['sends a response that is not HTTP', (socket) => socket.end('what\r\n\r\n')],
     ['answers null', response(200, 'null')],
-    ['nests without end', response(200, `{"batches":${'['.repeat(1e5)}${']'.repeat(1e5)}}`)],
-    ['stands behind a proxy that refuses', response(404, '<html>')],
+    ['sends very deeply nested JSON', response(200, `{"batches":${'['.repeat(1e5)}${']'.repeat(1e5)}}`)],
+    ['is behind a proxy that returns 404', response(404, '<html>')],
     [
-      'compresses too much',
+      'sends a gzip bomb',
       (socket) => {
         const gzipped = [gzipSync('{}'), ...new Array<Buffer>(65).fill(gzipSync(MEBIBYTE))];
         response(200, Buffer.concat(gzipped), 'content-encoding: gzip\r\n')(socket);
       },
     ],
-  ])('asks the next member when one %s', async (_, answer) => {
+  ])('tries the next member when one %s', async (_, answer) => {
     expect(await (await link(answer, FINE)).ask('health', {}, options)).toEqual({ fine: true });
   });
 
-  it.each([`${OK}x-slow: `, `${OK}content-length: 99999\r\n\r\n`])('keeps its deadline after %j', async (head) => {
-    const members = await link(endless(head, ' ', 5));
-    await expect(members.ask('health', {}, { timeoutMs: 100 })).rejects.toThrow(/did not respond within \d+ ms/);
-  });
+  it.each([`${OK}x-slow: `, `${OK}content-length: 99999\r\n\r\n`])(
+    'times out on a trickle of bytes after %j',
+    async (head) => {
+      const members = await link(endless(head, ' ', 5));
+      await expect(members.ask('health', {}, { timeoutMs: 100 })).rejects.toThrow(/did not respond within \d+ ms/);
+    },
+  );
 });
 
-describe('a client', () => {
+describe('a client with a faulty member', () => {
   const ACCEPTED = response(202, '{"proposal_id":"id"}');
 
   it('leaves time for the next member when one is silent', async () => {
@@ -76,9 +79,9 @@ describe('a client', () => {
   });
 
   it.each<[string, (done: (error: Error) => void) => void]>([
-    ['does not resolve', (done) => done(Object.assign(new Error('unknown'), { code: 'ENOTFOUND' }))],
-    ['is never resolved', () => undefined],
-  ])('takes an unsigned proposal past a name that %s', async (_, resolve) => {
+    ['fails', (done) => done(Object.assign(new Error('unknown'), { code: 'ENOTFOUND' }))],
+    ['hangs', () => undefined],
+  ])('sends an unsigned proposal to the next member if the DNS lookup %s', async (_, resolve) => {
     const member = await servers.start(ACCEPTED);
     jest.spyOn(dns, 'lookup').mockImplementation((...args: unknown[]) => resolve(args.at(-1) as () => void));
     const members = new HttpLink(['localhost:1', member], jest.fn(), undefined, quickFetch());
@@ -88,13 +91,13 @@ describe('a client', () => {
   it.each<[string, RawAnswer]>([
     ['fails', FINE],
     ['stalls', () => undefined],
-  ])('takes an unsigned proposal past a TLS handshake that %s', async (_, answer) => {
+  ])('sends an unsigned proposal to the next member if the TLS handshake %s', async (_, answer) => {
     const addresses = [(await servers.start(answer)).replace('http', 'https'), await servers.start(ACCEPTED)];
     const members = new HttpLink(addresses, jest.fn(), undefined, quickFetch());
     expect(await members.ask('propose', { value: 1 }, { timeoutMs: 2_000 })).toEqual({ proposal_id: 'id' });
   });
 
-  it('watches at the next member when one sends malformed batches', async () => {
+  it('moves a watch to the next member when one sends malformed batches', async () => {
     const batches = JSON.stringify({ batches: [{ cursor: 1, decisions: [] }] });
     const addresses = [
       await servers.start(response(200, '{"batches":[null]}')),
@@ -104,7 +107,7 @@ describe('a client', () => {
     expect((await client.watch({ after: 0 }).next()).value).toMatchObject({ cursor: 1 });
   });
 
-  it.each(['watch', 'events'] as const)('ends its %s when it is closed', async (kind) => {
+  it.each(['watch', 'events'] as const)('ends a pending %s stream when the client is closed', async (kind) => {
     let onAsked: RawAnswer = () => undefined;
     const asked = new Promise<Parameters<RawAnswer>[0]>((resolve) => (onAsked = resolve));
     const client = await connect({ servers: await servers.start((socket) => onAsked(socket)) });

@@ -40,7 +40,7 @@ function scene(answers: Readonly<Record<string, readonly unknown[]>>, seed = 201
   return { ballots, asked, publicKey: signer.publicKey };
 }
 
-describe.each(['secret', 'open'] as const)('an agent in a ballot that is %s', (secrecy) => {
+describe.each(['secret', 'open'] as const)('a client that votes in a ballot that is %s', (secrecy) => {
   const { paper, record, choice } = MATTERS[secrecy];
   const seen = { open: secrecy === 'open' };
 
@@ -58,7 +58,7 @@ describe.each(['secret', 'open'] as const)('an agent in a ballot that is %s', (s
     expect(suite.verify(publicKey, signed, fromBase64Url(String(signature)))).toBe(true);
   });
 
-  it("does not take one member's word that its vote is refused", async () => {
+  it('fails with UNKNOWN_OUTCOME if a single member rejects its vote', async () => {
     const refusal = new RefusedRequest(409, 'BALLOT_REFUSED', 'too late');
     const { ballots } = scene({ ballots: [{ status: 'open', paper }], 'ballot.cast': [refusal] });
     await expect(ballots.vote('n0:0:7', choice, seen)).rejects.toMatchObject({
@@ -67,7 +67,7 @@ describe.each(['secret', 'open'] as const)('an agent in a ballot that is %s', (s
     });
   });
 
-  it('waits for what comes of it, and believes no member', async () => {
+  it('waits for the tally, and rejects a forged record or the record of another ballot', async () => {
     const early = new RefusedRequest(409, 'BALLOT_NOT_TALLIED', 'not yet');
     const { ballots } = scene({ 'ballot.record': [early, record, { ...record, result: [] }, record] });
     expect(await ballots.outcome('n0:0:7')).toMatchObject({ holds: true, ballot: 'n0:0:7' });
@@ -75,7 +75,7 @@ describe.each(['secret', 'open'] as const)('an agent in a ballot that is %s', (s
     await expect(ballots.outcome('n0:0:8')).rejects.toThrow('another ballot');
   });
 
-  it('is told what it cannot do', async () => {
+  it('fails for an unknown choice, an ineligible voter, or a wrong or forged ballot paper', async () => {
     const answers = { ballots: [{ status: 'open', paper }] };
     await expect(scene(answers).ballots.vote('n0:0:7', 'purple', seen)).rejects.toThrow(/"purple" is not one of/);
     await expect(scene(answers, 7).ballots.vote('n0:0:7', choice, seen)).rejects.toThrow('is not a voter');
@@ -85,7 +85,7 @@ describe.each(['secret', 'open'] as const)('an agent in a ballot that is %s', (s
   });
 });
 
-it('a vote that is meant to be secret is not shown to a member that says the ballot is open', async () => {
+it('a client does not send a vote that is meant to be secret if a member says that the ballot is public', async () => {
   const { ballots, asked } = scene({ ballots: [{ status: 'open', paper: MATTERS.open.paper }], 'ballot.cast': [{}] });
   await expect(ballots.vote('n0:0:7', 'reject')).rejects.toThrow('everybody would see this vote');
   expect(asked.map(([verb]) => verb)).not.toContain('ballot.cast');

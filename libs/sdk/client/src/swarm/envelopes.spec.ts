@@ -40,22 +40,22 @@ function scene(table: Partial<EpochTable> = {}, meanwhile = (_terms: SubmitOptio
   return { sent, add, sizes: () => sent.map(({ requests }) => requests.length) };
 }
 
-describe("a client's envelopes", () => {
+describe('batching of client requests into signed envelopes', () => {
   it.each<[string, Partial<Request>, Partial<SubmitOptions>]>([
     ['a value that is too long', { value: new Uint8Array(70_000) }, {}],
     ['a value that is too deep', { value: utf8Bytes('['.repeat(70) + ']'.repeat(70)) }, {}],
     ['metadata that is a list', { metadata: utf8Bytes('[]') }, {}],
     ['metadata that is too long', { metadata: utf8Bytes(`{${' '.repeat(9_000)}}`) }, {}],
-    ["a members' category", { category: 'log_head' }, {}],
+    ['a category reserved for members', { category: 'log_head' }, {}],
     ['another timeout', {}, { timeoutMs: 1e9 }],
     ['a caller that does not wait', {}, { wait: false }],
-  ])('are not shared with %s', async (_, request, terms) => {
+  ])('uses a separate envelope for a request with %s', async (_, request, terms) => {
     const { add, sizes } = scene();
     await Promise.all([add(), add(request, terms), add()]);
     expect(sizes()).toEqual([2, 1]);
   });
 
-  it('leave out what cannot be signed, or was given up', async () => {
+  it('omits requests that cannot be signed or were aborted', async () => {
     const { add, sent } = scene();
     const calls = [add(), add({ priority: 'urgent' as never }), add({}, { signal: AbortSignal.abort() }), add()];
     expect((await Promise.allSettled(calls)).map(({ status }) => status)).toEqual([
@@ -67,7 +67,7 @@ describe("a client's envelopes", () => {
     expect(sent.map(({ firstNonce }) => firstNonce)).toEqual([1_000n, 1_001n]);
   });
 
-  it('fit the batches of a swarm with small ones', async () => {
+  it("keeps envelopes within the swarm's batch size limits", async () => {
     const table = { ...genesis.table, batchBytesMax: 32 * 1024, batchRequestsMax: 40 };
     const { add, sent, sizes } = scene(table);
     await Promise.all(Array.from({ length: 80 }, (_, n) => add(n < 40 ? {} : { value: new Uint8Array(1_000) })));
@@ -75,7 +75,7 @@ describe("a client's envelopes", () => {
     expect(sent[1]?.bytes.length).toBeLessThan(wireLimits(table).envelopeBytesMax);
   });
 
-  it('are handed in until the last of their callers gives up', async () => {
+  it('aborts the submission of an envelope only when all its callers have aborted', async () => {
     const callers = [new AbortController(), new AbortController()];
     const abandoned: unknown[] = [];
     const { add } = scene({}, ({ signal }) => {

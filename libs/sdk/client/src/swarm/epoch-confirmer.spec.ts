@@ -46,7 +46,7 @@ const hiding =
     asked.question['after'] === undefined ? await answer(asked) : HISTORY.chain(0, 0);
 const oldMember: MemberBehavior = ({ question, honest }) => (question['nonce'] === undefined ? honest() : refuse(404));
 
-describe('a liar with a retired key', () => {
+describe('a Byzantine member that forges results with a retired key', () => {
   const lastEnvelope = (): Envelope => envelopeIn(link.asked.at(-1)?.question ?? {});
   const certified = (certificate: unknown): unknown => ({ status: 'decided', certificate });
 
@@ -54,37 +54,37 @@ describe('a liar with a retired key', () => {
     ['confirms with f + 1 keys', ({ question }) => link.confirm(question['nonce'], 0, [0, 1])],
     ['confirms with one key twice', ({ question }) => link.confirm(question['nonce'], 0, [0, 1, 1])],
     ['replays an old confirmation', () => link.confirm('a'.repeat(64), 0)],
-    ['pretends to be old', () => refuse(404)],
+    ['pretends to run an older version', () => refuse(404)],
     ['replays an old certificate', () => certified(HISTORY.decision(0))],
     ['certifies with f + 1 keys', () => certified(HISTORY.decision(0, { envelope: lastEnvelope(), signers: [0, 1] }))],
-    ['answers with nothing', () => null],
+    ['responds with null', () => null],
     ['is silent', ({ silence }) => silence()],
-  ])('that %s', (_, answer) => {
+  ])('and, when asked to confirm the epoch, %s', (_, answer) => {
     beforeEach(() => {
       link.epoch = 1;
       link.conduct[0] = forgery;
     });
 
-    it('is passed over', async () => {
+    it('is skipped in favor of an honest member', async () => {
       link.surveyConduct[0] = hiding(answer);
       expect(await read()).toBe('true');
     });
 
-    it('is not believed at any address', async () => {
+    it('cannot deceive the client even if it controls every address', async () => {
       link.all(forgery);
       surveyAll(hiding(answer));
       await expect(read(BRIEFLY)).rejects.toThrow(UnreachableError);
     });
   });
 
-  it('is not believed when the newer epoch is learnt only after its answer', async () => {
+  it('cannot deceive a client that learns the newer epoch only after the forged response', async () => {
     link.epoch = 1;
     link.conduct[0] = forgery;
     surveyAll(({ honest }) => new Promise((resolve) => setTimeout(resolve, 2_000)).then(() => honest()));
     expect(await read({ timeoutMs: 4_500 })).toBe('true');
   });
 
-  it('forges no change for a watcher, and no receipt', async () => {
+  it('cannot forge a watch event or a ticket receipt', async () => {
     link.epoch = 1;
     surveyAll(hiding(() => refuse(404)));
     const found = { revision: 1, changes: [{ kind: 'delete', key: 'a', revision: 1 }] };
@@ -104,7 +104,7 @@ describe('a liar with a retired key', () => {
 
   it.each<[string, () => void]>([
     [
-      'the interval has passed, with the wall clock set back',
+      'the epoch confirmation expired and the wall clock was set back',
       () => {
         const wallMs = Date.now();
         jest.advanceTimersByTime(CONFIRMATION_MS);
@@ -112,7 +112,7 @@ describe('a liar with a retired key', () => {
       },
     ],
     ['the machine was suspended', () => jest.setSystemTime(Date.now() + CONFIRMATION_MS)],
-  ])('does not deceive a connected client when its answer arrives after %s', async (_, pass) => {
+  ])('cannot deceive a connected client with a response that arrives after %s', async (_, pass) => {
     expect(await read()).toBe('true');
     link.conduct[0] = (asked) => {
       link.epoch = 1;
@@ -122,7 +122,7 @@ describe('a liar with a retired key', () => {
     expect(await read({ timeoutMs: 2 * CONFIRMATION_MS })).toBe('true');
   });
 
-  it('gains no time by holding a confirmation back', async () => {
+  it('cannot extend the validity of an epoch confirmation by delaying it', async () => {
     link.surveyConduct[0] = hiding(async ({ honest }) => {
       const confirmation = await honest();
       link.surveyConduct[0] = undefined;
@@ -135,8 +135,8 @@ describe('a liar with a retired key', () => {
   });
 });
 
-describe('a client of honest members', () => {
-  it('asks once for many calls, orders nothing for it, and asks nothing while it is idle', async () => {
+describe("a client's confirmation of the current epoch with honest members", () => {
+  it('needs one request for many calls, no extra consensus round, and no requests while idle', async () => {
     await settled(Promise.all([client.state.get('a'), client.state.get('a')]));
     await read();
     await jest.advanceTimersByTimeAsync(10 * CONFIRMATION_MS);
@@ -150,14 +150,14 @@ describe('a client of honest members', () => {
     expect(performance.now() - startMs).toBeLessThan(500);
   });
 
-  it('takes a newer epoch from any address, also when a quorum has confirmed the old one', async () => {
+  it('adopts a newer epoch from any address, even if a quorum has confirmed the old one', async () => {
     link.epoch = 2;
     surveyAll(hiding(({ question }) => link.confirm(question['nonce'], 0)));
     link.surveyConduct[3] = undefined;
     expect(await settled(client.confirmedEpoch())).toMatchObject({ epoch: 2 });
   });
 
-  it('uses the certificate of its own request where members are old, and orders a read if it has none', async () => {
+  it("with older members, uses the certificate of the client's own request, or of an extra read", async () => {
     surveyAll(oldMember);
     expect(await read()).toBe('true');
     expect(link.executed).toHaveLength(1);
@@ -166,14 +166,14 @@ describe('a client of honest members', () => {
     expect(link.executed).toHaveLength(2);
   });
 
-  it('keeps a short lease while confirmations are slow', async () => {
+  it('does not cause the loss of a short lease when it is slow', async () => {
     const lease = await settled(client.state.lease(3_000));
     surveyAll(({ honest }) => new Promise((resolve) => setTimeout(resolve, 5_000)).then(() => honest()));
     await jest.advanceTimersByTimeAsync(CONFIRMATION_MS + 10_000);
     expect(lease.signal.aborted).toBe(false);
   });
 
-  it('sends its first writes in the order of the calls while the confirmation is slow', async () => {
+  it("does not reorder the client's first writes when it is slow", async () => {
     surveyAll(async ({ question, honest }) => {
       await new Promise((resolve) => setTimeout(resolve, question['nonce'] === undefined ? 10 : 500));
       return honest();
@@ -184,17 +184,17 @@ describe('a client of honest members', () => {
     expect(await read()).toBe('second');
   });
 
-  it('reports a refused token before it sends a write', async () => {
+  it('reports an invalid token before a write is sent', async () => {
     surveyAll(() => refuse(401));
     await expect(settled(client.state.put('a', '2'))).rejects.toMatchObject({ name: 'RefusedRequest', status: 401 });
     expect(link.asked).toEqual([]);
   });
 });
 
-describe('a proven read', () => {
+describe('a read with a Merkle proof', () => {
   const proven = { read: 'proven', ...BRIEFLY } as const;
 
-  it('of an ended epoch is refused', async () => {
+  it('rejects a proof from an epoch that has ended', async () => {
     const proof = link.prove('a');
     link.run({ op: 'put', key: 'a', value: 'newer' });
     link.epoch = 1;
@@ -204,21 +204,21 @@ describe('a proven read', () => {
     await expect(read(proven)).rejects.toThrow('is from epoch 0, which has ended');
   });
 
-  it('may show the state in which the newest epoch began, and no other state of that sequence', () => {
+  it('accepts a proof from the previous epoch only for the state in which the newest epoch began', () => {
     const at = (boundary: number, state: string): KeyProof =>
       ({ epoch: 2, checkpoint: { sequence: sequence(boundary), state_digest: digest(state.repeat(64)) } }) as never;
     const proofs = [at(96, '5'), at(96, '6'), at(88, '5')];
     expect(proofs.map((proof) => isOfNewestEpoch(proof, HISTORY.epochs))).toEqual([true, false, false]);
   });
 
-  it('needs no quorum to be up', async () => {
+  it('succeeds while no quorum is available', async () => {
     surveyAll(hiding(() => refuse(503)));
     expect(await read(proven)).toBe('true');
   });
 });
 
-describe('a pin', () => {
-  it('keeps a quorum of older keys from being believed, and nothing is sent', async () => {
+describe('a pinned minimum epoch', () => {
+  it('stops a client from sending requests until that epoch is verified', async () => {
     client = link.client(undefined, { epoch: 1 });
     await expect(read(BRIEFLY)).rejects.toThrow('the pinned epoch 1 cannot be verified');
     expect(link.asked).toEqual([]);
@@ -226,7 +226,7 @@ describe('a pin', () => {
     expect(await read()).toBe('true');
   });
 
-  it('refuses another table', async () => {
+  it('makes a client reject a member table that does not match the pinned hash', async () => {
     link.epoch = 1;
     client = link.client(undefined, { epoch: 1, tableHash: HISTORY.committee(2).hash });
     await expect(read()).rejects.toThrow(UnprovenError);
@@ -234,7 +234,7 @@ describe('a pin', () => {
     expect(await read()).toBe('true');
   });
 
-  it('makes a client refuse the decisions of earlier epochs', async () => {
+  it('makes a client reject decisions of earlier epochs', async () => {
     link.epoch = 1;
     const certificate = HISTORY.decision(0);
     link.all(() => Promise.resolve({ status: 'decided', proposal_id: certificate.proposal_id, certificate }));
@@ -244,7 +244,7 @@ describe('a pin', () => {
     await expect(settled(pinned.decision(certificate.proposal_id))).rejects.toThrow('before the pinned one');
   });
 
-  it('makes a verifier refuse what earlier epochs have signed', () => {
+  it('makes verifyDecision reject certificates of earlier epochs', () => {
     const verify = (epoch: number, chain: unknown): unknown =>
       verifyDecision(HISTORY.decision(epoch), HISTORY.genesis, verifierPrimitives('ed25519'), {
         chain,
@@ -256,7 +256,7 @@ describe('a pin', () => {
   });
 });
 
-it('refuses a new decision that an ended epoch has certified', async () => {
+it('a client rejects a certificate from an epoch that had ended before its request', async () => {
   link.epoch = 1;
   await settled(client.confirmedEpoch());
   link.all(({ question }) => {

@@ -19,36 +19,36 @@ function scene(limits: Partial<WindowLimits>) {
   return { send, answer };
 }
 
-describe('a send window', () => {
+describe('SendWindow', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  it.each([{ requestsMax: 20 }, { bytesMax: 200 }])('holds back what is above %j', async (limits) => {
+  it.each([{ requestsMax: 20 }, { bytesMax: 200 }])('queues calls above the in-flight limit %j', async (limits) => {
     const { send, answer } = scene(limits);
     for (const name of 'abcd') void send(name);
     expect([await answer(''), await answer('b'), await answer('c')]).toEqual(['ab', 'abc', 'abcd']);
   });
 
-  it('lets no more overtake an unanswered call than members remember', async () => {
+  it('limits how many later requests may overtake an unanswered call', async () => {
     const { send, answer } = scene({ spanMax: 30 });
     for (const name of 'abcde') void send(name);
     expect([await answer('b'), await answer('c'), await answer('a')]).toEqual(['abc', 'abc', 'abcde']);
   });
 
-  it('sends what is too large alone, and in its turn', async () => {
+  it('sends an oversized call alone, in queue order', async () => {
     const { send, answer } = scene({ bytesMax: 200 });
     for (const name of 'abc') void send(name, name === 'b' ? { bytes: 900 } : {});
     expect([await answer(''), await answer('a'), await answer('b')]).toEqual(['a', 'ab', 'abc']);
   });
 
-  it('keeps a call whose timeout is longer than a timer can be', async () => {
+  it('does not expire a queued call whose timeout exceeds the maximum of setTimeout', async () => {
     const { send, answer } = scene({ requestsMax: 10 });
     for (const name of 'ab') void send(name, { timeoutMs: 2 ** 31 });
     await jest.advanceTimersByTimeAsync(5);
     expect(await answer('a')).toBe('ab');
   });
 
-  it('never sends what ran out of time, or was given up, while it waited', async () => {
+  it('never sends a call that timed out or was aborted in the queue', async () => {
     const { send, answer } = scene({ requestsMax: 10 });
     const caller = new AbortController();
     const [, late, givenUp] = [send('a'), send('b', { timeoutMs: 5 }), send('c', { signal: caller.signal }), send('d')];

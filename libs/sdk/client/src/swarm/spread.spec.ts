@@ -30,21 +30,21 @@ function scene(conduct: Conduct) {
   return { burst, probed };
 }
 
-describe('calls that may be spread', () => {
+describe('load balancing of calls across members', () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
-  it('stay with one member while they come one at a time', async () => {
+  it('sends sequential calls to a single member', async () => {
     const { burst, probed } = scene('answers');
     expect([await burst(1), await burst(1), probed]).toEqual(['a', 'a', []]);
   });
 
-  it('go to all members that have answered a probe', async () => {
+  it('spreads concurrent calls over all members that passed a health check', async () => {
     const { burst } = scene('answers');
     expect([await burst(6), await burst(6), await burst(1)]).toEqual(['aaaaaa', 'abcabc', 'a']);
   });
 
-  it('go to none that is down, which is probed less and less', async () => {
+  it('skips a member that is down, and checks its health at increasing intervals', async () => {
     const { burst, probed } = scene('is down');
     await burst(2);
     for (let second = 0; second < 30; second++) {
@@ -54,13 +54,16 @@ describe('calls that may be spread', () => {
     expect(probed).toEqual(['b', 'c', 'b', 'b']);
   });
 
-  it.each<Conduct>(['dies', 'lies', 'refuses'])('go back to the usual member when another one %s', async (conduct) => {
-    const { burst } = scene(conduct);
-    await burst(2);
-    expect([await burst(3), await burst(3)]).toEqual(['aac', 'aca']);
-  });
+  it.each<Conduct>(['dies', 'lies', 'refuses'])(
+    'falls back to the default member when another one %s',
+    async (conduct) => {
+      const { burst } = scene(conduct);
+      await burst(2);
+      expect([await burst(3), await burst(3)]).toEqual(['aac', 'aca']);
+    },
+  );
 
-  it('reach no second member with a proposal that the first may have taken', async () => {
+  it('does not resend a proposal that a failed member may have accepted', async () => {
     const { burst } = scene('dies');
     await burst(2);
     expect(await burst(3, 'propose')).toBe('a!c');

@@ -24,8 +24,8 @@ function scene(...mishaps: readonly (LinkFault | undefined)[]): {
 }
 const busy = new RefusedRequest(429, 'POOL_FULL', 'full');
 
-describe('a client', () => {
-  it('decides, and checks the certificate', async () => {
+describe('SwarmClient', () => {
+  it('submits a value and returns the verified decision', async () => {
     const { client, link } = scene();
     const decision = await client.decide({ action: 'x' }, { category: 'strategy_change' });
     expect(decision).toMatchObject({ value: { action: 'x' }, sequence: 1, committedBy: ['n0', 'n1', 'n2'] });
@@ -35,18 +35,18 @@ describe('a client', () => {
   });
 
   it.each<{ readonly name: string; readonly mishaps: readonly LinkFault[] }>([
-    { name: 'the question is lost', mishaps: ['lost'] },
-    { name: 'the answer is lost', mishaps: ['answer lost', 'answer lost'] },
-    { name: 'a member is full', mishaps: [busy] },
+    { name: 'the request is lost', mishaps: ['lost'] },
+    { name: 'the response is lost', mishaps: ['answer lost', 'answer lost'] },
+    { name: "a member's request pool is full", mishaps: [busy] },
     { name: 'a member stops before it is decided', mishaps: [new NotDecidedError('x', 'active')] },
-  ])('hands the same envelope in again, which is decided once, when $name', async ({ mishaps }) => {
+  ])('resubmits the same envelope, which is decided only once, when $name', async ({ mishaps }) => {
     const { client, link } = scene(...mishaps);
     await client.decide(1);
     expect(link.batches).toHaveLength(1);
     expect(link.asked.filter((verb) => verb === 'submit')).toHaveLength(mishaps.length + 1);
   });
 
-  it('signs each text inside a value and its metadata as it is written', async () => {
+  it('signs raw JsonText in a value and its metadata unchanged, and rejects invalid JsonText', async () => {
     const { client, link } = scene();
     const long = new JsonText('1234567890123456789');
     const { certificate, valueText } = await client.decide({ id: long }, { metadata: { of: [long] } });
@@ -57,7 +57,7 @@ describe('a client', () => {
     expect(link.batches).toHaveLength(1);
   });
 
-  describe('whose deadline is refused', () => {
+  describe('when a member rejects the deadline of a request', () => {
     const refusal = new RefusedRequest(400, 'INVALID_FIELD', 'submit: deadline 9 must be in (1, 2]');
     const HOUR_MS = 3_600_000;
     /**
@@ -78,7 +78,7 @@ describe('a client', () => {
     };
     afterEach(() => jest.restoreAllMocks());
 
-    it('signs anew, under the same number, what a decision shows to be over', async () => {
+    it('signs the request again with a new deadline if a decision proves that the old one has passed', async () => {
       const { client, link, call } = await refused(HOUR_MS);
       const id = await call;
       expect(link.asked).toEqual(['submit', 'health', 'consensus', 'submit']);
@@ -87,13 +87,13 @@ describe('a client', () => {
       expect(link.deadlines.at(-1)).toBeLessThanOrEqual(link.time + 30_000);
     });
 
-    it('signs nothing anew that could still be executed', async () => {
+    it('does not sign again while the original request could still be executed', async () => {
       const { link, call } = await refused(10_000);
       await expect(call).rejects.toThrow(/clock is 10 s behind the members': correct it/);
       expect(link.asked).toEqual(['submit', 'health', 'consensus']);
     });
 
-    it('is told that its clock is ahead, and goes by it all the same: one member may lie', async () => {
+    it('reports that the local clock is ahead, but does not adopt the unverified time of one member', async () => {
       const { client, link, call } = await refused(-HOUR_MS);
       await expect(call).rejects.toThrow(/clock is 3600 s ahead of the members': correct it/);
       expect(link.asked).toEqual(['submit', 'health']);
@@ -102,13 +102,13 @@ describe('a client', () => {
     });
   });
 
-  it('rejects what cannot be signed, and goes on', async () => {
+  it('rejects a request with an invalid timeout, and remains usable', async () => {
     const { client } = scene();
     await expect(client.propose(1, { timeoutMs: Number.NaN })).rejects.toThrow();
     expect((await client.decide(2)).value).toBe(2);
   });
 
-  it('waits for a member that is behind the one that decided', async () => {
+  it('retries fetching a certificate from a lagging member', async () => {
     const active = new NotDecidedError('x', 'active');
     const { client, link } = scene(undefined, new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here'), active, busy);
     link.certify = () => ({});
@@ -116,7 +116,7 @@ describe('a client', () => {
     expect(link.asked).toEqual(['submit', 'consensus', 'consensus', 'consensus', 'consensus']);
   });
 
-  it('signs once for what is proposed at once', async () => {
+  it('batches concurrent proposals into envelopes of up to 100 requests', async () => {
     const { client, link } = scene();
     const ids = await Promise.all(Array.from({ length: 250 }, (_, n) => client.propose(n)));
     expect(new Set(ids).size).toBe(250);
@@ -124,7 +124,7 @@ describe('a client', () => {
     expect((await client.decision(ids[120] ?? '')).value).toBe(120);
   });
 
-  it('hands an envelope in once, and gives each request the certificate that a member would', async () => {
+  it('submits each envelope once, and derives for each request the certificate that a member returns', async () => {
     const { client, link } = scene();
     const decisions = await Promise.all(Array.from({ length: 150 }, (_, n) => client.decide({ n })));
     expect(link.asked).toEqual(['submit', 'submit']);
@@ -133,10 +133,10 @@ describe('a client', () => {
   });
 
   it.each<[string, (honest: object, other: object) => object]>([
-    ['is changed', (honest) => ({ ...honest, sequence: 9 })],
-    ['holds for another envelope', (_, other) => other],
-    ['is none', () => []],
-  ])('takes no certificate of an envelope that %s', async (_, forge) => {
+    ['was tampered with', (honest) => ({ ...honest, sequence: 9 })],
+    ['belongs to another envelope', (_, other) => other],
+    ['is malformed', () => []],
+  ])('fetches the certificate again if the one in the submit response %s', async (_, forge) => {
     const { client, link } = scene();
     const other = await client.decide('other');
     link.certify = (honest) => ({ ...honest, certificate: forge(honest.certificate, other.certificate) });
@@ -144,7 +144,7 @@ describe('a client', () => {
     expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
   });
 
-  it("gives no request the value that a member wrote into its neighbour's certificate", async () => {
+  it('does not copy decided_value between the certificates of requests in one envelope', async () => {
     const { client, link } = scene();
     link.certify = (honest) => ({ ...honest, certificate: { ...honest.certificate, decided_value: 1 } });
     const [, { certificate }] = await Promise.all([client.decide(1), client.decide(2)]);
@@ -154,7 +154,7 @@ describe('a client', () => {
     });
   });
 
-  it('does not call a request decided because its neighbour is', async () => {
+  it('reports a request as expired even if another request in its envelope was decided', async () => {
     const { client, link } = scene(undefined, new NotDecidedError('x', 'expired'));
     link.certify = (honest) => ({ ...honest, status: 'partial', certified: [1] });
     expect(await Promise.allSettled([client.decide(0), client.decide(1)])).toMatchObject([
@@ -163,25 +163,25 @@ describe('a client', () => {
     ]);
   });
 
-  it('does not take the word of a member for a request that was ordered after its deadline', async () => {
+  it('reports a request ordered after its deadline as expired, even if a member says it was decided', async () => {
     const { client, link } = scene(undefined, new NotDecidedError('x', 'expired'));
     link.time = Date.now() + 3_600_000;
     await expect(client.decide(1)).rejects.toMatchObject({ status: 'expired' });
   });
 
-  it("keeps the keys of a certificate in the members' order", async () => {
+  it('returns the fields of a certificate in the same order as members do', async () => {
     const { client } = scene();
     const { certificate, proposalId } = await client.decide(1);
     expect(Object.keys(certificate)).toEqual(Object.keys((await client.decision(proposalId)).certificate));
   });
 
-  it('asks a member of 0.1.0 in its own way', async () => {
+  it('fetches the certificate separately from a version 0.1.0 member', async () => {
     const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'certificate is not a known field'));
     expect((await client.decide(1)).value).toBe(1);
     expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
   });
 
-  it('finds its own decision at a member that is behind, and waits for no other', async () => {
+  it('retries after UNKNOWN_PROPOSAL only for its own decisions', async () => {
     const unknown = new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here');
     const { client } = scene(undefined, unknown, undefined, unknown);
     const { proposalId } = await client.decide(1);
@@ -189,7 +189,7 @@ describe('a client', () => {
     await expect(client.decision('n0:0:1')).rejects.toBe(unknown);
   });
 
-  it('is told what the request itself is wrong with, at once', async () => {
+  it('fails an invalid request immediately, without a retry', async () => {
     const { client, link } = scene(new RefusedRequest(400, 'INVALID_FIELD', 'metadata'));
     const refused = client.decide(1, { metadata: [] as never });
     await expect(refused).rejects.toMatchObject({ name: 'RefusedRequest', code: 'INVALID_FIELD' });
@@ -198,7 +198,7 @@ describe('a client', () => {
     await expect(client.propose(undefined)).rejects.toThrow(TypeError);
   });
 
-  it('believes no member', async () => {
+  it('rejects a response with a tampered certificate, that of another proposal, or none', async () => {
     const { client, link } = scene();
     const [one, other] = [await client.propose('one'), await client.propose('other')];
     const [ofOne, ofOther] = [link.answers.get(one), link.answers.get(other)];
@@ -213,7 +213,7 @@ describe('a client', () => {
     await expect(client.decision(one)).rejects.toThrow(NotDecidedError);
   });
 
-  it('watches every batch once, over lost answers, from where it is told to', async () => {
+  it('delivers each batch after the given cursor once in a watch, despite lost responses', async () => {
     const { client, link } = scene();
     for (let n = 0; n < 5; n++) await client.propose(n);
     link.faults.push('answer lost', undefined, 'lost');
@@ -227,7 +227,7 @@ describe('a client', () => {
     expect(seen).toEqual([2, 3, 4, 5, 6]);
   });
 
-  it('believes no cursor that leaves something out, and asks others for what one keeps no more', async () => {
+  it('moves a watch to the next member if one skips batches or no longer stores them', async () => {
     const gone = new RefusedRequest(410, 'DECISIONS_GONE', 'ask another');
     const { client, link } = scene();
     for (let n = 0; n < 4; n++) await client.propose(n);
@@ -253,7 +253,7 @@ describe('a client', () => {
     await expect(client.watch({ after: 0 }).next()).rejects.toBe(gone);
   });
 
-  it('gives up when it is told to', async () => {
+  it('stops retrying when the signal aborts', async () => {
     const { client, link } = scene('lost', 'lost', 'lost', 'lost');
     const reason = new Error('enough');
     const ended = new AbortController();
@@ -263,7 +263,7 @@ describe('a client', () => {
     await expect(deciding).rejects.toBe(reason);
   });
 
-  it('without a genesis lets gateways sign, and says that nothing was checked', async () => {
+  it('without a genesis, sends unsigned proposals and reports no verified signers', async () => {
     const asked: unknown[] = [];
     const answer = {
       proposal_id: 'n0:0:1',

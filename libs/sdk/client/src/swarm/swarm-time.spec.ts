@@ -48,50 +48,50 @@ function anew(scene: Scene): Promise<number> {
   );
 }
 
-describe('a request whose deadline was refused is signed anew', () => {
-  it('when a decision shows that its first deadline is over, for what is left of the call', async () => {
+describe('renewal of a request deadline that a member rejected', () => {
+  it('returns a deadline for the remaining timeout if a decision proves that the old one has passed', async () => {
     expect(await anew({})).toBe(SWARM_AT + TIMEOUT_MS);
     expect(await anew({ elapsedMs: 10_000, answerMs: 2_000 })).toBe(SWARM_AT + TIMEOUT_MS - 12_000);
     expect(await anew({ behindMs: TIMEOUT_MS + 1 })).toBe(SWARM_AT + TIMEOUT_MS);
   });
 
   it.each<[string, Scene]>([
-    ['the first one may still be executed', { behindMs: TIMEOUT_MS }],
-    ['the decision is so old that members may have forgotten the first one', { provenMs: SWARM_AT - 80_001 }],
-    ['that is so with the time that went by', { provenMs: SWARM_AT - 80_000, answerMs: 1 }],
-    ['a member claims a time that no decision comes near to', { health: { ...told, time: SWARM_AT + 80_001 } }],
+    ['the original request may still be executed', { behindMs: TIMEOUT_MS }],
+    ['the decision that proves the time is too old', { provenMs: SWARM_AT - 80_001 }],
+    ['the decision becomes too old while it is fetched', { provenMs: SWARM_AT - 80_000, answerMs: 1 }],
+    ['a member reports a time far after its latest decision', { health: { ...told, time: SWARM_AT + 80_001 } }],
     ['no decision shows the time', { health: { ...told, time_decided_in: null } }],
-    ['the certificate does not hold', { provenMs: undefined }],
-  ])('and not when %s: the clock is to be set', async (_, scene) => {
+    ["the decision's certificate is invalid", { provenMs: undefined }],
+  ])('fails with advice to correct the clock when %s', async (_, scene) => {
     await expect(anew(scene)).rejects.toThrow(/deadline 1 .* clock is \d+ s behind the members': correct it/);
   });
 
-  it('up to the oldest decision that will do', async () => {
+  it('accepts a decision of exactly the maximum age as proof of the time', async () => {
     expect(await anew({ provenMs: SWARM_AT - 80_000 })).toBe(SWARM_AT + TIMEOUT_MS);
   });
 
-  it('and not by an earlier time: a clock that is ahead is to be set', async () => {
+  it('fails with advice to correct a local clock that is ahead', async () => {
     await expect(anew({ behindMs: -3 * HOUR_MS })).rejects.toThrow(
       /clock is 10800 s ahead of the members': correct it/,
     );
   });
 
   it.each<[string, Scene]>([
-    ['its time is over', { elapsedMs: TIMEOUT_MS }],
-    ['its time is over before the proof is here', { answerMs: TIMEOUT_MS / 2 }],
+    ['the call has timed out', { elapsedMs: TIMEOUT_MS }],
+    ['the call times out before the proof of the time arrives', { answerMs: TIMEOUT_MS / 2 }],
     ['clocks agree', { behindMs: 400 }],
-    ['its timeout is longer than members take', { behindMs: -1_000, timeoutMs: 110_001 }],
-    ['nobody tells the time', { health: null }],
-    ['a member of an earlier release does not tell it', { health: {} }],
+    ["the timeout exceeds the members' limit", { behindMs: -1_000, timeoutMs: 110_001 }],
+    ["the request for the members' time fails", { health: null }],
+    ['a member of an earlier release does not report its time', { health: {} }],
     ...[-1, 0.5, 2 ** 53, '1800000000000', null].map((time): [string, Scene] => [
       `the time is ${JSON.stringify(time)}`,
       { health: { ...told, time } },
     ]),
-  ])('and the refusal stays as it is when %s', async (_, scene) => {
+  ])('rethrows the original error when %s', async (_, scene) => {
     await expect(anew(scene)).rejects.toBe(refusal);
   });
 
-  it('and not after another refusal, nor when its caller gave up', async () => {
+  it('does not renew after an unrelated error or an abort', async () => {
     const other = new RefusedRequest(400, 'INVALID_FIELD', 'submit: envelope must be base64url');
     await expect(anew({ refused: other })).rejects.toBe(other);
     const reason = new Error('enough');

@@ -20,8 +20,8 @@ async function burst(many: () => Promise<unknown>) {
   return { sent, got: (await Promise.all(calls)).slice(1) };
 }
 
-describe('proposals that a gateway signs', () => {
-  it('share a call, and each gets its own answer with a whole certificate', async () => {
+describe('concurrent unsigned proposals', () => {
+  it('share one request, and each gets its own error or complete certificate', async () => {
     const results = [
       { certificate: { request_index: 0, envelope: 'e' } },
       { error: { status: 429, code: 'POOL_FULL', message: 'full' } },
@@ -37,7 +37,7 @@ describe('proposals that a gateway signs', () => {
     });
   });
 
-  it.each([400, 404, 413])('go alone after a %i, which took none of them', async (status) => {
+  it.each([400, 404, 413])('are resent individually after their shared request is rejected with %i', async (status) => {
     const { sent } = await burst(() => Promise.reject(new RefusedRequest(status, 'REFUSED', 'no')));
     expect(sent).toEqual(['0', '[1,2,3]', '1', '2', '3']);
   });

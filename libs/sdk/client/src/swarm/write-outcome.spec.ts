@@ -60,43 +60,43 @@ describe('a signed proposal', () => {
     ['members refuse for different reasons', [CONFLICT, refuses(400, 'INVALID_FIELD')]],
     ['a proxy fails', [answers(502, 'Bad Gateway')]],
     ['members have no quorum', [refuses(503, 'NO_QUORUM'), refuses(503, 'NO_QUORUM')]],
-    ['one member calls it expired', [answers(200, { status: 'expired' })]],
+    ['only one member reports it as expired', [answers(200, { status: 'expired' })]],
     [
-      'a member calls it decided and then denies it',
+      'a member reports it as decided and then as unknown',
       [(url) => (url.includes('submit') ? answers(200, { status: 'decided' }) : refuses(404, 'UNKNOWN_PROPOSAL'))(url)],
     ],
   ])('has an unknown outcome when %s', async (_, members) => {
     await expect(decide(over(...members))).rejects.toMatchObject(UNKNOWN);
   });
 
-  it("has the members' reasons in its error", async () => {
+  it("fails with an error that includes each member's reason", async () => {
     await expect(decide(over(HANGS_UP, CONFLICT, CONFLICT))).rejects.toThrow(/ECONNRESET.*NONCE_USED.*why NONCE_USED/);
   });
 
-  it('is refused when f + 1 members refuse it alike', async () => {
+  it('fails definitely when f + 1 members reject it for the same reason', async () => {
     await expect(decide(over(CONFLICT, CONFLICT, CONFLICT))).rejects.toMatchObject({ code: 'NONCE_USED' });
     expect(posted).toEqual([0, 1]);
     const expired = answers(200, { status: 'expired' });
     await expect(decide(over(expired, expired))).rejects.toMatchObject({ status: 'expired', code: 'NOT_DECIDED' });
   });
 
-  it('is refused for a wrong token before it is sent to the only member', async () => {
+  it('fails with UNAUTHENTICATED before it is sent if the only member rejects the token', async () => {
     await expect(decide(over(refuses(401, 'UNAUTHENTICATED')))).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
     expect(posted).toEqual([]);
   });
 
-  it('goes to the next member when one refuses it', async () => {
+  it('is sent to the next member when one rejects it', async () => {
     const client = signing(over(refuses(403, 'FORBIDDEN'), answers(202, { status: 'active' })));
     expect(await settled(client.propose(1))).toMatch(/:\d+$/);
   });
 
-  it('is not called unknown when it never left', async () => {
+  it('fails as unreachable, not with an unknown outcome, if it was never sent', async () => {
     const failure: unknown = await decide(over(DOWN, DOWN)).catch((thrown: unknown) => thrown);
     expect(failure).toMatchObject({ name: 'UnreachableError' });
     expect(failure).not.toMatchObject(UNKNOWN);
   });
 
-  it('counts a member once that answers over NATS by its name and for all', async () => {
+  it('has an unknown outcome if one member rejects it on both its own and the shared NATS subject', async () => {
     const error = { status: 409, message: 'no' };
     const bytes = new TextEncoder().encode('{"error":{"code":"NONCE_USED"}}');
     const nobody = Object.assign(new Error('nobody'), { name: 'BusRequestError', code: 'no_responders' });
@@ -133,15 +133,15 @@ describe.each<[string, (client: SwarmClient) => Promise<unknown>]>([
     ["a proxy's 502", answers(502, 'Bad Gateway')],
     ["a proxy's 408", answers(408, 'Request Timeout')],
     ['a member that stops', refuses(503, 'STOPPING')],
-    ['an answer that is none', answers(200, null)],
+    ['a null response', answers(200, null)],
   ])('has an unknown outcome, and is not sent again, after %s', async (_, conduct) => {
     await expect(run(conduct, DONE)).rejects.toMatchObject(UNKNOWN);
     expect(posted).toEqual([0]);
   });
 });
 
-describe('an unsigned write that may be repeated', () => {
-  it('is not refused by a later member after an earlier one may have executed it', async () => {
+describe('an idempotent unsigned write', () => {
+  it('has an unknown outcome if one member rejects it after another may have executed it', async () => {
     const { tickets } = new SwarmClient({ link: over(HANGS_UP, refuses(409, 'WRONG_STATE'), HANGS_UP) });
     await expect(settled(tickets.revoke(1, { timeoutMs: 1_000 }))).rejects.toMatchObject(UNKNOWN);
   });

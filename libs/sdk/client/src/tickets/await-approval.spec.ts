@@ -36,7 +36,7 @@ describe('awaitApproval', () => {
     expect(await settled(approval({ waitMs }))).toMatchObject({ id: asked[0]?.id, state: 'granted' });
   });
 
-  it('requests the original arguments again after each lapse, also in a wait of 100 days', async () => {
+  it('requests a new ticket with the original arguments after each expiry, even in a 100-day wait', async () => {
     const payment = { ...PAYMENT };
     const waiting = approval({ waitMs: 100 * 86_400_000 }, { arguments: payment });
     payment.amount = 1;
@@ -62,7 +62,7 @@ describe('awaitApproval', () => {
 
   it.each([
     ['a corrected action', () => CORRECTED],
-    ['the option again', (again: number) => ({ again })],
+    ['the option `again`', (again: number) => ({ again })],
   ])('asks the approvers again after a rejection, with %s', async (_, fields) => {
     const { id } = await settled(
       scene.reject(
@@ -72,12 +72,12 @@ describe('awaitApproval', () => {
     expect((await settled(approval({ onWaiting: scene.approve }, fields(id)))).id).toBeGreaterThan(id);
   });
 
-  it('does not replace an open ticket by one for other arguments', async () => {
+  it('fails with KEY_REUSED if an open ticket has the same key but different arguments', async () => {
     await settled(approval({ onWaiting: scene.approve }));
     await expect(settled(approval({}, CORRECTED))).rejects.toMatchObject({ code: 'KEY_REUSED' });
   });
 
-  it('asks again if only the budget refused the earlier ticket', async () => {
+  it('requests a new ticket if the earlier one was rejected only for exceeding the budget', async () => {
     const limit = (limit: number) => scene.link.operate({ op: 'set_budget', name: 'money', limit });
     const onWaiting = (ticket: Ticket) => {
       limit(1);
@@ -88,7 +88,7 @@ describe('awaitApproval', () => {
     expect(await settled(approval({ onWaiting: scene.approve }))).toMatchObject({ state: 'granted' });
   });
 
-  it('waits through an outage in which the ticket lapses, but does not start in one', async () => {
+  it('keeps waiting through an outage in which the ticket expires, but fails if called during the outage', async () => {
     const waiting = approval();
     await pass(100);
     scene.link.all(() => Promise.reject(new NotSentError('refused')));
@@ -124,7 +124,7 @@ describe('awaitApproval', () => {
     expect(await requestsIn(10_000)).toBe(0);
   });
 
-  it('ends one call with its signal, and the others with the client', async () => {
+  it('aborts only one call when its signal fires, and the remaining calls when the client closes', async () => {
     const caller = new AbortController();
     const first = approval({ signal: caller.signal });
     const second = approval().catch(String);
@@ -136,7 +136,7 @@ describe('awaitApproval', () => {
   });
 });
 
-it('accepts a ticket id as decimal text only', async () => {
+it('accepts a ticket id as a string only in decimal notation', async () => {
   const { tickets } = scene.payer;
   const { id } = await settled(approval({ onWaiting: scene.approve }));
   expect(await settled(tickets.wait(`${id}`))).toMatchObject({ id });

@@ -5,7 +5,7 @@ import { TicketScene } from '../testing/ticket-scene';
 /** Arguments of three parts. */
 const LARGE = Array.from({ length: 30_000 }, (_, index) => index).join();
 
-describe('large arguments', () => {
+describe('large ticket arguments', () => {
   let scene: TicketScene;
   beforeEach(() => {
     scene = new TicketScene();
@@ -21,7 +21,7 @@ describe('large arguments', () => {
     expect([await scene.ask({ arguments: LARGE }), uploads()]).toEqual([ticket, 3]);
   });
 
-  it('give one ticket for each key to concurrent requests', async () => {
+  it('create one ticket per ticket key when requests are concurrent', async () => {
     const tickets = await Promise.all(['a', 'a', 'b'].map((key) => scene.ask({ key, arguments: LARGE })));
     expect(new Set(tickets.map(({ id }) => id)).size).toBe(2);
   });

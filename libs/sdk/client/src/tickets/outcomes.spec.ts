@@ -33,7 +33,7 @@ const pay = async (effect: (context: EffectContext<undefined>) => unknown = jest
   );
 const coded = (code: string): Error => Object.assign(new Error(code), { code });
 
-describe('the result of a guarded call', () => {
+describe('the result of a withTicket call', () => {
   const cycle: Record<string, unknown> = {};
   cycle['self'] = cycle;
   const shared = { a: 1 };
@@ -50,32 +50,35 @@ describe('the result of a guarded call', () => {
     ['Number', NaN, 'NaN'],
     ['Map, BigInt', new Map([['a', 1n]]), [['a', '1']]],
     ['cycle', cycle, { self: null }],
-  ])('is real for the first caller, and stored with a warning: %s', async (types, fee, stored) => {
-    const value = { id: 'tr_1', fee };
-    const warning = `the stored result differs in values that JSON lacks: ${types}`;
-    const first = await pay(() => value);
-    expect(first.result).toBe(value);
-    expect(first).toMatchObject({ warning, ticket: { state: 'done', reason: warning } });
-    expect(await pay()).toMatchObject({ result: { id: 'tr_1', fee: stored }, repeated: true, warning });
-    expect(emitWarning).toHaveBeenCalledTimes(1);
-  });
+  ])(
+    'is returned unchanged at first, and stored as JSON with a warning, if it contains: %s',
+    async (types, fee, stored) => {
+      const value = { id: 'tr_1', fee };
+      const warning = `the stored result differs in values that JSON lacks: ${types}`;
+      const first = await pay(() => value);
+      expect(first.result).toBe(value);
+      expect(first).toMatchObject({ warning, ticket: { state: 'done', reason: warning } });
+      expect(await pay()).toMatchObject({ result: { id: 'tr_1', fee: stored }, repeated: true, warning });
+      expect(emitWarning).toHaveBeenCalledTimes(1);
+    },
+  );
 
   it.each<[string, () => unknown, unknown]>([
     ['undefined', () => undefined, null],
-    ['one object twice', () => [shared, shared], [shared, shared]],
-  ])('has no warning: %s', async (_, effect, stored) => {
+    ['a list with the same object twice', () => [shared, shared], [shared, shared]],
+  ])('is stored without a warning if it is %s', async (_, effect, stored) => {
     expect(await pay(effect)).toEqual({ result: effect(), ticket: scene.now(ticket), repeated: false });
     expect(await pay()).toEqual({ result: stored, ticket: scene.now(ticket), repeated: true });
   });
 
-  it('is stored up to its limit', () => {
+  it('is stored up to a size of 16 MiB', () => {
     expect(done('x'.repeat(16 * MIB - 2), 0, ticket).result?.length).toBe(16 * MIB);
   });
 
   it.each<[string, () => unknown]>([
     ['it has more than 16777216 bytes', () => 'x'.repeat(16 * MIB - 1)],
     ['it cannot be written as JSON', () => unreadable],
-  ])('is reported as not stored to every caller: %s', async (why, make) => {
+  ])('is not stored, and every caller gets a warning, if %s', async (why, make) => {
     const value = make();
     const warning = `the result was not stored: ${why}`;
     const first = await pay(() => value);
@@ -86,7 +89,7 @@ describe('the result of a guarded call', () => {
   it.each<[string, ('open' | 'appendFile')[]]>([
     ['no new file', ['open']],
     ['no write at all', ['open', 'appendFile']],
-  ])('is returned, and the ticket is done, on a full disk that takes %s', async (_, calls) => {
+  ])('is returned, and the ticket is done, if a full disk allows %s', async (_, calls) => {
     const fill = (): string => {
       for (const call of calls) jest.spyOn(files, call).mockRejectedValue(coded('ENOSPC'));
       return 'paid';
@@ -96,7 +99,7 @@ describe('the result of a guarded call', () => {
     expect(await pay()).toMatchObject({ result: null, repeated: true, warning });
   });
 
-  it('comes with the error if the swarm cannot be told', async () => {
+  it('is attached to the error if the outcome cannot be reported to the swarm', async () => {
     const cutOff = (): bigint => {
       scene.link.all(() => Promise.reject(new RefusedRequest(400, 'LOST', 'lost')));
       return 30n;
@@ -106,7 +109,7 @@ describe('the result of a guarded call', () => {
   });
 });
 
-describe('an invalid charge', () => {
+describe('an invalid cost charged in a withTicket call', () => {
   it.each<[unknown, string, number]>([
     [12.5, '12.5', 13],
     [-1, '-1', 100],
@@ -114,13 +117,13 @@ describe('an invalid charge', () => {
     [NaN, 'NaN', 100],
     [true, 'of type boolean', 100],
     [undefined, 'of type undefined', 100],
-  ])('gives a warning: %s', async (amount, given, cost) => {
+  ])('is replaced by a valid cost, with a warning: %s', async (amount, given, cost) => {
     const warning = `the charge ${given} is not an integer from 0 to 100: ${cost} was booked`;
     const answer = await pay(({ charge }) => charge(amount as number));
     expect(answer).toMatchObject({ warning, ticket: { state: 'done', cost, reason: warning } });
   });
 
-  it('of a failed effect is named in the reason', async () => {
+  it("is mentioned in the ticket's reason if the action fails", async () => {
     const reason = 'declined; the charge 0.5 is not an integer from 0 to 100: 1 was booked';
     const declined = () => Promise.reject(new EffectError('failed', 'declined', 0.5));
     await expect(pay(declined)).rejects.toMatchObject({ code: 'FAILED', ticket: { cost: 1, reason } });
@@ -137,12 +140,12 @@ describe('a file store that cannot sync its directory', () => {
     });
   }
 
-  it('works where the system does not support that', async () => {
+  it('works if the system does not support directory sync', async () => {
     failDirectorySync('EPERM');
     expect(await pay(() => 'paid')).toMatchObject({ result: 'paid' });
   });
 
-  it('runs nothing after an I/O error', async () => {
+  it('fails the call if the cause is an I/O error', async () => {
     failDirectorySync('EIO');
     await expect(pay()).rejects.toThrow('EIO');
   });

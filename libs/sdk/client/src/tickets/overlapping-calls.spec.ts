@@ -33,11 +33,11 @@ function ownStore(): TicketStore<unknown> {
 }
 
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
-  ['files', () => fileStore(folder)],
-  ['files at a path that is too long for a socket', () => fileStore(join(folder, 'x'.repeat(200)))],
-  ['a table', () => Promise.resolve(transactionStore(new ReadCommitted().table('bank')))],
-  ["a user's own store", () => Promise.resolve(ownStore())],
-])('a call that overlaps a healthy run, with %s,', (_, open) => {
+  ['a file store', () => fileStore(folder)],
+  ['a file store whose path is too long for a socket', () => fileStore(join(folder, 'x'.repeat(200)))],
+  ['a database store', () => Promise.resolve(transactionStore(new ReadCommitted().table('bank')))],
+  ['a custom store', () => Promise.resolve(ownStore())],
+])('a second withTicket call while the first is running, with %s', (_, open) => {
   let scene: TicketScene;
   let ticket: Ticket;
   let first: Promise<unknown>;
@@ -72,7 +72,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(await first).toMatchObject({ result: 'first', repeated: false, ticket: { state: 'done' } });
   });
 
-  it('waits for the first result', async () => {
+  it('waits for the first call and returns its result', async () => {
     const waiting = second(ticket, PAYMENT).catch((thrown: unknown) => thrown);
     await arrived;
     // Make a third call, which times out immediately. By the time it returns, the call `waiting` has also found that
@@ -82,24 +82,24 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(await waiting).toMatchObject({ result: 'first', repeated: true });
   });
 
-  it('is told STILL_RUNNING after waitMs, and leaves the ticket started', async () => {
+  it('fails with STILL_RUNNING after waitMs, and leaves the ticket started', async () => {
     await expect(second(ticket, PAYMENT, { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
     expect(scene.now(ticket)?.state).toBe('started');
   });
 
-  it('is told STILL_RUNNING also when the run has outlasted settle_ms', async () => {
+  it("fails with STILL_RUNNING even after the ticket's deadline for an outcome has passed", async () => {
     scene.link.expireTicket(ticket.id);
     await expect(second(ticket, PAYMENT, { waitMs: 0 })).rejects.toMatchObject({ code: 'STILL_RUNNING' });
   });
 
-  it('stops waiting at its signal', async () => {
+  it('stops waiting when its signal aborts', async () => {
     const caller = new AbortController();
     void arrived.then(() => caller.abort(new Error('enough')));
     await expect(second(ticket, PAYMENT, { signal: caller.signal })).rejects.toThrow('enough');
   });
 });
 
-describe('a file store whose ticket another process has begun', () => {
+describe('a file store with a ticket that another process started', () => {
   const look = async (): Promise<unknown> => {
     const store = await fileStore(folder);
     return store.once({ ticket: 't' }, jest.fn(), AbortSignal.abort('running')).catch((reason: unknown) => reason);
@@ -110,7 +110,7 @@ describe('a file store whose ticket another process has begun', () => {
     return marker;
   };
 
-  it('tells a stopped process from a dead one by its socket, whatever its process id', async () => {
+  it('distinguishes a suspended process from a dead one by its socket, not its process id', async () => {
     const listen = "require('net').createServer().listen(process.argv[1], () => console.log())";
     const child = spawn(process.execPath, ['-e', listen, begin(process.pid)], { cwd: folder });
     try {
@@ -125,14 +125,14 @@ describe('a file store whose ticket another process has begun', () => {
     expect(readdirSync(folder).sort()).toEqual(['store-id', 't.begun']);
   });
 
-  it('goes by the process id where the marker is no socket', async () => {
+  it('checks liveness by process id if the marker file is not a socket', async () => {
     writeFileSync(join(folder, begin(process.pid)), '');
     expect(await look()).toBe('running');
     writeFileSync(join(folder, begin(spawnSync(process.execPath, ['--version']).pid)), '');
     expect(await look()).toBe('begun');
   });
 
-  it('reads the empty mark of release 0.2.0', async () => {
+  it('treats an empty marker file from version 0.2.0 as an interrupted run', async () => {
     writeFileSync(join(folder, 't.begun'), '');
     expect(await look()).toBe('begun');
   });

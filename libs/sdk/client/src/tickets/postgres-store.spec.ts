@@ -40,7 +40,7 @@ describe('the PostgreSQL store', () => {
     expect(source.listenerCount('error')).toBe(1);
   });
 
-  it('does not take a COMMIT that rolled back for a success', async () => {
+  it('fails if PostgreSQL responds to COMMIT with ROLLBACK', async () => {
     const client = new Client();
     const store = await postgresStore(client);
     client.commitTag = 'ROLLBACK';

@@ -25,15 +25,15 @@ const ofReceipts =
   (asked) =>
     asked.verb === 'tickets.receipt' ? conduct(asked) : asked.honest();
 
-describe('a receipt that a client asks for', () => {
+describe('fetching a ticket receipt', () => {
   it.each<[string, (started: Ticket, other: Ticket) => unknown]>([
-    ['nothing', () => null],
-    ['one signature', (started) => scene.link.receipt(started, [0])],
+    ['no receipt', () => null],
+    ['only one signature', (started) => scene.link.receipt(started, [0])],
     ['a changed ticket', (started) => ({ ...scene.link.receipt(started), ticket: { ...started, cost_max: 101 } })],
     ['an earlier state', () => scene.link.receipt(granted)],
     ['another ticket', (_, other) => scene.link.receipt(other)],
     ['an epoch that has ended', (started) => scene.link.receipt(started, [0, 1], 0)],
-  ])('is not taken from a member that gives %s', async (_, lie) => {
+  ])('rejects a response with %s, and uses an honest member instead', async (_, lie) => {
     scene.link.epoch = 3;
     const [started, other] = [await start(granted), await settled(scene.ask({ key: 'other' }))];
     scene.link.all(ofReceipts(() => Promise.resolve(lie(started, other))));
@@ -43,7 +43,7 @@ describe('a receipt that a client asks for', () => {
   });
 
   it.each(['UNKNOWN_TICKET', 'WRONG_STATE'])(
-    "does not fail with a liar's %s, when the others have none",
+    'does not report an unsigned %s response as a verified StateError',
     async (code) => {
       const forged = { ticket: { ...granted, state: 'no_effect' } };
       scene.link.all(ofReceipts(() => Promise.reject(new RefusedRequest(404, code, code, code, forged))));
@@ -54,7 +54,7 @@ describe('a receipt that a client asks for', () => {
     },
   );
 
-  it('fails with UNKNOWN_TICKET where f + 1 members say so', async () => {
+  it('fails with UNKNOWN_TICKET if f + 1 members confirm that the ticket does not exist', async () => {
     for (const given of [99, { id: 99, revision: 99 }])
       await expect(settled(tickets.receipt(given))).rejects.toMatchObject({
         name: 'StateError',
@@ -70,7 +70,7 @@ describe('waiting for a ticket', () => {
     asked = await settled(scene.ask({ key: 'asked' }));
   });
 
-  it('ends with its grant, and not with that of a ticket whose id begins alike', async () => {
+  it('returns when that ticket is granted, and ignores a ticket whose id has the same prefix', async () => {
     const waiting = tickets.wait(asked);
     while (scene.link.state.revision < asked.id * 10 - 1) scene.link.run({ op: 'put', key: 'a', value: '' });
     await settled(tickets.vote(await settled(scene.ask({ key: 'alike' })), true));
@@ -78,20 +78,20 @@ describe('waiting for a ticket', () => {
     expect(await settled(waiting)).toMatchObject({ id: asked.id, state: 'granted', votes: [{ reason: 'due' }] });
   });
 
-  it('ends with a final state, whatever it is waiting for', async () => {
+  it('returns at any final state, even if the caller waits for a different state', async () => {
     const waiting = tickets.wait(asked.id, { until: ['done'] });
     await settled(tickets.vote(asked, true));
     await settled(scene.agent.tickets.revoke(asked.id));
     expect((await settled(waiting)).state).toBe('revoked');
   });
 
-  it('reads it anew where its changes are gone', async () => {
+  it('reads the ticket again if its changes were compacted', async () => {
     scene.link.operate({ op: 'set_limits', history_bytes: 0 });
     scene.link.expireTicket(asked.id);
     expect((await settled(tickets.wait(asked))).state).toBe('lapsed');
   });
 
-  it('believes no grant that one member tells of', async () => {
+  it('ignores an approval that only one member has signed', async () => {
     const change = { kind: 'ticket', key: `pay/${asked.id}`, revision: 99, value: '{"state":"granted"}' };
     const told = { revision: 99, changes: [change] };
     const question = { of: 'tickets', prefix: change.key, after: asked.revision, through: 99 } as const;
@@ -103,7 +103,7 @@ describe('waiting for a ticket', () => {
     expect((await settled(waiting)).state).toBe('lapsed');
   });
 
-  it('ends with its signal', async () => {
+  it('fails when its signal aborts', async () => {
     const caller = new AbortController();
     const waiting = tickets.wait(asked, { signal: caller.signal });
     caller.abort(new Error('enough'));
@@ -111,8 +111,8 @@ describe('waiting for a ticket', () => {
   });
 });
 
-describe('terms', () => {
-  it('are set by an operator, read by anybody, and told to watchers', async () => {
+describe('ticket policies and halts', () => {
+  it('are set by an operator, readable by other clients, and delivered to watchers', async () => {
     const operator = scene.link.client(OPERATOR.privateKey).tickets;
     const watch = tickets.watch({ after: granted.revision });
     await expect(settled(tickets.halt('all'))).rejects.toMatchObject({ code: 'NOT_PERMITTED' });
@@ -133,7 +133,7 @@ describe('terms', () => {
     ]);
   });
 
-  it('are not missed by a client without a genesis at a member that is behind', async () => {
+  it('are found by a non-verifying client even if a lagging member responds with NO_POLICY', async () => {
     const policy = scene.link.state.tickets.policies.get('payments');
     const [behind, here] = [1, scene.link.state.revision];
     const revisions = [behind, here, here];
@@ -149,14 +149,14 @@ describe('terms', () => {
   });
 });
 
-describe('a call about tickets', () => {
+describe('input validation of the ticket API', () => {
   it.each<[string, () => Promise<unknown>]>([
     ['salt', () => scene.ask({ salt: 'short' })],
     ['arguments.amount', () => scene.ask({ arguments: { amount: 2 ** 53 } })],
     ['kind', () => scene.ask({ kind: 'a/b' })],
     ['cost_max', () => scene.ask({ costMax: 0.5 })],
     ['target', () => tickets.halt({} as never)],
-  ])('names a wrong %s, and asks no member', async (field, call) => {
+  ])('rejects an invalid %s by name, without sending a request', async (field, call) => {
     const asked = scene.link.asked.length;
     await expect(call()).rejects.toMatchObject({
       code: 'INVALID_FIELD',

@@ -21,10 +21,10 @@ beforeAll(async () => {
 
 const refusal = (reason: string) => ({ holds: false, reason: expect.stringContaining(reason) as unknown });
 
-describe('a receipt', () => {
+describe('verifyReceipt', () => {
   const verify = (given: unknown, across = {}) => verifyReceipt(given, HISTORY.genesis, primitives, across);
 
-  it('holds with f + 1 signatures, however its JSON is ordered', () => {
+  it('accepts a ticket receipt with f + 1 signatures, in any JSON key order', () => {
     const ticket = Object.fromEntries(Object.entries(started).reverse());
     expect(verify({ ...receipt, ticket })).toEqual({ holds: true, ticket: started, epoch: 0 });
   });
@@ -32,31 +32,31 @@ describe('a receipt', () => {
   it.each<[string, () => unknown, string]>([
     ['no signature', () => link.receipt(started, []), 'signatures do not match'],
     ['f signatures', () => link.receipt(started, [2]), 'signatures do not match'],
-    ['one member twice', () => link.receipt(started, [2, 2]), 'signatures do not match'],
+    ['a duplicate signer', () => link.receipt(started, [2, 2]), 'signatures do not match'],
     [
       'one signature under two names',
       () => ({ ...receipt, attestations: ['n0', 'n1'].map((name) => ({ ...receipt.attestations[0], node_id: name })) }),
       'signatures do not match',
     ],
     [
-      'the signatures of another question',
+      'signatures made for another request',
       () => ({ ...receipt, attestations: link.attest({ envelope: 'e' }, started) }),
       'signatures do not match',
     ],
     [
-      'a field more in its ticket',
+      'an extra field in its ticket',
       () => ({ ...receipt, ticket: { ...started, paid: true } }),
       'signatures do not match',
     ],
     ['no list of signatures', () => ({ ...receipt, attestations: { length: 2 } }), 'signatures do not match'],
     ['no ticket', () => ({ ...receipt, ticket: null }), 'ticket is malformed'],
     ['another format', () => ({ ...receipt, format: 'concordat.ticket-receipt.v2' }), 'format'],
-    ['another table', () => ({ ...receipt, table_hash: HISTORY.committee(1).hash }), 'table_hash'],
+    ['a wrong member table hash', () => ({ ...receipt, table_hash: HISTORY.committee(1).hash }), 'table_hash'],
     ['an unknown field', () => ({ ...receipt, note: 'paid' }), 'note'],
-    ['nothing in it', () => null, ''],
-  ])('does not hold with %s', (_, make, reason) => expect(verify(make())).toMatchObject(refusal(reason)));
+    ['the value null', () => null, ''],
+  ])('rejects a receipt with %s', (_, make, reason) => expect(verify(make())).toMatchObject(refusal(reason)));
 
-  it('does not hold with any field of its ticket changed', () => {
+  it('rejects a receipt if any field of its ticket is changed', () => {
     const changed = (value: unknown): unknown => (typeof value === 'number' ? value + 1 : `${JSON.stringify(value)}0`);
     const holding = Object.entries(started).filter(
       ([field, value]) => verify({ ...receipt, ticket: { ...started, [field]: changed(value) } }).holds,
@@ -64,7 +64,7 @@ describe('a receipt', () => {
     expect(holding).toEqual([]);
   });
 
-  it('does not hold in another swarm of the same members', () => {
+  it('rejects a receipt from another swarm with the same members', () => {
     const { swarmId, genesis } = new EpochHistory('b');
     const other = { ...HISTORY.genesis, random: genesis.random };
     expect(verifyReceipt(receipt, other, primitives)).toMatchObject(refusal('swarm_id'));
@@ -73,7 +73,7 @@ describe('a receipt', () => {
     expect(verifyReceipt(renamed, other, primitives)).toMatchObject(refusal('signatures do not match'));
   });
 
-  it('of a later epoch holds with the chain, by the keys and voters of that epoch', () => {
+  it("accepts a receipt of a later epoch only with the epoch chain and that epoch's keys and voters", () => {
     const later = link.receipt(started, [1, 4], 3);
     expect(verify(later)).toMatchObject({ holds: false, missing: 'epochs' });
     expect([verify(later, CHAIN), verify(receipt, CHAIN)]).toMatchObject(
@@ -88,14 +88,14 @@ describe('a receipt', () => {
   });
 });
 
-describe('leave', () => {
+describe('verifyGrant', () => {
   const useBy = (): number => started.use_by ?? 0;
   const verify = (changed: Partial<IntendedAction>, given = receipt, across = {}) => {
     const action = { executor: started.executor ?? '', kind: 'pay', resource: 'bank', arguments: PAYMENT, cost: 100 };
     return verifyGrant(given, { ...action, nowMs: useBy() - 251, ...changed }, HISTORY.genesis, primitives, across);
   };
 
-  it('is given for the deed of the ticket, to the last millisecond', () => {
+  it('permits the approved action until the last millisecond before the receipt expires', () => {
     expect(verify({ arguments: { amount: 90, invoice: 17, note: undefined } }).holds).toBe(true);
   });
 
@@ -103,29 +103,29 @@ describe('leave', () => {
     ['another executor', () => ({ executor: scene.agent.tickets.id ?? '' }), 'another executor'],
     ['another kind', () => ({ kind: 'refund' }), 'another kind'],
     ['another resource', () => ({ resource: undefined }), 'another kind'],
-    ['a changed digit', () => ({ arguments: { ...PAYMENT, amount: 91 } }), 'another kind'],
-    ['a salt', () => ({ salt: 'sixteen letters!' }), 'another kind'],
-    ['arguments that no ticket can have', () => ({ arguments: { amount: 1e300 } }), 'arguments.amount'],
+    ['a changed argument', () => ({ arguments: { ...PAYMENT, amount: 91 } }), 'another kind'],
+    ['a salt that the ticket does not use', () => ({ salt: 'sixteen letters!' }), 'another kind'],
+    ['an argument that is out of range', () => ({ arguments: { amount: 1e300 } }), 'arguments.amount'],
     ['a higher cost', () => ({ cost: 101 }), 'may cost 100'],
-    ['a cost that is no number', () => ({ cost: NaN }), 'may cost 100'],
-    ['a time within the error of the clock', () => ({ nowMs: useBy() - 250 }), 'expired'],
-    ['a worse clock', () => ({ clockErrorMs: 251 }), 'expired'],
-    ['a time that is no number', () => ({ nowMs: NaN }), 'expired'],
-  ])('is not given for %s', (_, changed, reason) => expect(verify(changed())).toMatchObject(refusal(reason)));
+    ['a cost of NaN', () => ({ cost: NaN }), 'may cost 100'],
+    ['a time within the clock error of the expiry', () => ({ nowMs: useBy() - 250 }), 'expired'],
+    ['a clock error that reaches the expiry', () => ({ clockErrorMs: 251 }), 'expired'],
+    ['a time of NaN', () => ({ nowMs: NaN }), 'expired'],
+  ])('rejects an action with %s', (_, changed, reason) => expect(verify(changed())).toMatchObject(refusal(reason)));
 
-  it.each(['granted', 'unsure', 'done'] as const)('is not given by a ticket that is %s', (state) => {
+  it.each(['granted', 'unsure', 'done'] as const)('rejects a ticket that is %s instead of started', (state) => {
     expect(verify({}, link.receipt({ ...started, state }))).toMatchObject(refusal('not started'));
   });
 
-  it('is not given by a ticket of a laxer kind that has the digest of this one', () => {
+  it('rejects a ticket of another kind, even if its action digest matches', () => {
     expect(verify({}, link.receipt({ ...started, kind: 'lax' }))).toMatchObject(refusal('another kind'));
   });
 
-  it('is not given by f signatures', () => {
+  it('rejects a receipt with only f signatures', () => {
     expect(verify({}, link.receipt(started, [0]))).toMatchObject(refusal('signatures do not match'));
   });
 
-  it('is not given by the members of an epoch that has ended', () => {
+  it('rejects a receipt signed in an epoch that has ended', () => {
     expect(verify({}, receipt, CHAIN)).toMatchObject(refusal('epoch 0, which has ended'));
     expect(verify({}, link.receipt(started, [0, 1], 3), CHAIN).holds).toBe(true);
   });

@@ -22,9 +22,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 // Each call of `open` opens the same store again, to simulate another process.
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['files', () => fileStore(join(folder, 'a', 'b'))],
-  ['a table', () => Promise.resolve(transactionStore(table))],
-])('a store in %s', (_, open) => {
-  it('has one id, and runs a ticket once, in all processes', async () => {
+  ['a database table', () => Promise.resolve(transactionStore(table))],
+])('a ticket store backed by %s', (_, open) => {
+  it('has the same id and runs a ticket only once when it is opened several times', async () => {
     const stores = await Promise.all([open(), open(), open()]);
     expect(new Set(stores.map(({ id }) => id)).size).toBe(1);
     await Promise.all(stores.map((store) => store.once({ ticket: 't' }, work)));
@@ -32,7 +32,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(work).toHaveBeenCalledTimes(1);
   });
 
-  it('runs nothing below the highest fence of a resource', async () => {
+  it('does not run a ticket whose fencing token is below the highest one of its resource', async () => {
     const ends = [];
     for (const leave of [fenced(9), fenced(10), fenced(8), fenced(7, 'db'), fenced(9), fenced(8)])
       ends.push(await (await open()).once(leave, work));
@@ -40,28 +40,28 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(work).toHaveBeenCalledTimes(3);
   });
 
-  it('keeps the highest of fences that race', async () => {
+  it('keeps the highest fencing token of concurrent calls', async () => {
     const store = await open();
     await Promise.all([5, 9, 3, 7].map((value) => store.once(fenced(value), work)));
     expect([await store.once(fenced(9), work), await store.once(fenced(8), work)]).toEqual([DONE, STALE_FENCE]);
   });
 });
 
-describe('a store in files', () => {
-  it('knows after a crash that the work has begun', async () => {
+describe('fileStore', () => {
+  it('reports a ticket as begun after a crash, and does not run it again', async () => {
     const crash = () => Promise.reject(new Error('crash'));
     await expect((await fileStore(folder)).once({ ticket: 't' }, crash)).rejects.toThrow('crash');
     expect(await (await fileStore(folder)).once({ ticket: 't' }, work)).toBe('begun');
     expect(work).not.toHaveBeenCalled();
   });
 
-  it('leaves no drafts, and nothing that others may read', async () => {
+  it('leaves no temporary files, and makes the result file accessible only to its owner', async () => {
     await (await fileStore(folder)).once({ ticket: 't' }, work);
     expect(readdirSync(folder).sort()).toEqual(['store-id', 't.begun', 't.json']);
     expect(statSync(join(folder, 't.json')).mode & 0o077).toBe(0);
   });
 
-  it('runs nothing in a folder that was emptied since it was opened', async () => {
+  it('refuses to run a ticket if its directory was emptied after it was opened', async () => {
     const store = await fileStore(folder);
     await store.once({ ticket: 't' }, work);
     for (const file of readdirSync(folder)) rmSync(join(folder, file));
@@ -72,8 +72,8 @@ describe('a store in files', () => {
   });
 });
 
-describe('a store in a table', () => {
-  it('forgets a ticket and its fence with a transaction that is rolled back', async () => {
+describe('transactionStore', () => {
+  it('stores neither the ticket nor its fencing token if the transaction rolls back', async () => {
     table.fault = 'fails';
     await expect(transactionStore(table).once(fenced(9), work)).rejects.toThrow('the connection is lost');
     expect(table.rows.size).toBe(0);
@@ -83,7 +83,7 @@ describe('a store in a table', () => {
     ['bytes', (text) => Buffer.from(text)],
     ['a row', (value) => ({ value })],
     ['parsed JSON', (text) => JSON.parse(text) as unknown],
-  ])('runs nothing again where the table gives %s for a text', async (_, read) => {
+  ])('fails instead of running again if the table returns %s in place of a string', async (_, read) => {
     table.get = (rows, key) => (rows.has(key) ? (read(rows.get(key) ?? '') as string) : undefined);
     const store = transactionStore(table);
     await store.once(fenced(9), work);

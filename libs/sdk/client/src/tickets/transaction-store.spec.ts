@@ -11,7 +11,7 @@ const coded = (code: string): Error => Object.assign(new Error('refused'), { cod
 let database: ReadCommitted;
 beforeEach(() => void (database = new ReadCommitted()));
 
-describe('a table at READ COMMITTED', () => {
+describe('transactionStore at the isolation level READ COMMITTED', () => {
   /**
    * Runs two overlapping calls. The second call starts while the first call's effect is running. That effect ends once
    * the second call waits for a lock or returns.
@@ -34,7 +34,7 @@ describe('a table at READ COMMITTED', () => {
     expect(await overlap({ ticket: 't' }, { ticket: 't' })).toEqual([DONE, DONE]);
   });
 
-  it('rolls back if a call that the lock did not stop has committed meanwhile', async () => {
+  it('rolls back if a concurrent call bypassed the lock and committed the same ticket', async () => {
     const ended = await transactionStore(database.table('one')).once({ ticket: 't' }, ({ writes }) => {
       writes.set('paid', 'again');
       database.rows.set('ticket-t', JSON.stringify(DONE));
@@ -43,19 +43,19 @@ describe('a table at READ COMMITTED', () => {
     expect([ended, database.rows.has('paid')]).toEqual([DONE, false]);
   });
 
-  it('refuses a lower fence that overlaps a higher one', async () => {
+  it('rejects a lower fencing token while a call with a higher one is running', async () => {
     const fenced = (value: number): StoredGrant => ({ ticket: `t-${value}`, fence: { resource: 'web', value } });
     expect(await overlap(fenced(9), fenced(8))).toEqual([DONE, STALE_FENCE]);
   });
 
-  it('runs different tickets side by side', async () => {
+  it('runs different tickets concurrently', async () => {
     const store = transactionStore(database.table('one'));
     const inner = (): Promise<StoredOutcome> =>
       store.once({ ticket: 'b' }, () => Promise.resolve(DONE)) as Promise<StoredOutcome>;
     expect(await store.once({ ticket: 'a' }, inner)).toEqual(DONE);
   });
 
-  it('runs a ticket once in one process, also if the table locks nothing', async () => {
+  it('runs a ticket once within a process, even if the table has no locks', async () => {
     const { rows } = database;
     const table: TicketTable<undefined> = {
       id: 'one',
@@ -68,7 +68,7 @@ describe('a table at READ COMMITTED', () => {
     expect(work).toHaveBeenCalledTimes(1);
   });
 
-  it('reads the rows of release 0.2.0', async () => {
+  it('reads rows written by version 0.2.0', async () => {
     database.rows.set('ticket-t', '{"outcome":"done","result":"\\"paid\\"","cost":1}').set('fence-web', '9');
     const store = transactionStore(database.table('one'));
     const work = jest.fn();
@@ -76,7 +76,7 @@ describe('a table at READ COMMITTED', () => {
     expect(await store.once({ ticket: 'u', fence: { resource: 'web', value: 8 } }, work)).toEqual(STALE_FENCE);
   });
 
-  it('repeats a result if put only inserts', async () => {
+  it("returns the stored result even if the table's put cannot update existing rows", async () => {
     const table = database.table('one');
     const put: typeof table.put = (session, key, value) =>
       database.rows.has(key) ? Promise.reject(coded('23505')) : table.put(session, key, value);
@@ -86,8 +86,8 @@ describe('a table at READ COMMITTED', () => {
   });
 });
 
-describe('a table whose transactions share one connection', () => {
-  it.each(['merges', 'refuses'])('keeps overlapping calls apart if the database %s a second BEGIN', async (manner) => {
+describe('transactionStore with one shared database connection', () => {
+  it.each(['merges', 'refuses'])('isolates concurrent calls if the database %s a second BEGIN', async (manner) => {
     let committed = new Map<string, string>();
     let open: Map<string, string> | undefined;
     const connection = { rows: (): Map<string, string> => open ?? committed };
@@ -121,7 +121,7 @@ describe('a table whose transactions share one connection', () => {
   });
 });
 
-describe('a guarded call whose transaction is rolled back', () => {
+describe('a withTicket call whose transaction is rolled back', () => {
   let scene: TicketScene;
   let ticket: Ticket;
   let table: TicketTable<Session>;
@@ -149,14 +149,14 @@ describe('a guarded call whose transaction is rolled back', () => {
     ['SQLITE_BUSY', coded('SQLITE_BUSY_SNAPSHOT')],
     ['SQLITE_BUSY of node:sqlite', Object.assign(new Error('database is locked'), { code: 'ERR_SQLITE_ERROR' })],
     ['an error that an ORM has wrapped', new Error('query failed', { cause: coded('40001') })],
-  ])('is retried after %s, in the effect and at the commit', async (_, error) => {
+  ])('is retried after %s, during the action or the commit', async (_, error) => {
     effect.mockImplementationOnce(failing(error));
     database.beforeCommit = jest.fn().mockImplementationOnce(failing(error));
     expect(await pay()).toMatchObject({ result: 'paid', repeated: false, ticket: { state: 'done' } });
     expect(effect).toHaveBeenCalledTimes(3);
   });
 
-  it('gives each try the approved arguments and the default cost', async () => {
+  it('starts each retry with the approved arguments and the default cost', async () => {
     effect.mockImplementationOnce((payment, { charge }) => {
       Object.assign(payment, { amount: 9000 });
       charge(1);
@@ -204,14 +204,14 @@ describe('a guarded call whose transaction is rolled back', () => {
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
-  it('is unsure if the effect hides the rollback and returns', async () => {
+  it('fails with UNSURE if the action hides the rollback and returns normally', async () => {
     effect.mockImplementation((_, { transaction }) => transaction.writes.clear());
     await expect(pay()).rejects.toMatchObject({ code: 'UNSURE', ticket: { state: 'unsure' } });
     await expect(pay()).rejects.toMatchObject({ code: 'UNSURE' });
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
-  it('commits without a result that is too long for the column, and says so', async () => {
+  it('commits without the result, and warns, if the result is too long for the column', async () => {
     const { put } = database.table('bank');
     table = { ...table, put: (...row) => (row[2].length > 255 ? Promise.reject(coded('22001')) : put(...row)) };
     jest.spyOn(process, 'emitWarning').mockImplementation();

@@ -80,25 +80,25 @@ function passTime(ms: number): void {
 }
 
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
-  ['files', () => fileStore(folder)],
-  ['a table', () => Promise.resolve(transactionStore(table))],
-])('a guarded call with a store in %s', (_, open) => {
+  ['a file store', () => fileStore(folder)],
+  ['a database store', () => Promise.resolve(transactionStore(table))],
+])('withTicket with %s', (_, open) => {
   beforeEach(async () => void (store = await open()));
 
-  it('runs once, and gives the same result again', async () => {
+  it('runs the action once, and returns the stored result to a repeated call', async () => {
     expect(await pay()).toMatchObject({ result: 'paid', repeated: false, ticket: { state: 'done', cost: 90 } });
     store = await open();
     expect(await pay()).toMatchObject({ result: 'paid', repeated: true, ticket: { state: 'done' } });
     expect(effect.mock.calls).toMatchObject([[PAYMENT, { receipt: { ticket: { id: ticket.id, state: 'started' } } }]]);
   });
 
-  it('runs once when it is called five times at once', async () => {
+  it('runs the action once for five concurrent calls', async () => {
     const codes = await Promise.all(Array.from({ length: 5 }, () => codeOf(pay())));
     expect(new Set(codes)).toEqual(new Set(['done']));
     expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([1, 'done']);
   });
 
-  it('does not run again in another store of the executor', async () => {
+  it('rejects a ticket that was started with a different store', async () => {
     const resume = await pausedPayment();
     const other = transactionStore(Object.assign(new MemoryTable(), { id: 'other' }));
     expect(await codeOf(payWith({ store: other })(ticket, PAYMENT))).toBe('WRONG_STATE');
@@ -111,7 +111,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     ['receipt', false, 'LOST', 0],
     ['finish', false, 'UNREPORTED', 1],
     ['finish', true, 'UNREPORTED', 1],
-  ])('runs once when it is repeated after a lost %s (executed: %s)', async (step, isExecuted, code, runs) => {
+  ])('runs once when retried after a failed %s request (executed: %s)', async (step, isExecuted, code, runs) => {
     lose(step, isExecuted);
     expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, runs]);
     scene.link.all(undefined);
@@ -119,7 +119,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
-  it('settles a ticket that became unsure with what its store has', async () => {
+  it('reports the stored outcome for a ticket that timed out without one', async () => {
     lose('finish');
     await codeOf(pay());
     scene.link.all(undefined);
@@ -127,7 +127,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect(await pay()).toMatchObject({ result: 'paid', repeated: true, ticket: { state: 'done', cost: 90 } });
   });
 
-  it('says so where an operator has settled otherwise than its store has it', async () => {
+  it('fails with UNREPORTED if an operator recorded an outcome that differs from the stored one', async () => {
     lose('finish');
     await codeOf(pay());
     scene.link.all(undefined);
@@ -139,22 +139,22 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
 
   it.each<[string, () => unknown]>([
     ['a halt', () => scene.link.operate({ op: 'halt', scope: 'all' })],
-    ['its time', () => scene.link.expireTicket(ticket.id)],
+    ['a ticket timeout', () => scene.link.expireTicket(ticket.id)],
     ['a new policy', () => scene.policy({ executors: [] })],
-  ])('that was paused does not run once a second call has given up for %s', async (_, stop) => {
+  ])('does not run a paused call after a second call reported no effect because of %s', async (_, stop) => {
     const resume = await pausedPayment();
     stop();
     expect([await codeOf(pay()), await resume()]).toEqual(['NO_EFFECT', 'NO_EFFECT']);
     expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([0, 'no_effect']);
   });
 
-  it('that was paused does not run on a receipt that has expired', async () => {
+  it('does not run a paused call whose receipt has expired', async () => {
     const resume = await pausedPayment();
     passTime(60_000 - 250);
     expect([await resume(), effect.mock.calls.length, scene.now(ticket)?.state]).toEqual(['NO_EFFECT', 0, 'no_effect']);
   });
 
-  it('counts the life of a receipt itself where its clock is behind log time', async () => {
+  it("expires a receipt by elapsed time if the local clock is behind the swarm's clock", async () => {
     scene.link.aheadMs = 600_000;
     const resume = await pausedPayment();
     const now = performance.now.bind(performance);
@@ -162,7 +162,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([await resume(), effect.mock.calls.length]).toEqual(['NO_EFFECT', 0]);
   });
 
-  it('that was paused does not run after a later ticket of its exclusive resource', async () => {
+  it('does not run a paused call after a later ticket has used its exclusive resource', async () => {
     const resource = 'bank';
     scene.policy({ exclusive: true });
     const [first, second] = [await scene.ask({ key: 'first', resource }), await scene.ask({ key: 'second', resource })];
@@ -180,17 +180,17 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     [new EffectError('failed', 'declined'), 'FAILED', { state: 'failed', cost: 90, reason: 'declined' }],
     [new EffectError('failed', 'declined', 5), 'FAILED', { state: 'failed', cost: 5 }],
     [new EffectError('no_effect', '\u{1f600}x'.repeat(300)), 'NO_EFFECT', { state: 'no_effect', cost: 0 }],
-  ])('ends as its effect says, and does not run again: %#', async (error, code, ended) => {
+  ])('records the outcome from an EffectError, and does not run again (case %#)', async (error, code, ended) => {
     effect.mockImplementation(throwing(error));
     await expect(pay()).rejects.toMatchObject({ code, ticket: ended, cause: error });
     expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, 1]);
   });
 });
 
-describe('a guarded call with files alone', () => {
+describe('withTicket error handling with a file store', () => {
   beforeEach(async () => void (store = await fileStore(folder)));
 
-  it('is unsure after any other error, keeps its words to itself, and does not run again', async () => {
+  it('marks the ticket unsure after an unexpected error, hides its message, and does not run again', async () => {
     effect.mockImplementation(throwing(new Error('token hunter2')));
     expect([await codeOf(pay()), await codeOf(pay())]).toEqual(['UNSURE', 'UNSURE']);
     expect(scene.now(ticket)).toMatchObject({ state: 'unsure', reason: 'the effect threw an error' });
@@ -201,7 +201,7 @@ describe('a guarded call with files alone', () => {
   });
 });
 
-describe('a guarded call with a table alone', () => {
+describe('withTicket error handling with a database store', () => {
   beforeEach(() => {
     store = transactionStore(table);
     effect.mockImplementation((_, { transaction }) => (transaction as Map<string, string>).set('paid', '90').size);
@@ -210,14 +210,14 @@ describe('a guarded call with a table alone', () => {
   it.each([
     ['fails', 2],
     ['answer lost', 1],
-  ] as const)('knows what came of a commit: %s', async (fault, runs) => {
+  ] as const)('commits the action exactly once after the commit fault "%s"', async (fault, runs) => {
     table.fault = fault;
     expect(await pay()).toMatchObject({ repeated: false, ticket: { state: 'done' } });
     expect([table.rows.has('paid'), effect.mock.calls.length]).toEqual([true, runs]);
   });
 
   it.each([new Error('token hunter2'), new EffectError('no_effect', 'no')])(
-    'undoes an effect that throws: %#',
+    'rolls back an action that throws (case %#)',
     async (error) => {
       effect.mockImplementation((_, { transaction }) => {
         (transaction as Map<string, string>).set('paid', '90');
@@ -229,7 +229,7 @@ describe('a guarded call with a table alone', () => {
   );
 });
 
-describe('a guarded call', () => {
+describe('withTicket', () => {
   beforeEach(() => void (store = transactionStore(table)));
 
   it.each<[string, Partial<WithTicketOptions<Payment, unknown>>, Payment, string]>([
@@ -238,16 +238,16 @@ describe('a guarded call', () => {
     ['another resource', { resource: ({ invoice }) => `invoice/${invoice}` }, PAYMENT, 'ARGUMENTS_DIFFER'],
     ['a higher cost', { cost: () => 101 }, PAYMENT, 'ARGUMENTS_DIFFER'],
     ['a cost that is missing', { cost: () => undefined as never }, PAYMENT, 'INVALID_FIELD'],
-    ['a cost that is no number', { cost: () => NaN }, PAYMENT, 'INVALID_FIELD'],
+    ['a cost of NaN', { cost: () => NaN }, PAYMENT, 'INVALID_FIELD'],
     ['a negative cost', { cost: () => -1 }, PAYMENT, 'INVALID_FIELD'],
-    ['arguments that are no JSON', {}, { ...PAYMENT, invoice: new Date() as never }, 'INVALID_FIELD'],
-  ])('neither starts nor gives an earlier result for %s', async (_, options, payment, code) => {
+    ['arguments that are not JSON', {}, { ...PAYMENT, invoice: new Date() as never }, 'INVALID_FIELD'],
+  ])('neither starts the ticket nor returns a stored result for %s', async (_, options, payment, code) => {
     expect([await codeOf(payWith(options)(ticket, payment)), scene.now(ticket)?.state]).toEqual([code, 'granted']);
     await pay();
     expect([await codeOf(payWith(options)(ticket, payment)), effect.mock.calls.length]).toEqual([code, 1]);
   });
 
-  it('of an executor that is struck out gives no earlier result for other arguments', async () => {
+  it('returns the stored result to an executor removed from the policy only for the same arguments', async () => {
     await pay();
     scene.policy({ executors: [] });
     expect([await codeOf(pay(ticket, { ...PAYMENT, invoice: 18 })), await codeOf(pay())]).toEqual([
@@ -256,32 +256,32 @@ describe('a guarded call', () => {
     ]);
   });
 
-  it('takes arguments that are kept out of the log only with their salt', async () => {
+  it('accepts private arguments only with the salt of their digest', async () => {
     const salt = 'sixteen letters!';
     const hidden = await scene.ask({ key: 'hidden', salt });
     expect([hidden.arguments, await codeOf(pay(hidden))]).toEqual([null, 'ARGUMENTS_DIFFER']);
     expect(await codeOf(payWith()(hidden, PAYMENT, { salt }))).toBe('done');
   });
 
-  it('runs with the arguments as they were when it was called', async () => {
+  it('ignores changes that the caller makes to the arguments after the call', async () => {
     const payment = { ...PAYMENT };
     const paying = pay(ticket, payment);
     payment.amount = 9000;
     expect([await codeOf(paying), effect.mock.calls[0]?.[0]]).toEqual(['done', PAYMENT]);
   });
 
-  it('books what its effect charges', async () => {
+  it('records the cost that the action charges', async () => {
     effect.mockImplementation((_, { charge }) => charge(40));
     expect(await pay()).toMatchObject({ ticket: { state: 'done', cost: 40, reason: '' } });
   });
 
-  it('reports an effect whose caller has given up meanwhile', async () => {
+  it('reports the outcome even if the caller aborts during the action', async () => {
     const caller = new AbortController();
     effect.mockImplementation(() => caller.abort());
     expect(await codeOf(payWith()(ticket, PAYMENT, { signal: caller.signal }))).toBe('done');
   });
 
-  it('needs a genesis', () => {
+  it('throws if the client has no genesis', () => {
     const keyless = new SwarmClient({ link: scene.link });
     expect(() => withTicket(keyless, { kind: 'pay', store }, effect)).toThrow(TypeError);
   });

@@ -7,8 +7,8 @@ type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 
 
 describe.each([
   ['fetch', undefined],
-  ['connections of their own', quickFetch()],
-])('members over HTTP, by %s,', (_, fetchText) => {
+  ['its own connection pool', quickFetch()],
+])('HttpLink using %s', (_, fetchText) => {
   const servers: Server[] = [];
   const asked: string[] = [];
   const paths: string[] = [];
@@ -45,7 +45,7 @@ describe.each([
   const options = { timeoutMs: 20_000 };
 
   it.each<Behaviour>(['breaks off', 'dies', 'is not ready', 'upgrades'])(
-    'go on at the next when one %s',
+    'switches to the next member after the fault "%s"',
     async (behaviour) => {
       const members = await link(behaviour, 'answers');
       expect(await members.ask('health', {}, options)).toEqual({ fine: true });
@@ -54,7 +54,7 @@ describe.each([
     },
   );
 
-  it('are shown a token without the line break that files end with', () => {
+  it('trims a trailing newline from the token, and rejects inner white space without printing the token', () => {
     const shown: (readonly string[])[] = [];
     const linkWith = (token: string): HttpLink =>
       new HttpLink(
@@ -70,19 +70,19 @@ describe.each([
     expect(() => linkWith('top\nhidden')).toThrow(/^(?!.*(top|hidden)).*white space/);
   });
 
-  it('are not followed to another address', async () => {
+  it('does not follow redirects', async () => {
     const members = await link('redirects', 'answers');
     await expect(members.ask('propose', { value: 1 }, options)).rejects.toThrow('this client does not follow');
     expect(await (await link('redirects', 'answers')).ask('health', {}, options)).toEqual({ fine: true });
     expect(paths).not.toContain('/moved');
   });
 
-  it.each([Number.NaN, Infinity, -1])('are not asked with a timeout of %d', async (timeoutMs) => {
+  it.each([Number.NaN, Infinity, -1])('rejects a timeout of %d without sending a request', async (timeoutMs) => {
     await expect((await link('answers')).ask('propose', { value: 1 }, { timeoutMs })).rejects.toThrow('timeoutMs must');
     expect(asked).toEqual([]);
   });
 
-  it('leave one that never answers', async () => {
+  it('switches to the next member after a timeout', async () => {
     const members = await link('hangs', 'answers');
     await expect(members.ask('health', {}, { timeoutMs: 300 })).rejects.toThrow(/did not respond within \d+ ms/);
     expect(await members.ask('health', {}, options)).toEqual({ fine: true });
@@ -93,13 +93,13 @@ describe.each([
     ['breaks off', ['breaks off']],
     ['is not ready', ['is not ready', 'answers']],
     ['refuses', ['refuses']],
-  ])('are not given a proposal twice: when one %s', async (behaviour, heard) => {
+  ])('resends a proposal only if that is safe, when the first member %s', async (behaviour, heard) => {
     const members = await link(behaviour, 'answers');
     await members.ask('propose', { value: 1 }, options).catch(() => undefined);
     expect(asked).toEqual(heard);
   });
 
-  it('are not asked for an id that no path holds', async () => {
+  it('rejects an empty id in the URL path without sending a request', async () => {
     await expect((await link('answers')).ask('consensus', { proposal_id: '' }, options)).rejects.toMatchObject({
       name: 'RefusedRequest',
       code: 'INVALID_FIELD',
@@ -107,7 +107,7 @@ describe.each([
     expect(asked).toEqual([]);
   });
 
-  it('are asked again only what does no harm twice', async () => {
+  it('retries only idempotent requests after a lost connection', async () => {
     await expect((await link('dies', 'answers')).ask('reputation.update', {}, options)).rejects.toMatchObject({
       code: 'UNKNOWN_OUTCOME',
     });
@@ -117,7 +117,7 @@ describe.each([
     expect(asked).toEqual(['dies', 'dies', 'answers']);
   });
 
-  it('are asked at an address with a slash behind it, also below a path', async () => {
+  it('builds correct URLs from an address with a trailing slash or a path prefix', async () => {
     const address = await member('answers');
     for (const [given, path] of [
       [`${address}/`, '/api/v1/health'],
@@ -136,7 +136,7 @@ describe.each([
     }
   });
 
-  it('on this machine are asked past a proxy', async () => {
+  it('bypasses the HTTP proxy for members on the local machine', async () => {
     const address = await member('answers');
     const fetched = jest.spyOn(globalThis, 'fetch').mockRejectedValue(new TypeError('the proxy knows no such member'));
     const before = process.env['NODE_USE_ENV_PROXY'];
@@ -165,7 +165,7 @@ describe.each([
     }
   });
 
-  it('take a proposal that the first was not there for', async () => {
+  it('sends a proposal to the next member if the first refuses the connection', async () => {
     const gone = await member('answers');
     servers.pop()?.close();
     const members = new HttpLink([gone, await member('answers')], jest.fn(), undefined, fetchText);

@@ -1,6 +1,6 @@
 import { memberAddress } from './member-address';
 
-describe('the address of a member', () => {
+describe('memberAddress', () => {
   it.each([
     ['http://127.0.0.1:8002', 'http://127.0.0.1:8002'],
     ['http://127.0.0.1:8002/', 'http://127.0.0.1:8002'],
@@ -11,13 +11,13 @@ describe('the address of a member', () => {
     ['http://[::1]:8002', 'http://[::1]:8002'],
     // A relative address, as used in a browser.
     ['/swarm-1/', '/swarm-1'],
-  ])('is understood: %j', (text, address) => expect(memberAddress(text)).toBe(address));
+  ])('accepts and normalizes %j', (text, address) => expect(memberAddress(text)).toBe(address));
 
-  it.each(['nats://127.0.0.1:4222', 'http://a b', 'http://127.0.0.1:99999', 'http://'])('is none: %j', (text) =>
+  it.each(['nats://127.0.0.1:4222', 'http://a b', 'http://127.0.0.1:99999', 'http://'])('rejects %j', (text) =>
     expect(() => memberAddress(text)).toThrow(/^servers: .*is not an address/),
   );
 
-  it('has no password, and the refusal does not repeat it', () => {
+  it('rejects an address with a password, without printing the password', () => {
     expect(() => memberAddress('http://me:secret@host')).toThrow(/^servers: the address of host contains a user name/);
     expect(() => memberAddress('http://me:sec ret@ho st')).toThrow(/^servers: one of the values is not an address/);
   });

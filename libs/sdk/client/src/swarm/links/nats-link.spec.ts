@@ -3,7 +3,7 @@ import { NatsLink } from './nats-link';
 const NAMES = ['a', 'b', 'c'];
 const options = { timeoutMs: 100 };
 
-describe('members over NATS', () => {
+describe('NatsLink', () => {
   const asked: string[] = [];
   beforeEach(() => (asked.length = 0));
 
@@ -28,22 +28,25 @@ describe('members over NATS', () => {
     );
   const ask = (members: NatsLink): Promise<unknown> => members.ask('health', {}, options).catch(() => 'no answer');
 
-  it('are asked together as long as somebody answers, also with a refusal', async () => {
+  it('keeps using the subject shared by all members while it gets responses, even 404 errors', async () => {
     const members = link(() => false, 404);
     await ask(members);
     await ask(members);
     expect(asked).toEqual(['any', 'any']);
   });
 
-  it.each([undefined, 503])('are asked by name when one takes all questions away: %s', async (status) => {
-    const members = link((subject) => subject.endsWith('.b'), status);
-    while ((await ask(members)) === 'no answer' && asked.length < 10);
-    expect(await ask(members)).toEqual({ fine: true });
-    expect(asked.slice(-2)).toEqual(['.b', '.b']);
-    expect(new Set(asked).size).toBe(asked.length - 1);
-  });
+  it.each([undefined, 503])(
+    'addresses members individually after the shared subject fails (status %s)',
+    async (status) => {
+      const members = link((subject) => subject.endsWith('.b'), status);
+      while ((await ask(members)) === 'no answer' && asked.length < 10);
+      expect(await ask(members)).toEqual({ fine: true });
+      expect(asked.slice(-2)).toEqual(['.b', '.b']);
+      expect(new Set(asked).size).toBe(asked.length - 1);
+    },
+  );
 
-  it('are all asked, and together again in the end', async () => {
+  it('returns to the shared subject after every member has failed individually', async () => {
     const members = link(() => false);
     for (let times = 0; times < 5; times++) await ask(members);
     expect([asked[0], asked.slice(1, 4).sort(), asked[4]]).toEqual(['any', ['.a', '.b', '.c'], 'any']);
