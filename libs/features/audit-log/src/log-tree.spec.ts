@@ -16,7 +16,7 @@ const grown = (from: LogTree, upTo = SIZE): LogTree => {
 };
 const sizes = Array.from({ length: SIZE + 1 }, (_, size) => size);
 
-it('has the roots, paths and proofs of RFC 9162 at every size', () => {
+it('LogTree returns the Merkle roots, paths and consistency proofs of RFC 9162 at every size', () => {
   const tree = grown(new LogTree(hash));
   for (const size of sizes) {
     const present = leaves.slice(0, size);
@@ -28,7 +28,7 @@ it('has the roots, paths and proofs of RFC 9162 at every size', () => {
   }
 });
 
-it.each(sizes)('goes on from the roots over %i lost leaves', (lost) => {
+it.each(sizes)('LogTree returns the same roots and proofs when restored without its first %i leaves', (lost) => {
   const whole = grown(new LogTree(hash));
   const tree = grown(new LogTree(hash, whole.baseAt(lost)));
   for (let size = lost; size <= SIZE; size++) {
@@ -42,7 +42,7 @@ it.each(sizes)('goes on from the roots over %i lost leaves', (lost) => {
   }
 });
 
-it.each(sizes)('may give up its first %i leaves, in one step or in two', (lost) => {
+it.each(sizes)('LogTree keeps its root and paths after pruning its first %i leaves in two steps', (lost) => {
   const [tree, whole] = [grown(new LogTree(hash), lost), grown(new LogTree(hash))];
   tree.forget(Math.floor(lost / 2));
   tree.forget(lost);
@@ -53,17 +53,17 @@ it.each(sizes)('may give up its first %i leaves, in one step or in two', (lost) 
 });
 
 it.each([
-  ['a size that it never had', (tree: LogTree) => tree.root(SIZE + 1)],
-  ['a size from before its base', (tree: LogTree) => tree.root(4)],
-  ['a leaf that was lost', (tree: LogTree) => tree.path(4)],
-  ['a leaf that is not there yet', (tree: LogTree) => tree.path(SIZE)],
-  ['a proof from before its base', (tree: LogTree) => tree.consistency(4)],
-])('refuses %s', (_, ask) => {
+  ['the root at a future size', (tree: LogTree) => tree.root(SIZE + 1)],
+  ['the root at a pruned size', (tree: LogTree) => tree.root(4)],
+  ['the path of a pruned leaf', (tree: LogTree) => tree.path(4)],
+  ['the path of a future leaf', (tree: LogTree) => tree.path(SIZE)],
+  ['a consistency proof from a pruned size', (tree: LogTree) => tree.consistency(4)],
+])('LogTree throws when asked for %s', (_, ask) => {
   const tree = grown(new LogTree(hash, grown(new LogTree(hash)).baseAt(5)));
   expect(() => ask(tree)).toThrow(RangeError);
 });
 
-it('refuses a base without a root for each of its subtrees', () => {
+it('LogTree rejects a pruned prefix that lacks a subtree root', () => {
   expect(() => new LogTree(hash, { size: 3, roots: [new Uint8Array(32)] })).toThrow(
     '3 leaves are pruned needs 2 subtree roots',
   );
@@ -74,4 +74,6 @@ it.each([
   [1, [1]],
   [6, [4, 2]],
   [2 ** 40 + 5, [2 ** 40, 4, 1]],
-])('%i leaves are whole subtrees of widths %j', (size, widths) => expect(subtreeWidths(size)).toEqual(widths));
+])('subtreeWidths splits %i leaves into complete subtrees of widths %j', (size, widths) =>
+  expect(subtreeWidths(size)).toEqual(widths),
+);

@@ -14,29 +14,29 @@ const first = cut(chain, 7);
 const rest = new LogChain(hash, begun(first));
 for (const text of texts.slice(7)) rest.take(text);
 
-describe('a log that lost its beginning', () => {
-  it('still holds against every head since then', () => {
+describe('a pruned audit log', () => {
+  it('verifies against later log heads, but not against a forged head', () => {
     const heads = [7, 8, 13, 20].map((size) => headOf(chain, size).value);
     expect(verifyLog(hash, texts.slice(7), heads, begun(first))).toMatchObject({ holds: true, size: 20 });
     const forged = heads.with(2, { ...heads[2]!, root: heads[1]!.root });
     expect(verifyLog(hash, texts.slice(7), forged, begun(first))).toMatchObject({ holds: false, index: 13 });
   });
 
-  it('goes on, and loses more: one receipt leads to the next', () => {
+  it('can grow and be pruned again, and the second pruning receipt must extend the first', () => {
     expect(rest.append(decision(21), NOW, false)).toBe(logOf(20).chain.append(decision(21), NOW, false));
     const second = cut(rest, 12);
     expect(validateReceipts(hash, [first, second])).toBeUndefined();
     expect(validateReceipts(hash, [first, { ...second, growth: [] }])).toMatch(/^receipt 1: the log does not extend/);
   });
 
-  it('proves what outlived the others', () => {
+  it('can prove the inclusion of an entry that was kept from the pruned part', () => {
     const kept = { size: 7, root: first.root, index: 5, path: chain.tree.path(5, 7).map(toHex), entry: texts[5]! };
     expect(isIncluded(hash, kept)).toBe(true);
     expect(isIncluded(hash, { ...kept, entry: texts[4]! })).toBe(false);
   });
 });
 
-it('a receipt whose root is not that of its subtrees leads nowhere', () => {
+it('a pruning receipt is rejected if its size or root does not match its subtree roots', () => {
   expect(baseOf(hash, { ...first, size: 8 })).toBe(
     'a tree whose first 8 leaves are pruned needs 1 subtree roots of 32 bytes each',
   );

@@ -40,14 +40,14 @@ const TAMPERINGS = {
 } as const;
 const KINDS = Object.keys(TAMPERINGS) as (keyof typeof TAMPERINGS)[];
 
-describe('a log', () => {
-  it('holds as it was written, against each head that it ever had', () => {
+describe('audit log verification', () => {
+  it('accepts an unchanged log against all of its earlier heads', () => {
     const { chain, texts } = logOf(9);
     const heads = texts.map((_, index) => headOf(chain, index + 1).value);
     expect(verifyLog(hash, texts, heads)).toEqual({ holds: true, size: 9, root: heads[8]?.root });
   });
 
-  it('shows every one of 10,000 random tamperings to whoever has one earlier head', () => {
+  it('detects all of 10,000 random modifications, given one earlier log head', () => {
     const found = new Map<string, number>();
     const tampering = fc.record({
       kind: fc.constantFrom(...KINDS),
@@ -78,15 +78,15 @@ describe('a log', () => {
   });
 });
 
-describe('without any head a log says where it breaks', () => {
+describe('audit log verification without a known log head', () => {
   it.each([
     ['an entry that was changed', (texts: string[]) => texts.with(2, texts[2]!.replace('"view":0', '"view":1')), 3],
-    ['an entry less', (texts: string[]) => texts.toSpliced(2, 1), 2],
-    ['an entry twice', (texts: string[]) => texts.toSpliced(2, 0, texts[2]!), 3],
-    ['white space', (texts: string[]) => texts.with(2, `${texts[2]!} `), 2],
-    ['a field that nobody knows', (texts: string[]) => texts.with(2, texts[2]!.replace('{', '{"a":1,')), 2],
-    ['no JSON', (texts: string[]) => texts.with(2, '{'), 2],
-  ])('%s', (_, change, index) => {
+    ['a deleted entry', (texts: string[]) => texts.toSpliced(2, 1), 2],
+    ['a duplicate entry', (texts: string[]) => texts.toSpliced(2, 0, texts[2]!), 3],
+    ['added white space', (texts: string[]) => texts.with(2, `${texts[2]!} `), 2],
+    ['an unknown field', (texts: string[]) => texts.with(2, texts[2]!.replace('{', '{"a":1,')), 2],
+    ['invalid JSON', (texts: string[]) => texts.with(2, '{'), 2],
+  ])('reports where the hash chain breaks for %s', (_, change, index) => {
     expect(verifyLog(hash, change([...logOf(5).texts]))).toMatchObject({ holds: false, index });
   });
 });

@@ -21,22 +21,22 @@ const decrypted = (bytes: Uint8Array, choices: number): boolean[] =>
 
 const [yes, no] = [1, 0].map((chosen) => encryptChoice(statement, 2, chosen, filled(9)));
 
-describe('an encrypted choice under any key, in any context', () => {
-  it.each([2, 5, 16])('of %i is proven to be one, and is the one that was made', (choices) => {
+describe('an encrypted vote', () => {
+  it.each([2, 5, 16])('with %i choices has a valid proof and decrypts to the selected choice', (choices) => {
     const chosen = choices - 2;
     const bytes = encryptChoice(statement, choices, chosen, filled(choices));
     expect(bytes).toHaveLength(choiceBytes(choices));
     expect(decrypted(bytes, choices)).toEqual(Array.from({ length: choices }, (_, at) => at === chosen));
   });
 
-  it('is the same for the same seed, and has nothing in common with another choice from it', () => {
+  it('is deterministic for a seed, and shares no point with a different vote from that seed', () => {
     expect(encryptChoice(statement, 2, 1, filled(9))).toEqual(yes);
     const pointsOf = (bytes: Uint8Array): string[] =>
       Array.from({ length: 14 }, (_, at) => bytes.slice(2 + 32 * at, 34 + 32 * at).join());
     expect(new Set([...pointsOf(yes!), ...pointsOf(no!)]).size).toBe(28);
   });
 
-  it('is checked alike alone and among others, of which bad ones are named', () => {
+  it('gets the same verdict alone and in a batch, which identifies each invalid vote', () => {
     const claims = Array.from({ length: 20 }, (_, at) => ({
       context: at === 17 ? new Uint8Array(0) : context,
       bytes: at === 3 ? yes!.with(-1, yes!.at(-1)! ^ 1) : yes!,
@@ -49,16 +49,16 @@ describe('an encrypted choice under any key, in any context', () => {
 
   it.each([
     ['a short seed', 2, 0, 31],
-    ['a choice too many', 2, 2, 32],
-    ['one choice', 1, 0, 32],
+    ['a choice index out of range', 2, 2, 32],
+    ['only one choice', 1, 0, 32],
     ['17 choices', 17, 0, 32],
-  ])("%s is the caller's mistake", (_, choices, chosen, seedBytes) => {
+  ])('cannot be created with %s', (_, choices, chosen, seedBytes) => {
     expect(() => encryptChoice(statement, choices, chosen, new Uint8Array(seedBytes))).toThrow(RangeError);
   });
 });
 
-describe('refused is', () => {
-  it('one that was made in another context, or under another key', () => {
+describe('verification of an encrypted vote', () => {
+  it('rejects a vote that was encrypted for another context or key', () => {
     expect(check(yes!, 2, asciiBytes('lunch on monday'))).toMatchObject({ code: 'bad_choice' });
     expect(checkChoices(group.base, 2, [{ context, bytes: yes! }])).toMatchObject([{ code: 'bad_choice' }]);
   });
@@ -66,22 +66,22 @@ describe('refused is', () => {
   it.each([
     ['another version', yes!.with(0, 2), 'wrong_version'],
     ['another number of choices', yes!.with(1, 3), 'wrong_choices'],
-    ['a byte less', yes!.slice(0, -1), 'malformed'],
-    ['a byte more', concatBytes(yes!, Uint8Array.of(0)), 'malformed'],
-    ['nothing', new Uint8Array(0), 'malformed'],
-  ])('%s', (_, bytes, code) => {
+    ['a missing byte', yes!.slice(0, -1), 'malformed'],
+    ['an extra byte', concatBytes(yes!, Uint8Array.of(0)), 'malformed'],
+    ['no bytes', new Uint8Array(0), 'malformed'],
+  ])('rejects a vote with %s', (_, bytes, code) => {
     expect(check(bytes)).toMatchObject({ code });
   });
 
   const POINTS = 14;
   const ORDER = Uint8Array.of(0xed, ...new Uint8Array(30).fill(0xff), 0x7f);
   it.each([
-    ['the identity', new Uint8Array(32), 'identity_point'],
-    ['an odd encoding, which no point has', filled(1), 'not_a_point'],
-    ['0, written as the field’s order', ORDER, 'not_a_point'],
-    ['a number above the field', ORDER.with(0, 0xee), 'not_a_point'],
-    ['an even number that is no point', new Uint8Array(32).with(0, 2), 'not_a_point'],
-  ])('%s in place of any point', (_, point, code) => {
+    ['the identity element', new Uint8Array(32), 'identity_point'],
+    ['an invalid odd encoding', filled(1), 'not_a_point'],
+    ['a non-canonical encoding of 0', ORDER, 'not_a_point'],
+    ['a number above the field order', ORDER.with(0, 0xee), 'not_a_point'],
+    ['an even number that encodes no point', new Uint8Array(32).with(0, 2), 'not_a_point'],
+  ])('rejects %s in place of any curve point', (_, point, code) => {
     for (let at = 0; at < POINTS; at++) {
       const bytes = Uint8Array.from(yes!);
       bytes.set(point, 2 + 32 * at);
@@ -89,7 +89,7 @@ describe('refused is', () => {
     }
   });
 
-  it('any scalar that is not below the order, though it means the same', () => {
+  it('rejects a scalar that is not reduced modulo the group order', () => {
     for (let at = 2 + 32 * POINTS; at < yes!.length; at += 32) {
       const value = BigInt(`0x${Buffer.from(yes!.slice(at, at + 32)).toString('hex')}`) + group.order;
       const bytes = Uint8Array.from(yes!);
@@ -98,7 +98,7 @@ describe('refused is', () => {
     }
   });
 
-  it('any byte that was changed', () => {
+  it('rejects a vote with a changed byte', () => {
     for (let at = 0; at < yes!.length; at += 31)
       expect(check(yes!.with(at, yes![at]! ^ 4))).toMatchObject({ refused: true });
   });

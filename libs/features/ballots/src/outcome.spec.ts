@@ -22,25 +22,25 @@ const votesOf = (choices: readonly string[], votes: string): VoterChoice[] =>
     return choice < 0 ? [] : [{ voter, choice }];
   });
 
-describe('a question whether to approve', () => {
+describe('an approve-or-reject ballot', () => {
   const weighted = (thresholdPercent: number) => ({ rule: 'weighted', thresholdPercent }) as const;
   it.each<[string, Partial<BallotQuestion>, string, string]>([
-    ['more for than against', {}, 'aar--', 'approved'],
-    ['a tie', {}, 'ar...', 'rejected'],
-    ['nobody votes', {}, '.....', 'undecided'],
-    ['all abstain', {}, '-----', 'undecided'],
-    ['half of what was cast', { rule: 'majority' }, 'aarr-', 'rejected'],
-    ['more than half of what was cast', { rule: 'majority' }, 'aar--', 'approved'],
-    ['one alone speaks', { rule: 'majority' }, 'a....', 'approved'],
-    ['less than two thirds', { rule: 'two_thirds' }, 'aaarr', 'rejected'],
-    ['two thirds', { rule: 'two_thirds' }, 'aar--', 'approved'],
-    ['all', { rule: 'unanimous' }, 'aaaaa', 'approved'],
-    ['all but one that abstains', { rule: 'unanimous' }, 'aaaa-', 'rejected'],
-    ['all but one that is silent', { rule: 'unanimous' }, 'aaaa.', 'rejected'],
-    ['60 of 100', weighted(60), 'aaa..', 'approved'],
-    ['60 of 100, where 61 are asked for', weighted(61), 'aaa..', 'rejected'],
-    ['too few take part', { turnoutPercent: 50 }, 'aa...', 'undecided'],
-    ['enough take part, if only to abstain', { turnoutPercent: 60 }, 'aa-..', 'approved'],
+    ['is approved with more votes for than against', {}, 'aar--', 'approved'],
+    ['is rejected on a tie', {}, 'ar...', 'rejected'],
+    ['is undecided without votes', {}, '.....', 'undecided'],
+    ['is undecided if all voters abstain', {}, '-----', 'undecided'],
+    ['fails the majority rule on a tie', { rule: 'majority' }, 'aarr-', 'rejected'],
+    ['passes the majority rule with 2 votes to 1, ignoring abstentions', { rule: 'majority' }, 'aar--', 'approved'],
+    ['passes the majority rule if the only vote approves', { rule: 'majority' }, 'a....', 'approved'],
+    ['fails the two-thirds rule with 3 votes to 2', { rule: 'two_thirds' }, 'aaarr', 'rejected'],
+    ['passes the two-thirds rule with 2 votes to 1', { rule: 'two_thirds' }, 'aar--', 'approved'],
+    ['passes the unanimous rule if all voters approve', { rule: 'unanimous' }, 'aaaaa', 'approved'],
+    ['fails the unanimous rule if one voter abstains', { rule: 'unanimous' }, 'aaaa-', 'rejected'],
+    ['fails the unanimous rule if one voter does not vote', { rule: 'unanimous' }, 'aaaa.', 'rejected'],
+    ['passes a 60 percent threshold with 60 percent of the weight', weighted(60), 'aaa..', 'approved'],
+    ['fails a 61 percent threshold with 60 percent of the weight', weighted(61), 'aaa..', 'rejected'],
+    ['is undecided below the required turnout', { turnoutPercent: 50 }, 'aa...', 'undecided'],
+    ['counts abstentions toward the required turnout', { turnoutPercent: 60 }, 'aa-..', 'approved'],
   ])('%s', (_, more, votes, status) => {
     const question = questionOf(
       [0, 1, 2, 3, 4].map((at) => voterOf(at)),
@@ -50,15 +50,15 @@ describe('a question whether to approve', () => {
   });
 });
 
-describe('one of several choices', () => {
+describe('a ballot with several choices', () => {
   it.each<[string, Partial<BallotQuestion>, string, string | undefined]>([
-    ['has most', {}, '00112333', '3'],
-    ['has as many as another', {}, '0011....', undefined],
-    ['has most, and not half', { rule: 'majority' }, '00112333', undefined],
-    ['has more than half', { rule: 'majority' }, '333301..', '3'],
-    ['has two thirds', { rule: 'two_thirds' }, '222201..', '2'],
-    ['has all voters', { rule: 'unanimous' }, '11111111', '1'],
-    ['has most, while more abstain', {}, '01144444', '1'],
+    ['selects the choice with the most votes', {}, '00112333', '3'],
+    ['is undecided on a tie', {}, '0011....', undefined],
+    ['is undecided under the majority rule if no choice has over half', { rule: 'majority' }, '00112333', undefined],
+    ['selects a choice with over half under the majority rule', { rule: 'majority' }, '333301..', '3'],
+    ['selects a choice with two thirds under the two-thirds rule', { rule: 'two_thirds' }, '222201..', '2'],
+    ['selects the choice of all voters under the unanimous rule', { rule: 'unanimous' }, '11111111', '1'],
+    ['selects the choice with the most votes even if most voters abstain', {}, '01144444', '1'],
   ])('%s', (_, more, votes, choice) => {
     const choices = ['0', '1', '2', '3', 'abstain'];
     const question = questionOf(
@@ -70,7 +70,7 @@ describe('one of several choices', () => {
   });
 });
 
-it('the counts of a secret ballot are enough for an outcome', () => {
+it('the outcome of a secret ballot is computed from the vote counts alone', () => {
   const question = questionOf(
     [0, 1, 2].map((at) => voterOf(at)),
     { rule: 'majority' },
@@ -79,34 +79,34 @@ it('the counts of a secret ballot are enough for an outcome', () => {
   expect(ballotOutcome(question, countSecretly([1, 1, 1]))).toEqual({ status: 'rejected' });
 });
 
-describe('caps', () => {
+describe('caps on the voting weight of a group of voters', () => {
   const of = (provider: string, more = {}): BallotVoter => voterOf(0, { tags: { provider }, ...more });
   const counted = (voters: readonly BallotVoter[], ...caps: TagCap[]) => countedWeights({ voters, caps });
   const provider = (percent: number): TagCap => ({ tag: 'provider', percent });
 
-  it('leave who is under them as they are', () => {
+  it('do not change the weights of groups within the cap', () => {
     expect(counted([of('a'), of('b'), of('c', { weight: 2 })], provider(50))).toEqual([1000, 1000, 2000]);
   });
 
-  it('cut a group down to its share of what all count then', () => {
+  it('reduce a group to its allowed share of the resulting total weight', () => {
     const seven = [of('a'), of('a'), ...[2, 3, 4, 5, 6].map((at) => voterOf(at))];
     // The two voters that share a provider are capped at 20 %. Together they count 1.25 of a total of 6.25.
     expect(counted(seven, provider(20))).toEqual([625, 625, 1000, 1000, 1000, 1000, 1000]);
   });
 
-  it('keep a provider from deciding alone, however many agents it has', () => {
+  it('prevent one model provider from deciding alone, even with 900 of 902 voters', () => {
     const voters = [...Array.from({ length: 900 }, () => of('a')), of('b'), of('c')];
     const question = questionOf(voters, { rule: 'majority', caps: [provider(50)] });
     const votes = voters.map((_, voter) => ({ voter, choice: voter < 900 ? 0 : 1 }));
     expect(ballotOutcome(question, countChoices(question, votes))).toEqual({ status: 'rejected' });
   });
 
-  it('cut several groups to one level', () => {
+  it('reduce several groups above the cap to the same weight', () => {
     const voters = [of('a', { weight: 4 }), of('b', { weight: 3 }), of('c', { weight: 2 }), of('d')];
     expect(counted(voters, provider(25))).toEqual([1000, 1000, 1000, 1000]);
   });
 
-  it('of two tags leave each voter the least', () => {
+  it('give a voter the lower weight when two caps apply', () => {
     const both = { tags: { provider: 'a', host: 'h' } };
     const voters = [voterOf(0, both), of('a'), voterOf(2), voterOf(3)];
     expect(counted(voters, provider(20), { tag: 'host', percent: 10 })).toEqual([250, 250, 1000, 1000]);
@@ -114,7 +114,7 @@ describe('caps', () => {
   });
 });
 
-describe('a second implementation, made from the definitions alone, comes to the same', () => {
+describe('ballot weights and outcomes', () => {
   const tags = fc.record(
     { provider: fc.constantFrom('a', 'b', 'c'), host: fc.constantFrom('x', 'y') },
     { requiredKeys: [] },
@@ -137,7 +137,7 @@ describe('a second implementation, made from the definitions alone, comes to the
     votes: fc.array(fc.integer({ min: -1, max: 3 }), { minLength: 9, maxLength: 9 }),
   });
 
-  it('for any electorate, caps, rule and votes', () => {
+  it('match a naive reference implementation for random voters, caps, rules and votes', () => {
     fc.assert(
       fc.property(scene, ({ voters: who, rule: name, votes, ...more }) => {
         const question = questionOf(

@@ -18,7 +18,7 @@ const fields = {
   closes_at: 5000,
 };
 
-it('a question is read as it was written', () => {
+it('a ballot question is unchanged by encoding and parsing', () => {
   expect(parseQuestion(encodeQuestion(question))).toEqual(question);
   expect(utf8Text(encodeQuestion(question))).toBe(canonicalJson(fields));
 });
@@ -42,7 +42,7 @@ const open: BallotQuestion = {
 };
 const openFields = JSON.parse(utf8Text(encodeQuestion(open))) as Readonly<Record<string, unknown>>;
 
-it('so is an open one with all that it can have', () => {
+it('a non-secret ballot question with weights, tags and caps is unchanged by encoding and parsing', () => {
   expect(parseQuestion(encodeQuestion(open))).toEqual(open);
   expect(openFields).toMatchObject({
     voters: [
@@ -54,7 +54,7 @@ it('so is an open one with all that it can have', () => {
   });
 });
 
-it('a question about a value is one that all must approve, openly', () => {
+it('a ballot on a proposed value must be a non-secret, unanimous approve-or-reject question', () => {
   const proposal = { category: 'general', value: utf8Bytes('{"a":1}') } as const;
   const asked = { ...question, choices: ['approve', 'reject'], secrecy: 'open', rule: 'unanimous', proposal } as const;
   expect(parseQuestion(encodeQuestion(asked))).toEqual(asked);
@@ -75,36 +75,36 @@ it('a question about a value is one that all must approve, openly', () => {
 const named = (more: object): object => ({ voters: [{ key: keyText(voter(1)), ...more }] });
 it.each([
   ['an unknown secrecy', { secrecy: 'secret' }, /^secrecy: must be open, or omitted/],
-  ['weights that would open votes', { secrecy: undefined }, /^secrecy: must be open if the ballot has weights or caps/],
+  ['weights and secret votes', { secrecy: undefined }, /^secrecy: must be open if the ballot has weights or caps/],
   ['an unknown rule', { rule: 'most' }, /^rule: must be one of majority, two_thirds, unanimous, weighted/],
   ['a threshold without its rule', { rule: 'majority' }, /^threshold_percent: .* is not allowed with other rules/],
   ['a rule without its threshold', { threshold_percent: undefined }, /^threshold_percent/],
-  ['a threshold that two choices reach', { threshold_percent: 50 }, /^threshold_percent: must be 51 to 100/],
-  ['a turnout of nobody', { turnout_percent: 0 }, /^turnout_percent/],
+  ['a threshold of only 50 percent', { threshold_percent: 50 }, /^threshold_percent: must be 51 to 100/],
+  ['a required turnout of 0', { turnout_percent: 0 }, /^turnout_percent/],
   ['an unknown tag', named({ tags: { colour: 'red' } }), /^voters: voter 0: tags must be among model, provider/],
-  ['a tag that is no text', named({ tags: { model: 1 } }), /^voters: voter 0: tags/],
-  ['an empty name', named({ name: '' }), /^voters: voter 0: name/],
-  ['a weight of nothing', named({ weight: 0 }), /^voters: voter 0: weight must be an integer from 1 to 1000/],
-  ['a weight that says nothing', named({ weight: 1 }), /^request: must be canonical/],
-  ['tags that say nothing', named({ tags: {} }), /^request: must be canonical/],
+  ['a non-string tag', named({ tags: { model: 1 } }), /^voters: voter 0: tags/],
+  ['an empty voter name', named({ name: '' }), /^voters: voter 0: name/],
+  ['a voter weight of 0', named({ weight: 0 }), /^voters: voter 0: weight must be an integer from 1 to 1000/],
+  ['an explicit default weight', named({ weight: 1 }), /^request: must be canonical/],
+  ['an empty tags object', named({ tags: {} }), /^request: must be canonical/],
   ['a voter without a key', { voters: [{ name: 'ada' }] }, /^voters: voter 0: key/],
-  ['a voter that is nothing', { voters: [null] }, /^voters: voter 0: key/],
-  ['no caps', { caps: [] }, /^caps: each cap needs a percent/],
-  ['a cap twice', { caps: [openFields['caps'], openFields['caps']].flat() }, /^caps: .* each tag at most once/],
-  ['a cap of everything', { caps: [{ tag: 'host', percent: 100 }] }, /^caps/],
-  ['a cap with more fields', { caps: [{ tag: 'host', percent: 10, more: 1 }] }, /^request: must be canonical/],
+  ['a null voter', { voters: [null] }, /^voters: voter 0: key/],
+  ['an empty list of weight caps', { caps: [] }, /^caps: each cap needs a percent/],
+  ['a duplicate cap', { caps: [openFields['caps'], openFields['caps']].flat() }, /^caps: .* each tag at most once/],
+  ['a weight cap of 100 percent', { caps: [{ tag: 'host', percent: 100 }] }, /^caps/],
+  ['an unknown field in a cap', { caps: [{ tag: 'host', percent: 10, more: 1 }] }, /^request: must be canonical/],
   [
-    'a cap that nobody can keep',
+    'a weight cap that cannot be satisfied',
     { ...named({ tags: { host: 'h' } }), caps: [{ tag: 'host', percent: 99 }] },
     /^caps: 1 values of host at 99 percent each leave the rest to nobody/,
   ],
-])('an open question with %s is none', (_, change, reason) => {
+])('parseQuestion rejects a ballot with %s', (_, change, reason) => {
   const fields: object = JSON.parse(JSON.stringify({ ...openFields, ...change })) as object;
   const read = parseQuestion(utf8Bytes(canonicalJson(fields)));
   expect(read).toMatchObject({ code: 'bad_question', reason: expect.stringMatching(reason) as string });
 });
 
-it('so is the largest one', () => {
+it('a ballot question of the maximum size is unchanged by encoding and parsing', () => {
   const largest = {
     question: 'q'.repeat(1024),
     choices: Array.from({ length: 16 }, (_, at) => String(at).padStart(64, '-')),
@@ -116,25 +116,28 @@ it('so is the largest one', () => {
 
 it.each([
   ['no text', { question: '' }, /^question/],
-  ['a text too long', { question: 'q'.repeat(1025) }, /^question/],
+  ['text that is too long', { question: 'q'.repeat(1025) }, /^question/],
   ['one choice', { choices: ['a'] }, /^choices/],
   ['17 choices', { choices: Array.from({ length: 17 }, String) }, /^choices/],
-  ['a choice twice', { choices: ['a', 'a'] }, /^choices/],
-  ['a choice that is no text', { choices: ['a', 2] }, /^choices/],
-  ['a choice too long', { choices: ['a', 'b'.repeat(65)] }, /^choices/],
+  ['a duplicate choice', { choices: ['a', 'a'] }, /^choices/],
+  ['a non-string choice', { choices: ['a', 2] }, /^choices/],
+  ['a choice that is too long', { choices: ['a', 'b'.repeat(65)] }, /^choices/],
   ['no voters', { voters: [] }, /^voters/],
-  ['a voter twice', { voters: [fields.voters[0], fields.voters[0]] }, /^voters/],
-  ['a short key', { voters: ['AAAA'] }, /^voters/],
-  ['a key that is no base64url', { voters: ['='.repeat(43)] }, /^voters/],
+  ['a duplicate voter', { voters: [fields.voters[0], fields.voters[0]] }, /^voters/],
+  ['a short voter key', { voters: ['AAAA'] }, /^voters/],
+  ['a voter key that is not base64url', { voters: ['='.repeat(43)] }, /^voters/],
   ['too many voters', { voters: Array.from({ length: VOTERS_MAX + 1 }, (_, at) => keyText(voter(at))) }, /^voters/],
-  ['no time', { closes_at: '5000' }, /^closes_at/],
-  ['another kind', { kind: 'opened' }, /^request/],
-  ['a field too many', { more: 1 }, /^request/],
-])('a question with %s is none', (_, change, reason) => {
+  ['a non-numeric closing time', { closes_at: '5000' }, /^closes_at/],
+  ['an unknown request kind', { kind: 'opened' }, /^request/],
+  ['an unknown field', { more: 1 }, /^request/],
+])('parseQuestion rejects a question with %s', (_, change, reason) => {
   const read = parseQuestion(utf8Bytes(canonicalJson({ ...fields, ...change })));
   expect(read).toMatchObject({ code: 'bad_question', reason: expect.stringMatching(reason) as string });
 });
 
-it.each(['null', '[]', '3', '{', ` ${canonicalJson(fields)}`, JSON.stringify(fields)])('%s is none', (text) => {
-  expect(parseQuestion(utf8Bytes(text))).toMatchObject({ code: 'bad_question' });
-});
+it.each(['null', '[]', '3', '{', ` ${canonicalJson(fields)}`, JSON.stringify(fields)])(
+  'parseQuestion rejects the malformed or non-canonical input %s',
+  (text) => {
+    expect(parseQuestion(utf8Bytes(text))).toMatchObject({ code: 'bad_question' });
+  },
+);

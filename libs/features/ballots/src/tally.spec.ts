@@ -15,16 +15,16 @@ const tallyOf = (choices: number, votes: readonly number[], record = RECORD) => 
 };
 
 it.each([
-  { name: 'yes or no', choices: 2, votes: [0, 1, 1], counts: [1, 2] },
-  { name: 'one of five', choices: 5, votes: [4, 4, 0, 2], counts: [1, 0, 1, 0, 2] },
-  { name: 'a ballot in which nobody votes', choices: 2, votes: [], counts: [0, 0] },
-])('$name is counted, whichever members decrypt', ({ choices, votes, counts }) => {
+  { name: 'a yes-or-no ballot', choices: 2, votes: [0, 1, 1], counts: [1, 2] },
+  { name: 'a ballot with five choices', choices: 5, votes: [4, 4, 0, 2], counts: [1, 0, 1, 0, 2] },
+  { name: 'a ballot without votes', choices: 2, votes: [], counts: [0, 0] },
+])('different sets of members decrypt the correct counts of $name', ({ choices, votes, counts }) => {
   const tally = tallyOf(choices, votes);
   const parts = partsOfAll(key, shares, tally);
   for (const from of [0, 2]) expect(tallyResult(key, tally, parts.slice(from))).toMatchObject({ counts });
 });
 
-it('votes that do not count are named, and change nothing', () => {
+it('the tally reports invalid votes and does not count them', () => {
   const terms = termsOf(key);
   const [first, second, third] = [0, 1, 1].map((choice, voter) => castBy(terms, voter, choice));
   const tally = tallyVotes(terms, RECORD, [first!, { ...second!, vote: first!.vote }, third!]);
@@ -32,11 +32,11 @@ it('votes that do not count are named, and change nothing', () => {
   expect(tallyResult(key, tally, partsOfAll(key, shares, tally))).toMatchObject({ counts: [1, 1] });
 });
 
-describe('members decrypt sums only', () => {
+describe('partial decryptions of a ballot tally', () => {
   const tally = tallyOf(2, [1, 0, 1]);
   const parts = partsOfAll(key, shares, tally);
 
-  it('and f of them together learn nothing: one part more is needed', () => {
+  it('do not reveal the counts if only f members contribute', () => {
     const few = parts.slice(0, THRESHOLD - 1);
     expect(tallyResult(key, tally, few)).toMatchObject({ code: 'too_few' });
     expect(tallyResult(key, tally, [...few, ...few])).toMatchObject({ code: 'too_few' });
@@ -50,13 +50,13 @@ describe('members decrypt sums only', () => {
     for (let count = 0n; count <= 3n; count++) expect(group.equal(guess, group.scale(group.base, count))).toBe(false);
   });
 
-  it('and what they say of a sum opens no vote in it', () => {
+  it('are not valid for a single vote of the tally', () => {
     const terms = termsOf(key);
     const alone = tallyVotes(terms, RECORD, [castBy(terms, 0, 1)]);
     for (const each of parts) expect(checkTallyParts(key, alone, each)).toMatchObject({ code: 'bad_part' });
   });
 
-  it('of one record: the same votes in another one have other sums', () => {
+  it('are not valid for the same votes under another record digest', () => {
     const other = tallyOf(2, [1, 0, 1], digest('ce'.repeat(32)));
     expect(checkTallyParts(key, other, parts[0]!)).toMatchObject({ code: 'bad_part' });
   });

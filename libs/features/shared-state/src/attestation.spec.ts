@@ -10,22 +10,26 @@ const by = (name: string, signer = name, signed = bytes) => ({
   signature: toBase64Url(signatureOf(signer, signed)),
 });
 
-describe('an answer', () => {
+describe("members' signatures on a response", () => {
   it.each<[string, unknown, boolean]>([
-    ['f + 1 members', [by('n0'), by('n3')], true],
-    ['f + 1 members among nonsense', [null, by('n0'), { node_id: 'n1', signature: '=' }, by('n3')], true],
-    ['f members', [by('n0')], false],
-    ['one member twice', [by('n0'), by('n0')], false],
-    ['a stranger', [by('n0'), by('n9')], false],
-    ["a member under another's name", [by('n0'), by('n1', 'n0')], false],
-    ['a member that signed something else', [by('n0'), by('n1', 'n1', Uint8Array.of(1))], false],
-    ['more signatures than members', ['n0', 'n1', 'n2', 'n3', 'n0'].map((name) => by(name)), false],
-    ['no list', { length: 2 }, false],
-  ])('signed by %s', (_, attestations, holds) => {
+    ['sufficient from f + 1 members', [by('n0'), by('n3')], true],
+    [
+      'sufficient from f + 1 members despite malformed entries',
+      [null, by('n0'), { node_id: 'n1', signature: '=' }, by('n3')],
+      true,
+    ],
+    ['insufficient from f members', [by('n0')], false],
+    ['counted once per member', [by('n0'), by('n0')], false],
+    ['not counted for an unknown signer', [by('n0'), by('n9')], false],
+    ["not counted under another member's name", [by('n0'), by('n1', 'n0')], false],
+    ['not counted if they cover other bytes', [by('n0'), by('n1', 'n1', Uint8Array.of(1))], false],
+    ['rejected if they outnumber the members', ['n0', 'n1', 'n2', 'n3', 'n0'].map((name) => by(name)), false],
+    ['rejected if they are not a list', { length: 2 }, false],
+  ])('are %s', (_, attestations, holds) => {
     expect(isAttested(basis, bytes, attestations)).toBe(holds);
   });
 
-  it('is signed with its swarm and its question', () => {
+  it('cover the swarm id, the request and the result', () => {
     const all = [
       bytes,
       attestedBytes(hash, digest('1'.repeat(64)), { envelope: 'a' }, [{ revision: 1 }]),
@@ -35,7 +39,7 @@ describe('an answer', () => {
     expect(new Set(all.map(toHex)).size).toBe(all.length);
   });
 
-  it('is signed alike in any order of its fields', () => {
+  it("do not depend on the order of the response's fields", () => {
     const of = (answer: object) => attestedBytes(hash, swarmId, { envelope: 'a' }, answer);
     expect(of({ revision: 1, deleted: 0 })).toEqual(of({ deleted: 0, revision: 1 }));
   });

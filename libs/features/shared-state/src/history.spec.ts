@@ -8,7 +8,7 @@ function told({ state }: Bench, question: Partial<WatchQuestion>): [number, stri
   return found && [found.revision, found.changes.map(({ kind, key, revision }) => `${revision} ${kind} ${key}`)];
 }
 
-describe('the history', () => {
+describe('the change history of the shared state', () => {
   it.each<[Partial<WatchQuestion>, number, string[]]>([
     [{}, 6, ['1 put a', '2 put b', '2 put ab', '3 delete a']],
     [{ prefix: 'a' }, 6, ['1 put a', '2 put ab', '3 delete a']],
@@ -17,7 +17,7 @@ describe('the history', () => {
     [{ after: 3, through: 99 }, 6, []],
     [{ of: 'locks' }, 6, ['5 acquired a', '6 released a']],
     [{ after: Number.MAX_SAFE_INTEGER }, Number.MAX_SAFE_INTEGER, []],
-  ])('answers %j', (question, revision, changes) => {
+  ])('returns the changes that match the query %j', (question, revision, changes) => {
     const bench = new Bench();
     bench.batch('ann', [put('a'), { op: 'txn', then: [put('b'), put('ab')] }]);
     bench.ask('ann', { op: 'delete', key: 'a' });
@@ -29,7 +29,7 @@ describe('the history', () => {
     expect(told(bench, question)).toEqual([revision, changes]);
   });
 
-  it('ends a large answer between two revisions', () => {
+  it('splits a large response only between revisions', () => {
     const bench = new Bench();
     const both = { op: 'txn', then: [put('a', 60_000), put('b', 60_000)] } as const;
     bench.batch('ann', [both, both, both]);
@@ -38,7 +38,7 @@ describe('the history', () => {
     expect(told(bench, { after: 2 })).toEqual([3, ['3 put a', '3 put b']]);
   });
 
-  it('looks through a bounded part for a prefix without changes', () => {
+  it('limits the bytes that it scans for a prefix without changes', () => {
     const bench = new Bench();
     bench.batch(
       'ann',
@@ -47,7 +47,7 @@ describe('the history', () => {
     expect(told(bench, { prefix: 'b' })).toEqual([Math.ceil(SCAN_BYTES_MAX / 60_000), []]);
   });
 
-  it('tells nothing of a revision of which a part is gone', () => {
+  it('returns no changes of a partly compacted revision', () => {
     const bench = new Bench();
     bench.ask('operator', { op: 'set_limits', history_bytes: 5000 });
     bench.ask('ann', { op: 'txn', then: [put('a', 2000), put('b', 2000)] });

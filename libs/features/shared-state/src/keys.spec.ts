@@ -18,32 +18,32 @@ function filled(): Bench {
   return bench;
 }
 
-describe('a request about keys', () => {
+describe('a key-value request', () => {
   it.each<[string, StateRequest, object]>([
     ['get', { op: 'get', key: 'a' }, { entry: A }],
     ['get of an absent key', { op: 'get', key: 'b' }, { entry: null }],
-    ['list of all', { op: 'list', prefix: '' }, { entries: [A, B, C], more: false }],
+    ['list of all keys', { op: 'list', prefix: '' }, { entries: [A, B, C], more: false }],
     ['list of a prefix', { op: 'list', prefix: 'b/' }, { entries: [B, C], more: false }],
     ['list up to a limit', { op: 'list', prefix: '', limit: 2 }, { entries: [A, B], more: true }],
     ['list that ends at its limit', { op: 'list', prefix: 'b', limit: 2 }, { entries: [B, C], more: false }],
     ['list after a key', { op: 'list', prefix: '', after: 'b/1' }, { entries: [C], more: false }],
     ['list after a key before the prefix', { op: 'list', prefix: 'b/é', after: 'a' }, { entries: [C], more: false }],
-    ['list after a key behind the prefix', { op: 'list', prefix: 'a', after: 'b' }, { entries: [], more: false }],
-    ['list of keys', { op: 'list', prefix: 'a', keys_only: true }, { entries: [{ ...A, value: '' }], more: false }],
+    ['list after a key beyond the prefix', { op: 'list', prefix: 'a', after: 'b' }, { entries: [], more: false }],
+    ['keys-only list', { op: 'list', prefix: 'a', keys_only: true }, { entries: [{ ...A, value: '' }], more: false }],
     ['delete of an absent key', { op: 'delete', key: 'c' }, { deleted: 0 }],
     ['delete of an empty prefix', { op: 'delete_prefix', prefix: 'c' }, { deleted: 0, more: false }],
     ['an empty transaction', { op: 'txn' }, { succeeded: true, results: [] }],
     ['tick', { op: 'tick' }, {}],
-    ['create of a key that is there', { ...put('a'), if_revision: 0 }, conflict('a has revision 3', A)],
-    ['update of another revision', { ...put('a'), if_revision: 2 }, conflict('a has revision 3', A)],
+    ['create of an existing key', { ...put('a'), if_revision: 0 }, conflict('a has revision 3', A)],
+    ['update with a wrong revision', { ...put('a'), if_revision: 2 }, conflict('a has revision 3', A)],
     ['update of an absent key', { ...put('c'), if_revision: 3 }, conflict('c is absent', null)],
-    ['delete of another revision', { op: 'delete', key: 'a', if_revision: 4 }, conflict('a has revision 3', A)],
+    ['delete with a wrong revision', { op: 'delete', key: 'a', if_revision: 4 }, conflict('a has revision 3', A)],
     [
-      'put on no lease',
+      'put with an unknown lease',
       { ...put('c'), lease: 2 },
       { error: 'LEASE_ENDED', message: 'lease 2 has ended, or never was' },
     ],
-  ])('changes nothing: %s', (_, request, outcome) => {
+  ])('leaves the state unchanged: %s', (_, request, outcome) => {
     const bench = filled();
     const before = bench.written;
     expect(bench.ask('ann', request)).toEqual({ revision: 5, ...outcome });
@@ -57,13 +57,13 @@ describe('a request about keys', () => {
     ['put without the lease', put('b/1', ''), {}, [A, { ...B, revision: 6, version: 2, lease: null }, C]],
     ['delete', { op: 'delete', key: 'a', if_revision: 3 }, { deleted: 1 }, [B, C]],
     ['delete of a prefix', { op: 'delete_prefix', prefix: 'b' }, { deleted: 2, more: false }, [A]],
-  ])('takes one revision: %s', (_, request, outcome, entries) => {
+  ])('increases the revision by one: %s', (_, request, outcome, entries) => {
     const bench = filled();
     expect(bench.ask('bob', request)).toEqual({ revision: 6, ...outcome });
     expect(bench.state.list({ prefix: '' }).entries).toEqual(entries);
   });
 
-  it('deletes so many keys of a prefix at once, and says that there are more', () => {
+  it('deletes at most 1,000 keys of a prefix, and reports that more remain', () => {
     const bench = new Bench();
     bench.batch(
       'ann',
@@ -73,7 +73,7 @@ describe('a request about keys', () => {
     expect(bench.state.usage.keys).toBe(1);
   });
 
-  it('ends a list when its values are large', () => {
+  it('returns a partial list when the values are large', () => {
     const bench = new Bench();
     bench.batch(
       'ann',
@@ -83,7 +83,7 @@ describe('a request about keys', () => {
     expect([entries.length, more]).toEqual([2, true]);
   });
 
-  it('may have the largest key and value, on a lease: each page fits a chunk', () => {
+  it('stores the largest key and value in Merkle pages that fit a state transfer chunk', () => {
     const bench = filled();
     const [key, value] = ['é'.repeat(BOUNDS.keyBytes / 2), '𝄞'.repeat(BOUNDS.valueBytes / 4)];
     expect(bench.ask('ann', { ...put(key, value), lease: 1 })).toEqual({ revision: 6 });
@@ -116,7 +116,7 @@ describe('a transaction', () => {
     [{ key: 'b/1', lease: 1 }, true],
     [{ key: 'a', lease: 0 }, true],
     [{ lock: 'a', fence: 3 }, false],
-  ])('finds %j to be %s', (comparison, succeeded) => {
+  ])('evaluates the condition %j as %s', (comparison, succeeded) => {
     const txn = { op: 'txn', if: [{ key: 'a', version: 2 }, comparison], then: [put('t')], else: [put('e')] } as const;
     const bench = filled();
     expect(bench.ask('ann', txn)).toEqual({ revision: 6, succeeded, results: [{}] });
@@ -138,7 +138,7 @@ describe('a transaction', () => {
     ['NOT_PERMITTED', [put('~other/x')]],
     ['LEASE_ENDED', [{ ...put('x'), lease: 9 }]],
     ['ANSWER_TOO_LARGE', [put('x', 'x'.repeat(60_000)), ...Array<Step>(5).fill({ op: 'get', key: 'x' })]],
-  ])('makes no write when a later step is %s', (error, steps) => {
+  ])('writes nothing when a later step fails with %s', (error, steps) => {
     const bench = filled();
     const before = bench.written;
     expect(bench.ask('ann', { op: 'txn', then: [put('a'), ...steps] })).toMatchObject({ error });
@@ -146,7 +146,7 @@ describe('a transaction', () => {
   });
 });
 
-describe('limits', () => {
+describe('shared state limits', () => {
   const { bytes } = filled().state.usage;
 
   it.each<[keyof Limits, number, StateRequest]>([
@@ -160,7 +160,7 @@ describe('limits', () => {
     ['bytes', bytes + 75, { op: 'grant', ttl_ms: 500 }],
     ['leases', 2, { op: 'grant', ttl_ms: 500 }],
     ['owner_leases', 2, { op: 'grant', ttl_ms: 500 }],
-  ])('%s of %i is just enough for %j', (limit, enough, request) => {
+  ])('need %s to be at least %i to allow %j', (limit, enough, request) => {
     const bench = filled();
     const max = enough - 1;
     bench.ask('operator', { op: 'set_limits', [limit]: max });
@@ -174,7 +174,7 @@ describe('limits', () => {
     if (limit === 'bytes') expect(bench.state.usage.bytes).toBe(enough);
   });
 
-  it('let a state shrink that is above them', () => {
+  it('allow requests that shrink a state that exceeds them', () => {
     const bench = filled();
     bench.ask('operator', { op: 'set_limits', bytes: 0, keys: 0 });
     const results = bench.batch('ann', [put('a', '2'), { op: 'delete', key: 'b/é' }, { op: 'revoke', lease: 1 }]);

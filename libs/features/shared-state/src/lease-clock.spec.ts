@@ -3,13 +3,13 @@ import { BOUNDS, LeaseClock, type Lease } from './index';
 const LEASE: Lease = { id: 1, owner: '', ttlMs: 5000, renewals: 0, attached: 0, expiredBy: [], epoch: 0 };
 const tableOf = (leases: readonly Lease[]) => new Map(leases.map((lease) => [lease.id, lease]));
 
-describe("a member's count of a lease", () => {
+describe("a member's lease expiry timer", () => {
   type Look = readonly [nowMs: number, lease: Partial<Lease>, isDue: boolean];
   const said = { expiredBy: ['n1'], epoch: 3 };
 
   it.each<[string, Look[]]>([
     [
-      'runs for the ttl from when it first sees it',
+      'expires one TTL after the member first sees the lease',
       [
         [700, {}, false],
         [5699, {}, false],
@@ -17,7 +17,7 @@ describe("a member's count of a lease", () => {
       ],
     ],
     [
-      'begins anew with a renewal',
+      'restarts when the lease is renewed',
       [
         [0, {}, false],
         [5000, { renewals: 1 }, false],
@@ -26,14 +26,14 @@ describe("a member's count of a lease", () => {
       ],
     ],
     [
-      'is not shortened by the word of others',
+      "is not shortened by another member's expiry vote",
       [
         [0, {}, false],
         [10, { expiredBy: ['n0'], epoch: 3 }, false],
       ],
     ],
     [
-      'is told again while the log lacks it',
+      'repeats the expiry vote while the vote is not in the log',
       [
         [0, {}, false],
         [5000, {}, true],
@@ -42,7 +42,7 @@ describe("a member's count of a lease", () => {
       ],
     ],
     [
-      'is not told again once the log has it',
+      'stops repeating the expiry vote once the vote is in the log',
       [
         [0, {}, false],
         [5000, {}, true],
@@ -50,7 +50,7 @@ describe("a member's count of a lease", () => {
       ],
     ],
     [
-      'is told again in the next epoch',
+      'repeats the expiry vote in the next epoch',
       [
         [0, {}, false],
         [9000, { ...said, epoch: 2 }, true],
@@ -65,13 +65,13 @@ describe("a member's count of a lease", () => {
   it.each([
     [0, BOUNDS.leasesAtOnce + 5, [BOUNDS.leasesAtOnce, 5]],
     [BOUNDS.attached, 20, [16, 4]],
-  ])('tells of many leases with %i keys each in several requests', (attached, length, counts) => {
+  ])('splits the expiry votes for many leases with %i keys each into several requests', (attached, length, counts) => {
     const clock = new LeaseClock('n1');
     const leases = tableOf(Array.from({ length }, (_, n) => ({ ...LEASE, id: n + 1, attached })));
     expect([0, 5000, 5100].map((nowMs) => clock.look(leases, 0, nowMs).length)).toEqual([0, ...counts]);
   });
 
-  it('adds up the time of several runs', () => {
+  it('adds up the elapsed time across restarts', () => {
     let clock = new LeaseClock('n1');
     for (const startMs of [900, 0]) {
       clock.look(tableOf([LEASE]), 0, startMs);
@@ -81,7 +81,7 @@ describe("a member's count of a lease", () => {
     expect([0, 999, 1000].map((nowMs) => clock.look(tableOf([LEASE]), 0, nowMs))).toEqual([[], [], [[1, 0]]]);
   });
 
-  it('applies a saved time only to its own renewal, while the log is replayed and after it', () => {
+  it('applies a saved elapsed time only to the renewal for which it was saved', () => {
     const clock = new LeaseClock('n1', [[1, 1, 4000]]);
     const leftMs = [0, 1, 2].map((renewals) => {
       clock.look(tableOf([{ ...LEASE, renewals }]), 0, 0);
@@ -90,7 +90,7 @@ describe("a member's count of a lease", () => {
     expect(leftMs).toEqual([5000, 1000, 5000]);
   });
 
-  it("continues a ticket's time where the time of day was set back, and saves only what it has counted", () => {
+  it('expires a ticket on time if the wall clock was set back, and saves only measured time', () => {
     const tickets = new Map([[1, { ...LEASE, endsAt: 3_600_000 }]]);
     const clock = new LeaseClock('n1', [[1, 0, 4000]]);
     expect([0, 1000].map((nowMs) => clock.look(tickets, 0, nowMs, 0))).toEqual([[], [[1, 0]]]);
@@ -99,7 +99,7 @@ describe("a member's count of a lease", () => {
     expect(ahead.elapsed(500)).toEqual([[1, 0, 500]]);
   });
 
-  it('says how long is left', () => {
+  it('returns the remaining time', () => {
     const clock = new LeaseClock('n1');
     clock.look(tableOf([LEASE]), 0, 0);
     const renewed = { ...LEASE, renewals: 1 };

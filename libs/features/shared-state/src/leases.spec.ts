@@ -18,10 +18,10 @@ describe('a lease', () => {
   type Event = readonly [name: string, request: StateRequest] | 'restart' | 'next epoch';
 
   it.each<[string, Event[], boolean]>([
-    ['stays on the word of f members', [['n0', expire(0)]], true],
-    ['ends on the word of f + 1', [['n0', expire(0)], 'restart', ['n3', expire(0)]], false],
+    ['survives expiry votes from f members', [['n0', expire(0)]], true],
+    ['ends after expiry votes from f + 1 members', [['n0', expire(0)], 'restart', ['n3', expire(0)]], false],
     [
-      'stays when one member says it twice',
+      'survives two expiry votes from the same member',
       [
         ['n0', expire(0)],
         ['n0', expire(0)],
@@ -29,7 +29,7 @@ describe('a lease', () => {
       true,
     ],
     [
-      'stays on the word of a node that is no member',
+      'ignores an expiry vote from a non-member',
       [
         ['n0', expire(0)],
         ['n9', expire(0)],
@@ -37,7 +37,7 @@ describe('a lease', () => {
       true,
     ],
     [
-      'stays on words about an earlier renewal',
+      'ignores expiry votes for an earlier renewal',
       [
         ['ann', RENEW],
         ['n0', expire(0)],
@@ -46,7 +46,7 @@ describe('a lease', () => {
       true,
     ],
     [
-      'stays on words about a later renewal',
+      'ignores expiry votes for a future renewal',
       [
         ['n0', expire(1)],
         ['n1', expire(1)],
@@ -54,7 +54,7 @@ describe('a lease', () => {
       true,
     ],
     [
-      'forgets the words before a renewal',
+      'discards its expiry votes when it is renewed',
       [
         ['n0', expire(0)],
         ['ann', RENEW],
@@ -63,7 +63,7 @@ describe('a lease', () => {
       true,
     ],
     [
-      'is renewed in each batch',
+      'counts renewals in separate batches separately',
       [
         ['ann', RENEW],
         ['ann', RENEW],
@@ -81,8 +81,12 @@ describe('a lease', () => {
       ],
       false,
     ],
-    ['forgets the words of an earlier epoch', [['n0', expire(0)], 'next epoch', ['n1', expire(0)]], true],
-    ['ends in the next epoch', [['n0', expire(0)], 'next epoch', ['n1', expire(0)], ['n0', expire(0)]], false],
+    ['discards expiry votes of an earlier epoch', [['n0', expire(0)], 'next epoch', ['n1', expire(0)]], true],
+    [
+      'ends if members repeat their expiry votes in the next epoch',
+      [['n0', expire(0)], 'next epoch', ['n1', expire(0)], ['n0', expire(0)]],
+      false,
+    ],
   ])('%s', (_, events, stays) => {
     const bench = leased(1);
     for (const event of events) {
@@ -92,20 +96,20 @@ describe('a lease', () => {
     expect([bench.state.leases.has(1), bench.state.revision]).toEqual([stays, stays ? 1 : 2]);
   });
 
-  it('is told as ended to all but its owner', () => {
+  it('is reported as ended if it is unknown, or if a non-owner tries to renew it', () => {
     const bench = leased(1);
     expect(bench.ask('ann', { op: 'renew', leases: [1, 7] })).toEqual({ revision: 1, ended: [7] });
     expect(bench.ask('n0', RENEW)).toEqual({ revision: 1, ended: [1] });
     expect(bench.ask('ann', { op: 'revoke', lease: 7 })).toMatchObject({ error: 'LEASE_ENDED' });
   });
 
-  it('is written once however often a batch renews it', () => {
+  it('counts several renewals in one batch as one', () => {
     const bench = leased(1);
     bench.batch('ann', [RENEW, { op: 'renew', leases: [1, 1, 1] }]);
     expect(bench.state.leases.get(1)?.renewals).toBe(1);
   });
 
-  it('takes its keys and locks with it at one revision, and watchers are told', () => {
+  it('deletes its keys and releases its locks in one revision on expiry, visible to watchers', () => {
     const bench = leased(2);
     const put = (key: string, lease: number) => ({ op: 'put', key, value: '', lease }) as const;
     bench.batch('ann', [put('a', 1), put('moved', 1), put('moved', 2), acquire(1), acquire(2, { value: 'next' })]);
@@ -121,7 +125,7 @@ describe('a lease', () => {
     expect(bench.state.usage).toMatchObject({ bytes: 0, keys: 0, leases: 0 });
   });
 
-  it('carries so many keys and locks', () => {
+  it('has a limit on the number of attached keys and locks', () => {
     const bench = leased(1);
     const put = (n: number) => ({ op: 'put', key: `k${n}`, value: '', lease: 1 }) as const;
     bench.batch(
@@ -141,7 +145,7 @@ describe('a lock', () => {
 
   it.each<[string, [StateRequest, object][]]>([
     [
-      'goes to its waiters in their order, each with a higher fence',
+      'passes to its waiters in order, each with a higher fencing token',
       [
         [acquire(3), holds(5)],
         [acquire(2), waits(0)],
@@ -154,7 +158,7 @@ describe('a lock', () => {
       ],
     ],
     [
-      'is asked for twice as once',
+      'is acquired and released idempotently',
       [
         [acquire(1), { revision: 5, ...holds(5) }],
         [acquire(1), { revision: 5, ...holds(5) }],
@@ -174,7 +178,7 @@ describe('a lock', () => {
       ],
     ],
     [
-      'is only tried without the queue',
+      'does not queue a request with queue: false',
       [
         [acquire(1, { queue: false }), holds(5)],
         [acquire(2, { queue: false }), { revision: 5, fence: null, ahead: null }],
@@ -194,7 +198,7 @@ describe('a lock', () => {
       ],
     ],
     [
-      'fences a transaction',
+      'lets a transaction succeed only with the current fencing token',
       [
         [acquire(1), holds(5)],
         [acquire(2), waits(0)],
@@ -206,7 +210,7 @@ describe('a lock', () => {
       ],
     ],
     [
-      'needs a lease',
+      'cannot be acquired or released with an unknown lease',
       [
         [acquire(9), { error: 'LEASE_ENDED' }],
         [release(9), { error: 'LEASE_ENDED' }],
@@ -220,7 +224,7 @@ describe('a lock', () => {
     expect(results).toMatchObject(steps.map(([, outcome]) => outcome));
   });
 
-  it('tells who holds it and who waits, apart from locks whose names begin alike', () => {
+  it('lists its holders and waiters, without those of locks with the same name prefix', () => {
     const bench = leased(2);
     bench.batch('ann', [
       acquire(1, { value: 'me' }),
@@ -245,7 +249,7 @@ describe('a lock', () => {
     ]);
   });
 
-  it('has a queue of a bounded length', () => {
+  it('rejects a request when its queue is full', () => {
     const bounds = jest.replaceProperty<{ queue: number }, 'queue'>(BOUNDS, 'queue', 2);
     const results = leased(3).batch('ann', [acquire(1), acquire(2), acquire(3)]);
     bounds.restore();

@@ -10,7 +10,7 @@ let bench: Bench;
 beforeEach(() => (bench = new Bench()));
 
 describe('a lock request', () => {
-  it('creates a lease that holds a permit or waits', () => {
+  it('creates a lease that either holds the lock or waits in the queue', () => {
     expect(
       bench.batch(
         'ann',
@@ -45,7 +45,7 @@ describe('a lock request', () => {
     ['the name is forbidden', {}, { name: `~${idOf('bob')}/l` }, { error: 'NOT_PERMITTED' }],
     ['there are too many leases', { leases: 1 }, {}, { limit: 'leases' }],
     ['its owner has too many leases', { owner_leases: 1 }, {}, { limit: 'owner_leases' }],
-    ['its id is short', {}, { call_id: 'a' }, { error: 'INVALID_FIELD' }],
+    ['its call id is too short', {}, { call_id: 'a' }, { error: 'INVALID_FIELD' }],
   ])('changes nothing if %s', (_, limits, fields, result) => {
     bench.ask('operator', { op: 'set_limits', ...limits });
     bench.ask('ann', lock(1));
@@ -61,7 +61,7 @@ describe('a lock request', () => {
     expect(results[1]).toMatchObject({ revision: 2, limit: 'queue' });
   });
 
-  it('needs room for the lease and the claim together', () => {
+  it('fails unless the byte limit allows both the lease and the queue entry', () => {
     bench.ask('ann', lock(1));
     const bytes = 2 * bench.state.usage.bytes;
     bench.ask('operator', { op: 'set_limits', bytes: bytes - 1 });
@@ -82,12 +82,12 @@ describe('a lock request', () => {
     expect(bench.state.usage).toMatchObject({ leases: 0, bytes: 0 });
   });
 
-  it('stays cancelled until the limit of later cancellations is reached', () => {
+  it('stays cancelled until newer cancellations evict the record', () => {
     for (let number = 0; number <= BOUNDS.cancelledCalls; number++) bench.ask('ann', cancel(number));
     expect(bench.batch('ann', [lock(0), lock(1)])).toMatchObject([{ ahead: null }, { error: 'LEASE_ENDED' }]);
   });
 
-  it('is unknown in protocol 2', () => {
+  it('is an unknown operation in protocol version 2', () => {
     const unknown = validateRequest({ op: 'unknown' }, false);
     expect([lock(1), cancel(1)].map((request) => validateRequest(request, false))).toEqual([unknown, unknown]);
   });

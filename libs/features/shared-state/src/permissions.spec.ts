@@ -22,49 +22,49 @@ function guarded(): Bench {
 const OWN = `~${idOf('ann')}/x`;
 const ANN = delegation('ann', 'session');
 
-describe('who may do what', () => {
+describe('shared state access control', () => {
   it.each<[string, string, StateRequest]>([
-    ['anybody writes outside of namespaces', 'n0', put('team')],
-    ['a writer writes in its namespace', 'ann', put('team/x')],
-    ['the longest prefix lets in', 'bob', put('team/bob/x')],
-    ['a client writes below its id', 'ann', put(OWN)],
-    ['an operator writes in any namespace', 'operator', put('shut/x')],
-    ["an operator writes below a client's id", 'operator', put(OWN)],
-    ['an operator revokes any lease', 'operator', { op: 'revoke', lease: 1 }],
-    ['a delegate writes for its key', 'session', { ...put(OWN), as: ANN }],
-    ["a delegate uses its key's lease", 'session', { op: 'release', name: 'l', lease: 1, as: ANN }],
-    ["an operator's delegate sets limits", 'session', { op: 'set_limits', as: delegation('operator', 'session') }],
-  ])('%s', (_, name, request) => {
+    ['any caller to write outside namespaces', 'n0', put('team')],
+    ['a listed writer to write in its namespace', 'ann', put('team/x')],
+    ['a write by a writer of the longest matching prefix', 'bob', put('team/bob/x')],
+    ['a client to write under its private prefix', 'ann', put(OWN)],
+    ['an operator to write in any namespace', 'operator', put('shut/x')],
+    ["an operator to write under a client's private prefix", 'operator', put(OWN)],
+    ['an operator to revoke any lease', 'operator', { op: 'revoke', lease: 1 }],
+    ['a delegate to write as the delegating client', 'session', { ...put(OWN), as: ANN }],
+    ["a delegate to use the delegating client's lease", 'session', { op: 'release', name: 'l', lease: 1, as: ANN }],
+    ["an operator's delegate to set limits", 'session', { op: 'set_limits', as: delegation('operator', 'session') }],
+  ])('allows %s', (_, name, request) => {
     const bench = guarded();
     const { revision } = bench.state;
     expect(bench.ask(name, request)).toMatchObject({ revision: revision + 1 });
   });
 
   it.each<[string, string, StateRequest]>([
-    ['a stranger in a namespace', 'bob', put('team/x')],
-    ['a caller without a key in a namespace', 'n0', put('team/x')],
-    ['a writer of a shorter prefix', 'ann', put('team/bob/x')],
-    ['anybody in a namespace without writers', 'ann', put('shut/x')],
-    ['a delete in a namespace', 'bob', { op: 'delete', key: 'team/a' }],
+    ['a write in a namespace by an unlisted client', 'bob', put('team/x')],
+    ['an anonymous write in a namespace', 'n0', put('team/x')],
+    ['a write in a nested namespace by a writer of the outer one', 'ann', put('team/bob/x')],
+    ['a write in a namespace without writers', 'ann', put('shut/x')],
+    ['a delete in a namespace by an unlisted client', 'bob', { op: 'delete', key: 'team/a' }],
     ['a delete of a prefix that reaches into a namespace', 'bob', { op: 'delete_prefix', prefix: 'te' }],
-    ['a lock in a namespace', 'ann', { op: 'acquire', name: 'shut/l', lease: 1 }],
-    ["a write below another client's id", 'bob', put(OWN)],
-    ['a write beside the own id', 'ann', put(`~${idOf('ann')}x/`)],
-    ['a caller without a key below ~', 'n0', put('~/x')],
+    ['a lock in a namespace by an unlisted client', 'ann', { op: 'acquire', name: 'shut/l', lease: 1 }],
+    ["a write under another client's private prefix", 'bob', put(OWN)],
+    ["a write under a private prefix that only starts with the client's id", 'ann', put(`~${idOf('ann')}x/`)],
+    ['an anonymous write under the private prefix ~', 'n0', put('~/x')],
     ["a key on another client's lease", 'bob', { ...put('x'), lease: 1 }],
     ["a lock with another client's lease", 'bob', { op: 'acquire', name: 'm', lease: 1 }],
     ["the release of another client's lock", 'n0', { op: 'release', name: 'l', lease: 1 }],
-    ["the end of another client's lease", 'bob', { op: 'revoke', lease: 1 }],
-    ['limits from a client', 'ann', { op: 'set_limits', keys: 1 }],
-    ['limits from a member', 'n0', { op: 'set_limits', keys: 1 }],
-    ['a namespace from a client', 'ann', namespace('team/', null)],
-    ['an expiry from a client', 'operator', { op: 'expire', leases: [[1, 0]] }],
+    ["the revocation of another client's lease", 'bob', { op: 'revoke', lease: 1 }],
+    ['set_limits from a client', 'ann', { op: 'set_limits', keys: 1 }],
+    ['set_limits from a member', 'n0', { op: 'set_limits', keys: 1 }],
+    ['set_namespace from a client', 'ann', namespace('team/', null)],
+    ['a lease expiry vote from a non-member', 'operator', { op: 'expire', leases: [[1, 0]] }],
     ['a delegation to another client', 'bob', { ...put('x'), as: ANN }],
     ['a delegation in another swarm', 'bob', { ...put('x'), as: delegation('ann', 'bob', digest('1'.repeat(64))) }],
     ['a delegation with another key', 'session', { ...put('x'), as: { ...ANN, key: delegation('bob', '').key } }],
-    ['a delegation that is no base64url', 'session', { ...put('x'), as: { key: 'A', signature: 'A' } }],
+    ['a malformed delegation', 'session', { ...put('x'), as: { key: 'A', signature: 'A' } }],
     ['a delegation to a member', 'n0', { ...put('x'), as: delegation('ann', 'n0') }],
-  ])('refuses %s', (_, name, request) => {
+  ])('rejects %s', (_, name, request) => {
     const bench = guarded();
     // Use a valid delegation first. Accepting that delegation must not cause the state to accept the invalid one that
     // follows.
@@ -74,7 +74,7 @@ describe('who may do what', () => {
     expect(bench.written).toBe(before);
   });
 
-  it('opens a prefix again', () => {
+  it('lets any client write a prefix after its namespace is removed', () => {
     const bench = guarded();
     bench.ask('operator', namespace('team/', null));
     expect(bench.ask('bob', put('team/x'))).not.toHaveProperty('error');
@@ -84,7 +84,7 @@ describe('who may do what', () => {
     ]);
   });
 
-  it('keeps so many namespaces, each with so many writers', () => {
+  it('limits the number of namespaces, and stores the maximum number of writers', () => {
     const bench = new Bench();
     bench.batch(
       'operator',

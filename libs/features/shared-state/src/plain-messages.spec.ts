@@ -107,13 +107,13 @@ function ofTickets(): object[] {
   return [...results, bench.vote(asked, 'bob')];
 }
 
-describe('plain messages', () => {
+describe('plain-language error messages', () => {
   const failures = [...ofKeysAndLocks(), ...ofPolicies(), ...ofTickets()].filter(
     (result): result is Failure => result !== undefined && isFailure(result),
   );
   const plainOf = (code: Failure['error']) => failures.filter(({ error }) => error === code).map(plainMessage);
 
-  it.each(Object.entries(PLAIN_MESSAGES))('use every entry of %s for a failure of the state machine', (code, table) => {
+  it.each(Object.entries(PLAIN_MESSAGES))('have no unused pattern for the error code %s', (code, table) => {
     const used = failures
       .filter(({ error }) => error === code)
       .map(({ message }) => table.find(([signed]) => new RegExp(`^${signed}$`, 's').test(message)));
@@ -131,7 +131,7 @@ describe('plain messages', () => {
     expect(plainOf('CONFLICT')[0]).toContain(`the lock '${AWKWARD}' set`);
   });
 
-  it('keep a message that matches only in part, or under another code', () => {
+  it('leave the original unchanged if it matches a pattern only partly or under another code', () => {
     for (const message of ['ticket 3 has the resource\n', 'a ticket 3 has the resource'])
       expect(plainMessage({ error: 'RESOURCE_BUSY', message })).toBe(message);
     expect(plainMessage({ error: 'HALTED', message: 'ticket 3 has the resource' })).toBe('ticket 3 has the resource');

@@ -3,7 +3,7 @@ import { encodeStateRequest, validateRequest, readStateRequest } from './index';
 
 const put = { op: 'put', key: 'a', value: '' };
 
-describe('a request', () => {
+describe('a shared state request', () => {
   it.each<[unknown, string]>([
     [null, 'request: must be an object'],
     [[], 'request: must be an object'],
@@ -37,25 +37,25 @@ describe('a request', () => {
     [{ op: 'set_namespace', prefix: '~a', writers: null }, 'prefix: must be outside of ~'],
     [{ op: 'set_namespace', prefix: 'a', writers: ['ann'] }, 'writers[0]: must be a client id'],
     [{ op: 'expire', leases: [[1]] }, 'leases[0]: must be a pair'],
-  ])('is refused with the field that is wrong: %#', (json, message) => {
+  ])('is rejected with an error that names the invalid field (case %#)', (json, message) => {
     expect(validateRequest(json)?.message.slice(0, message.length)).toBe(message);
   });
 
   it.each([
-    ['no JSON', utf8Bytes('{')],
-    ['no UTF-8', Uint8Array.of(0x22, 0xff, 0x22)],
-    ['white space', utf8Bytes('{"op": "tick"}')],
-    ['another order', utf8Bytes('{"op":"get","key":"a"}')],
-    ['a field twice', utf8Bytes('{"key":"a","key":"b","op":"get"}')],
+    ['invalid JSON', utf8Bytes('{')],
+    ['invalid UTF-8', Uint8Array.of(0x22, 0xff, 0x22)],
+    ['non-canonical white space', utf8Bytes('{"op": "tick"}')],
+    ['unsorted fields', utf8Bytes('{"op":"get","key":"a"}')],
+    ['a duplicate field', utf8Bytes('{"key":"a","key":"b","op":"get"}')],
     ['half of a surrogate pair', utf8Bytes('{"key":"\\ud800","op":"get"}')],
     ['a negative zero', utf8Bytes('{"keys":-0,"op":"set_limits"}')],
-    ['a prototype', utf8Bytes('{"__proto__":{"key":"a"},"op":"get"}')],
+    ['a __proto__ field', utf8Bytes('{"__proto__":{"key":"a"},"op":"get"}')],
     ['deep nesting', utf8Bytes(`{"if":${'['.repeat(90_000)}${']'.repeat(90_000)},"op":"txn"}`)],
-  ])('is refused for %s', (_, bytes) => {
+  ])('is rejected if it has %s', (_, bytes) => {
     expect(readStateRequest(bytes)).toMatchObject({ error: 'INVALID_FIELD' });
   });
 
-  it('is read as it was written', () => {
+  it('is unchanged by encoding and decoding', () => {
     const request = { op: 'put', value: '\ufeff"\n\0𝄞', key: 'é' } as const;
     expect(readStateRequest(encodeStateRequest(request))).toEqual(request);
   });

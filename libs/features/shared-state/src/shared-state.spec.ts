@@ -68,7 +68,7 @@ function expectSums({ state }: Bench): void {
 }
 
 describe.each([1, 2, 3])('the shared state, with seed %i', (seed) => {
-  it('does what the model does, and is the same on a member that restarts at random', () => {
+  it('matches a reference model on random requests, with and without random restarts', () => {
     const [model, steady, restarting] = [new Model(), new Bench(), new Bench()];
     const { below, next } = scriptOf(seed, model);
     for (const bench of [steady, restarting]) bench.ask('operator', { op: 'set_limits', history_bytes: 40_000 });

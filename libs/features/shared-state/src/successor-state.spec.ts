@@ -6,8 +6,8 @@ function resumed(bench: TicketBench): void {
   bench.run('operator', { op: 'resume', scope: 'all' });
 }
 
-describe('the state of a successor', () => {
-  it('has the keys, namespaces and limits, but nothing that depends on a lease', () => {
+describe('the state of a new swarm restored from a snapshot', () => {
+  it('keeps keys, namespaces and limits, but drops leases with their keys and locks', () => {
     const bench = new Bench();
     bench.ask('operator', { op: 'set_namespace', prefix: 'prod/', writers: [idOf('ann')] });
     bench.ask('operator', { op: 'set_limits', keys: 7 });
@@ -29,7 +29,7 @@ describe('the state of a successor', () => {
     expect(bench.ask('bob', { op: 'put', key: 'prod/model', value: '' })).toMatchObject({ error: 'NOT_PERMITTED' });
   });
 
-  it('continues above an earlier successor of the same snapshot', () => {
+  it('uses higher revisions than an earlier restore of the same snapshot', () => {
     const lost = new Bench();
     const next = new Bench();
     lost.succeed(1000);
@@ -38,13 +38,13 @@ describe('the state of a successor', () => {
     expect(next.grant('ann')).toBeGreaterThan(lost.state.revision);
   });
 
-  it('makes watchers of the old swarm read again', () => {
+  it('has no change history for watchers of the old swarm', () => {
     const bench = new Bench();
     bench.succeed(1000);
     expect(bench.state.changes({ of: 'keys', prefix: '', after: 5 })).toBeUndefined();
   });
 
-  it('is halted with a warning, and keeps the other halts', () => {
+  it('halts all tickets with a warning, and keeps existing halts', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'halt', scope: 'kind', name: 'pay', reason: 'audit' });
     bench.succeed();
@@ -53,14 +53,14 @@ describe('the state of a successor', () => {
     expect(bench.ask().message).toContain('audit');
   });
 
-  it("keeps the reason of an operator's halt through several successions", () => {
+  it("keeps the reason of an operator's halt through several restores", () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'halt', scope: 'all', reason: 'audit' });
     for (; bench.time < 1_000_002; bench.time++) bench.succeed();
     expect(bench.state.tickets.halts.all[0]?.reason).toMatch(/^[^;]*can repeat; \S+ had halted it: audit$/);
   });
 
-  it('knows the keys of finished tickets', () => {
+  it('returns the finished ticket for a repeated request', () => {
     const bench = new TicketBench();
     const ticket = bench.get(bench.ticketIn('done', { key: 'invoice-17' }));
     resumed(bench);
@@ -68,22 +68,25 @@ describe('the state of a successor', () => {
     expect(bench.budget).toMatchObject({ spent: 100, reserved: 0 });
   });
 
-  it.each(['asked', 'granted', 'started', 'unsure'] as const)('lets operators settle a ticket that was %s', (state) => {
-    const bench = new TicketBench();
-    const id = bench.ticketIn(state);
-    resumed(bench);
-    expect([bench.get(id).state, bench.budget?.reserved]).toEqual(['unsure', 100]);
-    expect([bench.start(id), bench.revoke(id), bench.finish(id, 'no_effect', {}, 'operator')].map(outcomeOf)).toEqual(
-      Array(3).fill('WRONG_STATE'),
-    );
-    bench.time += 1000;
-    for (const name of ['agent', 'spare', 'n0'])
-      expect(bench.finish(id, 'no_effect', {}, name).error).toBe('NOT_PERMITTED');
-    expect(outcomeOf(bench.finish(id, 'done', { cost: 90 }, 'operator'))).toBe('done');
-    expect(bench.budget).toMatchObject({ spent: 90, reserved: 0 });
-  });
+  it.each(['asked', 'granted', 'started', 'unsure'] as const)(
+    'lets only operators record the outcome of a ticket that was %s',
+    (state) => {
+      const bench = new TicketBench();
+      const id = bench.ticketIn(state);
+      resumed(bench);
+      expect([bench.get(id).state, bench.budget?.reserved]).toEqual(['unsure', 100]);
+      expect([bench.start(id), bench.revoke(id), bench.finish(id, 'no_effect', {}, 'operator')].map(outcomeOf)).toEqual(
+        Array(3).fill('WRONG_STATE'),
+      );
+      bench.time += 1000;
+      for (const name of ['agent', 'spare', 'n0'])
+        expect(bench.finish(id, 'no_effect', {}, name).error).toBe('NOT_PERMITTED');
+      expect(outcomeOf(bench.finish(id, 'done', { cost: 90 }, 'operator'))).toBe('done');
+      expect(bench.budget).toMatchObject({ spent: 90, reserved: 0 });
+    },
+  );
 
-  it('reserves beyond the limit, as far as sums are exact', () => {
+  it('reserves budget for open tickets beyond its limit, but within the safe integer range', () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'set_budget', name: 'money', limit: 1e15 });
     const ids = Array.from({ length: 11 }, () => bench.ticketIn('asked', { cost_max: 1e15 - 1 }));
@@ -94,7 +97,7 @@ describe('the state of a successor', () => {
     expect([bench.budget?.reserved, outcomeOf(bench.ask())]).toEqual([0, 'asked']);
   });
 
-  it('blocks a resource on which an exclusive ticket is unsure among others', () => {
+  it('keeps a resource blocked if one of its tickets with unknown outcome is exclusive', () => {
     const bench = new TicketBench({ budget: null });
     bench.policy({ name: 'deploys', kinds: ['deploy'], exclusive: true });
     for (const kind of ['pay', 'deploy', 'pay']) bench.ticketIn('granted', { kind });
@@ -102,7 +105,7 @@ describe('the state of a successor', () => {
     expect(bench.start(bench.ticketIn('granted')).error).toBe('RESOURCE_BUSY');
   });
 
-  it('has the same bytes in every release, because a genesis contains their digest', () => {
+  it('has a fixed digest, which must not change between releases', () => {
     const bench = new TicketBench();
     for (const state of ['asked', 'granted', 'started', 'done'] as const) bench.ticketIn(state, { cost_max: 10 });
     bench.succeed();

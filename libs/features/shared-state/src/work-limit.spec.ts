@@ -17,20 +17,20 @@ function withLargeValue(): Bench {
   return bench;
 }
 
-describe('the budget of an envelope', () => {
-  it('ends its reads when their answers are large, but not its writes', () => {
+describe('the work limit for an envelope of requests', () => {
+  it('rejects further reads after large read responses, but still allows writes', () => {
     const results = withLargeValue().batch('ann', [GET, GET, GET, PUT]);
     expect(results.map(isPutOff)).toEqual([false, false, true, false]);
   });
 
-  it('ends its writes when their answers are large, and those change nothing', () => {
+  it('rejects further writes after large write responses, without changing the state', () => {
     const bench = withLargeValue();
     const before = bench.written;
     expect(bench.batch('ann', [CONFLICTING, CONFLICTING, PUT]).map(isPutOff)).toEqual([false, false, true]);
     expect(bench.written).toBe(before);
   });
 
-  it('never puts off the time of a lease', () => {
+  it('never rejects lease renewals or expiry votes', () => {
     const bench = withLargeValue();
     const flood = [GET, GET, CONFLICTING, CONFLICTING];
     const expire = { op: 'expire', leases: [[1, 1]] } as const;
@@ -39,7 +39,7 @@ describe('the budget of an envelope', () => {
     expect(bench.state.leases.size).toBe(0);
   });
 
-  it('ends requests that walk far for a small answer, at the same one on a member that has read or restarted', () => {
+  it('stops long scans at the same request whether or not the member has restarted', () => {
     const walks = Array<StateRequest>(30).fill({ op: 'delete_prefix', prefix: '~' });
     const executed = [false, true].map((restarts) => {
       const bench = new Bench();
@@ -54,7 +54,7 @@ describe('the budget of an envelope', () => {
     expect(executed).toEqual([12, 12]);
   });
 
-  it('has room for a full envelope of writes on leases', () => {
+  it('allows 1,000 writes with leases', () => {
     const bench = new Bench();
     const leases = Array.from({ length: 4 }, () => bench.grant('ann'));
     const puts = Array.from({ length: 1000 }, (_, n) => ({ ...PUT, key: `k${n}`, lease: leases[n % 4]! }));
@@ -62,8 +62,8 @@ describe('the budget of an envelope', () => {
   });
 });
 
-describe('the budget of a batch', () => {
-  it('ends the reads of many envelopes, until the next batch', () => {
+describe('the work limit for a batch', () => {
+  it('rejects further reads from all envelopes until the next batch', () => {
     const bench = withLargeValue();
     const results = Array.from({ length: 70 }, () => bench.envelope('ann', [GET])).flat();
     expect(results.findIndex(isPutOff)).toBe(64);
@@ -72,6 +72,6 @@ describe('the budget of a batch', () => {
   });
 });
 
-it('a list of numbers counts for its length', () => {
+it('the response size estimate counts 8 bytes for each number in a list', () => {
   expect(answerBytes({ revision: 1, ended: Array<number>(1000).fill(7) })).toBe(128 + 8000);
 });

@@ -21,11 +21,11 @@ const secretOf = (values: readonly { index: number; value: bigint }[], order: bi
     (a, b) => (a + b) % order,
   );
 
-describe('every committee', () => {
+describe('a threshold key', () => {
   const sizes = [4, 5, 6, 7, 8, 9, 10].flatMap((n) =>
     Array.from({ length: Math.floor((n - 1) / 3) + 1 }, (_, f) => ({ n, f })),
   );
-  it.each(sizes)('of $n with $f faulty: any t shares make the secret, t - 1 do not', ({ n, f }) => {
+  it.each(sizes)('for n = $n, f = $f is reconstructed from any t shares, but not from t - 1', ({ n, f }) => {
     const threshold = Math.floor((n + f) / 2) + 1;
     const { key, shares } = keyOf(instanceFor(G, n, f, threshold));
     const values = shares.map((share) => ({ index: share.index, value: share.reveal() }));
@@ -41,8 +41,8 @@ describe('every committee', () => {
   });
 });
 
-describe('the log', () => {
-  it('gives everybody the same key, and another order another transcript', () => {
+describe('distributed key generation', () => {
+  it('derives the same key from the same dealings, and another transcript from another order', () => {
     const run = (dealers: readonly number[]) => {
       const generation = new KeyGeneration(instance);
       for (const dealer of dealers) generation.onDealing(dealer, dealt(dealer));
@@ -54,7 +54,7 @@ describe('the log', () => {
     expect(run([1])).toBeUndefined();
   });
 
-  it('counts a member once, and nothing after the key is fixed', () => {
+  it("rejects a member's second dealing, and any dealing after the key is complete", () => {
     const generation = new KeyGeneration(instance);
     expect(generation.onDealing(3, dealt(3))).toEqual({ counted: 1, complete: false });
     expect(generation.onDealing(3, dealt(3, 9))).toMatchObject({ code: 'duplicate', index: 3 });
@@ -64,7 +64,7 @@ describe('the log', () => {
     expect(generation.key()).toBe(before);
   });
 
-  it('judges one dealing of each member, good or bad', () => {
+  it('rejects a retry after an invalid dealing, and a dealing from a non-member', () => {
     const generation = new KeyGeneration(instance);
     expect(generation.onDealing(1, dealt(1).slice(1))).toMatchObject({ code: 'wrong_kind' });
     expect(generation.onDealing(1, dealt(1))).toMatchObject({ code: 'duplicate', index: 1 });
@@ -85,7 +85,7 @@ describe('the log', () => {
     expect(new KeyGeneration(instance).onDealing(1, bls)).toMatchObject({ code: 'wrong_kind' });
   });
 
-  it('refuses every damaged byte, and never throws', () => {
+  it('rejects a corrupt dealing without throwing', () => {
     const bytes = dealt(1);
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
@@ -105,7 +105,7 @@ describe('the log', () => {
 /**
  * These forgeries are built from the specification and the raw curve operations, without this library's constructors.
  */
-describe('a forger', () => {
+describe('an independently built key generation dealing', () => {
   const { Point } = ristretto255;
   const order = Point.Fn.ORDER;
   const times = (point: InstanceType<typeof Point>, k: bigint) =>
@@ -156,24 +156,24 @@ describe('a forger', () => {
   };
   const verdict = (bytes: Uint8Array, sender = 1) => new KeyGeneration(instance).onDealing(sender, bytes);
 
-  it('that follows the specification is believed', () => {
+  it('is accepted if it follows the specification', () => {
     expect(verdict(forge({}))).toEqual({ counted: 1, complete: false });
   });
 
   it.each<{ name: string; lie: Lie; code: string }>([
     { name: 'a wrong share for one member', lie: { share: (j, s) => (j === 3 ? s + 1n : s) }, code: 'bad_proof' },
-    { name: 'shares for itself only', lie: { share: (j, s) => (j === 1 ? s : 0n) }, code: 'bad_proof' },
-    { name: 'masks that nobody can take off', lie: { mask: 5n }, code: 'bad_proof' },
-    { name: 'masks of zero', lie: { mask: 0n }, code: 'bad_proof' },
+    { name: 'a valid share only for the dealer', lie: { share: (j, s) => (j === 1 ? s : 0n) }, code: 'bad_proof' },
+    { name: 'share masks that recipients cannot remove', lie: { mask: 5n }, code: 'bad_proof' },
+    { name: 'share masks of zero', lie: { mask: 0n }, code: 'bad_proof' },
     { name: 'a polynomial of a higher degree', lie: { coefficients: [7n, 8n, 9n] }, code: 'wrong_degree' },
     { name: 'a polynomial of a lower degree', lie: { coefficients: [7n] }, code: 'wrong_degree' },
     { name: 'a leading coefficient of zero', lie: { coefficients: [7n, 0n] }, code: 'identity_point' },
-    { name: 'bytes that are no point', lie: { first: new Uint8Array(32).fill(255) }, code: 'not_a_point' },
-  ])('is refused with $name', ({ lie, code }) => {
+    { name: 'an invalid curve point', lie: { first: new Uint8Array(32).fill(255) }, code: 'not_a_point' },
+  ])('is rejected if it has $name', ({ lie, code }) => {
     expect(verdict(forge(lie))).toMatchObject({ refused: true, code });
   });
 
-  it('that deals last cannot cancel what others dealt', () => {
+  it('is rejected if it tries to cancel an earlier dealing (rogue-key attack)', () => {
     const generation = new KeyGeneration(instance);
     good(generation.onDealing(2, dealt(2)));
     const honest = Point.fromBytes(dealt(2).slice(7, 39));
@@ -182,17 +182,17 @@ describe('a forger', () => {
   });
 });
 
-describe('an instance', () => {
+describe('key generation setup', () => {
   it.each([
     [4, 2, 3],
     [4, 1, 1],
     [4, 1, 4],
     [129, 1, 2],
-  ])('of %i members is none with %i faulty and threshold %i', (n, f, t) => {
+  ])('rejects %i members with %i faulty and threshold %i', (n, f, t) => {
     expect(() => createKeyInstance(optionsFor(G, n, f, t))).toThrow(RangeError);
   });
 
-  it('names the member whose key is the identity or is taken', () => {
+  it('reports the member whose key is the identity point or a duplicate', () => {
     const options = optionsFor(G, 4, 1, 2);
     const withKey = (key: Uint8Array) =>
       createKeyInstance({ ...options, encryptionKeys: options.encryptionKeys.with(2, key) });
@@ -200,14 +200,14 @@ describe('an instance', () => {
     expect(withKey(options.encryptionKeys[0]!)).toMatchObject({ code: 'duplicate', index: 3 });
   });
 
-  it('has 128 rounds, and a dealing of it holds', () => {
+  it('uses 128 proof rounds by default, with which a dealing verifies', () => {
     const whole = good(createKeyInstance(optionsFor(G, 4, 1, 2)));
     expect(whole.rounds).toBe(128);
     expect(new KeyGeneration(whole).onDealing(1, makeDealing(whole, 1, filled(1)))).toMatchObject({ counted: 1 });
   });
 });
 
-it('refuses a share to a wrong secret, and prints none', () => {
+it("a key share needs the member's decryption secret, and is hidden in toString and JSON", () => {
   const generation = new KeyGeneration(instance);
   expect(generation.share(1, decryptionSecret(1))).toBeUndefined();
   good(generation.onDealing(1, dealt(1)));

@@ -11,13 +11,13 @@ import { filled, good, instanceFor, keyOf } from './testing/members';
 
 const blst = createRequire(__filename)('@chainsafe/blst') as typeof Blst;
 
-describe('a signature of the swarm', () => {
+describe('a 3-of-4 threshold signature', () => {
   const { key, shares } = keyOf(instanceFor(blsGroup, 4, 1, 3));
   const message = new TextEncoder().encode('checkpoint 7');
   const parts = shares.map((share) => signPartially(share, message));
   const changed = (bytes: Uint8Array, at: number, value: number) => bytes.with(at, value);
 
-  it('is the same from any three parts, and blst verifies it', () => {
+  it('is the same from different sets of partial signatures, and the blst library verifies it', () => {
     const signature = combineSignature(key, message, [parts[0]!, parts[1]!, parts[2]!]) as Uint8Array;
     expect(combineSignature(key, message, [parts[3]!, parts[2]!, parts[0]!])).toEqual(signature);
     expect(signature).toHaveLength(96);
@@ -27,13 +27,13 @@ describe('a signature of the swarm', () => {
     expect(verifySignature(key.publicKey, new Uint8Array(1), signature)).toBe(false);
   });
 
-  it('has parts that blst verifies under public shares', () => {
+  it('has partial signatures that the blst library verifies under the public key shares', () => {
     const part = blst.Signature.fromBytes(parts[1]!.slice(5), true);
     expect(blst.verify(message, blst.PublicKey.fromBytes(blsGroup.encode(key.publicShares[1]!)), part)).toBe(true);
     expect(verifyPartialSignature(key, message, parts[1]!)).toMatchObject({ index: 2 });
   });
 
-  it('names who signed badly', () => {
+  it('reports the member whose partial signature is invalid', () => {
     const bad = changed(parts[0]!, 4, 2);
     expect(verifyPartialSignature(key, message, bad)).toMatchObject({ code: 'bad_signature', index: 2 });
     expect(combineSignature(key, message, [parts[0]!, bad, parts[2]!])).toMatchObject([
@@ -46,14 +46,14 @@ describe('a signature of the swarm', () => {
   const withPoint = (point: Uint8Array) => new Uint8Array([...parts[0]!.slice(0, 5), ...point]);
   it.each([
     { name: 'index 0', bytes: changed(parts[0]!, 4, 0), code: 'not_a_member' },
-    { name: 'a fifth member', bytes: changed(parts[0]!, 4, 5), code: 'not_a_member' },
+    { name: 'an unknown member', bytes: changed(parts[0]!, 4, 5), code: 'not_a_member' },
     { name: 'another version', bytes: changed(parts[0]!, 0, 2), code: 'wrong_version' },
     { name: 'another kind', bytes: changed(parts[0]!, 1, 1), code: 'wrong_kind' },
-    { name: 'a byte more', bytes: new Uint8Array([...parts[0]!, 0]), code: 'malformed' },
-    { name: 'no point', bytes: withPoint(new Uint8Array(96)), code: 'not_a_point' },
-    { name: 'the identity', bytes: withPoint(bls12_381.G2.Point.ZERO.toBytes()), code: 'identity_point' },
+    { name: 'an extra byte', bytes: new Uint8Array([...parts[0]!, 0]), code: 'malformed' },
+    { name: 'an invalid curve point', bytes: withPoint(new Uint8Array(96)), code: 'not_a_point' },
+    { name: 'the identity point', bytes: withPoint(bls12_381.G2.Point.ZERO.toBytes()), code: 'identity_point' },
     { name: 'a point outside the subgroup', bytes: withPoint(outside), code: 'outside_subgroup' },
-  ])('refuses a part with $name', ({ bytes, code }) => {
+  ])('rejects a partial signature with $name', ({ bytes, code }) => {
     expect(verifyPartialSignature(key, message, bytes)).toMatchObject({ refused: true, code });
   });
 
@@ -65,14 +65,14 @@ describe('a signature of the swarm', () => {
   });
 });
 
-describe('a decryption by the swarm', () => {
+describe('2-of-4 threshold decryption', () => {
   const G = ristrettoGroup;
   const { key, shares } = keyOf(instanceFor(G, 4, 1, 2));
   const vote = G.scale(G.base, 42n);
   const ciphertext = encryptPoint(key, vote, 77n);
   const parts = shares.map((share) => good(decryptPartially(key, share, ciphertext)));
 
-  it('gives what was encrypted, from any two parts', () => {
+  it('returns the plaintext from any two different partial decryptions', () => {
     for (const [a, b] of [
       [0, 1],
       [3, 1],
@@ -83,7 +83,7 @@ describe('a decryption by the swarm', () => {
     expect(combineDecryption(key, ciphertext, [parts[0]!, parts[0]!])).toMatchObject({ code: 'duplicate', index: 1 });
   });
 
-  it('refuses every byte changed, another ciphertext, and another key', () => {
+  it('rejects a partial decryption that is corrupt, or is for another ciphertext or key', () => {
     for (let at = 0; at < parts[0]!.length; at += 7) {
       const bad = parts[0]!.with(at, parts[0]![at]! ^ 1);
       expect(verifyPartialDecryption(key, ciphertext, bad)).toMatchObject({ refused: true });
@@ -99,7 +99,7 @@ describe('a decryption by the swarm', () => {
   });
 });
 
-it('writes the same bytes for ever', () => {
+it('threshold keys, dealings, partial signatures and partial decryptions match fixed test vectors', () => {
   const { key, shares } = keyOf(instanceFor(blsGroup, 4, 1, 3));
   const ballots = keyOf(instanceFor(ristrettoGroup, 4, 1, 2));
   const sealed = encryptPoint(ballots.key, ristrettoGroup.base, 5n);

@@ -56,10 +56,10 @@ const withoutComments = (text: string): string => text.replace(/\/\*[\s\S]*?\*\/
 const faultsIn = (text: string): string[] =>
   FORBIDDEN.filter(([, pattern]) => pattern.test(withoutComments(text))).map(([what]) => what);
 
-describe('a trace depends on the seed alone', () => {
-  it('finds the libraries', () => expect(sources.length).toBeGreaterThan(90));
+describe('the determinism check of simulated code', () => {
+  it('finds the source files', () => expect(sources.length).toBeGreaterThan(90));
 
-  it.each(sources.map((path) => path.slice(LIBS.length + 1)))('%s uses nothing that differs between runs', (path) => {
+  it.each(sources.map((path) => path.slice(LIBS.length + 1)))('finds no nondeterministic API in %s', (path) => {
     expect(faultsIn(readFileSync(join(LIBS, path), 'utf8'))).toEqual([]);
   });
 
@@ -73,9 +73,9 @@ describe('a trace depends on the seed alone', () => {
     ["import { hash } from 'node:crypto';", 'the platform'],
     ['const words = new Uint32Array(bytes.buffer);', 'the byte order of the machine'],
     ['for (const key in record) visit(key);', 'for...in'],
-  ])('and would notice: %s', (text, what) => expect(faultsIn(text)).toEqual([what]));
+  ])('detects the nondeterministic code: %s', (text, what) => expect(faultsIn(text)).toEqual([what]));
 
-  it('sorts numbers by an order of its own', () => {
+  it('allows sorting without a comparator only in files that sort strings', () => {
     const bare = sources.filter((path) => /\.(sort|toSorted)\(\)/.test(withoutComments(readFileSync(path, 'utf8'))));
     // These files sort strings by code unit, which needs no comparator.
     expect(bare.map((path) => path.slice(LIBS.length + 1))).toEqual([

@@ -40,10 +40,10 @@ const importsOf = ({ text }: Source): { readonly names: string; readonly from: s
     typeOnly: type !== undefined,
   }));
 
-describe('the simulator runs the production engine on the production host', () => {
-  it('and finds its own sources', () => expect(sources.length).toBeGreaterThan(20));
+describe('the check that the simulator runs production code', () => {
+  it("finds the simulator's source files", () => expect(sources.length).toBeGreaterThan(20));
 
-  it.each(sources)('$path imports the host and core libraries by their front door only', (source) => {
+  it.each(sources)('$path imports only the public entry points of allowed libraries', (source) => {
     const outside = importsOf(source)
       .map(({ from }) => from)
       .filter((from) => !from.startsWith('.'));
@@ -57,7 +57,7 @@ describe('the simulator runs the production engine on the production host', () =
     ).toEqual([]);
   });
 
-  it.each(sources)('$path takes no rule from the engine', (source) => {
+  it.each(sources)('$path imports no protocol logic from the engine', (source) => {
     const values = importsOf(source)
       .filter(({ from, typeOnly }) => from === '@concordat/consensus' && !typeOnly)
       .flatMap(({ names }) => names.split(',').map((name) => name.trim()))
@@ -65,7 +65,7 @@ describe('the simulator runs the production engine on the production host', () =
     expect(values.filter((name) => !ENGINE_VALUES.includes(name))).toEqual([]);
   });
 
-  it.each(sources)('$path is no replica, and has no clock and no chance of its own', ({ text }) => {
+  it.each(sources)('$path implements no replica, and uses no real clock or unseeded randomness', ({ text }) => {
     expect(text).not.toMatch(/implements (Replica|.*\bReplica\b\s*\{)/);
     expect(text).not.toMatch(/:\s*Replica\s*=\s*\{/);
     expect(text).not.toMatch(/\bstep\([^)]*\)\s*:\s*(readonly )?Effect\[\]/);
@@ -75,7 +75,7 @@ describe('the simulator runs the production engine on the production host', () =
   const pathsWith = (pattern: RegExp): string[] =>
     sources.filter(({ text }) => pattern.test(text)).map(({ path }) => relative(LIBS, path));
 
-  it('makes replicas by the factory of the engine, and hosts in one place', () => {
+  it('finds replicas and hosts created only in the expected files', () => {
     expect(pathsWith(/\bcreateReplica\(/)).toEqual([
       'testing/simulator/src/world/epoch-runtime.ts',
       'testing/simulator/src/world/lockstep.ts',
@@ -83,5 +83,5 @@ describe('the simulator runs the production engine on the production host', () =
     expect(pathsWith(/\bnew ReplicaHost\b/)).toEqual(['testing/simulator/src/world/watched-host.ts']);
   });
 
-  it('steps no replica itself', () => expect(pathsWith(/\.step\(/)).toEqual([]));
+  it("finds no direct call of a replica's step function", () => expect(pathsWith(/\.step\(/)).toEqual([]));
 });

@@ -22,7 +22,7 @@ describe('Random', () => {
     expect(forkOne.u32()).toBe(forkTwo.u32());
   });
 
-  it('spreads over its range', () => {
+  it('distributes values evenly over the range', () => {
     const random = new Random(1);
     const counts = new Array<number>(10).fill(0);
     for (let index = 0; index < 10_000; index++) counts[random.below(10)]!++;
@@ -52,7 +52,7 @@ describe('EventQueue', () => {
     expect(queue.now).toBe(105);
   });
 
-  it('is a heap', () => {
+  it('returns 500 randomly scheduled events in time order', () => {
     const random = new Random(9);
     const queue = new EventQueue<number>(0 as Millis);
     const times = Array.from({ length: 500 }, () => random.below(100));
@@ -63,7 +63,7 @@ describe('EventQueue', () => {
 });
 
 describe('quickHash', () => {
-  it('tells short inputs apart, their length too', () => {
+  it('gives distinct hashes for short inputs that differ in one bit or in length', () => {
     const seen = new Set<string>();
     const inputs: Uint8Array[] = [];
     for (let length = 0; length < 40; length++) inputs.push(new Uint8Array(length));
@@ -76,7 +76,7 @@ describe('quickHash', () => {
     expect(seen.size).toBe(inputs.length);
   });
 
-  it('depends on the bytes, not on where they stand in a buffer', () => {
+  it("does not depend on the input's offset in its buffer", () => {
     const buffer = new Random(2).bytes(64);
     expect(quickHash(buffer.subarray(3, 40))).toEqual(quickHash(buffer.slice(3, 40)));
   });

@@ -15,30 +15,30 @@ const digestOf = ({ transcript, id, question, ...domain }: typeof about): Digest
 const terms = termsOf(key, 3, digestOf(about));
 const vote = castBy(terms, 4, 1);
 
-it('a vote counts for its voter in its ballot', () => {
+it('an encrypted vote is valid for its own voter and ballot', () => {
   expect(validateVotes(terms, [vote])).toMatchObject([[{}, {}, {}]]);
 });
 
 it.each([
-  ['another voter that copied it', { ...voterAt(5), vote: vote.vote }],
-  ['the same key at another place', { ...vote, voter: 5 }],
-  ['another key at the same place', { ...vote, voterKey: voterAt(5).voterKey }],
-])('it counts for nothing with %s', (_, copied) => {
+  ['by another voter that copied it', { ...voterAt(5), vote: vote.vote }],
+  ['with another voter index', { ...vote, voter: 5 }],
+  ['with another voter key', { ...vote, voterKey: voterAt(5).voterKey }],
+])('an encrypted vote is rejected when submitted %s', (_, copied) => {
   expect(validateVotes(terms, [copied])).toMatchObject([{ code: 'bad_choice' }]);
 });
 
 it.each([
   ['swarm', { swarmId: digest('12'.repeat(32)) }],
   ['epoch', { tableHash: digest('23'.repeat(32)) }],
-  ['key with the same public half', { transcript: new Uint8Array(64).fill(4) }],
+  ['key generation with the same public key', { transcript: new Uint8Array(64).fill(4) }],
   ['ballot about the same question', { id: 'n0:0:8' }],
   ['question', { question: utf8Bytes('{"question":"dinner?"}') }],
-])('it counts for nothing in another %s', (_, change) => {
+])('an encrypted vote is rejected when replayed for another %s', (_, change) => {
   const others = termsOf(key, 3, digestOf({ ...about, ...change }));
   expect(validateVotes(others, [vote])).toMatchObject([{ code: 'bad_choice' }]);
 });
 
-it('it counts for nothing under another key, or over other choices', () => {
+it('an encrypted vote is rejected under another ballot key or another number of choices', () => {
   expect(validateVotes(termsOf(sharedKey(5n).key, 3, terms.ballot), [vote])).toMatchObject([{ code: 'bad_choice' }]);
   expect(validateVotes(termsOf(key, 2, terms.ballot), [vote])).toMatchObject([{ code: 'wrong_choices' }]);
 });

@@ -11,29 +11,29 @@ const statement = { key, context };
 const check = (bytes: Uint8Array, choices = 2) => checkChoices(key, choices, [{ context, bytes }])[0]!;
 const yes = encryptChoice(statement, 2, 1, filled(9));
 
-describe('refused is', () => {
-  it('a proof whose hash leaves out the ciphertexts (scenario 32)', () => {
+describe('verification of forged encrypted votes', () => {
+  it('rejects a proof whose challenge hash omits the ciphertexts (scenario 32)', () => {
     const { bytes, value } = weakForgery(statement);
     expect(value > 1n).toBe(true);
     expect(check(bytes)).toMatchObject({ code: 'bad_choice' });
   });
 
-  it('a choice of 2 and -1, proven with challenges that came before the commitments', () => {
+  it('rejects a vote with the values 2 and -1 whose proof chose challenges before commitments', () => {
     expect(check(simulatedChoice(statement, [2n, -1n]))).toMatchObject({ code: 'bad_choice' });
   });
 
-  it("somebody else's choice under other nonces", () => {
+  it("rejects a re-randomised copy of another voter's vote", () => {
     expect(check(rerandomised(statement, yes, 2))).toMatchObject({ code: 'bad_choice' });
   });
 
   it.each([
     ['none', [false, false, false]],
     ['two', [true, false, true]],
-  ])('a choice of %s', (_, isSet) => {
+  ])('rejects a vote that selects %s of the choices', (_, isSet) => {
     expect(check(encryptBits(statement, isSet, filled(4)), 3)).toMatchObject({ code: 'bad_sum' });
   });
 
-  it('one whose choices changed places', () => {
+  it('rejects a vote whose choices were swapped', () => {
     const part = (from: number, count: number): Uint8Array => yes.slice(from, from + count);
     const [head, points, rest] = [2, 2 + 128, 2 + 128 + 256];
     const scalars = rest + 64;
@@ -45,7 +45,7 @@ describe('refused is', () => {
     expect(check(swapped)).toMatchObject({ code: 'bad_choice' });
   });
 
-  it('two wrong ones whose errors cancel each other out', () => {
+  it('rejects two invalid proofs whose errors cancel out in batch verification', () => {
     const off = (by: number): Uint8Array => yes.with(-1, yes.at(-1)! + by);
     const claims = [1, -1].map((by) => ({ context, bytes: off(by) }));
     expect(checkChoices(key, 2, claims)).toMatchObject([{ code: 'bad_sum' }, { code: 'bad_sum' }]);

@@ -6,7 +6,7 @@ import { castBy, good, partsOfAll, sharedKey, termsOf } from '../testing/ballot'
 const RECORD = digest('cd'.repeat(32));
 const { key, shares } = sharedKey();
 
-describe("a member's parts", () => {
+describe("a member's partial decryptions of a ballot tally", () => {
   const terms = termsOf(key);
   const casts = [1, 1, 0].map((choice, voter) => castBy(terms, voter, choice));
   const tally = tallyVotes(terms, RECORD, casts);
@@ -20,26 +20,26 @@ describe("a member's parts", () => {
   });
 
   it.each([
-    ['a forged one', { member: 1, parts: forged }],
-    ["another member's", { member: 1, parts: others.parts }],
-    ["one in another's name", { member: 2, parts: mine.parts }],
-    ['one choice in place of another', { member: 1, parts: mine.parts.toReversed() }],
-    ['one too few', { member: 1, parts: mine.parts.slice(1) }],
-    ['one too many', { member: 1, parts: [...mine.parts, mine.parts[0]!] }],
-    ['of no member', { member: 9, parts: mine.parts }],
-  ])('with %s do not hold, and spoil no result', (_, bad) => {
+    ['they are forged', { member: 1, parts: forged }],
+    ['they are copied from another member', { member: 1, parts: others.parts }],
+    ['they name another member', { member: 2, parts: mine.parts }],
+    ['they are in the wrong order', { member: 1, parts: mine.parts.toReversed() }],
+    ['one is missing', { member: 1, parts: mine.parts.slice(1) }],
+    ['there is one too many', { member: 1, parts: [...mine.parts, mine.parts[0]!] }],
+    ['they name an unknown member', { member: 9, parts: mine.parts }],
+  ])('are rejected and do not affect the result if %s', (_, bad) => {
     expect(checkTallyParts(key, tally, bad)).toMatchObject({ code: 'bad_part' });
     const result = good(tallyResult(key, tally, [bad, ...parts.slice(1)]));
     expect(result).toMatchObject({ counts: [1, 2], parts: [{ member: 2 }, { member: 3 }] });
     expect(tallyResult(key, tally, [bad, parts[3]!])).toMatchObject({ code: 'too_few' });
   });
 
-  it('come from a share of this key', () => {
+  it('cannot be created with a share of another key', () => {
     expect(checkTallyParts(key, tally, mine)).toBeUndefined();
     expect(decryptTally(key, sharedKey(5n).shares[0]!, tally)).toMatchObject({ code: 'bad_share' });
   });
 
-  it('of a key whose public shares are not its own make no result', () => {
+  it('give no result if the public shares do not match the public key', () => {
     const rogue = { ...key, publicKey: group.base };
     const others = termsOf(rogue);
     const votes = tallyVotes(others, RECORD, [castBy(others, 0, 1)]);

@@ -27,8 +27,8 @@ function closedBench(table = tableOf(4)): { bench: BallotBench; id: string } {
   return { bench, id };
 }
 
-describe('a ballot', () => {
-  it('goes from its question to a record that a quorum signed, with restarts between all steps', () => {
+describe('a secret ballot', () => {
+  it('goes from key generation to a tally that a quorum signed, with restarts between the steps', () => {
     const bench = new BallotBench();
     expect(bench.claim(0)).toBe('no ballot is waiting for a key');
     const id = bench.open();
@@ -52,7 +52,7 @@ describe('a ballot', () => {
     expect(bench.tally(id, 2)).toBe('ballot: its stage is tallied, not closed');
   });
 
-  it('closes once everybody has voted', () => {
+  it('closes once all voters have voted', () => {
     const { bench, id } = openBench({ voters: 2 });
     expect(bench.execute({ kind: 'close', ballot: id })).toBe('ballot: its stage is open, not closed');
     expect([bench.cast(id, 0), bench.stage(id), bench.cast(id, 1), bench.stage(id)]).toEqual([
@@ -63,18 +63,18 @@ describe('a ballot', () => {
     ]);
   });
 
-  it('uses the key that another one had made in the epoch', () => {
+  it('reuses the key that was generated for an earlier ballot of the same epoch', () => {
     const { bench } = openBench();
     const second = bench.open();
     expect([bench.stage(second), bench.claim(1)]).toEqual(['open', 'no ballot is waiting for a key']);
   });
 
-  it('is opened by gateways alone', () => {
+  it("can be opened only through a member's gateway, not directly by a client", () => {
     const bench = new BallotBench();
     expect(bench.execute(bench.question(), CLIENT)).toMatch(/^only gateways may open ballots/);
   });
 
-  it('is never opened where members sign with RSA, or are too many', () => {
+  it('cannot be opened if there are too many members for key generation', () => {
     const bench = new BallotBench();
     const { table } = new Committee(tableOf(129), portableHash);
     const many = new BallotBench(table);
@@ -85,8 +85,8 @@ describe('a ballot', () => {
   });
 });
 
-describe('an open ballot', () => {
-  it('needs no key: it is voted in at once, and its record no parts of a decryption', () => {
+describe('a non-secret ballot', () => {
+  it('accepts votes without key generation, and is tallied without partial decryptions', () => {
     const bench = new BallotBench();
     const id = bench.open({ secrecy: 'open' });
     expect([bench.stage(id), bench.claim(0), bench.cast(id, 2)]).toEqual([
@@ -107,7 +107,7 @@ describe('an open ballot', () => {
     expect(bench.ballot(id).casts.map(({ vote }) => vote)).toEqual([0, 1, 2].map(() => Uint8Array.of(0, 115, 111)));
   });
 
-  it('about a value that all members must approve asks those who vote, and nobody else', () => {
+  it('on a proposed value must list exactly the non-isolated members as voters', () => {
     const table = tableOf(4);
     const members = table.members.map((member, at) => ({ ...member, isolated: at === 2 }));
     const bench = new BallotBench({ ...table, members });
@@ -133,49 +133,61 @@ describe('an open ballot', () => {
     ).toEqual([refused, refused, refused, 'counts']);
   });
 
-  it('is there for any number of members', () => {
+  it('can be opened even with 129 members', () => {
     const bench = new BallotBench(new Committee(tableOf(129), portableHash).table);
     expect(bench.execute(bench.question({ secrecy: 'open' }))).toBe('counts');
   });
 
   it.each([
     [
-      'for a choice that is none',
+      'for a choice out of range',
       Uint8Array.of(2),
       'vote: the choice is out of range: there are 2 choices, counted from 0',
     ],
-    ['with a reason without end', new Uint8Array(1002), 'vote: an open vote must have 1 to 1001 bytes'],
-    ['with a reason that is no text', Uint8Array.of(0, 255), 'vote: the reason is not valid UTF-8'],
-  ])('takes no vote %s', (_, vote, expected) => {
+    ['with a reason that is too long', new Uint8Array(1002), 'vote: an open vote must have 1 to 1001 bytes'],
+    ['with a reason that is not UTF-8', Uint8Array.of(0, 255), 'vote: the reason is not valid UTF-8'],
+  ])('rejects a vote %s', (_, vote, expected) => {
     const bench = new BallotBench();
     const id = bench.open({ secrecy: 'open' });
     expect([bench.cast(id, 0, { vote }), bench.cast(id, 0)]).toEqual([expected, 'counts']);
   });
 });
 
-describe('a vote', () => {
+describe('a vote in a secret ballot', () => {
   const rows: [what: string, cast: (bench: BallotBench, id: string) => string, expected: string][] = [
-    ['of a voter', (bench, id) => bench.cast(id, 0), 'counts'],
+    ['is accepted from a listed voter', (bench, id) => bench.cast(id, 0), 'counts'],
     [
-      'after the first vote',
+      'is rejected if the voter has already voted',
       (bench, id) => (bench.cast(id, 0), bench.cast(id, 0)),
       'voter: it has voted already, and a vote cannot be changed',
     ],
-    ['of somebody else', (bench, id) => bench.cast(id, 3), 'voter: there are 3 voters, counted from 0'],
     [
-      'that another voter signed',
+      'is rejected from an unknown voter',
+      (bench, id) => bench.cast(id, 3),
+      'voter: there are 3 voters, counted from 0',
+    ],
+    [
+      'is rejected if another voter signed it',
       (bench, id) => bench.cast(id, 0, { signer: 'voter 1' }),
       "signature: is not the voter's signature on this vote",
     ],
     [
-      'that was signed for another ballot',
+      'is rejected if it was signed for another ballot',
       (bench, id) => bench.cast(id, 0, { digest: OTHER }),
       "signature: is not the voter's signature on this vote",
     ],
-    ['of another length', (bench, id) => bench.cast(id, 0, { vote: new Uint8Array(9) }), 'vote: must have 674 bytes'],
-    ['in no ballot', (bench, id) => bench.cast(id, 0, { ballot: 'n9:0:9' }), 'ballot: there is no ballot n9:0:9'],
     [
-      'after the end',
+      'is rejected if it has the wrong length',
+      (bench, id) => bench.cast(id, 0, { vote: new Uint8Array(9) }),
+      'vote: must have 674 bytes',
+    ],
+    [
+      'is rejected if the ballot does not exist',
+      (bench, id) => bench.cast(id, 0, { ballot: 'n9:0:9' }),
+      'ballot: there is no ballot n9:0:9',
+    ],
+    [
+      'is rejected after the deadline',
       (bench, id) => ((bench.time = (T0 + 1000) as typeof T0), bench.cast(id, 0)),
       'ballot: its stage is closed, not open',
     ],
@@ -186,27 +198,31 @@ describe('a vote', () => {
   });
 });
 
-describe("a member's word", () => {
+describe("a member's signed contribution to a ballot tally", () => {
   const rows: [what: string, tally: (bench: BallotBench, id: string) => string, expected: string][] = [
-    ['on the record', (bench, id) => bench.tally(id, 0), 'counts'],
+    ['is accepted if it matches the votes that were cast', (bench, id) => bench.tally(id, 0), 'counts'],
     [
-      'on another record',
+      'is rejected if it does not match the votes that were cast',
       (bench, id) => bench.tally(id, 0, { record: OTHER }),
       'record: does not match the votes that were cast',
     ],
     [
-      'after the first',
+      'is rejected if the member has already contributed',
       (bench, id) => (bench.tally(id, 0), bench.tally(id, 0)),
       'this member has already contributed to the tally',
     ],
     [
-      'that another member signed',
+      'is rejected if another member signed it',
       (bench, id) => bench.tally(id, 0, { signer: 'n1' }),
       "signature: is not the member's signature on this record",
     ],
-    ['of a stranger', (bench, id) => bench.tally(id, 9), 'only members that are not isolated may tally'],
     [
-      'without its parts',
+      'is rejected if the sender is not in the member table',
+      (bench, id) => bench.tally(id, 9),
+      'only members that are not isolated may tally',
+    ],
+    [
+      'is rejected without partial decryptions',
       (bench, id) => bench.tally(id, 0, { parts: 0 }),
       'parts: this member must send 2 partial decryptions',
     ],
@@ -216,12 +232,12 @@ describe("a member's word", () => {
     expect(tally(bench, id)).toBe(expected);
   });
 
-  it('counts for nothing while votes are cast', () => {
+  it('is rejected while the ballot still accepts votes', () => {
     const { bench, id } = openBench();
     expect(bench.tally(id, 0)).toBe('ballot: its stage is open, not closed');
   });
 
-  it('is waited for until those who have spoken weigh a quorum, and 2f + 1 have given their parts', () => {
+  it('completes the tally only when the contributors have the weight of a quorum', () => {
     const members = tableOf(5).members.map((member, index) => ({ ...member, weight: index === 0 ? 3 : 2 }));
     // The total weight is 11, and faulty members may have a weight of up to 3. A quorum needs more than (11 + 3) / 2,
     // so it needs weight 8.
@@ -231,10 +247,10 @@ describe("a member's word", () => {
   });
 });
 
-describe('epochs', () => {
+describe('an epoch change during a secret ballot', () => {
   const { members } = tableOf(6);
 
-  it('that end before the key is made begin it anew', () => {
+  it('restarts an unfinished key generation', () => {
     const bench = new BallotBench();
     const id = bench.open();
     expect([...bench.deal(0), bench.claim(0), bench.claim(1)]).toEqual(['counts', 'counts', 'counts']);
@@ -245,7 +261,7 @@ describe('epochs', () => {
     expect([bench.claim(0), bench.stage(id)]).toEqual(['counts', 'open']);
   });
 
-  it('change nothing of a ballot: votes, its end and its record come later', () => {
+  it('keeps the key and the votes, so the ballot can finish in a later epoch', () => {
     const { bench, id } = openBench();
     const { digest: bound } = bench.ballot(id);
     bench.cast(id, 0);
@@ -264,7 +280,7 @@ describe('epochs', () => {
     expect(bench.keyIn(0)?.certificate?.claims).toHaveLength(3);
   });
 
-  it('have a quorum each: members sign anew in the next', () => {
+  it('requires members to sign an unfinished tally again', () => {
     const { bench, id } = closedBench();
     expect([bench.tally(id, 0), bench.tally(id, 1)]).toEqual(['counts', 'counts']);
     bench.nextEpoch();
@@ -279,7 +295,7 @@ describe('epochs', () => {
     ]);
   });
 
-  it('bring members that sign and have no part in decrypting', () => {
+  it('lets new members sign the tally, but only members with a key share decrypt', () => {
     const { bench, id } = closedBench();
     // n3 has rotated its key, and n4 and n5 are new.
     bench.nextEpoch(members.map((member, index) => (index === 3 ? { ...member, publicKey: keyOf('new') } : member)));
@@ -299,7 +315,7 @@ describe('epochs', () => {
     ]);
   });
 
-  it('that leave too few with a share wait for all of them', () => {
+  it('makes the tally wait for all remaining key shares if fewer than 2f + 1 remain', () => {
     const { bench, id } = closedBench();
     bench.nextEpoch(members.slice(2));
     const stages = [2, 3, 0, 1].map(
@@ -309,23 +325,23 @@ describe('epochs', () => {
   });
 });
 
-describe('bounds', () => {
+describe('ballot limits', () => {
   const tomorrow = { lastsMs: DAY_MS };
 
   it.each([
-    ['a question whose time is over', { lastsMs: 0 }, /^closes_at: must be later than log time/],
-    ['a question that takes too long', { lastsMs: 30 * DAY_MS + 1 }, /^closes_at: must be later than log time/],
+    ['a deadline that has passed', { lastsMs: 0 }, /^closes_at: must be later than log time/],
+    ['a deadline more than 30 days away', { lastsMs: 30 * DAY_MS + 1 }, /^closes_at: must be later than log time/],
     [
-      'a question with too many voters for so many choices',
+      'a ballot whose votes could exceed the size limit',
       { voters: 1000, choices: 16 },
       /^voters: their votes could need 4\d{6} bytes/,
     ],
-  ])('%s', (_, options, expected) => {
+  ])('reject %s', (_, options, expected) => {
     const bench = new BallotBench();
     expect(bench.execute(bench.question(options))).toMatch(expected);
   });
 
-  it('one gateway takes half of what is free, so that a few leave room for others', () => {
+  it('let each gateway open only half of the remaining number of ballots', () => {
     const bench = new BallotBench();
     const opened = [0, 1, 2, 3, 4, 5].map((at) => {
       let count = 0;
@@ -340,7 +356,7 @@ describe('bounds', () => {
     expect(bench.ballots.all).toHaveLength(BALLOT_BOUNDS.unfinishedMax);
   });
 
-  it('questions without end keep no value from being approved, nor the other way round', () => {
+  it('apply separately to ordinary ballots and to ballots that approve a proposed value', () => {
     const bench = new BallotBench();
     const approval = (lastsMs: number): BallotRequest => ({
       kind: 'open',
@@ -371,7 +387,7 @@ describe('bounds', () => {
     );
   });
 
-  it('a ballot that came to nothing makes room in the end', () => {
+  it('stop counting an unfinished ballot after its tally timeout', () => {
     const bench = new BallotBench();
     const first = bench.open();
     for (let left = BALLOT_BOUNDS.unfinishedMax / 2 - 1; left > 0; left--) bench.open({ lastsMs: 30 * DAY_MS });
@@ -387,7 +403,7 @@ describe('bounds', () => {
     expect(bench.stage(first)).toBe('key_being_made');
   });
 
-  it('the state never takes more than it may: the oldest that are finished go, and their key with the last', () => {
+  it('evict the oldest finished ballot and its unused key when space runs out', () => {
     const large = { lastsMs: DAY_MS, voters: 1000, choices: 5 };
     const { bench, id } = openBench(large);
     bench.time = (T0 + DAY_MS) as typeof T0;
@@ -410,7 +426,7 @@ describe('bounds', () => {
     expect(bench.stage(id)).toBe('tallied');
   };
 
-  it('as many finished ones are remembered as may be', () => {
+  it('evict the oldest finished ballot when the maximum number is exceeded', () => {
     const { bench, id } = openBench({ voters: 1 });
     const ids = [id];
     while (ids.length <= BALLOT_BOUNDS.ballotsMax) {
@@ -421,9 +437,9 @@ describe('bounds', () => {
   });
 
   it.each([
-    ['places', 1, BALLOT_BOUNDS.ballotsMax + 5],
-    ['bytes', 1000, 8],
-  ])('a gateway that takes all %s has its own results forgotten, not those of others', (_, voters, count) => {
+    ['number of ballots', 1, BALLOT_BOUNDS.ballotsMax + 5],
+    ['storage space', 1000, 8],
+  ])("evict only a gateway's own results when it exhausts the %s", (_, voters, count) => {
     const { bench, id } = openBench({ voters: 1 });
     finish(bench, id);
     const greedy = Array.from({ length: count }, () => {
@@ -436,49 +452,53 @@ describe('bounds', () => {
   });
 });
 
-describe('a request', () => {
+describe('a ballot request', () => {
   const value = (fields: object): Uint8Array => utf8Bytes(canonicalJson(fields));
   const cast = { kind: 'cast', ballot: 'n0:0:1', voter: 0, vote: 'AAAA', signature: 'AAAA' };
   const tally = { kind: 'tally', ballot: 'n0:0:1', record: 'ab'.repeat(32), signature: 'AAAA', parts: [] };
   const rows: [what: string, value: Uint8Array, expected: string][] = [
-    ['no JSON', utf8Bytes('{'), 'request: must be JSON text in UTF-8'],
+    ['invalid JSON', utf8Bytes('{'), 'request: must be JSON text in UTF-8'],
     ['no kind', value({}), 'kind: must be one of open, cast, close, tally'],
-    ['a kind of every object', value({ kind: 'toString' }), 'kind: must be one of open, cast, close, tally'],
-    ['a field too many', value({ ...cast, more: 1 }), 'request: more is not known'],
-    ['a field too few', value({ kind: 'cast' }), 'request.ballot: is missing'],
-    ['a ballot that none can be', utf8Bytes('{"ballot":"\\ud800","kind":"close"}'), 'ballot: must be a proposal id'],
+    ['the kind toString', value({ kind: 'toString' }), 'kind: must be one of open, cast, close, tally'],
+    ['an unknown field', value({ ...cast, more: 1 }), 'request: more is not known'],
+    ['a missing field', value({ kind: 'cast' }), 'request.ballot: is missing'],
+    ['a malformed ballot id', utf8Bytes('{"ballot":"\\ud800","kind":"close"}'), 'ballot: must be a proposal id'],
     [
-      'a question that no text is',
+      'a question that is not valid Unicode',
       utf8Bytes(
         '{"choices":["a","b"],"closes_at":1,"kind":"open","question":"\\ud800","voters":["' + 'A'.repeat(43) + '"]}',
       ),
       'question',
     ],
-    ['half a voter', value({ ...cast, voter: 0.5 }), 'voter: must be a zero-based index into the list of voters'],
-    ['a vote of nothing', value({ ...cast, vote: '' }), 'vote and signature: must be base64url text'],
     [
-      'a record that is no digest',
+      'a fractional voter index',
+      value({ ...cast, voter: 0.5 }),
+      'voter: must be a zero-based index into the list of voters',
+    ],
+    ['an empty vote', value({ ...cast, vote: '' }), 'vote and signature: must be base64url text'],
+    [
+      'a malformed record digest',
       value({ ...tally, record: 'AB' }),
       'record: must be a digest in lower-case hexadecimal',
     ],
-    ['a word without signature', value({ ...tally, signature: '' }), 'signature: must be base64url text'],
+    ['an empty tally signature', value({ ...tally, signature: '' }), 'signature: must be base64url text'],
     [
-      'parts that are none',
+      'partial decryptions of the wrong length',
       value({ ...tally, parts: ['AAAA'] }),
       'parts: must be a list of base64url strings that each encode 101 bytes',
     ],
     [
-      'parts in no list',
+      'partial decryptions that are not a list',
       value({ ...tally, parts: {} }),
       'parts: must be a list of base64url strings that each encode 101 bytes',
     ],
-    ['another way to write it', utf8Bytes('{"kind":"close","ballot":"n0:0:1"}'), 'request: must be canonical JSON'],
+    ['non-canonical JSON', utf8Bytes('{"kind":"close","ballot":"n0:0:1"}'), 'request: must be canonical JSON'],
   ];
-  it.each(rows)('%s', (_, bytes, expected) => {
+  it.each(rows)('is rejected if it has %s', (_, bytes, expected) => {
     expect(new BallotBench().executeValue(bytes)).toMatch(expected);
   });
 
-  it('is judged before it is handed in, and changes nothing then', () => {
+  it('can be validated before submission without changing the state', () => {
     const { bench, id } = openBench();
     const before = bench.written();
     const ask = (kind: 'close', ballot: string) =>
@@ -495,11 +515,11 @@ describe('a request', () => {
   });
 });
 
-describe('a damaged state', () => {
+describe('a corrupt ballot state', () => {
   it.each([
-    ['another layout', 0, 1, 'unknown layout version 1 of the ballot state'],
-    ['an epoch that nobody knows', 26, 9, 'a ballot refers to unknown epoch 9'],
-  ])('with %s is refused', (_, at, byte, message) => {
+    ['an unknown layout version', 0, 1, 'unknown layout version 1 of the ballot state'],
+    ['an unknown epoch', 26, 9, 'a ballot refers to unknown epoch 9'],
+  ])('is rejected if it has %s', (_, at, byte, message) => {
     const bench = new BallotBench();
     bench.open();
     const bytes = bench.written().slice();

@@ -18,7 +18,7 @@ function outcomes(ledger: Ledger, envelopes: ReturnType<typeof envelopeOf>[], la
   return [...ledger.execute((ledger.executed + 1) as Sequence, batch).outcomes];
 }
 
-it('a question is named by its proposal id, and part of the state; what means nothing is invalid', () => {
+it('the ledger stores a ballot under its proposal id, and marks malformed ballot requests invalid', () => {
   const ledger = testLedger(testCommittee(), STANDARD_MODULES);
   const before = ledger.encode().length;
   expect(outcomes(ledger, [opening])).toEqual([0, 0]);
@@ -36,7 +36,7 @@ it('a question is named by its proposal id, and part of the state; what means no
   expect(outcomes(ledger, others)).toEqual([4, 4]);
 });
 
-it('no ballot is ever opened again under its id: so gateways open them, whose numbers are never forgotten', () => {
+it('a request that is replayed two days later cannot open the same ballot again', () => {
   const day = 24 * 3_600_000;
   const verdicts = [undefined, gateway('node-0')].map((signer) => {
     const ledger = testLedger(testCommittee(), STANDARD_MODULES);
@@ -57,7 +57,7 @@ it('no ballot is ever opened again under its id: so gateways open them, whose nu
   ]);
 });
 
-it('where members sign with RSA there are no ballots', () => {
+it('ballot requests are invalid if members sign with RSA', () => {
   const members = testCommittee().table.members.map((member, index) => ({
     ...member,
     publicKey: new Uint8Array(294).fill(index + 1),
@@ -68,10 +68,13 @@ it('where members sign with RSA there are no ballots', () => {
   expect(ledger.moduleView(ballotsModule)).toBeUndefined();
 });
 
-it.each(['swarm_key', 'ballot_key', 'log_head'] as const)('clients are told that %s is for members', (category) => {
-  const member = new Driver(1);
-  const envelope = envelopeOf('A', { category });
-  const effects = member.replica.step({ kind: 'submit', ...member.moment, envelope });
-  const reason = `only members may submit requests of category ${category}`;
-  expect(effects).toMatchObject([{ kind: 'refused', rejection: { code: 'inauthentic_request', reason } }]);
-});
+it.each(['swarm_key', 'ballot_key', 'log_head'] as const)(
+  "a client's request of the members-only category %s is rejected",
+  (category) => {
+    const member = new Driver(1);
+    const envelope = envelopeOf('A', { category });
+    const effects = member.replica.step({ kind: 'submit', ...member.moment, envelope });
+    const reason = `only members may submit requests of category ${category}`;
+    expect(effects).toMatchObject([{ kind: 'refused', rejection: { code: 'inauthentic_request', reason } }]);
+  },
+);

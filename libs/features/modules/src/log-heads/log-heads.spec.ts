@@ -99,19 +99,19 @@ function witnessed(): Bench {
   return bench;
 }
 
-describe('members', () => {
-  it('witness a log that grows, and remember its last head with its place', () => {
+describe('the module that records audit log heads', () => {
+  it('stores the latest head of a growing log with its sequence number', () => {
     const bench = witnessed();
     expect(bench.ask(growthOf(9, { from: 4 }))).toBe('counts');
     expect(bench.heads).toEqual([{ log: 'logger', size: 9, root: toHex(logOf(9).tree.root()), sequence: 2 }]);
   });
 
-  it('take heads from gateways alone, which have looked at them', () => {
+  it("accepts a head from a member's gateway, but not directly from a client", () => {
     const client = { kind: 'client', publicKey: hash(asciiBytes('client')) } as const;
     expect([new Bench().ask(growthOf(4), client), new Bench().ask(growthOf(4))]).toEqual(['invalid', 'counts']);
   });
 
-  it('tell beforehand what would not count, and change nothing by it', () => {
+  it('validates a head before submission without changing the state', () => {
     const { ledger } = witnessed();
     const before = ledger.encode();
     const turn = { signer: gateway('node-0'), time: 1000 as Millis, sequence: 2 as Sequence };
@@ -122,7 +122,7 @@ describe('members', () => {
     expect(ledger.encode()).toEqual(before);
   });
 
-  it('never forget a log: beyond the bound there is no room for another', () => {
+  it('rejects a new log at the maximum number of logs, but lets existing logs grow', () => {
     const bench = new Bench();
     for (let at = 0; at < LOGS_MAX; at++) expect(bench.ask(growthOf(1, { log: `log-${String(at)}` }))).toBe('counts');
     expect(bench.ask(growthOf(1, { log: 'one-more' }))).toBe('invalid');
@@ -130,18 +130,18 @@ describe('members', () => {
   });
 });
 
-describe('members do not witness', () => {
+describe('recording an audit log head', () => {
   it.each([
-    ['a log whose past was changed', growthOf(9, { from: 4, past: 'forged' })],
+    ['a log whose history was rewritten', growthOf(9, { from: 4, past: 'forged' })],
     ['another log of the same size', growthOf(4, { past: 'forged' })],
     ['a log that was rolled back', growthOf(3)],
     ['the same head again', growthOf(4)],
     ['a longer log without a proof', growthOf(9)],
-    ['a log of a logger that nobody appointed', growthOf(4, { log: 'other', by: 'other' })],
+    ['a logger that no operator appointed', growthOf(4, { log: 'other', by: 'other' })],
     ['a head that its logger did not sign', growthOf(9, { from: 4, key: 'thief' })],
-    ['a logger whose time is over', growthOf(9, { from: 4, until: 999 })],
-    ['what is no head', asciiBytes('{}')],
-  ])('%s', (_, value) => {
+    ['a logger whose appointment has expired', growthOf(9, { from: 4, until: 999 })],
+    ['a malformed request', asciiBytes('{}')],
+  ])('fails for %s', (_, value) => {
     const bench = witnessed();
     const { heads } = bench;
     expect(bench.ask(value)).toBe('invalid');
@@ -149,7 +149,7 @@ describe('members do not witness', () => {
   });
 });
 
-it('heads are part of the state, in one order', () => {
+it('audit log heads are stored in a deterministic order and survive a state restore', () => {
   const [one, other] = [new Bench(), new Bench()];
   for (const log of ['a', 'b']) one.ask(growthOf(1, { log }));
   for (const log of ['b', 'a']) other.ask(growthOf(1, { log }));
@@ -159,7 +159,7 @@ it('heads are part of the state, in one order', () => {
   expect([again.moduleView(logHeadsModule).all, again.encode()]).toEqual([one.heads, one.ledger.encode()]);
 });
 
-it('heads carry over into the next epoch', () => {
+it('audit log heads carry over into the next epoch', () => {
   const bench = witnessed();
   const { heads } = bench;
   bench.ledger = nextEpochOf(bench.ledger);
@@ -174,7 +174,7 @@ function benchWith(fields: Partial<EpochTable>, protocol = 3): Bench {
   return bench;
 }
 
-it('above a threshold of 1, only a logger of the member table has a log', () => {
+it('with an operator threshold above 1, only a logger in the member table can record audit log heads', () => {
   const operators = ['operator', 'second'].map((name) => signerOf(name).publicKey);
   const guard = {
     nodeId: 'logger',
@@ -190,7 +190,7 @@ it('above a threshold of 1, only a logger of the member table has a log', () => 
   expect(bench.ask(growthOf(1, { log: 'other', hasAppointment: false }))).toBe('invalid');
 });
 
-describe('a restored log', () => {
+describe('a restored audit log', () => {
   const restore = (count: number): Uint8Array => growthOf(2, { name: `logger_restored_${String(count)}` });
   function begun(protocol = 3): Bench {
     const bench = benchWith({}, protocol);
@@ -198,13 +198,13 @@ describe('a restored log', () => {
     return bench;
   }
 
-  it('leaves the last head of its predecessor unchanged forever', () => {
+  it('freezes the last head of the log that it replaces', () => {
     const bench = begun();
     expect([bench.ask(restore(1)), bench.ask(growthOf(9, { from: 4 }))]).toEqual(['counts', 'invalid']);
     expect(bench.heads).toMatchObject([{ log: 'logger', size: 4 }, { size: 2 }]);
   });
 
-  it('takes the next number, up to the limit', () => {
+  it('must use the next restore number, up to the limit', () => {
     const bench = begun();
     expect(bench.ask(restore(2))).toBe('invalid');
     for (let count = 1; count <= RESTORES_MAX; count++) expect(bench.ask(restore(count))).toBe('counts');
@@ -215,7 +215,7 @@ describe('a restored log', () => {
     expect(begun().ask(growthOf(2, { log: 'other', name: 'logger_restored_1' }))).toBe('invalid');
   });
 
-  it('is an unrelated log in protocol 2', () => {
+  it('is treated as an unrelated log in protocol version 2', () => {
     const bench = begun(2);
     const requests = [restore(1), growthOf(2, { log: 'logger_restored_1' }), growthOf(9, { from: 4 })];
     expect(requests.map((request) => bench.ask(request))).toEqual(['invalid', 'counts', 'counts']);

@@ -22,7 +22,7 @@ const value = () => swarm.state.get('~other/key')?.value;
 const pending = () => swarm.state.operatorChanges.list(swarm.time).changes;
 beforeEach(() => (swarm = new OperatedLedger()));
 
-describe('a change', () => {
+describe("a change that needs several operators' approval", () => {
   it('is applied with the last approval, and names the missing operators until then', () => {
     expect(swarm.approve(ON, 'ben')).toEqual(['pending']);
     expect(value()).toBeUndefined();
@@ -44,12 +44,12 @@ describe('a change', () => {
     expect(watched('tickets')).toEqual([]);
   });
 
-  it('can be repeated on purpose', () => {
+  it('can be applied again with new approvals', () => {
     for (const change of [ON, OFF, ON]) expect(swarm.approve(change, 'ann', 'ben')).toEqual(['pending', 'applied']);
     expect(value()).toBe('on');
   });
 
-  it('can be larger than an entry of the tree, and is listed in pages', () => {
+  it('can be larger than one state entry, and is listed with pagination', () => {
     const large = ['a', 'b', 'c'].map((key) => put('"'.repeat(BOUNDS.valueBytes), key));
     for (const change of large) swarm.approve(change, 'ann');
     const first = swarm.state.operatorChanges.list(swarm.time);
@@ -58,7 +58,7 @@ describe('a change', () => {
     expect(large.flatMap((change) => swarm.approve(change, 'ben'))).toEqual(['applied', 'applied', 'applied']);
   });
 
-  it('can raise the limits of a full state', () => {
+  it('can raise the storage limit when the state is full', () => {
     const limit = (bytes: number): OperatorChange => ({ kind: 'state', request: { op: 'set_limits', bytes } });
     swarm.approve(limit(0), 'ann', 'ben');
     expect(swarm.approve(ON, 'ann', 'ben')).toEqual(['pending', 'STATE_FULL']);
@@ -90,7 +90,7 @@ describe('a change', () => {
   });
 });
 
-describe('an approval', () => {
+describe("an operator's approval of a change", () => {
   it('counts once for each operator', () => {
     const first = swarm.sign('ann', ON);
     swarm.submit(first);
@@ -104,7 +104,7 @@ describe('an approval', () => {
     expect(swarm.submit({ ...swarm.sign('ann', ON), key: publicOf('ben') })).toBe('NOT_PERMITTED');
   });
 
-  it('binds the change, the swarm, the revision and the expiry', () => {
+  it('is rejected if its change, swarm, revision or expiry differs from the signed one', () => {
     const signed = swarm.sign('ann', ON);
     swarm.approve(OFF, 'ben');
     const elsewhere = signApproval({ ...SWARM, swarmId: OTHER_SWARM }, signed, keyOf('ann'));
@@ -164,7 +164,7 @@ describe('an approval', () => {
     expect(swarm.approve(ON, 'ann')).toEqual(['pending']);
   });
 
-  it('expires', () => {
+  it('no longer counts after its expiry time', () => {
     const approval = swarm.sign('ann', ON);
     swarm.submit(approval);
     swarm.time = approval.expires_at;
@@ -172,7 +172,7 @@ describe('an approval', () => {
     expect([...swarm.approve(ON, 'ben'), swarm.submit(approval)]).toEqual(['pending', 'STALE_APPROVAL']);
   });
 
-  it('is limited for each key, without blocking other keys or the last approval', () => {
+  it("is rejected at the operator's limit of pending approvals, unless it completes a change", () => {
     swarm.checksRestart = false;
     for (let index = 0; index < CHANGE_BOUNDS.pendingOfOne; index++) swarm.approve(put('', `key-${index}`), 'ann');
     expect(swarm.approve(ON, 'ann', 'ben', 'ann')).toEqual(['STATE_FULL', 'pending', 'applied']);
@@ -181,8 +181,8 @@ describe('an approval', () => {
   });
 });
 
-describe('a withdrawal', () => {
-  it('cancels the approval for good, but lets its signer approve again', () => {
+describe("the withdrawal of an operator's approval", () => {
+  it('cancels the approval permanently, but lets the operator approve again', () => {
     const approval = swarm.sign('ann', ON);
     swarm.submit(approval);
     expect(swarm.request('courier', swarm.withdrawal('ann', ON))).toMatchObject({ withdrawn: true });
@@ -199,7 +199,7 @@ describe('a withdrawal', () => {
     expect([swarm.submit(approval), ...swarm.approve(ON, 'ann')]).toEqual(['STALE_APPROVAL', 'pending']);
   });
 
-  it('affects only the approval of its signer, in its swarm, once', () => {
+  it("cannot be replayed, used in another swarm or applied to another operator's approval", () => {
     const used = swarm.withdrawal('ann', ON);
     swarm.request('ann', used);
     swarm.approve(ON, 'ann');

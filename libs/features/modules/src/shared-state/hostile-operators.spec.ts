@@ -30,8 +30,8 @@ function inOneBatch(requests: readonly StateRequest[]): string[] {
   return results.map(statusOf);
 }
 
-describe('a lower threshold', () => {
-  it('does not revive a system request that one operator sent in vain', () => {
+describe('changing the number of required operator approvals', () => {
+  it('does not allow the replay of a request that was rejected for too few approvals', () => {
     const operation = { ...SCORE, nonce: 1 };
     const ann = keyOf('ann');
     const approvals = [approve(ZERO_DIGEST, operation, ann.publicKey, (bytes) => ann.sign(bytes))];
@@ -41,7 +41,7 @@ describe('a lower threshold', () => {
     expect(send()?.refusal).toBe('nonce-used');
   });
 
-  it('cancels the approvals from before, submitted or not', () => {
+  it('cancels earlier approvals, submitted or not, if the number is lowered', () => {
     const submitted = swarm.sign('ann', put('one'));
     const heldBack = swarm.sign('ann', SCORE);
     swarm.submit(submitted);
@@ -51,14 +51,14 @@ describe('a lower threshold', () => {
     expect(swarm.approve(SCORE, 'ann')).toEqual(['applied']);
   });
 
-  it('differs from a higher one, which keeps the approvals', () => {
+  it('keeps earlier approvals if the number is raised', () => {
     swarm.approve(SCORE, 'ann');
     swarm.approve(threshold(3), 'ben', 'cat');
     expect(swarm.approve(SCORE, 'ben', 'cat')).toEqual(['pending', 'applied']);
   });
 });
 
-describe('a forgotten approval', () => {
+describe('an old, unused operator approval', () => {
   it('cannot bring back a removed operator with another key', () => {
     swarm.approve(add('dan', 'first key'), 'ann');
     swarm.approve(add('dan', 'second key'), 'ann', 'ben');
@@ -81,11 +81,11 @@ describe('a forgotten approval', () => {
   });
 });
 
-describe('the work in one batch', () => {
+describe('the per-batch work limit for operator approvals', () => {
   const { batchStepsOfOne } = CHANGE_BOUNDS;
   const times = <T>(length: number, item: (index: number) => T): T[] => Array.from({ length }, (_, at) => item(at));
 
-  it('is limited for each key, by the steps of its changes', () => {
+  it('applies to each operator key separately, and counts each step of a change', () => {
     const flood = times(batchStepsOfOne / 2 + 1, (index) =>
       submission(swarm.sign('cat', { kind: 'together', changes: [SCORE, { ...SCORE, reason: `${index}` }] })),
     );

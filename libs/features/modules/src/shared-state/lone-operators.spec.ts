@@ -34,7 +34,7 @@ function unsureTicket(): number {
   return id;
 }
 
-describe('one operator', () => {
+describe('a single operator, when two approvals are required', () => {
   it.each<[string, () => StateRequest]>([
     ['set a policy', () => POLICY],
     ['set a budget', () => ({ op: 'set_budget', name: 'all', limit: 1 })],
@@ -43,11 +43,11 @@ describe('one operator', () => {
     ['write the key of a client', () => ({ op: 'put', key: KEY, value: 'other' })],
     ['delete the key of a client', () => ({ op: 'delete', key: KEY })],
     ['delete the prefix of a client', () => ({ op: 'delete_prefix', prefix: '~' })],
-    ['write it in a transaction', () => ({ op: 'txn', then: [{ op: 'delete', key: KEY }] })],
+    ["delete a client's key in a transaction", () => ({ op: 'txn', then: [{ op: 'delete', key: KEY }] })],
     ['revoke a lease', () => ({ op: 'revoke', lease: created({ op: 'grant', ttl_ms: 500 }) })],
     ['revoke a ticket', () => ({ op: 'revoke_ticket', ticket: ticket() })],
     ['settle a ticket', () => ({ op: 'finish', ticket: unsureTicket(), outcome: 'no_effect' })],
-  ])('needs a second one to %s', (_, prepare) => {
+  ])('needs a second operator to %s', (_, prepare) => {
     created({ op: 'put', key: KEY, value: 'own' });
     const request = prepare();
     const { revision } = swarm.state;
@@ -61,12 +61,12 @@ describe('one operator', () => {
     expect(alone({ op: 'acquire', name: KEY, lease: 1 })).toBe('NOT_PERMITTED');
   });
 
-  it('can halt, but cannot resume', () => {
+  it('can halt tickets, but cannot resume them', () => {
     expect([alone(RESUME), alone(HALT), alone(RESUME)]).toEqual(['ok', 'ok', 'THRESHOLD_REQUIRED']);
     expect(swarm.state.tickets.halts.all).toHaveLength(1);
   });
 
-  it('cannot halt anything for a day after its halt was resumed, while the others can', () => {
+  it('cannot halt tickets for a day after its halt was lifted, while other operators can', () => {
     alone(HALT);
     swarm.approve(asChange(RESUME), 'ben', 'cat');
     swarm.time += CHANGE_BOUNDS.haltCooldownMs - 1;
@@ -80,14 +80,14 @@ describe('one operator', () => {
     expect(alone(HALT)).toBe('ok');
   });
 
-  it('can set only a few halts on kinds, and can still halt everything', () => {
+  it('can halt only a limited number of ticket kinds, but can still halt all tickets', () => {
     const ofKind = (index: number) => ({ op: 'halt', scope: 'kind', name: `kind-${index}` }) as const;
     for (let index = 1; index <= CHANGE_BOUNDS.loneHalts; index++) expect(alone(ofKind(index))).toBe('ok');
     expect([alone(ofKind(0)), alone(HALT)]).toEqual(['THRESHOLD_REQUIRED', 'ok']);
     expect(swarm.approve(asChange(ofKind(0)), 'ann', 'ben')).toEqual(['pending', 'applied']);
   });
 
-  it('cannot resume with an approval from before the halt', () => {
+  it('cannot lift a halt with an approval that was signed before the halt', () => {
     const early = swarm.sign('ben', asChange(RESUME));
     expect(swarm.approve(asChange(RESUME), 'cat')).toEqual(['CHANGE_REFUSED']);
     alone(HALT, 'cat');

@@ -22,7 +22,7 @@ const execute = (ledger: Ledger, ...envelopes: Envelope[]) =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
 describe('a ledger with the shared state', () => {
-  it('has layout 5 until the first change, and then 6 with the root of its pages', () => {
+  it('is encoded in layout 5 until the first write, then in layout 6 with the Merkle root', () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', { op: 'get', key: 'a' }), asking('B', { ...PUT, if_revision: 1 }));
     expect([ledger.encode()[0], ledger.pages(), ledger.checkpoint().tree.shape.shared]).toEqual([
@@ -39,7 +39,7 @@ describe('a ledger with the shared state', () => {
     ]);
   });
 
-  it('executes a request only with a fresh nonce and in time', () => {
+  it('skips a request that has a used nonce or has expired', () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     const [first, second] = [asking('A', PUT), asking('A', PUT, { count: 2 })];
     const block = execute(ledger, first, first, second, asking('B', PUT, { expiresAt: 999 }), envelopeOf('C'));
@@ -50,7 +50,7 @@ describe('a ledger with the shared state', () => {
     expect(execute(ledger, first)).not.toHaveProperty('results');
   });
 
-  it('goes on from a state and its pages as the one that computed them', () => {
+  it('reaches the same checkpoint as the original after a restore', () => {
     const [ledger, restored] = [testLedger(committee, STANDARD_MODULES), testLedger(committee, STANDARD_MODULES)];
     execute(ledger, asking('A', { op: 'grant', ttl_ms: 500 }), asking('A', { ...PUT, lease: 1 }, { nonce: 2n }));
     restored.restore(ledger.encode(), ledger.pages());
@@ -70,7 +70,7 @@ describe('a ledger with the shared state', () => {
     expect(errors).toEqual(reads.map(() => ['none', 'none', 'ENVELOPE_FULL']));
   });
 
-  it('counts only the expiry votes of the current epoch', () => {
+  it('counts only the lease expiry votes of the current epoch', () => {
     const vote = (member: string, nonce = 1n): Envelope =>
       asking(member, { op: 'expire', leases: [[1, 0]] }, { signer: gateway(member), nonce });
     const ledger = testLedger(committee, STANDARD_MODULES);
@@ -82,7 +82,7 @@ describe('a ledger with the shared state', () => {
     expect(next.moduleView(sharedStateModule).leases.size).toBe(0);
   });
 
-  it('is not restored without its pages, or with those of another state', () => {
+  it('cannot be restored if the Merkle pages are missing or belong to another state', () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', PUT));
     const earlier = ledger.pages();
@@ -95,7 +95,7 @@ describe('a ledger with the shared state', () => {
 it.each([
   [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 2') as string } }],
   [2, { kind: 'admitted' }],
-])('a member of protocol %i answers a request about the state', (protocol, effect) => {
+])('a member accepts shared state requests only from protocol version 2 (version %i)', (protocol, effect) => {
   const member = new Driver(1, { committee: testCommittee(4, { protocol }) });
   const effects = member.replica.step({ kind: 'submit', ...member.moment, envelope: asking('A', PUT) });
   expect(effects.filter(({ kind }) => kind === 'refused' || kind === 'admitted')).toMatchObject([effect]);

@@ -20,7 +20,7 @@ const members = () => swarm.table.members.map(({ nodeId }) => nodeId);
 beforeEach(() => (swarm = new OperatedLedger()));
 
 describe('the member table', () => {
-  it('is not changed by the system request of one operator', () => {
+  it('rejects a change from a single operator, but accepts it from a quorum of members', () => {
     expect(swarm.system(SCORE, 'ann')).toBe('unauthorised');
     expect(swarm.system(SCORE, 'node-0', 'node-1', 'node-2')).toBe('accepted');
   });
@@ -33,7 +33,7 @@ describe('the member table', () => {
     expect(members()).toContain('node-4');
   });
 
-  it('lowers f only if the change says so, and the rejected approval stays invalid', () => {
+  it('rejects a removal that lowers f implicitly, and the rejected approval stays invalid', () => {
     const leave = { kind: 'leave', node_id: 'node-3' } as const;
     const rejected = swarm.sign('ann', leave);
     expect(swarm.submit(rejected)).toBe('CHANGE_REFUSED');
@@ -42,7 +42,7 @@ describe('the member table', () => {
     expect(swarm.submit(rejected)).toBe('STALE_APPROVAL');
   });
 
-  it('checks the evidence of an isolation when it is applied', () => {
+  it('rejects the isolation of a member with invalid evidence at the last approval', () => {
     expect(swarm.approve({ kind: 'isolate', node_id: 'node-3', proof: 'AA' }, 'ann', 'ben')).toEqual([
       'pending',
       'CHANGE_REFUSED',
@@ -70,7 +70,7 @@ describe('the member table', () => {
     ]);
   });
 
-  it('keeps a guard when an operator is removed, until the guard is dismissed', () => {
+  it('keeps an appointed guard until its dismissal, even if an approving operator is removed', () => {
     swarm.approve(GUARD, 'ann', 'cat');
     swarm.approve(remove('cat'), 'ann', 'ben');
     swarm.startNextEpoch();
@@ -80,24 +80,24 @@ describe('the member table', () => {
   });
 });
 
-describe('the operators', () => {
+describe('operators', () => {
   it.each<[string, OperatorChange]>([
-    ['a threshold above their number', { kind: 'operators', threshold: 4 }],
-    ['a removal that leaves too few', remove('ben', 'cat')],
-    ['the removal of all', { ...remove('ann', 'ben', 'cat'), threshold: 1 }],
-    ['the removal of a stranger', remove('dan')],
+    ['a threshold above the number of operators', { kind: 'operators', threshold: 4 }],
+    ['a removal that leaves fewer operators than the threshold', remove('ben', 'cat')],
+    ['the removal of all operators', { ...remove('ann', 'ben', 'cat'), threshold: 1 }],
+    ['the removal of an unknown operator', remove('dan')],
     ['a second name for a key', add('dan', 'ann')],
     ['a second key for a name', add('ann', 'dan')],
-    ['the key of a member', add('dan', 'node-0')],
+    ["a member's key as an operator key", add('dan', 'node-0')],
     ['a key of the wrong size', { kind: 'operators', add: [{ name: 'dan', key: 'AA' }] }],
     ['a rotation to the same key', { ...remove('cat'), ...add('cat') }],
-    ['a key that an earlier step removed', { kind: 'together', changes: [remove('cat'), add('cat')] }],
+    ['adding a key that an earlier step removed', { kind: 'together', changes: [remove('cat'), add('cat')] }],
     ['a change without effect', { kind: 'operators', threshold: 2 }],
   ])('cannot approve %s', (_, change) => {
     expect(swarm.approve(change, 'ann')).toEqual(['CHANGE_REFUSED']);
   });
 
-  it('need the old threshold to lower it', () => {
+  it('need the current number of approvals to lower the approval threshold', () => {
     expect(swarm.approve({ ...remove('ben', 'cat'), threshold: 1 }, 'ann', 'ben')).toEqual(['pending', 'applied']);
     expect([operators(), operatorThresholdOf(swarm.table)]).toEqual([['ann'], 1]);
   });
@@ -109,7 +109,7 @@ describe('the operators', () => {
     expect(statusOf(swarm.request('cat', { op: 'halt', scope: 'all' }))).toBe('NOT_PERMITTED');
   });
 
-  it('never return with a removed key', () => {
+  it('cannot add a removed key again, as an operator or as a member', () => {
     swarm.approve({ ...remove('cat'), ...add('cat', 'new key') }, 'ann', 'ben');
     swarm.startNextEpoch();
     expect([...swarm.approve(add('dan', 'cat'), 'ann'), ...swarm.approve(joinOf('node-4', 'cat'), 'ann')]).toEqual([
@@ -119,7 +119,7 @@ describe('the operators', () => {
     expect(swarm.approve(LIMITS, 'new key', 'ann')).toEqual(['pending', 'applied']);
   });
 
-  it('stop acting alone before the epoch of a removal or a higher threshold starts', () => {
+  it('are bound by a removal or a higher threshold at once, before the next epoch starts', () => {
     swarm = new OperatedLedger({ operatorThreshold: 1 });
     swarm.approve(remove('cat'), 'ann');
     expect([swarm.system(SCORE, 'cat'), swarm.system(SCORE, 'ben')]).toEqual(['unauthorised', 'accepted']);
@@ -131,15 +131,15 @@ describe('the operators', () => {
   it.each([
     [2, 'not executed'],
     [3, 'ok'],
-  ])('with a full client table in protocol %i get the status: %s', (protocol, status) => {
+  ])('that send a request while the client table is full get, in protocol %i, the status: %s', (protocol, status) => {
     swarm = new OperatedLedger({ protocol, operatorThreshold: 1, operatorNames: [], clientsMax: 1 });
     const statuses = ['first', 'second', 'ann', 'node-0'].map((name) => statusOf(swarm.request(name, { op: 'tick' })));
     expect(statuses).toEqual(['ok', 'not executed', status, status]);
   });
 });
 
-describe('the members', () => {
-  it('change the members with a quorum, and are not counted together with operators', () => {
+describe('members that approve a change', () => {
+  it('need a quorum of members, to which operator approvals do not count', () => {
     expect(swarm.approve(SCORE, 'node-0', 'ann', 'node-1', 'node-2')).toEqual([
       'pending',
       'pending',
@@ -148,7 +148,7 @@ describe('the members', () => {
     ]);
   });
 
-  it('are not helped by an operator that has the name of a member', () => {
+  it("do not reach a quorum through an operator that has a member's name", () => {
     swarm = new OperatedLedger({ operatorNames: ['node-3', 'ben', 'cat'] });
     expect(swarm.approve(SCORE, 'node-0', 'node-1', 'ann')).toEqual(['pending', 'pending', 'pending']);
   });

@@ -29,16 +29,24 @@ const part = (fields: { part?: number; parts?: number; epoch?: number; data?: Ui
     epoch: (fields.epoch ?? 0) as Epoch,
   });
 
-describe('who has a part', () => {
+describe('distributed key generation', () => {
   const { table } = sharingCommittee();
   const members = table.members.map((member, index) => ({ ...member, isolated: index === 3 }));
   const isolated = new Committee({ ...table, members }, portableHash);
   const rows = [
-    ['a member', gateway('n1'), 'counts'],
-    ['a gateway that is no member', gateway('n9'), 'only members that are not isolated take part in key generation'],
-    ['an isolated member', gateway('n3'), 'only members that are not isolated take part in key generation'],
+    ['accepts a dealing from a member', gateway('n1'), 'counts'],
     [
-      'a client',
+      'rejects a dealing from a non-member',
+      gateway('n9'),
+      'only members that are not isolated take part in key generation',
+    ],
+    [
+      'rejects a dealing from an isolated member',
+      gateway('n3'),
+      'only members that are not isolated take part in key generation',
+    ],
+    [
+      'rejects a dealing from a client',
       { kind: 'client', publicKey: bytesOf(32) },
       'only members that are not isolated take part in key generation',
     ],
@@ -48,8 +56,8 @@ describe('who has a part', () => {
   });
 });
 
-describe('dealings', () => {
-  it('are put in order as they become whole', () => {
+describe('dealings in distributed key generation', () => {
+  it('are ordered by the arrival of their last part, also across a restart', () => {
     const bench = new AgreementBench(sharingCommittee(4, { batchBytesMax: 16 * 1024 }));
     const long = bytesOf(20_000, 1);
     const [first, second] = partsOf(bench.committee.table, long).map(encodeKeyRequest);
@@ -65,37 +73,37 @@ describe('dealings', () => {
   });
 
   const rows: [what: string, values: Uint8Array[], verdicts: string[]][] = [
-    ['a second one of a member', [part({}), part({ data: bytesOf(5) })], ['counts', 'expected part 1 of 1']],
-    ['a part twice', [part({ parts: 2 }), part({ parts: 2 })], ['counts', 'expected part 1 of 2']],
+    ['a repeated dealer', [part({}), part({ data: bytesOf(5) })], ['counts', 'expected part 1 of 1']],
+    ['a duplicate part', [part({ parts: 2 }), part({ parts: 2 })], ['counts', 'expected part 1 of 2']],
     ['a part out of order', [part({ parts: 2, part: 1 })], ['expected part 0 of 2']],
-    ['another number of parts', [part({ parts: 2 }), part({ parts: 3, part: 1 })], ['counts', 'expected part 1 of 2']],
-    ['one of another epoch', [part({ epoch: 1 })], ['the request is for epoch 1, which is not the current epoch']],
+    ['a changed part count', [part({ parts: 2 }), part({ parts: 3, part: 1 })], ['counts', 'expected part 1 of 2']],
+    ['a wrong epoch', [part({ epoch: 1 })], ['the request is for epoch 1, which is not the current epoch']],
     [
-      'one that is too long',
+      'a part above the size limit',
       [part({ data: bytesOf(dealingBytesBound(SWARM_KEY_SHAPE, 4) + 1) })],
       ['the dealing is too long'],
     ],
     [
-      'one that grows too long',
+      'parts that together exceed the size limit',
       [part({ parts: 2 }), part({ parts: 2, part: 1, data: bytesOf(dealingBytesBound(SWARM_KEY_SHAPE, 4) - 9) })],
       ['counts', 'the dealing is too long'],
     ],
-    ['no JSON', [bytesOf(3)], ['request: must be JSON text in UTF-8']],
-    ['no kind', [utf8Bytes('{}')], ['kind: must be one of dealing, claim']],
-    ['a field too many', [utf8Bytes('{"kind":"dealing","more":1}')], ['request: more is not known']],
+    ['invalid JSON', [bytesOf(3)], ['request: must be JSON text in UTF-8']],
+    ['a missing kind', [utf8Bytes('{}')], ['kind: must be one of dealing, claim']],
+    ['an unknown field', [utf8Bytes('{"kind":"dealing","more":1}')], ['request: more is not known']],
     ['too many parts', [part({ parts: 65 })], ['part: must be less than parts, and parts must be at most 64']],
     [
-      'another way to write the same',
+      'non-canonical JSON',
       [utf8Bytes(` ${canonicalJson({ kind: 'dealing', epoch: 0, part: 0, parts: 1, data: 'AAAA' })}`)],
       ['request: must be canonical JSON'],
     ],
   ];
-  it.each(rows)('%s', (_, values, verdicts) => {
+  it.each(rows)('are rejected for %s', (_, values, verdicts) => {
     const bench = new AgreementBench();
     expect(values.map((value) => bench.execute(gateway('n1'), value))).toEqual(verdicts);
   });
 
-  it('are enough when f + 1 of them must be good', () => {
+  it('are no longer accepted after 2f + 1 members have dealt', () => {
     const bench = new AgreementBench();
     expect([3, 2, 1, 0].flatMap((member) => bench.deal(member, bytesOf(member + 1)))).toEqual([
       'counts',
@@ -105,7 +113,7 @@ describe('dealings', () => {
     ]);
   });
 
-  it.each([4, 10, 128])('of %i members fit the bound, and come in parts that fit a request', (n) => {
+  it.each([4, 10, 128])('for %i members stay within the size limit, and each part fits in a request', (n) => {
     const f = Math.floor((n - 1) / 3);
     const instance = { group: blsGroup, threshold: n - f, encryptionKeys: new Array(n), rounds: 128 };
     const longest = dealingBytesMax(instance as unknown as KeyInstance<unknown>);
@@ -119,10 +127,10 @@ describe('dealings', () => {
   });
 });
 
-describe('claims', () => {
+describe("members' signed claims of the generated public key", () => {
   const [key, other] = [keyNamed('a'), keyNamed('b')];
 
-  it('of a quorum make the key, and certify it', () => {
+  it('complete the key generation with a certificate when a quorum agrees', () => {
     const bench = new AgreementBench();
     expect([bench.claims(3, key), bench.claims(0, key)]).toEqual(['counts', 'counts']);
     expect(bench.agreement.certificate).toBeUndefined();
@@ -141,7 +149,7 @@ describe('claims', () => {
     expect(bench.deal(1, bytesOf(4))).toEqual(['the key is already generated']);
   });
 
-  it('that differ do not add up, and a member claims once', () => {
+  it('do not form a quorum if they differ, and each member may claim only once', () => {
     const bench = new AgreementBench();
     const changed = { publicKey: key.publicKey, transcript: other.transcript };
     expect([bench.claims(0, key), bench.claims(1, other), bench.claims(2, changed)]).toEqual([
@@ -154,7 +162,7 @@ describe('claims', () => {
     expect(bench.agreement.certificate).toBeUndefined();
   });
 
-  it('count by weight', () => {
+  it('count toward the quorum by voting weight', () => {
     const { table } = sharingCommittee(5);
     const members = table.members.map((member, index) => ({ ...member, weight: index === 0 ? 3 : 2 }));
     const bench = new AgreementBench(sharingCommittee(5, { members, weightedVoting: true }));
@@ -168,14 +176,14 @@ describe('claims', () => {
 
   it.each([
     ["with another member's signature", { signer: 2 }, 'the signature is invalid'],
-    ['of another epoch', { epoch: 1 }, 'the request is for epoch 1, which is not the current epoch'],
-  ])('%s do not count', (_, lie, expected) => {
+    ['for another epoch', { epoch: 1 }, 'the request is for epoch 1, which is not the current epoch'],
+  ])('are rejected %s', (_, lie, expected) => {
     const bench = new AgreementBench();
     expect(bench.execute(gateway('n1'), bench.claim(1, key, lie))).toBe(expected);
     expect(bench.claims(1, key)).toBe('counts');
   });
 
-  it('with fields of other lengths are none', () => {
+  it('are rejected if the public key has the wrong length', () => {
     const fields = {
       kind: 'claim',
       epoch: 0,
@@ -187,8 +195,8 @@ describe('claims', () => {
   });
 });
 
-describe('the state', () => {
-  it('is the same after a restart, and keeps what a late member needs, no more', () => {
+describe('the key generation state', () => {
+  it('survives a restart, and drops incomplete dealings and other claims once the key is agreed', () => {
     const bench = new AgreementBench();
     bench.deal(0, bytesOf(3));
     bench.deal(1, bytesOf(4));
@@ -208,19 +216,19 @@ describe('the state', () => {
   });
 
   const damaged: [what: string, bytes: number[], message: string][] = [
-    ['another layout', [2], 'unknown layout version 2 of the key generation state'],
+    ['an unknown layout version', [2], 'unknown layout version 2 of the key generation state'],
     [
-      'a dealer who is no member',
+      'a dealer that is not a member',
       [1, 0, 1, 0, 4, 0, 1, 0, 0, 0, 0],
       'member 4 appears twice or is not in the member table',
     ],
     [
-      'a whole dealing among the others',
+      'a complete dealing listed as incomplete',
       [1, 0, 0, 0, 1, 0, 1, 0, 1, 0, 1, 0, 0, 0, 0],
       'lists a dealing as incomplete',
     ],
   ];
-  it.each(damaged)('with %s is refused', (_, bytes, message) => {
+  it.each(damaged)('is rejected if it has %s', (_, bytes, message) => {
     const read = (): void => new AgreementBench().blank().read(new Reader(Uint8Array.from(bytes)));
     expect(read).toThrow(LayoutError);
     expect(read).toThrow(message);

@@ -12,8 +12,8 @@ const TWO = [by('n0', 5), by('n1', 5)];
 const THIRD = by('n2', 5);
 const OTHER = digest('1'.repeat(64));
 
-describe('a response to unordered reads', () => {
-  it('gives each result the proven revision', () => {
+describe('verification of a quorum read response', () => {
+  it('returns each result with the verified revision', () => {
     expect(verify(5, [...TWO, THIRD])).toEqual([{ revision: 5, entry: null }]);
   });
 
@@ -21,23 +21,23 @@ describe('a response to unordered reads', () => {
     ['a quorum at one revision', [...TWO, THIRD], [5]],
     ['one member that lags', [...TWO, by('n2', 3)], [5]],
     ['four different revisions', [by('n0', 3), by('n1', 5), by('n2', 7), by('n3', 9)], [7]],
-    ['a second statement that reaches the highest revision', [...TWO, by('n2', 7), by('n0', 9)], [7]],
-  ])('proves a revision with %s', (_, statements, revisions) => {
+    ['a member that signs again at a later revision', [...TWO, by('n2', 7), by('n0', 9)], [7]],
+  ])('accepts exactly one revision given %s', (_, statements, revisions) => {
     expect(accepted(statements)).toEqual(revisions);
   });
 
-  it('proves no revision if one member of a quorum is ahead, because either side may contain the liar', () => {
+  it('accepts no revision if one member of a minimal quorum is ahead of the others', () => {
     expect(accepted([...TWO, by('n2', 9)])).toHaveLength(0);
   });
 
-  it('proves no revision at which a key existed between two equal results', () => {
+  it('does not accept a key as absent at a revision between its creation and deletion', () => {
     // The key is created at revision 6 and deleted at revision 9. n2 lies.
     expect(accepted([...TWO, by('n2', 7), by('n3', 10, { since: 9 })])).toHaveLength(0);
   });
 
   it.each([
-    ['a member that has already signed', by('n1', 4)],
-    ['a stranger', by('n9', 5)],
+    ['a duplicate signer', by('n1', 4)],
+    ['an unknown signer', by('n9', 5)],
     ["another member's signature", { ...THIRD, node_id: 'n3' }],
     ['other results', by('n2', 5, { results: [{}] })],
     ['another nonce', by('n2', 5, { question: { ...QUESTION, nonce: OTHER } })],
@@ -45,11 +45,11 @@ describe('a response to unordered reads', () => {
     ['another member table', by('n2', 5, { basis: basisOf(1) })],
     ['another swarm', by('n2', 5, { basis: { ...BASIS, swarmId: OTHER } })],
     ['a changed revision', { ...by('n2', 9), revision: 5 }],
-    ['a changed since', { ...by('n2', 5, { since: 5 }), answers: THIRD.answers }],
+    ['a changed `since` revision', { ...by('n2', 5, { since: 5 }), answers: THIRD.answers }],
     ['a fractional revision', by('n2', 4.5)],
     ['a malformed digest', { ...THIRD, answers: [{ digest: '\ud800', since: 0 }] }],
-    ['no object', null],
-  ])('does not count a statement with %s', (_, third) => {
+    ['the value null', null],
+  ])('ignores a signed statement with %s', (_, third) => {
     expect(accepted([...TWO, third])).toHaveLength(0);
   });
 
@@ -59,7 +59,7 @@ describe('a response to unordered reads', () => {
     ['more than two statements per member', 5, [...TWO, ...Array.from({ length: 7 }, () => THIRD)], ABSENT],
     ['results that JSON cannot represent', 5, [...TWO, THIRD], ['\ud800']],
     ['no results', 5, [...TWO, THIRD], null],
-  ])('is invalid with %s', (_, revision, statements, results) => {
+  ])('rejects a response with %s', (_, revision, statements, results) => {
     expect(verify(revision, statements, results)).toBeUndefined();
   });
 });

@@ -44,8 +44,8 @@ const WRITES: StateRequest[] = [
   { op: 'resume', scope: 'all' },
 ];
 
-describe('the evaluation of unordered reads', () => {
-  it.each([false, true])('claims only revisions at which an ordered read had the result (restarts: %s)', (restarts) => {
+describe('local evaluation of reads that bypass consensus', () => {
+  it.each([false, true])('matches an ordered read at every revision that it reports (restarts: %s)', (restarts) => {
     const bench = new Bench();
     const history = [bench.batch('ann', READS)];
     for (const write of WRITES) {
@@ -61,13 +61,13 @@ describe('the evaluation of unordered reads', () => {
     }
   });
 
-  it('is not affected by puts of other keys', () => {
+  it('reports a result as unchanged across puts of other keys', () => {
     const bench = new Bench();
     bench.batch('operator', [...WRITES.slice(0, 5), put('b'), put('c')]);
     expect(evaluate(bench, ...READS, { op: 'get', key: 'absent' }).since).toBe(5);
   });
 
-  it('never changes the state, even if the question contains a write', () => {
+  it('never changes the state, even if the request contains a write', () => {
     const bench = new Bench();
     bench.batch('operator', WRITES.slice(0, 5));
     const before = bench.written;

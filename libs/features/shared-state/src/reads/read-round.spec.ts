@@ -3,7 +3,7 @@ import { BASIS, QUESTION, stated } from '../testing/statements';
 import { verifyReadResponse } from './acceptance';
 import { ReadRound, type RoundStep } from './read-round';
 
-describe('a round of unordered reads', () => {
+describe('a quorum read round', () => {
   let round: ReadRound;
   beforeEach(() => (round = new ReadRound(BASIS, memberIndex(0), 1)));
 
@@ -23,15 +23,15 @@ describe('a round of unordered reads', () => {
     expect(peer(2, 5)).toMatchObject({ answered: [[0, { revision: 5 }]], next: 'end' });
   });
 
-  it('waits for its own results', () => {
+  it("waits for the local member's results", () => {
     expect(shown(peer(1, 5), peer(2, 5), peer(3, 5), own(4))).toEqual(['wait', 'wait', 'wait', 5]);
   });
 
-  it('asks again when the highest revision has one witness', () => {
+  it('retries when only one member reports the highest revision', () => {
     expect(shown(fails(3), own(5), peer(1, 6), peer(2, 7), own(9))).toEqual(['wait', 'wait', 'wait', 'ask', 7]);
   });
 
-  it('counts a late statement of an earlier attempt', () => {
+  it('counts a late response to an earlier attempt', () => {
     expect(shown(own(5), peer(1, 1e9), peer(2, 5), peer(3, 5, {}, 1))).toEqual(['wait', 'wait', 'ask', 5]);
   });
 
@@ -41,7 +41,7 @@ describe('a round of unordered reads', () => {
     expect(shown(peer(3, 5, DIFFERENT))).toEqual(['end']);
   });
 
-  it("ends as soon as no quorum is possible, and treats another member's statement as a refusal", () => {
+  it('ends once no quorum is possible, and counts a response signed by the wrong member as failed', () => {
     expect(shown(fails(1), fails(2, stated('n3', 5).statement))).toEqual(['wait', 'end']);
   });
 

@@ -6,8 +6,8 @@ import { areCanonical } from './canonical-form';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
-describe('arguments', () => {
-  it('have one text', () => {
+describe('ticket arguments', () => {
+  it('are encoded as canonical JSON', () => {
     const given = { b: [1.5, -0, null], a: { é: true, gone: undefined }, ...(JSON.parse('{"__proto__":1}') as object) };
     expect(canonicalArguments(given)).toBe('{"__proto__":1,"a":{"é":true},"b":[1.5,0,null]}');
   });
@@ -15,30 +15,32 @@ describe('arguments', () => {
   const circle: unknown[] = [];
   circle.push(circle);
   it.each<[string, unknown]>([
-    ['a number that is rounded', 2 ** 53],
+    ['an unsafe integer', 2 ** 53],
     ['NaN', NaN],
     ['a bigint', 1n],
     ['a date', new Date(0)],
     ['a map', new Map()],
     ['a function', () => 1],
-    ['a gap in a list', [undefined]],
-    ['half a character', '\ud800'],
-    ['half a character in a name', { '\ud800': 1 }],
-    ['a circle', circle],
-  ])('have no text with %s', (_, value) => expect(() => canonicalArguments({ a: value })).toThrow(/^arguments\.a/));
+    ['undefined in a list', [undefined]],
+    ['a lone surrogate', '\ud800'],
+    ['a lone surrogate in a field name', { '\ud800': 1 }],
+    ['a circular reference', circle],
+  ])('cannot be encoded if they contain %s', (_, value) =>
+    expect(() => canonicalArguments({ a: value })).toThrow(/^arguments\.a/),
+  );
 
   it.each([
-    ['spaces', '{"a": 1}'],
-    ['a field twice', '{"a":1,"a":2}'],
-    ['another order', '{"b":1,"a":2}'],
-    ['a number that is rounded', '9007199254740992'],
-    ['a number beyond all', '1e999'],
-    ['half a character', '"\\ud800"'],
-    ['no JSON', '{'],
-    ['33 levels', nested(33)],
-    ['8,000 levels', nested(8000)],
+    ['non-canonical spaces', '{"a": 1}'],
+    ['a duplicate field', '{"a":1,"a":2}'],
+    ['unsorted fields', '{"b":1,"a":2}'],
+    ['an unsafe integer', '9007199254740992'],
+    ['a number that overflows', '1e999'],
+    ['a lone surrogate', '"\\ud800"'],
+    ['invalid JSON', '{'],
+    ['33 levels of nesting', nested(33)],
+    ['8,000 levels of nesting', nested(8000)],
     ['more than 16 KiB', JSON.stringify('x'.repeat(16 * 1024 - 1))],
-  ])('are refused by members with %s', (_, text) => {
+  ])('are rejected if they contain %s', (_, text) => {
     expect(validateRequest({ ...ASK, arguments: text })?.message ?? '').toMatch(/^arguments: must be/);
   });
 
@@ -65,10 +67,10 @@ describe('arguments', () => {
     expect(texts.filter((text) => areCanonical(text) !== isUnchanged(text))).toEqual([]);
   });
 
-  it('are taken by members with 32 levels', () =>
+  it('are accepted with 32 levels of nesting', () =>
     expect(validateRequest({ ...ASK, arguments: nested(32) })).toBeUndefined());
 
-  it('have a digest that binds kind, resource and salt, each in its place', () => {
+  it('have a digest that changes with the kind, resource, salt and arguments', () => {
     const action: ActionFields = { kind: 'pay', resource: 'a', salt: 'b', arguments: '1' };
     const others = [
       {},

@@ -10,8 +10,8 @@ const times = <T>(length: number, each: (at: number) => T): T[] => Array.from({ 
 /** Strings that become longer when encoded as JSON: a quote becomes two bytes, and a control character six. */
 const [quotes, controls] = [(length: number) => '"'.repeat(length), '\u0001'.repeat(TICKET_BOUNDS.reasonBytes)];
 
-describe('what members keep of tickets', () => {
-  it('has room for the largest ticket, with every vote', () => {
+describe('ticket storage', () => {
+  it('fits the largest ticket with all its votes in one state entry', () => {
     const [name, { cost, approvers: count }] = ['n'.repeat(64), TICKET_BOUNDS];
     const approvers = times(count, (at) => ({ id: idOf(`v${at}`), name: quotes(64) }));
     const [key, reason, digest] = [quotes(BOUNDS.keyBytes), 'r'.repeat(TICKET_BOUNDS.reasonBytes), '0'.repeat(64)];
@@ -53,12 +53,12 @@ describe('what members keep of tickets', () => {
     [17, 'r'.repeat(512), `${'r'.repeat(478)}…`],
     [64, '\u{1f600}'.repeat(33), `${'\u{1f600}'.repeat(31)}…`],
     [64, controls, `${controls.slice(0, 20)}…`],
-  ])('gives each of %d approvers its share for a reason: %#', (count, reason, kept) => {
+  ])("limits a vote's reason to an equal share of the space for %d approvers (case %#)", (count, reason, kept) => {
     const bench = new TicketBench({ approvers: times(count, (at) => ({ id: idOf(`v${at}`) })) });
     expect(bench.vote(bench.ticketIn('asked'), 'v0', { reason }).ticket?.votes).toMatchObject([{ reason: kept }]);
   });
 
-  it('has no room for a policy above 64 KiB', () => {
+  it('rejects a policy above 64 KiB', () => {
     const tags = Object.fromEntries(VOTER_TAGS.map((tag) => [tag, quotes(64)]));
     const approvers = times(TICKET_BOUNDS.approvers, (at) => ({ id: idOf(`v${at}`), name: quotes(64), tags }));
     const parties = times(TICKET_BOUNDS.parties, (at) => idOf(`p${at}`));

@@ -9,7 +9,7 @@ const taken = () => [bench.budget?.spent, bench.budget?.reserved];
 beforeEach(() => void (bench = new TicketBench()));
 afterEach(() => jest.restoreAllMocks());
 
-describe('a budget', () => {
+describe('a spending budget for tickets', () => {
   it.each<[TicketState, number, number]>([
     ['asked', 0, 0],
     ['refused', 0, 0],
@@ -21,17 +21,17 @@ describe('a budget', () => {
     ['done', 100, 0],
     ['failed', 100, 0],
     ['no_effect', 0, 0],
-  ])('has of a ticket that is %s: %d spent, %d reserved', (state, spent, reserved) => {
+  ])('counts a ticket in state %s as %d spent and %d reserved', (state, spent, reserved) => {
     bench.ticketIn(state);
     expect(taken()).toEqual([spent, reserved]);
   });
 
   it.each<[string, TicketState, (id: number) => unknown, number]>([
     ['a revocation', 'granted', (id) => bench.revoke(id), 0],
-    ['a lapse', 'granted', (id) => bench.expire(id), 0],
-    ['an end', 'started', (id) => bench.finish(id, 'done', { cost: 30 }), 30],
+    ['an expiry', 'granted', (id) => bench.expire(id), 0],
+    ['an outcome report', 'started', (id) => bench.finish(id, 'done', { cost: 30 }), 30],
     ['a settlement', 'unsure', (id) => bench.finish(id, 'failed', { cost: 30 }), 30],
-  ])('loses a reservation once, by %s', (_, state, end, spent) => {
+  ])('releases a reservation only once when %s is repeated', (_, state, end, spent) => {
     bench.ticketIn('granted');
     const id = bench.ticketIn(state);
     end(id);
@@ -39,13 +39,13 @@ describe('a budget', () => {
     expect(taken()).toEqual([spent, 100]);
   });
 
-  it('takes asks up to what is neither spent nor reserved', () => {
+  it('accepts a ticket request only up to the amount that is neither spent nor reserved', () => {
     bench.ticketIn('done');
     bench.ticketIn('granted');
     expect([51, 50].map((cost) => outcomeOf(bench.ask({ cost_max: cost })))).toEqual(['OVER_BUDGET', 'asked']);
   });
 
-  it('refuses a ticket whose money has gone to others while it waited for votes', () => {
+  it('refuses a ticket at its last vote if other tickets have reserved the budget meanwhile', () => {
     const id = bench.ticketIn('asked');
     bench.ticketIn('granted', { cost_max: 151 });
     bench.vote(id, 'ann');
@@ -56,7 +56,7 @@ describe('a budget', () => {
     expect(taken()).toEqual([0, 151]);
   });
 
-  it('is set by operators alone, and not below what is taken', () => {
+  it('can be set only by operators, and not below the spent and reserved amount', () => {
     bench.ticketIn('done');
     bench.ticketIn('granted');
     expect([set(999, {}, 'agent'), set(199), set(200)].map(({ error }) => error)).toEqual([
@@ -67,7 +67,7 @@ describe('a budget', () => {
     expect(bench.budget).toMatchObject({ limit: 200, spent: 100, reserved: 100 });
   });
 
-  it('is charged for its tickets also when their policy names another one by then', () => {
+  it('is charged for a started ticket even if the policy has switched to another budget', () => {
     const id = bench.ticketIn('started');
     set(1, { name: 'other' });
     bench.policy({ budget: 'other' });
@@ -80,25 +80,25 @@ describe('a budget', () => {
     });
   });
 
-  it('does not bound a policy without one', () => {
+  it('does not limit tickets of a policy that has no budget', () => {
     bench.policy({ budget: null });
     bench.ticketIn('done', { cost_max: TICKET_BOUNDS.cost });
     expect(taken()).toEqual([0, 0]);
   });
 
-  it('is one of a bounded number', () => {
+  it('can be updated but not created at the maximum number of budgets', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'budgets', 1 as never);
     expect([set(1, { name: 'other' }).error, set(1).error]).toEqual(['STATE_FULL', undefined]);
   });
 });
 
-describe("a budget's window", () => {
+describe("a budget's time window", () => {
   beforeEach(() => {
     set(250, { window_ms: 1000 });
     bench.ticketIn('done');
   });
 
-  it('forgives what is spent at its end, and nothing that is reserved', () => {
+  it('resets the spent amount when it ends, but keeps reservations', () => {
     const id = bench.ticketIn('started');
     bench.time += 999;
     expect(taken()).toEqual([100, 100]);
@@ -108,7 +108,7 @@ describe("a budget's window", () => {
     expect(taken()).toEqual([100, 0]);
   });
 
-  it('keeps its beat through quiet times and new limits', () => {
+  it('stays aligned to its first start across idle periods and limit changes', () => {
     const start = bench.time;
     bench.time += 3500;
     bench.ticketIn('done');
@@ -117,14 +117,14 @@ describe("a budget's window", () => {
     expect(bench.budget).toMatchObject({ window_ms: 1000, window_start: start + 3000, spent: 100 });
   });
 
-  it('forgives nothing when it is made shorter', () => {
+  it('does not reset the spent amount when it is shortened', () => {
     bench.time += 900;
     set(250, { window_ms: 500 });
     bench.time += 499;
     expect(taken()).toEqual([100, 0]);
   });
 
-  it('of 0 never ends', () => {
+  it('never resets the spent amount if its length is 0', () => {
     set(250, { window_ms: 0 });
     bench.time += TICKET_BOUNDS.longMsMax;
     expect(taken()).toEqual([100, 0]);

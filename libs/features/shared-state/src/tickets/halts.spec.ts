@@ -14,15 +14,15 @@ const resume = (name: HaltName, by = 'operator') => bench.run(by, { op: 'resume'
 beforeEach(() => void (bench = new TicketBench()));
 afterEach(() => jest.restoreAllMocks());
 
-describe('a halt', () => {
+describe('an emergency halt of tickets', () => {
   it.each<[string, HaltName, string, string]>([
-    ['everything', ALL, 'HALTED', 'HALTED'],
-    ['the kind', PAY, 'HALTED', 'HALTED'],
+    ['all tickets', ALL, 'HALTED', 'HALTED'],
+    ["the ticket's kind", PAY, 'HALTED', 'HALTED'],
     ['the requester', agent('agent'), 'HALTED', 'HALTED'],
     ['the executor', agent('payer'), 'asked', 'HALTED'],
     ['another kind', { scope: 'kind', name: 'pay2' }, 'asked', 'started'],
     ['another agent', agent('spare'), 'asked', 'started'],
-  ])('of %s stops what it is about, until it ends', (_, name, ask, start) => {
+  ])('for %s blocks only matching requests and starts, until it is lifted', (_, name, ask, start) => {
     const id = bench.ticketIn('granted');
     halt(name);
     expect([bench.ask(), bench.start(id)].map(outcomeOf)).toEqual([ask, start]);
@@ -30,7 +30,7 @@ describe('a halt', () => {
     expect([bench.ask(), bench.start(id)].map(outcomeOf)).toEqual(['asked', 'started']);
   });
 
-  it('stops a repeated start too, but neither an end nor a revocation', () => {
+  it('blocks a repeated start, but allows finishing and revoking', () => {
     const [started, granted] = [bench.ticketIn('started'), bench.ticketIn('granted')];
     const { revision } = halt(ALL);
     expect(bench.start(started)).toMatchObject({
@@ -41,19 +41,19 @@ describe('a halt', () => {
     expect([bench.finish(started, 'done'), bench.revoke(granted)].map(outcomeOf)).toEqual(['done', 'revoked']);
   });
 
-  it('of an approver stops its votes', () => {
+  it("for one approver blocks only that approver's votes", () => {
     const id = bench.ticketIn('asked');
     halt(agent('ann'));
     expect([bench.vote(id, 'ann'), bench.vote(id, 'bob')].map(outcomeOf)).toEqual(['HALTED', 'asked']);
   });
 
-  it('is set and ended by operators alone', () => {
+  it('can be set and lifted only by operators', () => {
     expect(halt(ALL, 'agent').error).toBe('NOT_PERMITTED');
     halt(ALL);
     expect(resume(ALL, 'agent').error).toBe('NOT_PERMITTED');
   });
 
-  it('twice is the same as once, and so is its end', () => {
+  it('is set and lifted idempotently', () => {
     const first = halt(PAY);
     expect(first).toEqual({ revision: 3, halt: { ...PAY, reason: 'why', by: idOf('operator'), revision: 3 } });
     expect(halt(PAY)).toEqual(first);
@@ -61,23 +61,23 @@ describe('a halt', () => {
   });
 
   it.each<HaltName>([{ scope: 'all', name: 'pay' }, { scope: 'kind' }, { scope: 'agent', name: 'ann' }])(
-    'is refused for the name of %j',
+    'is rejected if its name does not fit its scope: %j',
     (name) => expect([halt(name).error, resume(name).error]).toEqual(['INVALID_FIELD', 'INVALID_FIELD']),
   );
 
-  it('is listed in one order, however it came', () => {
+  it('is listed in sorted order, not in creation order', () => {
     for (const name of [PAY, ALL, agent('ann')]) halt(name);
     expect(bench.run('agent', { op: 'list_halts' })).toMatchObject({ halts: [agent('ann'), ALL, PAY] });
   });
 
-  it('of everything has room when all is full', () => {
+  it('can be set for all tickets even at the storage limit and the maximum number of halts', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'halts', 1 as never);
     bench.run('operator', { op: 'set_limits', bytes: 0 });
     const errors = [PAY, PAY, agent('ann'), ALL].map((name) => halt(name).error);
     expect(errors).toEqual([undefined, undefined, 'STATE_FULL', undefined]);
   });
 
-  it("of an operator is not crowded out by a rule's", () => {
+  it('can be set by an operator even if automatic halts have reached the maximum number', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'halts', 1 as never);
     bench.policy({ halt_after: 1 });
     bench.ticketIn('failed');
@@ -86,7 +86,7 @@ describe('a halt', () => {
   });
 });
 
-describe('halt_after', () => {
+describe('the automatic halt after repeated ticket failures', () => {
   const isHaltedAfter = (states: readonly TicketState[]): boolean => {
     for (const state of states) bench.ticketIn(state, { cost_max: 0 });
     return bench.state.tickets.halts.all.length > 0;
@@ -100,29 +100,29 @@ describe('halt_after', () => {
     ['failed done failed', false],
     ['failed no_effect failed', true],
     ['failed no_effect refused revoked lapsed', false],
-  ])('of 2 after %s: %s', (states, isHalted) =>
+  ])('with halt_after 2 and the outcomes "%s" is triggered: %s', (states, isHalted) =>
     expect(isHaltedAfter(states.split(' ') as TicketState[])).toBe(isHalted),
   );
 
-  it('counts a ticket once that is unsure and then settled', () => {
+  it('counts one failure for a ticket whose unknown outcome is later recorded as failed', () => {
     bench.finish(bench.ticketIn('unsure'), 'failed');
     expect(isHaltedAfter([])).toBe(false);
   });
 
-  it('counts a ticket whose executor is silent, and halts its kind alone', () => {
+  it("counts a started ticket that expires, and halts only that ticket's kind", () => {
     bench.ticketIn('failed');
     bench.expire(bench.ticketIn('started'));
     expect(bench.state.tickets.halts.all).toMatchObject([{ ...PAY, by: '', revision: bench.state.revision }]);
     expect(outcomeOf(bench.ask({ cost_max: 0 }))).toBe('HALTED');
   });
 
-  it('counts anew after the halt has ended', () => {
+  it('restarts its failure count after the halt is lifted', () => {
     isHaltedAfter(['failed', 'failed']);
     resume(PAY);
     expect([isHaltedAfter(['failed']), isHaltedAfter(['failed'])]).toEqual([false, true]);
   });
 
-  it('of 0 never halts', () => {
+  it('is disabled if halt_after is 0', () => {
     bench.policy({ halt_after: 0 });
     expect(isHaltedAfter(['failed', 'unsure', 'failed'])).toBe(false);
   });

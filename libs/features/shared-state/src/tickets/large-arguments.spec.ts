@@ -40,7 +40,7 @@ function read(ticket: number, part = 0): string {
 }
 
 describe('a ticket with large arguments', () => {
-  it('exists only when all parts are there, in whichever order they arrive', () => {
+  it('is created only after all parts are uploaded, in any order', () => {
     const { ask, uploads } = split();
     upload({ uploads: uploads.slice(1, 2) });
     expect(bench.run('agent', ask)).toMatchObject({ error: 'PARTS_MISSING', missing: [0, 2] });
@@ -58,14 +58,14 @@ describe('a ticket with large arguments', () => {
     expect(outcomeOf(request(split('a', textOf(20 * KIB))))).toBe('KEY_REUSED');
   });
 
-  it('can be requested again after a lapse', () => {
+  it('can be requested again after it expires', () => {
     const again = created();
     bench.expire(again);
     const { ticket } = request({ ...split(), ask: { ...split().ask, again } });
     expect([ticket?.state, read(ticket!.id)]).toEqual(['asked', TEXT]);
   });
 
-  it('keeps characters whole that cross the end of a part', () => {
+  it('preserves a multi-byte character that spans two uploaded parts', () => {
     const text = JSON.stringify('😀'.repeat(40_000));
     expect(read(request(split('a', text, MIB)).ticket!.id)).toBe(text);
   });
@@ -81,7 +81,7 @@ describe('a ticket with large arguments', () => {
     expect(outcomeOf(bench.run('agent', split().ask))).toBe('asked');
   });
 
-  it('is refused if the request also contains arguments', () => {
+  it('is refused if the request has both uploaded parts and inline arguments', () => {
     expect(outcomeOf(bench.ask({ parts: split().ask.parts! }))).toBe('INVALID_FIELD');
   });
 
@@ -89,7 +89,7 @@ describe('a ticket with large arguments', () => {
     ['a duplicate field', `{"a":${TEXT},"a":1}`],
     ['white space', ` ${TEXT}`],
     ['deep nesting', '['.repeat(10_000) + ']'.repeat(10_000)],
-    ['a size that fits into the ticket', textOf(16 * KIB)],
+    ['a size small enough to send inline', textOf(16 * KIB)],
     ['one byte more than 1 MiB', JSON.stringify('x'.repeat(MIB - 1))],
   ])('is refused for arguments with %s', (_, text) => {
     expect(outcomeOf(request(split('a', text, MIB)))).toBe('INVALID_FIELD');
@@ -103,7 +103,7 @@ describe('a ticket with large arguments', () => {
     );
   });
 
-  it('keeps its arguments in a successor, which discards uploads', () => {
+  it('keeps its arguments after a restore from a snapshot, which discards unused uploads', () => {
     const ids = [created('a'), created('b')];
     bench.revoke(ids[1]!);
     upload(split('c'));
@@ -116,14 +116,14 @@ describe('a ticket with large arguments', () => {
     expect(bench.state.usage.bytes).toBeLessThan(2 * TEXT.length);
   });
 
-  it('is unknown to protocol 2, and other tickets have no new field', () => {
+  it('is rejected in protocol version 2, and adds no field to ordinary tickets', () => {
     expect(validateRequest(split().ask, false)?.message).toBe('parts: is not known');
     expect(validateRequest(split().uploads[0], false)?.message).toMatch(/^op: must be one of .*list_halts$/);
     const ticket = bench.ask().ticket!;
     expect(['arguments_bytes' in ticket, read(ticket.id)]).toEqual([false, ticket.arguments]);
   });
 
-  it('may have exactly 1 MiB, of which one batch verifies two', () => {
+  it('may have exactly 1 MiB of arguments, but one batch accepts only two such tickets', () => {
     const plain = new Bench();
     plain.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
     const text = JSON.stringify('"'.repeat(MIB / 2 - 1));
@@ -135,8 +135,8 @@ describe('a ticket with large arguments', () => {
   });
 });
 
-describe('an upload', () => {
-  it('requires a requester that is not halted', () => {
+describe('an upload of ticket arguments', () => {
+  it('requires a permitted requester that is not halted', () => {
     bench.policy({ requesters: [idOf('agent')] });
     bench.run('operator', { op: 'halt', scope: 'agent', name: idOf('agent') });
     const errors = ['ann', 'n0', 'agent'].map((name) => upload(split(), name)?.error);
@@ -154,7 +154,7 @@ describe('an upload', () => {
     expect([upload(split()), bench.written]).toEqual([undefined, written]);
   });
 
-  it('is not used by another requester, and not overwritten by another caller without a key', () => {
+  it('cannot be used by another requester or overwritten by another anonymous caller', () => {
     upload(split(), 'n0');
     upload(split('a', JSON.stringify('x'.repeat(24 * KIB))), 'n1');
     expect(bench.run('agent', split().ask).error).toBe('PARTS_MISSING');
@@ -174,7 +174,7 @@ describe('an upload', () => {
   });
 });
 
-describe('the room for large arguments', () => {
+describe('storage for large ticket arguments', () => {
   beforeEach(() => void limitState());
 
   it('is limited for each requester and in total, until a ticket ends', () => {
@@ -187,7 +187,7 @@ describe('the room for large arguments', () => {
     expect(outcomeOf(request(split('c')))).toBe('asked');
   });
 
-  it('counts a part as often as the arguments contain it', () => {
+  it('counts a repeated part against the limit each time it occurs', () => {
     const whole = split('a', JSON.stringify('x'.repeat(100 * KIB)));
     expect([upload(whole), bench.run('agent', whole.ask).limit]).toEqual([undefined, 'requester_arguments']);
   });
@@ -197,12 +197,12 @@ describe('the room for large arguments', () => {
     expect(errors.indexOf('STATE_FULL')).toBe(6);
   });
 
-  it('is not available in a full state', () => {
+  it('rejects an upload when the shared state is full', () => {
     for (let key = 0; key < 12; key++) bench.run('ann', { op: 'put', key: `${key}`, value: 'x'.repeat(63 * KIB) });
     expect(upload(split())?.limit).toBe('bytes');
   });
 
-  it('holds every open ticket, and only the tickets that ended last', () => {
+  it('keeps the arguments of open tickets and of the most recently ended tickets only', () => {
     const unsure = created('unsure');
     for (const name of ['ann', 'bob']) bench.vote(unsure, name);
     bench.start(unsure);

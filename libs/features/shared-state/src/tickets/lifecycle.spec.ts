@@ -7,7 +7,7 @@ const OTHER = 'f'.repeat(64);
 let bench: TicketBench;
 beforeEach(() => void (bench = new TicketBench()));
 
-describe('a ticket', () => {
+describe('an approval ticket', () => {
   const later = (step: () => Answer): Answer => {
     bench.time += 1000;
     return step();
@@ -41,7 +41,7 @@ describe('a ticket', () => {
     ['done', '     -   -       =      -       -      -      -      -'],
     ['failed', '   -   -       =      -       -      -      -      -'],
     ['no_effect', '-   -       =      -       -      -      -      new'],
-  ])('that is %s takes the steps of its row alone', (state, row) => {
+  ])('in state %s allows only the transitions defined for that state', (state, row) => {
     const found = Object.values(STEPS).map((step) => {
       bench = new TicketBench();
       const id = bench.ticketIn(state);
@@ -53,7 +53,7 @@ describe('a ticket', () => {
     expect(found).toEqual(row.trim().split(/ +/));
   });
 
-  it('has the revision of its ask as id, and that of its start as fence', () => {
+  it('uses its creation revision as id, and its start revision as fencing token', () => {
     const id = bench.ticketIn('granted');
     bench.time += 10;
     const { revision, ticket } = bench.start(id);
@@ -64,7 +64,7 @@ describe('a ticket', () => {
     });
   });
 
-  it('changes nothing when a step is repeated', () => {
+  it('is unchanged when a request, vote, start or finish is repeated', () => {
     const steps = [
       () => bench.ask(),
       () => bench.vote(3, 'ann'),
@@ -80,19 +80,19 @@ describe('a ticket', () => {
     }
   });
 
-  it('that there is not is UNKNOWN_TICKET', () => {
+  it('that does not exist gives the error UNKNOWN_TICKET', () => {
     expect([bench.revoke(1).error, bench.finish(99, 'done').error]).toEqual(['UNKNOWN_TICKET', 'UNKNOWN_TICKET']);
   });
 });
 
-describe('an ask', () => {
+describe('a request for an approval ticket', () => {
   it.each<[string, Partial<Ask>, string]>([
-    ['other arguments', { arguments: '{"amount":9000}' }, 'KEY_REUSED'],
-    ['another resource', { resource: 'cash' }, 'KEY_REUSED'],
-    ['another cost', { cost_max: 101 }, 'KEY_REUSED'],
+    ['a used ticket key and other arguments', { arguments: '{"amount":9000}' }, 'KEY_REUSED'],
+    ['a used ticket key and another resource', { resource: 'cash' }, 'KEY_REUSED'],
+    ['a used ticket key and another cost', { cost_max: 101 }, 'KEY_REUSED'],
     ['a kind without a policy', { kind: 'other' }, 'NO_POLICY'],
     ['both arguments and a digest', { digest: OTHER }, 'INVALID_FIELD'],
-  ])('is refused with %s', (_, fields, error) => {
+  ])('is rejected with %s', (_, fields, error) => {
     bench.ask();
     expect(bench.ask(fields).error).toBe(error);
   });
@@ -104,7 +104,7 @@ describe('an ask', () => {
     expect(bench.run('agent', { ...bare, digest: OTHER, resource: 'cash' }).error).toBe('KEY_REUSED');
   });
 
-  it("gets the key's ticket, whoever asks, also after its end", () => {
+  it('returns the existing ticket for a used ticket key, to any requester, even after it ended', () => {
     const id = bench.ticketIn('done', { key: ASK.key });
     expect(bench.ask({ purpose: 'other' }, 'stranger')).toMatchObject({
       repeated: true,
@@ -112,13 +112,13 @@ describe('an ask', () => {
     });
   });
 
-  it('has a ticket of its own under the same key of another kind', () => {
+  it('creates a separate ticket for the same ticket key with another action kind', () => {
     bench.policy({ kinds: ['pay', 'refund'] });
     const [pay, refund] = [bench.ask().ticket, bench.ask({ kind: 'refund' }).ticket];
     expect([pay?.id, refund?.id, pay?.digest === refund?.digest]).toEqual([4, 5, false]);
   });
 
-  it('with again gives one new ticket, however often it is sent', () => {
+  it('with the `again` option creates only one new ticket, even if it is repeated', () => {
     const again = bench.ticketIn('revoked', { key: ASK.key });
     expect(bench.ask()).toMatchObject({ repeated: true, ticket: { id: again } });
     const { id = 0 } = bench.ask({ again, cost_max: 5 }).ticket ?? {};
@@ -126,13 +126,13 @@ describe('an ask', () => {
     expect(bench.ask({ again, cost_max: 5 })).toMatchObject({ repeated: true, ticket: { id, state: 'revoked' } });
   });
 
-  it("is taken from the policy's requesters alone", () => {
+  it("is accepted only from the policy's requesters", () => {
     bench.policy({ requesters: [idOf('agent')] });
     const outcomes = ['stranger', 'n0', 'operator', 'agent'].map((name) => outcomeOf(bench.ask({}, name)));
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'NOT_PERMITTED', 'asked']);
   });
 
-  it("lives no longer than its policy's life_ms", () => {
+  it("gets a lifetime of at most the policy's life_ms", () => {
     const lives = [500, 10_001].map(
       (ms) => bench.get(bench.ticketIn('asked', { life_ms: ms })).expires_at - bench.time,
     );
@@ -140,16 +140,16 @@ describe('an ask', () => {
   });
 });
 
-describe('a vote', () => {
+describe('a vote on a ticket', () => {
   it.each<[string, string, Partial<Vote>, string]>([
-    ['a stranger', 'stranger', {}, 'NOT_PERMITTED'],
+    ['a client that is not an approver', 'stranger', {}, 'NOT_PERMITTED'],
     ['an operator', 'operator', {}, 'NOT_PERMITTED'],
     ['a member', 'n0', {}, 'NOT_PERMITTED'],
     ['the requester', 'cat', {}, 'NOT_PERMITTED'],
     ['another digest', 'bob', { digest: OTHER }, 'ARGUMENTS_DIFFER'],
     ['another cost', 'bob', { cost_max: 99 }, 'ARGUMENTS_DIFFER'],
-    ['a change of mind', 'ann', { approve: false }, 'HAS_VOTED'],
-  ])('does not count: %s', (_, name, fields, error) => {
+    ['an approver that already voted the other way', 'ann', { approve: false }, 'HAS_VOTED'],
+  ])('is rejected for %s', (_, name, fields, error) => {
     bench.ask({}, 'cat');
     expect(bench.vote(3, 'ann', { reason: 'due' }).ticket).toMatchObject({
       votes: [{ voter: idOf('ann'), name: 'ann', approve: true, reason: 'due' }],
@@ -159,15 +159,15 @@ describe('a vote', () => {
   });
 });
 
-describe('a revocation', () => {
-  it("is the requester's or an operator's", () => {
+describe('revoking a ticket', () => {
+  it('is allowed for an operator, but not for approvers, executors or members', () => {
     const id = bench.ticketIn('granted');
     const outcomes = ['ann', 'payer', 'n0', 'operator'].map((name) => outcomeOf(bench.revoke(id, name)));
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'NOT_PERMITTED', 'revoked']);
   });
 });
 
-describe('a start', () => {
+describe('starting a granted ticket', () => {
   it.each<[string, string, Partial<Start>, string]>([
     ['its requester', 'agent', {}, 'NOT_PERMITTED'],
     ['an operator', 'operator', {}, 'NOT_PERMITTED'],
@@ -175,12 +175,12 @@ describe('a start', () => {
     ['another kind', 'payer', { kind: 'deploy' }, 'ARGUMENTS_DIFFER'],
     ['another resource', 'payer', { resource: '' }, 'ARGUMENTS_DIFFER'],
     ['a higher cost', 'payer', { cost: 101 }, 'ARGUMENTS_DIFFER'],
-  ])('is refused for %s', (_, name, fields, error) => {
+  ])('is rejected for %s', (_, name, fields, error) => {
     const id = bench.ticketIn('granted');
     expect([bench.start(id, fields, name), bench.start(id, { cost: 100 })].map(outcomeOf)).toEqual([error, 'started']);
   });
 
-  it('is repeated by the same executor alone, while the ticket is started', () => {
+  it('can be repeated only by the same executor, and only in the state started', () => {
     const id = bench.ticketIn('started');
     expect(bench.start(id, {}, 'spare').error).toBe('WRONG_STATE');
     bench.finish(id, 'unsure');
@@ -188,19 +188,19 @@ describe('a start', () => {
   });
 });
 
-describe('an end', () => {
+describe("reporting a ticket's outcome", () => {
   it.each<[string, string, Finish['outcome'], Partial<Finish>, string]>([
     ['its requester', 'agent', 'no_effect', {}, 'NOT_PERMITTED'],
     ['another executor', 'spare', 'no_effect', {}, 'NOT_PERMITTED'],
     ['a cost above cost_max', 'payer', 'done', { cost: 101 }, 'INVALID_FIELD'],
-    ['a cost without an effect', 'payer', 'no_effect', { cost: 1 }, 'INVALID_FIELD'],
-  ])('is refused for %s', (_, name, outcome, fields, error) => {
+    ['a cost with the outcome no_effect', 'payer', 'no_effect', { cost: 1 }, 'INVALID_FIELD'],
+  ])('is rejected for %s', (_, name, outcome, fields, error) => {
     const ids = [bench.ticketIn('started'), bench.ticketIn('unsure')];
     bench.time += 1000;
     expect(ids.map((id) => bench.finish(id, outcome, fields, name).error)).toEqual([error, error]);
   });
 
-  it("is an operator's only once the receipt has expired", () => {
+  it("is allowed for an operator only after the executor's receipt has expired", () => {
     const id = bench.ticketIn('unsure');
     const outcomes = [999, 1].map((ms) => {
       bench.time += ms;
@@ -210,7 +210,7 @@ describe('an end', () => {
   });
 });
 
-describe('an exclusive resource', () => {
+describe('a resource that deploy tickets use exclusively', () => {
   const granted = (kind: string, resource = 'web') => bench.ticketIn('granted', { kind, resource, cost_max: 0 });
   beforeEach(() => void bench.policy({ name: 'deploys', kinds: ['deploy'], exclusive: true }));
 
@@ -220,12 +220,12 @@ describe('an exclusive resource', () => {
     ['pay', 'deploy', 'web', 'RESOURCE_BUSY'],
     ['pay', 'pay', 'web', 'started'],
     ['deploy', 'deploy', 'db', 'started'],
-  ])('with a started %s gives a %s of %s: %s', (first, second, resource, outcome) => {
+  ])('while a %s ticket runs on web, starting a %s ticket on %s returns %s', (first, second, resource, outcome) => {
     bench.start(granted(first));
     expect(outcomeOf(bench.start(granted(second, resource)))).toBe(outcome);
   });
 
-  it('stays taken while its ticket is unsure, and then gives a higher fence, also to an older ticket', () => {
+  it("stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token", () => {
     const [older, id] = [granted('deploy'), granted('deploy')];
     const { revision: fence } = bench.start(id);
     bench.expire(id);
@@ -234,26 +234,26 @@ describe('an exclusive resource', () => {
     expect(bench.start(older).ticket?.fence).toBeGreaterThan(fence);
   });
 
-  it('has a name', () => {
+  it('must have a non-empty name', () => {
     expect(bench.ask({ kind: 'deploy', resource: '' })).toMatchObject({
       error: 'INVALID_FIELD',
       message: expect.stringMatching(/^resource/) as string,
     });
   });
 
-  it('names the oldest ticket that is in the way', () => {
+  it('names the oldest blocking ticket in the error when it is busy', () => {
     const ids = [granted('pay'), granted('pay'), granted('pay')];
     for (const at of [1, 0, 2]) bench.start(ids[at] ?? 0);
     expect(bench.start(granted('deploy')).message).toBe(`ticket ${ids[0]} has the resource`);
   });
 });
 
-describe('the time of a ticket', () => {
+describe('ticket expiry', () => {
   it.each<[string, TicketState, number, (id: number) => Answer]>([
     ['a vote', 'asked', 10_000, (id) => bench.vote(id, 'cat')],
     ['a start', 'granted', 10_000, (id) => bench.start(id)],
     ['a repeated start', 'started', 1000, (id) => bench.start(id)],
-  ])('is over for %s before members say so', (_, state, ms, step) => {
+  ])('rejects %s at the deadline, even before members vote for expiry', (_, state, ms, step) => {
     const [first, second] = [bench.ticketIn(state), bench.ticketIn(state)];
     bench.time += ms - 1;
     expect(step(first).error).toBeUndefined();
@@ -264,9 +264,9 @@ describe('the time of a ticket', () => {
   it.each([
     ['one member', ['n0']],
     ['one member twice', ['n0', 'n0']],
-    ['a member and a gateway that is none', ['n0', 'n7']],
+    ['a member and a non-member gateway', ['n0', 'n7']],
     ['a member and clients', ['n0', 'operator', 'agent']],
-  ])('does not end on the word of %s', (_, names) => {
+  ])('is not triggered by expiry votes from only %s', (_, names) => {
     const id = bench.ticketIn('asked');
     bench.expire(id, names);
     expect(bench.get(id).state).toBe('asked');
@@ -274,7 +274,7 @@ describe('the time of a ticket', () => {
     expect(bench.get(id)).toMatchObject({ state: 'lapsed', waiting_for: [] });
   });
 
-  it('keeps a word while the ticket is granted', () => {
+  it('counts an expiry vote that was cast before the ticket was granted', () => {
     const id = bench.ticketIn('asked');
     bench.expire(id, ['n0']);
     for (const name of ['ann', 'bob']) bench.vote(id, name);
@@ -282,7 +282,7 @@ describe('the time of a ticket', () => {
     expect(bench.get(id).state).toBe('lapsed');
   });
 
-  it('takes no word about the wait for one about the run', () => {
+  it('ignores expiry votes for the waiting period once the ticket has started', () => {
     const id = bench.ticketIn('granted');
     bench.expire(id, ['n0']);
     bench.start(id);
@@ -291,7 +291,7 @@ describe('the time of a ticket', () => {
     expect(bench.get(id).state).toBe('started');
   });
 
-  it('takes no word of an epoch that has ended', () => {
+  it('ignores expiry votes from an earlier epoch', () => {
     const id = bench.ticketIn('asked');
     bench.expire(id, ['n0']);
     bench.nextEpoch();

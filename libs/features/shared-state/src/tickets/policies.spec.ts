@@ -9,8 +9,8 @@ let bench: TicketBench;
 beforeEach(() => void (bench = new TicketBench()));
 afterEach(() => jest.restoreAllMocks());
 
-describe('a policy', () => {
-  it('is set by operators alone', () => {
+describe('an approval policy', () => {
+  it('can be set only by operators', () => {
     const errors = ['agent', 'n0'].map((name) => bench.run(name, { op: 'set_policy', ...TERMS, rule: 0 }).error);
     expect(errors).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED']);
   });
@@ -29,12 +29,12 @@ describe('a policy', () => {
     ['budget', { budget: 'none' }],
     ['kinds[0]', { kinds: ['a/b'] }],
     ['executors[0]', { executors: [''] }],
-  ])('is refused for a wrong %s: %#', (field, terms) => {
+  ])('is rejected if the field %s is invalid (case %#)', (field, terms) => {
     const { error, message = '' } = bench.policy(terms);
     expect([error, message.split(':')[0]]).toEqual(['INVALID_FIELD', field]);
   });
 
-  it('has defaults', () => {
+  it('uses defaults for omitted fields', () => {
     const least = { name: 'p', kinds: [], requesters: [], rule: 0, executors: [] };
     expect(bench.run('operator', { op: 'set_policy', ...least })).toMatchObject({
       policy: { ...POLICY_DEFAULTS, version: 1, budget: null, exclusive: false, halt_after: 0 },
@@ -44,7 +44,7 @@ describe('a policy', () => {
     });
   });
 
-  it('takes no kind of another one, until that lets it go', () => {
+  it('cannot cover an action kind until another policy stops covering that kind', () => {
     expect(bench.policy({ name: 'lax', rule: 0 }).error).toBe('CONFLICT');
     bench.policy({ kinds: [] });
     expect(bench.ask().error).toBe('NO_POLICY');
@@ -52,13 +52,13 @@ describe('a policy', () => {
     expect(bench.ask().ticket).toMatchObject({ policy: 'lax', state: 'granted' });
   });
 
-  it('keeps every version, and makes none for the same terms', () => {
+  it('keeps every version, and adds no version for an identical update', () => {
     for (const rule of [2, 3, 3, 1]) bench.policy({ rule });
     const found = [1, 2, 3, 4].map((version) => bench.run('agent', { op: 'get_policy', name: 'payments', version }));
     expect(found).toMatchObject([...[2, 3, 1].map((rule) => ({ policy: { rule } })), { error: 'NO_POLICY' }]);
   });
 
-  it('is one of a bounded number, and can be changed in a full state', () => {
+  it('cannot be created at the policy or byte limit, but can be updated in a full state', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'policies', 1 as never);
     expect(bench.policy({ name: 'p', kinds: [] }).limit).toBe('policies');
     jest.restoreAllMocks();
@@ -69,7 +69,7 @@ describe('a policy', () => {
     ]);
   });
 
-  it('is listed by its name, in pages', () => {
+  it('is listed in name order, with pagination', () => {
     const parties = Array.from({ length: TICKET_BOUNDS.parties }, (_, at) => String(at).padStart(43, 'p'));
     for (const name of 'gfedcba') bench.policy({ name, kinds: [], requesters: parties, executors: parties });
     const pages = [{}, { after: 'f' }].map((fields) => {
@@ -84,27 +84,27 @@ describe('a policy', () => {
 });
 
 describe('a ticket whose policy changes', () => {
-  it('needs the votes of the version that it was asked under', () => {
+  it('needs the number of votes that the policy required when the ticket was requested', () => {
     const id = bench.ticketIn('asked');
     bench.policy({ rule: 1 });
     expect([bench.vote(id, 'ann'), bench.vote(id, 'bob')].map(outcomeOf)).toEqual(['asked', 'granted']);
   });
 
-  it('takes votes only of those who are approvers in both versions', () => {
+  it('accepts votes only from approvers that are in both policy versions', () => {
     const id = bench.ticketIn('asked');
     bench.policy({ approvers: approvers('bob', 'dan') });
     const outcomes = ['ann', 'dan', 'bob'].map((name) => outcomeOf(bench.vote(id, name)));
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'asked']);
   });
 
-  it('is started only by those who are executors in both versions', () => {
+  it('can be started only by executors that are in both policy versions', () => {
     const id = bench.ticketIn('granted');
     bench.policy({ executors: [idOf('spare'), idOf('new')] });
     const outcomes = ['payer', 'new', 'spare'].map((name) => outcomeOf(bench.start(id, {}, name)));
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'started']);
   });
 
-  it('does not start when the policy is retired, and still ends', () => {
+  it('can finish but cannot start once the policy no longer covers its kind', () => {
     const [granted, started] = [bench.ticketIn('granted'), bench.ticketIn('started')];
     bench.policy({ kinds: [] });
     expect([bench.start(granted), bench.finish(started, 'done')].map(outcomeOf)).toEqual(['NOT_PERMITTED', 'done']);

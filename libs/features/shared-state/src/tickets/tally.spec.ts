@@ -11,22 +11,87 @@ describe('votes on a ticket', () => {
   // In each list of votes, `+2` means that approver v2 approves, and `-2` means that v2 rejects. Only the last vote in
   // the list changes the ticket's state.
   it.each<[string, Partial<PolicyTerms>, string, string]>([
-    ['half is no majority', { rule: 'majority', approvers: weighing(1, 1, 1, 1) }, '+0 +1 +2', 'granted'],
-    ['half refuses a majority', { rule: 'majority', approvers: weighing(1, 1, 1, 1) }, '-0 +1 -2', 'refused'],
-    ['a heavy one is a majority', { rule: 'majority', approvers: weighing(3, 1, 1) }, '-1 -2 +0', 'granted'],
-    ['two of three are two thirds', { rule: 'two_thirds', approvers: weighing(1, 1, 1) }, '+0 +1', 'granted'],
-    ['three of five are not', { rule: 'two_thirds', approvers: weighing(1, 1, 1, 1, 1) }, '+0 +1 +2 +3', 'granted'],
-    ['more than a third refuses', { rule: 'two_thirds', approvers: weighing(1, 1, 1) }, '-0 -1', 'refused'],
-    ['unanimous takes the lightest too', { rule: 'unanimous', approvers: weighing(9, 9, 1) }, '+0 +1 +2', 'granted'],
-    ['one refuses where all must approve', { rule: 'unanimous', approvers: weighing(9, 9, 1) }, '+0 -2', 'refused'],
-    ['weights add up', { rule: 4, approvers: weighing(2, 1, 1, 3) }, '+0 +1 +2', 'granted'],
-    ['a rejection is no approval', { rule: 2, approvers: weighing(1, 1, 1) }, '+0 -1 +2', 'granted'],
-    ['a weight out of reach refuses', { rule: 4, approvers: weighing(2, 1, 3) }, '+1 -2', 'refused'],
-    ['one approver counts once', { rule: 2, approvers: weighing(1, 1, 1) }, '+0 +0 +0 +1', 'granted'],
-    ['clones are a majority without a cap', { rule: 'majority', approvers: CLONES }, '+0 +1 +2', 'granted'],
-    ['clones are none under a cap', { rule: 'majority', approvers: CLONES, caps: CAPS }, '+0 +1 +2 +3', 'granted'],
-    ['a cap holds for a weight too', { rule: 2, approvers: CLONES, caps: CAPS }, '+0 +1 +2 +3', 'granted'],
-    ['two others outweigh capped clones', { rule: 'majority', approvers: CLONES, caps: CAPS }, '-3 -4', 'refused'],
+    [
+      'need more than half under the majority rule',
+      { rule: 'majority', approvers: weighing(1, 1, 1, 1) },
+      '+0 +1 +2',
+      'granted',
+    ],
+    [
+      'refuse it under the majority rule once half reject',
+      { rule: 'majority', approvers: weighing(1, 1, 1, 1) },
+      '-0 +1 -2',
+      'refused',
+    ],
+    [
+      'grant it if one approver with most of the weight approves',
+      { rule: 'majority', approvers: weighing(3, 1, 1) },
+      '-1 -2 +0',
+      'granted',
+    ],
+    [
+      'meet the two-thirds rule with two of three',
+      { rule: 'two_thirds', approvers: weighing(1, 1, 1) },
+      '+0 +1',
+      'granted',
+    ],
+    [
+      'need four of five under the two-thirds rule',
+      { rule: 'two_thirds', approvers: weighing(1, 1, 1, 1, 1) },
+      '+0 +1 +2 +3',
+      'granted',
+    ],
+    [
+      'refuse it under the two-thirds rule once over a third reject',
+      { rule: 'two_thirds', approvers: weighing(1, 1, 1) },
+      '-0 -1',
+      'refused',
+    ],
+    [
+      'need even the lowest-weight approver under the unanimous rule',
+      { rule: 'unanimous', approvers: weighing(9, 9, 1) },
+      '+0 +1 +2',
+      'granted',
+    ],
+    [
+      'refuse it under the unanimous rule after one rejection',
+      { rule: 'unanimous', approvers: weighing(9, 9, 1) },
+      '+0 -2',
+      'refused',
+    ],
+    ['grant it at the required total weight', { rule: 4, approvers: weighing(2, 1, 1, 3) }, '+0 +1 +2', 'granted'],
+    ['do not count a rejection as approval', { rule: 2, approvers: weighing(1, 1, 1) }, '+0 -1 +2', 'granted'],
+    [
+      'refuse it once the required weight is unreachable',
+      { rule: 4, approvers: weighing(2, 1, 3) },
+      '+1 -2',
+      'refused',
+    ],
+    ['count once per approver', { rule: 2, approvers: weighing(1, 1, 1) }, '+0 +0 +0 +1', 'granted'],
+    [
+      'from agents of one model form a majority without a weight cap',
+      { rule: 'majority', approvers: CLONES },
+      '+0 +1 +2',
+      'granted',
+    ],
+    [
+      'from agents of one model form no majority under a weight cap',
+      { rule: 'majority', approvers: CLONES, caps: CAPS },
+      '+0 +1 +2 +3',
+      'granted',
+    ],
+    [
+      'from agents of one model are also capped under a numeric rule',
+      { rule: 2, approvers: CLONES, caps: CAPS },
+      '+0 +1 +2 +3',
+      'granted',
+    ],
+    [
+      'from two independent agents outweigh three capped agents of one model',
+      { rule: 'majority', approvers: CLONES, caps: CAPS },
+      '-3 -4',
+      'refused',
+    ],
   ])('%s', (_, terms, votes, last) => {
     const bench = new TicketBench(terms);
     const id = bench.ticketIn('asked');
@@ -36,17 +101,17 @@ describe('votes on a ticket', () => {
     expect(states).toEqual([...Array<string>(states.length - 1).fill('asked'), last]);
   });
 
-  it('are not needed under the rule 0', () => {
+  it('are not needed if the policy requires 0 approvals', () => {
     const bench = new TicketBench({ rule: 0, approvers: [] });
     expect([outcomeOf(bench.ask()), bench.budget?.reserved]).toEqual(['granted', 100]);
   });
 
-  it('are not waited for where the requester is one of those who must approve', () => {
+  it("are not collected if the requester's own approval would be needed: the request is rejected", () => {
     const bench = new TicketBench({ rule: 'unanimous' });
     expect(outcomeOf(bench.ask({}, 'ann'))).toBe('NOT_PERMITTED');
   });
 
-  it('never grant where caps leave each approver nothing', () => {
+  it('cannot all be capped to weight 0: such a policy is rejected', () => {
     const approvers: Approver[] = [
       ...weighing(...Array<number>(20).fill(1000)).map((each) => ({ ...each, tags: { model: 'x', host: 'h' } })),
       { id: idOf('one'), tags: { model: 'x' } },

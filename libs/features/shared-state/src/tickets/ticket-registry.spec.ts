@@ -9,13 +9,13 @@ let bench: TicketBench;
 beforeEach(() => void (bench = new TicketBench()));
 afterEach(() => jest.restoreAllMocks());
 
-describe('a list of tickets', () => {
+describe('listing tickets', () => {
   const list = (filter: TicketFilter): [string, number | null] => {
     const { tickets, next } = bench.run('agent', { op: 'list_tickets', ...filter }) as TicketOutcomes['list_tickets'];
     return [tickets.map(({ key }) => key).join(''), next];
   };
 
-  it('has those that fit its filter, the newest first', () => {
+  it('returns the tickets that match the filter, newest first', () => {
     bench.policy({ kinds: ['pay', 'refund'] });
     bench.ticketIn('done', { key: 'a' });
     bench.vote(bench.ticketIn('asked', { key: 'b' }), 'ann');
@@ -36,7 +36,7 @@ describe('a list of tickets', () => {
     expect(filters.map(([filter]) => list(filter))).toEqual(filters.map(([, keys]) => [keys, null]));
   });
 
-  it('goes on where the page before has ended', () => {
+  it('continues where the previous page ended', () => {
     for (const key of 'abcde') bench.ask({ key });
     expect([list({ limit: 2 }), list({ limit: 2, before: 6 }), list({ limit: 2, before: 4 })]).toEqual([
       ['ed', 6],
@@ -45,13 +45,13 @@ describe('a list of tickets', () => {
     ]);
   });
 
-  it('ends a page that has looked far, also an empty one', () => {
+  it('ends a page at the scan limit, even if the page is empty', () => {
     for (const key of 'abc') bench.ask({ key });
     jest.replaceProperty(TICKET_BOUNDS, 'scanSteps', 1 as never);
     expect(list({ state: 'done' })).toEqual(['', 5]);
   });
 
-  it('ends a page that is large, and is put off at the same request on a member that has read or restarted', () => {
+  it('reaches the page size limit and the work limit at the same point with and without a restart', () => {
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };
     const walks = Array<StateRequest>(60).fill({ op: 'list_tickets', state: 'done' });
     const found = [false, true].map((restarts) => {
@@ -72,7 +72,7 @@ describe('a ticket that has ended', () => {
   const has = (id: number): boolean => bench.run('agent', { op: 'get_ticket', ticket: id }).error === undefined;
   const find = () => bench.run('agent', { op: 'find_ticket', kind: 'pay', key: ASK.key }).ticket?.id;
 
-  it('is kept with its key for keep_ms from its end', () => {
+  it('can be found by id and ticket key for keep_ms after it ended', () => {
     const id = bench.ticketIn('started', { key: ASK.key });
     bench.time += 500;
     bench.finish(id, 'done');
@@ -87,14 +87,14 @@ describe('a ticket that has ended', () => {
     ]);
   });
 
-  it('is dropped with one other for each new ticket, and no open one is', () => {
+  it('is deleted after its retention time, two for each new ticket, while open tickets stay', () => {
     const ids = (['unsure', 'revoked', 'refused', 'lapsed'] as const).map((state) => bench.ticketIn(state));
     bench.time += 60_000;
     bench.ticketIn('asked');
     expect(ids.map(has)).toEqual([true, false, false, true]);
   });
 
-  it('leaves its key to the ticket that has come after it', () => {
+  it('is deleted without affecting a newer ticket with the same ticket key', () => {
     const again = bench.ticketIn('revoked', { key: ASK.key });
     const id = bench.ticketIn('unsure', { key: ASK.key, again });
     bench.time += 60_000;
@@ -102,7 +102,7 @@ describe('a ticket that has ended', () => {
     expect([has(again), find()]).toEqual([false, id]);
   });
 
-  it('leaves no byte behind', () => {
+  it('frees all of its storage when it is deleted', () => {
     const bytes = ['a', 'b', 'c', 'd'].map((key) => {
       bench.time += 60_000;
       bench.finish(bench.ticketIn('unsure', { key, cost_max: 0 }), 'done');
@@ -113,8 +113,8 @@ describe('a ticket that has ended', () => {
   });
 });
 
-describe('room for tickets', () => {
-  it('is bounded for one requester and for all, and an end makes some', () => {
+describe('ticket limits', () => {
+  it('bound the open tickets per requester and in total, until a ticket ends', () => {
     jest.replaceProperty(TICKET_BOUNDS, 'openOfOne', 2 as never);
     jest.replaceProperty(TICKET_BOUNDS, 'open', 3 as never);
     const ask = (name: string, at: number) => bench.ask({ key: `${name}${at}` }, name).limit;
@@ -124,7 +124,7 @@ describe('room for tickets', () => {
     expect(ask('agent', 9)).toBeUndefined();
   });
 
-  it('is lacking in a full state for new ones alone', () => {
+  it('reject new tickets in a full state, but let existing tickets finish', () => {
     const id = bench.ticketIn('asked', { key: ASK.key });
     bench.run('operator', { op: 'set_limits', bytes: bench.state.usage.bytes + 500 });
     expect(bench.ask({ key: 'new' }).limit).toBe('bytes');
@@ -139,7 +139,7 @@ describe('room for tickets', () => {
     expect(steps.map(outcomeOf)).toEqual(['asked', 'asked', 'granted', 'started', 'done']);
   });
 
-  it('comes back to a full state when old tickets are due', () => {
+  it('allow new tickets in a full state once old tickets pass their retention time', () => {
     const empty = bench.state.usage.bytes;
     for (let made = 0; made < 4; made++) bench.ticketIn('revoked');
     bench.run('operator', { op: 'set_limits', bytes: empty + 1500 });
@@ -148,7 +148,7 @@ describe('room for tickets', () => {
     expect([bench.ask(), bench.ask()].map(outcomeOf)).toEqual(['STATE_FULL', 'asked']);
   });
 
-  it('is never lacking in an envelope for a halt, or for the time of a ticket', () => {
+  it('exempt halts and expiry votes from the work limit of an envelope', () => {
     const plain = new Bench();
     plain.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };
@@ -163,7 +163,7 @@ describe('room for tickets', () => {
 });
 
 describe('watchers of tickets', () => {
-  it('are told each change at a revision of its own, and of no key', () => {
+  it('receive each ticket change at its own revision, and no key-value changes', () => {
     bench.policy({ halt_after: 1 });
     bench.run('agent', { op: 'put', key: 'pay/5', value: '' });
     const id = bench.ticketIn('failed');

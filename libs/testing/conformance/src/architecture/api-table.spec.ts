@@ -6,14 +6,14 @@ import { FAILURES } from '@concordat/shared-state';
 
 const ROOT = resolve(__dirname, '../../../../..');
 
-it('the table of operations is what the clients and the docs were written from', () => {
+it('the generated clients and docs are up to date with the table of API operations', () => {
   const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'scripts/generate.mjs'), '--check'], {
     encoding: 'utf8',
   });
   expect([status, stderr]).toEqual([0, '']);
 }, 120_000);
 
-it('the errors are those that the services throw, with their statuses', () => {
+it('the API error table lists exactly the codes and HTTP statuses that the services throw', () => {
   const folders = [
     'libs/platform/nats',
     'libs/platform/service',

@@ -94,7 +94,7 @@ const rows = [
   })),
 ];
 
-describe('who may import whom', () => {
+describe('lint rules for imports and globals', () => {
   let verdicts: Verdict[][] = [];
 
   beforeAll(() => {
@@ -109,7 +109,10 @@ describe('who may import whom', () => {
     verdicts = JSON.parse(output.toString()) as Verdict[][];
   }, 120_000);
 
-  it.each(rows.map((row, index) => ({ ...row, index })))('$from: $text', ({ index, breaks }) => {
-    expect(verdicts[index]?.map(({ ruleId }) => ruleId).sort()).toEqual(breaks);
-  });
+  it.each(rows.map((row, index) => ({ ...row, index })))(
+    'give the expected verdict in $from for: $text',
+    ({ index, breaks }) => {
+      expect(verdicts[index]?.map(({ ruleId }) => ruleId).sort()).toEqual(breaks);
+    },
+  );
 });

@@ -15,7 +15,7 @@ const licencesIn = (page: string): string[] =>
     .slice(2)
     .map((line) => line.split(' | ')[2]?.replace(/ \|$/, '') ?? '');
 
-it(`${PAGE} has what the last build shipped, under licences that may be shipped`, () => {
+it(`${PAGE} lists the dependencies of the last build, and all have permissive licences`, () => {
   const page = execFileSync(process.execPath, ['scripts/dependencies.mjs'], { cwd: ROOT, encoding: 'utf8' });
   const licences = licencesIn(page);
 

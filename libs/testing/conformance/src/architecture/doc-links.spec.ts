@@ -27,7 +27,7 @@ function leadsSomewhere(page: string, link: string): boolean {
   return existsSync(join(ROOT, target)) && (anchor === undefined || anchorsOf(target).includes(anchor));
 }
 
-it('every relative link in the documents leads to a file, and to a heading of it', () => {
+it('every relative link in the docs points to an existing file and heading', () => {
   const links = PAGES.flatMap((page) =>
     [...proseOf(page).matchAll(/\]\((?!\w+:)([^)\s]+)\)/g)].map(([, link = '']) => ({ page, link })),
   );

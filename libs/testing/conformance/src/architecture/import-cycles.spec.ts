@@ -68,11 +68,11 @@ it.each([
   ['a re-export', "export type { A } from './a';"],
   ['a dynamic import', "await import('./a.js');"],
   ['an import in a type', "type B = import('./a').A;"],
-])('finds a cycle that %s closes', (_, text) => {
+])('the import cycle check finds a cycle through %s', (_, text) => {
   expect(cyclesAmong({ 'a.ts': "import './b';", 'b.tsx': text })).toEqual(['a.ts -> b.tsx -> a.ts']);
 });
 
-it('finds a cycle through an alias and the index of a directory', () => {
+it('the import cycle check finds a cycle through a path alias and an index file', () => {
   const index = 'libs/core/protocol/src/index.ts';
   const inner = 'libs/core/protocol/src/inner/index.ts';
   const files = {
@@ -83,6 +83,6 @@ it('finds a cycle through an alias and the index of a directory', () => {
   expect(cyclesAmong(files)).toEqual([`${index} -> ${inner} -> ${index}`]);
 });
 
-it('accepts two files that import the same file', () => {
+it('the import cycle check accepts two files that import the same file', () => {
   expect(cyclesAmong({ 'a.ts': "import './b'; import './c';", 'b.ts': "import './c';", 'c.ts': '' })).toEqual([]);
 });

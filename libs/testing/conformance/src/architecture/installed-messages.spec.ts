@@ -24,8 +24,8 @@ const offending = (files: readonly string[]): string[] =>
       .map((line) => `${file}: ${line.trim()}`),
   );
 
-describe('who has installed Concordat is sent to no clone, and to no package that npx would fetch,', () => {
-  it('by the command, the services, the client or the page', () => {
+describe('commands and paths that work only in a repository clone', () => {
+  it('do not appear in the CLI, the services, the client or the web interface', () => {
     const files = ['apps', ...readdirSync(join(ROOT, 'libs')).map((layer) => `libs/${layer}`)]
       .flatMap((kind) => readdirSync(join(ROOT, kind)).map((project) => `${kind}/${project}/src`))
       .filter((folder) => existsSync(join(ROOT, folder)))
@@ -35,7 +35,7 @@ describe('who has installed Concordat is sent to no clone, and to no package tha
     expect(offending(files)).toEqual([]);
   });
 
-  it("by the operator's manual", () => {
+  it("do not appear in the operator's manual", () => {
     const pages = filesBelow('docs/operating').filter((file) => file.endsWith('.md'));
     // The Docker page may refer to repository paths, because images are built in a clone.
     const installed = pages.filter((file) => file !== 'docs/operating/docker.md');

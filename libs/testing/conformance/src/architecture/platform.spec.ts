@@ -41,8 +41,8 @@ function errorsIn(library: string, text: string): string[] {
 
 const PLATFORM = ['process', 'Buffer', 'setTimeout', 'fetch', 'console', 'performance', 'document'];
 
-describe.each(pureLibraries)('libs/%s', (library) => {
-  it('does not see the platform', () => {
+describe.each(pureLibraries)('the platform-independent library libs/%s', (library) => {
+  it('fails to compile code that uses Node.js or browser APIs', () => {
     const errors = errorsIn(library, `import 'node:fs';\nexport const seen = [${PLATFORM.join(', ')}];\n`);
     for (const name of [...PLATFORM, 'node:fs']) expect(errors.join('\n')).toContain(`'${name}'`);
     expect(errors).toHaveLength(PLATFORM.length + 1);
@@ -53,6 +53,6 @@ describe.each(pureLibraries)('libs/%s', (library) => {
   });
 });
 
-it('finds pure libraries to check', () => {
+it('the platform independence check covers the core libraries', () => {
   expect(pureLibraries).toEqual(expect.arrayContaining(['core/consensus', 'core/protocol', 'core/records']));
 });

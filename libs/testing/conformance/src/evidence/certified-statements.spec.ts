@@ -67,8 +67,8 @@ const ROWS: readonly (readonly [name: string, engine: EngineName, statements: re
   ['stable', 'hotstuff', of('checkpoint 0/8', 0, 1, 3)],
 ];
 
-describe('what members signed inside of certificates', () => {
-  it.each(ROWS)('is put together again from a golden %s of %s, and each signature holds', (name, engine, statements) =>
+describe('signed statements inside certificates', () => {
+  it.each(ROWS)('are extracted with valid signatures from the golden %s message of %s', (name, engine, statements) =>
     expect(inside(name, engine)).toEqual(statements),
   );
 });

@@ -117,8 +117,8 @@ const committeeAt = (base: Sequence): Committee =>
 const plannedFor = (viewChanges: readonly ViewChange[], base: Sequence): Entries =>
   planNewView(viewChanges, committeeAt(base)).entries.map((entry) => entryAt(entry.sequence, entry.digest));
 
-describe('the rule by which leaders are judged, and the one that members follow', () => {
-  it('agree about whatever a leader starts with', () => {
+describe('the NEW-VIEW check used for evidence against leaders', () => {
+  it("agrees with the engine's check on correct and altered NEW-VIEW entries", () => {
     const seen = { right: 0, wrong: 0 };
     const starts = fc.tuple(bases, members, fc.array(changes, { maxLength: 2 }));
     fc.assert(
@@ -135,7 +135,7 @@ describe('the rule by which leaders are judged, and the one that members follow'
     expect(Math.min(seen.right, seen.wrong)).toBeGreaterThan(500);
   });
 
-  it('agree about what a leader starts with that took other VIEW-CHANGEs than it names', () => {
+  it("agrees with the engine's check if the leader used other VIEW-CHANGEs than it lists", () => {
     fc.assert(
       fc.property(bases, members, members, (base, named, taken) => {
         const [a, b] = [named, taken].map((all) => all.map((one, sender) => viewChangeOf(base, one, sender)));
@@ -147,7 +147,7 @@ describe('the rule by which leaders are judged, and the one that members follow'
     );
   });
 
-  it('no leader is convicted that follows it, though more than f members lie about what was prepared', () => {
+  it('never accuses an honest leader, even if more than f members lie about prepared batches', () => {
     fc.assert(
       fc.property(bases, members, members, (base, honest, liars) => {
         const viewChanges = [
@@ -161,7 +161,7 @@ describe('the rule by which leaders are judged, and the one that members follow'
     );
   });
 
-  it('agree about what the votes of a quorum demand, and that is often something else than certificates do', () => {
+  it("agrees with the engine's check if VIEW-CHANGEs also carry fast-path votes", () => {
     const vote = fc.record({
       view: fc.nat({ max: VIEWS - 1 }),
       name: fc.constantFrom('a', 'a', 'a', 'a', 'b', 'null'),

@@ -10,8 +10,8 @@ const SEED = 1;
 const SIGNATURES = 400;
 const MESSAGES = 3000;
 
-describe('fuzzed signatures', () => {
-  it('get one verdict from all backends, and it is the written one', () => {
+describe('Ed25519 signature fuzzing', () => {
+  it('gets the expected verdict from every backend', () => {
     const run = new SignatureRun(SEED, ed25519Backends());
     for (let index = 0; index < SIGNATURES; index++) run.check(index);
     const counts = [...run.counts.values()];
@@ -19,7 +19,7 @@ describe('fuzzed signatures', () => {
     expect(counts.reduce((sum, { computed }) => sum + computed, 0)).toBeGreaterThan(SIGNATURES / 4);
   });
 
-  it('find a backend that lets torsion pass', () => {
+  it('detects a backend that accepts invalid signatures', () => {
     const [honest] = ed25519Backends();
     const lax: Ed25519Backend = { ...honest!, verify: (publicKey) => publicKey.length === 32 };
     const run = new SignatureRun(SEED, [honest!, lax]);
@@ -29,7 +29,7 @@ describe('fuzzed signatures', () => {
   });
 });
 
-it('fuzzed messages are decoded to what they say, or refused', () => {
+it('fuzzed messages are either decoded correctly or rejected', () => {
   const run = new MessageRun(SEED, goldenSamples(join(__dirname, '../../../../core/protocol/golden')));
   for (let index = 0; index < MESSAGES; index++) run.check(index);
   const counts = [...run.counts.values()];

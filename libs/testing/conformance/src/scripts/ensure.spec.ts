@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 
 const SCRIPTS = resolve(__dirname, '../../../../../scripts');
 
-describe('what a fresh clone needs', () => {
+describe('the setup and health check scripts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-clone-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   const write = (name: string, value: unknown): void => writeFileSync(join(folder, name), JSON.stringify(value));
@@ -39,27 +39,27 @@ describe('what a fresh clone needs', () => {
   });
 
   it.each([
-    ['NODE_ENV says production', { NODE_ENV: 'production' }],
-    ['npm is told to leave packages out', { npm_config_omit: 'dev\n\noptional' }],
-  ])('is installed whole when %s', (_, env) => {
+    ['NODE_ENV is production', { NODE_ENV: 'production' }],
+    ['npm is configured to omit them', { npm_config_omit: 'dev\n\noptional' }],
+  ])('install dev and optional dependencies even when %s', (_, env) => {
     rmSync(join(folder, 'node_modules'), { recursive: true, force: true });
     ensure('e.ensureDependencies()', env);
     for (const name of ['dev-tool', 'optional-tool']) expect(existsSync(join(folder, 'node_modules', name))).toBe(true);
   });
 
-  it('is found where a setting in quotation marks says', () => {
+  it('find the NATS server if NATS_SERVER_BIN is in quotation marks', () => {
     expect(ensure('console.log(e.ensureNatsServer())', { NATS_SERVER_BIN: `"${process.execPath}"\r` })).toBe(
       `${process.execPath}\n`,
     );
   });
 
-  it('includes a C compiler for Spin, whose absence is reported', () => {
+  it('report a missing C compiler, which the Spin model checker needs', () => {
     expect(() => ensure('await e.withSetupErrors(e.ensureSpin)', { PATH: folder })).toThrow(
       'concordat: Spin needs a C compiler, but gcc was not found',
     );
   });
 
-  it('is asked of a container by the settings that its service has', async () => {
+  it('reach a service whose HTTP settings are in quotation marks', async () => {
     const server = createServer((request, response) => response.end(request.url));
     await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
     const { port } = server.address() as AddressInfo;

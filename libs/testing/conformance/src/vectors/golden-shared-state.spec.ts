@@ -201,14 +201,14 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FILE]);
 });
 
-describe('shared-state.json', () => {
+describe('the golden file shared-state.json', () => {
   const verify = (proof: unknown) => verifyKeyProof(proof, swarm, verifierPrimitives('ed25519'));
 
-  it('is what the ledger makes', () => {
+  it("matches the ledger's current output", () => {
     expect(createGolden()).toEqual(stored());
   });
 
-  it('shows the bytes that the ledger hashes, and has all that a start needs', () => {
+  it('contains the input of the state digest, and enough data to restore a ledger', () => {
     const { state, log } = stored();
     expect([state.hex.slice(0, 2), purposeDigest(hash, 'state', fromHex(state.digest_bytes))]).toEqual([
       '06',
@@ -223,14 +223,14 @@ describe('shared-state.json', () => {
     ]);
   });
 
-  it('proves a value and an absence', () => {
+  it('contains valid Merkle proofs for a present key and an absent key', () => {
     expect(stored().proofs.map(({ proof }) => verify(proof))).toMatchObject([
       { holds: true, revision: 9, entry: { value: 'één' } },
       { holds: true, revision: 9, entry: null },
     ]);
   });
 
-  it('proves no absence with an empty leaf, with too few pages, or with a state that has none', () => {
+  it('has a key proof that becomes invalid if its Merkle pages are emptied or removed', () => {
     const { proof } = stored().proofs[0]!;
     const { bytes, root } = proof.state;
     const lies = [

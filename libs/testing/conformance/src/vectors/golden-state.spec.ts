@@ -174,16 +174,16 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FILE]);
 });
 
-describe('state.json', () => {
-  it('is what the ledger makes', () => {
+describe('the golden file state.json', () => {
+  it("matches the ledger's current output", () => {
     expect(createGolden()).toEqual(stored());
   });
 
-  it('has every outcome', () => {
+  it('covers every request outcome', () => {
     expect(new Set(stored().log.flatMap(({ outcomes }) => outcomes))).toEqual(new Set([0, 1, 2, 3, 4]));
   });
 
-  it('shows the bytes that the ledger hashes', () => {
+  it('contains the input bytes of every history digest and state digest', () => {
     const { table_hash: tableHash, log, states } = stored();
     expect(purposeDigest(hash, 'history', digestBytes(tableHash))).toBe(states[0]?.head_digest);
     for (const entry of log) expect(purposeDigest(hash, 'history', fromHex(entry.head_bytes))).toBe(entry.head_digest);
@@ -191,7 +191,7 @@ describe('state.json', () => {
       expect(purposeDigest(hash, 'state', fromHex(state.digest_bytes))).toBe(state.state_digest);
   });
 
-  it('leads a ledger that restores any of its states to the last one', () => {
+  it('has states from which a restored ledger replays the log to the same final state', () => {
     const { states } = stored();
     for (const { sequence, hex } of states) {
       const ledger = createLedger();

@@ -178,12 +178,12 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FILE]);
 });
 
-describe('tickets.json', () => {
-  it('is what the ledger makes', () => {
+describe('the golden ticket scenario in tickets.json', () => {
+  it("matches the ledger's current output", () => {
     expect(createGolden()).toEqual(stored());
   });
 
-  it('is what ledgers make that go on from a snapshot after each step', () => {
+  it('gives the same results if the ledger is restored from a snapshot after each step', () => {
     let ledger = createLedger();
     const log = LOG.map((step) => {
       const [executed, restored] = [execute(ledger, step), createLedger()];
@@ -194,20 +194,20 @@ describe('tickets.json', () => {
     expect(log).toEqual(stored().log);
   });
 
-  it('goes by log time, where a batch brings an earlier one', () => {
+  it('keeps ticket timestamps monotonic when a batch has an earlier timestamp', () => {
     const ledger = createLedger();
     const log = LOG.slice(0, 2).map((step, at) => execute(ledger, step, START_MS - 1000 * at));
     expect(log[1]?.results[0]).toMatchObject({ ticket: { asked_at: START_MS } });
   });
 
-  it('shows the life of a ticket', () => {
+  it('covers the ticket lifecycle and its errors', () => {
     const results = stored().log.flatMap((step) => step.results as readonly { error?: string; ticket?: Ticket }[]);
     expect(results.flatMap(({ error, ticket }) => error ?? ticket?.state ?? []).join(' ')).toBe(
       'asked asked KEY_REUSED ARGUMENTS_DIFFER asked granted started WRONG_STATE asked HALTED done revoked',
     );
   });
 
-  it('has a receipt that gives leave, and none with a changed digit', () => {
+  it('has a receipt that verifies, but not after its cost is changed', () => {
     const { receipt, genesis: json } = stored();
     const [trusted, primitives] = [genesisFromJson(json), verifierPrimitives('ed25519')];
     const action = { executor: id('payer'), kind: 'pay', resource: 'bank', arguments: PAYMENT, nowMs: START_MS + 4000 };

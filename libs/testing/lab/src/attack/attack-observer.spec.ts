@@ -8,7 +8,7 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { AttackObserver, watchersOf, type Observation } from './attack-observer';
 import { AttackedSwarm } from './attacked-swarm';
 
-describe('who watches an attack', () => {
+describe('the observer of a staged attack', () => {
   const folder = temporaryFolder();
   const { genesis } = openSwarmState({ folder: join(folder.path, 'swarm'), swarm: 'local' });
   const remarks: Observation[] = [];
@@ -86,7 +86,7 @@ describe('who watches an attack', () => {
     threat: 't-1',
   } as const;
 
-  it('tells once of a report, and of what was done about it', () => {
+  it('records a repeated threat report once, and records the response to it', () => {
     const [monitor, orchestrator] = [guard('security-monitor'), guard('orchestrator')];
     monitor('threat', threat());
     monitor('threat', threat());
@@ -105,15 +105,15 @@ describe('who watches an attack', () => {
   it.each<[string, object]>([
     ['another member', { members: ['node-1'] }],
     ['another attack', { kind: 'replay' }],
-    ['what is over', { over: true }],
-    ['what was seen last before it began', { since: 1, seen: 1 }],
-  ])('takes no report for its own that is about %s', (_, change) => {
+    ['a threat that has ended', { over: true }],
+    ['a threat from before the attack', { since: 1, seen: 1 }],
+  ])('ignores a threat report about %s', (_, change) => {
     guard('security-monitor')('threat', threat(change));
     guard('orchestrator')('response', response);
     expect(remarks).toEqual([]);
   });
 
-  it('believes nobody whom no operator appointed, and what is no note', () => {
+  it('ignores malformed messages and reports from a guard that no operator appointed', () => {
     const stranger = join(folder.path, 'stranger.json');
     makeKey(stranger, 'ed25519');
     guard('security-monitor', stranger)('threat', threat());
@@ -124,7 +124,7 @@ describe('who watches an attack', () => {
     expect(remarks).toEqual([]);
   });
 
-  it('knows which guards run', async () => {
+  it('detects which guard services are running', async () => {
     expect(await watchersOf(swarm)).toEqual([]);
     answering.add(swarm.subjects.api('threats.status'));
     expect(await watchersOf(swarm)).toEqual(['security-monitor']);

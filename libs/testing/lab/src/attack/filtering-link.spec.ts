@@ -3,13 +3,13 @@ import { eventually, startTestBroker } from '@concordat/tooling/testing';
 import { FilteringLink, type MessageFilter } from './filtering-link';
 import { FrameReader } from './nats-frames';
 
-describe('frames of NATS', () => {
+describe('the NATS frame reader', () => {
   const text =
     'INFO {"a":1}\r\nPUB a.b 5\r\nPUB \n\r\nMSG c.d 7 reply 2\r\nhi\r\nHMSG e 1 12 14\r\nNATS/1.0\r\n\r\nhi\r\nPING\r\n+OK\r\n' +
     'HPUB f inbox 12 12\r\nNATS/1.0\r\n\r\n\r\nUNSUB 1\r\n';
   const subjects = [undefined, 'a.b', 'c.d', 'e', undefined, undefined, 'f', undefined];
 
-  it.each([1, 2, 7, 1_000])('are found whatever is in them, in chunks of %i', (size) => {
+  it.each([1, 2, 7, 1_000])('splits a stream into frames regardless of payload, with chunks of %i bytes', (size) => {
     const reader = new FrameReader();
     const bytes = Buffer.from(text);
     const frames = [];
@@ -21,12 +21,12 @@ describe('frames of NATS', () => {
   it.each([
     ['a NATS protocol line is too long', 'x'.repeat(70_000)],
     ['a NATS payload', 'PUB a 999999999999\r\n'],
-  ])('%s that is too long is refused', (says, sent) =>
+  ])('rejects oversized input with an error that contains "%s"', (says, sent) =>
     expect(() => new FrameReader().take(Buffer.from(sent))).toThrow(says),
   );
 });
 
-describe('a filtering link', () => {
+describe('the fault-injecting NATS proxy', () => {
   let broker: NatsServer;
   let link: FilteringLink;
   let member: NatsBus;
@@ -54,7 +54,7 @@ describe('a filtering link', () => {
 
   const say = (bus: NatsBus, subject: string, text: string): boolean => bus.publish(subject, Buffer.from(text));
 
-  it('loses what it is told to lose, by direction and subject, and nothing else', async () => {
+  it('drops only the messages that its filter selects by direction and subject', async () => {
     judge = (direction, subject) => (`${direction} ${subject}` === 'out t.vote' || direction === 'in' ? 'lost' : 0);
     say(member, 't.vote', '1');
     say(member, 't.status', '2');
@@ -66,7 +66,7 @@ describe('a filtering link', () => {
     expect(heard).toEqual(['other t.status 2', 'other t.vote 3']);
   });
 
-  it('holds back what is to be late, in order', async () => {
+  it('delays messages without reordering them', async () => {
     judge = (direction) => (direction === 'out' ? 60 : 0);
     const startMs = performance.now();
     say(member, 't.a', 'x'.repeat(200_000));

@@ -5,13 +5,13 @@ const STATUS = 'bft.s.consensus.n3.status';
 const DIRECT = 'bft.s.direct.n1.n3.vote';
 const API = 'bft.s.api.health.n3';
 
-describe('hindrances', () => {
+describe('injected network faults', () => {
   let nowMs = 1_000;
   let chance = 0;
   const judged = (hindrance: NetworkFault, strength: number) =>
     hindrance(strength, { random: () => chance, nowMs: () => nowMs });
 
-  it('withhold a share of the votes, and nothing else', () => {
+  it("`withhold` drops a fraction of a member's outgoing votes, and no other messages", () => {
     const judge = judged(withhold, 0.5);
     const fates = (): unknown[] => [PREPARE, DIRECT, STATUS, API].map((subject) => judge('out', subject));
     chance = 0.49;
@@ -22,13 +22,13 @@ describe('hindrances', () => {
     expect(judge('in', PREPARE)).toBe(0);
   });
 
-  it('delay what the member says, never longer than a leader may take', () => {
+  it("`delay` delays a member's outgoing consensus messages by less than the leader timeout", () => {
     const judge = judged(delay, 1);
     expect([judge('out', PREPARE), judge('out', API), judge('in', PREPARE)]).toEqual([450, 0, 0]);
     expect(judged(delay, 0.1)('out', STATUS)).toBe(45);
   });
 
-  it('part it from the others in both directions, for a share of the time', () => {
+  it("`partition` drops a member's consensus messages in both directions for part of each period", () => {
     nowMs = 5_000;
     const judge = judged(partition, 0.25);
     const fates = [0, 1_999, 2_000, 7_999, 8_000].map((afterMs) => {

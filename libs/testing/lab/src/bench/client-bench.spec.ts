@@ -9,7 +9,7 @@ const run = (decided: number) => ({
   memoryMb: [null, decided],
 });
 
-describe('the bench of the client', () => {
+describe('the client benchmark', () => {
   it('compares each run with the baseline of its own round', () => {
     const decided = [
       [100, 1_000, 400],

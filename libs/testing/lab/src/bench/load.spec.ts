@@ -15,7 +15,7 @@ import { runClosedLoop, type LoadClient } from './closed-loop';
 import { createLoadClients } from './load-clients';
 import { REQUEST_BYTES, SCENARIOS, valueText, type Scenario } from './scenarios';
 
-describe('runClosedLoop', () => {
+describe('the closed-loop load generator', () => {
   /** A clock that advances only when a client works or pauses. */
   class WorkClock {
     now = 0;
@@ -36,7 +36,7 @@ describe('runClosedLoop', () => {
     };
   };
 
-  it('counts the requests of envelopes that were decided within the run', async () => {
+  it('counts only the requests that were decided before the run ended', async () => {
     const clock = new WorkClock();
     const result = await runClosedLoop([client(clock, [3], 100)], 10, clock);
     // The fourth response arrives at 12 ms, after the run has ended.
@@ -50,7 +50,7 @@ describe('runClosedLoop', () => {
     expect(p99Ms).toBeCloseTo(9, 1);
   });
 
-  it('counts what was refused by its reason, and tries again', async () => {
+  it('counts rejected requests by reason, and retries', async () => {
     const clock = new WorkClock();
     let sent = 0;
     const refused: LoadClient = {
@@ -63,13 +63,13 @@ describe('runClosedLoop', () => {
   });
 });
 
-describe('the load', () => {
+describe('the benchmark workload', () => {
   it.each([0, 7, 511])('has values of exactly 200 bytes (%i)', (n) => {
     expect(Buffer.byteLength(valueText(n))).toBe(REQUEST_BYTES);
     expect(JSON.parse(valueText(n))).toMatchObject({ n });
   });
 
-  it('has the three scenarios of the issue', () => {
+  it('defines the scenarios one-in-flight, signed-clients and envelopes', () => {
     expect(SCENARIOS.map(({ name, signed, envelopeSize }) => ({ name, signed, envelopeSize }))).toEqual([
       { name: 'one-in-flight', signed: false, envelopeSize: 1 },
       { name: 'signed-clients', signed: true, envelopeSize: 1 },
@@ -115,7 +115,7 @@ describe('createLoadClients', () => {
     await broker.stop();
   });
 
-  it('sends raw envelopes that each client signed, with nonces that go on', async () => {
+  it('sends envelopes that each client signs, with consecutive nonces', async () => {
     const clients = createLoadClients(scenario({}), genesis, connection);
     for (const client of clients) expect(await client.send()).toBe(3);
     expect(await clients[0]?.send()).toBe(3);
@@ -130,7 +130,7 @@ describe('createLoadClients', () => {
     expect(received.every(({ subject }) => subject === 'bft.bench.api.submit')).toBe(true);
   });
 
-  it('proposes JSON through a gateway where it has no key', async () => {
+  it('sends unsigned JSON proposals to a gateway in an unsigned scenario', async () => {
     const [client] = createLoadClients(scenario({ signed: false, clients: 1, envelopeSize: 1 }), genesis, connection);
     expect(await client?.send()).toBe(1);
     expect(received.map((message) => [message.subject, message.json()])).toEqual([

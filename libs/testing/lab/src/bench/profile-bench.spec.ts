@@ -2,14 +2,14 @@ import { gzipSync } from 'node:zlib';
 import { denseText, describeProfiles, readings, type ProfileRun } from './profile-bench';
 import { sumOfSeries } from './profile-usage';
 
-describe('the comparison of profiles', () => {
-  it('sums the series of one metric and of no other', () => {
+describe('the benchmark of configuration profiles', () => {
+  it('sums only the Prometheus series of the named metric', () => {
     const text = '# HELP a x\na{kind="x"} 3\na{kind="y"} 4\na_more{kind="x"} 90\nb 7\n';
     expect([sumOfSeries(text, 'a'), sumOfSeries(text, 'b')]).toEqual([7, 7]);
     expect(() => sumOfSeries(text, 'c')).toThrow('the metric c is missing');
   });
 
-  it('proposes values of about 200 bytes, each another one', () => {
+  it('generates distinct values of about 200 bytes', () => {
     const texts = Array.from({ length: 500 }, (_, n) => JSON.stringify(readings(n)));
     expect(new Set(texts).size).toBe(500);
     const total = texts.reduce((sum, { length }) => sum + length, 0);
@@ -17,7 +17,7 @@ describe('the comparison of profiles', () => {
     expect(total / 500).toBeLessThan(260);
   });
 
-  it('makes bursts of 8 KiB that hardly compress, each another one', () => {
+  it('generates distinct 8 KiB values that compress poorly', () => {
     const texts = [0, 1, 2].map(denseText);
     expect(new Set(texts.map((text) => text.slice(0, 100))).size).toBe(3);
     for (const text of texts) {
@@ -28,7 +28,7 @@ describe('the comparison of profiles', () => {
     }
   });
 
-  it('shows medians and their ratio', () => {
+  it('reports the medians of two profiles and their ratio', () => {
     const run = (profile: string, bytes: number): ProfileRun => ({
       profile,
       protocol: 'pbft',

@@ -12,7 +12,7 @@ describe('median', () => {
   ])('of %j is %d', (values, expected) => expect(median(values)).toBe(expected));
 });
 
-describe('a bench entry', () => {
+describe('a benchmark report', () => {
   const [, , envelopes] = SCENARIOS as readonly [Scenario, Scenario, Scenario];
   const result = (decided: number, p50Ms: number, failures = {}) => ({
     decided,
@@ -36,7 +36,7 @@ describe('a bench entry', () => {
     },
   );
 
-  it('holds the medians of its runs', () => {
+  it('contains the medians of its runs', () => {
     expect(entry).toEqual({
       scenario: 'envelopes',
       protocol: 'pbft',
@@ -66,14 +66,14 @@ describe('a bench entry', () => {
     expect(describeBench([{ ...entry, protocol }])).toContain(`\n${protocol}, 4 members, durable`);
   });
 
-  it('says when nothing was durable, and what failed', () => {
+  it('states that a run was not durable, and lists its failures', () => {
     const text = describeBench([{ ...entry, durable: false }]);
     expect(text).toContain('NOT durable');
     expect(text).toContain('Failures: full');
   });
 });
 
-describe('a soak', () => {
+describe('the memory check of a soak test', () => {
   const minute = (n: number, mb: number): SoakMinute => ({
     minute: n,
     decisions_per_s: 1,
@@ -81,14 +81,19 @@ describe('a soak', () => {
   });
   const rows = [
     {
-      name: 'within a tenth of minute 1',
+      name: 'passes with 10 percent growth since minute 1',
       minutes: [minute(1, 100), minute(4, 150), minute(5, 110)],
       growth: 0.1,
       holds: true,
     },
-    { name: 'above a tenth', minutes: [minute(1, 100), minute(5, 105), minute(6, 111)], growth: 0.11, holds: false },
-    { name: 'too short to tell', minutes: [minute(1, 100), minute(4, 200)], growth: null, holds: true },
-    { name: 'too much memory at any time', minutes: [minute(1, 250)], growth: null, holds: false },
+    {
+      name: 'fails above 10 percent growth',
+      minutes: [minute(1, 100), minute(5, 105), minute(6, 111)],
+      growth: 0.11,
+      holds: false,
+    },
+    { name: 'ignores growth in a short run', minutes: [minute(1, 100), minute(4, 200)], growth: null, holds: true },
+    { name: 'fails above the absolute memory limit', minutes: [minute(1, 250)], growth: null, holds: false },
   ];
   it.each(rows)('$name', ({ minutes, growth, holds }) => {
     expect(soakReport('s', 'pbft', minutes)).toMatchObject({ protocol: 'pbft', growth, holds });

@@ -11,7 +11,7 @@ consensus_sent_bytes_total{kind="prepare"} 2
 consensus_received_bytes_total{kind="commit"} 7
 `;
 
-describe('what members use', () => {
+describe('CPU, disk and network usage in a benchmark', () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'concordat-resources-'));
   let server: Server;
   beforeAll(async () => {
@@ -27,7 +27,7 @@ describe('what members use', () => {
     rmSync(dataDir, { recursive: true });
   });
 
-  it('is summed over them', async () => {
+  it('is summed over all members', async () => {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const two = await resourcesOf([
       { url, dataDir },
@@ -36,7 +36,7 @@ describe('what members use', () => {
     expect(two).toEqual({ cpuUs: 3_000_000, diskBytes: 222, sentBytes: 84, receivedBytes: 14 });
   });
 
-  it('is told for one decision and one member', () => {
+  it('is reported per decision and per member', () => {
     const [before, after] = [1, 5].map((n) => ({
       cpuUs: n * 1_000,
       diskBytes: n * 600,

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { openThrottledLink } from './throttled-link';
 
-describe('a thin link', () => {
-  it('carries both ways, all of it, in order and no faster than it may, and ends with either side', async () => {
+describe('the bandwidth-limited TCP proxy', () => {
+  it('forwards all bytes in order within the rate limit, and closes when the server closes', async () => {
     const peers: Socket[] = [];
     const server = createServer((socket) => {
       peers.push(socket);

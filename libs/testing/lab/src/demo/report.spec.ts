@@ -1,6 +1,6 @@
 import { describeStep } from './report';
 
-it('a step that went wrong says so, with what the ledger has, in plain text', () => {
+it('the demo report marks a failed step, lists its payments and escapes control characters', () => {
   const bookings = [1, 2, 3].map((booking) => ({ booking, invoice: 17, amount: 9_000 }));
   const lines = [`refused, ERROR: \u001b[2J${'no member answers '.repeat(3).trim()}`];
   const step = { title: 'Title', invoice: 17, seen: {}, holds: false };

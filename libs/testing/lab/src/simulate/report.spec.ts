@@ -1,7 +1,7 @@
 import { nothingSwept, type SweepResult } from '@concordat/simulator';
 import { describeSimulation, holds, reportOf } from './report';
 
-describe('a violation', () => {
+describe('a simulation report', () => {
   const failure = {
     seed: 5,
     rule: 'agreement',
@@ -14,7 +14,7 @@ describe('a violation', () => {
   const swept: SweepResult = { ...nothingSwept(), failures: [failure, { ...failure, seed: 6 }] };
   const outcome = { engine: 'pbft' as const, firstSeed: 5, swept, elapsedMs: 2000, jobs: 1, canary: undefined };
 
-  it('is reported with its seed, and the first one with its shrunk schedule', () => {
+  it('lists each violation with its seed, and the first one with its minimised schedule', () => {
     const shrunk = { seed: 5, options: { members: 4 }, report: 'SMALL' } as never;
     const report = reportOf({ ...outcome, shrunk });
     expect(report.violations).toMatchObject([
@@ -28,7 +28,7 @@ describe('a violation', () => {
   });
 });
 
-it('holds without a violation, and with checkers that see', () => {
+it('a simulation passes only if it has no violation and the checkers detect the injected defects', () => {
   const canary = { schedules: 3, seen: ['agreement'], unseen: [] };
   const outcome = {
     engine: 'pbft' as const,

@@ -1,13 +1,13 @@
 import { runSweep } from '@concordat/simulator';
 import { sweepAll, sweepHere, type Portion, type Sweeper } from './sweepers';
 
-describe('sweepAll', () => {
+describe('a parallel run of simulation seeds', () => {
   const portions =
     (...list: Portion[]): (() => Portion | undefined) =>
     () =>
       list.shift();
 
-  it('loses nothing when sweepers finish at once', async () => {
+  it('merges all results when workers finish at the same time', async () => {
     const list = [0, 1, 2, 3, 4, 5].map((index) => ({ engine: 'pbft' as const, first: 70 + index * 2, count: 2 }));
     const parts: number[] = [];
     const swept = await sweepAll([sweepHere(), sweepHere(), sweepHere()], portions(...list), ({ figures }) =>
@@ -17,7 +17,7 @@ describe('sweepAll', () => {
     expect(parts).toEqual([2, 4, 6, 8, 10, 12]);
   });
 
-  it('fails with a sweeper', async () => {
+  it('fails if a worker fails', async () => {
     const broken: Sweeper = { run: () => Promise.reject(new Error('gone')), stop: () => undefined };
     await expect(sweepAll([broken], portions({ engine: 'pbft', first: 1, count: 1 }), () => undefined)).rejects.toThrow(
       'gone',

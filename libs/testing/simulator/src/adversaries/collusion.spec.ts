@@ -12,7 +12,7 @@ const run = (members: number, liars: number, seed: number) => {
   });
 };
 
-it.each([4, 9])('of %i members, as many as are tolerated collude in vain, and one more splits the swarm', (members) => {
+it.each([4, 9])('among %i members, f colluding members cannot break agreement, but f + 1 can', (members) => {
   const f = faultsTolerated(members);
   for (let seed = 1; seed <= 2; seed++) {
     expect(run(members, f, seed).report).toBe('');

@@ -111,9 +111,9 @@ function rowOf(engine: EngineName, strategy: Strategy): Row {
 
 const SEEDS = 24;
 
-describe('a strategy does what it is there for, and breaks no rule', () => {
+describe('a simulated Byzantine member', () => {
   it.each(STRATEGIES)(
-    '$engine: $strategy',
+    'with $engine and the strategy $strategy misbehaves as designed, and violates no invariant',
     ({ engine, strategy, row }) => {
       const { withheld = [], changed = [], unasked = false, proven = false } = row;
       const misdeeds: Misdeeds = { withheld: new Map(), changed: new Map(), unasked: 0 };
@@ -174,8 +174,8 @@ function underLeader(strategy: Strategy) {
   return { cluster, submit, run, end, executionOf };
 }
 
-describe('leaders that nobody can convict', () => {
-  it('one that censors a client is left behind, and the client is served', () => {
+describe('a Byzantine leader that leaves no evidence', () => {
+  it("is replaced if it censors a client, and the next leader orders the client's request", () => {
     const { cluster, submit, run, end, executionOf } = underLeader('censor');
     const victim = submit(0, 2);
     run(() => cluster.elapsedMs > 20);
@@ -188,7 +188,7 @@ describe('leaders that nobody can convict', () => {
     end();
   });
 
-  it('one that is slow, but not too slow, stays, and decides', () => {
+  it('stays leader and decides if its delays are below the timeout', () => {
     const { cluster, submit, run, end, executionOf } = underLeader('slow-leader');
     const id = submit(0, 2);
     run(() => executionOf(id) !== undefined);
@@ -200,7 +200,7 @@ describe('leaders that nobody can convict', () => {
   });
 });
 
-it('a VIEW-CHANGE stands for its own sender only: named under every name it makes no quorum', () => {
+it("a NEW-VIEW that lists one VIEW-CHANGE under every member's name cannot undo a decision", () => {
   // Member 0 decides the batch, but members 2 and 3 receive neither the decision nor member 0's COMMIT. The Byzantine
   // leader of view 1 knows the decision, but proposes the null batch instead.
   const faults: Fault[] = [

@@ -28,9 +28,9 @@ function withOneBehind(engine: EngineName, restarted: readonly number[]): LeftBe
   return swarm;
 }
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('with %s, a member that needs the stable state', (engine) => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('a lagging %s member that needs a state transfer', (engine) => {
   it.each([[[]], [[0]], [[0, 1]]])(
-    'gets it, when members %j were restarted between a newer state and its stability',
+    'catches up if members %j restarted while their newest checkpoint was not yet stable',
     (restarted) => {
       const swarm = withOneBehind(engine, restarted);
       const [first, , , last] = swarm.executed();
@@ -45,7 +45,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s, a member that needs th
  * another. The swarm must still make progress. The attack does not depend on a crash at a particular moment.
  */
 it.each<EngineName>(['pbft', 'hotstuff'])(
-  'with %s one liar and a restart of one member after the other hold nobody up for ever',
+  '%s makes progress after a rolling restart while a Byzantine member withholds CHECKPOINTs',
   (engine) => {
     const swarm = new LeftBehind(engine);
     const stable = (): number => swarm.node(0).replica.state().stable;

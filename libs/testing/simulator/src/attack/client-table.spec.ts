@@ -87,8 +87,8 @@ describe.each<[EngineName, number]>([
   ['pbft', 2],
   ['hotstuff', 1],
   ['hotstuff', 2],
-])('the client table with %s and protocol %i', (engine, protocol) => {
-  it('is freed in an idle swarm once its records have expired, and not before', () => {
+])('the client deduplication table with %s and protocol %i', (engine, protocol) => {
+  it('is cleaned up in an idle swarm after its records expire, and not before', () => {
     const swarm = new SweptSwarm(engine, protocol);
     swarm.burst(CLIENTS_MAX);
     swarm.pass(KEPT_MS - 300);
@@ -108,8 +108,8 @@ describe.each<[EngineName, number]>([
   });
 });
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('a client table with %s', (engine) => {
-  it('is freed by one member alone, after a restart of all, while a leader proposes nothing', () => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('the client deduplication table with %s', (engine) => {
+  it("is cleaned up at one member's request after a full restart, despite a silent leader", () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX);
     for (const index of [0, 1, 2, 3]) swarm.crash(index);
@@ -122,7 +122,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a client table with %s', (engin
     expect(swarm.request('new')).toBeUndefined();
   });
 
-  it('keeps serving a known client while it is full, and keeps its record through a sweep', () => {
+  it("accepts a known client while full, and keeps that client's record during cleanup", () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX);
     for (let renewal = 0; renewal < 3; renewal++) {
@@ -132,7 +132,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a client table with %s', (engin
     expect(swarm.node(1).replica.expiredClients(Infinity as Millis)).toBe(1);
   });
 
-  it('orders a request that was admitted just before the table filled up, without a view change', () => {
+  it('causes no view change if it fills up while an admitted request is waiting', () => {
     const swarm = new SweptSwarm(engine, 2);
     swarm.burst(CLIENTS_MAX - 1);
     swarm.filter = (from, _to, { kind }) => from !== 2 || kind !== 'requests';
@@ -152,8 +152,8 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a client table with %s', (engin
   });
 });
 
-describe('a sweep of the client table', () => {
-  it('also frees a table that has room, once a tenth of it has expired', () => {
+describe('cleanup of the client deduplication table', () => {
+  it('also runs on a table that is not full, but only if enough records have expired', () => {
     const [few, many] = [1, CLIENTS_MAX / 2].map((clients) => {
       const swarm = new SweptSwarm('pbft', 2);
       swarm.burst(clients);
@@ -177,8 +177,8 @@ describe('a sweep of the client table', () => {
   });
 });
 
-describe('a full client table', () => {
-  it('does not refuse the retry of an envelope that still waits', () => {
+describe('a full client deduplication table', () => {
+  it('treats the retry of a pending request as a duplicate, not as a new client', () => {
     const swarm = new SweptSwarm('pbft', 2);
     swarm.burst(CLIENTS_MAX - 1);
     swarm.filter = (from) => from !== 2;

@@ -4,7 +4,7 @@ import { Cluster } from './cluster';
 const HOUR_MS = 3_600_000;
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  'a swarm of %s whose clocks were an hour ahead when it decided, and were set right',
+  'a %s swarm whose log time is an hour ahead after a clock correction',
   (engine) => {
     let swarm: Cluster;
     let requests = 0;
@@ -24,7 +24,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       swarm.clocksAheadMs = 0;
     });
 
-    it('decides what has its deadline by log time, in batches by the clock', () => {
+    it('decides a request whose deadline is after log time, and timestamps the batch by the clock', () => {
       const before = logTime();
       expect(before).toBeGreaterThan(HOUR_MS);
       submit(before + 10_000);
@@ -34,7 +34,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       expect(swarm.node(0).blocks.findLast(({ batch }) => batch !== undefined)?.batch?.time).toBeLessThan(10_000);
     });
 
-    it('refuses a deadline that log time has passed, and speaks of clocks', () => {
+    it('rejects a deadline before log time, with a hint to check the clocks', () => {
       submit(swarm.now + 10_000);
       swarm.run(1);
       const refused = swarm.node(1).effects.findLast((effect) => effect.kind === 'refused');
@@ -44,7 +44,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       });
     });
 
-    it('brings a member back that was cut off meanwhile', () => {
+    it('lets a disconnected member catch up', () => {
       swarm.filter = (from, to) => from !== 3 && to !== 3;
       for (let count = 0; count < 3; count++) {
         submit(logTime() + 10_000);
@@ -58,7 +58,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
   },
 );
 
-describe('a view that starts with what two of four voted for', () => {
+describe('a batch that two of four members voted for before a view change', () => {
   const logTimes = (swarm: Cluster): number[] => swarm.nodes.map(({ replica }) => replica.state().logTime);
   const decided = (swarm: Cluster): number[] => swarm.nodes.map(({ replica }) => replica.state().totalDecided);
 
@@ -79,7 +79,7 @@ describe('a view that starts with what two of four voted for', () => {
     return swarm;
   }
 
-  it('gets no vote for a time from the future, also of a member that restarts in it', () => {
+  it('gets no new vote if its timestamp is in the future, even from a restarted member', () => {
     const swarm = votedByTwo(HOUR_MS).run(700);
     expect(swarm.views()).toEqual(['1/1', '1/1', '1/1', 'down']);
     swarm.restart(2);
@@ -92,14 +92,14 @@ describe('a view that starts with what two of four voted for', () => {
     expect(Math.max(...logTimes(swarm))).toBeLessThan(swarm.now);
   });
 
-  it('waits for the fourth member, or for the third clock to be set ahead too', () => {
+  it('is decided with a future timestamp only once the clocks reach that time', () => {
     const swarm = votedByTwo(HOUR_MS).run(10_000);
     expect(swarm.executed()).toEqual([0, 0, 0, 0]);
     swarm.clocksAheadMs = HOUR_MS;
     expect(decided(swarm.run(10_000))).toEqual([1, 1, 1, 0]);
   });
 
-  it('gets the vote for a right time that a crash kept from being made', () => {
+  it('gets the vote of a member that crashed just before voting, if its timestamp is valid', () => {
     const swarm = votedByTwo(0);
     swarm.node(2).crashBefore = (effect) => effect.kind === 'vote' && effect.draft.kind === 'prepare';
     swarm.run(700);

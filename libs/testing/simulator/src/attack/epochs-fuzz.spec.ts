@@ -16,11 +16,11 @@ function randomOf(seed: number): () => number {
 }
 
 /** Members join and leave while messages are lost, delayed and reordered, and while nodes crash and restart. */
-describe.each<EngineName>(['pbft', 'hotstuff'])('epochs under faults: %s', (engine) => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('random membership changes under faults with %s', (engine) => {
   const epochsReached: number[] = [];
 
   it.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
-    'seed %i: one log, one chain of epochs, and progress after',
+    'keep all members on one log and one member table (seed %i)',
     (seed) => {
       const random = randomOf(seed);
       const pick = (below: number): number => Math.floor(random() * below);
@@ -71,7 +71,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('epochs under faults: %s', (engi
     },
   );
 
-  it('went through several epochs for each seed', () => {
+  it('reach more than two epochs per seed on average', () => {
     expect(epochsReached).toHaveLength(SEEDS);
     expect(epochsReached.reduce((sum, epoch) => sum + epoch, 0)).toBeGreaterThan(2 * SEEDS);
   });

@@ -9,8 +9,8 @@ const someDigest = (letter: string): Digest => letter.repeat(64) as Digest;
 const epochsOf = (cluster: Cluster): number[] => cluster.nodes.map((node) => node.replica.state().epoch);
 const isVote = (message: Signed): boolean => ['prePrepare', 'prepare', 'commit'].includes(message.kind);
 
-describe('membership by decision', () => {
-  it('a node joins an idle swarm, follows first, and votes from the next epoch on', () => {
+describe('membership changes', () => {
+  it('an observer joins an idle swarm, and votes only from the next epoch on', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.run(50);
     cluster.submit(1, joinEnvelope(4));
@@ -25,7 +25,7 @@ describe('membership by decision', () => {
     cluster.checkAgreement();
   });
 
-  it('grows 4 to 7 and shrinks back under load, with f and Q right in every epoch', () => {
+  it('a swarm grows from 4 to 7 members and back under load, with the correct f and quorum size', () => {
     const cluster = swarm(4, { observers: 3 });
     const sizes: number[][] = [];
     let client = 0;
@@ -77,7 +77,7 @@ describe('membership by decision', () => {
     ]);
   });
 
-  it('a member that was away through two epochs is told by proof, catches up, and votes again', () => {
+  it('a member that was down for two epochs catches up and votes again', () => {
     const cluster = swarm(4, { observers: 2 });
     cluster.run(20);
     cluster.crash(3);
@@ -96,7 +96,7 @@ describe('membership by decision', () => {
     cluster.checkAgreement();
   });
 
-  it('an observer that a liar once told of great heights asks the others too', () => {
+  it('an observer catches up from honest members after a Byzantine member claimed to be far ahead', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.rewrite = (from, to, message) =>
       from === 3 && to === 4 && message.kind === 'status'
@@ -120,7 +120,7 @@ describe('membership by decision', () => {
     cluster.checkAgreement();
   });
 
-  it('an observer asks those that had dropped what it needs, once nobody else is heard', () => {
+  it('an observer falls back to members that reported pruned logs when its only supplier crashes', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.rewrite = (from, to, message) =>
       to === 4 && message.kind === 'status'
@@ -139,7 +139,7 @@ describe('membership by decision', () => {
     cluster.checkAgreement();
   });
 
-  it('nothing beyond the boundary is voted in the epoch that ends, in whatever view', () => {
+  it("no member votes beyond the epoch's last sequence, even after a view change", () => {
     const cluster = swarm(4, { config: { pipelineDepth: 8 } });
     cluster.run(20);
     cluster.submit(0, systemEnvelope({ kind: 'reputation', node_id: 'node-3', behavior_score: 0.5, reason: 'late' }));
@@ -158,7 +158,7 @@ describe('membership by decision', () => {
     cluster.checkAgreement();
   });
 
-  it('a restart at any point of the change ends in the same epoch', () => {
+  it('a member that crashes at any step of an epoch change reaches the new epoch', () => {
     for (let at = 0; at < 120; at += 4) {
       const cluster = swarm(4);
       cluster.submit(0, systemEnvelope({ kind: 'reputation', node_id: 'node-1', behavior_score: 0, reason: 'test' }));
@@ -176,7 +176,7 @@ describe('membership by decision', () => {
     }
   });
 
-  it('a restart in the next epoch, after the log began anew between the last checkpoint and the end', () => {
+  it('a member restarts in the new epoch if its vote log was rotated just before the epoch ended', () => {
     const cluster = swarm(4, {}, { checkpointInterval: 2, windowSize: 4 });
     cluster.run(20);
     // Drop later CHECKPOINTs to member 3, so that it executes the epoch's last sequence while its stable checkpoint is
@@ -206,7 +206,7 @@ describe('membership by decision', () => {
     cluster.checkAgreement();
   });
 
-  it('all members restart with the epoch ended, and with it not yet ended', () => {
+  it('members agree after all of them restart during or after an epoch change', () => {
     for (const ms of [5, 10, 20, 40, 80]) {
       const cluster = swarm(4);
       cluster.submit(0, systemEnvelope({ kind: 'reputation', node_id: 'node-1', behavior_score: 0, reason: 'test' }));
@@ -222,7 +222,7 @@ describe('membership by decision', () => {
     }
   });
 
-  it('who is isolated counts for nothing from the next epoch on, and can be released', () => {
+  it('an isolated member has no vote from the next epoch on, until it is released', () => {
     const cluster = swarm(4);
     const proof = Buffer.from('node-3').toString('base64url');
     cluster.submit(0, systemEnvelope({ kind: 'isolate', node_id: 'node-3', proof }));
@@ -243,7 +243,7 @@ describe('membership by decision', () => {
     expect(cluster.nodes.map((node) => node.replica.state().votes)).toEqual([true, true, true, true]);
   });
 
-  it('a proof against a member outlives the epoch in which it was found', () => {
+  it('evidence against a member is kept in the next epoch', () => {
     const cluster = swarm(4);
     cluster.run(20);
     const slot = { kind: 'commit', view: 0 as View, sequence: 1 as Sequence } as const;
@@ -256,7 +256,7 @@ describe('membership by decision', () => {
     expect(cluster.node(2).replica.state()).toMatchObject({ epoch: 1, proven: [] });
   });
 
-  it('who leaves follows on without a vote, and refuses what is handed in', () => {
+  it('a removed member follows the log without voting, and rejects client requests', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.submit(1, systemEnvelope({ kind: 'leave', node_id: 'node-3', f: 0 }));
     cluster.run(1000);

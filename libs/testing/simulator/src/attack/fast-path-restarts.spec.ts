@@ -14,27 +14,30 @@ function order(swarm: Cluster, count: number): void {
   }
 }
 
-describe('a leader that is shown its own proposal', () => {
+describe('a leader that receives a certificate with its own signature', () => {
   it.each([
     [1, 3],
     [1, 20],
     [2, 3],
     [2, 20],
-  ])('protocol %i: stops on an old copy that lacks %i sequences, though it has proposed since', (protocol, later) => {
-    const swarm = swarmOf(protocol);
-    order(swarm, 6);
-    const putBack = swarm.node(0).copyDisk();
-    order(swarm, later);
-    swarm.crash(0);
-    putBack();
-    swarm.restart(0);
-    order(swarm, 1);
-    swarm.run(1000);
-    const unknownVote: unknown = expect.stringMatching(/^this member's key has voted for sequence 7, /);
-    expect(swarm.node(0)).toMatchObject({ isUp: false, unknownVote });
-  });
+  ])(
+    'in protocol %i stops if restored from a backup that lacks %i sequences, even after proposing',
+    (protocol, later) => {
+      const swarm = swarmOf(protocol);
+      order(swarm, 6);
+      const putBack = swarm.node(0).copyDisk();
+      order(swarm, later);
+      swarm.crash(0);
+      putBack();
+      swarm.restart(0);
+      order(swarm, 1);
+      swarm.run(1000);
+      const unknownVote: unknown = expect.stringMatching(/^this member's key has voted for sequence 7, /);
+      expect(swarm.node(0)).toMatchObject({ isUp: false, unknownVote });
+    },
+  );
 
-  it('goes on with its own data, also where a checkpoint has made it forget its votes', () => {
+  it('keeps running if it only discarded that vote at a checkpoint', () => {
     const swarm = swarmOf();
     order(swarm, 3);
     swarm.filter = (_from, to, { kind }) => to !== 0 || kind !== 'prepare';

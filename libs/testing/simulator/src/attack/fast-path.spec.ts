@@ -52,8 +52,8 @@ function expectKept(swarm: Cluster, decider: number, liar: number): void {
   for (const index of others) expect(firstOf(swarm, index)?.digest).toBe(firstOf(swarm, decider)?.digest);
 }
 
-describe('attack: the fast path', () => {
-  it('a healthy swarm decides without a COMMIT, and one with a dead member as soon as without the fast path', () => {
+describe('the PBFT fast path', () => {
+  it('decides without COMMITs, and adds latency to only three decisions after a member crashes', () => {
     const [fast, plain] = [fastSwarm(), new Cluster(4).run(50)];
     const timeOf = (swarm: Cluster, name: string): number => {
       const [start, before] = [swarm.now, swarm.node(0).blocks.length];
@@ -70,7 +70,7 @@ describe('attack: the fast path', () => {
     expect(lostMs.map((ms) => ms > 0)).toEqual([true, true, true, false, false]);
   });
 
-  it('an old certificate does not replace a decided value, though a liar dates its vote back', () => {
+  it('keeps a decision when a Byzantine member presents an older certificate and backdates its vote', () => {
     const swarm = fastSwarm();
     // View 0: only the Byzantine member 3 prepares a batch, which member 1 never sees.
     swarm.filter = only({ prePrepare: without(1), prepare: (_, to) => to === 3 });
@@ -96,7 +96,7 @@ describe('attack: the fast path', () => {
     expectKept(swarm, 0, 3);
   });
 
-  it('one liar’s claim of a later view does not replace a committed value', () => {
+  it('keeps a committed value when a Byzantine member claims a vote in a later view', () => {
     const swarm = fastSwarm();
     // The Byzantine member 0 leads, and sends the null batch to member 2. Only member 1 receives the COMMITs for the
     // real batch.
@@ -110,7 +110,7 @@ describe('attack: the fast path', () => {
     expectKept(swarm, 1, 0);
   });
 
-  it('null does not replace a decided value for which one member has voted again in between', () => {
+  it('keeps a decision across two view changes if only one member voted for it again', () => {
     const swarm = fastSwarm();
     // Only member 1 receives all PREPAREs. Member 1 then starts view 1, but only member 2 receives the NEW-VIEW.
     swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 1 });
@@ -127,7 +127,7 @@ describe('attack: the fast path', () => {
     expectKept(swarm, 1, 0);
   });
 
-  it('a decision outlives a power loss in which nobody has more than its PREPARE', () => {
+  it('keeps a decision after a power loss that leaves the other members only their PREPAREs', () => {
     const swarm = fastSwarm();
     swarm.filter = only({ prePrepare: () => true, prepare: (_, to) => to === 0 });
     swarm.submit(0, request('a'));

@@ -14,7 +14,7 @@ const K = 16;
  * until the chain has also grown beyond the other members' windows.
  */
 it.each<EngineName>(['pbft', 'hotstuff'])(
-  'with %s a member learns that the state which it executed is stable, though too few are left who told of it',
+  '%s makes progress when too few signers remain for a member to build a checkpoint certificate',
   (engine) => {
     const committee = testCommittee(4, { engine, clientsMax: 100_000, checkpointInterval: K, windowSize: 2 * K });
     const swarm = new Cluster(4, { committee });

@@ -84,7 +84,7 @@ function schedule(engine: EngineName, seed: number, n: number, crashes: boolean)
 const SEEDS = Number(process.env['SEEDS'] ?? 5);
 const FIRST = Number(process.env['FIRST'] ?? 1);
 
-describe('attack: fuzz', () => {
+describe('random message loss, delays and partitions', () => {
   it.each([
     ['pbft', 4, false],
     ['pbft', 4, true],
@@ -93,7 +93,7 @@ describe('attack: fuzz', () => {
     ['hotstuff', 4, true],
     ['hotstuff', 7, true],
   ] as const)(
-    '%s, n = %i, crashes = %s',
+    'do not break agreement or later progress (%s, n = %i, crashes = %s)',
     (engine, n, crashes) => {
       const failures: string[] = [];
       for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {

@@ -50,8 +50,8 @@ function rotation(index: number): Authentic {
 const swarm = (): Cluster =>
   new Cluster(4, { committee: testCommittee(4, { operators: [OPERATOR] }), config: { snapshotGap: 4 } });
 
-describe('what goes from one epoch into the next', () => {
-  it('not what a gateway signed with an earlier key, however many epochs were skipped', () => {
+describe('a pending request at an epoch change', () => {
+  it('is dropped if its gateway rotated its key, even if the member skips an epoch', () => {
     const cluster = swarm();
     cluster.run(20);
     cluster.filter = (from, to) => from !== 3 && to !== 3;
@@ -85,10 +85,10 @@ describe('what goes from one epoch into the next', () => {
   });
 
   it.each([
-    { name: "a client's envelope goes on", envelope: envelopeOf('alice'), code: undefined },
-    { name: 'so does one of a gateway that stays what it is', envelope: gatewayEnvelope(2), code: undefined },
-    { name: 'one of a gateway with another key does not', envelope: gatewayEnvelope(1), code: 'wrong_epoch' },
-    { name: 'nor one of a gateway that left', envelope: gatewayEnvelope(4), code: 'wrong_epoch' },
+    { name: 'is kept if a client signed it', envelope: envelopeOf('alice'), code: undefined },
+    { name: 'is kept if its gateway is unchanged', envelope: gatewayEnvelope(2), code: undefined },
+    { name: 'is rejected if its gateway has a new key', envelope: gatewayEnvelope(1), code: 'wrong_epoch' },
+    { name: 'is rejected if its gateway has left', envelope: gatewayEnvelope(4), code: 'wrong_epoch' },
   ])('$name', ({ envelope, code }) => {
     const before = testCommittee(5);
     const members = before.table.members.slice(0, 4);

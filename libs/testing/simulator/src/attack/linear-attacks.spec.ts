@@ -19,7 +19,7 @@ const submit = (swarm: Cluster, to: number): void =>
 
 const decided = (swarm: Cluster): number[] => swarm.nodes.map((node) => node.replica.state().totalDecided);
 
-describe('many blocks in a row that nothing decides', () => {
+describe('HotStuff with a chain of 100 undecided blocks', () => {
   /**
    * Returns a swarm in which members 0, 1 and 2 certify blocks, but never in three consecutive views, while member 3 is
    * disconnected.
@@ -38,7 +38,7 @@ describe('many blocks in a row that nothing decides', () => {
     return swarm;
   }
 
-  it('a member that has none of them takes the place of one that goes down', () => {
+  it('makes progress when a crash makes the quorum depend on a member that lacks those blocks', () => {
     const swarm = longRow();
     const before = decided(swarm)[0]!;
     swarm.crash(2);
@@ -52,8 +52,8 @@ describe('many blocks in a row that nothing decides', () => {
   });
 });
 
-describe('the end of an epoch', () => {
-  it.each([0, 1, 2, 3])('without member %i, which gathers some of the CHECKPOINTs', (down) => {
+describe('a HotStuff epoch change', () => {
+  it.each([0, 1, 2, 3])('completes if member %i, a collector of CHECKPOINTs, crashes', (down) => {
     const swarm = swarmOf(4, { idleStatusIntervalMs: 30_000 }, 1);
     swarm.run(300);
     swarm.submit((down + 1) % 4, joinEnvelope(4));
@@ -65,7 +65,7 @@ describe('the end of an epoch', () => {
   });
 });
 
-describe('a member that contradicts itself without end', () => {
+describe('repeated equivocation in HotStuff', () => {
   type Three = (member: LinearDriver) => [Signed, Signed, Signed];
   const blocks = (member: LinearDriver, view: number): TestBlock[] =>
     ['X', 'Y', 'Z'].map((name) => member.block(name, view));
@@ -86,19 +86,22 @@ describe('a member that contradicts itself without end', () => {
     ['proposals', proposals],
     ['votes', votes],
     ['timeouts', timeouts],
-  ] as const)('%s: the second is proof, and the third is refused before anything in it is checked', (_, three) => {
-    // Member 2 leads views 4 and 5, so it collects the votes of view 3.
-    const member = new LinearDriver(2).start();
-    const [first, second, third] = three(member);
-    member.receive(first);
-    expect(member.replica.admit(second)).toBeUndefined();
-    member.receive(second);
-    expect(member.replica.evidence()).toHaveLength(1);
-    expect(member.replica.admit(third)?.code).toBe('redundant');
-  });
+  ] as const)(
+    'of three conflicting %s, the second becomes evidence and the third is rejected unverified',
+    (_, three) => {
+      // Member 2 leads views 4 and 5, so it collects the votes of view 3.
+      const member = new LinearDriver(2).start();
+      const [first, second, third] = three(member);
+      member.receive(first);
+      expect(member.replica.admit(second)).toBeUndefined();
+      member.receive(second);
+      expect(member.replica.evidence()).toHaveLength(1);
+      expect(member.replica.admit(third)?.code).toBe('redundant');
+    },
+  );
 });
 
-it('a restarted member keeps the block that it voted for in a new log file, though it lacks the block below', () => {
+it('a restarted HotStuff member keeps a voted block at log rotation, even if it lacks the parent', () => {
   const before = new LinearDriver(3).start();
   before.propose(...before.row(1, 2));
   const [proposal] = before.records.flatMap((record) =>
@@ -109,7 +112,7 @@ it('a restarted member keeps the block that it voted for in a new log file, thou
   expect(after.replica.base().records).toContainEqual(proposal);
 });
 
-it('a proposal that comes before the checkpoint by which the window moves gets its vote with that', () => {
+it('a HotStuff member votes for a proposal beyond its window once a checkpoint advances the window', () => {
   const member = new LinearDriver(3).start();
   const row = member.row(1, 2, 3, 4, 5, 6, 7, 8);
   member.propose(...row, member.block('first above', 9, row[7]));

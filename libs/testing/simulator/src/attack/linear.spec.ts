@@ -40,8 +40,8 @@ function expectWell(swarm: Cluster): void {
   expect(swarm.nodes.flatMap((node) => node.accused)).toEqual([]);
 }
 
-describe('one member is down (scenario 12)', () => {
-  it.each([0, 1, 2, 3])('member %i of four: decisions go on, each within a second', (down) => {
+describe('HotStuff with crashed members (scenario 12)', () => {
+  it.each([0, 1, 2, 3])('decides each request within a second while member %i of four is down', (down) => {
     const swarm = swarmOf(4);
     swarm.run(300);
     for (let i = 0; i < 4; i++) expect(latency(swarm, i)).toBeLessThan(20);
@@ -54,7 +54,7 @@ describe('one member is down (scenario 12)', () => {
     expectWell(swarm);
   });
 
-  it('two neighbours of seven: decisions go on', () => {
+  it('keeps deciding while two consecutive leaders of seven members are down', () => {
     const swarm = swarmOf(7);
     swarm.run(300);
     swarm.crash(2);
@@ -64,7 +64,7 @@ describe('one member is down (scenario 12)', () => {
   });
 });
 
-describe('power loss of all', () => {
+describe('power loss of all HotStuff members', () => {
   const persists =
     (kind: DurableRecord['kind']) =>
     (effect: Effect): boolean =>
@@ -74,16 +74,16 @@ describe('power loss of all', () => {
     (effect: Effect): boolean =>
       effect.kind === 'vote' && effect.draft.kind === kind;
   const moments: readonly [string, (effect: Effect) => boolean][] = [
-    ['a proposal is durable', persists('proposal')],
-    ['a lock is durable', persists('lock')],
+    ['storing a proposal', persists('proposal')],
+    ['storing the locked block', persists('lock')],
     ['a vote', votes('vote')],
-    ['a proposal of its own', votes('proposal')],
-    ['a timeout', votes('timeout')],
+    ['proposing', votes('proposal')],
+    ['sending a TIMEOUT', votes('timeout')],
     ['a checkpoint', votes('checkpoint')],
-    ['a state', persists('state')],
+    ['storing a state', persists('state')],
     ['a decision', (effect) => effect.kind === 'commit'],
   ];
-  it.each(moments)('just before %s: nothing that was decided is lost, and they go on', (_, before) => {
+  it.each(moments)('just before %s loses no decision and does not stop progress', (_, before) => {
     for (let nth = 0; nth < 6; nth++) {
       const swarm = swarmOf(4);
       swarm.run(300);
@@ -111,7 +111,7 @@ describe('power loss of all', () => {
   });
 });
 
-it('torn logs of all after power loss: they give up the views in which they may have voted, and go on', () => {
+it('HotStuff decides without waiting for a timeout after all members restart with torn vote logs', () => {
   const swarm = swarmOf(4);
   swarm.run(300);
   for (let i = 0; i < 5; i++) latency(swarm, i % 4);
@@ -125,7 +125,7 @@ it('torn logs of all after power loss: they give up the views in which they may 
   expectWell(swarm);
 });
 
-describe('a leader whose block left, and is not on its disk', () => {
+describe('a HotStuff leader that crashes after sending a block but before storing it', () => {
   /** Crashes the leader just before it votes, and discards the record of its block. */
   const loseBlock = (swarm: Cluster, index: number): void => {
     const node = swarm.node(index);
@@ -140,7 +140,7 @@ describe('a leader whose block left, and is not on its disk', () => {
     };
   };
 
-  it('gets it back from the others, and decides with them while a fourth is down', () => {
+  it('recovers the block from its peers, and decides while another member is down', () => {
     const swarm = swarmOf(4);
     swarm.run(300);
     const last = [1, 2, 3].find((view) => swarm.committee.leaderOf((view + 1) as View) === 1);
@@ -163,7 +163,7 @@ describe('a leader whose block left, and is not on its disk', () => {
     swarm.checkPromises();
   });
 
-  it.each([1, 4])('of %i members each loses its blocks, again and again: no second one, and all is decided', (n) => {
+  it.each([1, 4])('never equivocates or stops progress, even after many such crashes (n = %i)', (n) => {
     const swarm = swarmOf(n);
     swarm.run(300);
     let lost = 0;
@@ -188,8 +188,8 @@ describe('a leader whose block left, and is not on its disk', () => {
   });
 });
 
-describe('what only some members know', () => {
-  it('a lock that is hidden from one member in every round (scenario 5)', () => {
+describe('HotStuff with selective message loss', () => {
+  it('keeps agreement when every third proposal is hidden from the next leader (scenario 5)', () => {
     const swarm = swarmOf(4);
     swarm.run(300);
     // In every third view, the proposal and the certificate that it carries do not reach the member that leads next.
@@ -203,7 +203,7 @@ describe('what only some members know', () => {
     expectWell(swarm);
   });
 
-  it('a certificate that its leader shows to one member only, each time', () => {
+  it('keeps agreement when every second proposal reaches only one member', () => {
     const swarm = swarmOf(4);
     swarm.run(300);
     swarm.filter = (from, to, message) =>
@@ -216,7 +216,7 @@ describe('what only some members know', () => {
     expectWell(swarm);
   });
 
-  it('eleven views in which another member is cut off from time to time (scenario 6)', () => {
+  it('keeps agreement when members are disconnected in turn over eleven views (scenario 6)', () => {
     const swarm = swarmOf(4);
     swarm.run(300);
     // For each view, the member that is disconnected in that view. Three certified blocks decide a batch only if their
@@ -236,8 +236,8 @@ describe('what only some members know', () => {
   });
 });
 
-describe('clocks that run at different speeds (scenario 12)', () => {
-  it.each([0.25, 0.5, 2, 4])('one member waits %d times as long as the others', (speed) => {
+describe('HotStuff with clocks that run at different speeds (scenario 12)', () => {
+  it.each([0.25, 0.5, 2, 4])("keeps deciding when one member's timeouts last %d times as long", (speed) => {
     const swarm = swarmOf(4);
     swarm.slowness = (index) => (index === 2 ? speed : 1);
     swarm.run(300);
@@ -248,8 +248,8 @@ describe('clocks that run at different speeds (scenario 12)', () => {
   });
 });
 
-describe('epochs', () => {
-  it('a node joins an idle swarm, and votes from the next epoch on; nothing above the boundary is executed', () => {
+describe('a node that joins an idle HotStuff swarm', () => {
+  it('votes from the next epoch on, and the old epoch executes nothing beyond its last sequence', () => {
     const swarm = swarmOf(4, {}, 1);
     swarm.run(300);
     swarm.submit(1, joinEnvelope(4));

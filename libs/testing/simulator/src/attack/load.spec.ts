@@ -2,7 +2,7 @@ import { Driver, envelopeOf } from '@concordat/consensus/testing';
 import { createBatch, portableHash, type Millis, type Sequence, type View } from '@concordat/protocol';
 import { Cluster } from './cluster';
 
-describe('attack: load', () => {
+describe('PBFT under load and attack', () => {
   const config = { batchSize: 1, pipelineDepth: 1 };
 
   /**
@@ -20,15 +20,15 @@ describe('attack: load', () => {
     return swarm.run(5000);
   }
 
-  it("L1 one lost REQUESTS under a backlog of 1.4 s does not end an honest leader's view", () => {
+  it('keeps an honest leader when one relayed request is lost during a backlog of 1.4 s', () => {
     expect(backlog(true).views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('L1 control: nothing lost', () => {
+  it('keeps an honest leader during a backlog of 1.4 s without message loss', () => {
     expect(backlog(false).views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('L2 a leader that proposes and never decides adds at most a window of batches to the pool', () => {
+  it("adds at most one window of a leader's undecided batches to the request pool", () => {
     const member = new Driver(1, { config: { poolEnvelopesMax: 16 } });
     for (let sequence = 1; sequence <= 100; sequence++) {
       const envelopes = Array.from({ length: 50 }, (_, i) => envelopeOf(`s${String(sequence)}-${String(i)}`));
@@ -44,7 +44,7 @@ describe('attack: load', () => {
     expect(member.replica.state().poolEnvelopes).toBeLessThanOrEqual(16 + 8 * 50);
   });
 
-  it('L3 an executed envelope that expired is not ordered again and again, because a liar says that it waits', () => {
+  it('does not keep ordering an executed, expired request that a Byzantine member replays', () => {
     const swarm = new Cluster(4, { dead: [3] });
     swarm.run(50);
     const old = envelopeOf('liar', { expiresAt: 500 });
@@ -56,7 +56,7 @@ describe('attack: load', () => {
     expect(swarm.node(0).replica.state().executed).toBeLessThanOrEqual(3);
   });
 
-  it('L4 two valid commit certificates for one slot stop the member', () => {
+  it('stops a member that sees two conflicting commit certificates for one sequence', () => {
     const member = new Driver(3);
     const { signatures } = member.certificate('A');
     member.commit(0, 'A').commit(1, 'A').commit(2, 'A');

@@ -45,14 +45,17 @@ function withLateCheckpoint(engine: EngineName, windowSize: number, restarted: r
   return swarm;
 }
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('with %s a state that becomes stable late is served', (engine) => {
-  it.each([[[]], [[0]], [[0, 1]]])('when members %j were restarted before', (restarted) => {
-    const [first, , , last] = withLateCheckpoint(engine, 8, restarted).executed();
-    expect(last).toBe(first);
-  });
+describe.each<EngineName>(['pbft', 'hotstuff'])(
+  '%s state transfer of a checkpoint that became stable late',
+  (engine) => {
+    it.each([[[]], [[0]], [[0, 1]]])('succeeds if members %j restarted earlier', (restarted) => {
+      const [first, , , last] = withLateCheckpoint(engine, 8, restarted).executed();
+      expect(last).toBe(first);
+    });
 
-  it('when the window holds more than two checkpoints', () => {
-    const [first, , , last] = withLateCheckpoint(engine, 16, []).executed();
-    expect(last).toBe(first);
-  });
-});
+    it('succeeds if the window spans more than two checkpoints', () => {
+      const [first, , , last] = withLateCheckpoint(engine, 16, []).executed();
+      expect(last).toBe(first);
+    });
+  },
+);

@@ -22,19 +22,19 @@ function onOldCopy(engine: EngineName, later: number, arePruned = false): LeftBe
   return swarm;
 }
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('a member on an old copy of its data, with %s', (engine) => {
-  it.each([3, 20])('stops when %i sequences are missing', (later) => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('a %s member restored from an outdated backup', (engine) => {
+  it.each([3, 20])('stops itself when the backup lacks %i sequences', (later) => {
     const unknownVote: unknown = expect.stringMatching(
       /^this member's key has voted for (the state after )?sequence \d+, but its data directory has no record of that vote: /,
     );
     expect(onOldCopy(engine, later).node(2)).toMatchObject({ isUp: false, unknownVote });
   });
 
-  it('votes as it did before, or stops, when others still collect votes for what is missing', () => {
+  it('does not equivocate when the backup lacks only the latest sequence', () => {
     onOldCopy(engine, 1);
   });
 
-  it('stops when it gets a state in place of decisions', () => {
+  it('stops itself when it catches up by state transfer', () => {
     const unknownVote: unknown = expect.stringMatching(
       /^this member's key has voted for the state after sequence \d+, /,
     );
@@ -43,7 +43,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('a member on an old copy of its 
 });
 
 it.each<EngineName>(['pbft', 'hotstuff'])(
-  'with %s a member goes on with its own data, however far it is behind',
+  'a lagging %s member with intact data catches up and does not stop itself',
   (engine) => {
     for (const away of [1, 3, 20]) {
       const swarm = new LeftBehind(engine);

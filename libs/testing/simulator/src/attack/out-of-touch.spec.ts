@@ -5,8 +5,8 @@ import { Cluster } from './cluster';
  * A member that is alone in requesting a view change cannot vote until the other members request one too. So a member
  * must not request a view change merely because it has lost its own connection.
  */
-describe('a member that is out of touch', () => {
-  it('does not leave the view while it hears no quorum, and votes again as soon as it does', () => {
+describe('a PBFT member with connectivity problems', () => {
+  it('requests no view change while it cannot reach a quorum, and votes again after reconnecting', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     cluster.filter = (from, to) => from !== 3 && to !== 3;
@@ -23,7 +23,7 @@ describe('a member that is out of touch', () => {
     expect(cluster.node(3).votes.some((vote) => vote.kind === 'commit' && vote.sequence === 3)).toBe(true);
   });
 
-  it('does not leave the view while it catches up, however long that takes', () => {
+  it('requests no view change during a slow catch-up', () => {
     const cluster = new Cluster(4, { config: { phaseTimeoutMs: 100 } });
     cluster.run(300);
     cluster.crash(3);
@@ -46,7 +46,7 @@ describe('a member that is out of touch', () => {
     expect(new Set(cluster.executed()).size).toBe(1);
   });
 
-  it('leaves the view of a leader that is silent, for it hears a quorum without it', () => {
+  it('changes the view if only the leader is unreachable', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     cluster.crash(0);
@@ -56,7 +56,7 @@ describe('a member that is out of touch', () => {
     expect(cluster.executed().slice(1)).toEqual([1, 1, 1]);
   });
 
-  it('leaves the view when two of four are gone and come back, though it waited meanwhile', () => {
+  it('waits while the leader and another member are down, and decides once a quorum is back', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     cluster.crash(0);
@@ -69,22 +69,19 @@ describe('a member that is out of touch', () => {
     expect(cluster.executed().slice(1)).toEqual([1, 1, 1]);
   });
 
-  it.each([10, 31])(
-    'among %i members too, where heartbeats are rarer: it stays, and the others replace a dead leader',
-    (n) => {
-      const cluster = new Cluster(n);
-      cluster.run(300);
-      cluster.filter = (from, to) => from !== n - 1 && to !== n - 1;
-      cluster.submit(n - 1, envelopeOf('cut off'));
-      cluster.run(3000);
-      expect(cluster.views()).toEqual(Array.from({ length: n }, () => '0/0'));
-      cluster.filter = () => true;
-      cluster.run(1500);
-      expect(new Set(cluster.executed())).toEqual(new Set([1]));
-      cluster.crash(0);
-      cluster.submit(n - 1, envelopeOf('after'));
-      cluster.run(2500);
-      expect(new Set(cluster.executed().slice(1))).toEqual(new Set([2]));
-    },
-  );
+  it.each([10, 31])('keeps its view while cut off, and a crashed leader is still replaced (n = %i)', (n) => {
+    const cluster = new Cluster(n);
+    cluster.run(300);
+    cluster.filter = (from, to) => from !== n - 1 && to !== n - 1;
+    cluster.submit(n - 1, envelopeOf('cut off'));
+    cluster.run(3000);
+    expect(cluster.views()).toEqual(Array.from({ length: n }, () => '0/0'));
+    cluster.filter = () => true;
+    cluster.run(1500);
+    expect(new Set(cluster.executed())).toEqual(new Set([1]));
+    cluster.crash(0);
+    cluster.submit(n - 1, envelopeOf('after'));
+    cluster.run(2500);
+    expect(new Set(cluster.executed().slice(1))).toEqual(new Set([2]));
+  });
 });

@@ -12,8 +12,8 @@ const vectors = (cluster: Cluster, at: number): Readonly<Record<number, string>>
       .peers.map(({ member, unheard }) => [member, unheard.join()]),
   );
 
-describe('who hears whom, as heartbeats tell it', () => {
-  it('nobody is said to be silent in a swarm that is well, nor right after a start', () => {
+describe('partition detection through heartbeats', () => {
+  it('reports no member as unreachable in a healthy swarm or right after a restart', () => {
     const cluster = new Cluster(4);
     cluster.run(150);
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '', 3: '' });
@@ -30,7 +30,7 @@ describe('who hears whom, as heartbeats tell it', () => {
     expect(vectors(cluster, 0)[3]).toBe('1,2');
   });
 
-  it('a link that is down one way is told by who listens at its end, and is well again by itself', () => {
+  it('reports a one-way link failure at the receiver, until the link recovers', () => {
     const cluster = new Cluster(4);
     cluster.run(200);
     cluster.filter = (from, to) => !(from === 1 && to === 2);
@@ -47,7 +47,7 @@ describe('who hears whom, as heartbeats tell it', () => {
     expect(vectors(cluster, 0)).toEqual({ 1: '', 2: '', 3: '' });
   });
 
-  it('two halves decide nothing and tell it; healed, they decide what waited, in the view that they were in', () => {
+  it('reports an even split, and pending requests are decided in the same view after it heals', () => {
     const cluster = new Cluster(4);
     cluster.run(200);
     cluster.filter = (from, to) => from < 2 === to < 2;
@@ -64,7 +64,7 @@ describe('who hears whom, as heartbeats tell it', () => {
     cluster.checkAgreement();
   });
 
-  it('members that restart without a quorum wait for one where they are', () => {
+  it('keeps restarted members in their view until a quorum is reachable', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     for (const index of [0, 1, 2, 3]) cluster.crash(index);
@@ -80,8 +80,8 @@ describe('who hears whom, as heartbeats tell it', () => {
   });
 });
 
-describe('what a member tells of what it waits for', () => {
-  it('the timer of the oldest request, the votes that came, and who asks for another view', () => {
+describe("a member's diagnostics for a stalled request", () => {
+  it('show the running timer, the received votes and the members that request a view change', () => {
     const cluster = new Cluster(4);
     cluster.run(300);
     const state = () => cluster.node(2).replica.state();

@@ -48,10 +48,10 @@ class IdleSwarm extends Cluster {
 const announcing = (message: Signed): Signed =>
   message.kind === 'status' ? { ...message, quietIntervalMs: QUIET_INTERVAL_MS } : message;
 
-describe.each(['pbft', 'hotstuff'] as const)('a quiet swarm with %s', (engine) => {
+describe.each(['pbft', 'hotstuff'] as const)('an idle %s swarm with slowed heartbeats', (engine) => {
   const neverQuiet = (): IdleSwarm => new IdleSwarm(engine, { quietAfterMs: Infinity });
 
-  it.each([1, 80])('slows down and speeds up without reporting a member, with %i ms of delay', (delayMs) => {
+  it.each([1, 80])('switches heartbeat rates without reporting a member unreachable, at %i ms of delay', (delayMs) => {
     const swarm = new IdleSwarm(engine);
     swarm.delay = () => delayMs;
     expect(swarm.heartbeatsIn(2_000)).toBe(8);
@@ -62,11 +62,11 @@ describe.each(['pbft', 'hotstuff'] as const)('a quiet swarm with %s', (engine) =
     expect(new Set(swarm.executed()).size).toBe(1);
   });
 
-  it('decides the first request as fast as any other', () => {
+  it('decides the next request as fast as with normal heartbeats', () => {
     expect(new IdleSwarm(engine).run(600).decide('A')).toBe(neverQuiet().decide('A'));
   });
 
-  it('replaces a dead leader as fast as a swarm that is never quiet', () => {
+  it('replaces a crashed leader as fast as with normal heartbeats', () => {
     const replace = (swarm: IdleSwarm): number => {
       const { leader } = swarm.node(0).replica.state();
       swarm.crash(leader);
@@ -75,7 +75,7 @@ describe.each(['pbft', 'hotstuff'] as const)('a quiet swarm with %s', (engine) =
     expect(replace(new IdleSwarm(engine))).toBeLessThanOrEqual(replace(neverQuiet()));
   });
 
-  it('reports a dead member, answers it when it restarts, and becomes quiet again', () => {
+  it('reports a crashed member, lets it catch up after its restart, and slows down again', () => {
     const swarm = new IdleSwarm(engine);
     swarm.crash(3);
     expect(swarm.msUntil(() => swarm.reported.length > 0)).toBeLessThanOrEqual(2_100);
@@ -95,7 +95,7 @@ describe.each(['pbft', 'hotstuff'] as const)('a quiet swarm with %s', (engine) =
   });
 });
 
-describe('the quiet interval', () => {
+describe('the slow heartbeat interval of an idle swarm', () => {
   it.each([
     ['in protocol 1', {}, 1, 40],
     ['in protocol 2', {}, 2, 40],
@@ -106,7 +106,7 @@ describe('the quiet interval', () => {
     expect([...swarm.statuses].filter((status) => 'quietIntervalMs' in status)).toHaveLength(0);
   });
 
-  it('makes a STATUS of protocol 2 invalid', () => {
+  it('is rejected in a STATUS message of protocol 2', () => {
     const swarm = new IdleSwarm('pbft', {}, 2);
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     expect(swarm.run(1_200).reported).toEqual([3]);
@@ -119,7 +119,7 @@ describe('the quiet interval', () => {
     expect(swarm.msUntil(() => swarm.node(3).replica.state().peers.length === 3)).toBeLessThan(10);
   });
 
-  it('ends when a heartbeat is lost, before the sender is reported', () => {
+  it('ends when a heartbeat is lost, before the sender is reported unreachable', () => {
     const swarm = new IdleSwarm();
     let sent = 0;
     swarm.passes = (from, to) => from !== 3 || to !== 0 || ++sent > 3;
@@ -127,7 +127,7 @@ describe('the quiet interval', () => {
     expect(swarm.heartbeatsIn(1_000)).toBe(4);
   });
 
-  it('does not hide silence from members that have work', () => {
+  it('does not delay crash detection by active members', () => {
     const swarm = new IdleSwarm('pbft', { quietAfterMs: 3_000 });
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     swarm.decide('A');
@@ -142,7 +142,7 @@ describe('the quiet interval', () => {
     expect(swarm.run(2_000).views()[3]).toBe('0/0');
   });
 
-  it('is accepted by an observer', () => {
+  it('does not make an observer consider members unreachable', () => {
     const swarm = new IdleSwarm();
     const { peers } = swarm.node(4).replica.state();
     expect(peers.filter(({ silentFrom = 0 }) => silentFrom > swarm.now).map(({ member }) => member)).toEqual(MEMBERS);

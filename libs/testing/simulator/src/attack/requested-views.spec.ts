@@ -18,8 +18,8 @@ function latency(cluster: Cluster, at = 2): number {
 }
 const viewOf = (cluster: Cluster, index: number): number => cluster.node(index).replica.state().view;
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give a leader up: %s', (engine) => {
-  it('do so together, also when nothing waits', () => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('an externally requested view change with %s', (engine) => {
+  it('succeeds in an idle swarm if all members receive the request', () => {
     const cluster = clusterOf(engine);
     const view = viewOf(cluster, 0);
     for (const { index } of cluster.nodes) cluster.node(index).giveUp(view);
@@ -30,7 +30,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give 
     expect(reasons.map(({ reason }) => reason)).toContain('asked');
   });
 
-  it('follow the leader that gives itself up, with what waits', () => {
+  it('moves all members to a new view if only the leader receives the request', () => {
     const cluster = clusterOf(engine);
     const { view, leader } = cluster.node(0).replica.state();
     cluster.submit(2, envelopeOf(`client ${String(clients++)}`, { expiresAt: cluster.now + 60_000 }));
@@ -45,7 +45,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give 
     expect(latency(cluster, (leader + 1) % 4)).toBeLessThan(engine === 'pbft' ? 100 : 1_000);
   });
 
-  it('vote together again when one has given a view up alone, and its leader follows', () => {
+  it('at the leader lets a member that left the view alone vote again', () => {
     const cluster = clusterOf(engine);
     const { view, leader } = cluster.node(0).replica.state();
     const alone = (leader + 1) % 4;
@@ -61,7 +61,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give 
     expect(latency(cluster, alone)).toBeLessThan(engine === 'pbft' ? 100 : 3_000);
   });
 
-  it('do nothing when they are in another view', () => {
+  it('is ignored if it names a view other than the current one', () => {
     const cluster = clusterOf(engine);
     const view = viewOf(cluster, 0);
     for (const { index } of cluster.nodes) for (const other of [view + 1, view + 2]) cluster.node(index).giveUp(other);
@@ -69,7 +69,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give 
     expect(cluster.nodes.map(({ index }) => viewOf(cluster, index))).toEqual(Array(4).fill(view));
   });
 
-  it('do nothing while they are out of touch', () => {
+  it('is ignored by a disconnected member', () => {
     const cluster = clusterOf(engine);
     cluster.filter = (from, to) => from !== 3 && to !== 3;
     cluster.run(10_000);
@@ -77,14 +77,14 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('members that are asked to give 
     expect(cluster.node(3).effects.filter((effect) => effect.kind === 'viewLeft')).toEqual([]);
   });
 
-  it('go on within seconds when only one is asked, and nobody can be spared', () => {
+  it('at one member of a minimal quorum delays decisions by less than 10 s', () => {
     const cluster = clusterOf(engine, [3]);
     expect(latency(cluster)).toBeLessThan(3_000);
     cluster.node(1).giveUp(viewOf(cluster, 1));
     expect(latency(cluster)).toBeLessThan(10_000);
   });
 
-  it('agree however often whoever is asked', () => {
+  it('does not break agreement or progress when repeated 200 times at random members', () => {
     const cluster = clusterOf(engine);
     let random = 1;
     for (let round = 0; round < 200; round++) {

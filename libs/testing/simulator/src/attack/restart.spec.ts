@@ -13,8 +13,8 @@ const votes =
     effect.draft.kind === kind &&
     (sequence === undefined || effect.draft.sequence === sequence);
 
-describe('attack: restarts', () => {
-  it('R1 SAFETY: NEW-VIEW durable, the checkpoint that it adopts is not: no second decision at a stable sequence', () => {
+describe('PBFT crash recovery', () => {
+  it('keeps agreement if new leaders crash before storing the checkpoint of their NEW-VIEW', () => {
     const swarm = new Cluster(4);
     // Member 1 is disconnected, and CHECKPOINTs reach only member 0.
     swarm.filter = (from, to, message) => from !== 1 && to !== 1 && (message.kind !== 'checkpoint' || to === 0);
@@ -48,7 +48,7 @@ describe('attack: restarts', () => {
     swarm.checkAgreement();
   });
 
-  it('R2 power loss between state and CHECKPOINT, at two checkpoints: the swarm goes on', () => {
+  it('makes progress if all members twice crash between storing a state and sending CHECKPOINT', () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     const order = (from: number, to: number): void => {
@@ -71,7 +71,7 @@ describe('attack: restarts', () => {
     expect(Math.max(...swarm.executed())).toBeGreaterThan(8);
   });
 
-  it('R3 power loss between the prepared certificate and COMMIT: decided without leaving the view', () => {
+  it('decides in the same view if all members crash between preparing and sending COMMIT', () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     for (const node of swarm.nodes) node.crashBefore = votes('commit');
@@ -84,7 +84,7 @@ describe('attack: restarts', () => {
     expect(swarm.views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('R4 the base of a new log file holds the CHECKPOINT of the stable sequence, which lagging members ask for', () => {
+  it("keeps a member's stable CHECKPOINT message when the vote log is rotated", () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     for (let i = 1; i <= 4; i++) {
@@ -96,7 +96,7 @@ describe('attack: restarts', () => {
     expect(replica.base().votes.map((vote) => vote.kind)).toContain('checkpoint');
   });
 
-  it('R5 a leader that restarts with only its NEW-VIEW durable proposes nothing at or below the checkpoint that it names', () => {
+  it('keeps a restarted leader from proposing at or below the checkpoint of its NEW-VIEW', () => {
     const swarm = new Cluster(4);
     swarm.filter = (from, to, message) => from !== 1 && to !== 1 && (message.kind !== 'checkpoint' || to === 0);
     swarm.run(50);
@@ -124,7 +124,7 @@ describe('attack: restarts', () => {
     expect(Math.min(...proposed, 99)).toBeGreaterThan(4);
   });
 
-  it('R6 power loss of all, whose logs began new files between a state and its stability, and who gave older decisions up: nothing is lost', () => {
+  it('loses nothing if all members rotate logs before a checkpoint is stable, then prune and crash', () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     const order = (count: number): void => {

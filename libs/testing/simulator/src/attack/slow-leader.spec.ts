@@ -45,14 +45,14 @@ const turns = (cluster: Cluster, views: number): number[] => {
   return committee.indexesInOrder.map((member) => leaders.filter((leader) => leader === member).length);
 };
 
-describe('a slow but legal leader', () => {
-  it('is not given up by timers: it is just fast enough', () => {
+describe('a leader that delays proposals to just below the timeout', () => {
+  it('is not replaced by a view change', () => {
     const cluster = slowLeader('reputation');
     for (let i = 0; i < 5; i++) expect(latency(cluster)).toBeGreaterThan(SLOW_MS);
     expect(cluster.views()).toEqual(['0/0', '0/0', '0/0', '0/0']);
   });
 
-  it('loses the lead, and most of its turns, once reputation decisions say so', () => {
+  it('is replaced, and leads fewer views, once its reputation is lowered', () => {
     const cluster = slowLeader('reputation');
     expect(turns(cluster, 16)).toEqual([4, 4, 4, 4]);
     score(cluster, 0);
@@ -68,7 +68,7 @@ describe('a slow but legal leader', () => {
     cluster.checkAgreement();
   });
 
-  it('gets its turns back with its reputation', () => {
+  it('leads more views again when its reputation recovers', () => {
     const cluster = slowLeader('reputation');
     score(cluster, 0);
     score(cluster, 1);
@@ -76,7 +76,7 @@ describe('a slow but legal leader', () => {
     expect(turns(cluster, 15)).toEqual([3, 4, 4, 4]);
   });
 
-  it('keeps the lead where leaders go round, whatever its reputation', () => {
+  it('stays leader under round-robin election, regardless of its reputation', () => {
     const cluster = slowLeader('round-robin');
     score(cluster, 0);
     expect(turns(cluster, 16)).toEqual([4, 4, 4, 4]);

@@ -12,22 +12,22 @@ function needingState(engine: EngineName, members = 4): SlowSuppliers {
   return swarm;
 }
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('slow suppliers with %s', (engine) => {
-  it('honest members are asked again although a liar sends one true page per FETCH', () => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('%s catch-up with a slow Byzantine peer', (engine) => {
+  it('retries honest peers although the Byzantine peer sends one valid page per FETCH', () => {
     const swarm = needingState(engine);
     const lossEndsAt = swarm.now + 1_200;
     swarm.onePagePerFetch([2], (_from, { kind }) => kind !== 'chunk' || swarm.now > lossEndsAt);
     expect(swarm.catchUp(4_000)).toBeLessThan(4_000);
   });
 
-  it('a liar that sends one decision per tick does not set the pace', () => {
+  it("is not slowed to the Byzantine peer's rate of one decision per tick", () => {
     const swarm = new SlowSuppliers(engine);
     swarm.decide(80);
     expect(swarm.catchUp(4_000, swarm.trickleDecisions(0))).toBeLessThan(4_000);
     expect(swarm.lagging.installs).toEqual([]);
   });
 
-  it('a state is fetched when only a slow liar still has the decisions', () => {
+  it('switches to state transfer if only the Byzantine peer still has the decisions', () => {
     const swarm = new SlowSuppliers(engine);
     swarm.decide(80);
     swarm.dropDecisions([0, 1]);
@@ -37,7 +37,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('slow suppliers with %s', (engin
 });
 
 describe('a state transfer', () => {
-  it('leaves a state that only a slow liar holds', () => {
+  it('abandons an outdated state that only a slow Byzantine member offers', () => {
     const swarm = new SlowSuppliers('pbft', 7);
     swarm.writePages(PAGES);
     const liar = 5;
@@ -56,7 +56,7 @@ describe('a state transfer', () => {
     expect(swarm.lagging.installs.map(({ sequence }) => sequence)).toEqual([swarm.node(0).replica.state().stable]);
   });
 
-  it('is not held up by a liar that repeats the same true page', () => {
+  it('is not delayed by a Byzantine member that repeats the same valid page', () => {
     const swarm = needingState('pbft');
     swarm.onePagePerFetch([1]);
     const { rewrite } = swarm;
@@ -71,7 +71,7 @@ describe('a state transfer', () => {
     expect(repeated).toBeDefined();
   });
 
-  it('completes over a slow link while the swarm moves on, without flooding the link', () => {
+  it('completes over a slow link while the swarm keeps deciding, without flooding the link', () => {
     const swarm = needingState('pbft');
     const carried = swarm.limitLink(150, 300);
     // The state contains each value twice: under its key, and in the history.
@@ -87,7 +87,7 @@ describe('a state transfer', () => {
 });
 
 describe('fetching decisions', () => {
-  it('gives a supplier that answers slowly no more time than the others', () => {
+  it('is not delayed by one peer that responds slowly', () => {
     const swarm = new SlowSuppliers('pbft');
     swarm.decide(200);
     // Member 0 sends every decision that it is asked for, one every 90 ms.

@@ -9,8 +9,8 @@ import { is, isVote, LeftBehind } from './left-behind';
 const STRIDE: Readonly<Record<EngineName, number>> = { pbft: 1, hotstuff: 4 };
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
-  describe('catching up by a whole state', () => {
-    it('a member a little behind fetches decisions as long as somebody has them', () => {
+  describe('a slightly lagging member', () => {
+    it('fetches decisions instead of a state while any peer still has them', () => {
       const cluster = new LeftBehind(engine);
       cluster.crash(3);
       cluster.sequences(30);
@@ -22,7 +22,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(3);
     });
 
-    it('and a state when nobody has them any more, however little it is behind', () => {
+    it('uses state transfer if all peers have pruned the decisions', () => {
       const cluster = new LeftBehind(engine);
       cluster.crash(3);
       cluster.sequences(6);
@@ -37,8 +37,8 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
     });
   });
 
-  describe('lying and failing sources', () => {
-    it('an offer that no quorum signed, or of another state than was signed, counts for nothing', () => {
+  describe('state transfer with a Byzantine peer', () => {
+    it('ignores an offer that lacks a quorum of signatures or differs from the signed state', () => {
       for (const lie of ['light', 'longer'] as const) {
         const cluster = LeftBehind.member3(engine, false);
         cluster.rewrite = (from, _to, message) => {
@@ -62,7 +62,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       }
     });
 
-    it('a claimed height alone leads to no state: what is near comes as decisions', () => {
+    it('is not triggered by a false claim of a high sequence number', () => {
       const cluster = new LeftBehind(engine);
       cluster.crash(3);
       cluster.sequences(10);
@@ -75,8 +75,8 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
     });
   });
 
-  describe('taking over a state', () => {
-    it('leaves views and votes alone: what was promised before is not voted against after', () => {
+  describe('state transfer', () => {
+    it('never makes a member vote in an earlier view, even during a view change', () => {
       for (let at = 0; at < 60; at += 3 * STRIDE[engine]) {
         const cluster = LeftBehind.member3(engine, false);
         cluster.restart(3);
@@ -103,7 +103,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       }
     });
 
-    it('ends the wait of what was executed in the gap, and proposes the rest anew', () => {
+    it('completes pending requests that the state includes, and gets the others ordered', () => {
       const cluster = LeftBehind.member3(engine, false);
       const [known] = cluster.node(0).blocks.flatMap(({ batch }) => batch?.envelopes ?? []);
       cluster.filter = (from, to) => from !== 3 && to !== 3;
@@ -118,7 +118,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(3);
     });
 
-    it('a restart at any point of it ends where all are', () => {
+    it('completes after a crash at any step of installing the state', () => {
       for (let at = 0; at < 40; at += STRIDE[engine]) {
         const cluster = LeftBehind.member3(engine, false);
         cluster.restart(3);
@@ -138,7 +138,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
     });
   });
 
-  describe('across epochs', () => {
+  describe('state transfer across epochs', () => {
     /** Returns a swarm in which member 3 has missed two epochs, during which nodes 4 and 5 joined. */
     function twoEpochsBehind(after = 20): LeftBehind {
       const cluster = new LeftBehind(engine, {}, 2);
@@ -157,7 +157,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       return cluster;
     }
 
-    it('a member that missed two epochs whose decisions all are gone takes over a state of the newest, and votes there', () => {
+    it('lets a member that missed two pruned epochs vote in the newest epoch', () => {
       const cluster = twoEpochsBehind();
       cluster.pruneAll(0, 1, 2, 4, 5);
       cluster.restart(3);
@@ -173,7 +173,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(3);
     });
 
-    it('takes over the state with which the newest epoch began, when that is the newest stable one', () => {
+    it("installs the epoch's initial state if no later checkpoint is stable", () => {
       const cluster = new LeftBehind(engine, {}, 1);
       cluster.crash(3);
       cluster.submit(0, joinEnvelope(4, 0));
@@ -187,7 +187,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(3);
     });
 
-    it('an observer that never was a member comes in by a state too, and may join', () => {
+    it('lets a new observer catch up and then join', () => {
       const cluster = new LeftBehind(engine, {}, 1);
       cluster.crash(4);
       cluster.sequences(30);
@@ -201,7 +201,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('with %s', (engine) => {
       cluster.checkCaughtUp(4);
     });
 
-    it('a restart at any point of the way ends in the newest epoch', () => {
+    it('reaches the newest epoch after a crash at any step of installing the state', () => {
       for (let at = 0; at < 24; at += STRIDE[engine]) {
         const cluster = twoEpochsBehind(6);
         cluster.pruneAll(0, 1, 2, 4, 5);

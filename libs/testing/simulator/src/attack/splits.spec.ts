@@ -46,9 +46,9 @@ function play(
   return { swarm, good: swarm.nodes.filter(({ self }) => self !== twin) };
 }
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('attack: splits, %s', (engine) => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('%s under every two-way network partition', (engine) => {
   it.each([0, 1, 2, 3])(
-    'every split of four members and a twin of member %i, over four rounds (scenario 4)',
+    'keeps agreement and decides all requests while member %i runs as two copies (scenario 4)',
     (twin) => {
       const decided: number[] = [];
       for (const first of SPLITS) {

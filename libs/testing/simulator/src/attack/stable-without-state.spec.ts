@@ -2,7 +2,7 @@ import type { EngineName } from '@concordat/protocol';
 import { LeftBehind } from './left-behind';
 
 it.each<EngineName>(['pbft', 'hotstuff'])(
-  'with %s a member that catches up calls nothing stable that is above its newest durable state: decisions are given up by that',
+  'a %s member that catches up reports a checkpoint as stable only after storing its state',
   (engine) => {
     const swarm = new LeftBehind(engine);
     swarm.crash(3);

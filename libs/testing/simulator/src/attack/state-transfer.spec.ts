@@ -2,8 +2,8 @@ import { envelopeOf, joinEnvelope } from '@concordat/consensus/testing';
 import type { Sequence, Signed } from '@concordat/protocol';
 import { is, LeftBehind, rejections } from './left-behind';
 
-describe('catching up by a whole state', () => {
-  it('a member far behind takes over a stable state, then the rest by decisions, and votes again', () => {
+describe('a member that is far behind', () => {
+  it('installs a stable state, fetches the later decisions, and votes again', () => {
     const cluster = new LeftBehind('pbft');
     cluster.crash(3);
     cluster.manyClients();
@@ -18,8 +18,8 @@ describe('catching up by a whole state', () => {
   });
 });
 
-describe('lying and failing sources', () => {
-  it('a chunk that is not of the certified state is dropped, and its sender reported and not asked again', () => {
+describe('state transfer with faulty peers', () => {
+  it('rejects a chunk that does not match the certified state, and stops asking its sender', () => {
     const cluster = LeftBehind.member3('pbft', true);
     let lies = 0;
     cluster.rewrite = (from, _to, message) => {
@@ -38,7 +38,7 @@ describe('lying and failing sources', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('whoever claims a height that it has not, or one height and then a lower one, keeps nobody from catching up', () => {
+  it('completes although a peer reports false and changing sequence numbers', () => {
     const cluster = LeftBehind.member3('pbft', true);
     let claims = 0;
     cluster.rewrite = (from, _to, message) => {
@@ -54,7 +54,7 @@ describe('lying and failing sources', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('a source that stops in the middle is replaced, and what it sent is kept', () => {
+  it('replaces a peer that stops sending, and keeps the chunks already received', () => {
     const cluster = LeftBehind.member3('pbft', true);
     const sent = new Map<number, number>();
     const indexes: number[] = [];
@@ -74,7 +74,7 @@ describe('lying and failing sources', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('nothing that was not asked for is looked at', () => {
+  it('rejects unsolicited offers and chunks', () => {
     const cluster = LeftBehind.member3('pbft', true);
     const caught: Signed[] = [];
     cluster.filter = (_from, _to, message) => {
@@ -94,8 +94,8 @@ describe('lying and failing sources', () => {
   });
 });
 
-describe('a swarm that moves on', () => {
-  it('does not take away the progress of who is fetching: the state that it fetches stays', () => {
+describe('state transfer while the swarm keeps deciding', () => {
+  it('finishes the state that it started, although newer checkpoints become stable', () => {
     const cluster = LeftBehind.member3('pbft', true);
     let chunks = 0;
     let target: number | undefined;
@@ -113,7 +113,7 @@ describe('a swarm that moves on', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('a state that nobody serves any more is given up for a newer one', () => {
+  it('switches to a newer state if no peer serves the first one', () => {
     const cluster = LeftBehind.member3('pbft', true);
     let first: number | undefined;
     cluster.filter = (_from, _to, message) => {
@@ -132,8 +132,8 @@ describe('a swarm that moves on', () => {
   });
 });
 
-describe('taking over a state', () => {
-  it('executes nothing twice, whatever decisions come at the same time', () => {
+describe('state transfer', () => {
+  it('executes no sequence twice when decisions arrive concurrently', () => {
     const cluster = new LeftBehind('pbft');
     cluster.crash(3);
     cluster.manyClients();
@@ -157,7 +157,7 @@ describe('taking over a state', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('a restart in the middle of a transfer begins it again', () => {
+  it('starts again and completes after a crash in the middle', () => {
     const cluster = LeftBehind.member3('pbft', true);
     cluster.filter = (_from, _to, message) => !is('chunk', message) || message.index < 2;
     cluster.restart(3);
@@ -171,7 +171,7 @@ describe('taking over a state', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('is possible from members that were all restarted on new log files, idle ever since', () => {
+  it('works from idle peers that all restarted after rotating their vote logs', () => {
     const cluster = LeftBehind.member3('pbft', true);
     for (const index of [0, 1, 2]) {
       cluster.run(100);
@@ -184,7 +184,7 @@ describe('taking over a state', () => {
     cluster.checkCaughtUp(3);
   });
 
-  it('a member that took over a state serves it to the next one', () => {
+  it('works from a peer that itself received the state by transfer', () => {
     const cluster = LeftBehind.member3('pbft', true);
     cluster.restart(3);
     cluster.run(1500);
@@ -201,8 +201,8 @@ describe('taking over a state', () => {
   });
 });
 
-describe('across epochs', () => {
-  it('a member that missed 50,000 decisions and two epochs is back soon, and holds no more than any', () => {
+describe('state transfer across epochs', () => {
+  it('recovers a member that missed 50,000 decisions and two epochs in 2 s, with bounded memory', () => {
     const cluster = new LeftBehind('pbft', { pipelineDepth: 4 }, 2);
     cluster.crash(3);
     let client = 0;

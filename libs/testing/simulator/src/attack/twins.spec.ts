@@ -98,7 +98,7 @@ function schedule(seed: number, committee: Committee, bad: readonly number[]): s
 const SEEDS = Number(process.env['SEEDS'] ?? 2);
 const FIRST = Number(process.env['FIRST'] ?? 1);
 
-describe('attack: twins', () => {
+describe('Byzantine members that run as two copies with one key (Twins)', () => {
   it.each([
     [[1, 1, 1, 1], [3]],
     [[1, 1, 1, 1], [0]],
@@ -110,7 +110,7 @@ describe('attack: twins', () => {
     // are therefore a quorum, and some sets of four are not.
     [[2, 2, 2, 1, 1, 1], [1]],
   ])(
-    'weights %j, twins of %j',
+    'break neither agreement nor progress (weights %j, Byzantine members %j)',
     (weights, bad) => {
       const weighted = weights.some((weight) => weight !== 1);
       const committee = weighted ? weightedCommittee(weights, { f: bad.length }) : testCommittee(weights.length);

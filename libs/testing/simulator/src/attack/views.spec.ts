@@ -2,8 +2,8 @@ import { testCommittee, Driver, envelopeOf } from '@concordat/consensus/testing'
 import type { Digest, MemberIndex, Sequence, View } from '@concordat/protocol';
 import { Cluster } from './cluster';
 
-describe('attack: views', () => {
-  it('A1 swarm: n = 7, leaders of views 0 and 1 are down (f = 2): a request is decided', () => {
+describe('PBFT view change', () => {
+  it('decides a request with n = 7 when the leaders of views 0 and 1 are down', () => {
     const swarm = new Cluster(7, { dead: [0, 1] });
     swarm.run(50);
     swarm.submit(2, envelopeOf('alice', { expiresAt: 100_000 }));
@@ -12,7 +12,7 @@ describe('attack: views', () => {
     expect(Math.min(...swarm.executed().slice(2))).toBeGreaterThan(0);
   });
 
-  it('A2 one NEW-VIEW of a far view whose parts do not exist does not stop the next view', () => {
+  it('is not blocked by a NEW-VIEW for a distant view that lists nonexistent VIEW-CHANGEs', () => {
     const swarm = new Cluster(4, { dead: [0] });
     swarm.run(50);
     // Member 3 is Byzantine and is the leader of view 4_000_003. Apart from this message, it follows the protocol.
@@ -30,7 +30,7 @@ describe('attack: views', () => {
     expect(swarm.node(1).replica.state().executed).toBeGreaterThan(0);
   });
 
-  it('A2 control: without that NEW-VIEW', () => {
+  it('decides a request with n = 4 when the first leader is down', () => {
     const swarm = new Cluster(4, { dead: [0] });
     swarm.run(50);
     swarm.submit(1, envelopeOf('alice', { expiresAt: 100_000 }));
@@ -38,7 +38,7 @@ describe('attack: views', () => {
     expect(swarm.node(1).replica.state().executed).toBeGreaterThan(0);
   });
 
-  it('A3 after a restart of everybody in view 1, a member that missed NEW-VIEW(1) can still enter it', () => {
+  it('lets a member that missed the NEW-VIEW enter the view after all other members restart', () => {
     const swarm = new Cluster(4);
     swarm.run(50);
     swarm.filter = (from, to) => from !== 0 && to !== 0; // member 0 is cut off
@@ -53,7 +53,7 @@ describe('attack: views', () => {
     expect(swarm.views()).toEqual(['1/1', '1/1', '1/1', '1/1']);
   });
 
-  it('A5 a lone VIEW-CHANGE that everybody has is not sent around for ever', () => {
+  it('stops forwarding a single VIEW-CHANGE once all members have it', () => {
     const swarm = new Cluster(7);
     swarm.run(50);
     const lone = swarm.signAs(6, {
@@ -73,7 +73,7 @@ describe('attack: views', () => {
     expect(forwards).toBeLessThan(10);
   });
 
-  it('A6 the leader of the new view builds NEW-VIEW when the missing batch comes inside a DECIDED', () => {
+  it('sends NEW-VIEW once the leader receives a missing batch in a DECIDED message', () => {
     const committee = testCommittee();
     const member = new Driver(1, { committee });
     const certificate = member.certificate('A');
@@ -99,7 +99,7 @@ describe('attack: views', () => {
     expect(member.signed.filter((message) => message.kind === 'newView')).toHaveLength(1);
   });
 
-  it('A6 control: the same batch by itself', () => {
+  it('sends NEW-VIEW once the leader receives a missing batch in a BATCH message', () => {
     const member = new Driver(1);
     const certificate = member.certificate('A');
     member.receive(member.viewChange(2, 1, [certificate])).receive(member.viewChange(3, 1, [certificate]));
@@ -107,7 +107,7 @@ describe('attack: views', () => {
     expect(member.signed.filter((message) => message.kind === 'newView')).toHaveLength(1);
   });
 
-  it('A7 a second NEW-VIEW of one leader is evidence, also once the first one was entered', () => {
+  it("treats a leader's second NEW-VIEW as evidence, even after the view has started", () => {
     const member = new Driver(3);
     const a = member.viewChange(1, 1),
       b = member.viewChange(2, 1),
@@ -123,8 +123,8 @@ describe('attack: views', () => {
   });
 });
 
-describe('the parts of a NEW-VIEW', () => {
-  it('a VIEW-CHANGE fills the place of its own sender only: one under every name is no quorum', () => {
+describe('the VIEW-CHANGEs listed in a NEW-VIEW', () => {
+  it("are no quorum if they are one message under several members' names", () => {
     const member = new Driver(2);
     member.prePrepare('A').prepare(1, 'A').prepare(3, 'A').commit(0, 'A').commit(1, 'A');
     member.takeEffects();
@@ -135,7 +135,7 @@ describe('the parts of a NEW-VIEW', () => {
     expect(member.replica.state().view).toBe(0);
   });
 
-  it('a second VIEW-CHANGE of a member is a proof against it, also when it completes a NEW-VIEW', () => {
+  it("yield evidence if one conflicts with its sender's earlier one, and the view still starts", () => {
     const member = new Driver(2);
     const first = member.viewChange(3, 1, [member.certificate('A')]);
     const second = member.viewChange(3, 1);

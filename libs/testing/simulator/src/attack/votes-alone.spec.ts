@@ -64,24 +64,27 @@ function withheld(protocol: number, names: 'nothing' | 'votes' | 'certificates')
   return swarm;
 }
 
-describe('attack: what a view takes from votes alone', () => {
+describe("PBFT recovery of batches from members' votes", () => {
   it.each([
     [2, 'nothing'],
     [2, 'votes'],
     [1, 'certificates'],
-  ] as const)('protocol %i: a view starts although a liar names %s and serves no batch', (protocol, names) => {
-    const swarm = withheld(protocol, names);
-    const asked = swarm.nodes.flatMap(({ effects }) =>
-      effects.flatMap((effect) =>
-        effect.kind === 'send' && effect.draft.kind === 'fetch' && effect.draft.batches.length > 0 ? effect.to : [],
-      ),
-    );
-    const seen = { views: swarm.views(), askedForBatches: [...new Set(asked)], executed: swarm.executed().slice(1) };
-    expect(Math.min(...seen.executed) > 0 ? 'goes on' : seen).toBe('goes on');
-  });
+  ] as const)(
+    'in protocol %i makes progress if a Byzantine member reports %s and withholds the batches',
+    (protocol, names) => {
+      const swarm = withheld(protocol, names);
+      const asked = swarm.nodes.flatMap(({ effects }) =>
+        effects.flatMap((effect) =>
+          effect.kind === 'send' && effect.draft.kind === 'fetch' && effect.draft.batches.length > 0 ? effect.to : [],
+        ),
+      );
+      const seen = { views: swarm.views(), askedForBatches: [...new Set(asked)], executed: swarm.executed().slice(1) };
+      expect(Math.min(...seen.executed) > 0 ? 'goes on' : seen).toBe('goes on');
+    },
+  );
 
   it.each([1, 2])(
-    'protocol %i: what was acknowledged before a power loss is executed again, without the leader',
+    'in protocol %i executes an acknowledged request again after a power loss, without the leader',
     (protocol) => {
       const swarm = swarmOf(protocol);
       swarm.submit(1, envelopeOf('alice', { expiresAt: 100_000 }));
@@ -102,7 +105,7 @@ describe('attack: what a view takes from votes alone', () => {
     },
   );
 
-  it.each([1, 2])('protocol %i: a time that half of the members refuse does not become log time', (protocol) => {
+  it.each([1, 2])('in protocol %i does not adopt a future timestamp that half of the members rejected', (protocol) => {
     const swarm = swarmOf(protocol);
     // The clocks of members 0 and 1 are an hour ahead while the proposal is made and received. All members are honest.
     swarm.clocksAheadMs = HOUR_MS;
@@ -118,7 +121,7 @@ describe('attack: what a view takes from votes alone', () => {
     expect(swarm.executed()).toEqual([1, 1, 1, 1]);
   });
 
-  it('a decision is kept although all clocks are set back before the next view', () => {
+  it('keeps a decision although all clocks are set back before the next view', () => {
     const swarm = swarmOf(2);
     swarm.clocksAheadMs = HOUR_MS;
     swarm.filter = (_from, to, { kind }) => kind !== 'prepare' || to === 0;

@@ -13,8 +13,8 @@ const swarm = (options: ConstructorParameters<typeof Cluster>[1] = {}): Cluster 
   new Cluster(6, { committee: weightedCommittee(WEIGHTS, { f: 1, operators: [OPERATOR] }), ...options });
 const crash = (cluster: Cluster, ...indexes: number[]): void => indexes.forEach((index) => cluster.crash(index));
 
-describe('votes by weight', () => {
-  it('three heavy members decide alone, and their checkpoints are stable', () => {
+describe('weighted voting', () => {
+  it('lets three of six members decide and checkpoint if they have the weight of a quorum', () => {
     const cluster = swarm();
     cluster.run(50);
     crash(cluster, 3, 4, 5);
@@ -30,7 +30,7 @@ describe('votes by weight', () => {
     expect(new Set(cluster.executed()).size).toBe(1);
   });
 
-  it('four members that weigh too little decide nothing, prepare nothing and leave no view; one heavy one more and they do', () => {
+  it('decides nothing with four of six members below the quorum weight, until a fifth returns', () => {
     const cluster = swarm();
     cluster.run(50);
     crash(cluster, 1, 2);
@@ -44,7 +44,7 @@ describe('votes by weight', () => {
     expect(cluster.executed().filter((_, index) => index !== 1)).toEqual([1, 1, 1, 1, 1]);
   });
 
-  it('changes the view when the heavy leader fails, by weight and not by count', () => {
+  it('replaces a crashed leader with VIEW-CHANGEs that have the weight of a quorum', () => {
     const cluster = swarm();
     cluster.run(300);
     crash(cluster, 0);
@@ -58,7 +58,7 @@ describe('votes by weight', () => {
     expect(senders).toContain(1);
   });
 
-  it('one member that does not lead moves nobody to another view, however much it weighs; two that weigh little do', () => {
+  it('joins a view change only when its requesters exceed the tolerated faulty weight', () => {
     const cluster = swarm();
     cluster.run(300);
     const asks = (sender: number): void => {
@@ -81,7 +81,7 @@ describe('votes by weight', () => {
     expect([0, 1, 3, 4].map((index) => cluster.views()[index])).toEqual(['1/1', '1/1', '1/1', '1/1']);
   });
 
-  it('no new view begins of VIEW-CHANGEs that weigh less than a quorum', () => {
+  it('starts no new view from VIEW-CHANGEs below the quorum weight', () => {
     const cluster = swarm();
     cluster.run(300);
     // Members 1, 3, 4 and 5 have a total weight of 5, and member 2's VIEW-CHANGEs are lost.
@@ -101,7 +101,7 @@ describe('votes by weight', () => {
     cluster.checkAgreement();
   });
 
-  it('weights follow reputations from the next epoch on, and its first decision is made with them', () => {
+  it('uses weights derived from changed reputations from the next epoch on', () => {
     const cluster = swarm();
     cluster.run(50);
     cluster.submit(0, systemEnvelope({ kind: 'reputation', node_id: 'node-0', behavior_score: 0, reason: 'slow' }));
@@ -124,7 +124,7 @@ describe('votes by weight', () => {
     cluster.checkAgreement();
   });
 
-  it('a member joins a weighted swarm, and a quorum holds under the new weights', () => {
+  it('keeps deciding after a new member joins', () => {
     const cluster = swarm({ observers: 1 });
     cluster.run(50);
     cluster.submit(1, joinEnvelope(6));
@@ -141,7 +141,7 @@ describe('votes by weight', () => {
     [[3, 1, 1, 1, 1], 1],
     [[3, 3, 3, 1, 1, 1, 1], 2],
     [[4, 4, 4], 1],
-  ])('no table has weights %j with f = %i: the liars could outweigh the rest', (weights, f) => {
+  ])('rejects weights %j with f = %i, because f members could have too much weight', (weights, f) => {
     expect(() => weightedCommittee(weights, { f })).toThrow(EpochTableError);
   });
 });

@@ -80,7 +80,7 @@ function broken(story: (blame: (rule: string) => void) => void): string[] {
 describe('AgreementChecker', () => {
   it.each([
     {
-      name: 'another digest',
+      name: 'reports different digests at one sequence',
       story: [
         [1, A],
         [1, B, 2],
@@ -88,7 +88,7 @@ describe('AgreementChecker', () => {
       rules: ['agreement'],
     },
     {
-      name: 'a skipped sequence',
+      name: 'reports a skipped sequence',
       story: [
         [1, A],
         [3, A],
@@ -96,7 +96,7 @@ describe('AgreementChecker', () => {
       rules: ['prefix'],
     },
     {
-      name: 'a repeated sequence',
+      name: 'reports a repeated sequence',
       story: [
         [1, A],
         [1, A],
@@ -104,7 +104,7 @@ describe('AgreementChecker', () => {
       rules: ['prefix'],
     },
     {
-      name: 'the same at two members',
+      name: 'accepts identical logs at two members',
       story: [
         [1, A],
         [1, A, 2],
@@ -122,10 +122,16 @@ describe('AgreementChecker', () => {
   });
 
   it.each([
-    { name: 'a restart with another head', executed: 1, head: B, decided: [1], rules: ['prefix'] },
-    { name: 'a restart beyond everyone', executed: 2, head: A, decided: [1, 2], rules: ['prefix'] },
-    { name: 'a restart that lost a durable decision', executed: 0, head: A, decided: [1], rules: ['prefix'] },
-    { name: 'a restart where it was', executed: 1, head: A, decided: [1], rules: [] },
+    { name: 'reports a restart with a different history', executed: 1, head: B, decided: [1], rules: ['prefix'] },
+    {
+      name: 'reports a restart at a sequence that no member executed',
+      executed: 2,
+      head: A,
+      decided: [1, 2],
+      rules: ['prefix'],
+    },
+    { name: 'reports a restart that lost a durable decision', executed: 0, head: A, decided: [1], rules: ['prefix'] },
+    { name: 'accepts a restart with the same history', executed: 1, head: A, decided: [1], rules: [] },
   ])('$name', ({ executed, head, decided, rules }) => {
     const found = broken((blame) => {
       const checker = new AgreementChecker(blame);
@@ -136,10 +142,10 @@ describe('AgreementChecker', () => {
   });
 });
 
-describe('PromisesChecker', () => {
+describe("the simulator's voting rule checker", () => {
   const stories: { name: string; tell: (checker: PromisesChecker) => void; rules: string[] }[] = [
     {
-      name: 'two contents in one slot',
+      name: 'reports two conflicting votes for one slot',
       tell: (checker) => {
         checker.signed(member(1), vote('prepare', 0, A));
         checker.signed(member(1), vote('prepare', 0, B));
@@ -147,7 +153,7 @@ describe('PromisesChecker', () => {
       rules: ['one-vote'],
     },
     {
-      name: 'another content after a crash that lost nothing',
+      name: 'reports a vote that conflicts with a durable vote from before a crash',
       tell: (checker) => {
         checker.signed(member(1), vote('commit', 0, A));
         checker.durable(member(1), [durable(vote('commit', 0, A))]);
@@ -157,7 +163,7 @@ describe('PromisesChecker', () => {
       rules: ['one-vote'],
     },
     {
-      name: 'another content after a crash that lost the first',
+      name: 'accepts a different vote if a crash lost the first, unsent vote',
       tell: (checker) => {
         checker.signed(member(1), vote('prepare', 0, A));
         checker.stopped(member(1));
@@ -166,7 +172,7 @@ describe('PromisesChecker', () => {
       rules: [],
     },
     {
-      name: 'a late COMMIT below a promised view',
+      name: 'reports a COMMIT in an old view after a VIEW-CHANGE',
       tell: (checker) => {
         checker.signed(member(1), vote('viewChange', 1, A));
         checker.durable(member(1), [durable(vote('viewChange', 1, A))]);
@@ -176,7 +182,7 @@ describe('PromisesChecker', () => {
       rules: ['promised-view'],
     },
     {
-      name: 'sent before it is durable',
+      name: 'reports a vote that is sent before it is durable',
       tell: (checker) => {
         checker.signed(member(1), vote('prepare', 0, A));
         checker.sent(member(1), member(2), vote('prepare', 0, A));
@@ -190,7 +196,7 @@ describe('PromisesChecker', () => {
 });
 
 describe('DurabilityChecker', () => {
-  it('a COMMIT without batch and certificate, and an acknowledgement that rests on it', () => {
+  it('reports a COMMIT and an acknowledgement without a durable batch and certificate', () => {
     const found = broken((blame) => {
       const checker = new DurabilityChecker(
         blame,
@@ -205,7 +211,7 @@ describe('DurabilityChecker', () => {
     expect(found).toEqual(['durable-content', 'acknowledged']);
   });
 
-  it('a COMMIT with both', () => {
+  it('accepts a COMMIT whose prepared certificate is durable', () => {
     const certificate = {
       view: 0 as View,
       sequence: 1 as Sequence,
@@ -232,20 +238,24 @@ describe('DurabilityChecker', () => {
 describe('RequestsChecker', () => {
   const genuine = workload.ofGateway(member(0), 0, 'x');
   const rows: { name: string; blocks: CommittedBlock[]; rules: string[] }[] = [
-    { name: 'once', blocks: [block(1, A, batchOf(genuine), [0])], rules: [] },
+    { name: 'accepts a request that is executed once', blocks: [block(1, A, batchOf(genuine), [0])], rules: [] },
     {
-      name: 'twice',
+      name: 'reports a request that is executed twice',
       blocks: [block(1, A, batchOf(genuine), [0]), block(2, B, batchOf(genuine), [0])],
       rules: ['exactly-once'],
     },
     {
-      name: 'a repetition that counts as duplicate',
+      name: 'accepts a repeated request that is marked as a duplicate',
       blocks: [block(1, A, batchOf(genuine), [0]), block(2, B, batchOf(genuine), [1])],
       rules: [],
     },
-    { name: 'outcomes for nobody', blocks: [block(1, A, batchOf(genuine), [0, 0])], rules: ['validity'] },
     {
-      name: 'signed by nobody',
+      name: 'reports more outcomes than requests',
+      blocks: [block(1, A, batchOf(genuine), [0, 0])],
+      rules: ['validity'],
+    },
+    {
+      name: 'reports an executed request without a valid signature',
       blocks: [block(1, A, batchOf(alteredEnvelope(genuine, { id: B })), [0])],
       rules: ['validity'],
     },
@@ -259,7 +269,7 @@ describe('RequestsChecker', () => {
   });
 });
 
-describe('ConductChecker', () => {
+describe("the simulator's member behaviour checker", () => {
   const statement = {
     kind: 'prepare',
     epoch: cluster.committee.epoch,
@@ -276,11 +286,16 @@ describe('ConductChecker', () => {
   const { table } = cluster.committee;
 
   it.each([
-    { name: 'a proof against a liar', liar: 2, evidence: { first, second }, rules: [] },
-    { name: 'a proof against a correct member', liar: 3, evidence: { first, second }, rules: ['framing'] },
-    { name: 'no proof', liar: 2, evidence: { first, second: first }, rules: ['evidence'] },
+    { name: 'accepts evidence against a Byzantine member', liar: 2, evidence: { first, second }, rules: [] },
+    { name: 'reports evidence against an honest member', liar: 3, evidence: { first, second }, rules: ['framing'] },
     {
-      name: 'a forged signature',
+      name: 'reports evidence whose messages do not conflict',
+      liar: 2,
+      evidence: { first, second: first },
+      rules: ['evidence'],
+    },
+    {
+      name: 'reports evidence with a forged signature',
       liar: 2,
       evidence: { first, second: { ...second, signature: first.signature } },
       rules: ['evidence'],
@@ -293,7 +308,7 @@ describe('ConductChecker', () => {
     expect(found).toEqual(rules);
   });
 
-  it('too many slots, and a promise that is taken back', () => {
+  it('reports too many slots in memory, and a view number that decreases', () => {
     const state = {
       slots: 3 * table.windowSize + 1,
       peers: [],
@@ -309,7 +324,7 @@ describe('ConductChecker', () => {
     expect(found).toEqual(['bounds', 'views']);
   });
 
-  it('a pool beyond its bound, and peers that are no members', () => {
+  it('reports a request pool above its limits, and more peers than members', () => {
     const state = { slots: 0, view: 0, promisedView: 0, poolEnvelopes: 3, poolBytes: 10, peers: [] };
     const found = broken((blame) => {
       const limits = { poolEnvelopesMax: 2, poolBytesMax: 100 };
@@ -346,21 +361,25 @@ describe('CertificatesChecker', () => {
     );
 
   it.each([
-    { name: 'a quorum', votes: commits(0, 1, 2), rules: [] },
-    { name: 'one too few', votes: commits(0, 1), rules: ['certificate'] },
-    { name: 'one counted twice', votes: commits(0, 1, 1), rules: ['certificate'] },
-    { name: 'a vote for something else', votes: [...commits(0, 1), signed('commit', 2, B)], rules: ['certificate'] },
-    { name: 'another phase', votes: [...commits(0, 1), signed('prepare', 2)], rules: ['certificate'] },
+    { name: 'accepts a quorum', votes: commits(0, 1, 2), rules: [] },
+    { name: 'reports too few votes', votes: commits(0, 1), rules: ['certificate'] },
+    { name: 'reports a duplicate signer', votes: commits(0, 1, 1), rules: ['certificate'] },
     {
-      name: 'a stranger',
+      name: 'reports a vote for another digest',
+      votes: [...commits(0, 1), signed('commit', 2, B)],
+      rules: ['certificate'],
+    },
+    { name: 'reports a PREPARE vote', votes: [...commits(0, 1), signed('prepare', 2)], rules: ['certificate'] },
+    {
+      name: 'reports an unknown signer',
       votes: [...commits(0, 1), { ...signed('commit', 2), sender: member(9) }],
       rules: ['certificate'],
     },
-  ])('decides by $name', ({ votes, rules }) => {
+  ])('for a commit certificate, $name', ({ votes, rules }) => {
     expect(check((checker) => checker.executed(member(1), certified(votes)))).toEqual(rules);
   });
 
-  it('a certificate of another sequence', () => {
+  it('reports a certificate for another sequence', () => {
     const rules = check((checker) =>
       checker.executed(member(1), { ...certified(commits(0, 1, 2)), sequence: 2 as Sequence }),
     );
@@ -368,10 +387,10 @@ describe('CertificatesChecker', () => {
   });
 
   it.each([
-    { name: 'the leader and two others', leader: 0, votes: [1, 2], rules: [] },
-    { name: 'the leader twice', leader: 0, votes: [0, 1], rules: ['certificate'] },
-    { name: 'a leader that is none', leader: 1, votes: [1, 2], rules: ['certificate'] },
-  ])('is prepared by $name', ({ leader, votes, rules }) => {
+    { name: 'accepts the leader and two other members', leader: 0, votes: [1, 2], rules: [] },
+    { name: 'reports a leader that is counted twice', leader: 0, votes: [0, 1], rules: ['certificate'] },
+    { name: 'reports a proposal from a non-leader', leader: 1, votes: [1, 2], rules: ['certificate'] },
+  ])('for a prepared certificate, $name', ({ leader, votes, rules }) => {
     const certificate = {
       view: 0 as View,
       sequence: 1 as Sequence,
@@ -388,7 +407,7 @@ describe('StatesChecker', () => {
   const checkpoint = (sequence: number, digest: Digest): Signed =>
     ({ kind: 'checkpoint', sequence, digest, content: { stateDigest: digest } }) as unknown as Signed;
 
-  it('two states after one sequence', () => {
+  it('reports different state digests at one checkpoint', () => {
     const found = broken((blame) => {
       const checker = new StatesChecker(blame);
       checker.signed(member(0), checkpoint(4, A));
@@ -400,7 +419,7 @@ describe('StatesChecker', () => {
   });
 });
 
-describe('EvidenceChecker', () => {
+describe("the simulator's check that members detect equivocation", () => {
   const of = (kind: Parameters<typeof vote>[0], view: number, digest: Digest): Signed => vote(kind, view, digest);
   const proof = (kind: 'prepare'): Evidence =>
     ({
@@ -417,13 +436,29 @@ describe('EvidenceChecker', () => {
     });
 
   it.each([
-    { name: 'two contents in one slot', votes: [of('prepare', 1, A), of('prepare', 1, B)], rules: ['evidence-owed'] },
-    { name: 'one content twice', votes: [of('prepare', 1, A), of('prepare', 1, A)], rules: [] },
-    { name: 'two views', votes: [of('prepare', 1, A), of('prepare', 2, B)], rules: [] },
-    { name: 'two kinds', votes: [of('prepare', 1, A), of('commit', 1, B)], rules: [] },
-    { name: 'an older view asked for twice', votes: [of('viewChange', 2, A), of('viewChange', 1, B)], rules: [] },
     {
-      name: 'one view asked for twice',
+      name: 'expects evidence for conflicting votes in one slot',
+      votes: [of('prepare', 1, A), of('prepare', 1, B)],
+      rules: ['evidence-owed'],
+    },
+    { name: 'expects no evidence for a repeated vote', votes: [of('prepare', 1, A), of('prepare', 1, A)], rules: [] },
+    {
+      name: 'expects no evidence for votes in different views',
+      votes: [of('prepare', 1, A), of('prepare', 2, B)],
+      rules: [],
+    },
+    {
+      name: 'expects no evidence for votes of different phases',
+      votes: [of('prepare', 1, A), of('commit', 1, B)],
+      rules: [],
+    },
+    {
+      name: 'expects no evidence for VIEW-CHANGEs for different views',
+      votes: [of('viewChange', 2, A), of('viewChange', 1, B)],
+      rules: [],
+    },
+    {
+      name: 'expects evidence for conflicting VIEW-CHANGEs for one view',
       votes: [of('viewChange', 2, A), of('viewChange', 2, B)],
       rules: ['evidence-owed'],
     },
@@ -435,24 +470,28 @@ describe('EvidenceChecker', () => {
   });
 
   it.each([
-    { name: 'a proof', rules: [], act: (checker: EvidenceChecker) => checker.found(member(0), proof('prepare')) },
     {
-      name: "another member's proof",
+      name: 'passes if it produces evidence',
+      rules: [],
+      act: (checker: EvidenceChecker) => checker.found(member(0), proof('prepare')),
+    },
+    {
+      name: 'fails if only another member produces evidence',
       rules: ['evidence-owed'],
       act: (checker: EvidenceChecker) => checker.found(member(2), proof('prepare')),
     },
-    { name: 'a crash', rules: [], act: (checker: EvidenceChecker) => checker.stopped(member(0)) },
+    { name: 'passes if it crashes', rules: [], act: (checker: EvidenceChecker) => checker.stopped(member(0)) },
     {
-      name: 'a vote that was not taken',
+      name: 'passes if it rejected one as being for a future view',
       rules: [],
       act: (checker: EvidenceChecker) => checker.refused(member(0), of('prepare', 1, B), 'future_view'),
     },
     {
-      name: 'a refusal as conflicting',
+      name: 'fails if it only rejects one as conflicting',
       rules: ['evidence-owed'],
       act: (checker: EvidenceChecker) => checker.refused(member(0), of('prepare', 1, B), 'conflicting_proposal'),
     },
-  ])('two contents, and $name', ({ act, rules }) => {
+  ])('after a member receives conflicting votes, $name', ({ act, rules }) => {
     const found = finish((checker) => {
       checker.received(member(0), of('prepare', 1, A));
       checker.received(member(0), of('prepare', 1, B));
@@ -461,7 +500,7 @@ describe('EvidenceChecker', () => {
     expect(found).toEqual(rules);
   });
 
-  it('a durable proof outlasts the process', () => {
+  it('expects no new evidence after a restart if earlier evidence is durable', () => {
     const kept: Append = { kind: 'evidence', evidence: proof('prepare') };
     const story = (append: readonly Append[]) => (checker: EvidenceChecker) => {
       checker.durable(member(0), append);

@@ -59,15 +59,15 @@ describe('EpochsChecker', () => {
   };
 
   it.each([
-    { name: 'a vote in its place', story: [by(1, 12)], rules: [] },
-    { name: "a vote under another's place", story: [by(2, 12)], rules: ['epochs'] },
-    { name: 'a vote of an observer', story: [by(0xffff, 12)], rules: ['epochs'] },
-    { name: 'a vote in another epoch', story: [by(1, 14, 1)], rules: ['epochs'] },
+    { name: "accepts a vote under the member's own index", story: [by(1, 12)], rules: [] },
+    { name: "reports a vote under another member's index", story: [by(2, 12)], rules: ['epochs'] },
+    { name: 'reports a vote from an observer', story: [by(0xffff, 12)], rules: ['epochs'] },
+    { name: 'reports a vote in another epoch', story: [by(1, 14, 1)], rules: ['epochs'] },
   ])('$name', ({ story, rules }) => {
     expect(check((checker) => story.forEach((message) => checker.signed(member(1), message)))).toEqual(rules);
   });
 
-  it('a vote beyond the end, found when the end becomes known', () => {
+  it("reports a vote beyond the epoch's last sequence once that sequence is known", () => {
     const own = new EpochHistory(quickHash, committee.table);
     const found = broken((blame) => {
       const checker = new EpochsChecker(blame, own, () => true, new BlockIndex());
@@ -78,7 +78,7 @@ describe('EpochsChecker', () => {
     expect(found).toEqual(['epochs']);
   });
 
-  it('two tables for one epoch, and somebody correct who is isolated', () => {
+  it('reports two member tables for one epoch, and the isolation of an honest member', () => {
     const own = new EpochHistory(quickHash, committee.table);
     const found = broken((blame) => {
       const checker = new EpochsChecker(blame, own, () => true, new BlockIndex());
@@ -110,16 +110,34 @@ describe('CertificatesChecker under weights and isolation', () => {
   };
 
   it.each([
-    { name: 'more than half the weight, too light', weights: [5, 5, 5, 1], isolated: [], signers: [0, 1], wrong: true },
-    { name: 'a quorum by weight', weights: [5, 5, 5, 1], isolated: [], signers: [0, 1, 2], wrong: false },
-    { name: 'one of them isolated', weights: [1, 1, 1, 1], isolated: [2], signers: [0, 1, 2], wrong: true },
-    { name: 'a quorum beside one isolated', weights: [1, 1, 1, 1], isolated: [3], signers: [0, 1, 2], wrong: false },
+    {
+      name: 'reports a majority below the quorum weight',
+      weights: [5, 5, 5, 1],
+      isolated: [],
+      signers: [0, 1],
+      wrong: true,
+    },
+    { name: 'accepts a quorum by weight', weights: [5, 5, 5, 1], isolated: [], signers: [0, 1, 2], wrong: false },
+    {
+      name: 'reports a quorum that needs an isolated signer',
+      weights: [1, 1, 1, 1],
+      isolated: [2],
+      signers: [0, 1, 2],
+      wrong: true,
+    },
+    {
+      name: 'accepts a quorum without the isolated member',
+      weights: [1, 1, 1, 1],
+      isolated: [3],
+      signers: [0, 1, 2],
+      wrong: false,
+    },
   ])('$name', ({ weights, isolated, signers, wrong }) => {
     expect(certified(weights, isolated, ...signers)).toEqual(wrong ? ['certificate'] : []);
   });
 });
 
-describe('AdmissionsChecker', () => {
+describe("the simulator's check that admitted requests get an outcome", () => {
   const seatIn = (epoch: number, self: number): Seat => ({
     committee: new Committee({ ...cluster.committee.table, epoch: epoch as Epoch }, quickHash),
     self: member(self),
@@ -133,9 +151,17 @@ describe('AdmissionsChecker', () => {
   };
 
   it.each([
-    { name: 'stays', act: () => undefined, count: 1 },
-    { name: 'goes on in the next epoch', act: (c: AdmissionsChecker) => c.began(member(1), seatIn(1, 1)), count: 1 },
-    { name: 'leaves', act: (c: AdmissionsChecker) => c.began(member(1), seatIn(1, 0xffff)), count: 0 },
-    { name: 'crashes', act: (c: AdmissionsChecker) => c.stopped(member(1)), count: 0 },
-  ])('a member that $name', ({ act, count }) => expect(owed(act)).toBe(count));
+    { name: 'applies while the member runs', act: () => undefined, count: 1 },
+    {
+      name: 'still applies in the next epoch',
+      act: (c: AdmissionsChecker) => c.began(member(1), seatIn(1, 1)),
+      count: 1,
+    },
+    {
+      name: 'exempts a member that leaves',
+      act: (c: AdmissionsChecker) => c.began(member(1), seatIn(1, 0xffff)),
+      count: 0,
+    },
+    { name: 'exempts a member that crashes', act: (c: AdmissionsChecker) => c.stopped(member(1)), count: 0 },
+  ])('$name', ({ act, count }) => expect(owed(act)).toBe(count));
 });

@@ -99,7 +99,7 @@ function broken(story: (blame: Blame) => void): string[] {
   return rules;
 }
 
-describe('LinearChecker', () => {
+describe("the simulator's HotStuff checker", () => {
   const tell = (
     known: readonly BlockProposal[],
     story: (checker: LinearChecker) => void,
@@ -126,17 +126,17 @@ describe('LinearChecker', () => {
     checker.durable(member(index), [voted(message)]);
   };
 
-  it('lets through votes for a row of blocks', () => {
+  it('accepts votes for a chain of consecutive blocks', () => {
     expect(tell([a, b, c, d], (checker) => [a, b, c, d].forEach((block) => durably(checker, 1, block)))).toEqual([]);
   });
 
-  it('sees a vote for a block that nobody proposed, or under another height', () => {
+  it('reports a vote for an unknown block or with the wrong height', () => {
     expect(tell([a], (checker) => checker.signed(member(1), voteOf(1, b)))).toEqual(['lock']);
     const higher = { ...a, sequence: 2 as Sequence };
     expect(tell([a], (checker) => checker.signed(member(1), voteOf(1, higher)))).toEqual(['lock']);
   });
 
-  it('sees a vote against the lock, across crashes too', () => {
+  it('reports a vote that conflicts with the locked block, also after a crash', () => {
     const story = (isKept: boolean) =>
       tell([a, b, c, rival], (checker) => {
         checker.signed(member(1), voteOf(1, c));
@@ -149,7 +149,7 @@ describe('LinearChecker', () => {
     expect(story(false)).toEqual([]);
   });
 
-  it('lets go of a lock for a newer certificate, and holds on to a decision', () => {
+  it('lets a newer certificate override a locked block, but not a decision', () => {
     const newer = blockOn(undefined, 2, BATCH);
     const onNewer = blockOn(newer, 5);
     expect(
@@ -172,7 +172,7 @@ describe('LinearChecker', () => {
     expect(held(true)).toEqual(['lock']);
   });
 
-  it('sees two blocks of one view that could both be certified', () => {
+  it('reports two blocks of one view that could both be certified', () => {
     const twin = blockOn(undefined, 1, BATCH);
     const story = (faulty: number[], first: number[], second: number[]) =>
       tell(
@@ -188,7 +188,7 @@ describe('LinearChecker', () => {
     expect(story([3], [0, 1], [2])).toEqual([]);
   });
 
-  it('sees leaders out of turn, votes that go elsewhere, and a TIMEOUT that hides a certificate', () => {
+  it("reports a non-leader's proposal, a misdirected vote and a TIMEOUT that hides a certificate", () => {
     const stranger = propose(toolsOf(3), 1 as View, { justify: undefined, timeouts: undefined }, undefined);
     expect(tell([], (checker) => checker.signed(member(3), stranger))).toEqual(['leader']);
     expect(tell([], (checker) => checker.signed(committee.leaderOf(1 as View), a))).toEqual([]);
@@ -218,7 +218,7 @@ describe('LinearChecker', () => {
     expect(story(b.sequence, true)).toEqual(['hidden-certificate']);
   });
 
-  it('sees two blocks decided at one height', () => {
+  it('reports two blocks decided at one height', () => {
     const other = blockOn(undefined, 2);
     const story = (second: CommittedBlock) =>
       tell([], (checker) => {
@@ -231,7 +231,7 @@ describe('LinearChecker', () => {
   });
 });
 
-describe('CertificatesChecker, of the linear engine', () => {
+describe('CertificatesChecker with HotStuff', () => {
   const check = (story: (checker: CertificatesChecker) => void): string[] =>
     broken((blame) =>
       story(
@@ -245,20 +245,20 @@ describe('CertificatesChecker, of the linear engine', () => {
   const late = blockOn(b, 4);
   const decide = (block: CommittedBlock) => check((checker) => checker.executed(member(1), block));
 
-  it('holds by three blocks in a row, however many stand below them', () => {
+  it('accepts a commit proof that ends with three blocks in consecutive views', () => {
     expect(decide(decisionOf([a, b, c]))).toEqual([]);
     expect(decide(decisionOf([a, b, late, blockOn(late, 5), blockOn(blockOn(late, 5), 6)]))).toEqual([]);
   });
 
   it.each([
-    { name: 'two votes', block: decisionOf([a, b, c], 0, 1) },
-    { name: 'one vote twice', block: decisionOf([a, b, c], 0, 1, 1) },
-    { name: 'two blocks', block: decisionOf([a, b]) },
-    { name: 'a view between', block: decisionOf([a, b, late]) },
+    { name: 'only two votes', block: decisionOf([a, b, c], 0, 1) },
+    { name: 'a duplicate vote', block: decisionOf([a, b, c], 0, 1, 1) },
+    { name: 'only two blocks', block: decisionOf([a, b]) },
+    { name: 'a gap between views', block: decisionOf([a, b, late]) },
     { name: 'votes for another block', block: decisionOf([a, b, { ...c, batchDigest: BATCH.digest }]) },
-  ])('is none by $name', ({ block }) => expect(decide(block)).toEqual(['certificate']));
+  ])('reports a commit proof with $name', ({ block }) => expect(decide(block)).toEqual(['certificate']));
 
-  it('is checked where a block or a TIMEOUT rests on one', () => {
+  it('verifies the quorum certificate and the timeout certificate of a proposal', () => {
     const weak = propose(toolsOf(1), 2 as View, { justify: certify(a, 0, 1), timeouts: undefined }, undefined);
     const leap = propose(toolsOf(1), 3 as View, { justify: certify(a), timeouts: undefined }, undefined);
     const ends = [0, 1, 2].map((index) => timeoutOf(index, 2, a));
@@ -284,7 +284,7 @@ describe('CertificatesChecker, of the linear engine', () => {
   });
 });
 
-describe('DurabilityChecker, of the linear engine', () => {
+describe('DurabilityChecker with HotStuff', () => {
   const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   const lock = (view: number): Append =>
     record({ kind: 'lock', epoch: committee.epoch, locked: { view: view as View, digest: a.digest } });
@@ -296,12 +296,24 @@ describe('DurabilityChecker, of the linear engine', () => {
     });
 
   it.each([
-    { name: 'nothing', kept: [], rules: ['durable-content'] },
-    { name: 'its block alone', kept: [record({ kind: 'proposal', message: c })], rules: ['durable-content'] },
-    { name: 'what it locks alone', kept: [lock(1)], rules: ['durable-content'] },
-    { name: 'both', kept: [record({ kind: 'proposal', message: c }), lock(1)], rules: [] },
-    { name: 'its own block, and the lock', kept: [voted(c), lock(1)], rules: [] },
-  ])('a vote leaves with $name durable', ({ kept, rules }) => {
+    { name: 'reports a vote sent before anything is stored', kept: [], rules: ['durable-content'] },
+    {
+      name: 'reports a vote sent before the lock is stored',
+      kept: [record({ kind: 'proposal', message: c })],
+      rules: ['durable-content'],
+    },
+    { name: 'reports a vote sent before the block is stored', kept: [lock(1)], rules: ['durable-content'] },
+    {
+      name: 'accepts a vote sent after block and lock are stored',
+      kept: [record({ kind: 'proposal', message: c }), lock(1)],
+      rules: [],
+    },
+    {
+      name: "accepts a leader's vote sent after its proposal and lock are stored",
+      kept: [voted(c), lock(1)],
+      rules: [],
+    },
+  ])('$name', ({ kept, rules }) => {
     const found = tell((checker) => {
       checker.durable(member(1), kept);
       checker.sent(member(1), member(2), voteOf(1, c));
@@ -309,7 +321,7 @@ describe('DurabilityChecker, of the linear engine', () => {
     expect(found).toEqual(rules);
   });
 
-  it('a block whose batch is missing is not kept', () => {
+  it('reports a vote for a block that was stored without its batch', () => {
     const full = blockOn(undefined, 1, BATCH);
     const found = tell((checker) => {
       checker.durable(member(1), [record({ kind: 'proposal', message: { ...full, batch: undefined } })]);
@@ -318,7 +330,7 @@ describe('DurabilityChecker, of the linear engine', () => {
     expect(found).toEqual(['durable-content']);
   });
 
-  it('what is acknowledged is kept by a quorum', () => {
+  it('reports an acknowledged decision that less than a quorum has stored', () => {
     const keptBy = (...holders: number[]) =>
       tell((checker) => {
         for (const index of holders) checker.durable(member(index), [record({ kind: 'proposal', message: a })]);
@@ -329,7 +341,7 @@ describe('DurabilityChecker, of the linear engine', () => {
   });
 });
 
-describe('PromisesChecker, of the linear engine', () => {
+describe("the simulator's voting rule checker with HotStuff", () => {
   const [a, b] = row(2) as [Signed<BlockProposal>, Signed<BlockProposal>];
   const twin = blockOn(undefined, 2, BATCH);
   const tell = (...said: (Signed | 'crash')[]): string[] =>
@@ -346,25 +358,37 @@ describe('PromisesChecker, of the linear engine', () => {
     });
 
   it.each([
-    { name: 'votes that ascend', said: [voteOf(1, a), voteOf(1, b)], rules: [] },
-    { name: 'a vote below another one', said: [voteOf(1, b), 'crash', voteOf(1, a)], rules: ['promised-view'] },
-    // The two votes are for different sequences, but a member may vote only once per view.
-    { name: 'two votes in a view', said: [voteOf(1, b), voteOf(1, twin)], rules: ['one-vote'] },
-    { name: 'two blocks in a view', said: [b, 'crash', twin], rules: ['one-vote'] },
-    { name: 'a vote, and then the view given up', said: [voteOf(1, a), timeoutOf(1, 1)], rules: [] },
+    { name: 'accepts votes in increasing views', said: [voteOf(1, a), voteOf(1, b)], rules: [] },
     {
-      name: 'a vote in a view that was given up',
+      name: 'reports a vote in an earlier view after a crash',
+      said: [voteOf(1, b), 'crash', voteOf(1, a)],
+      rules: ['promised-view'],
+    },
+    // The two votes are for different sequences, but a member may vote only once per view.
+    { name: 'reports two votes in one view', said: [voteOf(1, b), voteOf(1, twin)], rules: ['one-vote'] },
+    { name: 'reports two proposals in one view', said: [b, 'crash', twin], rules: ['one-vote'] },
+    { name: 'accepts a vote followed by a TIMEOUT', said: [voteOf(1, a), timeoutOf(1, 1)], rules: [] },
+    {
+      name: 'reports a vote after a TIMEOUT for the same view',
       said: [timeoutOf(1, 1), 'crash', voteOf(1, a)],
       rules: ['promised-view'],
     },
-    { name: 'a block in a view that was given up', said: [timeoutOf(1, 2), b], rules: ['promised-view'] },
-    { name: 'a vote in the view after it', said: [timeoutOf(1, 1), voteOf(1, b)], rules: [] },
-    { name: 'a view given up with two certificates', said: [timeoutOf(1, 2), timeoutOf(1, 2, a)], rules: ['one-vote'] },
+    {
+      name: 'reports a proposal after a TIMEOUT for the same view',
+      said: [timeoutOf(1, 2), b],
+      rules: ['promised-view'],
+    },
+    { name: 'accepts a vote in the view after a TIMEOUT', said: [timeoutOf(1, 1), voteOf(1, b)], rules: [] },
+    {
+      name: 'reports two different TIMEOUTs for one view',
+      said: [timeoutOf(1, 2), timeoutOf(1, 2, a)],
+      rules: ['one-vote'],
+    },
   ] as { name: string; said: (Signed | 'crash')[]; rules: string[] }[])('$name', ({ said, rules }) => {
     expect(tell(...said)).toEqual(rules);
   });
 
-  it('a view that was entered binds until the process ends', () => {
+  it("reports a vote below the member's current view, unless the member has restarted", () => {
     const story = (isCrashed: boolean) =>
       broken((blame) => {
         const checker = new PromisesChecker(blame, history);
@@ -378,7 +402,7 @@ describe('PromisesChecker, of the linear engine', () => {
   });
 });
 
-it('an unknown block says nothing about what stands below it', () => {
+it('BlockIndex.extends returns undefined while a block between the two is unknown', () => {
   const index = new BlockIndex();
   const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   index.received(member(0), a);

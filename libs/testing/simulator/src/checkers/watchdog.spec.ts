@@ -17,15 +17,30 @@ interface Pair {
   readonly signature: Uint8Array;
 }
 
-describe('WatchdogChecker', () => {
+describe("the simulator's checker for the equivocation watchdog", () => {
   const messages = [first, second].map(({ statement, signature }) => ({ ...statement, signature }));
   const evidence = { kind: 'equivocation', accused: liar, first, second } as const;
 
   it.each([
-    { name: 'a liar that members and witness have a proof against', heard: messages, isCorrect: false, rules: [] },
-    { name: 'a correct member that it accuses', heard: messages, isCorrect: true, rules: ['watchdog-framing'] },
-    { name: 'a proof that it lacks', heard: messages.slice(1), isCorrect: false, rules: ['watchdog-owed'] },
-    { name: 'what proves nothing, which is not its to tell', heard: [], isCorrect: true, holds: false, rules: [] },
+    {
+      name: 'passes if members and watchdog both detect a Byzantine member',
+      heard: messages,
+      isCorrect: false,
+      rules: [],
+    },
+    {
+      name: 'fails if the watchdog accuses an honest member',
+      heard: messages,
+      isCorrect: true,
+      rules: ['watchdog-framing'],
+    },
+    {
+      name: 'fails if the watchdog misses evidence that a member found',
+      heard: messages.slice(1),
+      isCorrect: false,
+      rules: ['watchdog-owed'],
+    },
+    { name: 'ignores invalid evidence from a member', heard: [], isCorrect: true, holds: false, rules: [] },
   ])('$name', ({ heard, isCorrect, rules, holds = true }) => {
     const found: string[] = [];
     const { verifyStatement } = cluster.signatures;
@@ -38,7 +53,7 @@ describe('WatchdogChecker', () => {
     expect(found).toEqual(rules);
   });
 
-  it('hears what a correct member says to a liar alone, or to nobody who listens', () => {
+  it('also examines messages that were sent but that no honest member received', () => {
     const found: string[] = [];
     const blame = (rule: string): void => void found.push(rule);
     const judge = (): EvidenceVerdict => ({ holds: true, accused: nodeId('node-2'), evidence });

@@ -60,8 +60,8 @@ class CountingScene extends Scene {
   }
 }
 
-describe('the counter of docs/extending.md', () => {
-  it('is the code on that page', () => {
+describe('the example counter module of docs/extending.md', () => {
+  it('matches the code in the docs', () => {
     const page = readFileSync(join(__dirname, '../../../../../docs/extending.md'), 'utf8');
     expect(page).toContain(`\`\`\`ts\n${readFileSync(join(__dirname, 'counter.ts'), 'utf8')}\`\`\``);
   });
@@ -115,7 +115,7 @@ describe('the counter of docs/extending.md', () => {
       expect(NODES.map((node) => scene.count(node))).toEqual(NODES.map(() => 21 + 210 + 6));
     });
 
-    it('runs alone in schedules with random faults', () => {
+    it('violates no invariant as the only module in simulations with random faults', () => {
       const seeds = [1, 2, 3];
       const reports = seeds.map((seed) => runSchedule(seed, { engine, modules: [counterModule] }).report);
       expect(reports).toEqual(seeds.map(() => ''));

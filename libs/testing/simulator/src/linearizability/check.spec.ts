@@ -41,45 +41,45 @@ const A1: Line = [put('a', 'x'), at(1)];
 const BAD: readonly (readonly [name: string, kind: Anomaly['kind'], ...lines: Line[]])[] = [
   ['a stale read', 'real-time', A1, [put('a', 'y'), at(2)], [get('a'), at(1, has('x', 1))]],
   ['a stale read under a fresh revision', 'state', A1, [put('a', 'y'), at(2)], [get('a'), at(2, has('x', 1))]],
-  ['reads that go back', 'real-time', [put('a', 'x'), at(1), 0, 99], [get('a'), at(1, has('x', 1))], [get('a'), at(0, ABSENT)]],
+  ["non-monotonic reads", 'real-time', [put('a', 'x'), at(1), 0, 99], [get('a'), at(1, has('x', 1))], [get('a'), at(0, ABSENT)]],
   ['a lost write', 'state', A1, [get('a'), at(1, ABSENT)]],
   ['a lost update', 'state', A1, [put('a', 'y'), at(2)], [set('a', 'z', 1), at(3)]],
   ['two winners of one compare-and-set', 'state', A1, [set('a', 'y', 1), at(2), 10, 30], [set('a', 'z', 1), at(3), 10, 30]],
-  ['two winners at one revision', 'revision', [set('a', 'y', 0), at(1), 0, 9], [set('a', 'z', 0), at(1), 0, 9]],
-  ['a compare-and-set that loses to nobody', 'state', A1, [set('a', 'y', 1), lost(1, has('x', 1))]],
-  ['a torn transaction', 'state', [all(put('a', 'x'), put('b', 'y')), ran(1, {}, {})], [all(get('a'), get('b')), ran(1, has('x', 1), ABSENT)]],
-  ['a torn transaction without an answer', 'state', [all(put('a', 'x'), put('b', 'y')), 'unknown'], [get('a'), at(1, has('x', 1))], [get('b'), at(1, ABSENT)]],
+  ["two successful writes at one revision", 'revision', [set('a', 'y', 0), at(1), 0, 9], [set('a', 'z', 0), at(1), 0, 9]],
+  ["a compare-and-set that fails without a conflict", 'state', A1, [set('a', 'y', 1), lost(1, has('x', 1))]],
+  ["a partly applied transaction", 'state', [all(put('a', 'x'), put('b', 'y')), ran(1, {}, {})], [all(get('a'), get('b')), ran(1, has('x', 1), ABSENT)]],
+  ["a partly applied transaction that got no response", 'state', [all(put('a', 'x'), put('b', 'y')), 'unknown'], [get('a'), at(1, has('x', 1))], [get('b'), at(1, ABSENT)]],
   ['a transaction at two revisions', 'state', [all(put('a', 'x'), put('b', 'y')), 'unknown'], [all(get('a'), get('b')), ran(2, has('x', 1), has('y', 2))]],
   ['a transaction that misses its own write', 'answer', [all(put('a', 'x'), get('a')), ran(1, {}, ABSENT)]],
   ['a transaction in the wrong branch', 'state', A1, [ifValue('a', 'x', []), at(1, { succeeded: false, results: [] })]],
   ['a read from the future', 'real-time', [get('a'), at(1, has('x', 1))], A1],
   ['a read of an unanswered write from the future', 'state', [get('a'), at(1, has('x', 1))], [put('a', 'x'), 'unknown']],
-  ['a value that nobody wrote', 'state', A1, [get('a'), at(2, has('y', 2))]],
-  ['a refused write that shows', 'state', [put('a', 'x'), 'refused'], [get('a'), at(1, has('x', 1))]],
-  ['a loser that shows', 'state', A1, [set('a', 'y', 0), lost(1, has('x', 1))], [get('a'), at(2, has('y', 2))]],
-  ['an unanswered loser that shows', 'state', A1, [set('a', 'y', 0), 'unknown'], [get('a'), at(2, has('y', 2))]],
+  ["a value that was never written", 'state', A1, [get('a'), at(2, has('y', 2))]],
+  ["a refused write that becomes visible", 'state', [put('a', 'x'), 'refused'], [get('a'), at(1, has('x', 1))]],
+  ["a failed compare-and-set that becomes visible", 'state', A1, [set('a', 'y', 0), lost(1, has('x', 1))], [get('a'), at(2, has('y', 2))]],
+  ["an unanswered compare-and-set that takes effect despite a conflict", 'state', A1, [set('a', 'y', 0), 'unknown'], [get('a'), at(2, has('y', 2))]],
   ['an unanswered write that happens twice', 'state', [put('a', 'x'), 'unknown'], [get('a'), at(1, has('x', 1))], [get('a'), at(2, has('x', 2))]],
-  ['an unanswered write that is taken back', 'state', [put('a', 'x'), 'unknown'], [get('a'), at(1, has('x', 1))], [get('a'), at(2, ABSENT)]],
+  ["an unanswered write that is visible and then disappears", 'state', [put('a', 'x'), 'unknown'], [get('a'), at(1, has('x', 1))], [get('a'), at(2, ABSENT)]],
   ['an unanswered delete without a revision', 'state', A1, [remove('a'), 'unknown'], [get('a'), at(1, ABSENT)]],
   ['both branches of an unanswered transaction', 'state', [ifValue('a', 'x', [put('b', 'y')], [put('a', 'x')]), 'unknown'], [all(get('a'), get('b')), ran(2, has('x', 1), has('y', 2))]],
-  ['a deleted key that is back', 'state', A1, [remove('a'), at(2, { deleted: 1 })], [get('a'), at(2, has('x', 1))]],
-  ['a delete that finds nothing', 'state', A1, [remove('a'), at(1, { deleted: 0 })]],
-  ['a write that makes no revision', 'answer', [put('a', 'x'), at(0)]],
-  ['a get without an entry', 'answer', [get('a'), at(0)]],
+  ["a deleted key that reappears", 'state', A1, [remove('a'), at(2, { deleted: 1 })], [get('a'), at(2, has('x', 1))]],
+  ["a delete that misses an existing key", 'state', A1, [remove('a'), at(1, { deleted: 0 })]],
+  ["a write that does not increase the revision", 'answer', [put('a', 'x'), at(0)]],
+  ["a get response without an entry field", 'answer', [get('a'), at(0)]],
 ];
 
 // prettier-ignore
 const GOOD: readonly (readonly [name: string, ...lines: Line[]])[] = [
-  ['nothing'],
+  ["an empty history"],
   ['an old value while the write is under way', [put('a', 'x'), at(1), 0, 99], [get('a'), at(0, ABSENT)], [get('a'), at(1, has('x', 1))]],
-  ['one winner and one loser', A1, [set('a', 'y', 1), lost(2, has('z', 2)), 10, 30], [set('a', 'z', 1), at(2), 20, 40]],
-  ['revisions that others made', [put('a', 'x'), at(5)], [get('a'), at(9, has('x', 5))]],
+  ["two concurrent compare-and-sets of which one succeeds", A1, [set('a', 'y', 1), lost(2, has('z', 2)), 10, 30], [set('a', 'z', 1), at(2), 20, 40]],
+  ["revision gaps caused by other clients", [put('a', 'x'), at(5)], [get('a'), at(9, has('x', 5))]],
   ['an unanswered write that never happens', A1, [put('a', 'y'), 'unknown'], [get('a'), at(7, has('x', 1))]],
-  ['an unanswered write long after its client gave up', [put('a', 'y'), 'unknown'], A1, [get('a'), at(1, has('x', 1))], [get('a'), at(3, has('y', 2))]],
-  ['an unanswered write that only a delete shows', [put('a', 'x'), 'unknown'], [remove('a'), at(2, { deleted: 1 })]],
-  ['an unanswered write that only another one shows', [put('a', 'x'), 'unknown'], [set('a', 'y', 2), 'unknown'], [get('a'), at(5, has('y', 4))]],
-  ['the other branch of an unanswered transaction', [ifValue('a', 'x', [], [put('b', 'y')]), 'unknown'], [get('b'), at(1, has('y', 1))]],
-  ['the one of two unanswered deletes that leaves the other for later', A1, [remove('a'), 'unknown'], [{ ...remove('a'), if_revision: 1 }, 'unknown'], [get('a'), at(2, ABSENT)], [put('a', 'y'), at(3)], [get('a'), at(4, ABSENT)]],
+  ["an unanswered write that takes effect after its client gave up", [put('a', 'y'), 'unknown'], A1, [get('a'), at(1, has('x', 1))], [get('a'), at(3, has('y', 2))]],
+  ["an unanswered write that only a later delete observes", [put('a', 'x'), 'unknown'], [remove('a'), at(2, { deleted: 1 })]],
+  ["an unanswered write that only another unanswered write observes", [put('a', 'x'), 'unknown'], [set('a', 'y', 2), 'unknown'], [get('a'), at(5, has('y', 4))]],
+  ["the else branch of an unanswered transaction", [ifValue('a', 'x', [], [put('b', 'y')]), 'unknown'], [get('b'), at(1, has('y', 1))]],
+  ["two unanswered deletes that are valid in only one order", A1, [remove('a'), 'unknown'], [{ ...remove('a'), if_revision: 1 }, 'unknown'], [get('a'), at(2, ABSENT)], [put('a', 'y'), at(3)], [get('a'), at(4, ABSENT)]],
 ];
 
 /** A sequential model of the key-value store. */
@@ -135,7 +135,7 @@ function drawnHistory(seed: number, length: number): KeyOperation[] {
   });
 }
 
-describe('findAnomaly', () => {
+describe('the linearizability checker', () => {
   it.each(BAD.map(([name, kind, ...lines]) => ({ name, kind, lines })))('rejects $name', ({ kind, lines }) => {
     expect(findAnomaly(historyOf(lines))?.kind).toBe(kind);
   });
@@ -144,7 +144,7 @@ describe('findAnomaly', () => {
     expect(findAnomaly(historyOf(lines))).toBeUndefined();
   });
 
-  it('names the answer that no order explains', () => {
+  it('reports the response that no linearization explains', () => {
     expect(findAnomaly(historyOf([A1, [get('a'), at(1, ABSENT)]]))?.text).toBe(
       'no order explains this answer\n  {"op":"get","key":"a"} from 10.0 to 15.0 ms -> {"revision":1,"entry":null}',
     );
@@ -155,7 +155,7 @@ describe('findAnomaly', () => {
       expect({ seed, anomaly: findAnomaly(drawnHistory(seed, 500)) }).toEqual({ seed, anomaly: undefined });
   });
 
-  it('rejects such a history with one stale value', () => {
+  it('rejects a long random history with one stale read', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const history = drawnHistory(seed, 100);
       const stale = historyOf([

@@ -8,15 +8,15 @@ describe('fitPolynomial', () => {
     { name: 'a constant', degree: 0, y: () => 7, coefficients: [7] },
     { name: 'a line', degree: 1, y: (n: number) => 2.5 + 6 * n, coefficients: [2.5, 6] },
     { name: 'a parabola', degree: 2, y: (n: number) => 1 - 3 * n + 2 * n * n, coefficients: [1, -3, 2] },
-    { name: 'a line, by a parabola', degree: 2, y: (n: number) => 4 * n, coefficients: [0, 4, 0] },
-  ])('finds $name', ({ degree, y, coefficients }) => {
+    { name: 'a line fitted with degree 2', degree: 2, y: (n: number) => 4 * n, coefficients: [0, 4, 0] },
+  ])('recovers the coefficients of $name', ({ degree, y, coefficients }) => {
     const fit = fitPolynomial(pointsOf(y), degree);
     fit.coefficients.forEach((found, index) => expect(found).toBeCloseTo(coefficients[index] ?? NaN, 6));
     expect(fit.coefficients).toHaveLength(degree + 1);
     expect(fit.r2).toBeCloseTo(1, 9);
   });
 
-  it('lies between points that are on no line, and says how well', () => {
+  it('returns the least-squares line and its R squared for scattered points', () => {
     // Computed by hand: the means are 2 and 3, the sum of (x-2)(y-3) is 2, and the sum of (x-2)^2 is 2, so the slope is
     // 1.
     const fit = fitPolynomial(
@@ -36,7 +36,7 @@ describe('fitPolynomial', () => {
     expect(fit.r2).toBeCloseTo(1 - 8 / 10, 9);
   });
 
-  it('a line explains a parabola less well than a parabola', () => {
+  it('gives quadratic data a lower R squared with degree 1 than with degree 2', () => {
     const points = pointsOf((n) => n * n);
     expect(fitPolynomial(points, 1).r2).toBeLessThan(0.97);
     expect(fitPolynomial(points, 2).r2).toBeGreaterThan(0.999_999);

@@ -9,7 +9,7 @@ function ticking(): () => number {
 const SIZES = [4, 7, 10, 13];
 
 describe('messages per decision', () => {
-  it.each([4, 7])('PBFT of protocol 1 with %i members sends the messages that its formula gives', (n) => {
+  it.each([4, 7])('include (n - 1)^2 PREPAREs and n(n - 1) COMMITs in PBFT without the fast path (n = %i)', (n) => {
     const { byKind, decisions, messages, statuses, bytes, cpuMs } = measureMessages('pbft', n, ticking(), 1);
     expect(byKind.prepare).toBe((n - 1) ** 2);
     expect(byKind.commit).toBe(n * (n - 1));
@@ -23,14 +23,14 @@ describe('messages per decision', () => {
     expect(cpuMs).toBe(1 / decisions);
   });
 
-  it('PBFT of the default protocol saves COMMITs on the fast path', () => {
+  it('include less than half as many COMMITs with the PBFT fast path', () => {
     const n = 7;
     const { byKind } = measureMessages('pbft', n, ticking());
     expect(byKind.prepare).toBe((n - 1) ** 2);
     expect(byKind.commit ?? 0).toBeLessThan((n * (n - 1)) / 2);
   });
 
-  it('HotStuff: a proposal to each, and one vote from each, per block', () => {
+  it('include about one proposal and one vote per member in HotStuff', () => {
     const n = 7;
     const { byKind } = measureMessages('hotstuff', n, ticking());
     // The counts are per batch, and are not exact. The run has three more blocks than batches, which adds messages. A
@@ -49,14 +49,11 @@ describe('messages per decision', () => {
     [4, 12 / 0.1],
     [7, 42 / 0.1],
     [13, 156 / 0.2],
-  ])(
-    'an idle swarm of %i sends heartbeats, each member one to all others, more rarely the more they are',
-    (n, perSecond) => {
-      expect(measureMessages('hotstuff', n, ticking()).idlePerSecond).toBeCloseTo(perSecond, -1);
-    },
-  );
+  ])('are counted apart from idle heartbeats, whose interval depends on the swarm size (n = %i)', (n, perSecond) => {
+    expect(measureMessages('hotstuff', n, ticking()).idlePerSecond).toBeCloseTo(perSecond, -1);
+  });
 
-  it('grow with the square for PBFT, and with the size for HotStuff', () => {
+  it('grow quadratically with the swarm size for PBFT, and linearly for HotStuff', () => {
     const [pbft, hotstuff] = (['pbft', 'hotstuff'] as const).map((engine) =>
       messageFit(
         engine,

@@ -48,23 +48,23 @@ function breaks(rules: readonly string[], kind: MessageKind, name: string): bool
   return runs.some(({ result }) => result.violations.some(({ rule }) => rules.includes(rule)));
 }
 
-describe('the sweep over mutations sees', () => {
+describe('simulation with mutated messages', () => {
   afterEach(() => {
     quorum = undefined;
     unchecked = false;
   });
 
-  it('nothing of the kind in the production engine', () => {
+  it('finds no violation in the production engine', () => {
     expect(breaks(DISAGREEMENT, 'commit', 'another digest')).toBe(false);
     expect(breaks(['validity'], 'prePrepare', 'an unsigned request')).toBe(false);
   });
 
-  it('members that believe a single vote', () => {
+  it('detects an injected defect that accepts one vote as a quorum', () => {
     quorum = 1;
     expect(breaks(DISAGREEMENT, 'commit', 'another digest')).toBe(true);
   });
 
-  it('requests that nobody checks', () => {
+  it('detects an injected defect that skips request verification', () => {
     unchecked = true;
     expect(breaks(['validity'], 'prePrepare', 'an unsigned request')).toBe(true);
   });

@@ -56,18 +56,21 @@ const FREE: readonly MessageKind[] = ['status', 'fetch', 'batch', 'decided', 're
 
 const nameOf = ({ kind, mutation }: MutationRun): string => `${kind}: ${mutation}`;
 
-describe.each(Object.keys(ELSEWHERE) as EngineName[])('of %s', (engine) => {
-  describe('the recorded scene', () => {
-    it.each([0, 1, 2, 3])('breaks no rule, changes its view and decides everything, seen from member %i', (member) => {
-      const { result } = recordScene(engine, member);
-      expect(result.violations).toEqual([]);
-      expect(result.view).toBeGreaterThan(0);
-      expect(result.decided).toBe(7);
-      expect(result.proofs).toEqual([]);
-      expect(recordScene(engine, member).result.traceHash).toBe(result.traceHash);
-    });
+describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s', (engine) => {
+  describe('the unmodified base scenario', () => {
+    it.each([0, 1, 2, 3])(
+      'changes view and decides all requests without a violation, recorded at member %i',
+      (member) => {
+        const { result } = recordScene(engine, member);
+        expect(result.violations).toEqual([]);
+        expect(result.view).toBeGreaterThan(0);
+        expect(result.decided).toBe(7);
+        expect(result.proofs).toEqual([]);
+        expect(recordScene(engine, member).result.traceHash).toBe(result.traceHash);
+      },
+    );
 
-    it('shows every kind of message', () => {
+    it('contains every message kind to be mutated', () => {
       const kinds = [0, 1, 2].flatMap((member) =>
         recordScene(engine, member).recorded.map(({ message }) => message.kind),
       );
@@ -75,10 +78,10 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('of %s', (engine) => {
     });
   });
 
-  describe('one field of one message is changed by its own sender', () => {
+  describe('a sender that changes one field of one message', () => {
     const runs = [...sweepMutations({ engine, ...SWEEP })];
 
-    it('and no rule is broken', () => {
+    it('violates no invariant', () => {
       const broken = runs.filter(({ result }) => result.violations.length > 0);
       expect(broken.map((run) => ({ ...run, result: run.result.violations }))).toEqual([]);
       const kinds = new Set(runs.map(({ kind }) => kind));
@@ -87,14 +90,14 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('of %s', (engine) => {
       expect(runs.length).toBeGreaterThan(650);
     });
 
-    it('what is forged is refused before an engine sees it, and the rest gets as far as the engines', () => {
+    it('has its forgeries rejected before the engine, while other mutations reach the engine', () => {
       const forged = runs.filter(({ mutation }) => REFUSED.test(mutation));
       expect(forged.filter(({ passed }) => passed).map(nameOf)).toEqual([]);
       expect(forged.length).toBeGreaterThan(200);
       expect(runs.filter(({ passed }) => passed).length).toBeGreaterThan(100);
     });
 
-    it('two contents where one is allowed are proven', () => {
+    it('produces evidence against itself if it sends both versions of a vote or proposal', () => {
       const proven = new Set(runs.filter((run) => run.proven && run.placing === 'beside').map(nameOf));
       expect([...proven]).toEqual(expect.arrayContaining([...PROVEN[engine]]));
       // Messages of these kinds never produce evidence, even if their content is wrong.
@@ -102,7 +105,7 @@ describe.each(Object.keys(ELSEWHERE) as EngineName[])('of %s', (engine) => {
     });
 
     if (engine === 'pbft')
-      it('in its place, a NEW-VIEW with other entries is proven too', () => {
+      it('produces evidence against itself with a single NEW-VIEW that omits an entry', () => {
         const proven = runs.filter((run) => run.proven && run.placing === 'instead').map(nameOf);
         expect(proven).toContain('newView: an entry left out');
       });

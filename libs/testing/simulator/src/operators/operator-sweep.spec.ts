@@ -5,8 +5,8 @@ import { OPERATOR_EVENTS } from './reach';
 
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 
-describe('schedules with operators', () => {
-  it('break no rule with either engine, and reach every case', () => {
+describe('simulations with operator approvals', () => {
+  it('violate no invariant with either engine, and cover every kind of operator event', () => {
     const { operators, failures } = addSwept(
       runSweep(1, 12, 'pbft', undefined, { operators: true }),
       runSweep(13, 8, 'hotstuff', undefined, { operators: true }),
@@ -15,7 +15,7 @@ describe('schedules with operators', () => {
     expect(OPERATOR_EVENTS.filter((event) => operators[event] === 0)).toEqual([]);
   });
 
-  it('break no rule when a HotStuff member restarts with a stable checkpoint above all its votes', () => {
+  it('violate no invariant when a HotStuff member restarts with a checkpoint above all its votes', () => {
     expect(runSchedule(2288, { operators: true, engine: 'hotstuff' }).violations).toEqual([]);
   });
 
@@ -29,7 +29,7 @@ describe('schedules with operators', () => {
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('are never chosen at random, and exclude the other workloads', () => {
+  it('run only when requested, and cannot be combined with the ticket workload', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).operators)).toEqual([]);
     expect(() => optionsOf(1, { operators: true, tickets: true })).toThrow('cannot have tickets or sharedState');
   });

@@ -43,7 +43,7 @@ function expectNoStaleRead(scene: ReadScene): void {
   scene.settle();
 }
 
-describe.each(['pbft', 'hotstuff'] as const)('unordered reads with %s', (engine) => {
+describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus, with %s', (engine) => {
   it('are answered by an idle swarm, also after a restart of all members, and cause no vote', () => {
     const scene = new ReadScene(engine);
     scene.put('old', 0, 1, 2, 3);
@@ -108,21 +108,21 @@ describe.each(['pbft', 'hotstuff'] as const)('unordered reads with %s', (engine)
     expectNoStaleRead(scene);
   });
 
-  it('accept no response of an earlier round', () => {
+  it('reject a response that is replayed from an earlier round', () => {
     const scene = withOldValue(engine);
     scene.put('new', CURRENT);
     expect(scene.get(LIAR, 'old_round')).toBeUndefined();
     expect(scene.reads.stage.counts).toMatchObject({ old_round: 1, rejected_by_client: 1 });
   });
 
-  it('accept no response to another question with the same nonce', () => {
+  it('reject a response to a different query with the same nonce', () => {
     const scene = withOldValue(engine);
     expect(scene.get(LIAR, 'changed_question')).toBeUndefined();
     expect(scene.reads.stage.counts).toMatchObject({ changed_question: 1, rejected_by_client: 1 });
   });
 
   // Berger et al., arXiv 2107.11144. Without catch-up, only f + 1 correct members execute a request.
-  it('and writes complete while a leader isolates f correct members and gives clients no true result', () => {
+  it('fall back to ordered reads while a Byzantine leader cuts off f honest members', () => {
     // In HotStuff, the views of the isolated member must time out before the simulated client does.
     const replica = { ...CALM.replica, phaseTimeoutMs: 80 };
     const scene = new ReadScene(engine, { liars: [shunning(LIAR, VOTER)], replica });
@@ -142,7 +142,7 @@ describe.each(['pbft', 'hotstuff'] as const)('unordered reads with %s', (engine)
   });
 });
 
-describe('the read barrier of PBFT', () => {
+describe('the sequence that a PBFT member must execute before it serves a read', () => {
   it('covers votes that an adopted checkpoint has replaced, also after a restart', () => {
     const scene = withOldValue('pbft');
     scene.impose(NO_CATCH_UP, lost({ to: [VOTER], kinds: ['commit', 'prepare'] }));

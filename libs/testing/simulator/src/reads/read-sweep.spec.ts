@@ -24,8 +24,8 @@ const EARLY_EPOCH: Partial<ScheduleOptions> = {
   },
 };
 
-describe.each(['pbft', 'hotstuff'] as const)('schedules with unordered reads, with %s', (engine) => {
-  it('break no rule, and reach every case', () => {
+describe.each(['pbft', 'hotstuff'] as const)('simulations with quorum reads, with %s', (engine) => {
+  it('violate no invariant, and cover every kind of read event', () => {
     const { reads, failures } = addSwept(
       runSweep(1, SEEDS, engine, undefined, WITH_STATE),
       runSweep(1, SEEDS / 2, engine, undefined, WITH_TICKETS),
@@ -38,14 +38,14 @@ describe.each(['pbft', 'hotstuff'] as const)('schedules with unordered reads, wi
   }, 180_000);
 });
 
-describe('a schedule with unordered reads', () => {
-  it('follows from its seed, and from its options when they are given back', () => {
+describe('a simulation with quorum reads', () => {
+  it('is reproducible from its seed and options', () => {
     const { options, traceHash, reads } = runSchedule(3, WITH_STATE);
     expect(options.liars).toHaveLength(options.f);
     expect(runSchedule(3, options)).toMatchObject({ traceHash, reads });
   }, 60_000);
 
-  it('needs clients that write', () => {
+  it('requires a shared state or ticket workload', () => {
     expect(() => optionsOf(1, { unorderedReads: true })).toThrow('needs either sharedState or tickets');
   });
 });

@@ -10,8 +10,8 @@ const CHANGING: Partial<ScheduleOptions> = {
   membership: { ...MEMBERSHIP, observers: 1 },
 };
 
-describe('epoch schedules', () => {
-  it('a node follows, joins and votes; another one leaves and follows', () => {
+describe('simulated membership changes', () => {
+  it('an observer joins and gains a vote, and a member leaves and keeps following the log', () => {
     const scene = new Scene(CHANGING);
     scene.run(50);
     expect(scene.hasVote(4)).toBe(false);
@@ -27,7 +27,7 @@ describe('epoch schedules', () => {
   });
 
   it.each(['leaves', 'crashes'] as const)(
-    'a request that its member alone knew when it %s is owed no outcome there, and has one where it is handed in again',
+    'a request known only to a member that %s is lost, but completes when resubmitted elsewhere',
     (end) => {
       const scene = new Scene(CHANGING);
       scene.change({ kind: 'join', node: 4 });
@@ -53,7 +53,7 @@ describe('epoch schedules', () => {
     },
   );
 
-  it('a member that left comes back with a new key only', () => {
+  it('a member that left can rejoin only with a new key', () => {
     const scene = new Scene(CHANGING);
     scene.change({ kind: 'join', node: 4 });
     scene.untilEpoch(1, 0, 1, 2, 3, 4);
@@ -71,7 +71,7 @@ describe('epoch schedules', () => {
     expect(scene.signedVotes.some(({ member, message }) => member === 1 && message.epoch === 3)).toBe(true);
   });
 
-  it('the end of an epoch is pipelined through three views, and nobody goes beyond it', () => {
+  it("no member votes beyond the epoch's last sequence, even with pipelining and two view changes", () => {
     const scene = new Scene({ ...CHANGING, replica: { ...CALM.replica, batchSize: 1, pipelineDepth: 8 } });
     scene.decide(1, 2);
     scene.change({ kind: 'reputation', node: 2, score: 0.5 });
@@ -94,7 +94,7 @@ describe('epoch schedules', () => {
     scene.settle();
   });
 
-  it('two isolations in flight: both count from the next epoch on, and f is the most', () => {
+  it('of three concurrent isolation requests, only those for the two Byzantine members take effect', () => {
     const scene = new Scene({
       ...CHANGING,
       members: 7,
@@ -121,7 +121,7 @@ describe('epoch schedules', () => {
     scene.settle();
   });
 
-  it('a member that was down through two epochs and many checkpoints takes over a state, and votes again (scenario 22)', () => {
+  it('a member that missed two epochs recovers by state transfer and votes again (scenario 22)', () => {
     const scene = new Scene({
       ...CHANGING,
       membership: { ...MEMBERSHIP, observers: 1, retain: 2 },
@@ -142,7 +142,7 @@ describe('epoch schedules', () => {
     expect(scene.signedVotes.some(({ member, message }) => member === 3 && message.epoch === epoch)).toBe(true);
   });
 
-  it('in a table with weights who weighs a quorum decides, and as many who weigh less do not', () => {
+  it('three members decide if they have the quorum weight, and three with less weight do not', () => {
     const scene = new Scene({ membership: { ...MEMBERSHIP, observers: 1, weights: [2, 2, 2, 1, 1] }, members: 5 });
     // The total weight is 8 and faulty members may have weight 2, so a quorum needs weight 6. The three members of
     // weight 2 are a quorum. The two members of weight 1 plus one member of weight 2 have only weight 4.

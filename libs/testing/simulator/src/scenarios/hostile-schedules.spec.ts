@@ -101,8 +101,8 @@ class HostileScene extends Scene {
   }
 }
 
-describe('hostile schedules: proposals', () => {
-  it('a member that does not lead the view proposes in vain', () => {
+describe('proposals from a Byzantine member', () => {
+  it('get no vote if the member is not the leader', () => {
     const scene = new HostileScene(3);
     scene.propose(scene.honest, scene.batch());
     scene.run(100);
@@ -110,7 +110,7 @@ describe('hostile schedules: proposals', () => {
     scene.settle();
   });
 
-  it('a batch that holds a request which nobody signed gets no vote', () => {
+  it('get no vote if a request has an invalid signature', () => {
     const scene = new HostileScene(0);
     const real = scene.envelope();
     const { signer, firstNonce, requests, bytes, signature } = real;
@@ -126,7 +126,7 @@ describe('hostile schedules: proposals', () => {
     scene.settle();
   });
 
-  it.each([60_000, -60_000])('a fresh batch whose time is %d ms from every honest clock gets no vote', (distanceMs) => {
+  it.each([60_000, -60_000])('get no vote if their timestamp is %d ms from the honest clocks', (distanceMs) => {
     const scene = new HostileScene(0);
     scene.propose(scene.honest, scene.batch([scene.envelope()], scene.now + distanceMs));
     scene.run(100);
@@ -134,7 +134,7 @@ describe('hostile schedules: proposals', () => {
     scene.settle();
   });
 
-  it('a member that stored one of two proposals decides the other one, which a quorum committed (scenario 1)', () => {
+  it('do not stop a member with a conflicting proposal from deciding the committed one (scenario 1)', () => {
     const scene = new HostileScene(0);
     const [decided, twin] = [scene.batch(), scene.batch()];
     scene.impose(lost({ kinds: ['decided'] }), lost({ to: [3], kinds: ['status'] }));
@@ -146,7 +146,7 @@ describe('hostile schedules: proposals', () => {
     scene.settle();
   });
 
-  it('a second proposal for a slot is a proof, and gets no vote', () => {
+  it('yield evidence and no second vote if two conflict in one slot', () => {
     const scene = new HostileScene(0);
     const [first, second] = [scene.batch(), scene.batch()];
     scene.propose([1, 2, 3], first);
@@ -160,7 +160,7 @@ describe('hostile schedules: proposals', () => {
     scene.settle();
   });
 
-  it('a request whose deadline log time has passed comes out as expired, and log time never goes back', () => {
+  it('cannot move log time backwards to execute an expired request', () => {
     const scene = new HostileScene(0);
     const batches = [
       scene.batch([scene.envelope()], scene.now + 5000),
@@ -179,8 +179,8 @@ describe('hostile schedules: proposals', () => {
   });
 });
 
-describe('hostile schedules: votes and certificates', () => {
-  it('two COMMITs of one member for one slot are counted once, and are a proof (scenario 2)', () => {
+describe('votes and certificates from a Byzantine member', () => {
+  it('repeated COMMITs count once, and conflicting COMMITs become evidence (scenario 2)', () => {
     const scene = new HostileScene(3);
     const twin = scene.batch().digest;
     scene.impose(lost({ kinds: ['commit'], from: [0, 1, 2] }));
@@ -195,7 +195,7 @@ describe('hostile schedules: votes and certificates', () => {
     scene.settle();
   });
 
-  it('a decision that one member alone vouches for is none', () => {
+  it('a commit certificate with only one signature is rejected', () => {
     const scene = new HostileScene(3);
     const batch = scene.batch();
     const { sender, signature } = scene.say({ kind: 'commit', ...FIRST, digest: batch.digest });
@@ -205,7 +205,7 @@ describe('hostile schedules: votes and certificates', () => {
     scene.settle();
   });
 
-  it('a decision with signatures that its signers did not make is none', () => {
+  it('a commit certificate with forged signatures is rejected', () => {
     const scene = new HostileScene(3);
     const batch = scene.batch();
     const { signature } = scene.say({ kind: 'commit', ...FIRST, digest: batch.digest });
@@ -216,7 +216,7 @@ describe('hostile schedules: votes and certificates', () => {
     scene.settle();
   });
 
-  it('PREPAREs do not pass for COMMITs (scenario 9)', () => {
+  it('a commit certificate with PREPARE signatures is rejected (scenario 9)', () => {
     const scene = new HostileScene(0);
     const batch = scene.batch();
     scene.impose(lost({ from: [1, 2, 3], kinds: ['commit'] }));
@@ -233,7 +233,7 @@ describe('hostile schedules: votes and certificates', () => {
     scene.settle();
   });
 
-  it('CHECKPOINTs of different states make nothing stable (scenario 27)', () => {
+  it('a CHECKPOINT for a different state does not count toward a quorum (scenario 27)', () => {
     const scene = new HostileScene(3);
     scene.impose(lost({ from: [2], kinds: ['checkpoint'] }));
     scene.decide(4, 0);
@@ -245,7 +245,7 @@ describe('hostile schedules: votes and certificates', () => {
     scene.settle();
   });
 
-  it('votes for slots far away take no memory (scenario 24)', () => {
+  it('votes beyond the sequence window are not stored (scenario 24)', () => {
     const scene = new HostileScene(3);
     for (let sequence = 1; sequence <= 1500; sequence++) {
       const slot = { view: FIRST.view, sequence: sequence as Sequence, digest: SOME_DIGEST };
@@ -257,7 +257,7 @@ describe('hostile schedules: votes and certificates', () => {
   });
 });
 
-describe('hostile schedules: views', () => {
+describe('view changes with a Byzantine member', () => {
   const asking = (view: number, prepared: readonly PreparedCertificate[] = []): Draft => ({
     kind: 'viewChange',
     view: view as View,
@@ -266,7 +266,7 @@ describe('hostile schedules: views', () => {
     prepared,
   });
 
-  it('one member that asks for views, near and far, takes nobody along (scenario 24)', () => {
+  it('VIEW-CHANGEs from a single member make no other member leave its view (scenario 24)', () => {
     const scene = new HostileScene(3);
     scene.tell(scene.honest, asking(1), asking(5), asking(1_000_000));
     scene.run(100);
@@ -274,7 +274,7 @@ describe('hostile schedules: views', () => {
     scene.settle();
   });
 
-  it('of the views that f + 1 members ask for, the smallest is joined (scenario 17)', () => {
+  it('members join the lowest of the views that f + 1 members request (scenario 17)', () => {
     const scene = new HostileScene(3);
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.tell(scene.honest, asking(1_000_000));
@@ -284,7 +284,7 @@ describe('hostile schedules: views', () => {
     scene.settle();
   });
 
-  it('a new view over fewer VIEW-CHANGEs than a quorum is not entered, whatever was decided before (scenario 7)', () => {
+  it('a NEW-VIEW without a quorum of VIEW-CHANGEs is rejected (scenario 7)', () => {
     const scene = new HostileScene(1);
     scene.impose(lost({ to: [2, 3], kinds: ['commit'], view: 0 }));
     scene.submit(0);
@@ -303,7 +303,7 @@ describe('hostile schedules: views', () => {
   });
 
   it.each(['signatures that its signers did not make', 'no quorum'])(
-    'a prepared certificate with %s enters no new view (scenario 7)',
+    'a VIEW-CHANGE does not count if its prepared certificate has %s (scenario 7)',
     (fault) => {
       const scene = new HostileScene(3);
       // Nothing is prepared in view 0. Member 0's VIEW-CHANGE is lost, so the new view needs the Byzantine member's

@@ -1,7 +1,7 @@
 import { optionsOf, runSchedule } from '../index';
 
-describe('schedules whose members speak rarely while nothing is under way', () => {
-  it('break no rule, and decide', () => {
+describe('simulations with a long idle heartbeat interval', () => {
+  it('decide requests and violate no invariant', () => {
     const seeds = Array.from({ length: 60 }, (_, index) => 4000 + index);
     const reports: string[] = [];
     let decided = 0;
@@ -17,9 +17,9 @@ describe('schedules whose members speak rarely while nothing is under way', () =
 });
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  'schedules with %s whose members become quiet at every pause',
+  '%s simulations in which heartbeats slow down at every pause',
   (engine) => {
-    it('break no rule, and decide', () => {
+    it('decide requests and violate no invariant', () => {
       const results = Array.from({ length: 15 }, (_, index) => {
         const seed = 4100 + index;
         const { replica, workload } = optionsOf(seed);

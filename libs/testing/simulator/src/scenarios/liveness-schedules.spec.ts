@@ -1,8 +1,8 @@
 import { CALM } from '../index';
 import { cutOff, lost, Scene } from '../testing/scene';
 
-describe('liveness schedules', () => {
-  it('a relayed request is decided in view 0, and nobody leaves it for want of knowing it', () => {
+describe('liveness scenarios', () => {
+  it('a request sent to a non-leader is decided without a view change', () => {
     const scene = new Scene();
     scene.submit(2);
     scene.until(() => [0, 1, 2, 3].every((member) => scene.executed(member) >= 1));
@@ -10,7 +10,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('a leader that keeps deciding does not get around a request that it never hears of (scenario 21)', () => {
+  it('a leader that omits one request is replaced, although it decides others (scenario 21)', () => {
     const scene = new Scene();
     // Every member except the leader knows the request, while the leader keeps deciding its own clients' requests.
     scene.impose(lost({ to: [0], kinds: ['requests', 'status'] }), lost({ from: [0], kinds: ['fetch'] }));
@@ -25,7 +25,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('HotStuff: a leader that censors a client has two views, then the next one serves it (scenario 21)', () => {
+  it('a request that a HotStuff leader censors is ordered by the next leader (scenario 21)', () => {
     const scene = new Scene({ engine: 'hotstuff', liars: [{ member: 0, strategy: 'censor' }] });
     const isCensored = (): boolean => scene.state(2)?.leader === 0;
     for (let round = 0; round < 6; round++) {
@@ -48,7 +48,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('a member that leaves a view alone asks for the next one only, until a quorum asks with it', () => {
+  it('a member that alone requests a view change does not move on to higher views', () => {
     const scene = new Scene();
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.submit(2);
@@ -57,7 +57,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('views last longer after each failed one, until even a slow network decides', () => {
+  it('the view timeout grows after each failed view until a slow network can decide', () => {
     const scene = new Scene({
       network: { ...CALM.network, latencyMinMs: 150, latencyMaxMs: 200 },
       replica: { ...CALM.replica, phaseTimeoutMs: 100, viewChangeTimeoutMs: 100, viewChangeTimeoutMaxMs: 6400 },
@@ -68,7 +68,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('a faulty leader every so many views costs the same time each time (scenario 16)', () => {
+  it('the view timeout does not keep growing across separate leader failures (scenario 16)', () => {
     const scene = new Scene({ replica: { ...CALM.replica, viewChangeTimeoutMaxMs: 100_000 } });
     const outages: number[] = [];
     for (let round = 0; round < 8; round++) {
@@ -88,7 +88,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('VIEW-CHANGEs that were lost come again until the view is entered (scenario 18)', () => {
+  it('lost VIEW-CHANGEs are resent until the view starts (scenario 18)', () => {
     const scene = new Scene();
     const rule = lost({ kinds: ['viewChange'] });
     scene.impose(rule, lost({ from: [0], kinds: ['prePrepare'] }));
@@ -99,7 +99,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('a NEW-VIEW that was lost comes again to the member that lacks it (scenario 18)', () => {
+  it('a lost NEW-VIEW is resent to the member that lacks it (scenario 18)', () => {
     const scene = new Scene();
     const rule = lost({ to: [3], kinds: ['newView'] });
     scene.impose(rule, lost({ from: [0], kinds: ['prePrepare'] }));
@@ -111,7 +111,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('CHECKPOINTs that were lost come again to the members that lack them', () => {
+  it('lost CHECKPOINTs are resent until the checkpoint is stable', () => {
     const scene = new Scene({ replica: { ...CALM.replica, batchSize: 1 } });
     const rule = lost({ kinds: ['checkpoint'] });
     scene.impose(rule);
@@ -126,27 +126,24 @@ describe('liveness schedules', () => {
     { name: 'one member', decides: true, rules: cutOff(3) },
     { name: 'the leader', decides: true, rules: cutOff(0) },
     {
-      name: 'exactly half',
+      name: 'half of the members',
       decides: false,
       rules: [lost({ from: [0, 1], to: [2, 3] }), lost({ from: [2, 3], to: [0, 1] })],
     },
-    { name: 'a member that hears nobody', decides: true, rules: [lost({ to: [2] })] },
-    { name: 'a leader that nobody hears', decides: true, rules: [lost({ from: [0] })] },
-  ])(
-    'a partition of $name: who has a quorum decides, and all agree after healing (scenario 19)',
-    ({ rules, decides }) => {
-      const scene = new Scene();
-      scene.impose(...rules);
-      scene.submit(1);
-      scene.run(4000);
-      expect(scene.cluster.agreement.length > 0).toBe(decides);
-      scene.lift(...rules);
-      scene.until(() => [0, 1, 2, 3].every((member) => scene.executed(member) >= 1), 5000);
-      scene.settle();
-    },
-  );
+    { name: "a member's incoming traffic", decides: true, rules: [lost({ to: [2] })] },
+    { name: "the leader's outgoing traffic", decides: true, rules: [lost({ from: [0] })] },
+  ])('with $name cut off, only a quorum decides, and all agree after healing (scenario 19)', ({ rules, decides }) => {
+    const scene = new Scene();
+    scene.impose(...rules);
+    scene.submit(1);
+    scene.run(4000);
+    expect(scene.cluster.agreement.length > 0).toBe(decides);
+    scene.lift(...rules);
+    scene.until(() => [0, 1, 2, 3].every((member) => scene.executed(member) >= 1), 5000);
+    scene.settle();
+  });
 
-  it('a flapping partition: all agree after healing (scenario 19)', () => {
+  it('all members agree after a flapping partition heals (scenario 19)', () => {
     const scene = new Scene();
     for (let round = 0; round < 8; round++) {
       const rules = cutOff(round % 4);
@@ -175,7 +172,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('COMMITs that were lost come again, and decide without a change of view', () => {
+  it('lost COMMITs are resent, and the batch is decided without a view change', () => {
     const scene = new Scene({ replica: { ...CALM.replica, phaseTimeoutMs: 10_000 } });
     const rule = lost({ kinds: ['commit'] });
     scene.impose(rule);
@@ -188,7 +185,7 @@ describe('liveness schedules', () => {
     scene.settle();
   });
 
-  it('a request whose relay was lost is asked for, and decided without a change of view', () => {
+  it('a request whose relay was lost is fetched and decided without a view change', () => {
     const scene = new Scene({ replica: { ...CALM.replica, phaseTimeoutMs: 10_000 } });
     const rule = lost({ kinds: ['requests'] });
     scene.impose(rule);

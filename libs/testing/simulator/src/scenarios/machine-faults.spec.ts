@@ -27,8 +27,8 @@ function settled(cluster: Cluster): Cluster {
   return cluster;
 }
 
-describe('faults of machines', () => {
-  it('a paused member hears everything that came meanwhile, at once', () => {
+describe('simulated machine faults', () => {
+  it('a paused member processes all queued messages when it resumes', () => {
     const cluster = swarmWith([{ kind: 'pause', atMs: 50, member: 2, forMs: 200 }]);
     cluster.runUntil(240);
     const behind = cluster.member(2).engine?.state().executed ?? 0;
@@ -39,7 +39,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a crash while it is paused ends the pause', () => {
+  it('a member that crashes while paused restarts unpaused', () => {
     const cluster = swarmWith([
       { kind: 'pause', atMs: 50, member: 2, forMs: 300 },
       { kind: 'crash', atMs: 100, member: 2, point: 'now', downMs: 50 },
@@ -50,7 +50,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('what a clogged link holds arrives when it is free again', () => {
+  it('a blocked link delivers its queued messages when it is unblocked', () => {
     const rules = [{ to: [3], delayMs: 'held' as const }];
     const cluster = swarmWith([{ kind: 'network', atMs: 50, forMs: 100, rules }]);
     cluster.runUntil(149);
@@ -62,7 +62,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a failed write ends the process before what it promises leaves', () => {
+  it('a failed disk write stops the member before it sends the unstored vote', () => {
     const cluster = swarmWith([{ kind: 'disk-error', atMs: 50, member: 0, operation: 'write', downMs: 60 }]);
     cluster.runUntil(75);
     expect(cluster.member(0).isUp).toBe(false);
@@ -71,7 +71,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a disk that cannot be read keeps the process down until it can', () => {
+  it('a member stays down until its disk is readable again', () => {
     const cluster = swarmWith([{ kind: 'disk-error', atMs: 50, member: 1, operation: 'read', downMs: 30 }]);
     cluster.runUntil(100);
     expect(cluster.member(1).isUp).toBe(false);
@@ -81,7 +81,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a leader whose clock is far off is replaced, and may lead again when it is right', () => {
+  it('a leader with a large clock skew is replaced', () => {
     const clock: Fault = { kind: 'clock', atMs: 30, member: 0, byMs: 5000, forMs: 2000 };
     const cluster = swarmWith([clock], { logTimeBoundMs: 100 });
     cluster.runUntil(1000);
@@ -90,7 +90,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a crash between two copies of a message leaves the rest unsent', () => {
+  it('a crash in the middle of a broadcast violates no invariant', () => {
     const crash: Fault = { kind: 'crash', atMs: 50, member: 0, point: 'mid-send', step: 'commit', downMs: 40 };
     const cluster = swarmWith([crash]);
     cluster.runUntil(85);
@@ -99,7 +99,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a crash waits for the step that it is meant for', () => {
+  it('a crash that targets a protocol step happens at that step', () => {
     const crash: Fault = { kind: 'crash', atMs: 0, member: 2, point: 'before-sync', step: 'checkpoint', downMs: 40 };
     const cluster = swarmWith([crash]);
     cluster.runUntil(300, () => !cluster.member(2).isUp);
@@ -108,7 +108,7 @@ describe('faults of machines', () => {
     settled(cluster);
   });
 
-  it('a flipped bit is never taken for what was written: the member stays down, or has lost its end', () => {
+  it('a flipped bit on disk keeps the member down or truncates its log, and violates no invariant', () => {
     let down = 0;
     for (let atMs = 100; atMs < 160; atMs += 3) {
       const cluster = swarmWith([{ kind: 'bit-flip', atMs, member: 3, downMs: 20 }]);

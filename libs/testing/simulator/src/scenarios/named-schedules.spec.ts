@@ -3,7 +3,7 @@ import type { MemberIndex } from '@concordat/protocol';
 import { CALM } from '../index';
 import { cutOff, late, lost, Scene } from '../testing/scene';
 
-describe('named schedules', () => {
+describe('PBFT fault scenarios', () => {
   it('a member that left view 0 sends no late COMMIT in it, even when that would complete a quorum', () => {
     const scene = new Scene();
     // Member 3 receives the PREPAREs only after it has left the view. Member 2's COMMIT is lost, so a late COMMIT from
@@ -22,7 +22,7 @@ describe('named schedules', () => {
   it.each([
     { name: 'a backup lacks the batch', lacks: 3 },
     { name: 'the new leader lacks the batch', lacks: 1 },
-  ])('NEW-VIEW carries over what was prepared: $name', ({ lacks }) => {
+  ])('NEW-VIEW carries over a prepared batch when $name', ({ lacks }) => {
     const scene = new Scene();
     scene.impose(lost({ to: [lacks], kinds: ['prePrepare'], view: 0 }), lost({ kinds: ['commit'], view: 0 }));
     scene.submit(0);
@@ -37,7 +37,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('of two certificates for a slot, the one of the higher view goes on', () => {
+  it('of two prepared certificates for a sequence, a new view uses the one from the higher view', () => {
     const scene = new Scene();
     // In view 0, only member 3 prepares the first batch, and member 3 is then cut off. In view 1, the other members
     // prepare a different batch at the same sequence. Only member 2 decides that batch, and member 2 is then cut off.
@@ -59,7 +59,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('what one member alone prepared in each of four views keeps nobody from deciding later (scenario 5)', () => {
+  it('requests are decided after four views in which only one member prepared (scenario 5)', () => {
     const scene = new Scene();
     for (let view = 0; view < 4; view++) {
       const witness = (view + 2) % 4;
@@ -75,7 +75,7 @@ describe('named schedules', () => {
     expect(scene.cluster.requests.decidedCount).toBeGreaterThanOrEqual(4);
   });
 
-  it('f + 1 members that ask for a view take everyone along, also those that know of no reason', () => {
+  it('all members join a view change that f + 1 members request', () => {
     const scene = new Scene();
     scene.impose(lost({ to: [0, 1], kinds: ['requests', 'status'] }), lost({ from: [0, 1], kinds: ['fetch'] }));
     scene.submit(2);
@@ -100,7 +100,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('a leader that lacks the stable state proposes nothing, and the next view goes on', () => {
+  it('a leader that lacks the stable state proposes nothing, and a later view decides', () => {
     const scene = new Scene({ replica: { ...CALM.replica, batchSize: 1, pipelineDepth: 8 } });
     scene.impose(...cutOff(1));
     scene.decide(5, 0);
@@ -115,7 +115,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('two consecutive faulty leaders are left behind', () => {
+  it('two consecutive faulty leaders are replaced', () => {
     const scene = new Scene({
       members: 7,
       f: 2,
@@ -131,7 +131,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('a batch that a liar says to be prepared, and that it keeps to itself, does not stop the next view', () => {
+  it('a prepared batch that a Byzantine member withholds does not block the next view', () => {
     const scene = new Scene({ liars: [{ member: 0, strategy: 'false-status' }] });
     // Only the Byzantine member collects the PREPAREs of members 2 and 3. The next leader never sees the batch, and the
     // Byzantine member does not serve it.
@@ -146,7 +146,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it("everyone's power loss takes no acknowledged decision", () => {
+  it('a power loss of all members loses no acknowledged decision', () => {
     const scene = new Scene({ disk: { ...CALM.disk, syncMaxMs: 10, tornRate: 1 } });
     scene.decide(6, 0);
     scene.until(() => scene.acknowledgedBlocks.some(({ block }) => block.sequence === 6));
@@ -160,7 +160,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('a request that one member alone knows makes it leave the view alone, and is decided once the others hear of it', () => {
+  it('a request that cannot be relayed makes only its member leave the view, and is decided later', () => {
     const scene = new Scene();
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.submit(2);
@@ -172,7 +172,7 @@ describe('named schedules', () => {
     expect(scene.cluster.agreement.length).toBeGreaterThan(0);
   });
 
-  it('a NEW-VIEW that leaves out what was prepared is refused, and is a proof', () => {
+  it('a NEW-VIEW that omits a prepared batch is rejected and becomes evidence', () => {
     let proofs = 0;
     for (let seed = 1; seed <= 6; seed++) {
       const scene = new Scene({ liars: [{ member: 1, strategy: 'new-view-liar' }] }, seed);
@@ -188,7 +188,7 @@ describe('named schedules', () => {
     expect(proofs).toBeGreaterThan(0);
   });
 
-  it('an equivocating leader yields evidence, and everyone agrees', () => {
+  it('an equivocating leader yields evidence and does not break agreement', () => {
     let proofs = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const scene = new Scene({ liars: [{ member: 0, strategy: 'equivocating-leader' }] }, seed);
@@ -201,7 +201,7 @@ describe('named schedules', () => {
     expect(proofs).toBeGreaterThan(0);
   });
 
-  it('a member that asked for a view and crashed votes no more in the one before (scenario 12)', () => {
+  it('a member that restarts after its VIEW-CHANGE does not vote in the old view (scenario 12)', () => {
     const scene = new Scene();
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.submit(2);
@@ -224,7 +224,7 @@ describe('named schedules', () => {
     { point: 'during-sync', member: 1 },
     { point: 'after-sync', member: 1 },
   ] as const)(
-    'member $member, killed $point of each vote, never votes otherwise (scenario 12)',
+    'member $member never equivocates if it crashes at $point of each vote write (scenario 12)',
     ({ point, member }) => {
       for (let vote = 0; vote < 4; vote++) {
         const scene = new Scene({ disk: { ...CALM.disk, tornRate: 0.5 } }, vote + 1);
@@ -251,7 +251,7 @@ describe('named schedules', () => {
     },
   );
 
-  it('a batch that was prepared before a long outage is decided after it, however old it is by then', () => {
+  it('a batch prepared before a long outage is decided afterwards despite its old timestamp', () => {
     const scene = new Scene();
     scene.impose(lost({ kinds: ['commit'], view: 0 }));
     scene.submit(0);
@@ -266,7 +266,7 @@ describe('named schedules', () => {
     scene.settle();
   });
 
-  it('a decision that catching up and a new view bring at once is executed once (scenario 8)', () => {
+  it('a decision that arrives by both catch-up and a new view is executed once (scenario 8)', () => {
     const scene = new Scene();
     // Only member 2 decides the batch in view 0. The next view proposes the same batch again, while member 3 also
     // receives the decision through catch-up.

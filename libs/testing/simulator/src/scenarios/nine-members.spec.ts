@@ -22,20 +22,20 @@ const SPLIT: ScheduleOptions = {
   tolerated: ['certificate'],
 };
 
-describe('nine members that tolerate two', () => {
+describe('nine members with f = 2 and an equivocating leader', () => {
   const run = (quorum: number): ScheduleResult => {
     jest.mocked(quorumByCount).mockReturnValue(quorum);
     return runSchedule(2, SPLIT);
   };
 
-  it('decide two contents for one slot with quorums of 5', () => {
+  it('decide conflicting batches if the quorum size is 5', () => {
     const { violations, stats } = run(5);
     const split = violations.find(({ rule }) => rule === 'agreement');
     expect(split?.text).toMatch(/^digest at sequence 1 is [0-9a-f]{64}, but [0-9a-f]{64} at member \d$/);
     expect(stats.view).toBe(0);
   });
 
-  it('decide the same with quorums of 6 in the same schedule, and have a proof against the liar', () => {
+  it('agree and obtain evidence against the leader if the quorum size is 6', () => {
     const { report, stats } = run(6);
     expect(report).toBe('');
     expect(stats).toMatchObject({ accused: 1, view: 1 });

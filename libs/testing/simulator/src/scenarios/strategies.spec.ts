@@ -6,14 +6,17 @@ const STRATEGIES = (Object.keys(ENGINES) as EngineName[]).flatMap((engine) =>
 );
 
 // The cases with one Byzantine member among four are in adversaries/conduct.spec.ts.
-describe('two Byzantine members of seven break no rule', () => {
-  it.each(STRATEGIES)('$engine: $strategy, beside a member that votes for everything', ({ engine, strategy }) => {
-    for (let seed = 1; seed <= 3; seed++) {
-      const liars = [
-        { member: 0, strategy },
-        { member: 3, strategy: 'double-voter' as const },
-      ];
-      expect(runSchedule(seed, { engine, members: 7, f: 2, liars }).report).toBe('');
-    }
-  });
+describe('two Byzantine members of seven', () => {
+  it.each(STRATEGIES)(
+    'violate no invariant of $engine with the strategies $strategy and double-voter',
+    ({ engine, strategy }) => {
+      for (let seed = 1; seed <= 3; seed++) {
+        const liars = [
+          { member: 0, strategy },
+          { member: 3, strategy: 'double-voter' as const },
+        ];
+        expect(runSchedule(seed, { engine, members: 7, f: 2, liars }).report).toBe('');
+      }
+    },
+  );
 });

@@ -1,6 +1,6 @@
 import { runSchedule, shrinkSchedule, type Fault } from '../index';
 
-describe('the checkers see', () => {
+describe('the simulator', () => {
   /**
    * Member 1 loses its disk at every crash while the leader equivocates. That makes two faulty members in a swarm that
    * tolerates one.
@@ -14,7 +14,7 @@ describe('the checkers see', () => {
       downMs: 3,
     }));
 
-  it('a member that forgets its votes, and shrink that to a smaller schedule that breaks the same rule', () => {
+  it('detects a double vote after disk loss, and shrinks the failing schedule', () => {
     const broken = {
       members: 4,
       f: 1,
@@ -34,7 +34,7 @@ describe('the checkers see', () => {
     expect(runSchedule(seed, smallest.options).traceHash).toBe(smallest.traceHash);
   });
 
-  it('a swarm without a quorum', () => {
+  it('reports a liveness violation for a swarm without a quorum', () => {
     const silence = { settleMs: 2000, members: 4, f: 1, faults: [] };
     const liars = [
       { member: 1, strategy: 'silent' as const },

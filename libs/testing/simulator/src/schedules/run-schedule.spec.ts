@@ -1,24 +1,24 @@
 import { runSchedule, type Fault, type ScheduleResult } from '../index';
 
-describe('runSchedule', () => {
+describe('a seeded simulation', () => {
   /** The results of the first 50 seeds. */
   let first: readonly ScheduleResult[];
   beforeAll(() => {
     first = Array.from({ length: 50 }, (_, index) => runSchedule(index + 1));
   }, 120_000);
 
-  it('the same seed gives the same trace, another seed another one', () => {
+  it('gives the same trace for the same seed, and different traces for different seeds', () => {
     const hashes = first.slice(10, 15).map(({ traceHash }) => traceHash);
     expect([11, 12, 13, 14, 15].map((seed) => runSchedule(seed).traceHash)).toEqual(hashes);
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it('50 schedules from seed 1 on break no rule', () => {
+  it('violates no invariant for seeds 1 to 50', () => {
     // Compare the reports, so that a failure shows enough detail to debug it.
     expect(first.map(({ report }) => report).filter((report) => report !== '')).toEqual([]);
   });
 
-  it('decides, changes views, crashes and accuses: the schedules are not all quiet', () => {
+  it('covers decisions, view changes, crashes and evidence within 40 seeds', () => {
     const runs = Array.from({ length: 40 }, (_, index) => runSchedule(2000 + index));
     const crashes = (faults: readonly Fault[]): number => faults.filter((fault) => fault.kind !== 'network').length;
     expect(runs.filter(({ stats }) => stats.decided > 5).length).toBeGreaterThan(20);
@@ -27,7 +27,7 @@ describe('runSchedule', () => {
     expect(runs.filter(({ options }) => crashes(options.faults) > 0).length).toBeGreaterThan(10);
   });
 
-  it('changes its members: some join, some are isolated, states are taken over, votes are weighted', () => {
+  it('covers epoch changes, state transfers and weighted voting with the epochs profile', () => {
     const runs = Array.from({ length: 40 }, (_, index) => runSchedule(3000 + index, { profile: 'epochs' }));
     expect(runs.filter(({ violations }) => violations.length > 0).map(({ report }) => report)).toEqual([]);
     expect(runs.filter(({ stats }) => stats.epochs >= 2).length).toBeGreaterThan(6);
@@ -36,7 +36,7 @@ describe('runSchedule', () => {
     expect(runs.filter(({ options }) => options.liars.length > 0).length).toBeGreaterThan(10);
   });
 
-  it('asks questions in some: records are signed, through epochs too', () => {
+  it('tallies ballots, also in runs with epoch changes', () => {
     const ballots = { questions: 2, voters: 3, openMs: 200 };
     const runs: ScheduleResult[] = [];
     const isThroughEpochs = ({ stats }: ScheduleResult): boolean => stats.tallied > 0 && stats.epochs > 0;
@@ -47,7 +47,7 @@ describe('runSchedule', () => {
     expect(runs.some(isThroughEpochs)).toBe(true);
   });
 
-  it('a seed whose members stay draws the same, whatever the others do', () => {
+  it('has no observers or membership changes outside the epochs profile', () => {
     const still = first.map(({ options }) => options).filter(({ profile }) => profile !== 'epochs');
     expect(still.length).toBeGreaterThan(20);
     expect(still.every(({ membership }) => membership.observers === 0 && membership.changes.length === 0)).toBe(true);

@@ -1,7 +1,7 @@
 import { addSwept, nothingSwept, runCanary, runSweep } from '../index';
 
-describe('runSweep', () => {
-  it('gives the same for the same seeds, in whatever portions they run', () => {
+describe('a simulation over a range of seeds', () => {
+  it('gives the same result when the range is split into parts', () => {
     const [first, second] = process.env['QUICK_TEST'] ? [2, 2] : [5, 7];
     const whole = runSweep(500, first + second);
     const parts = [runSweep(500 + first, second), runSweep(500, first)].reduce(addSwept, nothingSwept());
@@ -10,7 +10,7 @@ describe('runSweep', () => {
     expect(whole.traceHash).not.toBe(runSweep(501, first + second).traceHash);
   });
 
-  it('runs every profile, and every sort of fault', () => {
+  it('covers every fault profile without a violation', () => {
     const { profiles, figures, failures } = runSweep(9000, 60);
     expect(failures).toEqual([]);
     for (const count of Object.values(profiles)) expect(count).toBeGreaterThan(3);
@@ -23,14 +23,17 @@ describe('runSweep', () => {
 it.each([
   { engine: 'pbft', rule: 'agreement' },
   { engine: 'hotstuff', rule: 'two-quorums' },
-] as const)('the canary of $engine is seen, and what is seen follows from its seed', ({ engine, rule }) => {
-  const canary = runCanary(1, engine);
-  expect(canary.unseen).toEqual([]);
-  expect(canary.seen).toEqual(expect.arrayContaining([rule, 'one-vote']));
-  expect(runCanary(1, engine)).toEqual(canary);
-});
+] as const)(
+  'the simulator reproducibly detects deliberately injected safety violations with $engine',
+  ({ engine, rule }) => {
+    const canary = runCanary(1, engine);
+    expect(canary.unseen).toEqual([]);
+    expect(canary.seen).toEqual(expect.arrayContaining([rule, 'one-vote']));
+    expect(runCanary(1, engine)).toEqual(canary);
+  },
+);
 
-it('schedules of the linear engine break no rule, and are not trivial', () => {
+it('HotStuff simulations violate no invariant, and cover decisions, view changes and evidence', () => {
   const { figures, failures } = runSweep(1, process.env['QUICK_TEST'] ? 25 : 100, 'hotstuff');
   expect(failures).toEqual([]);
   expect(figures.sequences / figures.schedules).toBeGreaterThan(7);

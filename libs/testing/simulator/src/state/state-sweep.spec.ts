@@ -4,8 +4,8 @@ import { runSweep } from '../schedules/sweep';
 
 const SEEDS = process.env['QUICK_TEST'] ? 2 : 8;
 
-describe.each(['pbft', 'hotstuff'] as const)('schedules with shared state, with %s', (engine) => {
-  it('break no rule, and are not trivial', () => {
+describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and locks with %s', (engine) => {
+  it('violate no invariant, and cover held locks and expired leases', () => {
     const { state, failures } = runSweep(1, SEEDS, engine, undefined, { sharedState: true });
     expect(failures).toEqual([]);
     expect(state.answered / SEEDS).toBeGreaterThan(10);
@@ -15,7 +15,7 @@ describe.each(['pbft', 'hotstuff'] as const)('schedules with shared state, with 
     expect((['unknown', 'paged', 'deep', ...rarer] as const).filter((name) => state[name] === 0)).toEqual([]);
   }, 120_000);
 
-  it('break no rule when locks are taken in one request', () => {
+  it('violate no invariant when locks are acquired in a single request', () => {
     const options = { sharedState: true, lockRequests: true };
     const { state, failures } = runSweep(1, 3, engine, undefined, options);
     expect(failures).toEqual([]);
@@ -23,13 +23,13 @@ describe.each(['pbft', 'hotstuff'] as const)('schedules with shared state, with 
   }, 120_000);
 });
 
-describe('a schedule with shared state', () => {
-  it('follows from its seed, and from its options when they are given back', () => {
+describe('a simulation of keys, leases and locks', () => {
+  it('is reproducible from its seed and options', () => {
     const { options, traceHash, state } = runSchedule(16, { sharedState: true });
     expect(runSchedule(16, options)).toMatchObject({ traceHash, state });
   });
 
-  it('is drawn by no seed', () => {
+  it('runs only when requested, never by random choice', () => {
     const seeds = Array.from({ length: 200 }, (_, seed) => seed);
     expect(seeds.filter((seed) => optionsOf(seed).sharedState)).toEqual([]);
   });

@@ -10,7 +10,7 @@ const SEED = 5_003;
 const middle = (strengths: readonly number[]): number => strengths[strengths.length >> 1] ?? 0;
 const corpus: Outcome[] = [];
 
-describe.each([...ATTACKS, ...BENIGN_FAULTS])('$name', (scenario) => {
+describe.each([...ATTACKS, ...BENIGN_FAULTS])('the threat detection scenario $name', (scenario) => {
   let outcome: Outcome;
 
   beforeAll(() => {
@@ -19,12 +19,12 @@ describe.each([...ATTACKS, ...BENIGN_FAULTS])('$name', (scenario) => {
     corpus.push(outcome);
   });
 
-  it('leaves the swarm at work, and no honest member accused', () => {
+  it('violates no invariant, and gets no honest member accused', () => {
     expect(outcome.trace.violations).toEqual([]);
     expect(framedBy(outcome)).toEqual([]);
   });
 
-  it(scenario.truth === undefined ? 'alarms nobody' : 'is noticed, and taken for nothing else', () => {
+  it(scenario.truth === undefined ? 'raises no false alarm' : 'is detected and classified correctly', () => {
     const { truth, also } = scenario;
     const kinds = new Set(outcome.reports.map(({ threat }) => threat.kind));
     const expected = truth === undefined ? [] : [truth];
@@ -32,7 +32,7 @@ describe.each([...ATTACKS, ...BENIGN_FAULTS])('$name', (scenario) => {
   });
 });
 
-it('every attack is noticed within five seconds', () => {
+it('threat detection reports every simulated attack within five seconds', () => {
   const figures = attackFigures(corpus);
   expect(figures.map(({ name, recall, precision }) => [name, recall, precision])).toEqual(
     ATTACKS.map(({ name }) => [name, 1, 1]),

@@ -7,8 +7,8 @@ const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 describe.each([
   ['pbft', 3],
   ['hotstuff', 3],
-] as const)('schedules with tickets, with %s', (engine, count) => {
-  it('break no rule, and take tickets to their effect beside liars', () => {
+] as const)('simulations of approval tickets with %s', (engine, count) => {
+  it('violate no invariant, and complete tickets despite Byzantine members', () => {
     const { tickets, failures } = runSweep(1, count, engine, undefined, { tickets: true });
     expect(failures).toEqual([]);
     const common = ['asked', 'granted', 'started', 'done', 'effect_applied', 'word_of_liar', 'receipt_false'] as const;
@@ -16,34 +16,34 @@ describe.each([
   }, 60_000);
 });
 
-describe('a schedule with tickets', () => {
+describe('a simulation of approval tickets', () => {
   it.each([
-    ['a vote right above a state that was taken over', 4953],
+    ['a vote directly after a state transfer', 4953],
     ['a false CHECKPOINT far ahead of the window', 4962],
   ])(
-    'breaks no rule with %s',
+    'violates no invariant with %s',
     (_, seed) => {
       expect(runSchedule(seed, { tickets: true, engine: 'hotstuff' }).violations).toEqual([]);
     },
     60_000,
   );
 
-  it('follows from its seed, and from its options when they are given back', () => {
+  it('is reproducible from its seed and options', () => {
     const { options, traceHash, tickets } = runSchedule(4, { tickets: true });
     expect(runSchedule(4, options)).toMatchObject({ traceHash, tickets });
   });
 
-  it('has f liars', () => {
+  it('has f Byzantine members', () => {
     const drawn = SEEDS.map((seed) => optionsOf(seed, { tickets: true }));
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('has no fault after all has healed', () => {
+  it('schedules no fault after the fault period ends', () => {
     const drawn = SEEDS.map((seed) => optionsOf(seed, { tickets: true }));
     expect(drawn.filter(({ faults, durationMs }) => faults.some(({ atMs }) => atMs >= durationMs))).toEqual([]);
   });
 
-  it('is drawn by no seed, and has no clients of keys', () => {
+  it('runs only when requested, and cannot be combined with the key-value workload', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).tickets)).toEqual([]);
     expect(() => optionsOf(1, { tickets: true, sharedState: true })).toThrow('tickets or sharedState, not both');
   });

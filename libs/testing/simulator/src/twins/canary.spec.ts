@@ -31,20 +31,20 @@ function lax(committee: Committee): Committee {
 const rulesBroken = (): Set<string> =>
   new Set(sweepTwins(1).failures.flatMap(({ violations }) => violations.map(({ rule }) => rule)));
 
-describe('the sweep over twins sees', () => {
-  it('nothing wrong with the production engine', () => {
+describe('Twins testing (one member runs as two copies)', () => {
+  it('finds no violation in the production engine', () => {
     defect = (options, make) => make(options);
     expect([...rulesBroken()]).toEqual([]);
   });
 
-  it('a quorum that is too small', () => {
+  it('detects an engine whose quorum is too small', () => {
     defect = (options, make) => make({ ...options, committee: lax(options.committee) });
     const broken = rulesBroken();
     // Expect two conflicting certificates for one sequence, or two different executions of it.
     expect(broken.has('agreement') || broken.has('halted')).toBe(true);
   });
 
-  it('a member that keeps a proof to itself', () => {
+  it('detects an engine that does not report evidence', () => {
     defect = (options, make) =>
       tampered(
         make(options),
@@ -54,7 +54,7 @@ describe('the sweep over twins sees', () => {
     expect([...rulesBroken()]).toEqual(['unproven']);
   });
 
-  it('members that never say what they lack', () => {
+  it('detects a liveness violation in an engine whose status timer never fires', () => {
     defect = (options, make) =>
       tampered(
         make(options),
@@ -64,7 +64,7 @@ describe('the sweep over twins sees', () => {
     expect([...rulesBroken()]).toEqual(['liveness']);
   });
 
-  it('a proof against an honest member', () => {
+  it('detects an engine that accuses an honest member', () => {
     defect = (options, make) => {
       const engine = make(options);
       const around = Object.create(engine) as Replica;

@@ -26,8 +26,8 @@ const ROUNDS = Number(process.env['TWINS_ROUNDS'] ?? 3);
  */
 const STRIDE = Number(process.env['TWINS_STRIDE'] ?? 5);
 
-describe('scenarios', () => {
-  it('every split of five instances in two stands there once', () => {
+describe('scenario generation for Twins testing', () => {
+  it('lists each two-way partition of five nodes exactly once', () => {
     expect(PARTITIONS).toHaveLength(16);
     expect(new Set(PARTITIONS).size).toBe(16);
     expect(PARTITIONS.every((partition) => sideOf(partition, 0) === 0)).toBe(true);
@@ -37,7 +37,7 @@ describe('scenarios', () => {
     { rounds: 1, all: 64, reduced: 16 },
     { rounds: 2, all: 1024, reduced: 384 },
     { rounds: 3, all: 16_384, reduced: 7168 },
-  ])('$rounds rounds: $all scenarios, $reduced to be run', ({ rounds, all, reduced }) => {
+  ])('reduces the $all scenarios of $rounds rounds to $reduced', ({ rounds, all, reduced }) => {
     expect(count(allScenarios(rounds))).toBe(all);
     expect(count(reducedScenarios(rounds))).toBe(reduced);
     // Any of the 4 members can be the twin (the member that runs as two copies). For each choice there are 16^rounds
@@ -46,7 +46,7 @@ describe('scenarios', () => {
     expect(reduced).toBe((4 * (16 ** rounds - 8 ** rounds)) / 2);
   });
 
-  it('the part that is run has every partition that there is in a round, for each place of the twin', () => {
+  it('samples every partition in every round for each duplicated member', () => {
     const places = (scenarios: readonly TwinScenario[]): Set<string> =>
       new Set(
         scenarios.flatMap(({ twin, rounds }) => rounds.map((partition, round) => [twin, round, partition].join())),
@@ -55,7 +55,7 @@ describe('scenarios', () => {
     expect(places(all.filter((_, index) => index % STRIDE === 0))).toEqual(places(all));
   });
 
-  it('each scenario that parts the copies is in the reduction, or its mirror image is', () => {
+  it('keeps exactly one of each symmetric pair of scenarios that separate the two copies', () => {
     const kept = new Set([...reducedScenarios(2)].map(nameOf));
     for (const scenario of allScenarios(2)) {
       if (!isApart(scenario)) continue;
@@ -66,14 +66,14 @@ describe('scenarios', () => {
   });
 });
 
-describe('twins', () => {
-  it('the scenarios of 2 rounds break no rule of protocol 1 either', () => {
+describe('Twins testing (one member runs as two copies)', () => {
+  it('finds no violation in the 2-round scenarios with protocol 1', () => {
     const ground = createFixture('pbft', 1);
     const broken = [...reducedScenarios(2)].flatMap((scenario) => runTwins(scenario, undefined, ground).violations);
     expect(broken).toEqual([]);
   }, 120_000);
 
-  it('all scenarios of 2 rounds, without any reduction: no rule is broken, and mirror images run alike', () => {
+  it('finds no violation in any 2-round scenario, and symmetric scenarios give the same trace', () => {
     const hashes = new Map<string, string>();
     let apart = 0;
     for (const scenario of allScenarios(2)) {
@@ -96,7 +96,7 @@ describe('twins', () => {
   }, 600_000);
 
   it.each(['pbft', 'hotstuff'] as const)(
-    `%s, ${String(ROUNDS)} rounds, every partition in each: no rule is broken, and the rounds do what they are for`,
+    `finds no violation in %s over ${String(ROUNDS)} rounds, and covers view changes and equivocation`,
     (engine) => {
       const counts = sweepTwins(ROUNDS, undefined, engine, STRIDE);
       expect(counts.failures).toEqual([]);

@@ -18,8 +18,8 @@ function segment(): SimulatedSegment {
   return file;
 }
 
-describe('SimulatedSegment', () => {
-  it('lays out what was written, when it is read', () => {
+describe('a simulated vote log segment', () => {
+  it('returns the written records in order', () => {
     const file = segment();
     expect(file.records).toBe(4);
     expect(file.greatestSequence).toBe(4);
@@ -27,7 +27,7 @@ describe('SimulatedSegment', () => {
     expect(sequences(file.scan().records)).toEqual([1, 2, 3, 4]);
   });
 
-  it('notices every flipped bit, and what it hit', () => {
+  it('detects every single-bit flip in headers and records', () => {
     const verdicts = { clean: 0, 'torn-tail': 0, corrupt: 0 };
     const hit = new Set<string>();
     for (let bit = 0; bit < segment().bytes * 8; bit++) {
@@ -44,7 +44,7 @@ describe('SimulatedSegment', () => {
     expect([...hit].sort()).toEqual(['1', '2', '3', '4', 'header']);
   });
 
-  it('tells records that were never written from those that were', () => {
+  it('distinguishes the written records from altered or missing ones', () => {
     const file = segment();
     const written = file.scan().records;
     file.flip(() => 0);
@@ -56,7 +56,7 @@ describe('SimulatedSegment', () => {
 });
 
 describe('SimulatedLog', () => {
-  it('keeps what was synced, loses what was not, and may tear what was under way', () => {
+  it('after a crash keeps synced records, loses queued ones, and may tear the write in progress', () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 60; seed++) {
       const disk = new SimulatedLog(seed);
@@ -77,7 +77,7 @@ describe('SimulatedLog', () => {
     expect([...seen].sort()).toEqual(['lost', 'survived', 'torn']);
   });
 
-  it('drops files that hold nothing any more', () => {
+  it('deletes a file only when all of its records are obsolete', () => {
     const disk = new SimulatedLog(1);
     disk.waiting.push(append(1));
     disk.begin();

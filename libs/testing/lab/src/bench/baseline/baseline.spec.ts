@@ -50,8 +50,8 @@ function envelope(requests: number): Uint8Array {
   return signer.signEnvelope({ firstNonce: 1n, requests: Array.from({ length: requests }, () => request) }).bytes;
 }
 
-describe('the bare exchange', () => {
-  it('answers after a relay, a proposal and the votes of all', () => {
+describe('the minimal protocol used as benchmark baseline', () => {
+  it('responds after one relay to the leader, one proposal and the votes of all members', () => {
     const [{ members, sent, run }, answer] = [exchange(), jest.fn()];
     members[2]!.propose(asciiBytes('{"value":1}'), answer);
     run();
@@ -59,7 +59,7 @@ describe('the bare exchange', () => {
     expect(answer).toHaveBeenCalledTimes(1);
   });
 
-  it.each([0, 2, 3])('does not answer before the disk of member %d has the batch', (stalled) => {
+  it.each([0, 2, 3])('does not respond until member %d has written the batch to disk', (stalled) => {
     const [{ members, run }, answer] = [exchange([stalled]), jest.fn()];
     members[2]!.propose(asciiBytes('1'), answer);
     run();
@@ -83,7 +83,7 @@ describe('the bare exchange', () => {
   });
 });
 
-describe('a comparison with the baseline', () => {
+describe("the benchmark's comparison with the baseline", () => {
   const run = (decided: number, p50Ms: number) => ({
     decided,
     elapsedMs: 1000,
@@ -93,7 +93,7 @@ describe('a comparison with the baseline', () => {
     failures: {},
   });
 
-  it('takes the median of the ratios of the rounds, without rounds that decided nothing', () => {
+  it('reports the median of the per-round ratios, ignoring rounds without decisions', () => {
     const comparison = compare([
       { swarm: run(50, 20), bare: run(100, 10) },
       { swarm: run(150, 3), bare: run(200, 2) },
@@ -109,7 +109,7 @@ describe('a comparison with the baseline', () => {
     );
   });
 
-  it('is left out without a round', () => {
+  it('is omitted if no round was run', () => {
     expect(compare([])).toBeUndefined();
     expect(describeComparisons([{ scenario: 'envelopes' }])).toEqual([]);
   });
