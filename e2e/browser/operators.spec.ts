@@ -10,7 +10,7 @@ const PICTURES = process.env['PICTURES_DIR'];
 
 const put = (key: string, value: string): OperatorChange => ({ kind: 'state', request: { op: 'put', key, value } });
 
-describe('the operators on the live page', () => {
+describe('the Operators view of the live page', () => {
   let up: LocalUp;
   let browser: Browser;
   let first: SwarmClient;
@@ -29,7 +29,7 @@ describe('the operators on the live page', () => {
     await up.stop();
   });
 
-  it('see a pending change in full and as text, until it is applied', async () => {
+  it('shows a pending change in full, as escaped text, until the change is applied', async () => {
     const opener = new PageOpener(browser);
     const page = await opener.open(up.urlOf('node-0'));
     await page.getByRole('button', { name: 'Operators' }).click();
@@ -59,7 +59,7 @@ describe('the operators on the live page', () => {
     await page.close();
   });
 
-  it('turn to the next page of changes, also at the orchestrator', async () => {
+  it('paginates pending changes when the orchestrator serves the page', async () => {
     for (let index = 0; !(await first.call('list_changes', {})).more; index++)
       await first.changes.approve(put(`large/${index}`, 'word '.repeat(6_000)));
     const { changes } = await first.changes.list();

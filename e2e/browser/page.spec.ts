@@ -95,7 +95,7 @@ describe('the live page of a local swarm', () => {
     if (name !== '') await page.screenshot({ path: join(PICTURES, `${name}.png`) });
   };
 
-  it('says how the swarm is, wherever it is served, and fits every screen', async () => {
+  it('shows the swarm status from a member or the orchestrator, on wide and narrow screens', async () => {
     for (const [server, width] of [
       ['orchestrator', 1_920],
       ['node-1', 360],
@@ -114,7 +114,7 @@ describe('the live page of a local swarm', () => {
     }
   });
 
-  it.each(['light', 'dark'] as const)('can be read by everybody: %s', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('has no accessibility violations in %s mode', async (colorScheme) => {
     const page = await pageOpener.open(up.urlOf('node-1'), { colorScheme });
     await waitForHeadline(page, 'All four members agree');
     await page.evaluate(AXE);
@@ -123,7 +123,7 @@ describe('the live page of a local swarm', () => {
     await page.close();
   });
 
-  it('is used with the keyboard alone: proposes, and checks the certificate of a decision', async () => {
+  it('lets a user propose a value and verify a certificate with the keyboard only', async () => {
     const page = await pageOpener.open(up.urlOf('node-2'));
     await waitForHeadline(page, 'All four members agree');
     const reach = async (text: string): Promise<void> => {
@@ -145,7 +145,7 @@ describe('the live page of a local swarm', () => {
     await page.close();
   });
 
-  it('shows keys, locks and leases, and keeps hostile ones as text on a small screen', async () => {
+  it('shows keys, locks and leases on a narrow screen, and escapes HTML in them', async () => {
     const write = async (verb: string, fields: object): Promise<{ readonly lease: number }> => {
       const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(fields) };
       return (await fetch(`${up.urlOf('node-3')}/api/v1/state/${verb}`, request)).json() as Promise<{ lease: number }>;
@@ -341,7 +341,7 @@ describe('the live page of a local swarm', () => {
     await Promise.all([page, operator, agent].map((each) => each.close()));
   });
 
-  it('shows signed text in signed order', async () => {
+  it('keeps numbers in their signed order when it displays right-to-left text', async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const servers = up.urlOf('node-3');
     const client = await connect({ servers, genesis, keyFile: join(up.folder, 'operator.json') });
@@ -391,7 +391,7 @@ describe('the live page of a local swarm', () => {
     await Promise.all([page, client, agent].map((each) => each.close()));
   });
 
-  it('does not believe a server that changes a decision', async () => {
+  it('reports an invalid certificate if the server alters a signature', async () => {
     const page = await pageOpener.open(up.urlOf('node-2'));
     await page.route('**/api/v1/page/decisions/*', async (route) => {
       const response = await route.fetch();
@@ -407,7 +407,7 @@ describe('the live page of a local swarm', () => {
     await page.close();
   });
 
-  it('has buttons that no other website can press', async () => {
+  it('ignores a request from another website to kill a member', async () => {
     const target = up.urlOf('node-1');
     const foreign: Server = createServer((_, response) =>
       response.setHeader('content-type', 'text/html').end('<p>hello'),
@@ -424,7 +424,7 @@ describe('the live page of a local swarm', () => {
     expect(up.events.filter(({ event }) => event === 'page_order')).toEqual([]);
   });
 
-  it('goes on with another member when its own is killed, and says what that means', async () => {
+  it('switches to another member when its member is killed, and reports the outage', async () => {
     const page = await pageOpener.open(up.urlOf('node-0'));
     await waitForHeadline(page, 'All four members agree');
     await picture(page, 'page-normal', 210);
@@ -441,7 +441,7 @@ describe('the live page of a local swarm', () => {
     await page.close();
   });
 
-  it('shows an attack as it is noticed, proven and answered', async () => {
+  it('shows the threat report and the evidence of an equivocation attack', async () => {
     const page = await pageOpener.open(up.urlOf('node-1'), { colorScheme: 'dark' });
     await waitForHeadline(page, 'All four members agree');
     await picture(page, '', 210);
@@ -458,7 +458,7 @@ describe('the live page of a local swarm', () => {
     await page.close();
   });
 
-  it('asks nobody but this machine, and breaks none of its own rules', () => {
+  it('has contacted only 127.0.0.1 and logged no browser error during this suite', () => {
     expect([...pageOpener.hosts]).toEqual(['127.0.0.1']);
     expect(pageOpener.errors).toEqual([]);
   });

@@ -81,7 +81,7 @@ describe('the live page behind the nginx example of the docs', () => {
     expect(await page.getByRole('alert').count()).toBe(0);
   }
 
-  it('explains a wrong token, and accepts the right one', async () => {
+  it('shows an error for a wrong access token, and accepts the correct token', async () => {
     await page.goto(`${origin}/concordat`);
     await expectPromptWithoutError();
     await enterToken('\u201cquoted\u201d');
@@ -110,7 +110,7 @@ describe('the live page behind the nginx example of the docs', () => {
     await press('Close');
   });
 
-  it('lets a person vote', async () => {
+  it('lets a person approve a ticket', async () => {
     const options = { servers: swarm.member(0).url, genesis: genesisToJson(swarm.genesis), token: TOKEN };
     const client = await connect({ ...options, privateKey: swarm.operator.privateKey });
     try {
@@ -136,7 +136,7 @@ describe('the live page behind the nginx example of the docs', () => {
     }
   });
 
-  it('has requested nothing outside its path', () => {
+  it('requests no URL outside its path prefix', () => {
     expect(requested.filter((path) => !path.startsWith('/concordat/'))).toEqual(['/concordat']);
     expect(opener.errors).toEqual([]);
   });
@@ -155,7 +155,7 @@ describe('the live page behind the nginx example of the docs', () => {
     expect(JSON.parse(body)).toMatchObject({ error: { code } });
   });
 
-  it("moves to another member's path when its member stops, and sends it no token", async () => {
+  it("switches to another member's path when its member stops, and asks for the token again", async () => {
     await swarm.member(3).end('SIGKILL');
     await page.waitForURL(`${origin}/a/b/?view=tickets`);
     await expectPromptWithoutError();

@@ -47,7 +47,7 @@ it.each([
   ['README.md', 'js', 'node', 'readme.mjs'],
   ['docs/approvals.md', 'js', 'node', 'guide.mjs'],
   ['docs/approvals.md', 'python', 'python3', 'guide.py'],
-])('the example of %s in %s needs one vote, also across a restart', async (page, language, command, file) => {
+])('the example of %s in %s runs after one approval, despite a restart', async (page, language, command, file) => {
   // Each example gets its own kind, so that each creates a policy.
   const kind = file.replace('.', '_');
   writeFileSync(
@@ -66,7 +66,7 @@ it.each([
   expect(await start(command, file).ended).toContain('returns the stored result');
 });
 
-it('does not pass the global object as `this`', async () => {
+it('requireApproval does not pass the global object as `this` to the wrapped function', async () => {
   const call = `requireApproval(function unbound() { return 'this is ' + typeof this; })()`;
   const imports = `import { requireApproval } from '@concordat/client';`;
   writeFileSync(folder.file('unbound.mjs'), `${imports} console.log(await ${call});`);
@@ -75,7 +75,7 @@ it('does not pass the global object as `this`', async () => {
   expect(await program.ended).toContain('this is undefined');
 });
 
-it('does not run a function again after its process was killed', async () => {
+it('requireApproval does not rerun a function whose process was killed during the call', async () => {
   const effect = `() => { appendFileSync('runs', 'x'); process.kill(process.pid, 'SIGKILL'); }`;
   const imports = `import { appendFileSync } from 'node:fs'; import { requireApproval } from '@concordat/client';`;
   writeFileSync(folder.file('crash.mjs'), `${imports} await requireApproval(${effect}, { kind: 'crash' })();`);
@@ -89,7 +89,7 @@ it('does not run a function again after its process was killed', async () => {
 });
 
 // This test runs last, because it leaves a wrong genesis in the swarm's directory.
-it('ends a waiting call when the local swarm is replaced', async () => {
+it('a call that waits for approval fails when the local swarm is replaced', async () => {
   writeFileSync(folder.file('wait.mjs'), exampleOf('docs/approvals.md', 'js'));
   writeFileSync(folder.file('wait.py'), exampleOf('docs/approvals.md', 'python'));
   const programs = [start('node', 'wait.mjs'), start('python3', 'wait.py')];

@@ -28,9 +28,9 @@ const folder = new EmptyFolder();
 afterAll(() => EmptyFolder.removeAll());
 
 it.each([
-  ['of a checkout', join(ROOT, 'k8s/concordat'), CONFIG.imageRegistry],
-  ['that is packed', packed('concordat-chart'), PACKED_REGISTRY],
-])('the chart %s passes helm lint, and names the images of this version', async (_, chart, registry) => {
+  ['in the repository', join(ROOT, 'k8s/concordat'), CONFIG.imageRegistry],
+  ['in the release archive', packed('concordat-chart'), PACKED_REGISTRY],
+])('the Helm chart %s passes helm lint, and uses the images of this version', async (_, chart, registry) => {
   const helm = (...args: string[]): Promise<string> => folder.run(process.env['HELM_BIN']!, ...args, chart);
   expect(await helm('lint', '--strict')).toContain('0 chart(s) failed');
   expect(parse(await helm('show', 'chart'))).toMatchObject({ version: VERSION, appVersion: VERSION });
@@ -44,7 +44,7 @@ it('the compose file of a checkout builds the images of this version, and pulls 
   for (const service of ours) expect(service).toMatchObject({ pull_policy: 'never', build: { context: '.' } });
 });
 
-it('the compose file that is packed needs nothing of a checkout', async () => {
+it('the packaged compose file builds no image, and mounts only files from its archive', async () => {
   await folder.run('tar', '-xzf', packed('concordat-compose'));
   const services = servicesOf(folder.file('concordat/docker-compose.yml'));
   const mounted = services.flatMap(({ volumes = [] }) => volumes.flatMap((volume) => /^\.[^:]+/.exec(volume) ?? []));
@@ -53,7 +53,7 @@ it('the compose file that is packed needs nothing of a checkout', async () => {
   expect(mounted.map((path) => existsSync(folder.file(`concordat/${path}`)))).toEqual([true, true, true]);
 });
 
-it('an archive with other files than the expected ones is refused', async () => {
+it('the file list check rejects an archive with missing and unexpected files', async () => {
   await folder.run('tar', '-xzf', packed('concordat-client'));
   renameSync(folder.file('package/index.cjs'), folder.file('package/key.json'));
   await folder.run('tar', '-czf', 'wrong.tgz', 'package');

@@ -50,7 +50,7 @@ describe('the installed @concordat/client', () => {
     folder = await agentFolder().install(packed('concordat-client'));
   });
 
-  it('runs the agent of docs/agents.md as it stands there', async () => {
+  it('runs the example agent of docs/agents.md unchanged', async () => {
     const [, agent = ''] = /^```js\n([^]*?)\n```/m.exec(readFileSync(join(ROOT, 'docs/agents.md'), 'utf8')) ?? [];
     expect(agent.split('\n')).toHaveLength(15);
     expect(await runIn(folder, 'agent.mjs', agent)).toMatch(/replicas: 7 \} decided by \[ 'node-\d'[^]*replicas: 7/);
@@ -58,24 +58,24 @@ describe('the installed @concordat/client', () => {
     expect(JSON.parse(verified)).toMatchObject({ holds: true });
   });
 
-  it('decides and verifies in CommonJS, over NATS', async () => {
+  it('gets and verifies a decision in CommonJS, over NATS', async () => {
     expect(existsSync(folder.file('node_modules/sodium-native'))).toBe(true);
     expect(await runIn(folder, 'agent.cjs', program(REQUIRE, String(up!.ready['nats_url'])))).toBe(DECIDED);
   });
 
-  it('decides and verifies in ESM, without native packages', async () => {
+  it('gets and verifies a decision in ESM, without native packages', async () => {
     const bare = await agentFolder().install('--omit=optional', packed('concordat-client'));
     expect(bare.footprint().packages).toBe(1);
     expect(await runIn(bare, 'agent.mjs', program(IMPORT))).toBe(DECIDED);
   });
 
-  it('has only its own exports, and the same classes, in ESM and CommonJS', async () => {
+  it('exports the same names and classes in ESM and CommonJS', async () => {
     const names = Object.keys(sources).sort();
     const seen: unknown = JSON.parse(await runIn(folder, 'both.mjs', BOTH_WAYS));
     expect(seen).toEqual({ imported: names, required: names, isRecognized: true });
   });
 
-  it.each(['browser', 'node'])('decides and verifies when it is bundled for %s', async (platform) => {
+  it.each(['browser', 'node'])('gets and verifies a decision when bundled for %s', async (platform) => {
     const elsewhere = new EmptyFolder();
     writeFileSync(folder.file('entry.mjs'), program(IMPORT));
     await folder.run(tool('rolldown'), 'entry.mjs', '--platform', platform, '--file', elsewhere.file('bundle.mjs'));
@@ -87,7 +87,7 @@ describe('the installed @concordat/client', () => {
     { resolution: 'nodenext', module: 'nodenext', files: ['typed.mts', 'typed.cts'] },
     { resolution: 'bundler', module: 'esnext', files: ['typed.mts'] },
   ])(
-    'has types that hold under tsc --strict with $resolution, and refuse wrong calls',
+    'has types that pass tsc --strict with $resolution resolution, and reject invalid calls',
     async ({ resolution, module, files }) => {
       for (const name of files) writeFileSync(folder.file(name), program(IMPORT) + wrongCalls('@concordat/client'));
       writeFileSync(folder.file('page.mts'), wrongCalls('@concordat/client/browser'));
@@ -113,7 +113,7 @@ describe('the installed @concordat/client', () => {
   });
 });
 
-describe('the installed concordat-client of Python', () => {
+describe('the Python package concordat-client', () => {
   withSwarm();
   const git = process.env['INSTALL_FROM_GIT'];
 
@@ -121,7 +121,7 @@ describe('the installed concordat-client of Python', () => {
     ['its wheel', packed('concordat_client', '-py3-none-any.whl')],
     ['its source distribution', packed('concordat_client', '.tar.gz')],
     ...(git ? [['git', `${git.replace('#', '@')}#subdirectory=clients/python`]] : []),
-  ])('decides and verifies, from %s', async (_, source) => {
+  ])('gets and verifies a decision when installed from %s', async (_, source) => {
     const folder = agentFolder();
     await folder.run('python3', '-m', 'pip', 'install', '--no-index', '--target', '.', source);
     expect(await folder.run('python3', '-S', '-c', PYTHON)).toBe(`${VERSION} {'replicas': 7}`);

@@ -38,7 +38,7 @@ const INSTALLATIONS = [
   ...(git ? [{ how: 'from git', node: process.versions.node, args: ['--allow-git=all', git], at: IN_PROJECT }] : []),
 ];
 
-describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', ({ node, args, at }) => {
+describe.each(INSTALLATIONS)('the CLI installed $how with Node.js $node', ({ node, args, at }) => {
   let folder: EmptyFolder;
   let up: LocalUp | undefined;
   /** Retries until the service listens, because `up` can report the swarm before its guards have started. */
@@ -55,14 +55,14 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
     EmptyFolder.removeAll();
   });
 
-  it('is small', () => {
+  it('stays within the limits on package count and disk size', () => {
     const { packages, megabytes } = folder.footprint();
     expect(packages).toBeGreaterThan(3);
     expect(packages).toBeLessThanOrEqual(PACKAGES_MAX);
     expect(megabytes).toBeLessThanOrEqual(MEGABYTES_MAX);
   });
 
-  it('decides, verifies the certificate, and refuses a changed one', async () => {
+  it('gets a decision, verifies its certificate, and rejects an altered certificate', async () => {
     const server = ['--server', up!.urlOf('node-0')];
     await folder.run('concordat', 'propose', '{"replicas":7}', '--wait', '--cert', 'decision.json', ...server);
     const verdict: unknown = JSON.parse(await folder.run('concordat', 'verify', 'decision.json', '--json'));
@@ -71,7 +71,7 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
     await expect(folder.run('concordat', 'verify', 'changed.json')).rejects.toThrow('exit code 1');
   });
 
-  it('has one version in every service', async () => {
+  it('reports the same version in every service', async () => {
     expect(await folder.run('concordat', '--version')).toBe(VERSION);
     for (const service of SERVICES)
       expect(await (await fetched(service, '/api/docs/openapi.json')).json()).toMatchObject({
@@ -90,7 +90,7 @@ describe.each(INSTALLATIONS)('the command, installed $how with Node.js $node,', 
     );
   });
 
-  it('names every bundled package in its SBOM, and carries its licence', () => {
+  it('lists every bundled package in its SBOM, and includes the licence of each', () => {
     const bundled = [...mappedPackages(), 'preact'];
     const { components } = JSON.parse(folder.read(`${at}/dist/sbom.cdx.json`)) as { components: { name: string }[] };
     const listed = components.map(({ name }) => name);

@@ -37,7 +37,7 @@ async function expectNothingLeft(): Promise<void> {
   await until('all processes have ended', 5_000, () => Promise.resolve(running().length === 0 || undefined));
 }
 
-describe('concordat demo pay, installed from its tarball,', () => {
+describe('`concordat demo pay` installed from the tarball', () => {
   let printed: string;
   let tookMs: number;
   /** Returns the amounts that the bank booked for an invoice, first without tickets and then with tickets. */
@@ -59,28 +59,28 @@ describe('concordat demo pay, installed from its tarball,', () => {
     tookMs = performance.now() - startMs;
   });
 
-  it('1. pays an invoice twice after a lost answer, and with tickets once', () => {
+  it('step 1: after a lost response, pays twice without tickets and once with tickets', () => {
     expect(paid(17)).toEqual([[9_000, 9_000], [9_000]]);
     expect(step(1)).toMatch(/paid twice \(90\.00 \+ 90\.00\) +\| .*paid once \(90\.00\)/);
   });
 
-  it('2. pays what a poisoned page asks for, and with tickets nothing', () => {
+  it('step 2: pays an amount injected by a malicious page only without tickets', () => {
     expect(paid(18)).toEqual([[900_000], []]);
     expect(step(2)).toContain('ARGUMENTS_DIFFER');
   });
 
-  it('3. pays again after the payer was killed, and with tickets leaves it to a person', () => {
+  it('step 3: after the payer is killed, pays twice without tickets and once with tickets', () => {
     expect(paid(19)).toEqual([[9_000, 9_000], [9_000]]);
     expect(step(3)).toMatch(/SIGKILL.*SIGKILL.*as unsure.*settles it: done/s);
   });
 
-  it('4. pays once while one member is dead and another lies', () => {
+  it('step 4: pays once while one member is down and another is Byzantine', () => {
     expect(paid(20)).toEqual([[], [9_000]]);
     expect(step(4)).toMatch(/is killed.*"already paid" in [1-9]/s);
     expect(genesisFromJson(JSON.parse(folder.read('kept/genesis.json'))).table.f).toBe(2);
   });
 
-  it('5. leaves a receipt that holds without any member, and not with one digit changed', () => {
+  it('step 5: saves a receipt that is valid offline, and invalid with one digit changed', () => {
     const genesis = genesisFromJson(JSON.parse(folder.read('kept/genesis.json')));
     const verify = (receipt: string) => verifyReceipt(JSON.parse(receipt), genesis, verifierPrimitives('ed25519'));
     const receipt = folder.read('kept/receipt.json');
@@ -89,18 +89,18 @@ describe('concordat demo pay, installed from its tarball,', () => {
     expect(verify(folder.read('kept/receipt-changed.json')).holds).toBe(false);
   });
 
-  it('takes less than a minute, fits 100 columns, and leaves nothing behind', async () => {
+  it('takes less than a minute, fits 100 columns, and leaves no temporary file or process', async () => {
     expect(tookMs).toBeLessThan(IDLE_MS_MAX * busyness());
     expect(printed.split('\n').filter((line) => line.length > 100)).toEqual([]);
     await expectNothingLeft();
   });
 
-  it('overwrites nothing that was kept', async () => {
+  it('fails if the --keep directory already exists', async () => {
     await expect(folder.run('concordat', 'demo', 'pay', '--keep', 'kept')).rejects.toThrow(/exit code 2.*exists/s);
   });
 });
 
-it('leaves nothing behind after Ctrl-C either, and says that it did not end', async () => {
+it('`concordat demo pay` reports a Ctrl-C, and leaves no temporary file or process', async () => {
   const demo = spawn('concordat', ['demo', 'pay'], { cwd: folder.path, env: folder.env });
   const [gone, said] = [once(demo, 'exit'), text(demo.stderr)];
   // When the demo prints its table header, the members and the payers are running.

@@ -54,15 +54,15 @@ afterAll(async () => {
   EmptyFolder.removeAll();
 });
 
-it('ships units that systemd accepts without a warning', async () => {
+it('the package contains systemd units that pass verification without a warning', async () => {
   const units = readdirSync(installed.file(UNITS)).map((unit) => `../${UNITS}/${unit.replace('@', '@member')}`);
   expect(units).toHaveLength(2);
   const verified = await alpha.attempt(`${ensuredSystemdAnalyze()} verify ${units.join(' ')}`);
   expect(verified).toEqual({ exitCode: 0, out: '', err: '' });
 });
 
-describe('four parties that follow the guide', () => {
-  it('found one swarm with three commands each', async () => {
+describe('a swarm that four organisations set up by following the guide', () => {
+  it('starts after three commands per organisation', async () => {
     const lines = ['1. Create your keys', '2. Build the genesis', '3. Run'].flatMap(guide);
     expect(lines).toHaveLength(3);
     const [init = '', found = ''] = lines;
@@ -88,7 +88,7 @@ describe('four parties that follow the guide', () => {
     expect(delta.log).not.toContain('has stopped');
   });
 
-  it('grant and revoke access on their own', async () => {
+  it("lets one organisation grant and revoke an agent's access", async () => {
     const [grant = '', use = '', revoke = ''] = guide('Give an agent access');
     await beta.logs(/started member/, () => beta.run(grant));
     await healthy(founders);
@@ -101,7 +101,7 @@ describe('four parties that follow the guide', () => {
     await expect(beta.run(use)).rejects.toThrow(/token/);
   });
 
-  it('renew certificates on their own', async () => {
+  it('lets one organisation renew its TLS certificates', async () => {
     await beta.logs(/Server is ready/, async () => {
       rmSync(beta.file('broker/tls-key.pem'));
       expect(await beta.run(...guide('Renew certificates'))).toContain('broker/tls.pem');
@@ -109,19 +109,19 @@ describe('four parties that follow the guide', () => {
     await decide(founders);
   });
 
-  it('decide while the leading party is frozen', async () => {
+  it("keeps deciding while the processes of the leader's organisation are suspended", async () => {
     const party = await leader();
     party.signal('SIGSTOP');
     await decide(without(party)).finally(() => party.signal('SIGCONT'));
   });
 
-  it('decide after the leading party was killed', async () => {
+  it("keeps deciding after the processes of the leader's organisation are killed", async () => {
     const party = await leader();
     party.signal('SIGKILL');
     await decide(without(party)).finally(() => party.start(RUN));
   });
 
-  it("decide while the leading party's NATS server drops what it should route", async () => {
+  it("keeps deciding while the leader's NATS server drops routed messages", async () => {
     const party = await leader();
     const dropping = 'cluster { permissions { import { deny: "bft.>" }, export { deny: "bft.>" } }';
     await party.logs(/Route connection created/, () => party.editBroker('cluster {', dropping));
@@ -137,8 +137,8 @@ describe('four parties that follow the guide', () => {
   });
 });
 
-describe('one party', () => {
-  it('can read everything, publish on any subject and take queue-group requests', async () => {
+describe('one malicious organisation of four', () => {
+  it("can read others' proposals, publish on their NATS subjects, and receive queue-group requests", async () => {
     const [nkey] = /U[A-Z2-7]{55}/.exec(await delta.run('concordat key any.nk --nkey'))!;
     await delta.editBroker('users: [', `users: [ { nkey: ${nkey} }`);
     const unrestricted = await delta.connect(delta.file('any.nk'));
@@ -166,7 +166,7 @@ describe('one party', () => {
     }
   });
 
-  it("cannot serve another party's clients, although its certificates name the same host", async () => {
+  it("cannot impersonate another organisation's NATS server on the same host name", async () => {
     await healthy(founders);
     const { nats } = JSON.parse(delta.read('context.json')) as { nats: string };
     const line = `CONCORDAT_CONTEXT= concordat req bft.prod.api.health --nats ${nats} --nats-ca ca.pem --nkey admin/nats.nk`;
@@ -174,7 +174,7 @@ describe('one party', () => {
     await expect(alpha.run(line)).rejects.toThrow(/certificate/);
   });
 
-  it("cannot change members, operators, policies or others' keys with any key that it holds", async () => {
+  it("cannot change members, operators, policies or others' stored keys with its own signing keys", async () => {
     const { client_id: id } = JSON.parse(await alpha.run('concordat key agent.json --json')) as { client_id: string };
     await alpha.run(`concordat state put '~${id}/plan' mine --key agent.json`);
     await delta.run('concordat key next.json');
@@ -197,8 +197,8 @@ describe('one party', () => {
   });
 });
 
-describe('the other three parties', () => {
-  it('replace that party by a fifth', async () => {
+describe('replacement of one organisation of four', () => {
+  it('takes effect after the other three organisations approve', async () => {
     const three = without(delta);
     const [init = '', trust = '', run = ''] = guide('Start the new party');
     omega.receive(alpha, 'genesis.json');
@@ -234,7 +234,7 @@ describe('the other three parties', () => {
     await until("omega's audit log", START_MS, () => omega.run('concordat log prove 0'));
   });
 
-  it("reject the old party's certificates, nkeys and operator key", async () => {
+  it("invalidates the removed organisation's TLS certificates, nkeys and operator key", async () => {
     for (const party of without(delta)) {
       await party.logs(/TLS route handshake error.*certificate/, () => undefined);
       await expect(party.connect(delta.file('member/nats.nk'))).rejects.toThrow('Authorization Violation');
@@ -247,13 +247,13 @@ describe('the other three parties', () => {
     );
   });
 
-  it('tolerate a faulty party again', async () => {
+  it('leaves a swarm that tolerates the failure of one organisation', async () => {
     alpha.signal('SIGKILL');
     await decide([beta, gamma, omega]);
   });
 });
 
-it('runs a member with the settings in its environment', async () => {
+it('`concordat run member --from-env` starts a member with settings from environment variables', async () => {
   alpha.start('concordat run broker');
   alpha.start(`sh -ac 'cd member && . ./settings.env && exec concordat run member --from-env'`);
   await healthy([alpha]);

@@ -31,7 +31,7 @@ beforeAll(async () => {
 });
 afterAll(() => EmptyFolder.removeAll());
 
-it("keeps the tools' types, and refuses other values, in ESM and CommonJS", async () => {
+it('the framework adapters preserve tool types, and reject a value that is not a tool', async () => {
   mkdirSync(folder.file('typed'));
   const files = ['typed/program.mts', 'typed/program.cts'];
   for (const name of files) writeFileSync(folder.file(name), TYPED_PROGRAM);
@@ -39,7 +39,7 @@ it("keeps the tools' types, and refuses other values, in ESM and CommonJS", asyn
   expect(await folder.run('node', 'typed/program.cjs')).toMatch(/^(TypeError: the first argument must be .*\n?){3}$/);
 });
 
-describe('with a swarm', () => {
+describe('agent frameworks with a running swarm', () => {
   let swarm: Swarm;
   let operator: SwarmClient;
   let executor: string;
@@ -107,7 +107,7 @@ describe('with a swarm', () => {
     beforeAll(() => void (agent = launch()));
     afterAll(() => agent.kill());
 
-    it('pauses, and requests again in a new process if the ticket has lapsed', async () => {
+    it('pauses for approval, and requests a new ticket after a restart if the first has expired', async () => {
       const script = await scripted([[17]], {}, { life_ms: 1000 });
       expect(await agent.step(script, 'start')).toEqual(PAUSED);
       await agent.kill();
@@ -127,7 +127,7 @@ describe('with a swarm', () => {
       expect(paid(script)).toEqual([17]);
     });
 
-    it("does not accept the framework's approval in place of votes", async () => {
+    it('does not run a tool that is approved in the framework but has no votes in the swarm', async () => {
       const script = await scripted([[17]]);
       await agent.step(script, 'start');
       const expected = name.startsWith('Lang') ? PAUSED : { told: [matching(/is waiting for approval/)] };
@@ -135,7 +135,7 @@ describe('with a swarm', () => {
       expect(paid(script)).toEqual([]);
     });
 
-    it('requests parallel calls together, and tells the model why one was rejected', async () => {
+    it('requests tickets for parallel tool calls together, and tells the model why one was rejected', async () => {
       const script = await scripted([[17, 18]]);
       await agent.step(script, 'start');
       expect(await states(script)).toEqual(['asked', 'asked']);
@@ -145,13 +145,13 @@ describe('with a swarm', () => {
       expect(paid(script)).toEqual([17]);
     });
 
-    it('runs a deliberate repeat, without a pause if the policy needs no votes', async () => {
+    it('runs a repeated tool call again, and does not pause if the policy needs no votes', async () => {
       const script = await scripted([[17], [18], [17]], {}, { rule: 0 });
       expect(await agent.step(script, 'start')).toEqual({ told: ['paid 17', 'paid 18', 'paid 17'] });
       expect(paid(script)).toEqual([17, 18, 17]);
     });
 
-    it('runs once per key, and marks the stored results', async () => {
+    it('runs a tool once per idempotency key, and tells the model when a result is a stored one', async () => {
       const script = await scripted([[17, 17], [17]], { isKeyed: true });
       await agent.step(script, 'start');
       await vote(script, 17);
@@ -159,13 +159,13 @@ describe('with a swarm', () => {
       expect(paid(script)).toEqual([17]);
     });
 
-    it('waits in the call if it cannot pause', async () => {
+    it('waits for approval inside the tool call if the agent cannot pause', async () => {
       const script = await scripted([[17]], { cannotPause: true });
       const [report] = await Promise.all([agent.step(script, 'start'), vote(script, 17)]);
       expect(report).toEqual({ told: ['paid 17'] });
     });
 
-    it('requests no ticket for invalid input, and records a tool that throws as unsure', async () => {
+    it('requests no ticket for invalid input, and marks the ticket `unsure` if the tool throws', async () => {
       const script = await scripted([['seventeen'], [500]], {}, { rule: 0 });
       const told = [matching(/schema|Invalid input/), matching(/may have had an effect/)];
       expect(await agent.step(script, 'start')).toEqual(isPython ? { error: 'UNSURE' } : { told });
@@ -174,7 +174,7 @@ describe('with a swarm', () => {
 
     // In these graphs, the tool returns a Command for invoice 300.
     if (name.startsWith('LangGraph'))
-      it('finishes approved calls before it pauses again, and does not repeat them in the replayed node', async () => {
+      it('runs approved calls before it pauses again, and does not repeat them on resume', async () => {
         const script = await scripted([[18, 17, 300]]);
         await agent.step(script, 'start');
         await Promise.all([vote(script, 17), vote(script, 300)]);

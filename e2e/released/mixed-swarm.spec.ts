@@ -15,7 +15,7 @@ import { BUILDS } from './builds';
 
 const SWARMS = BUILDS.flatMap((build) => (['pbft', 'hotstuff'] as const).map((engine) => ({ ...build, engine })));
 
-describe.each(SWARMS)('members of $version and of this version, with $engine', ({ folder, protocol, engine }) => {
+describe.each(SWARMS)('a rolling upgrade from $version with $engine', ({ folder, protocol, engine }) => {
   let swarm: Swarm;
   let load: DirectLoad | undefined;
   beforeAll(async () => {
@@ -53,7 +53,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
     }
   };
 
-  it("answer this version's client before any is upgraded", async () => {
+  it('serves the current client before any member is upgraded', async () => {
     for (const servers of [swarm.members.map(({ url }) => url), swarm.nats.url]) {
       for (const genesis of [genesisToJson(swarm.genesis), undefined]) {
         const agent = await connect({ servers, genesis, swarm: swarm.genesis.swarm });
@@ -67,7 +67,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
     await useSharedState(connect, 'nats', { genesis: undefined, servers: swarm.nats.url, swarm: swarm.genesis.swarm });
   });
 
-  it('decide all the while, as two of four are upgraded on their data', async () => {
+  it('loses no request while two of four members are upgraded', async () => {
     load = new DirectLoad(swarm.members, 1);
     for (const index of [0, 1]) {
       await load.more();
@@ -84,14 +84,14 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
   });
 
   if (protocol >= 2)
-    it('serve keys and locks to the clients of both versions', async () => {
+    it('serves keys and locks to clients of both versions', async () => {
       const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
       await useSharedState(released.connect, 'released');
       await useSharedState(connect, 'current');
       await useSharedState(connect, 'unsigned', { genesis: undefined });
     });
 
-  it('need each other: whoever is killed, the leader too, the rest decides, and it votes again after its restart', async () => {
+  it('forms a quorum of mixed versions when a member is killed, and the member votes after its restart', async () => {
     const leader = await swarm.leader();
     // Kill members one at a time, including at least one of each version. The remaining three members always include
     // both versions.
@@ -110,7 +110,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
     }
   });
 
-  it('go on to the newest protocol under load, once all are upgraded and told of', async () => {
+  it('reaches the newest protocol under load once all members are upgraded', async () => {
     load = new DirectLoad(swarm.members, 1);
     for (const member of [swarm.member(2), swarm.member(3)]) {
       await load.more();
@@ -137,7 +137,7 @@ describe.each(SWARMS)('members of $version and of this version, with $engine', (
     await useSharedState(connect, 'upgraded');
   });
 
-  it('tell the same decisions in the same order, and accuse nobody', async () => {
+  it('ends with the same decisions at all members, and no evidence of misbehaviour', async () => {
     await settledSequence(swarm, 60_000);
     const [first, ...others] = await Promise.all(swarm.members.map((member) => decidedAt(swarm, member)));
     expect(first?.length).toBeGreaterThan(20);

@@ -20,7 +20,7 @@ describe.each(BUILDS.filter(({ protocol }) => protocol === 2))('`up --protocol-v
   });
   afterAll(() => up.stop());
 
-  it(`founds a swarm that the client of ${version} verifies`, async () => {
+  it(`creates a swarm whose decisions and proofs the client of ${version} verifies`, async () => {
     const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const client = await released.connect({ servers: up.urlOf('node-0'), genesis });
@@ -34,7 +34,7 @@ describe.each(BUILDS.filter(({ protocol }) => protocol === 2))('`up --protocol-v
     expect(JSON.stringify(up.events)).toContain('each of the 2 operators can change the swarm alone');
   });
 
-  it('keeps its guards when it is upgraded and raises its threshold', async () => {
+  it('keeps the guards healthy after a protocol upgrade and a raise of the operator threshold', async () => {
     for (const command of [['upgrade'], ['operator', 'threshold', '2']])
       expect(await concordat(...command, '--swarm', up.folder)).toMatchObject({ exitCode: 0 });
     await until('the member table lists the guards', 30_000, async () => {

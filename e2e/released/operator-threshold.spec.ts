@@ -18,7 +18,7 @@ const LARGE = { kind: 'pay', key: 'large', arguments: 'x'.repeat(20_000) };
 const programIn = (checkout: string, app: string): string => join(checkout, 'dist/apps', app, 'main.cjs');
 
 // The tests follow docs/operating/upgrading.md, and each one continues where the previous one ended.
-describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and guards', ({ folder }) => {
+describe.each(WITHOUT_THRESHOLD)('upgrade of a $version swarm with keys, tickets and guards', ({ folder }) => {
   let swarm: Swarm;
   let agent: SwarmClient;
   let load: DirectLoad | undefined;
@@ -101,14 +101,14 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     await swarm.stop();
   });
 
-  it('refuses large arguments with its limit', async () => {
+  it('rejects ticket arguments above 16 KiB before the upgrade', async () => {
     const keyless = await connect({ servers: swarm.member(0).url });
     for (const { tickets } of [agent, keyless])
       await expect(tickets.request(LARGE)).rejects.toThrow(/16 KiB.*`concordat upgrade`/);
     await keyless.close();
   });
 
-  it('is upgraded under load, and keeps its rules until every member is recorded', async () => {
+  it('rejects an operator threshold of 2 until the upgrade of every member is recorded', async () => {
     load = new DirectLoad(swarm.members, 1);
     writing = write();
     // A later test awaits the writer, and reports its failure.
@@ -134,7 +134,7 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     expect((await concordat('operator', 'list', ...at())).body).toMatchObject({ threshold: 1 });
   });
 
-  it('adds operators and raises its threshold, still under load', async () => {
+  it('loses no request while operators are added and the operator threshold is raised', async () => {
     for (const name of ['south', 'west'])
       expect(await runAs(['operator'], 'operator', 'add', name, await newKeyOption(file(`${name}.json`)))).toEqual([0]);
     const appointments = GUARD_ROLES.map((role) => `--appointment=${file(`${role}/appointment.json`)}`);
@@ -147,7 +147,7 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     expect((await agent.state.get('counter')).entry?.value).toBe(String(written));
   });
 
-  it('then needs two operators, who can remove the first one', async () => {
+  it('requires two operators for a change at threshold 2, including removal of the first operator', async () => {
     const raise = ['ticket', 'budget', 'set', 'daily', '500'];
     expect(await runAs(['operator'], ...raise)).toEqual([PENDING]);
     expect(await agent.tickets.budgets()).toMatchObject([{ limit: 100 }]);
@@ -155,7 +155,7 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     expect(await runAs(['south', 'west'], 'operator', 'remove', 'operator-1')).toEqual([PENDING, 0]);
   });
 
-  it('has kept its keys, and runs each earlier ticket once', async () => {
+  it('preserves stored keys, and runs each ticket from before the upgrade once', async () => {
     expect((await agent.state.get('config/model', { read: 'proven' })).entry?.value).toBe('large');
     expect(await request(1)).toMatchObject({ id: finished.id, state: 'done' });
     await pay(finished, 1);
@@ -164,14 +164,14 @@ describe.each(WITHOUT_THRESHOLD)('a swarm of $version with keys, tickets and gua
     expect(await agent.tickets.budgets()).toMatchObject([{ limit: 500, spent: 20 }]);
   });
 
-  it('stores large arguments, which the released client reads as private', async () => {
+  it('allows large ticket arguments, which the old client reads as null', async () => {
     const { id, digest } = await agent.tickets.request(LARGE);
     const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
     const reader = await released.connect({ servers: swarm.member(0).url });
     expect(await reader.tickets.get(id).finally(() => reader.close())).toMatchObject({ digest, arguments: null });
   });
 
-  it('has kept its guards, and the members record new heads of the same audit log', async () => {
+  it('keeps the guards healthy, and continues the same audit log', async () => {
     const heads = async () => (await agent.call('list_log_heads')).log_heads;
     const [before] = await heads();
     await agent.decide('after the upgrade');

@@ -50,11 +50,11 @@ describe.each(BUILDS)('`concordat log verify` of $version', ({ folder }) => {
     return JSON.parse(stdout.toString());
   }
 
-  it('accepts a log with entries on tickets', () => {
+  it('accepts an audit log with ticket entries written by the current version', () => {
     expect(verdictOn(ON_TICKETS)).toMatchObject({ holds: true, size: ON_TICKETS.length });
   });
 
-  it('would call it forged if they had a kind of their own', () => {
+  it('rejects an audit log with an entry of the unknown kind `ticket`', () => {
     expect(verdictOn([{ kind: 'ticket' } as unknown as LogEvent])).toMatchObject({
       holds: false,
       reason: expect.stringContaining('event.kind must be one of') as unknown,

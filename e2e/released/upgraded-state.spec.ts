@@ -13,7 +13,7 @@ import { BUILDS } from './builds';
 
 const WITHOUT_STATE = BUILDS.filter(({ protocol }) => protocol === 1);
 
-describe.each(WITHOUT_STATE)('a swarm of $version with ballots, a member that joined, and clients', ({ folder }) => {
+describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an added member', ({ folder }) => {
   const program = join(folder, 'dist/apps/consensus-node/main.cjs');
   let swarm: Swarm;
   let agent: SwarmClient;
@@ -55,7 +55,7 @@ describe.each(WITHOUT_STATE)('a swarm of $version with ballots, a member that jo
     await swarm.stop();
   });
 
-  it('is upgraded under load, member by member, and has a shared state only when all are', async () => {
+  it('loses no request, and enables the key-value store only when all members are upgraded', async () => {
     load = new DirectLoad(swarm.members, 1);
     for (const member of swarm.members) {
       await load.more();
@@ -74,7 +74,7 @@ describe.each(WITHOUT_STATE)('a swarm of $version with ballots, a member that jo
     expect(load.unanswered).toEqual([]);
   }, 180_000);
 
-  it('has all of it, also after a checkpoint with keys and a power cut', async () => {
+  it('preserves decisions, ballots and keys when all members are killed after a checkpoint', async () => {
     const { revision } = await agent.state.get('first');
     expect(await agent.state.get('first', { read: 'proven', atLeast: revision })).toMatchObject({
       entry: { value: 'yes' },

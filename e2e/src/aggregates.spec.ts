@@ -3,11 +3,11 @@ import { verifierPrimitives } from '@concordat/crypto';
 import { Swarm } from './testing/swarm';
 import { wholeSwarm } from './testing/swarm-checks';
 
-describe('a swarm of PBFT whose certificates are aggregates', () => {
+describe('a PBFT swarm with BLS aggregate certificates', () => {
   let swarm: Swarm;
   afterEach(() => swarm.stop());
 
-  it('decides with one member down, takes it back, and proves each decision with one signature', async () => {
+  it('certifies each decision with one signature, while a member is down and after it returns', async () => {
     swarm = await Swarm.start({ certificateForm: 'bls-aggregate', checkpointInterval: 4 });
     const primitives = verifierPrimitives('ed25519');
     const signersOf = async (value: unknown): Promise<readonly string[]> => {

@@ -44,7 +44,7 @@ describe('a swarm under attack', () => {
 
   const signed = (): string[] => ['--genesis', join(up.folder, 'genesis.json')];
 
-  it.each(ATTACKS)('has it noticed, answered within a second, and goes on deciding: %s', async (kind) => {
+  it.each(ATTACKS)('detects the %s attack, responds within a second, and keeps deciding', async (kind) => {
     const until = ['--duration', DURATION_MAX, '--until-answered'];
     const { exitCode, body } = await concordat('attack', kind, '--data', up.folder, ...until);
     expect([exitCode, body]).toMatchObject([0, { attack: kind, decisions: { failed: 0 } }]);
@@ -53,7 +53,7 @@ describe('a swarm under attack', () => {
     expect(answered.after_ms - detected.after_ms).toBeLessThan(ANSWERED_WITHIN_MS * busyness());
   });
 
-  it('isolates who was proven to lie, and nobody else', async () => {
+  it('isolates only the members that are proven Byzantine', async () => {
     const isolated = await until('they are isolated', 30_000, async () => {
       const { node_statuses: nodes } = await statusOf(up.urlOf('node-0'));
       const found = nodes.filter((node) => node.isolated).map((node) => node.node_id);
@@ -66,7 +66,7 @@ describe('a swarm under attack', () => {
     }
   });
 
-  it('has a log of all that, which holds', async () => {
+  it('has a valid audit log after the attacks', async () => {
     const witnesses = ['node-0', 'node-1', 'node-2'].flatMap((name) => ['--witness', up.urlOf(name)]);
     const logger = ['--server', up.urlOf('memory-logger')];
     expect(await concordat('log', 'verify', ...logger, ...signed(), ...witnesses)).toMatchObject({
@@ -75,7 +75,7 @@ describe('a swarm under attack', () => {
     });
   });
 
-  it('goes on deciding while a member is cut off, and gets it back when the attack is killed', async () => {
+  it('keeps deciding while a member is partitioned, and the member votes again after the attack', async () => {
     const args = [CLI, 'attack', 'partition', '--data', up.folder, '--member', 'node-1', '--json'];
     const attack = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
     const ended = once(attack, 'exit');

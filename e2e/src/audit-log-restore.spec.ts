@@ -13,7 +13,7 @@ type Status = AnswerOf<'get_log_status'>;
 let swarm: Swarm;
 afterEach(() => swarm.stop());
 
-it.each([2, 3])('an old export restores with a gap, also twice, in protocol %i', async (protocol) => {
+it.each([2, 3])('each restore of an old audit log export records a gap, in protocol %i', async (protocol) => {
   swarm = await Swarm.start({ nodes: 1, protocol });
   const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '100' }, 'logger');
   const file = (name: string): string => join(swarm.folder, name);

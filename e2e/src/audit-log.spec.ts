@@ -61,7 +61,7 @@ const batches = async (): Promise<number[]> =>
   (await entries()).flatMap(({ event }) => (event.kind === 'decision' ? [event.sequence] : []));
 const decide = async (value: unknown): Promise<number> => sequenceOf(await swarm.member(0).decide(value));
 
-it('every decision is logged, and witnessed by the members; being witnessed makes no log grow', async () => {
+it('the audit log records every decision, except the decisions that store its own signed head', async () => {
   const sequences = [await decide(1), await decide(2), await decide(3)];
   const { witnessed: head, size } = await witnessed(sequences.at(-1)!);
   expect(await batches()).toEqual(sequences);
@@ -77,7 +77,7 @@ it('every decision is logged, and witnessed by the members; being witnessed make
   expect((await status()).size).toBe(size);
 });
 
-it('an entry is proven to whoever has the head alone', async () => {
+it('the Merkle proof of an audit log entry verifies against the log head alone', async () => {
   const { witnessed: head } = await status();
   const { body } = await logger.get('/api/v1/log/prove?index=1');
   const path = (body['path'] as string[]).map(fromHex);
@@ -85,7 +85,7 @@ it('an entry is proven to whoever has the head alone', async () => {
   expect(verifyMerklePath(nativeHash, leaf, 1, head!.size, path, fromHex(head!.root))).toBe(true);
 });
 
-it("what a guard reports is logged, and the swarm's memory has a copy of all", async () => {
+it('the audit log records a signed threat report, ignores a forged one, and is copied to JetStream', async () => {
   const { size } = await status();
   const client = await connect({ servers: swarm.nats.url });
   try {
@@ -110,7 +110,7 @@ it("what a guard reports is logged, and the swarm's memory has a copy of all", a
   }
 });
 
-it('its loss holds nobody up, and it goes on where it stopped', async () => {
+it('members keep deciding while the audit logger is down, and the logger catches up after a restart', async () => {
   const before = (await status()).witnessed!;
   await logger.end('SIGKILL');
   const missed = [await decide('while'), await decide('it is'), await decide('away')];
@@ -121,7 +121,7 @@ it('its loss holds nobody up, and it goes on where it stopped', async () => {
   expect(verifyLog(nativeHash, texts, [before])).toMatchObject({ holds: true, size });
 });
 
-it('a log that was rolled back is found by what the members witnessed, and goes on from its export', async () => {
+it('a rollback of the audit log is detected, and importing an export repairs the log', async () => {
   const [data, older, exported] = ['logger/data', 'older', 'log.jsonl'].map((name) => join(swarm.folder, name)) as [
     string,
     string,
@@ -158,7 +158,7 @@ it('a log that was rolled back is found by what the members witnessed, and goes 
   expect((await witnessed(await decide('remembered'))).status).toBe('healthy');
 });
 
-it("a thief of the logger's key cannot rewrite the past, and holds up nobody", async () => {
+it("members reject a rewritten audit log signed with the logger's stolen key, and keep deciding", async () => {
   const head = (await status()).witnessed!;
   const { nodeId, swarmId, signer, appointment } = identity;
   const forged = new LogChain(nativeHash);
@@ -176,7 +176,7 @@ it("a thief of the logger's key cannot rewrite the past, and holds up nobody", a
   expect((await status()).witnessed!.size).toBeGreaterThanOrEqual(head.size);
 });
 
-it('what a thief adds to the log is found out by the logger, and the members go on', async () => {
+it('the audit logger detects an entry appended with its stolen key, and members keep deciding', async () => {
   const known = (await status()).witnessed!;
   const stolen = new LogChain(nativeHash);
   for (const entry of await entries()) stolen.take(canonicalJson(entry));

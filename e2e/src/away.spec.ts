@@ -26,7 +26,7 @@ const rejected = (member: MemberProcess, code: string): Promise<number> =>
   metric(member, `consensus_rejections_total{code="${code}"}`);
 const resident = (member: MemberProcess): Promise<number> => metric(member, 'process_resident_memory_bytes');
 
-describe(`a member that missed ${String(MISSED)} decisions and two epochs`, () => {
+describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () => {
   let swarm: Swarm;
   let bus: NatsBus;
   let liar: CatchUpLiar;
@@ -50,7 +50,7 @@ describe(`a member that missed ${String(MISSED)} decisions and two epochs`, () =
     await swarm.stop();
   });
 
-  it('is away while the others decide, change epochs, and drop old decisions', async () => {
+  it('the other members decide, change epochs and prune old decisions while one member is down', async () => {
     const changes = new Changes(swarm);
     await swarm.named(AWAY).end('SIGKILL');
     const score = (behavior_score: number): Promise<unknown> =>
@@ -68,7 +68,7 @@ describe(`a member that missed ${String(MISSED)} decisions and two epochs`, () =
     }
   });
 
-  it('what was dropped is told of as dropped; history holds the rest and the sums over all', async () => {
+  it('members return PRUNED for a pruned decision, and still count it in the history total', async () => {
     for (const member of honest()) {
       for (const path of ['consensus/', 'why?proposal_id='])
         expect(await member.get(`/api/v1/${path}${firstProposal}`)).toMatchObject({
@@ -92,7 +92,7 @@ describe(`a member that missed ${String(MISSED)} decisions and two epochs`, () =
     }
   });
 
-  it('meets a peer that offers the certified state and sends other bytes: it skips it, and says why', async () => {
+  it('the returning member rejects a corrupt state chunk from a Byzantine member', async () => {
     await swarm.named(LIAR).end('SIGKILL');
     const key = readKeyFile(join(swarm.folder, LIAR, 'key.json'));
     const epochs = await epochsOf(swarm, swarm.member(0), primitives);
@@ -112,7 +112,7 @@ describe(`a member that missed ${String(MISSED)} decisions and two epochs`, () =
     for (const member of honest()) member.thaw();
   });
 
-  it('takes the state over from the others, votes where its vote is needed, and stays as small as they are', async () => {
+  it('the returning member gets the state from honest members with bounded memory, and votes again', async () => {
     const away = swarm.named(AWAY);
     let peak = 0;
     await until('it has caught up', 60_000, async () => {

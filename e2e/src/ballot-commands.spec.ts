@@ -17,7 +17,7 @@ describe('a secret ballot from the command line', () => {
   afterAll(() => swarm.stop());
 
   it(
-    'is decided with a member less, and proves its result offline',
+    'is tallied while one member is down, and its result verifies offline',
     async () => {
       const file = (name: string): string => join(swarm.folder, name);
       const patience = ['--genesis', file('genesis.json'), '--timeout-ms', String(WAIT_MS)];

@@ -62,7 +62,7 @@ describe('secret ballots of seven members and a hundred voters', () => {
   };
 
   it(
-    'come to a result that anybody can verify, through a change of epoch, without a member and with a liar',
+    'produce a verifiable result despite an epoch change, a killed member and an invalid vote',
     async () => {
       const first = swarm.member(0);
       const ballots = [

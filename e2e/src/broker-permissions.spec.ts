@@ -100,7 +100,7 @@ const SUBSCRIBE: Readonly<Record<string, readonly string[]>> = {
   '$SYS.>': NOBODY,
 };
 
-describe('the broker under the configuration of `concordat provision`', () => {
+describe('a NATS broker configured by `concordat provision`', () => {
   let locked: Provisioned;
   const buses = new Map<string, NatsBus>();
   const listeners = new Map<string, (refused: string) => void>();
@@ -150,19 +150,19 @@ describe('the broker under the configuration of `concordat provision`', () => {
   const expected = (table: Readonly<Record<string, readonly string[]>>, identity: string): string[] =>
     Object.keys(table).filter((subject) => table[subject]!.includes(identity));
 
-  it.each(IDENTITIES)('lets %s say what it has to say, and nothing else', async (identity) => {
+  it.each(IDENTITIES)('lets %s publish only on the subjects that its role needs', async (identity) => {
     const open = await allowed(identity, Object.keys(PUBLISH), (subject) =>
       as(identity).publish(subject, new Uint8Array(0)),
     );
     expect(open).toEqual(expected(PUBLISH, identity));
   });
 
-  it.each(IDENTITIES)('lets %s hear what it has to hear, and nothing else', async (identity) => {
+  it.each(IDENTITIES)('lets %s subscribe only to the subjects that its role needs', async (identity) => {
     const open = await allowed(identity, Object.keys(SUBSCRIBE), subscribe(identity));
     expect(open).toEqual(expected(SUBSCRIBE, identity));
   });
 
-  it('lets nobody else hear the answers to anybody', async () => {
+  it('lets only the owner of a reply inbox subscribe to it', async () => {
     for (const identity of IDENTITIES) {
       const seed = Buffer.from(readFileSync(locked.file(identity, 'nats.nk'), 'latin1').trim());
       const inbox = `_INBOX.${fromSeed(seed).getPublicKey()}.>`;
@@ -173,7 +173,7 @@ describe('the broker under the configuration of `concordat provision`', () => {
     }
   });
 
-  it('keeps answers from going where a forged reply subject leads', async () => {
+  it('blocks a response to a forged reply subject', async () => {
     const heard: string[] = [];
     const listener = as('node-1').subscribe(`${S}.consensus.>`, (_, subject) => heard.push(subject));
     const refusal = new Promise<string>((done) => listeners.set('node-0', done));
@@ -192,7 +192,7 @@ describe('the broker under the configuration of `concordat provision`', () => {
     listener.unsubscribe();
   });
 
-  it('keeps streams from taking in what is not meant for them, though a member sets up its own', async () => {
+  it('keeps requests and direct messages out of a stream that a member creates to capture them', async () => {
     const { streams } = await as('node-0').connection.jetstreamManager();
     const name = `decisions_${SWARM}`;
     await streams.add({ name, subjects: [`${S}.event.decisions`, `${S}.api.>`, `${S}.direct.>`, '_INBOX.>'] });
@@ -204,7 +204,7 @@ describe('the broker under the configuration of `concordat provision`', () => {
     expect((await streams.info(name)).state.messages).toBe(1);
   });
 
-  it('lets no stranger in, and nobody without TLS', async () => {
+  it('cannot be connected to with an unknown nkey, without credentials, or without the CA certificate', async () => {
     const stranger = { credentials: { kind: 'nkey', seed: createUser().getSeed() } } as const;
     const tls = { caFile: locked.file('client', 'ca.pem') };
     await expect(connectBus({ ...stranger, url: locked.natsUrl, tls, name: 'stranger' })).rejects.toThrow(

@@ -56,7 +56,7 @@ describe('a swarm on a broker with the permissions of 0.2.0', () => {
   });
   afterAll(() => swarm.stop());
 
-  it('is ready', async () => {
+  it('reports the member and all guards as ready', async () => {
     for (const process of [swarm.member(0), ...guards]) expect(await readiness(process, 200)).toEqual([]);
   });
 
@@ -72,14 +72,14 @@ describe('a swarm on a broker with the permissions of 0.2.0', () => {
     expect(body).toMatchObject({ status: 'degraded', broker_problem: expect.stringContaining('limit') as string });
   });
 
-  it('recovers when the limit is raised', async () => {
+  it('becomes ready again when the subscription limit is raised', async () => {
     await server.reload(configOf({}));
     await readiness(swarm.member(0), 200);
     const asked = await concordat('req', 'bft.e2e.api.cluster.status', '--nats', urlOf('client'));
     expect(asked.exitCode).toBe(0);
   });
 
-  it('has guards that are not ready while a permission is missing', async () => {
+  it('reports the guards as not ready while a subscribe permission is missing', async () => {
     await server.reload(configOf({ without: 'bft.e2e.threat.>' }));
     for (const guard of guards) {
       await readiness(guard, 503, 'bft.e2e.threat.>');

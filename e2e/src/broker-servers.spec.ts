@@ -96,7 +96,7 @@ describe('a swarm with PBFT on three NATS servers', () => {
       Promise.resolve(onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn) || undefined),
     );
 
-  it('decides when a server of a quiet swarm is cut off: members and guards leave it', async () => {
+  it('moves members and guards off a server that is partitioned while idle, and keeps deciding', async () => {
     await untilOnFirst(true);
     await untilQuiet(cluster.first, cluster.swarm.genesis);
     await cluster.drop({ routed: ['bft.>', '_INBOX.>'] });
@@ -105,7 +105,7 @@ describe('a swarm with PBFT on three NATS servers', () => {
     await cluster.swarm.healthy();
   });
 
-  it('answers a client and the command that connect to that server', async () => {
+  it('responds to a client and the CLI that first connect to the partitioned server', async () => {
     const client = await connect({ servers: cluster.first, genesis: genesisToJson(cluster.swarm.genesis) });
     try {
       expect((await client.decide('through another server')).value).toBe('through another server');
@@ -116,19 +116,19 @@ describe('a swarm with PBFT on three NATS servers', () => {
     expect(asked).toMatchObject({ exitCode: 0, body: { total_nodes: 4 } });
   });
 
-  it('returns to that server when it works again', async () => {
+  it('reconnects to the preferred server after the partition heals', async () => {
     await cluster.drop({});
     await untilOnFirst(true);
     expect((await cluster.swarm.member(0).decide(2))['status']).toBe('decided');
   });
 
-  it('decides when a server carries heartbeats and drops votes', async () => {
+  it('switches servers and decides when a server forwards heartbeats but drops votes', async () => {
     await cluster.drop({ local: VOTES });
     expect([await cluster.decides(), cluster.isFirstLeft]).toEqual(['decided', true]);
   });
 });
 
-it('decides with HotStuff when a server carries heartbeats and drops votes', async () => {
+it('a HotStuff swarm switches NATS servers and decides when a server forwards heartbeats but drops votes', async () => {
   const cluster = await Cluster.start('hotstuff');
   try {
     await cluster.drop({ local: VOTES });

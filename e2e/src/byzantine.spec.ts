@@ -63,7 +63,7 @@ const COLLECTED = [
 
 const WAYS: readonly Way[] = [
   {
-    name: 'two COMMITs for one slot',
+    name: 'two conflicting COMMITs',
     engine: 'pbft',
     liar: 3,
     lie: sends(
@@ -74,7 +74,7 @@ const WAYS: readonly Way[] = [
     ),
   },
   {
-    name: 'two votes in one view, to whoever leads the next one',
+    name: 'two conflicting votes to the next leader',
     engine: 'hotstuff',
     liar: 3,
     lie: sends(
@@ -87,7 +87,7 @@ const WAYS: readonly Way[] = [
     ),
   },
   {
-    name: 'two proposals in a view',
+    name: 'two conflicting proposals in one view',
     engine: 'hotstuff',
     liar: 0,
     lie: async ({ swarm, committee, name, key }) => {
@@ -97,7 +97,7 @@ const WAYS: readonly Way[] = [
   },
 ];
 
-describe.each(WAYS)('a member that lies, with $engine: $name', ({ engine, liar, lie }) => {
+describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', ({ engine, liar, lie }) => {
   const name = `node-${String(liar)}`;
   const others = [0, 1, 2, 3].filter((index) => index !== liar);
   let swarm: Swarm;
@@ -113,7 +113,7 @@ describe.each(WAYS)('a member that lies, with $engine: $name', ({ engine, liar, 
     await swarm.stop();
   });
 
-  it('is found out: proof on record at every other member, also after a restart; decisions go on', async () => {
+  it('keeps deciding, and stores evidence at every honest member, which survives a restart', async () => {
     const proofs: string[] = [];
     bus.subscribe(subjects.allThreats, (_, subject) => proofs.push(subject));
     const [witness, restarted] = others.map((index) => swarm.member(index));

@@ -56,7 +56,7 @@ const callable = ALL_OPERATIONS.filter(
   ({ answer, servedBy }) => typeof answer !== 'string' && !servedBy.includes('page'),
 );
 
-describe('each operation of the table, with each client', () => {
+describe('API operations through the TypeScript and Python clients', () => {
   let up: LocalUp;
   let python: string;
 
@@ -104,7 +104,7 @@ describe('each operation of the table, with each client', () => {
   const hasExample = ({ example, request, document }: NamedOperation) =>
     example !== undefined || (request ?? document) === undefined;
 
-  it.each(callable.filter(hasExample))('$name answers its example as the table says', async (operation) => {
+  it.each(callable.filter(hasExample))('$name returns a documented response to its example', async (operation) => {
     const fits = new Ajv2020({ strict: false }).compile(z.toJSONSchema(operation.answer as z.ZodType));
     for (const { answer, code } of await outcomesOf(operation, operation.example ?? {})) {
       if (code === undefined) expect([fits(answer), fits.errors]).toEqual([true, null]);
@@ -113,7 +113,7 @@ describe('each operation of the table, with each client', () => {
   });
 
   it.each(callable.filter((each) => !hasExample(each)))(
-    '$name refuses what nobody signed, alike everywhere',
+    '$name rejects an invalid, unsigned request with the same error in every client',
     async (operation) => {
       const request = operation.raw === 'envelope' ? { envelope: 'AAAA' } : { ballot: 'node-0:0:1', kind: 'message' };
       const [first, ...others] = await outcomesOf(operation, request);

@@ -44,7 +44,7 @@ describe.each(ENGINES)('a swarm under random faults, with %s', (engine) => {
   });
 
   it(
-    'keeps every acknowledged decision in one order, goes on within 5 s of healing, and accuses nobody',
+    'keeps all acknowledged decisions in one order, resumes within 5 s of healing, and accuses no member',
     async () => {
       try {
         await survive();

@@ -5,7 +5,7 @@ import { scaledTimeouts } from './testing/busyness';
 import { Swarm } from './testing/swarm';
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  'more proposals at once than a client has in flight, with %s,',
+  "a burst of proposals above a client's in-flight limit, with %s",
   (engine) => {
     let swarm: Swarm;
     beforeAll(async () => {
@@ -18,7 +18,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
       { way: 'NATS', signed: true, count: 5_000 },
       { way: 'HTTP', signed: false, count: 400 },
       { way: 'NATS', signed: false, count: 400 },
-    ])('are each decided and proven: $count over $way, signed: $signed', async ({ way, signed, count }) => {
+    ])('is decided in full: $count proposals over $way, signed: $signed', async ({ way, signed, count }) => {
       const { genesis } = swarm;
       const servers = way === 'HTTP' ? swarm.members.map(({ url }) => url) : swarm.nats.url;
       const agent = await connect({

@@ -34,7 +34,7 @@ describe('clients of a running swarm', () => {
   it.each([
     ['HTTP', () => urls()],
     ['NATS', () => [swarm.nats.url]],
-  ])('decide everything once and watch all of it over %s, while the leader is killed', async (way, servers) => {
+  ])('get each proposal decided once, and watch it over %s, while the leader is killed', async (way, servers) => {
     const [agent, watcher] = [await client(servers()), await client(servers())];
     const ended = new AbortController();
     const seen: WatchedBatch[] = [];
@@ -66,7 +66,7 @@ describe('clients of a running swarm', () => {
     expect(told).toHaveLength(PROPOSALS);
   });
 
-  it('over NATS are served though a member takes away what is meant for any of them', async () => {
+  it('get a decision over NATS although another queue-group subscriber drops requests', async () => {
     const thief = await connectBus({ url: swarm.nats.url, name: 'thief' });
     for (let times = 0; times < 1_000; times++)
       for (const verb of ['submit', 'consensus'])
@@ -77,7 +77,7 @@ describe('clients of a running swarm', () => {
     await thief.close();
   });
 
-  it('ask each other, and check what comes of it', async () => {
+  it('vote in an open ballot, and all read the same outcome', async () => {
     const agents = await Promise.all(
       urls()
         .slice(0, 3)
@@ -96,7 +96,7 @@ describe('clients of a running swarm', () => {
     });
   });
 
-  it('in Python decide, check the certificate and watch', async () => {
+  it('get a value decided with the Python example script', async () => {
     const script = join(ROOT, 'docs/examples/concordat.py');
     const { stdout } = await run('python3', [
       script,
@@ -107,7 +107,7 @@ describe('clients of a running swarm', () => {
     expect(stdout).toMatch(/^[\w-]{43}:\d+: \{"from":"Python","é":\[1\]\}\n$/);
   });
 
-  it('in Python are shared by processes that are forked off, past a proxy that knows no such member', async () => {
+  it('work in forked Python processes, and bypass http_proxy for a local member', async () => {
     const environment = {
       ...process.env,
       PYTHONPATH: join(ROOT, 'docs/examples'),
@@ -121,7 +121,7 @@ describe('clients of a running swarm', () => {
     expect(JSON.parse(stdout)).toEqual({ ended: [0, 0, 0], decided: ['first', 'last'] });
   });
 
-  it('are told what is wrong when two processes sign with one key', async () => {
+  it('get NONCE_USED with an explanation when two clients sign with the same key', async () => {
     const privateKey = new Uint8Array(32).fill(7);
     const process = async (): Promise<SwarmClient> => {
       const connected = await connect({ servers: urls(), genesis, privateKey });

@@ -24,7 +24,7 @@ except concordat.SwarmError as refused:
     print(refused)
 `;
 
-describe('clocks that people set', () => {
+describe('clock skew', () => {
   const clocks = mkdtempSync(join(tmpdir(), 'concordat-clocks-'));
   const set = (aheadMs: number, ...members: readonly number[]): void => {
     for (const index of members) writeFileSync(join(clocks, `node-${String(index)}`), String(aheadMs));
@@ -44,7 +44,7 @@ describe('clocks that people set', () => {
     rmSync(clocks, { recursive: true });
   });
 
-  it('decisions go on after an hour ahead, for callers and agents that sign, and after a restart', async () => {
+  it("the swarm keeps deciding after all members' clocks are set back by one hour", async () => {
     await swarm.member(0).decide('while all clocks are ahead');
     set(0, 0, 1, 2, 3);
     await swarm.member(1).decide('after they were set right');
@@ -55,7 +55,7 @@ describe('clocks that people set', () => {
     await swarm.member(2).decide('after a restart');
   });
 
-  it('an agent that is behind log time gets its proposal decided, and one whose clock is ahead is told so', async () => {
+  it("a client behind the log's time gets a decision, and a client whose clock is ahead gets an error", async () => {
     const [server, genesis] = [swarm.member(0).url, join(swarm.folder, 'genesis.json')];
     expect((await run('python3', [IN_PYTHON, server, genesis, '"behind"'])).stdout).toMatch(/: "behind"\n$/);
     const told = /clock is \d+ s ahead of the members': correct it/;
@@ -70,7 +70,7 @@ describe('clocks that people set', () => {
     expect((await agent.decide('after its clock was set right')).value).toBe('after its clock was set right');
   });
 
-  it('a member whose clock keeps it from voting is counted by nobody, and says why', async () => {
+  it('a member whose clock is three hours ahead is reported as not voting, with the reason', async () => {
     set(3 * HOUR_MS, 3);
     await swarm.member(0).decide('without its vote');
     const why = 'its clock is 3 hours ahead of the others';

@@ -60,7 +60,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-describe('the code that a process loads', () => {
+describe('the code that the CLI loads at startup', () => {
   // Each limit is less than the present size plus any of: zod, the NATS client, ws, the curves, ora.
   it.each([
     { line: '--version', command: '--version', bytesMax: 30 * KB },
@@ -69,7 +69,7 @@ describe('the code that a process loads', () => {
     { line: '--help', command: '--help', bytesMax: 380 * KB },
     { line: 'state get color', command: 'state', bytesMax: 660 * KB },
     { line: 'lock job -- true', command: 'lock', bytesMax: 660 * KB },
-  ])('is small for $command', async ({ line, command, bytesMax }) => {
+  ])('stays below the size limit for $command', async ({ line, command, bytesMax }) => {
     const file = join(home, `${command}.jsonl`);
     const preload = `--require ${JSON.stringify(join(__dirname, 'testing/loaded-code.cjs'))}`;
     const child = start([CLI, ...line.split(' ')], { NODE_OPTIONS: preload, LOADED_CODE: file });
@@ -83,8 +83,8 @@ describe('the code that a process loads', () => {
   });
 });
 
-describe('a command that starts through a symbolic link', () => {
-  it('runs once if Node.js does not resolve the link', async () => {
+describe('the CLI started through a symbolic link', () => {
+  it('runs the command once with --preserve-symlinks-main', async () => {
     const link = join(home, 'link');
     symlinkSync(chunks, link);
     const lock = start(['--preserve-symlinks-main', join(link, 'main.cjs'), 'lock', 'job', '--', 'echo', 'ran']);
@@ -92,10 +92,10 @@ describe('a command that starts through a symbolic link', () => {
   });
 });
 
-describe('a running command whose chunks are deleted', () => {
+describe('a running CLI process whose bundle chunks are deleted', () => {
   beforeEach(install);
 
-  it('runs its command under a lock to the end', async () => {
+  it('`lock` still runs the wrapped command to completion', async () => {
     const lock = start([main, 'lock', 'job', '--', 'sh', '-c', 'echo held; cat']);
     await once(lock.stdout, 'data');
     deleteChunks();
@@ -103,7 +103,7 @@ describe('a running command whose chunks are deleted', () => {
     expect(await resultOf(lock)).toEqual(SUCCESS);
   });
 
-  it('connects to a broker for its first MCP call', async () => {
+  it('`mcp` still connects to the broker for its first tool call', async () => {
     const mcp = start([main, 'mcp', '--nats', String(up.ready['nats_url'])]);
     const lines = createInterface({ input: mcp.stdout })[Symbol.asyncIterator]();
     const call = async (id: number, method: string, params: object): Promise<unknown> => {
@@ -119,7 +119,7 @@ describe('a running command whose chunks are deleted', () => {
     expect(response).toContain('blue');
   });
 
-  it('adds a member to its swarm', async () => {
+  it('`up` still adds a member to its swarm', async () => {
     deleteChunks();
     expect(await resultOf(start([CLI, 'add-node', '--detach']))).toMatchObject({ exitCode: 0 });
   });

@@ -37,7 +37,7 @@ function forgedProof(accused: number): Uint8Array {
   return encodeEvidence(evidence);
 }
 
-describe('whoever has taken over a guard', () => {
+describe('a compromised guard service', () => {
   let swarm: Swarm;
   /** The honest orchestrator. It trusts every guard, and takes every action that it is permitted to take. */
   let orchestrator: MemberProcess;
@@ -80,7 +80,7 @@ describe('whoever has taken over a guard', () => {
       swarm.nats.url,
     );
 
-  it('an orchestrator: cannot split the swarm, lower its quorum, isolate anybody honest, or stop it', async () => {
+  it('the orchestrator cannot split or stop the swarm, lower the quorum, or isolate an honest member', async () => {
     const thief = await thiefOf('orchestrator');
     const [victim = '', alone = ''] = names();
     // Send the most harmful commands. Some commands go to only one member, because they do more harm when the other
@@ -104,7 +104,7 @@ describe('whoever has taken over a guard', () => {
   });
 
   it.each<GuardRole>(['security-monitor', 'memory-logger'])(
-    'a %s: accuses in vain, though an orchestrator hears it and does all that it may',
+    'false threat reports from a %s isolate no member, even at the maximum protection level',
     async (role) => {
       const thief = await thiefOf(role);
       for (const [index, kind] of THREAT_KINDS.entries()) {
@@ -127,7 +127,7 @@ describe('whoever has taken over a guard', () => {
     },
   );
 
-  it('a validator: what it says to have proven is judged again by everybody', async () => {
+  it('forged evidence isolates no member and does not stop decisions', async () => {
     // The validator has no signing key. So any broker client can impersonate it by publishing on its subject.
     const thief = await thiefOf('memory-logger');
     for (const index of [0, 1, 2, 3]) thief.accuse(forgedProof(index));

@@ -22,7 +22,7 @@ const AGENTS = [
   { name: 'gus', choice: 2, reason: 'I wrote it' },
 ].map((agent) => ({ ...agent, key: suite.generate() }));
 
-describe('agents decide together', () => {
+describe('open ballots', () => {
   let swarm: Swarm;
   const file = (name: string): string => join(swarm.folder, name);
 
@@ -40,7 +40,7 @@ describe('agents decide together', () => {
   const at = (member: number): readonly string[] => ['--server', swarm.member(member).url];
 
   it(
-    'openly, with reasons and a cap on one provider: all see the same outcome, and anybody can verify it offline',
+    "cap the vote weight of one provider's agents, and give one outcome that verifies offline",
     async () => {
       const ada = suite.generate();
       const texts = { public_key: toBase64Url(ada.publicKey), private_key: toBase64Url(ada.privateKey) };
@@ -106,7 +106,7 @@ describe('agents decide together', () => {
   );
 
   it(
-    'and members on a value that all must approve: it is decided, and rejected when one of them is down',
+    'decide a `require_unanimous` proposal if all members approve, and reject it if one is down',
     async () => {
       const propose = (more: object) =>
         swarm.member(0).post('/api/v1/propose?wait=true', { value: { go: true }, require_unanimous: true, ...more });

@@ -9,7 +9,7 @@ const wordy = (n: number): unknown => ({ n, notes: 'temperature pressure humidit
 
 const executed = (member: MemberProcess): Promise<number> => metric(member, 'consensus_executed_sequence');
 
-describe('members with the profile edge beside others', () => {
+describe('a swarm in which two of four members use the `edge` profile', () => {
   let swarm: Swarm;
   let bus: NatsBus;
   /** The first byte (the format version) of the messages that each node sent. */
@@ -49,7 +49,7 @@ describe('members with the profile edge beside others', () => {
     await swarm.stop();
   });
 
-  it('decide what any of them proposes, and only they compress', async () => {
+  it('decides proposals from every member, and only the edge members compress messages', async () => {
     for (let n = 0; n < 12; n++) {
       const member = swarm.member(n % 4);
       const value = wordy(n);
@@ -67,7 +67,7 @@ describe('members with the profile edge beside others', () => {
     for (const { name } of plain()) expect(versions.get(name)).toEqual(new Set([WIRE_VERSION]));
   });
 
-  it('refuse bombs and garbage, count them, and go on', async () => {
+  it('rejects and counts decompression bombs and corrupt messages, and keeps deciding', async () => {
     const sample = packed[0];
     if (sample === undefined) throw new Error('nothing was packed');
     const streamAt = HEADER_BYTES + 2 + 64 + 4;
@@ -102,7 +102,7 @@ describe('members with the profile edge beside others', () => {
     for (const [n, member] of swarm.members.entries()) await member.decide(wordy(100 + n));
   });
 
-  it('catch up with the others after they were away', async () => {
+  it('lets an edge member catch up after a restart', async () => {
     const away = swarm.member(3);
     await away.end('SIGKILL');
     for (let n = 0; n < 20; n++) await swarm.member(n % 3).decide(wordy(200 + n));
@@ -113,7 +113,7 @@ describe('members with the profile edge beside others', () => {
     await away.decide(wordy(300));
   });
 
-  it('go on when the leader is lost', async () => {
+  it('keeps deciding after the leader is killed', async () => {
     const leader = await swarm.leader();
     await swarm.member(leader).end('SIGKILL');
     const witness = swarm.member((leader + 2) % 4);

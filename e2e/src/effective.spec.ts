@@ -16,7 +16,7 @@ describe('an idle swarm of four with default settings', () => {
   });
   afterAll(() => swarm.stop());
 
-  it(`has a change in force within ${String(EFFECTIVE_MAX_MS)} ms of its decision, as each member measures it`, async () => {
+  it(`applies a member table change within ${String(EFFECTIVE_MAX_MS)} ms of its decision (median)`, async () => {
     const changes = new Changes(swarm);
     const took: number[] = [];
     const busy: number[] = [];

@@ -32,7 +32,7 @@ const commits = (swarm: Swarm, name: string): Promise<true> =>
     return signersOf(await swarm.named(name).decide('count me')).includes(name) ? true : undefined;
   });
 
-describe('members through the epochs', () => {
+describe('membership changes across epochs', () => {
   let swarm: Swarm;
   let changes: Changes;
   let bus: NatsBus;
@@ -51,7 +51,7 @@ describe('members through the epochs', () => {
   const epochAt = async (index: number): Promise<unknown> =>
     (await swarm.member(index).get('/api/v1/health')).body['epoch'];
 
-  it('what nobody may ask for changes nothing, by whichever way it comes', async () => {
+  it('an unauthorized change is rejected over HTTP and NATS', async () => {
     const stranger: KeyPair = suite.generate();
     const wish = { kind: 'leave', node_id: 'node-3', f: 0 } as const;
     expect(await new Changes(swarm, [stranger]).ask(swarm.member(0), wish)).toMatchObject({ status: 403 });
@@ -92,7 +92,7 @@ describe('members through the epochs', () => {
     expect(body).toMatchObject({ epoch: 0, epoch_ends_at: null, next_epoch: null, total_nodes: 4 });
   });
 
-  it('a score is in the next table; the same request a second time changes nothing', async () => {
+  it('a reputation update takes effect in the next epoch, and a replay is rejected', async () => {
     const operation = changes.next({ kind: 'reputation', node_id: 'node-2', behavior_score: 0, reason: 'late' });
     const { path, body, headers } = changes.request(operation);
     expect(await swarm.member(1).post(`${path}?wait=epoch`, body, headers)).toMatchObject({
@@ -111,7 +111,7 @@ describe('members through the epochs', () => {
     expect(scores).toEqual([1, 1, 0.7, 1]);
   });
 
-  it('a node that never joins follows: it is not ready, votes nothing, and takes no proposals', async () => {
+  it('an observer follows the log, sends no votes, and rejects proposals', async () => {
     const observer = await swarm.add('node-9');
     observer.start();
     await says(observer, { epoch: 1, votes: false });
@@ -134,7 +134,7 @@ describe('members through the epochs', () => {
     expect(sent('fetch')).toBeGreaterThan(0);
   });
 
-  it('a node that starts before its join was decided, and one that starts after, vote from its epoch on', async () => {
+  it('a new member votes in the next epoch, whether it starts before or after its join is decided', async () => {
     const before = await swarm.add('node-4');
     before.start();
     await says(before, { epoch: 1, votes: false });
@@ -154,7 +154,7 @@ describe('members through the epochs', () => {
     await commits(swarm, 'node-5');
   });
 
-  it('a member that was down while epochs passed, and all of them at once, come back where the swarm is', async () => {
+  it('members resume in the current epoch after one misses two epochs, and after all are killed', async () => {
     await swarm.member(2).end('SIGKILL');
     for (const score of [0.5, 1])
       expect(
@@ -174,7 +174,7 @@ describe('members through the epochs', () => {
     await commits(swarm, 'node-1');
   });
 
-  it('a member votes with its new key from the epoch on that names it, and goes on without the old one', async () => {
+  it('a member votes with its new key after a rotation, and restarts without the old key', async () => {
     const member = swarm.member(1);
     const own = join(swarm.folder, member.name);
     createKeyFile(join(own, 'next-key.json'), 'ed25519');
@@ -196,7 +196,7 @@ describe('members through the epochs', () => {
     expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
   });
 
-  it('the command line does the same', async () => {
+  it('the CLI removes a member, exports the epoch chain, and verifies a decision with that chain', async () => {
     const offline = (...args: string[]): Promise<Record<string, unknown>> =>
       new Promise((done, fail) => {
         execFile(process.execPath, [CLI, ...args, '--json'], (error, out, err) => {
@@ -222,7 +222,7 @@ describe('members through the epochs', () => {
     expect(await offline('verify', certificate, ...genesis, ...chain)).toMatchObject({ holds: true, epoch: 7 });
   });
 
-  it('add-node makes a node of its own that joins, and stops it when it is told to', async () => {
+  it('`add-node` starts a new voting member, and exits with 0 on SIGTERM', async () => {
     const words = [
       'add-node',
       '--json',

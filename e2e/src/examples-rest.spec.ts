@@ -43,7 +43,7 @@ const PYTHON: readonly { readonly file: string; readonly says: readonly RegExp[]
   },
 ];
 
-describe('the examples, against a swarm as `npm start` runs it', () => {
+describe('the documented examples on a default local swarm', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-readme-'));
   let python: Python;
   let up: LocalUp;
@@ -67,13 +67,13 @@ describe('the examples, against a swarm as `npm start` runs it', () => {
   const here = (text: string): string => text.replaceAll(/(localhost|127\.0\.0\.1):8002/g, `$1:${url.port}`);
   const read = (...path: string[]): string => readFileSync(join(ROOT, ...path), 'utf8');
 
-  it.each(PYTHON)('$file', async ({ file, says }) => {
+  it.each(PYTHON)('$file prints the expected output', async ({ file, says }) => {
     const env = { ...process.env, ...(python.path && { PYTHONPATH: python.path }) };
     const { stdout } = await run(python.command, ['-c', here(read('docs', 'examples', file))], { env });
     expect(stdout.trimEnd().split('\n')).toEqual(says.map((line) => expect.stringMatching(line) as string));
   });
 
-  it('the lines for curl', async () => {
+  it('the curl commands get a decision and the cluster status', async () => {
     const [proposing] = /^curl [^]*?(?<!\\)$/m.exec(read('README.md')) ?? [];
     const { stdout: decided } = await run('bash', ['-c', here(proposing ?? '')]);
     expect(JSON.parse(decided)).toMatchObject({ status: 'decided', decided_value: { action: 'update_strategy' } });
@@ -84,7 +84,7 @@ describe('the examples, against a swarm as `npm start` runs it', () => {
   });
 
   it.each(['orchestrator', 'security-monitor', 'validator', 'memory-logger'])(
-    'what the document of the %s says is true',
+    'the GET responses of the %s match its OpenAPI document',
     async (guard) => {
       const base = up.urlOf(guard);
       const document = (await (await fetch(`${base}/api/docs/openapi.json`)).json()) as OpenApiDocument;
@@ -105,7 +105,7 @@ describe('the examples, against a swarm as `npm start` runs it', () => {
     },
   );
 
-  it('a demonstration leaves the member as it is, and a second call waits its turn', async () => {
+  it('two concurrent calls to the demo endpoint succeed, and the member stays healthy', async () => {
     const path = '/api/v1/demo/multi-agent?num_agents=7&byzantine_count=3&seed=1';
     const answers = await Promise.all([fetch(`${url.origin}${path}`), fetch(`${url.origin}${path}`)]);
     expect(answers.map(({ status }) => status)).toEqual([200, 200]);
@@ -114,7 +114,7 @@ describe('the examples, against a swarm as `npm start` runs it', () => {
   });
 
   // This test runs last, because the README's commands make a member Byzantine and then stop the swarm.
-  it("the README's commands", async () => {
+  it('the commands in the README\'s "Try it" section succeed', async () => {
     const [, tried = ''] = /^## Try it$([^]*?)^## /m.exec(read('README.md')) ?? [];
     const lines = [`concordat() { "${process.execPath}" "${CLI}" "$@"; }`, ...(tried.match(/^concordat .*$/gm) ?? [])];
     const { stdout } = await run('bash', ['-e', '-c', lines.join('\n')], { cwd: folder });

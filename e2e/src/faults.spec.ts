@@ -32,7 +32,7 @@ async function longestGap(swarm: Swarm, index: number, load: Load, ms: number): 
   return Math.max(...since.map((at, place) => at - (since[place - 1] ?? from)));
 }
 
-describe('kills', () => {
+describe('member crashes', () => {
   let swarm: Swarm;
   const loads: Load[] = [];
   const propose = (...args: ConstructorParameters<typeof Load>): Load => {
@@ -44,7 +44,7 @@ describe('kills', () => {
     await Promise.all([swarm.stop(), ...loads.splice(0).map((load) => load.stop())]);
   });
 
-  it('4 members: a killed leader under load costs less than 2 s, no acknowledged decision, and votes again after its restart', async () => {
+  it('PBFT resumes within 2 s of a leader crash, loses no decision, and the restarted member votes', async () => {
     swarm = await Swarm.start();
     const leader = await swarm.leader();
     const others = swarm.members.filter((_, index) => index !== leader);
@@ -64,7 +64,7 @@ describe('kills', () => {
     await expectAllThere(swarm.member(leader), load.acknowledged);
   });
 
-  it('7 members survive the kill of two leaders, one after the other', async () => {
+  it('seven members keep deciding after two successive leaders are killed', async () => {
     swarm = await Swarm.start({ nodes: 7 });
     const witness = swarm.member(6);
     await witness.decide('before');
@@ -82,7 +82,7 @@ describe('kills', () => {
     expect(lost).toMatchObject({ consensus_possible: true, can_tolerate_more_failures: false });
   });
 
-  it('where all lead in turn, the kill of each costs less than 2 s and nothing acknowledged; it votes again when it is needed', async () => {
+  it("HotStuff resumes within 2 s of each member's crash, loses no decision, and the member votes again", async () => {
     swarm = await Swarm.start({ engine: 'hotstuff' });
     const load = propose(swarm.members, 1);
     const gaps: number[] = [];
@@ -115,14 +115,14 @@ describe('kills', () => {
   });
 });
 
-describe.each(['pbft', 'hotstuff'] as const)('without a quorum, with %s', (engine) => {
+describe.each(['pbft', 'hotstuff'] as const)('loss of the quorum, with %s', (engine) => {
   let swarm: Swarm;
   beforeAll(async () => {
     swarm = await Swarm.start({ engine });
   });
   afterAll(() => swarm.stop());
 
-  it('all members killed at once: every acknowledged decision is there after the restart, and decisions go on', async () => {
+  it('the swarm keeps every acknowledged decision and resumes after all members are killed at once', async () => {
     const load = new Load(swarm.members);
     try {
       await loaded(load, 100);
@@ -136,7 +136,7 @@ describe.each(['pbft', 'hotstuff'] as const)('without a quorum, with %s', (engin
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   });
 
-  it('two of four killed: nothing is decided, members say so, and what waits is decided when the quorum is back', async () => {
+  it('a member rejects proposals while two of four are down, and decides again when they return', async () => {
     await swarm.member(0).decide('before');
     await Promise.all([1, 2].map((index) => swarm.member(index).end('SIGKILL')));
     await until('node-3 says partitioned', 10_000, async () => {

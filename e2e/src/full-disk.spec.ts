@@ -69,7 +69,7 @@ describe('a member whose disk is full', () => {
     expect(member.log()).not.toContain('has lost');
   }
 
-  it('warns, stops with the remedy, and starts again after `concordat prune`', async () => {
+  it('warns, exits with advice to run `concordat prune`, and restarts after that command', async () => {
     const member = swarm.member(3);
     const disk = await moveToSmallDisk(member);
     expect(await member.healthy()).toMatchObject({ problems: [{ code: 'disk_nearly_full' }] });
@@ -88,7 +88,7 @@ describe('a member whose disk is full', () => {
     expect(await metric(member, 'storage_free_bytes')).toBeLessThan(200 << 20);
   }, 200_000);
 
-  it('starts again with RETAIN_SEQUENCES, and both pruned members vote', async () => {
+  it('prunes old decisions when restarted with RETAIN_SEQUENCES, and votes again', async () => {
     const member = swarm.member(2);
     await fillUntilExit(member, await moveToSmallDisk(member));
     member.start({ RETAIN_SEQUENCES: '1' });

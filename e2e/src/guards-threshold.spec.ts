@@ -66,7 +66,7 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.stop());
 
-it('guards with appointment files survive a higher threshold', async () => {
+it('guards that one operator appointed stay appointed when the operator threshold rises to 2', async () => {
   expect(await runAs('operator', 'operator', 'add', 'second', newKey('second'), '--threshold', '2')).toMatchObject({
     exitCode: 0,
   });
@@ -75,7 +75,7 @@ it('guards with appointment files survive a higher threshold', async () => {
   await expectWitnessed(logger);
 });
 
-it("members and the orchestrator reject one operator's notes", async () => {
+it('members and the orchestrator reject a command from one operator when two must approve', async () => {
   const { publicKey, privateKey } = swarm.operator;
   const signer = { publicKey, sign: signatureSuite('ed25519').prepareSigner(privateKey) };
   const notes = new NoteWriter(swarmId(nativeHash, swarm.genesis), signer, Date.now);
@@ -88,7 +88,7 @@ it("members and the orchestrator reject one operator's notes", async () => {
   ).toMatchObject(refused);
 });
 
-it('an override takes two operators, and is executed once, also if the orchestrator was down', async () => {
+it('the orchestrator executes an override once after two operators approve, even if it was down', async () => {
   await approveTwice('override', 'level', 'enhanced', '--orchestrator', orchestrator.url);
   expect((await orchestrator.get('/health')).body['protection_level']).toBe('enhanced');
   await orchestrator.end('SIGKILL');
@@ -100,12 +100,12 @@ it('an override takes two operators, and is executed once, also if the orchestra
   ]);
 });
 
-it('a release goes to the members, who check it against the member table', async () => {
+it('`override release` is rejected for a member that is not isolated', async () => {
   const { body } = await runAs('second', 'override', 'release', '--node-id', 'node-3');
   expect(body).toMatchObject({ error: { code: 'CHANGE_REFUSED' } });
 });
 
-it('the audit log names the approvers', async () => {
+it('the audit log names the operators that approved a change', async () => {
   const tail = [CLI, 'log', 'tail', '--limit', '100', '--server', logger.url];
   await until('the change is logged', WAIT_MS, async () => {
     const { stdout } = await promisify(execFile)(process.execPath, tail);
@@ -113,7 +113,7 @@ it('the audit log names the approvers', async () => {
   });
 });
 
-it('a guard without a file is appointed, renewed and dismissed while it runs', async () => {
+it('operators appoint, renew and dismiss a running guard that has no appointment file', async () => {
   const settings = { APPOINTMENT_FILE: '', NODE_ID: 'late', HEAD_INTERVAL_MS: '500' };
   const { process: late, identity } = await swarm.createGuard('memory-logger', settings, 'late');
   rmSync(file('late/appointment.json'));
@@ -131,7 +131,7 @@ it('a guard without a file is appointed, renewed and dismissed while it runs', a
   await healthHas(late, 'status', 'unappointed');
 });
 
-it("the log continues after the rotation of its appointment's signer", async () => {
+it('the audit log continues after rotation of the operator key that appointed the logger', async () => {
   await approveTwice('operator', 'rotate', 'operator-1', newKey('rotated'));
   await logger.end('SIGTERM');
   logger.start();

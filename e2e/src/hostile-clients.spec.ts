@@ -17,7 +17,7 @@ const GROWTH_MB_MAX = 150;
  * Tests clients that stall, are slow, are unauthorized, or send malformed, oversized or too many requests. Each gets an
  * error, and other clients are not affected.
  */
-describe('clients that do everything wrong', () => {
+describe('a member with misbehaving clients', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-hostile-'));
   const open: (() => void)[] = [];
   let swarm: Swarm;
@@ -97,8 +97,8 @@ describe('clients that do everything wrong', () => {
       async () => codeOf(await post(`"${'x'.repeat(600_000)}"`, TOKENS.planner)),
       'PAYLOAD_TOO_LARGE',
     ],
-    ['HTTP, unknown', async () => codeOf(await post('{"value":1}')), 'UNAUTHENTICATED'],
-    ['HTTP, with too small a role', async () => codeOf(await post('{"value":1}', TOKENS.eye)), 'FORBIDDEN'],
+    ['HTTP, no token', async () => codeOf(await post('{"value":1}')), 'UNAUTHENTICATED'],
+    ['HTTP, insufficient role', async () => codeOf(await post('{"value":1}', TOKENS.eye)), 'FORBIDDEN'],
     [
       'WebSocket, malformed',
       async () => {
@@ -117,9 +117,9 @@ describe('clients that do everything wrong', () => {
       },
       '1009',
     ],
-    ['WebSocket, unknown', () => socket('/ws/x', 'nobody').then(() => 'open', String), '401'],
+    ['WebSocket, unknown token', () => socket('/ws/x', 'nobody').then(() => 'open', String), '401'],
     [
-      'WebSocket, with too small a role',
+      'WebSocket, insufficient role',
       async () => {
         const client = await socket('/ws/x', TOKENS.eye);
         client.send('{"type":"propose","value":1}');
@@ -140,12 +140,12 @@ describe('clients that do everything wrong', () => {
       },
       'INVALID_FIELD',
     ],
-  ])('%s: is told what is wrong', async (_, misbehave, code) => {
+  ])('returns an error and still serves other clients: %s', async (_, misbehave, code) => {
     expect(await misbehave()).toContain(code);
     await servesOthers();
   });
 
-  it('floods, and clients that stop in the middle: they wait or are refused, and memory stays bounded', async () => {
+  it('delays or rejects floods, tolerates stalled connections, and keeps its memory bounded', async () => {
     const before = residentMb();
     // Open two kinds of connections: some never finish sending their request, and the others never read their
     // responses.

@@ -18,7 +18,7 @@ const ENGINES = [
   { engine: 'hotstuff', first: 1, leader: /^node-[0-3]$/ },
 ] as const;
 
-describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, first, leader }) => {
+describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, first, leader }) => {
   let swarm: Swarm;
   let bus: NatsBus;
 
@@ -35,7 +35,7 @@ describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, 
   const ask = async (subject: string, body: unknown): Promise<Record<string, unknown>> =>
     json((await bus.request(subject, text(body), { timeoutMs: 10_000 })).bytes);
 
-  it('propose, and any member answers for the proposal', async () => {
+  it('accepts a proposal at one member, and returns the decision at every member', async () => {
     const value = { action: 'update_strategy', parameters: { algorithm: 'advanced_planning' } };
     const { status, body } = await swarm
       .member(1)
@@ -60,7 +60,7 @@ describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, 
     }
   });
 
-  it('history, cluster status, health and metrics', async () => {
+  it('returns history, cluster status, health and metrics', async () => {
     await swarm.member(0).decide('for the history');
     const history = (await swarm.member(0).get('/api/v1/history?limit=1')).body;
     expect(history).toMatchObject({ success_rate: 1 });
@@ -93,7 +93,7 @@ describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, 
       expect(metrics).toContain(name);
   });
 
-  it('the same verbs over NATS, by any member and by the named one', async () => {
+  it('serves NATS requests addressed to any member or to a specific member', async () => {
     const subjects = subjectsOf('e2e');
     const proposed = await ask(subjects.api('propose'), { value: 7, wait: true });
     expect(proposed).toMatchObject({ status: 'decided', decided_value: 7 });
@@ -125,7 +125,7 @@ describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, 
     ['GET', '/api/v1/consensus/node-0:0:999999999', undefined, 404],
     ['GET', '/api/v1/nowhere', undefined, 404],
     ['GET', '/api/v1/history?limit=minus', undefined, 400],
-  ])('%s %s %s is refused with %i and says what is wrong', async (method, path, body, status) => {
+  ])('rejects %s %s %s with status %i and an error message', async (method, path, body, status) => {
     const init = body === undefined ? { method } : { method, body, headers: { 'content-type': 'application/json' } };
     const response = await fetch(`${swarm.member(0).url}${path}`, init);
     expect(response.status).toBe(status);
@@ -134,7 +134,7 @@ describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, 
     expect(error.message.length).toBeGreaterThan(5);
   });
 
-  it('malformed bytes on every subject are counted and dropped', async () => {
+  it('counts and drops malformed messages on every consensus subject', async () => {
     const subjects = [
       ...SUBJECT_KINDS.map((kind) => `bft.e2e.consensus.node-3.${kind}`),
       ...SUBJECT_KINDS.map((kind) => `bft.e2e.direct.node-0.node-3.${kind}`),
@@ -159,7 +159,7 @@ describe.each(ENGINES)('what a running swarm answers, with $engine', ({ engine, 
     await swarm.member(0).decide('still alive');
   });
 
-  it('keys and secrets stand in no log', async () => {
+  it("logs no member's private key", async () => {
     await swarm.member(0).decide('something to log');
     expect(leakedKeys(swarm)).toEqual([]);
   });

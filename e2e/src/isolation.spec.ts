@@ -23,7 +23,7 @@ const OTHER_LIAR = 'node-2';
 const VOTERS = ['node-0', 'node-1', 'node-2'];
 const primitives = verifierPrimitives('ed25519');
 
-describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of members that were proven to lie, with %s', (engine) => {
+describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine members, with %s', (engine) => {
   let swarm: Swarm;
   let changes: Changes;
   let bus: NatsBus;
@@ -140,7 +140,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of members that were 
     return leaders;
   }
 
-  it('a proof comes by REST and by NATS, byte for byte the same, and isolates; beyond f members nobody is isolated', async () => {
+  it('accepts evidence that REST and NATS return identically, but isolates at most f members', async () => {
     await lie(LIAR);
     await lie(OTHER_LIAR);
     const [entry] = await proofsAt(swarm.member(0), `?node_id=${LIAR}`);
@@ -168,7 +168,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of members that were 
     await isInForce(1, [LIAR]);
   });
 
-  it('its votes count for nothing: with another one frozen nothing is decided, however it votes', async () => {
+  it("does not count an isolated member's votes towards a quorum", async () => {
     const epochs = await epochsOf(swarm, swarm.member(0), primitives);
     expect((await swarm.named(LIAR).get('/api/v1/health')).body).toMatchObject({ votes: false, isolated: true });
     const liar = await VotingLiar.connect(swarm, LIAR, keyOf(LIAR), epochs.newest);
@@ -205,7 +205,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of members that were 
     await liar.close();
   });
 
-  it('it never leads: its turn is passed over, view after view', async () => {
+  it('skips an isolated member in the leader rotation', async () => {
     const leaders = engine === 'pbft' ? await successors() : await proposers();
     expect(leaders).not.toContain(LIAR);
     expect(new Set(leaders).size).toBeGreaterThan(1);
@@ -213,7 +213,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of members that were 
 
   // The command line behaves the same with both engines, so test only one.
   if (engine === 'pbft')
-    it('the command line releases it, and it votes again; lists and checks a later proof, and isolates with it', async () => {
+    it('lets the CLI release a member, and isolate the member again only with new evidence', async () => {
       expect(await cli('release', '--node-id', LIAR)).toMatchObject({
         exitCode: 0,
         body: { status: 'effective', effective_epoch: 2 },

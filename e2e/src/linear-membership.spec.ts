@@ -7,14 +7,14 @@ import { Swarm } from './testing/swarm';
 import { decidedAt, logOnDisk, oneLog, settledSequence, tookOver } from './testing/swarm-checks';
 import { until } from './testing/until';
 
-describe('members of a swarm that runs HotStuff with aggregates', () => {
+describe('a HotStuff swarm with BLS aggregate certificates', () => {
   let swarm: Swarm;
   let load: Load | undefined;
   afterEach(async () => {
     await Promise.all([load?.stop(), swarm.stop()]);
   });
 
-  it('join, with a state in place of decisions, and leave, under load: no lost decision, one log, f and Q right in every epoch, certificates that hold', async () => {
+  it('adds a member by state transfer and removes another under load, without losing a decision', async () => {
     swarm = await Swarm.start({
       engine: 'hotstuff',
       certificateForm: 'bls-aggregate',

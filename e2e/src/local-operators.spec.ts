@@ -19,7 +19,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   const guardsAreHealthy = () => Promise.all(GUARD_ROLES.map((role) => untilGuardIsHealthy(up.urlOf(role))));
 
   it(
-    'has a key file for each operator, and guards that work',
+    'has a key file for each operator, and healthy guards',
     async () => {
       const keys = readdirSync(up.folder).filter((name) => name.startsWith('operator'));
       expect(keys.sort()).toEqual(['operator-2.json', 'operator-3.json', 'operator.json']);
@@ -28,7 +28,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
     STEP_MS,
   );
 
-  it('refuses the change that a member signs for a caller on this machine', async () => {
+  it('rejects a reputation update from a local caller without two operator approvals', async () => {
     const response = await fetch(`${up.urlOf('node-0')}/api/v1/reputation/update`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
@@ -38,7 +38,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   });
 
   it(
-    'adds a member after an operator was rotated, but not with too few current keys',
+    'adds a member after an operator key rotation only if two current operator keys are available',
     async () => {
       const rotate = ['operator', 'rotate', 'operator-1', await newKeyOption(file('new.json')), '--swarm', up.folder];
       expect(await exitCodesWith([file('operator-2.json'), file('operator-3.json')], ...rotate)).toEqual([PENDING, 0]);
@@ -68,7 +68,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   );
 
   it(
-    'detects an attack with the new key of its monitor, and responds',
+    "detects and responds to an attack after the security monitor's key was replaced",
     async () => {
       expect(await run('attack', 'malformed', '--duration', '60', '--until-answered')).toMatchObject({
         exitCode: 0,

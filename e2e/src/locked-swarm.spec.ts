@@ -7,7 +7,7 @@ import { LockedSwarm } from './testing/locked-swarm';
 import { SWARM } from './testing/provisioned';
 import { until } from './testing/until';
 
-describe('a swarm whose broker knows everybody, all over TLS', () => {
+describe('a swarm with TLS and broker authentication', () => {
   let swarm: LockedSwarm;
 
   beforeAll(async () => {
@@ -15,7 +15,7 @@ describe('a swarm whose broker knows everybody, all over TLS', () => {
   });
   afterAll(() => swarm.stop());
 
-  it('decides what is proposed over HTTPS, and tells it over WSS', async () => {
+  it('decides a proposal sent over HTTPS, and publishes the decision over WSS', async () => {
     const socket = new WebSocket(`${swarm.urlOf('node-1').replace('https:', 'wss:')}/ws/watcher`, {
       ca: readFileSync(swarm.authority),
     });
@@ -34,7 +34,7 @@ describe('a swarm whose broker knows everybody, all over TLS', () => {
     expect((await swarm.ask('node-0', '/')).text).toContain('<!doctype html>');
   });
 
-  it.each(['http:', 'ws:'])('answers nobody without TLS: %s', async (protocol) => {
+  it.each(['http:', 'ws:'])('resets a connection without TLS: %s', async (protocol) => {
     const address = swarm.urlOf('node-0').replace('https:', protocol);
     const said = await new Promise<unknown>((done) => {
       if (protocol === 'ws:')
@@ -44,7 +44,7 @@ describe('a swarm whose broker knows everybody, all over TLS', () => {
     expect(said).toMatchObject({ code: 'ECONNRESET' });
   });
 
-  it('decides what a client asks for by way of the broker, and proves it', async () => {
+  it('serves an authenticated client and the CLI over NATS', async () => {
     const { provisioned: locked } = swarm;
     const genesis: unknown = JSON.parse(readFileSync(locked.file('client', 'genesis.json'), 'utf8'));
     const brokerFiles = { nkeyFile: locked.file('client', 'nats.nk'), caFile: swarm.authority };
@@ -59,7 +59,7 @@ describe('a swarm whose broker knows everybody, all over TLS', () => {
     });
   });
 
-  it('keeps its streams with the broker, and nobody is refused what it needs', async () => {
+  it('writes to its JetStream streams, and logs no permission error', async () => {
     const operator = await swarm.provisioned.connect('operator');
     const { streams } = await operator.connection.jetstreamManager();
     for (const name of [`decisions_${SWARM}`, `security_${SWARM}`])

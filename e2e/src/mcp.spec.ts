@@ -66,7 +66,7 @@ describe('concordat mcp', () => {
     return { client, call, kill: () => process.kill(transport.pid!, 'SIGKILL') };
   }
 
-  it.each([CURRENT, OLDEST])('walks ask, vote, start and finish in version %s', async (version) => {
+  it.each([CURRENT, OLDEST])('takes a ticket from request to completion in MCP version %s', async (version) => {
     const kind = `pay-${version}`;
     const [asker, voter] = [agentNamed(`asker-${version}`), agentNamed(`voter-${version}`)];
     const [agent, approver] = await Promise.all([serverOf(asker, version), serverOf(voter, version)]);
@@ -113,7 +113,7 @@ describe('concordat mcp', () => {
     expect(tooLong).toMatchObject({ isError: true, content: [{ text: expect.stringContaining('wait_ms') as string }] });
   });
 
-  it('has each tool act once: called twice, and again after kill -9', async () => {
+  it('applies each tool call once when the call is repeated, even after kill -9', async () => {
     const agent = agentNamed('twice');
     const kind = 'twice';
     await operator.tickets.setPolicy({
@@ -173,7 +173,7 @@ describe('concordat mcp', () => {
     expect(decided).toEqual([(await server.call('decide', calls['decide']!))['proposal_id']]);
   });
 
-  it('starts before its swarm exists, and works once it does', async () => {
+  it("returns UNREACHABLE until the swarm's genesis file exists, and then serves calls", async () => {
     const { id, options } = agentNamed('early');
     const genesis = join(swarm.folder, 'later-genesis.json');
     const [server, unknown] = await Promise.all([
@@ -191,7 +191,7 @@ describe('concordat mcp', () => {
     expect(await server.call('state_get', { key: 'early' })).toMatchObject({ value: null });
   });
 
-  it('lists plain schemas, takes arguments as hosts send them, and pages a long value', async () => {
+  it('lists simple schemas, accepts loosely typed arguments, and paginates a long value', async () => {
     const { client, call } = await serverOf(agentNamed('host'), CURRENT);
     await person.state.put('long', '7,'.repeat(30_000));
     const listed = JSON.stringify((await client.listTools()).tools);
@@ -204,7 +204,7 @@ describe('concordat mcp', () => {
     }).toEqual({ keywords: null, isSmall: true });
   });
 
-  it('ends when its input does, and writes nothing but the protocol', async () => {
+  it('exits when stdin closes, and writes nothing to stdout for invalid input', async () => {
     const child = spawn(process.execPath, [CLI, 'mcp', ...agentNamed('short').options]);
     let out = '';
     child.stdout.on('data', (chunk) => (out += String(chunk)));
@@ -214,7 +214,7 @@ describe('concordat mcp', () => {
 });
 
 describe('concordat hook', () => {
-  it('lets a call run once, by the rules of the docs, also when it starts before its swarm', async () => {
+  it('denies a tool call without a swarm or an approval, and allows an approved call once', async () => {
     const hook = agentNamed('hook');
     const rules = join(swarm.folder, 'rules.json');
     writeFileSync(rules, /^```json\n(\{\s+"rules"[^]*?)^```$/m.exec(PAGE)![1]!);

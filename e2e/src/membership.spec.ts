@@ -53,7 +53,7 @@ describe('a swarm that grows and shrinks', () => {
     await swarm.stop();
   });
 
-  it('4 -> 7 -> 4 under load, with a Byzantine member throughout: no split, no lost decision, f and Q right in every epoch', async () => {
+  it('goes from 4 to 7 to 4 members under load with a Byzantine member, without losing a decision', async () => {
     const stopLying = lieAllTheTime(swarm, liar);
     const load = new Load([0, 1, 2].map((index) => swarm.member(index)));
     const shapes: unknown[] = [];
@@ -98,7 +98,7 @@ describe('a swarm that grows and shrinks', () => {
     expect((await swarm.member(6).get('/api/v1/health')).body).toMatchObject({ epoch: 6, votes: false });
   });
 
-  it(`a change of an idle swarm is in force within ${String(EFFECTIVE_MAX_MS)} ms`, async () => {
+  it(`applies a join or leave within ${String(EFFECTIVE_MAX_MS)} ms when idle (median)`, async () => {
     const took: Record<string, number> = {};
     const measured = async (what: string, act: () => Promise<Answer>): Promise<void> => {
       await settledSequence(swarm, 10_000);
@@ -131,7 +131,7 @@ describe('a swarm that grows and shrinks', () => {
     expect(sorted[3]).toBeLessThan(EFFECTIVE_MAX_MS);
   });
 
-  it('no process ended by itself, and all have the same log', async () => {
+  it('ends with the same log at all members, and no unexpected process exit', async () => {
     await settledSequence(swarm, 10_000);
     expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
     await Promise.all(swarm.members.map((member) => member.end('SIGTERM')));

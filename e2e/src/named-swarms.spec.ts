@@ -10,7 +10,7 @@ import { until } from './testing/until';
 
 const START_MS = 60_000;
 
-describe('local swarms, for a user who names no address', () => {
+describe('CLI discovery of local swarms', () => {
   const home = mkdtempSync(join(tmpdir(), 'concordat-named-'));
   const [project, other] = [join(home, 'mein Büro'), join(home, 'other')];
   // This path is too long for a Unix socket.
@@ -69,7 +69,7 @@ describe('local swarms, for a user who names no address', () => {
     rmSync(home, { recursive: true, force: true });
   });
 
-  it('are found with their members, broker, genesis and guards', async () => {
+  it('finds the members, broker, genesis and guards without an address option', async () => {
     const addresses: unknown = JSON.parse(readFileSync(join(project, '.concordat/blue/addresses.json'), 'utf8'));
     expect(addresses).toMatchObject({ swarm: 'blue', ready: true, nats_url: first.nats });
     await expectLine(
@@ -86,7 +86,7 @@ describe('local swarms, for a user who names no address', () => {
     );
   });
 
-  it('are not taken for another of the same name, alive or killed', async () => {
+  it('does not confuse two swarms with the same name, even after one is killed', async () => {
     const twin = await up(other, '--swarm', 'blue', '--no-guards');
     await Promise.all([
       expectLine('concordat down', 2, '2 swarms run', home),
@@ -102,7 +102,7 @@ describe('local swarms, for a user who names no address', () => {
     expect(first.child.exitCode).toBeNull();
   });
 
-  it('are stopped whole by down, which may be said twice', async () => {
+  it('lets `down` stop all processes of a swarm, and succeed when repeated', async () => {
     const pids = [...first.said.matchAll(/http:\/\/[\d.]+:\d+[ │|]+(\d+)/g)].map(([, pid]) => Number(pid));
     expect(pids).toHaveLength(5);
     await expectLine('concordat down', 0, 'is stopped');
@@ -112,7 +112,7 @@ describe('local swarms, for a user who names no address', () => {
     expect(first.child.exitCode).toBe(0);
   });
 
-  it('go on in the place that they are moved to, and print lines that can be pasted', async () => {
+  it('finds a swarm whose directory was moved, and prints commands that run unchanged', async () => {
     renameSync(join(project, '.concordat/blue'), moved);
     const { said } = await up(project, '--data', moved, '--no-guards');
     await expectLine('concordat history --swarm blue --json', 0, 'before-the-move');

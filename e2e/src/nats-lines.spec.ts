@@ -35,7 +35,7 @@ const SERVICES = [
   'validator',
 ];
 
-describe('the lines of docs/nats.md, on a broker with its permissions', () => {
+describe('the commands in docs/nats.md, on a broker with the documented permissions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-own-broker-'));
   const refused: string[] = [];
   let server: NatsServer;
@@ -71,7 +71,7 @@ describe('the lines of docs/nats.md, on a broker with its permissions', () => {
   });
 
   it.each(LINES.filter(({ verb, subject }) => verb === 'req' && !subject.startsWith('$')))(
-    'ask $subject $payload',
+    'get a response to the request $subject $payload',
     async ({ subject, payload }) => {
       const reply = await connection.request(subject, payload, { timeout: 10_000 });
       expect(reply.headers?.get('Nats-Service-Error') ?? '').toBe('');
@@ -79,7 +79,7 @@ describe('the lines of docs/nats.md, on a broker with its permissions', () => {
     },
   );
 
-  it.each(LINES.filter(({ verb }) => verb === 'sub'))('watch $subject', async ({ subject }) => {
+  it.each(LINES.filter(({ verb }) => verb === 'sub'))('receive an event on $subject', async ({ subject }) => {
     const subscription = connection.subscribe(subject, { max: 1 });
     await connection.flush();
     await connection.request('bft.local.api.propose', JSON.stringify({ value: subject }));
@@ -87,7 +87,7 @@ describe('the lines of docs/nats.md, on a broker with its permissions', () => {
       expect(message.json()).toMatchObject({ sequence: expect.any(Number) as number });
   });
 
-  it('read the stream of decisions', async () => {
+  it('name a decision stream that contains messages', async () => {
     const [line] = LINES.filter(({ verb }) => verb === 'stream view');
     const manager = await admin.jetstreamManager();
     const held = await until('decisions are kept', 10_000, async () => {
@@ -98,7 +98,7 @@ describe('the lines of docs/nats.md, on a broker with its permissions', () => {
   });
 
   it.each(LINES.filter(({ subject }) => subject.startsWith('$')))(
-    'find everybody with $subject',
+    'discover all members and guards with $subject',
     async ({ subject }) => {
       // Guards may still be starting when the swarm is up.
       const nodes = await until('everybody answers', 30_000, async () => {
@@ -112,5 +112,5 @@ describe('the lines of docs/nats.md, on a broker with its permissions', () => {
     },
   );
 
-  it('take no more than the permissions of the page', () => expect(refused).toEqual([]));
+  it('cause no permission violation', () => expect(refused).toEqual([]));
 });

@@ -6,7 +6,7 @@ import { settledSequence } from './testing/swarm-checks';
 import { until } from './testing/until';
 
 describe.each<EngineName>(['pbft', 'hotstuff'])(
-  'a member whose data folder was put back from a copy, with %s',
+  'a member whose data directory was restored from an old copy, with %s',
   (engine) => {
     let swarm: Swarm;
     beforeAll(async () => {
@@ -14,7 +14,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])(
     });
     afterAll(() => swarm.stop());
 
-    it('stops, says why, and contradicts nothing; the others go on', async () => {
+    it('exits with an explanation and does not equivocate, while the other members keep deciding', async () => {
       const witness = swarm.member(0);
       const other = swarm.member(2);
       const member = swarm.member(3);

@@ -6,7 +6,7 @@ import { connect } from '@concordat/client';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 
-describe('two of three operators in Python', () => {
+describe('the Python client when two of three operators must approve', () => {
   let up: LocalUp;
   beforeAll(async () => {
     up = await LocalUp.start('--operators', '3', '--no-guards');
@@ -20,7 +20,7 @@ describe('two of three operators in Python', () => {
     return JSON.parse((await promisify(execFile)('python3', line, { env, timeout: 90_000 })).stdout);
   }
 
-  it('make the same call, which takes effect with the second operator', async () => {
+  it('applies a change when a second operator makes the same call', async () => {
     const pending = {
       code: 'APPROVALS_PENDING',
       message: expect.stringContaining('missing: operator-2, operator-3') as string,
@@ -38,7 +38,7 @@ describe('two of three operators in Python', () => {
     });
   });
 
-  it('complete the changes that the same calls in TypeScript began', async () => {
+  it('completes pending changes that the TypeScript client began', async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const client = await connect({ servers: up.urlOf('node-1'), genesis, keyFile: join(up.folder, 'operator.json') });
     const id = client.tickets.id!;
@@ -58,7 +58,7 @@ describe('two of three operators in Python', () => {
     expect(await seen('after_typescript')).toMatchObject([{ name: 'payments' }, { name: 'hourly' }]);
   });
 
-  it('withdraw an approval, and sign one offline that counts once', async () => {
+  it('withdraws an approval, submits an approval signed offline, and rejects its replay', async () => {
     expect(await seen('offline')).toMatchObject({
       withdrawn: [true, false],
       submitted: { status: 'pending', approvals: [{ name: 'operator-3' }] },
@@ -69,7 +69,7 @@ describe('two of three operators in Python', () => {
     });
   });
 
-  it('get an error for a change that is refused or invalid', async () => {
+  it('raises an error for a rejected or invalid change', async () => {
     expect(await seen('refused')).toEqual([
       'CHANGE_REFUSED',
       'NOT_PERMITTED',
@@ -79,7 +79,7 @@ describe('two of three operators in Python', () => {
     ]);
   });
 
-  it('list more changes than one response contains', async () => {
+  it('lists pending changes across several pages', async () => {
     expect(await seen('many')).toEqual({ paged: true, count: 12 });
   });
 });

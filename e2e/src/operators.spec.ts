@@ -34,8 +34,8 @@ beforeAll(async () => {
 });
 afterAll(() => up.stop());
 
-describe('two of three operators', () => {
-  it('set a policy by running the same command', async () => {
+describe('the CLI when two of three operators must approve', () => {
+  it('sets a policy when a second operator runs the same command', async () => {
     const set = ['ticket', 'policy', 'set', 'pay', '--rule', '0'];
     expect(await as('operator', ...set)).toMatchObject(failure(PENDING, 'missing: operator-2, operator-3'));
     expect(await run('ticket', 'policy', 'list')).toMatchObject({ body: { policies: [] } });
@@ -47,7 +47,7 @@ describe('two of three operators', () => {
     expect(await pending()).toEqual([]);
   });
 
-  it("read a client's change in full, as text, and approve it by its id", async () => {
+  it('shows a pending change in full with control characters escaped, and approves it by id', async () => {
     const genesis: unknown = JSON.parse(readFileSync(at('genesis.json'), 'utf8'));
     const swarm = await connect({ servers: up.urlOf('node-1'), genesis, keyFile: at('operator.json') });
     try {
@@ -75,13 +75,13 @@ describe('two of three operators', () => {
     }
   });
 
-  it('resume a halt that one of them set, who then cannot halt alone', async () => {
+  it('lets one operator halt tickets, but not halt again alone after two operators resume', async () => {
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject({ exitCode: 0 });
     expect(await byTwo('ticket', 'resume', '--all')).toMatchObject({ body: { resumed: true } });
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject(failure(PENDING, 'nothing is halted yet'));
   });
 
-  it('sign a file with offline keys, which counts once and cannot be edited', async () => {
+  it('applies a change file signed offline once, and rejects an edited file', async () => {
     const file = at('budget.json');
     const sign = (operator: string) => offline('change', 'sign', file, '--operator-key', at(`${operator}.json`));
     expect(await run('ticket', 'budget', 'set', 'all', '12345', '--out', file)).toMatchObject({ exitCode: 0 });
@@ -102,7 +102,7 @@ describe('two of three operators', () => {
     expect(await run('change', 'submit', file)).toMatchObject({ body: { code: 'ALREADY_APPLIED' } });
   });
 
-  it('admit a member from its public proof, which a quorum of members removes one key at a time', async () => {
+  it('adds a member from its proof of key possession, and removes it when a quorum of members signs', async () => {
     await newKey('new-member');
     const node = ['--node-id', 'node-4'];
     await offline('prove-key', ...node, '--key', at('new-member.json'), '--out', at('proof.json'));
@@ -120,7 +120,7 @@ describe('two of three operators', () => {
     expect(await as('operator', 'leave', '--node-id', 'node-3')).toMatchObject(failure(1, 'must specify f'));
   });
 
-  it('rotate and remove the third, and cannot leave the threshold unreachable', async () => {
+  it('rotates and removes an operator, but rejects a removal that leaves too few operators', async () => {
     expect(await byTwo('operator', 'rotate', 'operator-3', '--public-key', await newKey('next'))).toMatchObject({
       exitCode: 0,
     });

@@ -11,7 +11,7 @@ import { until } from './testing/until';
 
 const suite = signatureSuite('ed25519');
 
-describe('an orchestrator beside a swarm', () => {
+describe('the orchestrator of a running swarm', () => {
   let swarm: Swarm;
   let orchestrator: MemberProcess;
   let bus: NatsBus;
@@ -41,7 +41,7 @@ describe('an orchestrator beside a swarm', () => {
   const override = (command: OperatorCommand): Promise<Answer> =>
     orchestrator.post('/api/v1/override', operator.write('override', command));
 
-  it("has whoever contradicts itself isolated within a second, by the members' own consent", async () => {
+  it('responds to an equivocation within a second, and gets the Byzantine member isolated', async () => {
     const key = readKeyFile(join(swarm.folder, 'node-3', 'key.json'));
     const liar = await Liar.connect(swarm, 'node-3', key);
     liar.equivocate(new Committee(swarm.genesis.table, nativeHash), 4, 1);
@@ -55,7 +55,7 @@ describe('an orchestrator beside a swarm', () => {
     await liar.close();
   });
 
-  it('does what an operator signs, and nothing else', async () => {
+  it('executes an override signed by an operator, and rejects one signed by an unknown key', async () => {
     expect(await override({ kind: 'level', level: 'enhanced' })).toMatchObject({ status: 200 });
     const { body } = await orchestrator.get('/api/v1/protection');
     expect(body).toMatchObject({ protection_level: 'enhanced', consensus: { connected_nodes: { length: 4 } } });
@@ -79,7 +79,7 @@ describe('an orchestrator beside a swarm', () => {
     await swarm.member(0).decide({ after: 'overrides' });
   });
 
-  it('hands in what an operator decides about a member, and remembers its level over a restart', async () => {
+  it("accepts an operator's release of a member, and keeps its protection level after a restart", async () => {
     const operation = new Changes(swarm).next({ kind: 'release', node_id: 'node-3' });
     const changes = new Changes(swarm).request(operation);
     const approval = /signature=([^;,]+)/.exec(changes.headers['Concordat-Signature'] ?? '')?.[1] ?? '';

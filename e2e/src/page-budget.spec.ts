@@ -6,10 +6,10 @@ import { ROOT } from './testing/swarm';
 const BYTES_MAX = 150_000;
 const FOLDER = join(ROOT, 'dist/apps/dashboard');
 
-describe('the live page as it is built', () => {
+describe('the bundle of the live page', () => {
   const files = readdirSync(FOLDER).map((name) => ({ name, text: readFileSync(join(FOLDER, name), 'utf8') }));
 
-  it('is small, with the verifier of certificates and all', () => {
+  it('is smaller than 150 kB after gzip', () => {
     expect(files.map(({ name }) => name).sort()).toEqual(
       expect.arrayContaining(['index.html', 'page.css', 'page.mjs']),
     );
@@ -17,7 +17,7 @@ describe('the live page as it is built', () => {
     expect(bytes).toBeLessThan(BYTES_MAX);
   });
 
-  it('asks for nothing from elsewhere, and has no script or style of its own in the text', () => {
+  it('loads no external resource, and has no inline script or style', () => {
     const { text = '' } = files.find(({ name }) => name === 'index.html') ?? {};
     const asked = [...text.matchAll(/(?:src|href)="([^"]*)"/g)].map(([, path]) => path);
     expect(asked).toEqual(['page/icon.svg', 'page/page.css', 'page/page.mjs']);

@@ -15,7 +15,7 @@ interface Why {
   readonly what_would_help: readonly string[];
 }
 
-describe('partitions of real members', () => {
+describe('network partitions between member processes', () => {
   let swarm: Swarm;
   let links: Link[];
 
@@ -68,7 +68,7 @@ describe('partitions of real members', () => {
       return answers.every(({ body }) => body['status'] === 'decided') ? true : undefined;
     });
 
-  it('a member that is cut off says so, and is ready again by itself', async () => {
+  it('a disconnected member reports the partition, and recovers when the link heals', async () => {
     link(3).swallow(['in', 'out']);
     const id = await propose(3, 'from the island');
     // Wait until member 3 reports all three peers as unreachable. It already reports a lost quorum after two peers, and
@@ -97,7 +97,7 @@ describe('partitions of real members', () => {
     expect(await why(0, id)).toMatchObject({ status: 'decided', missing: [], timer: null });
   });
 
-  it('a member that hears all and is heard by nobody is partitioned too, and the others go on', async () => {
+  it('a member that can receive but not send reports a partition, and the others keep deciding', async () => {
     link(2).swallow(['out']);
     await health(2, 'partitioned');
     const body = await until('member 2 knows that nobody hears it', 10_000, async () => {
@@ -114,7 +114,7 @@ describe('partitions of real members', () => {
     await health(2, 'healthy');
   });
 
-  it('with no side that has a quorum: who is missing, what would help, and what waited is decided after healing', async () => {
+  it('without a quorum, `why` names the missing members, and the proposal is decided after healing', async () => {
     for (const index of [2, 3]) link(index).swallow(['in', 'out']);
     const id = await propose(1, 'half');
     const answer = await because(1, id, 'No other group has a quorum');
@@ -130,7 +130,7 @@ describe('partitions of real members', () => {
     await decidedEverywhere(id);
   });
 
-  it('a request whose time is over while nothing can be decided comes out as expired', async () => {
+  it('a proposal expires if its deadline passes while there is no quorum', async () => {
     const leader = await swarm.leader(1);
     const [witness, other] = [(leader + 1) % 4, (leader + 2) % 4];
     const away = [leader, other];
@@ -147,7 +147,7 @@ describe('partitions of real members', () => {
     expect(answer.reasons[0]).toContain('The proposal was ordered after its deadline');
   });
 
-  it('a leader that is silent: its name, its timer, and who is next', async () => {
+  it('`why` names an unreachable leader, the remaining timeout and the next leader', async () => {
     const leader = await swarm.leader(1);
     const witness = (leader + 1) % 4;
     const name = `node-${String(leader)}`;

@@ -52,7 +52,7 @@ it('a swarm decides on Windows, and `verify` checks its BLS certificate without 
   expect(verified).toMatchObject({ status: 0, stderr: '' });
 });
 
-it('`up` names the native module that members need, before it writes anything', () => {
+it('`up` names a missing native module, and fails before it creates the data directory', () => {
   const { status, stderr } = concordat('without-natives', 'up', '--data', 'none');
   expect([status, readdirSync(folder).includes('none')]).toEqual([1, false]);
   expect(stderr).toMatch(/^concordat: .*classic-level.*does not load on linux-.*\n$/);

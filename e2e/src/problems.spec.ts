@@ -25,14 +25,14 @@ async function expectProblem(member: MemberProcess, code: string, pattern: RegEx
   );
 }
 
-describe('a member with another genesis of the same name and keys', () => {
+describe('a genesis mismatch at one member', () => {
   let swarm: Swarm;
   beforeAll(async () => {
     swarm = await Swarm.start();
   });
   afterAll(() => swarm.stop());
 
-  it('is named on both sides until it has the right genesis, and the others stay ready', async () => {
+  it('is reported by that member and a peer until it is fixed, and the peer stays ready', async () => {
     const peer = swarm.member(0);
     const member = swarm.member(3);
     const file = (name: string): string => join(swarm.folder, name);
@@ -99,12 +99,12 @@ describe('a member of a provisioned swarm', () => {
     expect(member.log().match(/certificate_expiring/g)).toHaveLength(1);
   });
 
-  it('reports why it cannot reconnect', async () => {
+  it('reports why it cannot reconnect to the broker', async () => {
     await provisioned.stopBroker();
     await expectProblem(member, 'reconnect_failed', /cannot reconnect to the NATS server .*CONNECTION_REFUSED/);
   });
 
-  it('names its expired certificate if it cannot connect at its start', async () => {
+  it('logs that its TLS certificate has expired if it cannot connect at startup', async () => {
     await member.end('SIGKILL');
     member.start({
       NATS_WAIT_MS: '0',

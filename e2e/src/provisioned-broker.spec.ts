@@ -24,15 +24,15 @@ describe('a provisioned broker with a JetStream domain', () => {
     }
   }
 
-  it.each(['hub', ''])('keeps the stream of a member whose NATS_JETSTREAM_DOMAIN is "%s"', async (domain) => {
+  it.each(['hub', ''])('stores the stream of a member whose NATS_JETSTREAM_DOMAIN is "%s"', async (domain) => {
     expect(await keep(domain)).toBe(domain.length);
   });
 
-  it('keeps nothing for a member that names another domain', async () => {
+  it('does not open a stream for a member that uses another domain', async () => {
     await expect(keep('elsewhere')).rejects.toThrow('$JS.elsewhere.API');
   });
 
-  it("is not impersonated with a member's certificate, which lists the same address", async () => {
+  it("cannot be impersonated with a member's TLS certificate for the same address", async () => {
     await broker.stopBroker();
     for (const name of ['tls.pem', 'tls-key.pem'])
       copyFileSync(broker.file('node-0', name), broker.file('broker', name));

@@ -17,8 +17,8 @@ async function printed(program: string, ...given: readonly string[]): Promise<un
   return JSON.parse(stdout);
 }
 
-describe('the client in Python', () => {
-  it('opens a value that is no JSON as fast as any other', async () => {
+describe('the Python client', () => {
+  it('recognizes a long unterminated string as invalid JSON within 0.5 s of CPU time', async () => {
     const program = `
 import concordat
 from concordat_client.values import opened
@@ -54,12 +54,12 @@ except Exception as error:
     const statusWith = (token: string): Promise<unknown> =>
       printed(program, `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`, token);
 
-    it('shows it without the line break that files end with', async () => {
+    it('sends the token without its trailing newline', async () => {
       expect(await statusWith('secret\n')).toEqual({});
       expect(shown).toEqual(['Bearer secret']);
     });
 
-    it('refuses one that can be none, and does not repeat it', async () => {
+    it('rejects a token that contains white space, and omits the token from the error', async () => {
       const refusal = await statusWith('sec\nret');
       expect(refusal).toMatch(/^ValueError: .*white space/);
       expect(refusal).not.toMatch(/sec|ret/);

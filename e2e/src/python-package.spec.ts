@@ -53,13 +53,13 @@ describe('Python threads that share a client', () => {
   });
   afterAll(() => swarm.stop());
 
-  it('have each value decided once, in shared envelopes, whatever their neighbours propose', async () => {
+  it('get each valid proposal decided once, in shared envelopes, despite invalid ones from other threads', async () => {
     const told = await printed('python3', join(__dirname, 'testing/threaded-agents.py'), genesis, ...urls);
     const refused = { 20: 'MALFORMED_ENVELOPE', 40: 'INVALID_FIELD', 60: 'INVALID_FIELD' };
     expect(JSON.parse(told)).toEqual({ refused, total: 198, shared: true });
   });
 
-  it.each(['--threads=8', '--unsigned'])('are measured by the benchmark with %s', async (option) => {
+  it.each(['--threads=8', '--unsigned'])('run the benchmark without failures with %s', async (option) => {
     const told = await printed(
       process.execPath,
       join(ROOT, 'tools/bench/main.mjs'),

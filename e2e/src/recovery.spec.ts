@@ -22,7 +22,7 @@ print(pay(int(ticket), "invoice-17")["result"])
 describe.each([
   { engine: 'pbft', protocol: 2 },
   { engine: 'hotstuff', protocol: 3 },
-] as const)('the successor of a $engine swarm in protocol $protocol', (form) => {
+] as const)('disaster recovery of a $engine swarm in protocol $protocol', (form) => {
   const { privateKey } = signatureSuite('ed25519').generate();
   const payments: string[] = [];
   const clients: SwarmClient[] = [];
@@ -103,7 +103,7 @@ describe.each([
     }
   });
 
-  it('can get the last decision from one restarted survivor', async () => {
+  it('saves a snapshot with the last write from the only surviving member', async () => {
     const survivor = old.member(0);
     await survivor.end('SIGTERM');
     survivor.start();
@@ -130,7 +130,7 @@ describe.each([
     expect(await inOld('verify', at('last'))).toEqual(saved);
   });
 
-  it('starts from an older backup, and has a snapshot before its first checkpoint', async () => {
+  it('starts a new swarm from an older backup, and can save a snapshot before the first checkpoint', async () => {
     next = await LocalUp.start(
       '--from-snapshot',
       at('backup'),
@@ -146,7 +146,7 @@ describe.each([
     });
   });
 
-  it('pays nothing twice, keeps fences rising and namespaces closed', async () => {
+  it('repeats no payment, keeps fencing tokens increasing, and preserves namespace permissions', async () => {
     const agent = await clientOf(next.folder, next.urlOf('node-0'));
     await expect(request(agent, 'invoice-20')).rejects.toThrow('can repeat');
     expect(await inNext('ticket', 'resume', '--all')).toMatchObject({ exitCode: 0 });
@@ -161,7 +161,7 @@ describe.each([
     });
   });
 
-  it('serves a Python executor from its old store', async () => {
+  it("returns a Python executor's stored result from before the recovery", async () => {
     const args = [
       next.urlOf('node-0'),
       join(next.folder, 'genesis.json'),
@@ -175,7 +175,7 @@ describe.each([
     expect(stdout.trim()).toBe('paid');
   });
 
-  it('admits a member, and restarts one without the snapshot', async () => {
+  it('gives the restored keys to a new member, and to a member restarted without the snapshot file', async () => {
     const hasKeys = (url: string): Promise<true> =>
       until(
         `${url} has the inherited keys`,
@@ -191,7 +191,7 @@ describe.each([
     await hasKeys(url);
   });
 
-  it('lets an operator settle a ticket that started after the backup', async () => {
+  it('lets an operator record the outcome of a ticket that started after the backup', async () => {
     const { tickets } = await clientOf(next.folder, next.urlOf('node-0'));
     const { use_by: useBy } = await tickets.get(waiting.id);
     await until('the receipt has expired', 20_000, () => Promise.resolve(Date.now() > useBy! || undefined));

@@ -47,7 +47,7 @@ function lockKeys(folder: string): void {
     if (/(key|operator)\.json$|-key$/.test(name)) chmodSync(join(folder, name), 0o600);
 }
 
-describe.each(FOLDERS)('what $release wrote with $engine', ({ release, engine }) => {
+describe.each(FOLDERS)('a swarm started on data that release $release wrote with $engine', ({ release, engine }) => {
   const recorded = join(RELEASES, release, engine);
   const known = json(join(recorded, 'decisions.json')) as readonly { readonly id: string; readonly value: unknown }[];
   const hasGuards = existsSync(join(recorded, 'guards'));
@@ -78,7 +78,7 @@ describe.each(FOLDERS)('what $release wrote with $engine', ({ release, engine })
     return (await (await fetch(`${url}${path}`, init)).json()) as Answer;
   };
 
-  it('is found by its ids at every member, with certificates that hold', async () => {
+  it('returns each old decision with a valid certificate at every member', async () => {
     expect(known.length).toBeGreaterThan(10);
     expect(urls).toHaveLength(5);
     const primitives = verifierPrimitives(genesis.table.signatureScheme);
@@ -97,7 +97,7 @@ describe.each(FOLDERS)('what $release wrote with $engine', ({ release, engine })
     }
   });
 
-  it('is gone on from: every member has another value decided, after all others', async () => {
+  it('orders a new proposal from each member after the old decisions', async () => {
     const [last] = known.slice(-1);
     let before = sequenceOf(await ask(urls[0] ?? '', `/api/v1/consensus/${String(last?.id)}`));
     for (const url of urls) {
@@ -112,7 +112,7 @@ describe.each(FOLDERS)('what $release wrote with $engine', ({ release, engine })
   });
 
   if (existsSync(join(recorded, 'state.json')))
-    it('has its keys and tickets, and an executor does not repeat an effect that its store records', async () => {
+    it('preserves keys and tickets, and an executor does not repeat a recorded action', async () => {
       const { entries, tickets, receipt } = json(join(recorded, 'state.json')) as RecordedState;
       const [paid] = tickets;
       const keyFile = join(folder, 'executor-key.json');
@@ -136,7 +136,7 @@ describe.each(FOLDERS)('what $release wrote with $engine', ({ release, engine })
     });
 
   if (hasGuards)
-    it('is in the log of the guards, entry by entry, whose chain holds and goes on', async () => {
+    it('preserves every audit log entry, and extends the log with a valid hash chain', async () => {
       const file = readFileSync(join(recorded, 'guards/memory-logger/data/entries-1.log'), 'utf8');
       const written = file
         .split('\n')

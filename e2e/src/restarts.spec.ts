@@ -33,7 +33,7 @@ const GUARDED = 0.2;
 /** How many of the newest decisions are looked up after each start. */
 const CHECKED = 300;
 
-describe.each(ENGINES)('a local swarm with %s, started again', (engine) => {
+describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
   const temporary = mkdtempSync(join(tmpdir(), 'concordat-restarts-'));
   const random = new Random(SEED);
   const swarm = ['--protocol', engine];
@@ -47,7 +47,7 @@ describe.each(ENGINES)('a local swarm with %s, started again', (engine) => {
   afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 
   it(
-    `decides after kill -9 of everything at any moment, and has lost nothing (RESTART_SEED=${SEED})`,
+    `loses no decision after kill -9 of all processes at random times (RESTART_SEED=${SEED})`,
     async () => {
       const folder = join(temporary, 'killed');
       const decided = new Map<string, number>();
@@ -83,7 +83,7 @@ describe.each(ENGINES)('a local swarm with %s, started again', (engine) => {
   );
 
   it(
-    `decides with any file of one member damaged, or says what to do (RESTART_SEED=${SEED})`,
+    `starts with a random file damaged, or explains how to replace the member (RESTART_SEED=${SEED})`,
     async () => {
       const whole = join(temporary, 'whole');
       const { nodes } = await start(whole);
@@ -105,7 +105,7 @@ describe.each(ENGINES)('a local swarm with %s, started again', (engine) => {
     RUN_MS,
   );
 
-  it.each(ATTACKS)('decides after an attack, and says who is isolated for it: %s', async (attack) => {
+  it.each(ATTACKS)('reports which members are isolated after the %s attack', async (attack) => {
     const folder = join(temporary, attack);
     const isolated = ['equivocate', 'collude'].includes(attack) ? ['node-3'] : [];
     const { nodes, guards } = await start(folder);
@@ -127,7 +127,7 @@ describe.each(ENGINES)('a local swarm with %s, started again', (engine) => {
       expect(await concordat('replace-node', '--node-id', node, '--data', folder)).toMatchObject({ exitCode: 0 });
   });
 
-  it('runs a member that is added with the others, also after it was killed and after a restart', async () => {
+  it('keeps running an added member, even after that member was killed', async () => {
     const folder = join(temporary, 'added');
     await start(folder, '--no-guards');
     const added = await concordat('add-node', '--detach', '--data', folder);

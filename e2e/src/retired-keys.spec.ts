@@ -20,7 +20,7 @@ const BRIEF_MS = 700;
 const TRUTH = ['true', 'LOCK_TIMEOUT', 'UNKNOWN_TICKET'];
 const NO_ANSWER: unknown = expect.stringMatching(/^(UNREACHABLE|UNKNOWN_OUTCOME)$/);
 
-describe("after node-3's key was rotated, node-2 signs lies with its own key and the retired one", () => {
+describe("a Byzantine member that forges responses with its own key and another member's retired key", () => {
   let swarm: Swarm;
   let liar: OldMemberProxy;
   let oldMember: OldMemberProxy;
@@ -92,22 +92,22 @@ describe("after node-3's key was rotated, node-2 signs lies with its own key and
     ['TypeScript', inTypeScript],
     ['Python', inPython],
   ])('a new %s client', (_, outcomes) => {
-    it('learns the truth from the honest addresses behind the liar', async () => {
+    it('gets correct results from honest members listed after the Byzantine member', async () => {
       const before = liar.forged;
       expect(await outcomes([liar.url, swarm.member(0).url, swarm.member(1).url], PATIENT_MS)).toEqual(TRUTH);
       expect(liar.forged).toBeGreaterThan(before);
     });
 
-    it('learns the truth where the honest member cannot confirm epochs', async () => {
+    it('gets correct results even if the honest member is too old to confirm epochs', async () => {
       expect(await outcomes([liar.url, oldMember.url], PATIENT_MS)).toEqual(TRUTH);
     });
 
-    it("believes nothing when it has only the liar's address", async () => {
+    it("accepts no response if it has only the Byzantine member's address", async () => {
       expect(await outcomes([liar.url], BRIEF_MS)).toEqual([NO_ANSWER, NO_ANSWER, NO_ANSWER]);
     });
   });
 
-  it('a pinned client over NATS has its epoch confirmed while one member is frozen', async () => {
+  it('a NATS client pinned to the new epoch reads the correct value while one member is suspended', async () => {
     swarm.member(1).freeze();
     const client = await clientOf([swarm.nats.url], { pin: { epoch: 1 } });
     try {

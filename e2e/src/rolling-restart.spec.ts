@@ -8,7 +8,7 @@ import { ReadinessWatch, ready } from './testing/readiness';
 import { Swarm } from './testing/swarm';
 import { until } from './testing/until';
 
-describe('a swarm that is operated', () => {
+describe('tracing and graceful shutdown', () => {
   let swarm: Swarm;
   let watcher: SwarmClient;
   const stops: (() => Promise<unknown>)[] = [];
@@ -44,7 +44,7 @@ describe('a swarm that is operated', () => {
     return { cursors, seen };
   }
 
-  it('writes a trace of a proposal, from who asked for it to its execution at every member', async () => {
+  it("the trace of a proposal links the caller's span to spans from all four members", async () => {
     const [cause, caller] = ['a'.repeat(32), 'b'.repeat(16)];
     const headers = { traceparent: `00-${cause}-${caller}-01` };
     const { body } = await swarm.member(1).post('/api/v1/propose?wait=true', { value: 'traced' }, headers);
@@ -65,7 +65,7 @@ describe('a swarm that is operated', () => {
     expect(named('prepare').length).toBeGreaterThanOrEqual(3);
   });
 
-  it('restarts all members under load and loses nothing, leaves nobody without an answer, and a quorum ready throughout', async () => {
+  it('a rolling restart under load loses no decision or response, and keeps a quorum ready', async () => {
     const followed = follow();
     const readiness = new ReadinessWatch(swarm.members);
     const load = new DirectLoad(swarm.members, 2);
@@ -92,7 +92,7 @@ describe('a swarm that is operated', () => {
     expect(followed.cursors).toEqual(followed.cursors.map((_, index) => index + 1));
   });
 
-  it('goes on for those who learn late that a member or a guard stops, until a second signal', async () => {
+  it('members and guards keep serving during the shutdown delay, until a second SIGTERM', async () => {
     // The delay is longer than the test's timeout, so only the second signal can stop the process.
     const delay = { SHUTDOWN_DELAY_MS: '600000' };
     const member = swarm.member(3);

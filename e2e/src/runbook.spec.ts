@@ -14,8 +14,8 @@ const lines = ['alerts.md', 'backup.md']
   )
   .filter(({ text }) => !FOR_CONTAINERS.test(text));
 
-describe('the shell lines of the runbook and the backup page', () => {
-  it('are found in blocks, in prose and in tables', () => {
+describe('the shell commands in the runbook and the backup guide', () => {
+  it('are extracted from code blocks, prose and tables', () => {
     const page = 'Set `NAME`, run `df -h`.\n\n  ```sh\n  # first\n  sync\n  a \\\n   b  # why\n  ```\n| `c \\| d` |';
     expect(shellLinesIn(page).map(({ text }) => text)).toEqual(['df -h', 'sync', 'a b', 'c | d']);
   });
@@ -55,12 +55,12 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
       '--genesis operator/genesis.json --server https://node-0:8002 --token-file token.txt',
       'check the address and the CA',
     ],
-  ])('rejects a context without its %s', async (_, options, message) => {
+  ])('rejects a CLI context that lacks the %s', async (_, options, message) => {
     await incidents.shell.json(`concordat context add partial --replace ${options}`);
     expect((await incidents.shell.run('concordat status --context partial')).err).toContain(message);
   });
 
-  it("answers over the broker with a context's nkey", async () => {
+  it('responds over NATS to a CLI context with an nkey', async () => {
     const { shell, swarm } = incidents;
     await shell.json(`concordat context add broker --from client/context.json --nats ${swarm.provisioned.natsUrl}`);
     expect(await shell.json("concordat req bft.locked.api.cluster.status '{}' --context broker")).toMatchObject({
@@ -68,7 +68,7 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
     });
   });
 
-  it('serves an MCP call through a context', async () => {
+  it('serves an MCP call through a CLI context', async () => {
     const { shell } = incidents;
     await shell.json('concordat state put color blue');
     const clientInfo = { name: 'test', version: '1' };
@@ -82,7 +82,7 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
     expect((await shell.run(`coproc concordat mcp; ${requests.join('; ')}`)).out).toContain('blue');
   });
 
-  it("responds while the context's first member is frozen", async () => {
+  it('responds while the first member in the CLI context is suspended', async () => {
     process.kill(incidents.process('node-0').pid!, 'SIGSTOP');
     expect(await incidents.shell.json('concordat status')).toMatchObject({ total_nodes: 4 });
   });

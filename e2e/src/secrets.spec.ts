@@ -21,7 +21,7 @@ const post = (token: string, body: string, more: Readonly<Record<string, string>
   headers: { 'content-type': 'application/json', authorization: `Bearer ${token}`, ...more },
 });
 
-describe('secrets', () => {
+describe('secret leaks', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-tokens-'));
   let swarm: LockedSwarm;
 
@@ -38,7 +38,7 @@ describe('secrets', () => {
 
   const secrets = (): Secret[] => [...secretsBelow(swarm.provisioned.folder), ...TOKENS];
 
-  it('are looked for in all that was provisioned, and found however they are written', () => {
+  it("the test's scanner finds every provisioned secret in each encoding", () => {
     const all = secrets();
     const names = ['node-0/key.json', 'node-0/nats.nk', 'node-0/tls-key.pem', 'orchestrator/key.json'];
     names.push('operator/operator.json', 'operator/nats-system.nk', 'authority/ca-key.pem', 'client/nats.nk');
@@ -54,7 +54,7 @@ describe('secrets', () => {
     expect(secretsIn(JSON.stringify({ pem }), all)).toEqual(['node-0/tls-key.pem']);
   });
 
-  it('stand in nothing that any process prints at the level trace, whatever goes wrong', async () => {
+  it('no process logs a secret at trace level, even on invalid requests or a broker outage', async () => {
     const { provisioned } = swarm;
     const answers = async (status: number, path: string, asked: Asked): Promise<void> => {
       const answer = await swarm.ask('node-0', path, asked);

@@ -79,7 +79,7 @@ describe('a security monitor', () => {
     await swarm.stop();
   });
 
-  it('accuses nobody under load, though a member is killed and comes back', async () => {
+  it('reports no proven or high-level threat against members when one restarts under load', async () => {
     const load = new Load(swarm.members);
     const decideSome = (): Promise<true> => {
       const { length } = load.acknowledged;
@@ -104,7 +104,7 @@ describe('a security monitor', () => {
     expect(grave.filter(({ members }) => members.length > 0)).toEqual([]);
   });
 
-  it('tells of who contradicts itself with a proof, and of who floods without one', async () => {
+  it('reports equivocation as proven, and message flooding as suspected', async () => {
     const committee = new Committee(swarm.genesis.table, nativeHash);
     const say = (name: string, place: Pick<DraftOf<'commit'>, 'view' | 'sequence'>, letter: string): void => {
       const key = readKeyFile(join(swarm.folder, name, 'key.json'));

@@ -27,7 +27,7 @@ describe.each(SERVICES)('the bundle of %s', (service) => {
     expect(filesOf(service, '.cjs').filter((file) => !isAscii(read(service, file)))).toEqual([]);
   });
 
-  it('loads at startup, except for tracing and worker threads, so that an upgrade cannot mix two versions', () => {
+  it('loads all files at startup, except those for tracing and worker threads', () => {
     const loaded = filesLoadedBy(service);
     const optional = service === 'consensus-node' ? ['demo.cjs', 'tracing.cjs', 'worker.cjs'] : [];
     expect(filesOf(service, '.cjs').filter((file) => !loaded.includes(file))).toEqual(optional);
@@ -39,7 +39,7 @@ it("only the demo's worker thread contains the simulator", () => {
   expect(filesOf('consensus-node', '.cjs').filter(hasSimulator)).toEqual(['demo.cjs']);
 });
 
-it('the validator contains no code of members', () => {
+it("the validator's bundle contains no consensus, gateway or storage code", () => {
   const sources = filesOf('validator', '.map').flatMap(
     (file) => (JSON.parse(read('validator', file).toString()) as { readonly sources: readonly string[] }).sources,
   );

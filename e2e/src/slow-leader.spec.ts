@@ -6,7 +6,7 @@ import { Load } from './testing/load';
 import { Swarm } from './testing/swarm';
 import { until } from './testing/until';
 
-it('a leader that is 300 ms late loses the lead within 10 s at the default level, and nobody is accused', async () => {
+it('the orchestrator replaces a leader with a 300 ms delay within 10 s, and marks no member as Byzantine', async () => {
   const broker = await Broker.start();
   const link = await Link.open(broker.port);
   // Use a long timeout, so that the members do not replace the leader without the orchestrator.

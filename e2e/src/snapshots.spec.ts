@@ -5,11 +5,11 @@ import { until } from './testing/until';
 
 const sequenceOf = (body: Record<string, unknown>): number => (body['certificate'] as { sequence: number }).sequence;
 
-describe('a member that was away for long', () => {
+describe('a member that is far behind', () => {
   let swarm: Swarm;
   afterEach(() => swarm.stop());
 
-  it('takes over a state, votes again, and does so once more after a restart', async () => {
+  it('catches up by state transfer, votes again, and still votes after another restart', async () => {
     swarm = await Swarm.start({ environment: { SNAPSHOT_GAP: '40' } });
     const others = swarm.members.slice(0, 3);
     const away = swarm.member(3);

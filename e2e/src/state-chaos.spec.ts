@@ -86,7 +86,7 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
   }
 
   it(
-    'is linearizable, tells a watcher every change once, and fences off holders that were paused',
+    'is linearizable, sends a watcher each change once, and fences off paused lock holders',
     async () => {
       await strike();
       expect(watcher.failure).toBeUndefined();

@@ -40,7 +40,7 @@ describe('concordat lock', () => {
   const STUBBORN = 'trap "" TERM; sleep 600 & trap "echo asked" TERM; echo "holds $FENCE $$ $!"; wait; wait';
   const HOLDS = /holds (\d+) (\d+) (\d+)/;
 
-  it('runs two shells on two members one after the other', async () => {
+  it('runs two commands for the same lock one after the other, through different members', async () => {
     const turn = (name: string): string =>
       `echo ${name} $FENCE >> ${at('turns')}; echo in; cat; echo ${name} out >> ${at('turns')}`;
     // No signing key file exists yet, so both commands try to create it concurrently.
@@ -59,7 +59,7 @@ describe('concordat lock', () => {
     expect(Number(b)).toBeGreaterThan(Number(a));
   });
 
-  it('hands arguments on untouched, and ends as its command does', async () => {
+  it("passes arguments to the command unchanged, and returns the command's exit code", async () => {
     const words = ['--json', '--', '"quoted"', ' a\r', '', '~/$x', '--help', '--wait'];
     const args = ['lock', 'each', '--permits', '4', '--'];
     const asked = lock(3, args.slice(1, -1), 'trap "exit 9" TERM; echo in; sleep 600 & wait');
@@ -80,7 +80,7 @@ describe('concordat lock', () => {
   });
 
   it.each(['SIGKILL', 'SIGSTOP'] as const)(
-    'ends the command of a holder that gets %s before the next has the lock',
+    'stops the command of a holder that gets %s before the next waiter acquires the lock',
     async (signal) => {
       const ttlMs = Math.ceil(1_500 * busyness());
       const holder = lock(0, [signal, '--ttl', `${ttlMs}ms`], STUBBORN);
@@ -102,7 +102,7 @@ describe('concordat lock', () => {
     },
   );
 
-  it('lets a waiter leave the queue, and ends the command of a lease that is revoked', async () => {
+  it('removes a waiter from the queue on SIGINT, and stops the command if its lease is revoked', async () => {
     const holder = lock(0, ['revoked', '--ttl', '3s'], `echo lease $CONCORDAT_LEASE; ${STUBBORN}`);
     const [lease] = await holder.prints(/lease (\d+)\nholds/);
     const waiter = lock(1, ['revoked'], 'echo ran');
@@ -114,7 +114,7 @@ describe('concordat lock', () => {
     expect(await holder.ended).toMatchObject({ exitCode: 76, err: containing('the command was stopped') });
   });
 
-  it('leaves the terminal to the command, which gets one signal for one Ctrl-C', async () => {
+  it('lets the command read from the terminal, and delivers one SIGINT per Ctrl-C', async () => {
     const script = 'trap "echo interrupted" INT; echo in; read a </dev/tty; echo "read $a"; until read b; do :; done';
     const shell = lock(0, ['terminal'], script, true);
     await shell.prints(/in\r/);
@@ -129,7 +129,7 @@ describe('concordat lock', () => {
 });
 
 describe('concordat state', () => {
-  it('writes, compares, deletes and watches', async () => {
+  it('creates, conditionally updates, deletes and watches keys', async () => {
     const value = '\uFEFF "é"\r\n\u001b[2J\n';
     const watcher = start(2, ['state', 'watch', 'a/', '--count', '5']);
     await watcher.prints(/watching after/);
@@ -155,7 +155,7 @@ describe('concordat state', () => {
     ]);
   });
 
-  it('keeps one lease for a key with a ttl, and none once the key has no ttl', async () => {
+  it('keeps one lease for a key that is rewritten with --ttl, and none after the key is deleted', async () => {
     const ofDay = async (): Promise<unknown[]> => {
       const { leases } = (await json('leases')) as { readonly leases: readonly { readonly ttl_ms: number }[] };
       return leases.filter(({ ttl_ms: ttlMs }) => ttlMs === 86_400_000);
@@ -179,7 +179,7 @@ describe('concordat state', () => {
     expect(await refused.json()).toMatchObject({ error: { code: 'FUTURE_CURSOR' } });
   });
 
-  it('saves a proof that is checked offline', async () => {
+  it("saves a proof of a key's value that verifies offline", async () => {
     await state('put', 'proven', 'so');
     expect(await state('get', 'proven', '--proof', at('proof.json'))).toMatchObject({ exitCode: 0, out: 'so' });
     const proof = JSON.parse(readFileSync(at('proof.json'), 'utf8')) as { state: object };
@@ -192,7 +192,7 @@ describe('concordat state', () => {
     ]);
   });
 
-  it('imports more than a page, and exports one revision while another client writes', async () => {
+  it('imports 2,100 keys, and exports a consistent revision while another client writes', async () => {
     const keys = Array.from({ length: 2_100 }, (_, index) => `many/${String(index).padStart(4, '0')}`);
     const file = keys.map((key) => `${JSON.stringify({ key, value: 'old' })}\r\n`).join('');
     expect(await start(0, ['state', 'import', '-']).finish(file)).toMatchObject({ out: '2100 imported\n' });
@@ -236,14 +236,14 @@ describe('concordat state', () => {
   });
 });
 
-it('reports an outage despite `lock --quiet`', async () => {
+it('`concordat lock --quiet` still prints an error when the swarm has no quorum', async () => {
   await Promise.all([2, 3].map((member) => swarm.member(member).end('SIGKILL')));
   const quiet = lock(0, ['a', '--quiet', '--wait', '0', '--timeout-ms', '500'], 'echo ran');
   expect(await quiet.finish()).toMatchObject({ exitCode: 3, out: '', err: containing('concordat: ') });
 });
 
 describe('a swarm of protocol 1', () => {
-  it('says what it takes, and no command runs', async () => {
+  it('makes `lock` and `state` fail with a protocol error, without running the wrapped command', async () => {
     await swarm.stop();
     swarm = await Swarm.start({ protocol: 1, nodes: 1 });
     const refused = { exitCode: 2, out: '', err: containing('protocol') };

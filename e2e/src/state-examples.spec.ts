@@ -37,7 +37,7 @@ const COMMANDS: Readonly<Record<string, (code: string) => readonly [string, ...s
 describe.each([
   { title: 'keys, locks and tickets', programs: PROGRAMS },
   { title: 'the tutorial', programs: [['docs/tutorial.md', 'sh'] as const] },
-])('the examples of $title', ({ programs }) => {
+])('the documented examples for $title', ({ programs }) => {
   let folder: string;
   let up: LocalUp;
 
@@ -56,7 +56,7 @@ describe.each([
   });
 
   // All code blocks of one language form one program, in page order. The programs of all languages use the same swarm.
-  it.each(programs)('of %s in %s print what the page says', async (page, language) => {
+  it.each(programs)('the code blocks of %s in %s print the documented output', async (page, language) => {
     const commandOf = COMMANDS[language];
     if (commandOf === undefined) throw new Error(`no test runs blocks of '${language}'`);
     const url = up.urlOf('node-0');

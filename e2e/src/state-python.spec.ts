@@ -21,8 +21,8 @@ describe('the shared state in Python', () => {
     return JSON.parse((await run('python3', [program, ...given], { env, timeout: SCENE_MS })).stdout);
   }
 
-  describe.each(['signed', 'unsigned'])('%s', (manner) => {
-    it('writes any text, compares, lists and deletes', async () => {
+  describe.each(['signed', 'unsigned'])('with %s requests', (manner) => {
+    it('writes, conditionally updates, lists and deletes keys', async () => {
       expect(await seen('keys', manner)).toEqual({
         conflict: ['CONFLICT', true, true],
         stale: 'CONFLICT',
@@ -36,7 +36,7 @@ describe('the shared state in Python', () => {
       });
     });
 
-    it('watches a prefix from now on, and hears of a lease that ends', async () => {
+    it('watches new changes under a prefix, including the deletion of a key whose lease ends', async () => {
       expect(await seen('watch', manner)).toEqual({ changes: ['put a', 'put b', 'delete b'], same: true });
     });
 
@@ -46,20 +46,20 @@ describe('the shared state in Python', () => {
     });
   });
 
-  it('proves values and absence', async () => {
+  it('verifies proofs that a key has a value or is absent', async () => {
     expect(await seen('proven')).toEqual({ values: true, absent: null, branches: true, offline: true });
   });
 
-  it('lets two processes write with one key', async () => {
+  it('lets two processes write with the same signing key', async () => {
     expect(await seen('shared')).toEqual({ exits: [0, 0], keys: 11, stranger: 'NOT_PERMITTED' });
   });
 
-  it('lets an operator alone set namespaces and limits', async () => {
+  it('lets only an operator set namespaces and limits', async () => {
     const refused = ['NOT_PERMITTED', 'NOT_PERMITTED'];
     expect(await seen('operator')).toEqual({ refused, full: ['STATE_FULL', 'value_bytes', 3], limit: 65_536 });
   });
 
-  it("renews a living holder's lease, and hands a killed holder's lock on", async () => {
+  it("renews a live holder's lease, and passes a killed holder's lock to the next waiter", async () => {
     expect(await seen('leases')).toEqual({ higher: true, lost: false, held: 1 });
   });
 });

@@ -46,7 +46,7 @@ describe('the shared state of a running swarm', () => {
     ['HTTP without a genesis', () => ({ genesis: undefined })],
     ['NATS without a genesis', () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined })],
   ])('over %s', (way, options) => {
-    it('writes, compares, reads and watches keys', async () => {
+    it('creates, conditionally updates, reads and watches keys', async () => {
       const state = await stateOf(options());
       const [a, b] = [`${way}/a`, `${way}/b`];
       const after = (await state.list(way)).revision;
@@ -73,7 +73,7 @@ describe('the shared state of a running swarm', () => {
       ]);
     });
 
-    it('hands a lock on with a higher fence', async () => {
+    it('passes a released lock to the next waiter with a higher fencing token', async () => {
       const [one, other] = [await stateOf(options()), await stateOf(options())];
       const held = await one.elect(way, 'one');
       await expect(other.lock(way, { waitMs: 0 })).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
@@ -87,7 +87,7 @@ describe('the shared state of a running swarm', () => {
     });
   });
 
-  it('lets processes share a key, and renews their leases in its name', async () => {
+  it('lets two clients share a signing key and a lease, which is renewed until its client closes', async () => {
     const { privateKey } = swarm.operator;
     const [one, other, stranger] = [await stateOf({ privateKey }), await stateOf({ privateKey }), await stateOf()];
     await one.setNamespace('ours/', []);
@@ -106,7 +106,7 @@ describe('the shared state of a running swarm', () => {
     expect((await stranger.list('ours/')).entries).toEqual([]);
   });
 
-  it('refuses a value, and an absence, that one lying member tells', async () => {
+  it("rejects a Byzantine member's forged proof of a value or of absence", async () => {
     const liar = await LyingProxy.before(swarm.member(1).url);
     try {
       const honest = await stateOf();
@@ -140,7 +140,7 @@ describe('the shared state of a running swarm', () => {
     }
   });
 
-  it('has all keys at a member that took over a snapshot, and after all have restarted', async () => {
+  it("has all keys after a member's state transfer, and after all members restart", async () => {
     const [state, away] = [await stateOf(), swarm.member(3)];
     await away.end('SIGKILL');
     const missed = await swarm.member(0).decide('missed');

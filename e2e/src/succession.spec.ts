@@ -8,7 +8,7 @@ import { until } from './testing/until';
 
 const CHECKPOINT_INTERVAL = 4;
 
-describe('a swarm that lost its quorum for ever', () => {
+describe('a swarm that has permanently lost its quorum', () => {
   let old: Swarm;
   let next: Swarm;
 
@@ -21,7 +21,7 @@ describe('a swarm that lost its quorum for ever', () => {
     await old.stop();
   });
 
-  it('goes on as another one, which anybody can check who knows the genesis of the first', async () => {
+  it('names a successor swarm in a signed record that verifies against the original genesis', async () => {
     const survivor = old.member(0);
     const decided = [];
     for (let value = 0; value <= CHECKPOINT_INTERVAL; value++) decided.push(await survivor.decide(value));

@@ -15,7 +15,7 @@ const KEY_DEADLINE_MS = 120_000;
  */
 const TEST_TIMEOUT_MS = 4 * KEY_DEADLINE_MS;
 
-describe('a swarm whose members share a key', () => {
+describe('a swarm with a threshold key', () => {
   let swarm: Swarm;
   const file = (name: string): string => join(swarm.folder, name);
 
@@ -73,7 +73,7 @@ describe('a swarm whose members share a key', () => {
   }
 
   it(
-    'makes it although a dealer dies, and signs with it whoever restarts; the next epoch has another',
+    'generates the key despite a dealer crash, signs across restarts, and has a new key in the next epoch',
     async () => {
       const [first, second, third] = [0, 1, 2].map((index) => swarm.member(index)) as [
         MemberProcess,

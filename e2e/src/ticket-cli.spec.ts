@@ -58,7 +58,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('the walk-through of docs/ticket-commands.md prints what the page says', async () => {
+it('the commands in docs/ticket-commands.md print the documented output', async () => {
   const page = readFileSync(join(ROOT, 'docs/ticket-commands.md'), 'utf8');
   const code = Array.from(page.matchAll(/^```sh\n([^]*?)^```$/gm), ([, block]) => block).join('\n');
   mkdirSync(at('bin'));
@@ -78,7 +78,7 @@ it('the walk-through of docs/ticket-commands.md prints what the page says', asyn
   for (const text of [stdout, stderr]) expect(text).toMatch(/http:\/\/127\.0\.0\.1:\d+\/#ticket=\d+$/m);
 }, 100_000);
 
-it('shows large arguments to the approver, and verifies them with the receipt', async () => {
+it('the CLI shows large ticket arguments to the approver, and verifies them against the receipt', async () => {
   await setPolicy('large', byBob());
   const text = JSON.stringify({ content: `${'a line\n'.repeat(20_000)}the last line` });
   writeFileSync(at('large.json'), text);
@@ -105,7 +105,7 @@ describe('concordat ticket run', () => {
     expect(await run('long', [], script).finish()).toMatchObject({ exitCode: 0, out: '40000\n' });
   });
 
-  it('waits for a busy resource, and runs once for two machines', async () => {
+  it('waits for a busy resource, and runs the command once when two executors use the same ticket', async () => {
     await setPolicy('turns', { exclusive: true });
     const turn = (key: string, ...more: string[]): Shell =>
       run(
@@ -127,7 +127,7 @@ describe('concordat ticket run', () => {
     expect(readFileSync(at('turns'), 'utf8')).toBe(`${fence}\n${b?.fence ?? 0}\n`);
   });
 
-  it('waits for a healthy run of the same ticket, also one that outlasts --unsure-after', async () => {
+  it('waits for a run of the same ticket that is still active, even beyond --unsure-after', async () => {
     await setPolicy('long', { settle_ms: Math.round(3_000 * busyness()) });
     const script = `echo runs; until [ -e '${at('may-end')}' ]; do sleep 0.1; done`;
     const first = run('long', ['--once', 'a'], script);
@@ -141,7 +141,7 @@ describe('concordat ticket run', () => {
     ]);
   });
 
-  it('has no effect with a command that is not found, and asks anew with --again', async () => {
+  it('records `no_effect` if the command is not found, and requests a new ticket with --again', async () => {
     await setPolicy('missing');
     const args = ['--kind', 'missing', '--once', 'a'];
     expect(await ticket('run', ...args, '--', at('none'))).toMatchObject({ exitCode: 127 });
@@ -152,7 +152,7 @@ describe('concordat ticket run', () => {
     });
   });
 
-  it('revokes at Ctrl-C what has no name, and leaves open what has', async () => {
+  it('revokes a ticket without --once on Ctrl-C, and leaves a --once ticket open when --wait expires', async () => {
     await setPolicy('waits', byBob());
     const script = `touch ${at('waits')}`;
     const [unnamed, named] = [run('waits', [], script), run('waits', ['--once', 'a', '--wait', '100ms'], script)];
@@ -167,7 +167,7 @@ describe('concordat ticket run', () => {
     expect(existsSync(at('waits'))).toBe(false);
   });
 
-  it('passes a signal on, and after kill -9 runs nothing again', async () => {
+  it('forwards SIGTERM to the command, and does not rerun the command after kill -9', async () => {
     await setPolicy('cut', { settle_ms: 60_000 });
     const script = 'echo runs $$; exec sleep 60';
     const [asked, killed] = [run('cut', ['--once', 'a'], script), run('cut', ['--once', 'b'], script)];
@@ -189,7 +189,7 @@ describe('concordat ticket run', () => {
   });
 });
 
-it('an approver is told by a webhook, and approves private arguments only when it has them', async () => {
+it("an approver is notified by a webhook, and must supply a ticket's private arguments to approve", async () => {
   const posted: { readonly ticket: Ticket }[] = [];
   const signatures: unknown[] = [];
   const server = createServer((request, answer) => {
@@ -232,7 +232,7 @@ it('an approver is told by a webhook, and approves private arguments only when i
   expect(await waiter).toMatchObject({ exitCode: 0, out: `ticket ${id} is granted\n` });
 });
 
-it('an operator sets a budget and a policy from a pipe, halts and resumes', async () => {
+it('an operator uses the CLI to set a budget, set a policy from stdin, and halt and resume tickets', async () => {
   expect((await ticket('budget', 'set', 'cloud', '100', '--window', '24h')).out).toMatch(/cloud.* 100 .* 24h/);
   const terms = {
     name: 'rent',

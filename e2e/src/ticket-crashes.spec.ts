@@ -68,14 +68,14 @@ const standing = async (ticket: Ticket): Promise<[TicketState, number]> => [
 const reached = (ticket: Ticket, state: TicketState): Promise<Ticket> =>
   agent.tickets.wait(ticket.id, { until: [state], waitMs: 60_000 });
 
-describe('an executor that is killed, and is back in time,', () => {
+describe('a ticket executor that restarts before its ticket times out', () => {
   it.each<[Point, [TicketState, number], object, [TicketState, number]]>([
     ['before the start', ['granted', 0], { repeated: false }, ['done', 1]],
     ['before the mark', ['started', 0], { repeated: false }, ['done', 1]],
     ['before the effect', ['started', 0], { code: 'UNSURE' }, ['started', 0]],
     ['before the result', ['started', 1], { code: 'UNSURE' }, ['started', 1]],
     ['before the finish', ['started', 1], { repeated: true }, ['done', 1]],
-  ])('%s: leaves %j, then answers %j', async (point, left, answer, end) => {
+  ])('killed %s: leaves [ticket state, runs] at %j, and a retry returns %j', async (point, left, answer, end) => {
     const ticket = await granted('patient');
     await executors.killAt(ticket, point);
     expect(await standing(ticket)).toEqual(left);
@@ -83,7 +83,7 @@ describe('an executor that is killed, and is back in time,', () => {
     expect(await standing(ticket)).toEqual(end);
   });
 
-  it('with an empty store, does not act again', async () => {
+  it('does not repeat the action if it restarts with an empty store', async () => {
     const ticket = await granted('patient');
     await executors.killAt(ticket, 'before the result');
     expect(await executors.execute(ticket, { store: 'new-disk' })).toEqual({ code: 'WRONG_STATE' });
@@ -91,7 +91,7 @@ describe('an executor that is killed, and is back in time,', () => {
   });
 });
 
-describe('an executor that is killed, and stays away until its ticket is unsure,', () => {
+describe('a ticket executor that restarts after its ticket has timed out as `unsure`', () => {
   const tickets = new Map<Point, Ticket>();
   beforeAll(async () => {
     for (const point of ['before the mark', 'before the effect', 'before the result', 'before the finish'] as const) {
@@ -104,7 +104,7 @@ describe('an executor that is killed, and stays away until its ticket is unsure,
   it.each<[Point, number, object, TicketState]>([
     ['before the mark', 0, { code: 'NO_EFFECT' }, 'no_effect'],
     ['before the finish', 1, { repeated: true }, 'done'],
-  ])('%s: knows from its store that there were %i effects, and settles it', async (point, effects, answer, end) => {
+  ])('killed %s: reports the outcome (%i runs) from its local store', async (point, effects, answer, end) => {
     const ticket = tickets.get(point)!;
     expect(await standing(ticket)).toEqual(['unsure', effects]);
     expect(await executors.execute(ticket)).toMatchObject(answer);
@@ -114,7 +114,7 @@ describe('an executor that is killed, and stays away until its ticket is unsure,
   it.each<[Point, number, 'no_effect' | 'done']>([
     ['before the effect', 0, 'no_effect'],
     ['before the result', 1, 'done'],
-  ])('%s: cannot know that there were %i effects, and leaves it to an operator', async (point, effects, outcome) => {
+  ])('killed %s: leaves the unknown outcome (%i runs) for an operator to record', async (point, effects, outcome) => {
     const ticket = tickets.get(point)!;
     expect(await executors.execute(ticket)).toEqual({ code: 'UNSURE' });
     expect(await standing(ticket)).toEqual(['unsure', effects]);
@@ -124,7 +124,7 @@ describe('an executor that is killed, and stays away until its ticket is unsure,
   });
 });
 
-it('open tickets, their reservations and their times outlast a power cut of all members and the logger', async () => {
+it('open tickets keep their budget reservations and deadlines after all members are killed', async () => {
   const [waiting, ready, begun] = [await asked('patient'), await granted('patient'), await granted('patient')];
   await executors.killAt(begun, 'before the finish');
   const all = (): Promise<unknown[]> =>
@@ -145,7 +145,7 @@ it('open tickets, their reservations and their times outlast a power cut of all 
   expect((await reached(unheard, 'lapsed')).state).toBe('lapsed');
 });
 
-describe('the tamper-evident log', () => {
+describe('tickets in the audit log', () => {
   const entries = async (): Promise<LogEntry[]> => {
     const all: LogEntry[] = [];
     for (let from: unknown = 0; typeof from === 'number';) {
@@ -161,7 +161,7 @@ describe('the tamper-evident log', () => {
       return notes.some((note) => 'revision' in note && note.revision === revision) ? notes : undefined;
     });
 
-  it('has each of these changes once and in order, and no arguments', async () => {
+  it("every ticket change is recorded once and in order, without the ticket's arguments", async () => {
     const { revision: last } = await operator.tickets.halt({ kind: 'brief' });
     const changes: object[] = [];
     for await (const change of agent.tickets.watch({ after: 0 })) {
@@ -176,7 +176,7 @@ describe('the tamper-evident log', () => {
     expect(JSON.stringify(await entries())).not.toContain('DE00-private');
   });
 
-  it('has one gap for what the members dropped while the logger was away, goes on behind it, and holds', async () => {
+  it('changes pruned while the logger was down are recorded as one gap, and the log stays valid', async () => {
     await logger.end('SIGKILL');
     const { revision: missed } = await asked('patient');
     await operator.state.setLimits({ history_bytes: 0 });

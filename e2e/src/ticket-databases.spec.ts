@@ -81,7 +81,7 @@ const lockWaiters = (count: number): Promise<true> =>
     return rows.length >= count || undefined;
   });
 
-describe("a user's own table with an upsert", () => {
+describe('transactionStore on a user-defined PostgreSQL table', () => {
   const storeAt = (level: string) =>
     transactionStore<PoolClient>({
       id: 'bank',
@@ -109,7 +109,7 @@ describe("a user's own table with an upsert", () => {
     });
 
   it.each(['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'])(
-    'pays once at %s when calls in both languages overlap',
+    'pays once at %s when TypeScript and Python run the same ticket concurrently',
     async (level) => {
       const other = start('Python', 'psycopg table');
       const both = await order('SELECT pg_advisory_xact_lock(1)');
@@ -128,7 +128,7 @@ describe("a user's own table with an upsert", () => {
   );
 });
 
-describe('the ready-made PostgreSQL store', () => {
+describe('the built-in PostgreSQL ticket store', () => {
   it.each([
     ['TypeScript', 'pg pool', [CONFLICT, DISCONNECT]],
     ['Python', 'psycopg pool', [CONFLICT, DISCONNECT]],
@@ -136,7 +136,7 @@ describe('the ready-made PostgreSQL store', () => {
     ['Python', 'psycopg', [CONFLICT]],
     ['Python', 'psycopg2', [CONFLICT]],
   ] as const)(
-    'in %s with %s retries rollbacks, and keeps overlapping calls apart',
+    'in %s with %s retries aborted transactions, and isolates concurrent calls',
     async (language, driver, faults) => {
       const executor = start(language, driver);
       for (const fault of faults) {
@@ -152,7 +152,7 @@ describe('the ready-made PostgreSQL store', () => {
     },
   );
 
-  it('keeps overlapping calls apart on one client of pg', async () => {
+  it('isolates concurrent calls that share one pg client', async () => {
     const client = new Client(postgres.url);
     await client.connect();
     const store = await postgresStore(client);
@@ -219,7 +219,7 @@ describe('the ready-made PostgreSQL store', () => {
   });
 });
 
-it('executors in both languages share a SQLite file, and take over from one that is killed', async () => {
+it('TypeScript and Python executors share a SQLite store, and one takes over when the other is killed', async () => {
   const file = join(swarm.folder, 'bank.db');
   const pair = [start('TypeScript', 'node:sqlite', file), start('Python', 'sqlite3', file)] as const;
   // The UNIQUE constraint makes a second payment of the same invoice fail.
@@ -241,7 +241,7 @@ it('executors in both languages share a SQLite file, and take over from one that
 it.each([
   ['TypeScript', 'Python'],
   ['Python', 'TypeScript'],
-] as const)('a run with files in %s is STILL_RUNNING for %s, and UNSURE once it is killed', async (one, two) => {
+] as const)('a ticket run by %s on a file store is STILL_RUNNING for %s, and UNSURE if killed', async (one, two) => {
   const running = start(one, 'files', join(swarm.folder, 'files'));
   const asking = start(two, 'files', join(swarm.folder, 'files'));
   const both = { ...(await order()), statements: [] };

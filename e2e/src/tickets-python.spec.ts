@@ -31,7 +31,7 @@ database = sqlite3.connect(sys.argv[1])
 database.execute("CREATE TABLE IF NOT EXISTS paid (ticket)")
 print(len(database.execute("SELECT * FROM paid").fetchall()))`;
 
-describe('tickets in Python', () => {
+describe('tickets in the Python client', () => {
   let swarm: Swarm;
   let operator: SwarmClient, approver: SwarmClient, payer: SwarmClient;
 
@@ -72,7 +72,7 @@ describe('tickets in Python', () => {
     return existsSync(`${store}.paid`) ? readFileSync(`${store}.paid`, 'utf8').split('\n').length - 1 : 0;
   }
 
-  it('have the digests of TypeScript, and refuse the same arguments', async () => {
+  it('have the same digests as in TypeScript, and reject the same invalid arguments', async () => {
     const texts = [...AWKWARD_TEXTS, DEEPEST_TEXT, ...numberTexts(2000)];
     writeFileSync(join(swarm.folder, 'texts.json'), JSON.stringify({ texts: [...texts, ...REFUSED_TEXTS] }));
     const digestOf = (text: string) =>
@@ -84,7 +84,7 @@ describe('tickets in Python', () => {
     ]);
   });
 
-  it.each(['signed', 'unsigned'])('have arguments of up to 1 MiB: %s', async (manner) => {
+  it.each(['signed', 'unsigned'])('accept arguments of up to 1 MiB: %s', async (manner) => {
     const kind = `large-${manner}`;
     await allow(kind);
     expect(await seen('large', { kind }, manner)).toEqual({
@@ -96,7 +96,7 @@ describe('tickets in Python', () => {
     });
   });
 
-  it.each(['signed', 'unsigned'])('go through every call: %s', async (kind) => {
+  it.each(['signed', 'unsigned'])('support the full life cycle, with policies, budgets and halts: %s', async (kind) => {
     expect(await seen('walk', { kind }, kind)).toEqual({
       ...{ life_ms: 60_000, unheard: 'asked', waiting: true, receipt: true, absent: null, policy: true },
       ...{ halts: [[kind, 'an audit']], resumed: [true, false], budget: [[90, 3_600_000]] },
@@ -119,7 +119,7 @@ describe('tickets in Python', () => {
     ['signed', undefined],
     ['unsigned', undefined],
     ['signed', SALT],
-  ])('are asked for in Python and run in TypeScript: %s, salt %s', async (manner, salt) => {
+  ])('can be requested in Python and run in TypeScript: %s, salt %s', async (manner, salt) => {
     const kind = `to-typescript-${manner}-${salt?.length ?? 0}`;
     await allow(kind);
     const ticket = await seen<Ticket>('ask', { kind, text: TEXT, salt }, manner);
@@ -132,7 +132,7 @@ describe('tickets in Python', () => {
     expect(await timesPaid(store)).toBe(0);
   });
 
-  it('are asked for in TypeScript and run in Python, with the same files and fences', async () => {
+  it('can be requested in TypeScript and run in Python, with a shared file store and fencing tokens', async () => {
     const [kind, resource, store] = ['to-python', 'bank', join(swarm.folder, 'to-python')];
     await allow(kind, { exclusive: true });
     const given: unknown = JSON.parse(TEXT);
@@ -156,7 +156,7 @@ describe('tickets in Python', () => {
     expect([effect.mock.calls.length, await timesPaid(store)]).toEqual([0, 1]);
   });
 
-  it('verify offline what TypeScript has started', async () => {
+  it('verify offline from a receipt that the TypeScript client fetched', async () => {
     const action = { kind: 'offline', arguments: JSON.parse(TEXT) as unknown };
     await allow(action.kind);
     const { id } = await operator.tickets.request({ ...action, key: 'one' });
@@ -164,7 +164,7 @@ describe('tickets in Python', () => {
     expect(await seen('verify', { kind: action.kind, text: TEXT, receipt })).toEqual([receipt.ticket, receipt.ticket]);
   });
 
-  describe('of a function with @require_approval', () => {
+  describe('a function with @require_approval', () => {
     let project: ProtectedFunctions;
     beforeAll(() => {
       project = new ProtectedFunctions(swarm);
@@ -190,7 +190,7 @@ describe('tickets in Python', () => {
       }
     }
 
-    it('need no set-up, survive kill -9 while waiting, and run once for Python and TypeScript', async () => {
+    it('needs no set-up, survives kill -9 while waiting, and runs once across Python and TypeScript', async () => {
       const printed = await project.stopped('SIGKILL', 'is waiting', 'refund', '1');
       expect(printed).toContain('created the policy refund');
       const { id } = await approve(await project.stopped('SIGINT', 'is waiting', 'refund', '1'));
@@ -203,7 +203,7 @@ describe('tickets in Python', () => {
     it.each([
       ['SIGINT', 2, 'unsure'],
       ['SIGKILL', 3, 'started'],
-    ] as const)('are unsure after %s in the effect', async (signal, order, state) => {
+    ] as const)('reports UNSURE and does not run again after %s interrupts it', async (signal, order, state) => {
       const call = ['refund', `${order}`, 'true'];
       const { id } = await approve(await project.stopped('SIGKILL', 'is waiting', ...call));
       await project.stopped(signal, 'in the effect', ...call);
@@ -212,28 +212,28 @@ describe('tickets in Python', () => {
       expect([(await payer.tickets.get(id)).state, refunds(order)]).toEqual(['unsure', 1]);
     });
 
-    it('go to the approvers again after a rejection only if the call is corrected', async () => {
+    it('requests approval again after a rejection only if the call is corrected', async () => {
       const told = (await project.result('corrected')) as string[];
       const rejected = /^REJECTED.* by user: "limit: 50.00"/;
       expect(told).toEqual(matching(rejected, rejected, /in cents/, /^1999 EUR$/, /^1999 EUR$/, /^KEY_REUSED/));
       expect(told[1]).toBe(told[0]);
     });
 
-    it('replace no policy, and get none for a client that the user passed', async () => {
+    it('replaces no existing policy, and creates no policy if the user passes a client', async () => {
       await allow('taken', { kinds: ['something-else'] });
       expect(await project.result('unlisted')).toEqual(matching(/^NO_POLICY/, /^NO_POLICY.*policy set absent/));
     });
 
-    it('let effects await the swarm and other protected functions', async () => {
+    it('can await swarm calls and other functions that require approval', async () => {
       expect(await project.result('nested')).toBe(true);
     });
 
-    it('wait for a busy resource', async () => {
+    it('waits for a busy resource', async () => {
       expect(await project.result('busy')).toEqual(['RESOURCE_BUSY', 2]);
     });
   });
 
-  describe('of an executor that is killed with kill -9', () => {
+  describe('an executor killed with kill -9', () => {
     const haltOf = (child: ChildProcess) => new Promise((resolve) => child.stdout?.once('data', resolve));
 
     /**
@@ -259,14 +259,14 @@ describe('tickets in Python', () => {
       ['after the start', '.db', 'started', 0],
       ['after the effect', '.db', 'started', 0],
       ['before the finish', '.db', 'started', 1],
-    ])('%s, with %s: the next one ends with one payment', async (point, ending, state, paid) => {
+    ])('%s, with a %s store: a retry ends with exactly one payment', async (point, ending, state, paid) => {
       const call = await killed(point, ending);
       expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual([state, paid]);
       expect(await seen('execute', call)).toMatchObject({ result: 90, repeated: paid === 1 });
       expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual(['done', 1]);
     });
 
-    it('in the effect, with files: the next one does not pay, and the ticket is unsure until it is settled', async () => {
+    it('during the action, with a file store: a retry does not pay, and the ticket becomes `unsure`', async () => {
       const terms = { settle_ms: Math.round(2_500 * busyness()) };
       const cases = [
         ['before the effect', 0, 'no_effect'],
@@ -285,7 +285,7 @@ describe('tickets in Python', () => {
     });
   });
 
-  it('let the tool for CrewAI and LangGraph pay once, after the vote (both are mocks)', async () => {
+  it('make the example tools for mocked CrewAI and LangGraph pay once, after approval', async () => {
     await allow('pay', { rule: 1, approvers: [{ id: approver.tickets.id ?? '' }] });
     const told = [/^Ticket \d+ waits for votes/, /^Paid: transfer$/, /^Paid: transfer$/, /^KEY_REUSED/].map(
       (pattern): unknown => expect.stringMatching(pattern),

@@ -44,7 +44,7 @@ describe('tickets of a running swarm', () => {
     ['nats-keyless', () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined })],
   ];
 
-  it.each(WAYS)('pay once, and lapse when nobody votes: %s', async (kind, options) => {
+  it.each(WAYS)('run an approved payment once, and expire without votes: %s', async (kind, options) => {
     const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
     const [agent, approver, payer] = [await clientOf(options()), await clientOf(), await clientOf()];
     await operator.tickets.setBudget(kind, 1000);

@@ -3,7 +3,7 @@ import { genesisToJson } from '@concordat/protocol';
 import { Swarm } from './testing/swarm';
 import { until } from './testing/until';
 
-describe.each(['pbft', 'hotstuff'] as const)('unordered reads in a running %s swarm', (engine) => {
+describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %s swarm', (engine) => {
   let swarm: Swarm;
   const clients: SwarmClient[] = [];
 
@@ -51,7 +51,7 @@ describe.each(['pbft', 'hotstuff'] as const)('unordered reads in a running %s sw
     ['HTTP without a genesis', () => ({ genesis: undefined })],
   ])('add nothing to the log over %s', (_, options) => expectUnordered(options()));
 
-  it('return the latest write at a member that was paused during it', async () => {
+  it('return the latest write at a member that was paused during that write', async () => {
     const paused = swarm.member(3);
     const writer = await clientOf();
     const reader = await clientOf({ servers: paused.url });

@@ -40,7 +40,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     return Math.min(...(body['node_statuses'] as { protocol: number }[]).map(({ protocol }) => protocol));
   };
 
-  it('decides all the while, by the old rules as long as one member may know no others', async () => {
+  it("keeps deciding with the old protocol while one member's upgrade is not announced", async () => {
     load = new DirectLoad(swarm.members, 2);
     const last = swarm.member(3);
     for (const member of swarm.members) {
@@ -59,7 +59,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   }, 300_000);
 
-  it('never has a member vote by rules that it does not know: it stops, says why, and goes on with the right release', async () => {
+  it('stops a member whose release lacks the new protocol, and the member rejoins once upgraded', async () => {
     const [first, last] = [swarm.member(0), swarm.member(3)];
     const validator = await swarm.startValidator();
     // Simulate an operator's mistake: announce an upgrade for a member that still runs the old release.

@@ -61,7 +61,7 @@ const vote = (kind: 'prePrepare' | 'vote', at: number): Lie['tell'] =>
   twice((letter) => ({ kind, view: view(at), sequence: sequence(20), digest: digest(letter.repeat(64)) }) as Draft);
 
 const twoStates: Lie = {
-  name: 'a member that tells of two states',
+  name: 'a member that signs two conflicting checkpoints',
   liar: 2,
   message: 'checkpoint',
   tell: twice((letter) => ({
@@ -90,7 +90,7 @@ const LIES: Readonly<Record<EngineName, readonly Lie[]>> = {
     { name: 'a leader that proposes two batches', liar: 0, message: 'prePrepare', tell: vote('prePrepare', 0) },
     twoStates,
     {
-      name: 'a leader that starts its view with what nobody prepared',
+      name: 'a leader whose NEW-VIEW contains a batch that no member prepared',
       message: 'newView',
       kind: 'contradictory-new-view',
       tell: startsViewWithALie,
@@ -139,7 +139,7 @@ async function endScene({ swarm, bus }: Scene): Promise<void> {
 
 const ENGINES = Object.keys(LIES) as EngineName[];
 
-describe.each(ENGINES)('a validator beside members that are killed, with %s', (engine) => {
+describe.each(ENGINES)('the validator service during member crashes, with %s', (engine) => {
   let scene: Scene;
 
   beforeAll(async () => {
@@ -148,7 +148,7 @@ describe.each(ENGINES)('a validator beside members that are killed, with %s', (e
 
   afterAll(() => endScene(scene));
 
-  it('accuses nobody while they come back under load', async () => {
+  it('produces no evidence against members that restart under load', async () => {
     const { swarm, validator } = scene;
     const load = new Load(swarm.members);
     for (const member of swarm.members) {
@@ -167,7 +167,7 @@ describe.each(ENGINES)('a validator beside members that are killed, with %s', (e
   });
 });
 
-describe.each(ENGINES)('a validator beside a swarm with %s', (engine) => {
+describe.each(ENGINES)('the validator service with Byzantine members, with %s', (engine) => {
   let scene: Scene;
 
   beforeAll(async () => {
@@ -176,7 +176,7 @@ describe.each(ENGINES)('a validator beside a swarm with %s', (engine) => {
 
   afterAll(() => endScene(scene));
 
-  it.each(LIES[engine])('has a proof within a second: $name', async (lie) => {
+  it.each(LIES[engine])('publishes evidence within a second against $name', async (lie) => {
     const { swarm, bus, validator } = scene;
     const name = `node-${String(lie.liar ?? ((await swarm.leader()) + 1) % 4)}`;
     const committee = new Committee(swarm.genesis.table, nativeHash);
@@ -211,7 +211,7 @@ describe.each(ENGINES)('a validator beside a swarm with %s', (engine) => {
     expect(await concordat('evidence', id, ...trusted)).toMatchObject({ exitCode: 0 });
   });
 
-  it('remembers its proofs when it starts again', async () => {
+  it('keeps its evidence after a restart', async () => {
     const { validator } = scene;
     const known = (await validator.get('/api/v1/evidence')).body;
     await validator.end('SIGKILL');

@@ -58,7 +58,7 @@ print(json.dumps([decided, watched]))
 `;
 type InPython = readonly [Record<string, [string, boolean]>, Record<string, [string, boolean]>];
 
-describe('a value', () => {
+describe('the exact JSON text of a value', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-values-'));
   let swarm: Swarm;
   let bus: NatsBus;
@@ -117,7 +117,7 @@ describe('a value', () => {
     ['HTTP', (text) => post(`\ufeff{ "value" : ${text} , "metadata":{}}`)],
     ['NATS', (text) => ask('propose', `{"wait":true,"value":${text}}`)],
     ['a WebSocket', inFrame],
-  ])('is ordered as it was handed in over %s', async (_, propose) => {
+  ])('is preserved when proposed over %s', async (_, propose) => {
     for (const [index, text] of TEXTS.entries()) {
       const answer = await propose(text, index);
       expect(answer).toContain(`"decided_value":${text},`);
@@ -126,10 +126,10 @@ describe('a value', () => {
   });
 
   it.each([
-    ['signs and checks, over HTTP', () => client(swarm.member(0).url, { genesis })],
-    ['signs and checks, over NATS', () => client(swarm.nats.url, { genesis })],
-    ['trusts its member', () => client(swarm.member(0).url, {})],
-  ])('is ordered as it was handed in by a client that %s', async (_, connected) => {
+    ['signs and verifies, over HTTP', () => client(swarm.member(0).url, { genesis })],
+    ['signs and verifies, over NATS', () => client(swarm.nats.url, { genesis })],
+    ['neither signs nor verifies', () => client(swarm.member(0).url, {})],
+  ])('is preserved when proposed by a client that %s', async (_, connected) => {
     const agent = await connected();
     for (const [text, isValueExact] of VALUES) {
       const decision = await agent.decide(new JsonText(` ${text}\n`));
@@ -139,7 +139,7 @@ describe('a value', () => {
     }
   });
 
-  it('is ordered as it was written on the command line, and proven so', async () => {
+  it('is preserved when proposed and verified with the CLI', async () => {
     const [server, file] = [['--server', swarm.member(0).url], join(swarm.folder, 'all.json')];
     const shown = await run(process.execPath, [CLI, 'propose', ALL, ...server, '--cert', file]);
     // Invisible characters are printed as the equivalent JSON escapes.
@@ -151,7 +151,7 @@ describe('a value', () => {
     proposed.set(id, ALL);
   });
 
-  it('is told to everybody as it was handed in', async () => {
+  it('is returned unchanged by queries, events, streams and both clients', async () => {
     const { executed } = JSON.parse(await read('decisions?after=9007199254740991')) as { readonly executed: number };
     const trusted = join(swarm.folder, 'genesis.json');
     writeFileSync(trusted, JSON.stringify(genesis));

@@ -53,14 +53,14 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe('signals', () => {
-  it('reach the command alone when they are sent to the wrapper', async () => {
+describe('signals under `concordat lock` and `concordat ticket run`', () => {
+  it("a signal to the wrapper reaches the command, but not the command's child", async () => {
     const expected = SIGNALS.map((signal) => `command ${signal}`).sort();
     const seen = await sideBySide(['none', 'lock', 'ticket run'], 'deliveries', 'wrapper', SIGNALS);
     expect(seen).toEqual([expected, expected, expected]);
   });
 
-  it('reach the command and its worker once when they are sent to the group', async () => {
+  it('a signal to the process group reaches the command and its child once each', async () => {
     const signals = ['SIGPIPE', 'SIGCONT', 'SIGTSTP', 'SIGTTIN', 'SIGTTOU', ...SIGNALS];
     const expected = signals.flatMap((signal) => [`command ${signal}`, `worker ${signal}`]).sort();
     const seen = await sideBySide(['flock', 'lock', 'ticket run'], 'deliveries', 'group', signals);
@@ -74,20 +74,20 @@ describe('signals', () => {
     ['SIGUSR1', 'wrapper', 'ticket run', -10],
     ['SIGINT', 'command', 'lock', 130],
     ['SIGRTMIN', 'command', 'lock', 162],
-  ])('%s to the %s ends `%s` as it ends flock', async (signal, target, wrapper, status) => {
+  ])('%s to the %s gives `%s` the same exit status as flock', async (signal, target, wrapper, status) => {
     expect(await sideBySide(['flock', wrapper], 'ending', target, signal)).toEqual([status, status]);
   });
 
   it.each<[string, string, Wrapper, string]>([
     ['nohup', 'exec 2>&1; nohup "$@"', 'lock', '0000000000000001'],
     ['a trap', `trap '' HUP INT QUIT USR2; "$@"; exit`, 'ticket run', '0000000000000807'],
-  ])('stay ignored after %s', async (_, caller, wrapper, mask) => {
+  ])('signals ignored by %s stay ignored in the command', async (_, caller, wrapper, mask) => {
     const [reference, seen] = await sideBySide(['flock', wrapper], 'ignored', caller);
     expect(reference).toEqual([`SigIgn:\t${mask}`, 'survived']);
     expect(seen).toEqual(reference);
   });
 
-  it('SIGUSR1 takes a waiter out of the queue, and opens no debugger', async () => {
+  it('SIGUSR1 terminates a process that waits for a lock, and opens no debugger', async () => {
     const holder = concordat('lock', 'queue', ...SWARM, '--', 'sh', '-c', 'echo holds; cat');
     await holder.prints(/holds/);
     const waiter = concordat('lock', 'queue', ...SWARM, '--', 'echo', 'ran');
@@ -99,12 +99,12 @@ describe('signals', () => {
   });
 });
 
-it('Ctrl-C stops the calling script, and the terminal keeps the mode that a command has set', async () => {
+it("under `concordat lock`, Ctrl-C stops the calling script, and the command's terminal mode is kept", async () => {
   const expected = { echoes: false, script: -2 };
   expect(await sideBySide(['flock', 'lock'], 'terminal')).toEqual([expected, expected]);
 });
 
-it('the command inherits what it inherits from flock', async () => {
+it('a command inherits the same process state under `lock` and `ticket run` as under flock', async () => {
   const [reference, ...seen] = await sideBySide(['flock', 'lock', 'ticket run'], 'inheritance');
   expect(reference).toEqual(
     expect.arrayContaining(['substituted', '+', '[\uFFFD][][*]', 'same group', 'file', 'high', 'left for the caller']),
@@ -113,7 +113,7 @@ it('the command inherits what it inherits from flock', async () => {
   expect(seen).toEqual([reference, reference]);
 });
 
-it('an interrupted command leaves no orphan behind, even one without its variables and descriptors', async () => {
+it('on SIGTERM, `concordat lock` kills an orphan process, even one that has cleared its environment', async () => {
   const script = '(exec 64<&-; env -i sleep 600 >/dev/null 2>&1 & echo orphan $!); cat';
   const holder = concordat('lock', 'orphan', ...SWARM, '--', 'bash', '-c', script);
   const [orphan = NaN] = await holder.prints(/orphan (\d+)/);
@@ -126,6 +126,6 @@ it.each([
   ['an argument of `lock`', [...WRAPPERS.lock, 'echo'], 'argument', /^concordat: argument 11 is not valid UTF-8.*\n$/],
   ['a variable of `ticket run`', [...WRAPPERS['ticket run'], 'echo'], 'variable', /^concordat: .* PLACE is not.*\n$/],
   ['a value', [...CONCORDAT, 'state', 'put', ...SWARM, 'key'], 'argument', /^concordat: argument 6 is not.*\n$/],
-])('refuses %s that is not UTF-8', async (_, words, place, message) => {
+])('the CLI rejects %s that is not valid UTF-8', async (_, words, place, message) => {
   expect(await observe(words, 'invalid_bytes', place)).toEqual([2, expect.stringMatching(message)]);
 });

@@ -16,19 +16,19 @@ it('every metric is on a dashboard or in an alert', () => {
   expect([...names].filter((name) => !used.has(name))).toEqual([]);
 });
 
-it('dashboards ask for metrics and rules that there are', () => {
+it('dashboards query only metrics and recording rules that exist', () => {
   const known = new Set(['up', 'ALERTS', ...names, ...rules.flatMap(({ record }) => record ?? [])]);
   expect(shown.filter((name) => !known.has(name))).toEqual([]);
 });
 
-it('every panel says what it shows, and what to do', () => {
+it('every dashboard panel has a description, and no empty legend', () => {
   for (const { title, description = '', targets = [] } of panels) {
     expect(`${title}: ${description}`).toMatch(/: .{20,}\.$/);
     expect(targets.map(({ legendFormat }) => legendFormat)).not.toContain('');
   }
 });
 
-it('names follow the conventions, but for those that a specification fixes', () => {
+it('metric names follow the Prometheus conventions, except those in fixed-names.json', () => {
   const odd = metrics.filter(
     ({ name, type }) =>
       (type === 'counter') !== name.endsWith('_total') ||
@@ -38,7 +38,7 @@ it('names follow the conventions, but for those that a specification fixes', () 
   expect([...new Set(odd.map(({ name }) => name))].sort()).toEqual(readFixedNames());
 });
 
-it('what is written by code is what the code says', () => {
+it('the generated observability files are up to date', () => {
   const script = join(ROOT, 'observability/generate.mjs');
   const run = () => execFileSync(process.execPath, [script, '--check'], { encoding: 'utf8', stdio: 'pipe' });
   expect(run).not.toThrow();

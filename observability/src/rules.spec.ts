@@ -31,7 +31,7 @@ function measured(expr: string): string[] {
 }
 
 describe.each(alerts)('the alert $alert', ({ alert, expr, labels, annotations = {} }) => {
-  it('has a severity, and says what is wrong', () => {
+  it('has a severity, a summary and a description', () => {
     expect(['critical', 'warning']).toContain(labels?.['severity']);
     expect(annotations['summary']).toMatch(/^\S.{10,}/);
     expect(annotations['description']).toMatch(/^\S.{10,}\.$/);
@@ -42,7 +42,7 @@ describe.each(alerts)('the alert $alert', ({ alert, expr, labels, annotations = 
     expect(annotations['runbook']).toBe(`${config.docsUrl}/operating/alerts.md#${alert.toLowerCase()}`);
   });
 
-  it('fires in a test, and is quiet in normal work with all that it looks at', () => {
+  it('has a test scenario in which it fires, and its metrics appear in the normal-work scenario', () => {
     expect([...fired]).toContain(alert);
     const series = normal.flatMap(({ input_series: given }) =>
       given.flatMap(({ series: each }) => [...metricsIn(each)]),
@@ -51,16 +51,16 @@ describe.each(alerts)('the alert $alert', ({ alert, expr, labels, annotations = 
   });
 });
 
-it('rules ask for metrics that there are', () => {
+it('Prometheus rules query only metrics that exist', () => {
   expect(rules.flatMap(({ expr }) => [...metricsIn(expr)]).filter((name) => !known.has(name))).toEqual([]);
 });
 
-it('runbook addresses are absolute, and each entry of the runbook has its alert', () => {
+it('runbook URLs are absolute, and runbook entries match the alerts one to one', () => {
   expect(config.docsUrl).toMatch(/^https?:\/\/[^\s#?]+[^/]$/);
   expect(headings.toSorted()).toEqual(alerts.map(({ alert }) => alert).toSorted());
 });
 
-it('no name is used twice', () => {
+it('alert names are unique', () => {
   const names = alerts.map(({ alert }) => alert);
   expect(new Set(names).size).toBe(names.length);
 });

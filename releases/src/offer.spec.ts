@@ -4,7 +4,7 @@ import { offeredNow, offerOf, releases, type Offer } from './offer';
 const [first = ''] = releases();
 const { offer: current, refused } = offeredNow();
 
-it.each(releases())('all that %s offered is still there, and asks for no more', (release) => {
+it.each(releases())('the public interface is backward compatible with release %s', (release) => {
   expect(breaksOf(offerOf(release), current)).toEqual([]);
   expect(refused[releases().indexOf(release)]).toEqual([]);
 });
@@ -17,117 +17,117 @@ type Draft<T> = { -readonly [K in keyof T]: Draft<T[K]> };
 const propose = (offer: Draft<Offer>) => offer.http['consensus-node']!['POST /api/v1/propose']!;
 const scale = (offer: Draft<Offer>) => offer.commands['propose']!;
 
-describe('what would break a program is found:', () => {
+describe('the backward compatibility check', () => {
   const broken: readonly { name: string; change: (offer: Draft<Offer>) => unknown; says: string }[] = [
     {
-      name: 'a route that is gone',
+      name: 'a removed route',
       change: ({ http }) => delete http['validator']!['GET /health'],
       says: 'validator: GET /health is gone',
     },
     {
-      name: 'a parameter that is gone',
+      name: 'a removed query parameter',
       change: (offer) => delete propose(offer).parameters['query wait'],
       says: 'query wait is gone',
     },
     {
-      name: 'a field of a request that is gone',
+      name: 'a removed request field',
       change: (offer) => delete propose(offer).body['metadata'],
       says: 'metadata is gone',
     },
     {
-      name: 'a field that must be given',
+      name: 'a request field that becomes required',
       change: (offer) => (propose(offer).body['priority']!.required = true),
       says: 'priority must be given',
     },
     {
-      name: 'a new field that must be given',
+      name: 'a new required request field',
       change: (offer) => (propose(offer).body['reason'] = { type: 'string', required: true }),
       says: 'reason must be given',
     },
     {
-      name: 'a lower maximum',
+      name: 'a lower maximum for a request field',
       change: (offer) => (propose(offer).body['timeout_ms']!.maximum = 30_000),
       says: 'maximum is stricter',
     },
     {
-      name: 'a value that is refused',
+      name: 'a removed enum value',
       change: (offer) => (propose(offer).body['priority']!.enum = ['low', 'normal', 'high']),
       says: 'the value critical is gone',
     },
     {
-      name: 'another type',
+      name: 'a request field whose type changes',
       change: (offer) => (propose(offer).body['timeout_ms']!.type = 'string'),
       says: 'must be string',
     },
     {
-      name: 'a field of an answer that is gone',
+      name: 'a removed response field',
       change: (offer) => delete propose(offer).answers['200']!['proposal_id'],
       says: '200: proposal_id is gone',
     },
     {
-      name: 'a field of an answer that may be missing',
+      name: 'a response field that becomes optional',
       change: (offer) => (propose(offer).answers['200']!['proposal_id']!.required = false),
       says: 'proposal_id may be missing',
     },
     {
-      name: 'a field of an answer with another type',
+      name: 'a response field whose type changes',
       change: (offer) => (propose(offer).answers['200']!['proposal_id']!.type = 'integer | string'),
       says: 'proposal_id was string and is integer | string',
     },
     {
-      name: 'a verb of NATS that is gone',
+      name: 'a removed NATS operation',
       change: ({ nats }) => nats['consensus-node']!.shift(),
       says: 'consensus-node: the verb',
     },
     {
-      name: 'a command that is gone',
+      name: 'a removed CLI command',
       change: ({ commands }) => delete commands['log tail'],
       says: 'concordat log tail is gone',
     },
     {
-      name: 'an option that is gone',
+      name: 'a removed CLI option',
       change: (offer) => delete scale(offer).options['--wait'],
       says: 'the option --wait is gone',
     },
     {
-      name: 'an option that must be given',
+      name: 'a CLI option that becomes required',
       change: (offer) => (scale(offer).options['--cert'] = { value: 'required', mandatory: true }),
       says: 'the option --cert must be given',
     },
     {
-      name: 'a choice that is gone',
+      name: 'a removed choice of a CLI option',
       change: (offer) => scale(offer).options['--priority']!.choices!.pop(),
       says: 'the choice critical is gone',
     },
     {
-      name: 'a further argument',
+      name: 'a new required CLI argument',
       change: (offer) => scale(offer).arguments.push({ required: true, variadic: false }),
       says: 'needs another argument',
     },
     {
-      name: 'an export of the client that is gone',
+      name: 'a removed client export',
       change: ({ client }) => client.exports.pop(),
       says: 'client: the export',
     },
     {
-      name: 'a method of the client that is gone',
+      name: 'a removed client method',
       change: ({ client }) => client.methods.pop(),
       says: 'client: the method',
     },
     {
-      name: 'a metric that is gone',
+      name: 'a removed metric',
       change: ({ metrics }) => delete metrics['consensus-node']!['byzantine_detections'],
       says: 'byzantine_detections is gone',
     },
     {
-      name: 'a label that is gone',
+      name: 'a removed metric label',
       change: ({ metrics }) => metrics['consensus-node']!['byzantine_detections']!.pop(),
       says: 'byzantine_detections: kind is gone',
     },
-    { name: 'a profile that is gone', change: ({ profiles }) => profiles.pop(), says: 'the profile' },
+    { name: 'a removed settings profile', change: ({ profiles }) => profiles.pop(), says: 'the profile' },
   ];
 
-  it.each(broken)('$name', ({ change, says }) => {
+  it.each(broken)('reports $name', ({ change, says }) => {
     const offer = offerOf(first) as Draft<Offer>;
     change(offer);
     const found = breaksOf(offerOf(first), offer);
@@ -135,7 +135,7 @@ describe('what would break a program is found:', () => {
     expect(found[0]).toContain(says);
   });
 
-  it('and what is added breaks none', () => {
+  it('accepts additions to the interface', () => {
     const offer = offerOf(first) as Draft<Offer>;
     propose(offer).body['reason'] = { type: 'string' };
     propose(offer).body['priority']!.enum!.push('whenever');

@@ -9,14 +9,14 @@ function plan(seed: number, steps: number): Step[] {
 }
 
 describe('chaosPlan', () => {
-  it('gives the same steps for the same seed, and others for another', () => {
+  it('returns the same steps for the same seed, and different steps for another seed', () => {
     for (const seed of SEEDS) {
       expect(plan(seed, 40)).toEqual(plan(seed, 40));
       expect(plan(seed, 40)).not.toEqual(plan(seed + 1, 40));
     }
   });
 
-  it('brings every kind of fault in every round', () => {
+  it('includes every kind of fault in every round', () => {
     for (const seed of SEEDS) {
       for (const first of [0, ROUND, 2 * ROUND]) {
         const steps = plan(seed, first + ROUND).slice(first);
@@ -28,7 +28,7 @@ describe('chaosPlan', () => {
     }
   });
 
-  it('never strikes a member twice in one step, nor more than f outside of a spell', () => {
+  it('targets a member at most once per step, and more than f members only in a `majority` step', () => {
     for (const { kind, faults } of SEEDS.flatMap((seed) => plan(seed, 3 * ROUND))) {
       const targets = faults.map(({ target }) => target);
       expect(new Set(targets).size).toBe(targets.length);
@@ -39,7 +39,7 @@ describe('chaosPlan', () => {
     }
   });
 
-  it('strikes leaders and every member, and keeps the long faults for later rounds', () => {
+  it('targets the leader and every member, and schedules long faults only after the first round', () => {
     const first = SEEDS.flatMap((seed) => plan(seed, ROUND));
     const targets = first.flatMap(({ faults }) => faults.map(({ target }) => target));
     expect(new Set(targets)).toEqual(new Set(['leader', 0, 1, 2, 3]));

@@ -24,7 +24,7 @@ class End {
   }
 }
 
-describe('Link', () => {
+describe('Link, the fault-injecting TCP proxy', () => {
   let server: Server;
   let link: Link;
   const sockets: Socket[] = [];
@@ -78,14 +78,14 @@ describe('Link', () => {
     await expect(broker.receives('hello first second')).resolves.toBe(true);
   });
 
-  it('carries bytes both ways, and counts them', async () => {
+  it('forwards and counts bytes in both directions', async () => {
     await join();
     expect(link.forwarded).toEqual({ in: 5, out: 5 });
     expect(link.connections).toBe(1);
   });
 
   it.each(['reset', 'end'] as const)(
-    'cut with a %s: both sides see it, nobody comes through until it heals',
+    "cut('%s') closes both sides, and rejects new connections until healed",
     async (style) => {
       const { member, broker } = await join();
       link.cut(style);
@@ -102,7 +102,7 @@ describe('Link', () => {
   it.each([
     ['out', 'member', 'broker'],
     ['in', 'broker', 'member'],
-  ] as const)('swallows what goes %s, carries the other way, and delivers late once healed', async (way, from, to) => {
+  ] as const)('blocks only the direction `%s`, and delivers the blocked bytes once healed', async (way, from, to) => {
     const ends = await join();
     link.swallow([way]);
     ends[from].socket.write('late');
@@ -114,7 +114,7 @@ describe('Link', () => {
     await ends[to].receives('hellolate');
   });
 
-  it('swallows on new connections too', async () => {
+  it('blocks traffic on new connections too, until healed', async () => {
     link.swallow(['in', 'out']);
     const accepted = once(server, 'connection') as Promise<[Socket]>;
     const member = dial();
@@ -131,7 +131,7 @@ describe('Link', () => {
     await Promise.all([member.receives('b'), broker.receives('a')]);
   });
 
-  it('drops what it swallowed, with the connection, when it heals with a reset', async () => {
+  it("discards blocked bytes and resets the connection on heal('reset')", async () => {
     const { member, broker } = await join();
     link.swallow(['out']);
     member.socket.write('lost');
@@ -142,7 +142,7 @@ describe('Link', () => {
     await join();
   });
 
-  it('ends both sides when one ends', async () => {
+  it('closes the other side when one side closes', async () => {
     const { member, broker } = await join();
     broker.socket.end();
     expect(await member.ends()).toBe('end');

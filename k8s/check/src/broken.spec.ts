@@ -14,22 +14,16 @@ const EVERYTHING = join(__dirname, '../values/everything.yaml');
 type Break = readonly [what: string, file: string, from: string, to: string, says: string];
 
 const TEXTS: readonly Break[] = [
-  ['a key that stands there twice', 'common.yaml', 'metadata:', 'kind: Pod\nmetadata:', 'Map keys must be unique'],
-  ['a helper that is not there', 'common.yaml', '"concordat.name"', '"concordat.nam"', 'no template "concordat.nam"'],
-  ['a function that is not there', 'common.yaml', 'toJson', 'toJSON', 'function "toJSON" not defined'],
-  ['an indentation', 'common.yaml', 'nindent 4', 'nindent 0', 'expected record, received null'],
+  ['a duplicate YAML key', 'common.yaml', 'metadata:', 'kind: Pod\nmetadata:', 'Map keys must be unique'],
+  ['an undefined helper', 'common.yaml', '"concordat.name"', '"concordat.nam"', 'no template "concordat.nam"'],
+  ['an undefined function', 'common.yaml', 'toJson', 'toJSON', 'function "toJSON" not defined'],
+  ['wrong indentation', 'common.yaml', 'nindent 4', 'nindent 0', 'expected record, received null'],
 ];
 
 const TYPES: readonly Break[] = [
+  ['an unknown field', 'members.yaml', 'minReadySeconds:', 'minReadySecond:', `'"minReadySecond"' does not exist`],
   [
-    'a field that nobody knows',
-    'members.yaml',
-    'minReadySeconds:',
-    'minReadySecond:',
-    `'"minReadySecond"' does not exist`,
-  ],
-  [
-    'a text for a number',
+    'a string in place of a number',
     'members.yaml',
     'replicas: {{ $count }}',
     'replicas: many',
@@ -37,7 +31,7 @@ const TYPES: readonly Break[] = [
   ],
   ['a missing field', 'ingress.yaml', 'pathType: Prefix', '', `'"pathType"' is missing`],
   [
-    'a field of another object',
+    'a field of another object kind',
     'nats.yaml',
     'publishNotReadyAddresses: true',
     'replicas: 1',
@@ -47,42 +41,96 @@ const TYPES: readonly Break[] = [
 
 const MEMBERS = 'selector: {{- include "concordat.selector" (list $ "member")';
 const MEANING: readonly Break[] = [
-  ['a volume that is not there', 'guards.yaml', 'name: data, mount', 'name: date, mount', 'there is no volume date'],
-  ['a selector of others', 'guards.yaml', '$guard) | nindent 6', '"x") | nindent 6', 'does not match its own pods'],
-  ['a service for nobody', 'members.yaml', MEMBERS, MEMBERS.replace('member"', 'x"'), 'the pods of 0 workloads'],
-  ['a port that nobody opens', 'members.yaml', 'targetPort: http', 'targetPort: web', 'have no port web'],
   [
-    'a probe at another port',
+    'a mount of an undefined volume',
+    'guards.yaml',
+    'name: data, mount',
+    'name: date, mount',
+    'there is no volume date',
+  ],
+  [
+    'a workload whose selector does not match its pods',
+    'guards.yaml',
+    '$guard) | nindent 6',
+    '"x") | nindent 6',
+    'does not match its own pods',
+  ],
+  [
+    'a Service that selects no pods',
+    'members.yaml',
+    MEMBERS,
+    MEMBERS.replace('member"', 'x"'),
+    'the pods of 0 workloads',
+  ],
+  [
+    'a Service with an undeclared target port',
+    'members.yaml',
+    'targetPort: http',
+    'targetPort: web',
+    'have no port web',
+  ],
+  [
+    'a probe on an undeclared port',
     '_helpers.tpl',
     '/readyz, port: http',
     '/readyz, port: api',
     'a probe uses the undeclared port api',
   ],
-  ['a budget without a quorum', '_helpers.tpl', '1) 3 -}}', '1) 2 -}}', 'there is no quorum of 7'],
-  ['members that wait for each other', 'members.yaml', 'Parallel', 'OrderedReady', 'waits forever for a quorum'],
   [
-    'a guard that runs twice',
+    'a disruption budget that allows the loss of the quorum',
+    '_helpers.tpl',
+    '1) 3 -}}',
+    '1) 2 -}}',
+    'there is no quorum of 7',
+  ],
+  [
+    'an OrderedReady start that waits forever for a quorum',
+    'members.yaml',
+    'Parallel',
+    'OrderedReady',
+    'waits forever for a quorum',
+  ],
+  [
+    'a rolling update that runs two pods with the same identity',
     'guards.yaml',
     'type: Recreate',
     'type: RollingUpdate',
     'two pods with the same identity',
   ],
   [
-    'a Secret that nobody makes',
+    'a reference to a Secret that the chart does not create',
     'guards.yaml',
     '.secret" (list $ $guard)',
     '.secret" (list $ "x")',
     'the chart does not create prod-concordat-x',
   ],
-  ['a variable that comes too late', 'members.yaml', 'name: POD_INDEX', 'name: INDEX', 'needs POD_INDEX'],
-  ['a broker that is elsewhere', '_helpers.tpl', '%s-nats-%d:4222', '%s-nats-%d:4223', 'there is no broker at'],
-  ['a pod with all rights', '_helpers.tpl', 'drop: [ALL]', 'drop: []', 'more privileges than it needs'],
-  ['a monitor without a service', 'monitoring.yaml', "scraped: 'true'", "scraped: 'yes'", 'it selects 0 services'],
-  ['a policy for no port', 'network-policies.yaml', 'port: cluster', 'port: clusters', 'have a port clusters'],
-  ['a way to nowhere', 'ingress.yaml', 'port: { name: http }', 'port: { name: web }', 'there is no prod-concordat'],
+  ['a reference to an undefined variable', 'members.yaml', 'name: POD_INDEX', 'name: INDEX', 'needs POD_INDEX'],
+  ['a broker URL with a wrong port', '_helpers.tpl', '%s-nats-%d:4222', '%s-nats-%d:4223', 'there is no broker at'],
+  ['a pod that drops no capabilities', '_helpers.tpl', 'drop: [ALL]', 'drop: []', 'more privileges than it needs'],
+  [
+    'a ServiceMonitor that selects no Service',
+    'monitoring.yaml',
+    "scraped: 'true'",
+    "scraped: 'yes'",
+    'it selects 0 services',
+  ],
+  [
+    'a NetworkPolicy for an undeclared port',
+    'network-policies.yaml',
+    'port: cluster',
+    'port: clusters',
+    'have a port clusters',
+  ],
+  [
+    'an Ingress to an undefined Service port',
+    'ingress.yaml',
+    'port: { name: http }',
+    'port: { name: web }',
+    'there is no prod-concordat',
+  ],
 ];
 
-describe('the check finds', () => {
+describe('the Helm chart check', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-chart-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -96,27 +144,31 @@ describe('the check finds', () => {
     return renderChart([EVERYTHING], chart).objects;
   };
 
-  it.each(TEXTS)('%s', (...change) => {
+  it.each(TEXTS)('fails to render a template with %s', (...change) => {
     expect(() => broken(change)).toThrow(change[4]);
   });
-  it.each(TYPES)('%s', (...change) => {
+  it.each(TYPES)('reports a type error for %s', (...change) => {
     expect(typeErrors(broken(change)).join('\n')).toContain(change[4]);
   });
-  it.each(MEANING)('%s', (...change) => {
+  it.each(MEANING)('reports %s', (...change) => {
     expect(consistencyErrors(broken(change), 10).join('\n')).toContain(change[4]);
   });
 
   it.each([
-    ['a name that is no value', 'member: { founders: 4 }', "at '': additional properties 'member' not allowed"],
+    ['an unknown property', 'member: { founders: 4 }', "at '': additional properties 'member' not allowed"],
     [
-      'a number of members that is none',
+      'a member count that is not an integer',
       'members: { founders: four }',
       "at '/members/founders': got string, want integer",
     ],
-    ['a setting that the chart makes', 'members: { settings: { NODE_ID: x } }', "invalid propertyName 'NODE_ID'"],
+    [
+      'a setting that is reserved for the chart',
+      'members: { settings: { NODE_ID: x } }',
+      "invalid propertyName 'NODE_ID'",
+    ],
     ['an ingress without a host', 'api: { ingress: { enabled: true } }', "at '/api/ingress/host': minLength"],
-    ['a broker of any version', 'nats: { image: nats }', "at '/nats/image': 'nats' does not match pattern"],
-  ])('%s', (_what, text, says) => {
+    ['a NATS image without a tag', 'nats: { image: nats }', "at '/nats/image': 'nats' does not match pattern"],
+  ])('rejects a values file with %s', (_what, text, says) => {
     const file = join(folder, 'values.yaml');
     writeFileSync(file, text);
     expect(() => renderChart([file])).toThrow(says);

@@ -17,7 +17,7 @@ interface Properties {
 const leavesOf = ({ properties = {} }: Properties): readonly string[] =>
   Object.entries(properties).flatMap(([name, inner]) => (inner.properties === undefined ? [name] : leavesOf(inner)));
 
-describe('the chart', () => {
+describe('the Helm chart', () => {
   it.each([
     ['default.yaml', 4],
     ['seven-members.yaml', 7],
@@ -25,7 +25,7 @@ describe('the chart', () => {
     ['own-secrets.yaml', 4],
     ['successor.yaml', 4],
     ['everything.yaml', 10],
-  ])('is right with %s', (name, founders) => {
+  ])('renders valid and consistent objects with %s', (name, founders) => {
     const { objects } = renderChart([join(VALUES, name)]);
     expect(typeErrors(objects)).toEqual([]);
     expect(consistencyErrors(objects, founders)).toEqual([]);
@@ -47,7 +47,7 @@ describe('the chart', () => {
     };
   }
 
-  it('gives the snapshot of a successor to the Job and to the members', () => {
+  it('mounts the recovery snapshot in the provisioning Job and in the members', () => {
     const pods = podTemplates(renderChart([join(VALUES, 'successor.yaml')]).objects);
     const readers = pods
       .flatMap(({ spec }) => [...(spec.initContainers ?? []), ...spec.containers])
@@ -57,7 +57,7 @@ describe('the chart', () => {
       expect(volumeMounts).toContainEqual({ name: 'snapshot', mountPath: '/snapshot', readOnly: true });
   });
 
-  it('hands numbers on as they are written', () => {
+  it('passes numeric settings to the pods without reformatting them', () => {
     const settings = '{ DECISION_STREAM_BYTES: 1000000, POOL_BYTES_MAX: 17179869184, TRACES_RATIO: 0.25, JOIN: false }';
     const { env } = podOf('prod-concordat', `{ swarm: '1000000', members: { settings: ${settings} } }`);
     expect(env).toMatchObject({
@@ -68,7 +68,7 @@ describe('the chart', () => {
     });
   });
 
-  it.each(['prod-concordat', 'prod-concordat-memory-logger'])('names the JetStream domain to %s', (name) => {
+  it.each(['prod-concordat', 'prod-concordat-memory-logger'])('sets NATS_JETSTREAM_DOMAIN for %s', (name) => {
     expect(podOf(name, '{ nats: { jetstreamDomain: hub } }').env['NATS_JETSTREAM_DOMAIN']).toBe('hub');
   });
 
@@ -78,12 +78,12 @@ describe('the chart', () => {
     ['prod-concordat', "{ members: { settings: { DRAIN_TIMEOUT_MS: '100000' } } }", '5000', 107],
     ['prod-concordat-validator', '{}', '5000', 30],
     ['prod-concordat-validator', '{ guards: { validator: { settings: { SHUTDOWN_DELAY_MS: 40000 } } } }', '40000', 44],
-  ])('gives the pods of %s the time that they need to stop, with %s', (name, values, delay, graceSeconds) => {
+  ])('gives %s a grace period that covers its shutdown, with values %s', (name, values, delay, graceSeconds) => {
     const pod = podOf(name, values);
     expect([pod.env['SHUTDOWN_DELAY_MS'], pod.graceSeconds]).toEqual([delay, graceSeconds]);
   });
 
-  it('founds the swarm with several operators, and refuses a threshold that they cannot reach', () => {
+  it('provisions several operators, and rejects a threshold above the number of operators', () => {
     const { objects, notes } = renderChart([join(VALUES, 'everything.yaml')]);
     const job = podTemplates(objects).find(({ owner }) => owner.endsWith('-provision'));
     expect(job?.spec.initContainers?.[0]?.args).toEqual(
@@ -93,16 +93,16 @@ describe('the chart', () => {
     expect(() => podOf('provision', '{ identities: { operatorThreshold: 2 } }')).toThrow('identities.operators is 1');
   });
 
-  it('is what `helm lint` wants', () => {
+  it('passes `helm lint --strict`', () => {
     expect(spawnSync(process.env['HELM_BIN'] ?? '', ['lint', '--strict', CHART], { encoding: 'utf8' }).status).toBe(0);
   });
 
-  it('has the rules and dashboards of observability/', () => {
+  it('contains current copies of the rules and dashboards in observability/', () => {
     const script = resolve(__dirname, '../../copy-observability.mjs');
     expect(spawnSync(process.execPath, [script, '--check'], { encoding: 'utf8' }).stderr).toBe('');
   });
 
-  it('has every value in its README', () => {
+  it('documents every value in its README', () => {
     const readme = readFileSync(join(CHART, 'README.md'), 'utf8');
     const schema = JSON.parse(readFileSync(join(CHART, 'values.schema.json'), 'utf8')) as Properties;
     const isExplained = (name: string): boolean => readme.includes(`.${name}\``) || readme.includes(`\`${name}\``);
@@ -110,7 +110,7 @@ describe('the chart', () => {
     expect(leavesOf(schema).filter((name) => name !== 'global' && !isExplained(name))).toEqual([]);
   });
 
-  it('says after the installation what to do with the keys, and who reaches it', () => {
+  it('prints installation notes on deleting the key Secrets and on API access', () => {
     const { notes } = renderChart();
     expect(notes).toContain('4 members, of which 1 may fail or be Byzantine');
     expect(notes).toContain('delete secret prod-concordat-operator prod-concordat-authority');

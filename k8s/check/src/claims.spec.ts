@@ -51,7 +51,7 @@ function answers(): Readonly<Record<string, unknown>> {
   };
 }
 
-describe('an upgrade of volumes', () => {
+describe('a Helm upgrade with existing volume claims', () => {
   let cluster: Server;
   beforeAll(async () => {
     const known = answers();
@@ -76,7 +76,7 @@ describe('an upgrade of volumes', () => {
     return { says: await text(helm.stderr), code: await ended };
   }
 
-  it('goes on where they stay as they are, however their size is written', async () => {
+  it('succeeds if the claims are unchanged, even if their size is in another unit', async () => {
     expect(await upgrade()).toEqual({ code: 0, says: '' });
   });
 
@@ -84,7 +84,7 @@ describe('an upgrade of volumes', () => {
     ['members.storage.size=20Gi', '(10240Mi ReadWriteOncePod), but the values specify (20Gi ReadWriteOncePod)'],
     ['members.storage.className=fast', 'the values specify (10Gi fast ReadWriteOncePod)'],
     ['storageAccessMode=ReadWriteOnce', 'the values specify (10Gi ReadWriteOnce)'],
-  ])('is refused before it begins with %s, and says what helps', async (value, says) => {
+  ])('fails with %s, and prints the commands to change the claims', async (value, says) => {
     const refused = await upgrade(value);
     expect(refused.code).toBe(1);
     expect(refused.says).toContain(says);

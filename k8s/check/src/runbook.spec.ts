@@ -42,7 +42,7 @@ const FORMS: readonly (readonly [form: RegExp, exists: (...names: string[]) => b
   ],
 ];
 
-it.each(lines)('the line `%s` names what the chart or the compose file defines', (line) => {
+it.each(lines)('the runbook command `%s` refers to objects in the chart or the compose file', (line) => {
   const results = FORMS.flatMap(([form, exists]) => {
     const names = form.exec(line)?.slice(1);
     return names === undefined ? [] : exists(...names);

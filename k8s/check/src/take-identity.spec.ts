@@ -6,7 +6,7 @@ import { CHART } from './objects';
 
 const SCRIPT = join(CHART, 'files', 'take-identity.cjs');
 
-describe('a pod takes its identity', () => {
+describe("the script that copies a pod's identity from its Secret to its volume", () => {
   let folder: string;
   const at = (name: string): string => join(folder, name);
   const put = (name: string, text: string): void => writeFileSync(at(name), text, { mode: 0o660 });
@@ -26,7 +26,7 @@ describe('a pod takes its identity', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('for itself alone, again at each start', () => {
+  it('restricts the files to their owner at every start', () => {
     expect(take()).toMatchObject({ status: 0, stderr: '' });
     expect(readFileSync(at('to/key.json'), 'utf8')).toBe('key');
     put('to/key.json.voting-state', 'promises');
@@ -35,7 +35,7 @@ describe('a pod takes its identity', () => {
       expect(statSync(at(`to/${name}`)).mode & 0o777).toBe(0o600);
   });
 
-  it('with new certificates, and never another key than it has', () => {
+  it('copies a renewed TLS certificate, but never replaces the signing key', () => {
     take();
     put('from/..data/key.json', 'another');
     put('from/tls.pem', 'renewed');
@@ -44,7 +44,7 @@ describe('a pod takes its identity', () => {
     expect(readFileSync(at('to/tls.pem'), 'utf8')).toBe('renewed');
   });
 
-  it('when its key was taken out of the Secret, from the volume', () => {
+  it('uses the key on the volume if the Secret has none, and fails if a required key is in neither', () => {
     take();
     rmSync(at('from/key.json'));
     expect(take().status).toBe(0);
@@ -53,7 +53,7 @@ describe('a pod takes its identity', () => {
     expect(take(false).status).toBe(0);
   });
 
-  it('not of another swarm', () => {
+  it('rejects the genesis of another swarm', () => {
     take();
     put('from/genesis.json', 'another');
     expect(take()).toMatchObject({ status: 1, stderr: expect.stringContaining('different swarms') as string });

@@ -1,6 +1,6 @@
 import { compare, haveSameNewViews, RULES, type RuleName } from './rules';
 
-describe('the comparison with the model', () => {
+describe('the comparison of the code with the Promela model', () => {
   it.each<[RuleName, string, string]>([
     ['planNewView', 'case new-view 2 1200 1200 -1 3', 'case new-view 3 1200 1200 -1 3'],
     ['planNewView', 'case new-view 1 100 100 0 -1', 'case new-view 0 100 100 0 -1'],
@@ -8,7 +8,7 @@ describe('the comparison with the model', () => {
     ['Safety.certified', 'case lock 1 0 2 10 21', 'case lock 0 0 2 10 21'],
     ['Safety.refusalOf', 'case vote 0 2 1 3 0 10 21', 'case vote 1 2 1 3 0 10 21'],
     ['BlockTree.decidedBy', 'case commit 1 3 10 21 32', 'case commit 1 3 10 21 42'],
-  ])('finds that %s agrees with "%s" but not with "%s"', (name, right, wrong) => {
+  ])('finds that %s matches the model output "%s" but not "%s"', (name, right, wrong) => {
     expect(compare(RULES[name], [right, wrong])).toEqual({ compared: 2, difference: wrong });
   });
 
@@ -16,7 +16,7 @@ describe('the comparison with the model', () => {
     expect(() => compare(RULES.planNewView, ['case lock 0 0 0'])).toThrow('the model printed no line');
   });
 
-  it('treats only the honest members as interchangeable', () => {
+  it('treats NEW-VIEW cases as equal if honest members are swapped, but not the Byzantine member', () => {
     const cases = ['case new-view 0 100 200 -1 0'];
     expect(haveSameNewViews(cases, ['case new-view 0 -1 200 100 0', ...cases])).toBe(true);
     expect(haveSameNewViews(cases, ['case new-view 0 0 200 -1 100', ...cases])).toBe(false);

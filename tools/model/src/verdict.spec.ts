@@ -8,8 +8,8 @@ State-vector 48 byte, depth reached 412, errors: 0
 const failing = (message: string): string =>
   `pan:1: ${message} (at depth 9)\nWarning: Search not completed\n${COMPLETE.replace('errors: 0', 'errors: 1')}`;
 
-describe('the verdict on a search', () => {
-  it('has the states and the depth of a complete search', () => {
+describe('readVerdict for the output of the Spin model checker', () => {
+  it('returns `verified` with the state count and depth of a complete search', () => {
     expect(readVerdict(COMPLETE, 0)).toEqual({ outcome: 'verified', states: 45_879, depth: 412 });
   });
 
@@ -23,11 +23,11 @@ describe('the verdict on a search', () => {
     ['bitstate hashing', COMPLETE.replace('Full', 'Bit'), 'error'],
     ['disabled assertions', COMPLETE.replace('+', '-'), 'error'],
     ['no output', '', 'error'],
-  ])('is not `verified` after %s', (_, report, outcome) => {
+  ])('does not return `verified` after %s', (_, report, outcome) => {
     expect(readVerdict(report, 0).outcome).toBe(outcome);
   });
 
-  it('is an error if the verifier was killed', () => {
+  it('returns `error` if the model checker was killed', () => {
     expect(readVerdict(COMPLETE, null).outcome).toBe('error');
   });
 });
