@@ -118,6 +118,6 @@ describe('the documented examples on a default local swarm', () => {
     const [, tried = ''] = /^## Try it$([^]*?)^## /m.exec(read('README.md')) ?? [];
     const lines = [`concordat() { "${process.execPath}" "${CLI}" "$@"; }`, ...(tried.match(/^concordat .*$/gm) ?? [])];
     const { stdout } = await run('bash', ['-e', '-c', lines.join('\n')], { cwd: folder });
-    expect(stdout).toMatch(/^deployed$[^]*is stopped/m);
+    expect(stdout).toMatch(/^deployed$[^]*^isolated +node-\d[^]*is stopped/m);
   });
 });

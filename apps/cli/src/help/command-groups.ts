@@ -150,7 +150,7 @@ export const COMMAND_GROUPS: CommandGroups = {
     attack: {
       summary: 'Simulate an attack on a local swarm',
       examples: {
-        'Make one member send conflicting votes until the guards respond.':
+        'Make one member send conflicting votes until the swarm isolates it.':
           'concordat attack equivocate --until-answered',
       },
     },

@@ -34,7 +34,11 @@ export function registerAttack(program: Command, session: Session): void {
     )
     .option('--strength <share>', 'intensity of the attack: above 0, at most 1', positive(1), 1)
     .option('--duration <seconds>', 'duration of the attack, in seconds', orDuration(1_000, positive(3_600)), 20)
-    .option('--until-answered', 'stop as soon as the orchestrator responds to the attack', false)
+    .option(
+      '--until-answered',
+      'stop as soon as the orchestrator responds; equivocate and collude continue until their members are isolated',
+      false,
+    )
     .option('--nats <url>', 'URL of the NATS server, for a local swarm that was not started by `concordat up`', natsUrl)
     .addHelpText('after', `\n${helpText()}`)
     .action(session.action((kind: AttackName, options: AttackOptions) => attack(kind, options, session)));
@@ -76,7 +80,7 @@ function printOutcome(
   kind: AttackName,
   order: AttackPlan,
   watchers: readonly string[],
-  { first, decisions }: AttackOutcome,
+  { first, decisions, isolated }: AttackOutcome,
   { output }: Session,
 ): ExitCode {
   const remarks = ['proof', 'report'] as const;
@@ -92,12 +96,14 @@ function printOutcome(
       detected: detected ?? null,
       answered: answered ?? null,
       decisions,
+      isolated,
     },
     () =>
       renderFields([
         ['detected', detected === undefined ? 'no' : remarkText(detected)],
-        ['response', answered === undefined ? 'no' : remarkText(answered)],
+        ['first response', answered === undefined ? 'no' : remarkText(answered)],
         ['decisions during the attack', `${decided}, the slowest in ${slowestMs} ms; ${failures}`],
+        ['isolated', isolated.length === 0 ? 'no' : `${isolated.join(', ')}, whose votes no longer count`],
       ]),
   );
   return detected === undefined ? EXIT.no : EXIT.done;

@@ -49,8 +49,13 @@ export class AttackedSwarm {
   /** Creates the view of the swarm, and fetches all epochs up to the current one. */
   static async join(genesis: Genesis, bus: Bus): Promise<AttackedSwarm> {
     const swarm = new AttackedSwarm(genesis, bus);
-    await swarm.follower.catchUp();
+    await swarm.catchUp();
     return swarm;
+  }
+
+  /** Fetches new epochs before the next poll, unless they were just fetched. */
+  async catchUp(): Promise<void> {
+    await this.follower.catchUp();
   }
 
   /** The members of the current epoch. */

@@ -13,6 +13,8 @@ export type Attack = {
   readonly threats: readonly ThreatKind[];
   /** True if the attack uses f members, the most that the swarm tolerates. */
   readonly together?: true;
+  /** True if the attack leaves evidence, for which the swarm isolates the members. */
+  readonly provable?: true;
 } & ({ readonly lying: ForgeryAttack } | { readonly networkFault: NetworkFault });
 
 /** All attacks, by name. */
@@ -25,6 +27,7 @@ export const ATTACKS = {
   equivocate: {
     description: 'send two conflicting votes for every proposal',
     threats: ['equivocation'],
+    provable: true,
     lying: equivocate,
   },
   withhold: {
@@ -41,6 +44,7 @@ export const ATTACKS = {
     description: 'make f members vote together for a value that was not proposed',
     threats: ['coordinated-attack', 'equivocation'],
     together: true,
+    provable: true,
     lying: collude,
   },
   replay: { description: 'send old messages again', threats: ['replay'], lying: replay },

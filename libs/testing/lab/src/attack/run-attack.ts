@@ -19,7 +19,7 @@ export interface AttackPlan {
   /** A number in (0, 1]. */
   readonly strength: number;
   readonly durationMs: number;
-  /** True to stop the attack at the first response from the orchestrator. */
+  /** True to stop the attack once the orchestrator has responded and, if it is provable, its members are isolated. */
   readonly untilAnswered: boolean;
 }
 
@@ -43,6 +43,8 @@ export interface AttackOutcome {
   /** The first observation of each kind. */
   readonly first: ReadonlyMap<Observation['kind'], Observation>;
   readonly decisions: ProbeReport;
+  /** The attack's members that are isolated at its end, according to the verified member table. */
+  readonly isolated: readonly NodeId[];
 }
 
 const STEP_MS = 50;
@@ -64,21 +66,31 @@ export async function runAttack(
       : await prepareNetworkFault(swarm, nodeIds, attack.networkFault, strength, context);
   await waitForNoThreats(swarm, attack.threats, context.signal);
   const answered = new AbortController();
-  const observer = new AttackObserver(swarm, { members: nodeIds, threats: attack.threats }, (remark) => {
-    context.onRemark(remark);
-    if (untilAnswered && remark.kind === 'response') answered.abort();
-  });
+  const observer = new AttackObserver(swarm, { members: nodeIds, threats: attack.threats }, context.onRemark);
+  // The first response to a provable attack is usually `watch-closely`. Isolation takes longer, because the members
+  // must decide it and begin a new epoch.
+  const isAnswered = (): boolean =>
+    observer.first.has('response') &&
+    (attack.provable !== true || isolatedAmong(swarm, nodeIds).length === nodeIds.length);
   const probe = new LivenessProbe(swarm, nodeIds);
   context.onBegin();
   prepared.begin();
+  const poll = setInterval(() => {
+    if (untilAnswered && isAnswered()) answered.abort();
+  }, STEP_MS);
   const signal = AbortSignal.any([context.signal, answered.signal]);
   await pause(durationMs, undefined, { signal }).catch(() => undefined);
+  clearInterval(poll);
   prepared.end();
   const decisions = await probe.stop();
   observer.stop();
   await prepared.cleanUp();
-  return { first: observer.first, decisions };
+  if (attack.provable === true) await swarm.catchUp();
+  return { first: observer.first, decisions, isolated: isolatedAmong(swarm, nodeIds) };
 }
+
+const isolatedAmong = ({ committee }: AttackedSwarm, nodeIds: readonly NodeId[]): NodeId[] =>
+  nodeIds.filter((id) => committee.table.members.some(({ nodeId, isolated }) => isolated && nodeId === id));
 
 /** An attack that is ready to start. */
 interface PreparedAttack {
