@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Recomputes the golden files from docs/specification.md alone: python3 docs/examples/verify_golden.py
+"""Recomputes the golden files from docs/specification/ alone: python3 docs/examples/verify_golden.py
 
 It uses only the standard library. It builds each byte layout from the readable `fields` and compares it with `hex`.
 It also recomputes digests, ids, signed bytes, a Merkle proof and ballot counts (with ballot.py). It does not verify

@@ -50,5 +50,5 @@ export const GENERATED: Readonly<Record<string, string | Readonly<Record<string,
     messages: ['PLAIN_MESSAGES = {', ...pythonMessages, '}'].join('\n'),
   },
   'docs/api.md': { calls: callTables(), errors: errorTable() },
-  'docs/specification.md': { calls: specified.map(fieldsOf).join('\n\n') },
+  'docs/specification/interfaces.md': { calls: specified.map(fieldsOf).join('\n\n') },
 };

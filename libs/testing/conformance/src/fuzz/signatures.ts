@@ -44,7 +44,7 @@ interface Made extends SignatureCase {
 }
 
 /**
- * A fuzzed signature with the verdict that docs/specification.md §0.4 requires. The verdict is known from how the
+ * A fuzzed signature with the verdict that Spec §0.4 requires. The verdict is known from how the
  * signature was built.
  */
 export interface FuzzedSignature extends SignatureCase {

@@ -132,7 +132,7 @@ export function wycheproofBlsPossession(folder: string): Suite<Signed> {
 }
 
 /**
- * Maps a Wycheproof test flag to whether all points of the test case must decode successfully (docs/specification.md
+ * Maps a Wycheproof test flag to whether all points of the test case must decode successfully (Spec
  * §0.6). A flag that does not determine the result is not in the map.
  */
 const READABLE: ReadonlyMap<string, boolean> = new Map([

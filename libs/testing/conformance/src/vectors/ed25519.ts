@@ -50,7 +50,7 @@ export function wycheproofEd25519(folder: string): Suite<SignatureCase & Wychepr
   };
 }
 
-/** For each CCTV flag, the number of the acceptance rule (docs/specification.md §0.4) that rejects such a signature. */
+/** For each CCTV flag, the number of the acceptance rule (Spec §0.4) that rejects such a signature. */
 const REFUSED_BY: ReadonlyMap<string, number> = new Map([
   ['non_canonical_R', 3],
   ['low_order_R', 3],
