@@ -7,7 +7,10 @@ import { COMMAND_GROUPS } from './command-groups';
 import { type CommandGroups, type CommandHelp } from './command-help';
 import { EXIT_CODES, examplesScript, examplesSection } from './help';
 
-/** An option that at least this many commands share is described once, under "Common options". */
+/**
+ * An option that at least this many commands share is described under "Common options". Any other shared option is
+ * described under the first command that has it.
+ */
 const COMMON_OPTION_USES = 8;
 const REQUIRED = '**required**: ';
 
@@ -16,6 +19,11 @@ interface Entry {
   readonly name: string;
   readonly command: Command;
   readonly help: CommandHelp;
+}
+
+interface SharedOptions {
+  readonly common: ReturnType<typeof commonOptions>;
+  readonly firstUse: ReturnType<typeof firstUses>;
 }
 
 type Row = readonly [term: string, description: string];
@@ -61,6 +69,11 @@ function optionRow(command: Command, option: Option): Row {
   return [`\`${option.flags}\``, option.mandatory ? `${REQUIRED}${description}` : description];
 }
 
+/** A required option stays in the section of its command, where the reader cannot overlook it. */
+const isRequired = ([, description]: Row): boolean => description.startsWith(REQUIRED);
+const keyOf = (row: Row): string => row.join(' ');
+const flagsOf = (rows: readonly Row[]): string => rows.map(([term]) => term.replace(/ .*/, '`')).join(', ');
+
 const optionRows = (command: Command): Row[] =>
   command.options.filter(({ hidden }) => !hidden).map((option) => optionRow(command, option));
 
@@ -69,12 +82,19 @@ const optionRows = (command: Command): Row[] =>
  * differently, the most frequent description is used.
  */
 function commonOptions(entries: readonly Entry[]): ReadonlyMap<string, string> {
-  // A required option stays in the section of its command, where the reader cannot overlook it.
-  const rows = entries.flatMap(({ command }) => optionRows(command)).filter(([, text]) => !text.startsWith(REQUIRED));
+  const rows = entries.flatMap(({ command }) => optionRows(command)).filter((row) => !isRequired(row));
   const usesOf = ([term, description]: Row): number =>
     rows.filter((row) => row[0] === term && row[1] === description).length;
   const shared = rows.filter((row) => usesOf(row) >= COMMON_OPTION_USES);
   return new Map(shared.toSorted((a, b) => usesOf(a) - usesOf(b)));
+}
+
+/** Returns the first command that has each option, keyed by the option's row. Omits required options. */
+function firstUses(entries: readonly Entry[]): ReadonlyMap<string, string> {
+  const uses = new Map<string, string>();
+  for (const { name, command } of entries)
+    for (const row of optionRows(command)) if (!isRequired(row) && !uses.has(keyOf(row))) uses.set(keyOf(row), name);
+  return uses;
 }
 
 /** Returns the text that a command adds to its own help, between the options and the examples. */
@@ -86,12 +106,25 @@ function notesOf({ command, help }: Entry): string {
     .replace(/^\n+|\n+$/g, '');
 }
 
-function section(entry: Entry, common: ReadonlyMap<string, string>): string[] {
+/** Returns a table of the options that this command's section describes, and links to its other options. */
+function optionBlocks({ name, command }: Entry, { common, firstUse }: SharedOptions): string[] {
+  const isCommon = ([term, description]: Row): boolean => common.get(term) === description;
+  const sectionOf = (row: Row): string => firstUse.get(keyOf(row)) ?? name;
+  const options = optionRows(command);
+  const commonRows = options.filter(isCommon);
+  const otherRows = options.filter((row) => !isCommon(row));
+  const rowsIn = (heading: string): Row[] => otherRows.filter((row) => sectionOf(row) === heading);
+  const earlier = [...new Set(otherRows.map(sectionOf))].filter((heading) => heading !== name);
+  return [
+    ...table(['Option', 'Description'], rowsIn(name)),
+    ...earlier.map((heading) => `Options as for [\`${heading}\`](${anchorOf(heading)}): ${flagsOf(rowsIn(heading))}.`),
+    ...(commonRows.length === 0 ? [] : [`[Common options](#common-options): ${flagsOf(commonRows)}.`]),
+  ];
+}
+
+function section(entry: Entry, shared: SharedOptions): string[] {
   const { name, command, help } = entry;
   const layout = command.createHelp();
-  const isCommon = ([term, description]: Row): boolean => common.get(term) === description;
-  const options = optionRows(command);
-  const shared = options.filter(isCommon).map(([term]) => term.replace(/ .*/, '`'));
   const notes = notesOf(entry);
   return [
     `### ${name}`,
@@ -103,11 +136,7 @@ function section(entry: Entry, common: ReadonlyMap<string, string>): string[] {
       ['Argument', 'Description'],
       command.registeredArguments.map((each) => [`\`${each.name()}\``, prose(layout.argumentDescription(each))]),
     ),
-    ...table(
-      ['Option', 'Description'],
-      options.filter((row) => !isCommon(row)),
-    ),
-    ...(shared.length === 0 ? [] : [`[Common options](#common-options): ${shared.join(', ')}.`]),
+    ...optionBlocks(entry, shared),
     ...(notes === '' ? [] : [`\`\`\`text\n${notes}\n\`\`\``]),
     Object.keys(help.examples).length === 1 ? 'Example:' : 'Examples:',
     `\`\`\`sh\n${examplesScript(help)}\n\`\`\``,
@@ -122,7 +151,9 @@ export async function commandReference(): Promise<string> {
     heading,
     entries: entriesOf(program, program.name(), { [heading]: group }),
   }));
-  const common = commonOptions(groups.flatMap(({ entries }) => entries.flatMap(withDescendants)));
+  const all = groups.flatMap(({ entries }) => entries.flatMap(withDescendants));
+  const common = commonOptions(all);
+  const firstUse = firstUses(all);
   const links = (entries: readonly Entry[]): string =>
     entries.map(({ name, command }) => `[\`${command.name()}\`](${anchorOf(name)})`).join(', ');
   const blocks = [
@@ -142,14 +173,14 @@ export async function commandReference(): Promise<string> {
     '## Common options',
     'Every command accepts `--help` and these options, except that `--context` is only for commands that use an existing swarm. A [context](operating/contexts.md) also supplies the defaults for keys and other credentials.',
     ...table(['Option', 'Description'], optionRows(program)),
-    'Many commands share the following options. The section of each command lists those that it accepts.',
+    'Many commands share the following options. The section of each command lists those that it accepts. Other shared options are described under the first command that has them, and later commands link there.',
     ...table(
       ['Option', 'Description'],
       [...common].toSorted(([a], [b]) => (a < b ? -1 : 1)),
     ),
     ...groups.flatMap(({ heading, entries }) => [
       `## ${heading}`,
-      ...entries.flatMap(withDescendants).flatMap((entry) => section(entry, common)),
+      ...entries.flatMap(withDescendants).flatMap((entry) => section(entry, { common, firstUse })),
     ]),
   ];
   return `${blocks.join('\n\n')}\n`;

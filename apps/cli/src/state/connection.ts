@@ -37,7 +37,7 @@ const TIMEOUT_MS = 10_000;
 const reachOptions = (command: Command): Command =>
   brokerOptions(
     command
-      .addOption(genesisOption('the trusted genesis file of the swarm'))
+      .addOption(genesisOption('trusted genesis file'))
       .addOption(pinOption())
       .option(
         '--timeout-ms <ms>',

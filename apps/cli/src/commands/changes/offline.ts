@@ -45,7 +45,7 @@ export function registerOffline(change: Command, session: Session): void {
       'Add your signature to a file that --out wrote, and print what you signed. Needs no connection to the swarm.',
     )
     .argument('<file>', 'the change file')
-    .addOption(genesisOption('the trusted genesis file of the swarm'))
+    .addOption(genesisOption('trusted genesis file'))
     .action(session.action((file: string, options: SignOptions) => sign(file, options, session)));
   stateOptions(change.command('submit'))
     .description(
