@@ -12,7 +12,7 @@ const changed = (replace) => [{ file: FILE, find: FIND, replace }];
 const PASSING_TEST = {
   kind: 'test',
   file: 'libs/core/consensus/src/pbft/agreement.spec.ts',
-  title: 'prepares an accepted proposal, its batch durable first',
+  title: 'persists the proposed batch before sending PREPARE',
 };
 
 /**

@@ -16,14 +16,24 @@ export const AGENT_HOSTS = [
         "'allow') return { hookSpecificOutput: { permissionDecision: 'allow' }, systemMessage",
       ),
     ],
-    killers: [test('agent-tools/hook/agent-events', "leaves a started call to the user's own permissions")],
+    killers: [
+      test(
+        'agent-tools/hook/agent-events',
+        "starts the ticket of an approved call without overriding the user's permission settings",
+      ),
+    ],
   },
   {
     name: 'hook-starts-background-call',
     section: '15',
     rule: 'The hook does not start a ticket for a tool call that would run in the background.',
     patches: [patch('agent-tools/hook/gate', 'if (startsInBackground(call))', 'if (false)')],
-    killers: [test('agent-tools/hook/agent-events', 'denies a background call before it asks for a ticket')],
+    killers: [
+      test(
+        'agent-tools/hook/agent-events',
+        'denies a background call that needs approval, without requesting a ticket',
+      ),
+    ],
   },
   {
     name: 'hook-finishes-running-call',
@@ -33,7 +43,7 @@ export const AGENT_HOSTS = [
     killers: [
       test(
         'agent-tools/hook/agent-events',
-        'keeps the resource of a command that moved to the background at its timeout',
+        'keeps the resource locked when a command times out and continues in the background',
       ),
     ],
   },
@@ -43,7 +53,10 @@ export const AGENT_HOSTS = [
     rule: 'A ticket becomes unsure if its tool call ran with a different input than the approved one.',
     patches: [patch('agent-tools/hook/gate', ' || !isBoundBy(started, call, terms)', '')],
     killers: [
-      test('agent-tools/hook/agent-events', 'reports an input that another hook changed to match the same rule'),
+      test(
+        'agent-tools/hook/agent-events',
+        'marks the ticket unsure if another hook changed the approved input to match the same rule',
+      ),
     ],
   },
   {
@@ -52,7 +65,7 @@ export const AGENT_HOSTS = [
     rule: 'A ticket that is too large for one response can be approved only after all its parts were read.',
     patches: [patch('agent-tools/mcp/shown-ticket', 'if (offset <= shownThrough)', 'if (true)')],
     killers: [
-      test('agent-tools/mcp/served-tools', 'approve a ticket that is too large only after all its parts were read'),
+      test('agent-tools/mcp/served-tools', 'allow approval of an oversized ticket only after all its parts were read'),
     ],
   },
   {
@@ -60,6 +73,6 @@ export const AGENT_HOSTS = [
     section: '15',
     rule: 'Right-to-left characters are escaped, so that a terminal shows signed text in the order in which it was signed.',
     patches: [patch('tooling/displayed-text', '.replace(RIGHT_TO_LEFT, escaped)', '')],
-    killers: [test('cli/output/signed-order', 'is escaped where it has Hebrew letters')],
+    killers: [test('cli/output/signed-order', 'is escaped if it contains Hebrew letters')],
   },
 ];

@@ -30,7 +30,7 @@ export const AGGREGATES = [
       ),
     ],
     killers: [
-      test('protocol/certificates/quorum-signatures', 'in the name of another'),
+      test('protocol/certificates/quorum-signatures', 'is rejected if it lists a wrong signer'),
       aggregated(300, ['certificate'], { members: 4, f: 1, liars: [{ member: 1, strategy: 'bad-supplier' }] }),
     ],
   },
@@ -45,7 +45,7 @@ export const AGGREGATES = [
         'if (certificateForm.length === 0)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-signatures', 'that is a list')],
+    killers: [test('protocol/certificates/quorum-signatures', 'cannot be replaced with a signature list')],
   },
   {
     name: 'view-not-shared',
@@ -58,7 +58,7 @@ export const AGGREGATES = [
         '.u8(MESSAGE_KINDS[statement.kind])\n    .u64(statement.epoch)\n    .u64(0)\n    .u64(statement.sequence)\n    .digest(statement.digest)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-signatures', 'of another view')],
+    killers: [test('protocol/certificates/quorum-signatures', 'is rejected with an altered view')],
   },
   {
     name: 'kind-not-shared',
@@ -71,7 +71,7 @@ export const AGGREGATES = [
         '.u8(0)\n    .u64(statement.epoch)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-signatures', 'of another phase')],
+    killers: [test('protocol/certificates/quorum-signatures', 'is rejected if signed for another phase')],
   },
   {
     name: 'shares-trusted',
@@ -80,7 +80,7 @@ export const AGGREGATES = [
     patches: [
       patch('crypto/bls/aggregates', 'const signers = keys.verifyAggregate(message, sum);', 'const signers = [];'),
     ],
-    killers: [test('crypto/bls/aggregates', "that do not hold are found: another's")],
+    killers: [test('crypto/bls/aggregates', 'are identified as invalid: signed by another member')],
   },
   {
     name: 'spoiled-votes-stand',
@@ -88,11 +88,8 @@ export const AGGREGATES = [
     rule: 'A vote that was dropped for an invalid signature share is accepted when it arrives again.',
     patches: [patch('member/context', 'forget(vote.sender);', '')],
     killers: [
-      test('consensus/attack/shares', 'COMMITs whose shares were spoiled on their way count when they come again'),
-      test(
-        'consensus/attack/shares',
-        'votes for a block whose shares were spoiled on their way count when they come again',
-      ),
+      test('consensus/attack/shares', 'counts a resent COMMIT after its BLS share was corrupted in transit'),
+      test('consensus/attack/shares', 'counts a resent HotStuff vote after its BLS share was corrupted in transit'),
     ],
   },
   {
@@ -100,14 +97,16 @@ export const AGGREGATES = [
     section: '0.6',
     rule: 'Shares from a member that once sent an invalid share are verified separately from the others.',
     patches: [patch('member/certifier', 'this.suspects.has(sender)', 'this.suspects.has(-1 as typeof sender)')],
-    killers: [test('consensus/member/certifier', 'looks apart at a share whose sender spoiled a sum before')],
+    killers: [
+      test('consensus/member/certifier', 'verifies a share separately if its sender sent an invalid share before'),
+    ],
   },
   {
     name: 'bls-key-unproven',
     section: '7',
     rule: 'A new BLS key requires a proof of possession of its secret key.',
     patches: [patch('consensus/membership/change-rules', '!possesses(bls.bls)', 'bls.bls.possession.length === 0')],
-    killers: [test('consensus/membership/bls-keys', 'one without a proof that holds')],
+    killers: [test('consensus/membership/bls-keys', 'rejects an invalid BLS proof of possession')],
   },
   {
     name: 'bls-key-copied',
@@ -120,7 +119,7 @@ export const AGGREGATES = [
         '',
       ),
     ],
-    killers: [test('consensus/membership/bls-keys', "another member's")],
+    killers: [test('consensus/membership/bls-keys', "rejects a join with another member's BLS key")],
   },
   {
     name: 'bls-key-kept',
@@ -128,8 +127,8 @@ export const AGGREGATES = [
     rule: 'A member that rotates its signing key must also rotate its BLS key.',
     patches: [patch('consensus/membership/change', '(keepsBlsKey(member, operation)', '(member.weight === 0')],
     killers: [
-      test('consensus/membership/bls-keys', 'a rotation without'),
-      test('consensus/membership/bls-keys', 'a rotation with the old one'),
+      test('consensus/membership/bls-keys', 'rejects a key rotation without a BLS key'),
+      test('consensus/membership/bls-keys', 'rejects a key rotation that keeps the old BLS key'),
     ],
   },
   {
@@ -137,11 +136,6 @@ export const AGGREGATES = [
     section: '0.6',
     rule: 'A vote with an invalid signature share still counts as evidence if its sender later signs a conflicting vote.',
     patches: [patch('member/context', 'this.signedVotes.onForgotten(vote);', '')],
-    killers: [
-      test(
-        'consensus/attack/shares',
-        'a liar that spoils its share is not free to vote once more: both votes are a proof',
-      ),
-    ],
+    killers: [test('consensus/attack/shares', 'reports a double vote even if the first vote had an invalid BLS share')],
   },
 ];

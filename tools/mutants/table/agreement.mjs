@@ -27,7 +27,7 @@ export const AGREEMENT = [
         liars: [{ member: 0, strategy: 'equivocating-leader' }],
         tolerated: ['certificate'],
       }),
-      test('protocol/epochs/quorum', 'n = 6: two sets of 2f + 1 share no honest member; two quorums do'),
+      test('protocol/epochs/quorum', 'is unsafe for n = 6: two such sets may share no honest member'),
     ],
   },
   {
@@ -41,7 +41,7 @@ export const AGREEMENT = [
       seeds(40, ['agreement', 'certificate'], liar(0, 'equivocating-leader')),
       test(
         'simulator/attack/splits',
-        'every split of four members and a twin of member 0, over four rounds (scenario 4)',
+        'keeps agreement and decides all requests while member 0 runs as two copies (scenario 4)',
       ),
     ],
   },
@@ -56,7 +56,7 @@ export const AGREEMENT = [
         'const weight = signers.size;',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'counts, not heads: five light members of six are no quorum')],
+    killers: [test('protocol/certificates/certificates', 'depend on the weight of the signers, not on their number')],
   },
   {
     name: 'signers-counted-twice',
@@ -74,7 +74,7 @@ export const AGREEMENT = [
         'const weight = alreadySigned.length + senders.length;',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'refused: a signer twice')],
+    killers: [test('protocol/certificates/certificates', 'are rejected with a duplicate signer')],
   },
   {
     name: 'votes-counted-not-voters',
@@ -89,7 +89,7 @@ export const AGREEMENT = [
         'if (votes.length < committee.quorumWeight) return TOO_FEW;',
       ),
     ],
-    killers: [attack('two COMMITs of one member for one slot are counted once, and are a proof (scenario 2)')],
+    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence (scenario 2)')],
   },
   {
     name: 'any-member-proposes',
@@ -102,7 +102,7 @@ export const AGREEMENT = [
         'if (leads && committee.n === 0 && committee.leaderOf',
       ),
     ],
-    killers: [attack('a member that does not lead the view proposes in vain')],
+    killers: [attack('get no vote if the member is not the leader')],
   },
   {
     name: 'second-proposal-accepted',
@@ -140,9 +140,7 @@ export const AGREEMENT = [
         'if (certificate?.digest === slot.proposal?.digest && certificate !== undefined) this.decide(slot, certificate);',
       ),
     ],
-    killers: [
-      attack('a member that stored one of two proposals decides the other one, which a quorum committed (scenario 1)'),
-    ],
+    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one (scenario 1)')],
   },
   {
     name: 'late-commit',
@@ -193,7 +191,7 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member stores no message for a sequence above the window (h + L).',
     patches: [patch('pbft/agreement', '|| sequence > this.context.windowTop) {', '|| sequence > 2 ** 40) {')],
-    killers: [attack('votes for slots far away take no memory (scenario 24)')],
+    killers: [attack('votes beyond the sequence window are not stored (scenario 24)')],
   },
   {
     name: 'double-vote-unpunished',
@@ -206,7 +204,7 @@ export const AGREEMENT = [
         'if (earlier.view < 0 && earlier.digest !== vote.digest) return',
       ),
     ],
-    killers: [attack('two COMMITs of one member for one slot are counted once, and are a proof (scenario 2)')],
+    killers: [attack('repeated COMMITs count once, and conflicting COMMITs become evidence (scenario 2)')],
   },
   {
     name: 'two-proposals-unpunished',
@@ -219,7 +217,7 @@ export const AGREEMENT = [
         '',
       ),
     ],
-    killers: [attack('a second proposal for a slot is a proof, and gets no vote')],
+    killers: [attack('yield evidence and no second vote if two conflict in one slot')],
   },
   {
     name: 'proof-of-nothing',
@@ -252,7 +250,9 @@ export const AGREEMENT = [
     section: '3',
     rule: 'A member never votes again on a sequence at or below the stable checkpoint.',
     patches: [patch('pbft/agreement', 'if (sequence <= this.context.stable ||', 'if (sequence < 0 ||')],
-    killers: [test('consensus/member/checkpoints', 'is stable on a quorum of equal ones, and moves the window then')],
+    killers: [
+      test('consensus/member/checkpoints', 'become stable and advance the window on a quorum of matching CHECKPOINTs'),
+    ],
   },
   {
     name: 'two-checkpoints-unpunished',
@@ -265,6 +265,8 @@ export const AGREEMENT = [
         'return undefined;',
       ),
     ],
-    killers: [test('consensus/member/checkpoints', 'accuses a member of two contents for one sequence')],
+    killers: [
+      test('consensus/member/checkpoints', 'accuses a member that sends two different CHECKPOINTs for one sequence'),
+    ],
   },
 ];

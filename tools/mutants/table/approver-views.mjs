@@ -7,21 +7,23 @@ export const APPROVER_VIEWS = [
     section: '15',
     rule: 'Multi-line text shows its control and direction characters.',
     patches: [patch('shared-state/tickets/text-blocks', 'text: markedText(text)', 'text')],
-    killers: [test('shared-state/tickets/text-blocks', 'shows control and direction characters')],
+    killers: [
+      test('shared-state/tickets/text-blocks', 'shows control and text direction characters as visible markers'),
+    ],
   },
   {
     name: 'text-imitates-mark',
     section: '15',
     rule: 'Multi-line text cannot imitate the mark of an invisible character.',
     patches: [patch('shared-state/tickets/text-blocks', 'Point}‹]', 'Point}]')],
-    killers: [test('shared-state/tickets/text-blocks', 'cannot imitate a mark')],
+    killers: [test('shared-state/tickets/text-blocks', 'escapes text that looks like a control character marker')],
   },
   {
     name: 'value-imitates-field',
     section: '15',
     rule: "A requester's text never begins a row of the terminal.",
     patches: [patch('cli/ticket/layout', 'used += columns;', '')],
-    killers: [test('cli/ticket/text', 'lets no value imitate a field, even where the terminal breaks a line')],
+    killers: [test('cli/ticket/text', 'prevents a value from imitating a field, even when lines wrap')],
   },
   {
     name: 'page-shows-unchecked-parts',
@@ -42,7 +44,7 @@ export const APPROVER_VIEWS = [
     section: '15',
     rule: 'A webhook gets no request during its Retry-After.',
     patches: [patch('cli/ticket/webhook', 'Math.max(requestedMs,', 'Math.max(0,')],
-    killers: [test('cli/ticket/webhook', 'waits for Retry-After, and signs each attempt anew under the same id')],
+    killers: [test('cli/ticket/webhook', 'waits for Retry-After, and signs each attempt under the same message id')],
   },
   {
     name: 'lost-lock-reports-success',

@@ -20,14 +20,14 @@ export const AUDIT_LOG = [
         'return range.end < later.size',
       ),
     ],
-    killers: [test('modules/log-heads/log-heads', 'a log whose past was changed')],
+    killers: [test('modules/log-heads/log-heads', 'fails for a log whose history was rewritten')],
   },
   {
     name: 'head-witnessed-twice',
     section: '12',
     rule: 'Members do not witness a log head that adds no entry.',
     patches: [patch('modules/log-heads/log-heads', 'if (last?.size === head.value.size)', 'if (last?.size === 0)')],
-    killers: [test('modules/log-heads/log-heads', 'the same head again')],
+    killers: [test('modules/log-heads/log-heads', 'fails for the same head again')],
   },
   {
     name: 'head-unsigned',
@@ -40,56 +40,68 @@ export const AUDIT_LOG = [
         'head.signature !== basis',
       ),
     ],
-    killers: [test('modules/log-heads/log-heads', 'a head that its logger did not sign')],
+    killers: [test('modules/log-heads/log-heads', 'fails for a head that its logger did not sign')],
   },
   {
     name: 'anybody-has-a-log',
     section: '12',
     rule: "A logger requires an operator's appointment.",
     patches: [patch('audit-log/head', 'validateAppointment(appointment, basis, timeMs)', 'undefined')],
-    killers: [test('modules/log-heads/log-heads', 'a log of a logger that nobody appointed')],
+    killers: [test('modules/log-heads/log-heads', 'fails for a logger that no operator appointed')],
   },
   {
     name: 'clients-hand-in-heads',
     section: '12',
     rule: 'Only gateways may submit log heads.',
     patches: [patch('modules/log-heads/log-heads', "if (signer.kind !== 'gateway')", 'if (signer.kind === undefined)')],
-    killers: [test('modules/log-heads/log-heads', 'take heads from gateways alone, which have looked at them')],
+    killers: [
+      test('modules/log-heads/log-heads', "accepts a head from a member's gateway, but not directly from a client"),
+    ],
   },
   {
     name: 'logs-without-end',
     section: '12',
     rule: 'Members store the heads of a bounded number of logs.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.size >= LOGS_MAX', 'this.byLog.size < 0')],
-    killers: [test('modules/log-heads/log-heads', 'never forget a log: beyond the bound there is no room for another')],
+    killers: [
+      test(
+        'modules/log-heads/log-heads',
+        'rejects a new log at the maximum number of logs, but lets existing logs grow',
+      ),
+    ],
   },
   {
     name: 'heads-not-in-the-state',
     section: '12',
     rule: 'Witnessed heads are part of the replicated state.',
     patches: [patch('modules/log-heads/module', 'heads.write(writer)', 'undefined')],
-    killers: [test('modules/log-heads/log-heads', 'heads are part of the state, in one order')],
+    killers: [
+      test(
+        'modules/log-heads/log-heads',
+        'audit log heads are stored in a deterministic order and survive a state restore',
+      ),
+    ],
   },
   {
     name: 'entries-unchained',
     section: '12',
     rule: 'Each log entry contains the hash of the previous entry.',
     patches: [patch('audit-log/chain', 'if (entry.previous !== this.last)', "if (entry.previous === '')")],
-    killers: [test('audit-log/verify', 'an entry that was changed')],
+    killers: [test('audit-log/verify', 'reports where the hash chain breaks for an entry that was changed')],
   },
   {
     name: 'known-heads-unread',
     section: '12',
     rule: 'A reader verifies that the log matches the Merkle root of every head that the reader knows.',
     patches: [patch('audit-log/verify', 'if (toHex(tree.root(head.size)) !== head.root)', "if (head.root === '')")],
-    killers: [test('audit-log/verify', 'shows every one of 10,000 random tamperings to whoever has one earlier head')],
+    killers: [test('audit-log/verify', 'detects all of 10,000 random modifications, given one earlier log head')],
   },
   {
     name: 'damage-taken-for-a-power-loss',
     section: '12',
     rule: 'After a power loss, only entries that were not yet durable may be missing.',
     patches: [patch('storage/audit-log/log-segment', 'durable > chain.size', 'durable < 0')],
-    killers: [test('storage/audit-log/audit-log-files', 'an entry of a later file')],
+    killers: [test('storage/audit-log/audit-log-files', 'detects tampering with an entry of a later file')],
   },
   {
     name: 'drops-what-nobody-witnessed',
@@ -99,7 +111,7 @@ export const AUDIT_LOG = [
     killers: [
       test(
         'storage/audit-log/audit-log-files',
-        'stay while no member has witnessed them, and go before their time when there is no room',
+        'keeps entries that members have not confirmed, and prunes early above the size limit',
       ),
     ],
   },
@@ -114,13 +126,20 @@ export const AUDIT_LOG = [
         'must(envelopes.length > 0,',
       ),
     ],
-    killers: [test('client/decisions/batch-certificate', 'nobody hides a request by calling its batch one of heads')],
+    killers: [
+      test(
+        'client/decisions/batch-certificate',
+        'rejects a certificate that presents ordinary requests as audit log heads',
+      ),
+    ],
   },
   {
     name: 'one-member-makes-a-gap',
     section: '12',
     rule: 'A logger records a decision as lost only if all members report the loss, or all but f after a timeout.',
     patches: [patch('memory-logger/feeds/decision-feed', 'if (oldest.length < needed)', 'if (oldest.length === 0)')],
-    killers: [test('memory-logger/feeds/decision-feed', 'takes no single word for a loss')],
+    killers: [
+      test('memory-logger/feeds/decision-feed', 'logs no gap if only one member claims that the decisions are pruned'),
+    ],
   },
 ];

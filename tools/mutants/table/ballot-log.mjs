@@ -18,14 +18,14 @@ export const BALLOT_LOG = [
     section: '9',
     rule: "Only a voter's first vote counts.",
     patches: [patch('modules/ballots/ballots', 'if (ballot.hasVoted(cast.voter))', 'if (cast.voter < 0)')],
-    killers: [seeds(40, ['ballots'], ASKING), state('after the first vote')],
+    killers: [seeds(40, ['ballots'], ASKING), state('is rejected if the voter has already voted')],
   },
   {
     name: 'votes-after-the-end',
     section: '9',
     rule: 'A vote that is cast after the ballot has closed does not count.',
     patches: [patch('modules/ballots/ballots', "return stage === 'open' ?", "return stage !== 'tallied' ?")],
-    killers: [seeds(40, ['ballots'], ASKING), state('after the end')],
+    killers: [seeds(40, ['ballots'], ASKING), state('is rejected after the deadline')],
   },
   {
     name: 'vote-unsigned',
@@ -40,8 +40,8 @@ export const BALLOT_LOG = [
     ],
     killers: [
       seeds(40, ['ballots'], ASKING),
-      state('that another voter signed'),
-      state('that was signed for another ballot'),
+      state('is rejected if another voter signed it'),
+      state('is rejected if it was signed for another ballot'),
     ],
   },
   {
@@ -55,7 +55,7 @@ export const BALLOT_LOG = [
         'const voter = voters[cast.voter % voters.length];',
       ),
     ],
-    killers: [seeds(40, ['ballots'], ASKING), state('of somebody else')],
+    killers: [seeds(40, ['ballots'], ASKING), state('is rejected from an unknown voter')],
   },
   {
     name: 'tally-unsigned',
@@ -68,7 +68,7 @@ export const BALLOT_LOG = [
         'if (!verify(key, ballotRecordBytes({ swarmId, tableHash: committee.hash }, record), signature) && key.length === 0)',
       ),
     ],
-    killers: [state('that another member signed')],
+    killers: [state('is rejected if another member signed it')],
   },
   {
     name: 'tally-of-another-record',
@@ -77,7 +77,7 @@ export const BALLOT_LOG = [
     patches: [
       patch('modules/ballots/ballots', 'if (record !== ballot.recordDigest(hash))', 'if (record.length === 0)'),
     ],
-    killers: [seeds(60, ['ballots'], ASKING), state('on another record')],
+    killers: [seeds(60, ['ballots'], ASKING), state('is rejected if it does not match the votes that were cast')],
   },
   {
     name: 'tallied-by-few',
@@ -98,14 +98,14 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'A secret ballot is complete only after f + 1 honest members have supplied their decryption shares.',
     patches: [patch('modules/ballots/ballots', 'contributed > 2 * this.keys', 'contributed > 0 * this.keys')],
-    killers: [state('bring members that sign and have no part in decrypting')],
+    killers: [state('lets new members sign the tally, but only members with a key share decrypt')],
   },
   {
     name: 'record-of-two-epochs',
     section: '9',
     rule: 'The signatures of a ballot record must come from one epoch, so members sign again in the next epoch.',
     patches: [patch('modules/ballots/ballots', 'if (!ballot.isTallied) ballot.passOn(committee.epoch);', '')],
-    killers: [epochSeeds(60, ['ballots'], ASKING), state('have a quorum each: members sign anew in the next')],
+    killers: [epochSeeds(60, ['ballots'], ASKING), state('requires members to sign an unfinished tally again')],
   },
   {
     name: 'decrypts-open-ballots',
@@ -119,7 +119,10 @@ export const BALLOT_LOG = [
       ),
     ],
     killers: [
-      test('node/ballots/member-ballots', 'decrypt nothing while a ballot is open: a sum of few votes shows them'),
+      test(
+        'node/ballots/member-ballots',
+        'decrypt nothing while voting is open, because a partial sum could reveal votes',
+      ),
     ],
   },
   {
@@ -133,7 +136,7 @@ export const BALLOT_LOG = [
         'if (invalid !== undefined && value.length === 0) throw',
       ),
     ],
-    killers: [test('node/api/ballots', 'a vote that does not hold is refused before it uses up the voter’s chance')],
+    killers: [test('node/api/ballots', 'rejects invalid votes, and still lets the voter cast one valid vote')],
   },
   {
     name: 'ballots-forgotten',
@@ -151,11 +154,8 @@ export const BALLOT_LOG = [
     rule: 'A ballot id is never reused, because votes for the first ballot would be valid in the second.',
     patches: [patch('modules/ballots/ballots', "return signer.kind === 'gateway'", 'return value.length > 0')],
     killers: [
-      state('is opened by gateways alone'),
-      test(
-        'modules/ballots/module',
-        'no ballot is ever opened again under its id: so gateways open them, whose numbers are never forgotten',
-      ),
+      state("can be opened only through a member's gateway, not directly by a client"),
+      test('modules/ballots/module', 'a request that is replayed two days later cannot open the same ballot again'),
     ],
   },
   {
@@ -163,7 +163,7 @@ export const BALLOT_LOG = [
     section: '9',
     rule: 'One gateway cannot use up the capacity for open ballots.',
     patches: [patch('modules/ballots/ballots', 'if (own.length >= freeSlots)', 'if (freeSlots <= 0)')],
-    killers: [state('one gateway takes half of what is free, so that a few leave room for others')],
+    killers: [state('let each gateway open only half of the remaining number of ballots')],
   },
   {
     name: 'results-of-others-forgotten',
@@ -176,13 +176,13 @@ export const BALLOT_LOG = [
         'over.find((ballot) => held.has(creatorOf(ballot)))',
       ),
     ],
-    killers: [state('a gateway that takes all places has its own results forgotten, not those of others')],
+    killers: [state("evict only a gateway's own results when it exhausts the number of ballots")],
   },
   {
     name: 'ballots-unbounded',
     section: '9',
     rule: 'The size of the ballots in the state is bounded.',
     patches: [patch('modules/ballots/ballots', 'if (bytes > bytesMax)', 'if (bytes < 0)')],
-    killers: [state('a question with too many voters for so many choices')],
+    killers: [state('reject a ballot whose votes could exceed the size limit')],
   },
 ];

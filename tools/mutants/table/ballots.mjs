@@ -25,8 +25,8 @@ export const BALLOTS = [
       ),
     ],
     killers: [
-      choice('a proof whose hash leaves out the ciphertexts (scenario 32)'),
-      choice("somebody else's choice under other nonces"),
+      choice('rejects a proof whose challenge hash omits the ciphertexts (scenario 32)'),
+      choice("rejects a re-randomised copy of another voter's vote"),
     ],
   },
   {
@@ -40,14 +40,14 @@ export const BALLOTS = [
         'group.encode(key), head.subarray(0, 2 + 64 * (head[1] ?? 0)));',
       ),
     ],
-    killers: [choice('a choice of 2 and -1, proven with challenges that came before the commitments')],
+    killers: [choice('rejects a vote with the values 2 and -1 whose proof chose challenges before commitments')],
   },
   {
     name: 'bits-unproven',
     section: 'F',
     rule: 'A vote proves that each ciphertext encrypts 0 or 1.',
     patches: [patch('ballots/check-choice', 'const [a, b, c, d] = weights(at);', 'const [a, b, c, d] = NO_WEIGHTS;')],
-    killers: [choice('a choice of 2 and -1, proven with challenges that came before the commitments')],
+    killers: [choice('rejects a vote with the values 2 and -1 whose proof chose challenges before commitments')],
   },
   {
     name: 'sum-unproven',
@@ -60,7 +60,10 @@ export const BALLOTS = [
         'const [sumOnBase, sumOnKey] = NO_WEIGHTS;',
       ),
     ],
-    killers: [choice('a choice of none'), choice('a choice of two')],
+    killers: [
+      choice('rejects a vote that selects none of the choices'),
+      choice('rejects a vote that selects two of the choices'),
+    ],
   },
   {
     name: 'weights-known',
@@ -69,21 +72,21 @@ export const BALLOTS = [
     patches: [
       patch('ballots/check-choice', 'return [weight(0), weight(1), weight(2), weight(3)];', 'return [1n, 1n, 1n, 1n];'),
     ],
-    killers: [choice('two wrong ones whose errors cancel each other out')],
+    killers: [choice('rejects two invalid proofs whose errors cancel out in batch verification')],
   },
   {
     name: 'voter-not-bound',
     section: 'F',
     rule: 'An encrypted vote is bound to its voter, so another voter cannot cast a copy.',
     patches: [patch('ballots/vote', '.u16(voter).raw(voterKey)', '')],
-    killers: [vote('it counts for nothing with another voter that copied it')],
+    killers: [vote('an encrypted vote is rejected when submitted by another voter that copied it')],
   },
   {
     name: 'ballot-not-bound',
     section: 'F',
     rule: 'An encrypted vote is valid only in its own ballot.',
     patches: [patch('ballots/vote', '.digest(ballot).u16(voter)', '.u16(voter)')],
-    killers: [vote('it counts for nothing in another ballot about the same question')],
+    killers: [vote('an encrypted vote is rejected when replayed for another ballot about the same question')],
   },
   {
     name: 'question-not-bound',
@@ -97,9 +100,9 @@ export const BALLOTS = [
       ),
     ],
     killers: [
-      vote('it counts for nothing in another epoch'),
-      vote('it counts for nothing in another key with the same public half'),
-      vote('it counts for nothing in another question'),
+      vote('an encrypted vote is rejected when replayed for another epoch'),
+      vote('an encrypted vote is rejected when replayed for another key generation with the same public key'),
+      vote('an encrypted vote is rejected when replayed for another question'),
     ],
   },
   {
@@ -113,7 +116,7 @@ export const BALLOTS = [
         'if (challenge < 0n)',
       ),
     ],
-    killers: [parts('with a forged one do not hold, and spoil no result')],
+    killers: [parts('are rejected and do not affect the result if they are forged')],
   },
   {
     name: 'votes-left-out',
@@ -126,14 +129,14 @@ export const BALLOTS = [
         'must(bytes.length > 0, `signatures: the signature of member ${String(sender)} is invalid for these casts`',
       ),
     ],
-    killers: [record('a vote left out')],
+    killers: [record('rejects a secret ballot with a vote left out')],
   },
   {
     name: 'record-of-few',
     section: 'F',
     rule: 'A client requires the signatures of a quorum on a ballot record.',
     patches: [patch('client/ballots/ballot-signatures', 'must(isQuorum,', 'must(claims.length > 0,')],
-    killers: [record('too few signatures')],
+    killers: [record('rejects a secret ballot with too few signatures')],
   },
   {
     name: 'vote-not-signed',
@@ -146,7 +149,7 @@ export const BALLOTS = [
         'must(vote.length > 0, `casts: the signature of voter ${String(voter)} is invalid`',
       ),
     ],
-    killers: [record('a vote replaced')],
+    killers: [record('rejects a secret ballot with a vote replaced')],
   },
   {
     name: 'result-believed',
@@ -155,7 +158,7 @@ export const BALLOTS = [
     patches: [
       patch('client/ballots/verify-ballot', 'must(sameJson(sums.result, read.result),', 'must(sums.result.length > 0,'),
     ],
-    killers: [record('another result')],
+    killers: [record('rejects a secret ballot with a changed tally')],
   },
   {
     name: 'key-believed',
@@ -168,6 +171,6 @@ export const BALLOTS = [
         'if (failed?.reason === "") throw new CertificateError(failed.reason);',
       ),
     ],
-    killers: [record('is refused with a key that its bearer made, to read the votes')],
+    killers: [record('rejects a paper with an encryption key that the members did not sign')],
   },
 ];

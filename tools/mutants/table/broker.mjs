@@ -16,7 +16,7 @@ export const BROKER = [
     killers: [
       test(
         'nats/connection/client-connection',
-        'is verified as the host that the user named: an address, with a certificate for localhost',
+        'verifies the certificate against the configured host: an address, with a certificate for localhost',
       ),
     ],
   },
@@ -25,7 +25,7 @@ export const BROKER = [
     section: '13.5',
     rule: 'Before the TLS handshake, a connection accepts only the INFO line from the broker.',
     patches: [patch('nats/connection/broker-socket', 'received: line }', 'received }')],
-    killers: [test('nats/connection/client-connection', 'discards plaintext that follows the greeting')],
+    killers: [test('nats/connection/client-connection', 'discards plaintext that follows the INFO line')],
   },
   {
     name: 'member-certificate-passes-as-broker',
@@ -33,7 +33,10 @@ export const BROKER = [
     rule: "A provisioned certificate of a member or guard is never accepted as the broker's.",
     patches: [patch('nats/connection/broker-identity', 'if (isOfMemberOrGuard(certificate))', 'if (false)')],
     killers: [
-      test('cli/commands/deployment/provision', "issues certificates of which only a server's identifies the broker"),
+      test(
+        'cli/commands/deployment/provision',
+        "issues TLS certificates so that only the NATS server's passes the broker identity check",
+      ),
     ],
   },
   {
@@ -42,7 +45,10 @@ export const BROKER = [
     rule: 'A member switches servers without evidence only a bounded number of times.',
     patches: [patch('nats/connection/server-choice', ' && this.guesses < GUESSES_MAX', '')],
     killers: [
-      test('nats/connection/server-choice', 'causes a bounded number of guesses, even if a faulty member pauses it'),
+      test(
+        'nats/connection/server-choice',
+        'causes a limited number of server switches, even if the stall is intermittent',
+      ),
     ],
   },
 ];

@@ -9,14 +9,14 @@ export const CALLS = [
     patches: [
       patch('service/api/least-roles', '[routed(http), role]', "[routed(http), role === 'proposer' ? 'reader' : role]"),
     ],
-    killers: [test('node/api/access', 'POST /api/v1/propose takes a proposer')],
+    killers: [test('node/api/access', 'POST /api/v1/propose requires the role proposer')],
   },
   {
     name: 'changes-asked-twice',
     section: '13.2',
     rule: 'A client retries a call with an unknown outcome at another member only if the call is idempotent.',
     patches: [patch('client/swarm/links/http-link', 'route.idempotent !== true', "endpoint === 'propose'")],
-    killers: [test('client/swarm/links/http-link', 'are asked again only what does no harm twice')],
+    killers: [test('client/swarm/links/http-link', 'retries only idempotent requests after a lost connection')],
   },
   {
     name: 'envelope-certificate-believed',
@@ -29,21 +29,31 @@ export const CALLS = [
         'committedBy } = { committed_by: [] }',
       ),
     ],
-    killers: [test('client/swarm/swarm-client', 'takes no certificate of an envelope that is changed')],
+    killers: [
+      test(
+        'client/swarm/swarm-client',
+        'fetches the certificate again if the one in the submit response was tampered with',
+      ),
+    ],
   },
   {
     name: 'decided-with-its-neighbour',
     section: '9.8',
     rule: "An envelope's certificate proves only those of its requests that were decided.",
     patches: [patch('client/swarm/swarm-client', 'proof?.certified.has(index) !== true', 'proof === undefined')],
-    killers: [test('client/swarm/swarm-client', 'does not call a request decided because its neighbour is')],
+    killers: [
+      test(
+        'client/swarm/swarm-client',
+        'reports a request as expired even if another request in its envelope was decided',
+      ),
+    ],
   },
   {
     name: 'own-nonce-overtaken',
     section: '9.5',
     rule: "A client keeps all its pending requests within the members' nonce window.",
     patches: [patch('client/swarm/send-window', 'oldest.first > spanMax', 'call.first > spanMax')],
-    killers: [test('client/swarm/send-window', 'lets no more overtake an unanswered call than members remember')],
+    killers: [test('client/swarm/send-window', 'limits how many later requests may overtake an unanswered call')],
   },
   {
     name: 'nonce-on-hearsay',
@@ -51,7 +61,7 @@ export const CALLS = [
     rule: "An operator does not sign a change again with a higher nonce because of one member's response.",
     patches: [patch('tooling/change-requester', 'this.genesis.local === true', 'highest > 0')],
     killers: [
-      test('cli/commands/membership/membership', 'signs above a nonce of the future only when the operator says so'),
+      test('cli/commands/membership/membership', 'exceed a previously used future-dated nonce only with --nonce-above'),
     ],
   },
 ];

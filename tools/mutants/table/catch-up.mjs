@@ -20,8 +20,8 @@ export const CATCH_UP = [
       ),
     ],
     killers: [
-      attack('a decision that one member alone vouches for is none'),
-      attack('a decision with signatures that its signers did not make is none'),
+      attack('a commit certificate with only one signature is rejected'),
+      attack('a commit certificate with forged signatures is rejected'),
     ],
   },
   {
@@ -36,11 +36,11 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/member/transfer/catch-up',
-        'fetches decided sequences when others are ahead and it does not move, from one after the other',
+        'fetches decisions from one peer after another while it makes no progress',
       ),
       test(
         'consensus/attack/bounds',
-        'B5 a member that lags asks everybody who is ahead in turn, also while it misses a batch',
+        'B5 requests decisions from each peer that is ahead, even while a batch is missing',
       ),
     ],
   },
@@ -52,7 +52,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/attack/bounds',
-        'B5 a member that lags asks everybody who is ahead in turn, also while it misses a batch',
+        'B5 requests decisions from each peer that is ahead, even while a batch is missing',
       ),
     ],
   },
@@ -61,9 +61,7 @@ export const CATCH_UP = [
     section: '11',
     rule: 'A member discards decisions that are far ahead of its last executed sequence.',
     patches: [patch('pbft/agreement', 'certificate.sequence > reach', 'certificate.sequence > 2 ** 40')],
-    killers: [
-      test('consensus/member/transfer/catch-up', 'takes no decided sequence far ahead of what it has executed'),
-    ],
+    killers: [test('consensus/member/transfer/catch-up', 'rejects a decision far ahead of its last executed sequence')],
   },
   {
     name: 'checkpoint-sent-once',
@@ -76,7 +74,7 @@ export const CATCH_UP = [
         '',
       ),
     ],
-    killers: [liveness('CHECKPOINTs that were lost come again to the members that lack them')],
+    killers: [liveness('lost CHECKPOINTs are resent until the checkpoint is stable')],
   },
   {
     name: 'slots-never-dropped',
@@ -90,7 +88,7 @@ export const CATCH_UP = [
     section: '11',
     rule: 'A member limits the rate of FETCHes that it serves for each peer.',
     patches: [patch('member/transfer/answer-bounds', 'return period.fetches <= FETCHES_PER_PERIOD;', 'return true;')],
-    killers: [test('consensus/attack/bounds', 'B2 FETCHes of one member are bounded in time')],
+    killers: [test('consensus/attack/bounds', 'B2 rate-limits responses to the FETCH requests of one member')],
   },
   {
     name: 'gives-decisions-up-when-cut-off',
@@ -100,7 +98,7 @@ export const CATCH_UP = [
     killers: [
       test(
         'consensus/attack/bounds',
-        'B11 a member that is cut off waits for decisions, and asks for a state only where nobody answers',
+        'B11 requests a state transfer if a live peer ignores fetches, but not while disconnected',
       ),
     ],
   },
@@ -110,8 +108,8 @@ export const CATCH_UP = [
     rule: 'A replayed STATUS or FETCH is rejected.',
     patches: [patch('member/message-routing', 'if (context.isReplay(message)) return;', '')],
     killers: [
-      test('consensus/attack/bounds', 'B9 a recorded STATUS does not make a member look alive'),
-      test('consensus/attack/bounds', 'B10 recorded FETCHes do not use up what their sender may ask for'),
+      test('consensus/attack/bounds', 'B9 does not treat a replayed STATUS as a sign that its sender is alive'),
+      test('consensus/attack/bounds', "B10 does not count replayed FETCH requests against their signer's rate limit"),
     ],
   },
   {
@@ -119,23 +117,28 @@ export const CATCH_UP = [
     section: '10',
     rule: 'A message that was received before a restart is rejected as a replay after the restart.',
     patches: [patch('member/replay-filter', 'taken: WHOLE_WINDOW', 'taken: 1n')],
-    killers: [test('consensus/member/replay-filter', 'after a restart takes nothing up to what it had heard')],
+    killers: [
+      test(
+        'consensus/member/replay-filter',
+        'after a restart, rejects message numbers up to the highest one seen before',
+      ),
+    ],
   },
   {
     name: 'checkpoints-unbounded',
     section: '11',
     rule: 'A member stores a bounded number of CHECKPOINTs from each peer.',
     patches: [patch('member/checkpoints', 'if (ofSender.size > KEPT_PER_MEMBER)', 'if (ofSender.size > 2 ** 30)')],
-    killers: [
-      test('consensus/member/checkpoints', 'keeps a bounded number of CHECKPOINTs of a member, whatever it sends'),
-    ],
+    killers: [test('consensus/member/checkpoints', 'keeps only a bounded number of the newest CHECKPOINTs per member')],
   },
   {
     name: 'shares-unbounded',
     section: '11',
     rule: 'Each peer’s queue is bounded.',
     patches: [patch('host/queues', 'if (size >= share.itemsMax ||', 'if (size < 0 ||')],
-    killers: [test('host/turns', 'drops the newest of a member beyond its share, and nobody else’s')],
+    killers: [
+      test('host/turns', 'drops the newest messages of a member over its quota, without affecting other members'),
+    ],
   },
   {
     name: 'clients-before-consensus',
@@ -148,23 +151,21 @@ export const CATCH_UP = [
         'if (client.size > 0 || consensus.size === 0) {',
       ),
     ],
-    killers: [test('host/turns', 'puts consensus ahead of requests, whatever came first, and lets neither starve')],
+    killers: [test('host/turns', 'prioritizes consensus messages over client requests, without starving either')],
   },
   {
     name: 'pool-unbounded',
     section: '11',
     rule: 'A full pool rejects new requests.',
     patches: [patch('consensus/pool', 'if (full) {', 'if (full && members === 0) {')],
-    killers: [test('consensus/pool', 'has room again in a share when what was brought is executed')],
+    killers: [test('consensus/pool', "frees a member's quota when an envelope is removed")],
   },
   {
     name: 'batches-not-fetched',
     section: '10',
     rule: 'A member fetches a missing batch by its digest once the batch is proposed or decided.',
     patches: [patch('pbft/pbft-catch-up', 'this.slots.missingBatches(FETCH_ITEMS_MAX)', '[]')],
-    killers: [
-      attack('a member that stored one of two proposals decides the other one, which a quorum committed (scenario 1)'),
-    ],
+    killers: [attack('do not stop a member with a conflicting proposal from deciding the committed one (scenario 1)')],
   },
   {
     name: 'votes-sent-once',
@@ -172,10 +173,10 @@ export const CATCH_UP = [
     rule: 'A member resends its votes to a peer that has not decided the slot.',
     patches: [patch('pbft/pbft-catch-up', 'if (commit !== undefined) this.forward(message.sender, commit);', '')],
     killers: [
-      liveness('COMMITs that were lost come again, and decide without a change of view'),
+      liveness('lost COMMITs are resent, and the batch is decided without a view change'),
       test(
         'consensus/member/transfer/catch-up',
-        'own votes for slots that the sender has not decided, and the proposal from its leader',
+        "resends the leader's proposal and vote for a slot that the peer has not decided",
       ),
     ],
   },
@@ -191,11 +192,8 @@ export const CATCH_UP = [
       ),
     ],
     killers: [
-      liveness('a request whose relay was lost is asked for, and decided without a change of view'),
-      test(
-        'consensus/member/transfer/catch-up',
-        'a question for requests that the sender names twice and this member does not know',
-      ),
+      liveness('a request whose relay was lost is fetched and decided without a view change'),
+      test('consensus/member/transfer/catch-up', 'fetches unknown requests that the peer reports twice as pending'),
     ],
   },
 ];

@@ -18,7 +18,7 @@ export const CLIENT_TABLE = [
     section: '9',
     rule: 'A member orders ticks up to the next checkpoint once client records have expired.',
     patches: [patch(SWEEPER, 'if (this.dueChecks > turn + 1) this.tick();', '')],
-    killers: [test(SPEC, 'also frees a table that has room, once a tenth of it has expired')],
+    killers: [test(SPEC, 'also runs on a table that is not full, but only if enough records have expired')],
   },
   {
     name: 'sweeps-by-a-wrong-clock',
@@ -38,7 +38,7 @@ export const CLIENT_TABLE = [
         'this.refuseNewClient(envelope) ?? this.admit(envelope, origin);',
       ),
     ],
-    killers: [test(SPEC, 'orders a request that was admitted just before the table filled up, without a view change')],
+    killers: [test(SPEC, 'causes no view change if it fills up while an admitted request is waiting')],
   },
   {
     name: 'renewal-under-a-new-key-alone',
@@ -52,6 +52,8 @@ export const CLIENT_TABLE = [
     section: '9',
     rule: "A lease holder renews before members drop its client record, regardless of the lease's ttl.",
     patches: [patch('client/state/leases', 'this.channel.renewalMaxMs ?? Infinity', 'Infinity')],
-    killers: [test(HOLDER, 'keeps a lease whose ttl is longer than members keep a record, and can still write')],
+    killers: [
+      test(HOLDER, 'keeps a lease whose TTL is longer than members remember idle clients, and can still write'),
+    ],
   },
 ];

@@ -10,21 +10,21 @@ export const CONTEXTS = [
     section: '13',
     rule: "A context's token goes only to the addresses that the context lists.",
     patches: [patch(TARGET, 'if (!urls.every((url) => lists(this.context, url))) return { token };', '')],
-    killers: [test(CHOICE, 'gives no credentials to an address that a command finds by itself')],
+    killers: [test(CHOICE, 'sends no credentials to an address outside the context')],
   },
   {
     name: 'context-with-another-address',
     section: '13',
     rule: 'A context does not apply to a command that names an address outside it.',
     patches: [patch(CHOICE, '!lists(context, url)', 'false')],
-    killers: [test(CHOICE, 'presents the nkey only to the broker of the context')],
+    killers: [test(CHOICE, 'presents the NATS nkey only to the broker of the context')],
   },
   {
     name: 'context-with-another-genesis',
     section: '13',
     rule: 'A context is rejected if its genesis file defines another swarm.',
     patches: [patch(CHOICE, 'swarmIdIn(genesis) !== context.swarmId', 'false')],
-    killers: [test(CHOICE, 'rejects a genesis that was replaced')],
+    killers: [test(CHOICE, 'rejects a genesis file that now belongs to another swarm')],
   },
   {
     name: 'context-member-of-another-swarm',
@@ -38,7 +38,7 @@ export const CONTEXTS = [
     section: '13',
     rule: "The current context does not take the place of the working directory's swarm.",
     patches: [patch(CHOICE, 'here.length > 0', 'false')],
-    killers: [test(CHOICE, 'asks which swarm is meant')],
+    killers: [test(CHOICE, 'requires an explicit choice between the context and the local swarm')],
   },
   {
     name: 'context-signs-as-operator',
@@ -52,6 +52,6 @@ export const CONTEXTS = [
     section: '13',
     rule: 'A running server stays with the swarm that its context named at first.',
     patches: [patch('cli/discovery/context-option', 'choice ??=', 'choice =')],
-    killers: [test(CHOICE, 'keeps a running server with its swarm')],
+    killers: [test(CHOICE, 'keeps a running MCP server on its swarm when the context changes')],
   },
 ];

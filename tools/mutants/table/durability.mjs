@@ -49,7 +49,7 @@ export const DURABILITY = [
     killers: [
       test(
         'consensus/pbft/view-changes',
-        're-proposes what any of them had prepared, fills gaps with the null batch, and persists the view before it votes',
+        're-proposes prepared batches, fills gaps with null batches, and persists the view before entering it',
       ),
     ],
   },
@@ -74,7 +74,7 @@ export const DURABILITY = [
         'context.promisedView = context.view;',
       ),
     ],
-    killers: [schedule('a member that asked for a view and crashed votes no more in the one before (scenario 12)')],
+    killers: [schedule('a member that restarts after its VIEW-CHANGE does not vote in the old view (scenario 12)')],
   },
   {
     name: 'proposals-forgotten',
@@ -88,8 +88,8 @@ export const DURABILITY = [
       ),
     ],
     killers: [
-      schedule('member 0, killed after-sync of each vote, never votes otherwise (scenario 12)'),
-      test('consensus/pbft/recovery', 'proposes as leader only above what it had proposed'),
+      schedule('member 0 never equivocates if it crashes at after-sync of each vote write (scenario 12)'),
+      test('consensus/pbft/recovery', 'as leader, continues after the last sequence that it proposed'),
     ],
   },
   {
@@ -99,7 +99,7 @@ export const DURABILITY = [
     patches: [patch('records/durable-recovery', 'known.view < view', 'known.view > view')],
     killers: [
       seeds(60, ['view-change'], liar(0, 'new-view-liar')),
-      test('records/durable', 'chooses the highest of each, in whatever order it finds them'),
+      test('records/durable', 'selects the newest state, checkpoint and prepared certificates, in any log order'),
     ],
   },
   {
@@ -109,12 +109,7 @@ export const DURABILITY = [
     patches: [
       patch('pbft/view-changes', "if (tornTail) this.ask((context.promisedView + 1) as View, 'torn-log');", ''),
     ],
-    killers: [
-      test(
-        'consensus/pbft/recovery',
-        'leaves its view when its log was torn: it may have promised more there than it knows',
-      ),
-    ],
+    killers: [test('consensus/pbft/recovery', 'leaves its view after a torn write, which may have lost votes')],
   },
   {
     name: 'corruption-taken-for-a-tear',
@@ -124,7 +119,7 @@ export const DURABILITY = [
     killers: [
       test(
         'storage/vote-log/vote-log-damage',
-        'with any bit of file 3 flipped is refused, or loses exactly its last group',
+        'is rejected, or loses at most its last write, if any bit of file 3 flips',
       ),
     ],
   },
@@ -139,7 +134,7 @@ export const DURABILITY = [
         'if (!present.has(number)) break;\n    if (number < 0) throw',
       ),
     ],
-    killers: [test('storage/vote-log/vote-log-damage', 'without file 1 is refused by the name of the file')],
+    killers: [test('storage/vote-log/vote-log-damage', "is rejected with the file's path if file 1 is missing")],
   },
   {
     name: 'vote-book-shut',
@@ -152,7 +147,7 @@ export const DURABILITY = [
         '(earlier.view === view && earlier.digest.length > 0);\n    invariant(\n      sound',
       ),
     ],
-    killers: [test('host/vote-registry', 'after a restart, a second proposal: sound false')],
+    killers: [test('host/vote-registry', 'after a restart, a second proposal for the same slot (allowed: false)')],
   },
   {
     name: 'old-copy-trusted',
@@ -165,7 +160,7 @@ export const DURABILITY = [
         'if (sequence > 0 || !this.hasOwnSignature(sequence, signatures)) return undefined;',
       ),
     ],
-    killers: [test('simulator/attack/old-copy', 'stops when 20 sequences are missing')],
+    killers: [test('simulator/attack/old-copy', 'stops itself when the backup lacks 20 sequences')],
   },
   {
     name: 'proposal-vouches-for-a-copy',
@@ -175,7 +170,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/fast-path-restarts',
-        'protocol 2: stops on an old copy that lacks 20 sequences, though it has proposed since',
+        'in protocol 2 stops if restored from a backup that lacks 20 sequences, even after proposing',
       ),
     ],
   },
@@ -185,10 +180,7 @@ export const DURABILITY = [
     rule: 'A leader remembers its own proposal until it has executed it, even below the stable checkpoint.',
     patches: [patch('pbft/own-votes', 'sequence <= this.context.ledger.executed', 'sequence <= stable')],
     killers: [
-      test(
-        'simulator/attack/fast-path-restarts',
-        'goes on with its own data, also where a checkpoint has made it forget its votes',
-      ),
+      test('simulator/attack/fast-path-restarts', 'keeps running if it only discarded that vote at a checkpoint'),
     ],
   },
   {
@@ -196,21 +188,23 @@ export const DURABILITY = [
     section: '6',
     rule: 'The host stops a member that runs on an outdated copy of its data, before the engine gets the message.',
     patches: [patch('host/replica-host', 'if (unknown !== undefined) {', 'if (unknown === null) {')],
-    killers: [test('host/halt', 'before it feeds a message with a vote of its own that its data do not know')],
+    killers: [test('host/halt', 'before processing a message with its own vote that is missing from its vote log')],
   },
   {
     name: 'forgetful-folder-trusted-again',
     section: '6',
     rule: 'A member never votes again from a data directory that is known to have lost votes.',
     patches: [patch('node/identity/voting-state', 'if (renounced !== undefined)', 'if (renounced === null)')],
-    killers: [test('node/identity/voting-state', 'part for good once the folder is known to have forgotten votes')],
+    killers: [test('node/identity/voting-state', 'is revoked once the directory is known to have lost votes')],
   },
   {
     name: 'forgetful-folder-restored-from-copy',
     section: '6',
     rule: "The record that a data directory has lost votes is also written to the copies of the directory's label.",
     patches: [patch('node/identity/voting-state', '...[this.keyFile, ...this.adopted].map(twinOf)', '')],
-    killers: [test('node/identity/voting-state', 'stay parted when the label is restored from its copy, or is lost')],
+    killers: [
+      test('node/identity/voting-state', 'stays revoked when member.json is restored from its copy or deleted'),
+    ],
   },
   {
     name: 'served-state-forgotten',
@@ -220,7 +214,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/behind-after-restart',
-        'gets it, when members [0,1] were restarted between a newer state and its stability',
+        'catches up if members [0,1] restarted while their newest checkpoint was not yet stable',
       ),
     ],
   },
@@ -235,7 +229,7 @@ export const DURABILITY = [
         'Math.ceil(windowSize / windowSize)',
       ),
     ],
-    killers: [test('simulator/attack/middle-state', 'when the window holds more than two checkpoints')],
+    killers: [test('simulator/attack/middle-state', 'succeeds if the window spans more than two checkpoints')],
   },
   {
     name: 'votes-in-stable-slots',
@@ -243,7 +237,10 @@ export const DURABILITY = [
     rule: 'A member does not vote at or below its stable checkpoint, because it has discarded its votes there.',
     patches: [patch('pbft/agreement', 'if (slot.sequence <= this.context.stable) return;', '')],
     killers: [
-      test('consensus/pbft/view-changes', 'does not vote for an entry whose batch comes when it is stable already'),
+      test(
+        'consensus/pbft/view-changes',
+        'does not vote for an entry whose batch arrives after a stable checkpoint covers it',
+      ),
     ],
   },
   {
@@ -254,7 +251,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/old-copy-under-load',
-        'with hotstuff a member on a copy that lacks 5 sequences stops, though requests wait when it starts',
+        'a hotstuff member restored from a backup that lacks 5 sequences stops itself, also under load',
       ),
     ],
   },
@@ -272,7 +269,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/forgotten-certificate',
-        'with hotstuff a member learns that the state which it executed is stable, though too few are left who told of it',
+        'hotstuff makes progress when too few signers remain for a member to build a checkpoint certificate',
       ),
     ],
   },
@@ -284,7 +281,7 @@ export const DURABILITY = [
     killers: [
       test(
         'storage/counters/message-numbers-copy',
-        'gives a folder that was put back from a copy no numbers that it gave out since',
+        'does not reuse message numbers after the data directory is restored from a backup',
       ),
     ],
   },
@@ -293,12 +290,7 @@ export const DURABILITY = [
     section: '9',
     rule: 'A gateway never reuses a nonce, even if one of its files is damaged.',
     patches: [patch('storage/counters/kept-number', 'max(first ?? copy, copy)', '(first ?? copy)')],
-    killers: [
-      test(
-        'storage/counters/kept-number',
-        'is the greater one when a damaged database has forgotten what was written last',
-      ),
-    ],
+    killers: [test('storage/counters/kept-number', 'returns the higher copy if one database has lost the last write')],
   },
   {
     name: 'stable-above-the-state',
@@ -314,7 +306,7 @@ export const DURABILITY = [
     killers: [
       test(
         'simulator/attack/stable-without-state',
-        'with pbft a member that catches up calls nothing stable that is above its newest durable state: decisions are given up by that',
+        'a pbft member that catches up reports a checkpoint as stable only after storing its state',
       ),
     ],
   },
@@ -329,14 +321,14 @@ export const DURABILITY = [
         'this.promised = Math.min(this.promised, view);',
       ),
     ],
-    killers: [test('host/vote-registry', 'seals nothing below a view that was entered')],
+    killers: [test('host/vote-registry', 'rejects a vote for a view before the current one')],
   },
   {
     name: 'failed-fsync-tried-again',
     section: '6',
     rule: 'A failed write or fsync stops the member permanently.',
     patches: [patch('storage/failure-latch', 'if (this.first !== undefined) throw this.first;', '')],
-    killers: [test('storage/vote-log/vote-log', 'stays closed, and tries nothing again')],
+    killers: [test('storage/vote-log/vote-log', 'rejects all further writes, and does not retry')],
   },
   {
     name: 'reinstalled-with-its-old-key',
@@ -349,7 +341,7 @@ export const DURABILITY = [
         'copy === undefined || copy.folder !== null',
       ),
     ],
-    killers: [test('node/identity/voting-state', 'refuse an empty folder')],
+    killers: [test('node/identity/voting-state', 'prevents startup with a deleted data directory')],
   },
   {
     name: 'lost-vote-log-begun-anew',
@@ -359,7 +351,7 @@ export const DURABILITY = [
     killers: [
       test(
         'node/start/open-folder',
-        'is refused at every start once everything in it is lost, also with its label restored',
+        'is rejected at every start once everything in it is lost, even with member.json restored',
       ),
     ],
   },

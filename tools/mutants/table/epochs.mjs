@@ -80,11 +80,11 @@ export const EPOCHS = [
       epochSeeds(300, ['recovery', 'halted']),
       test(
         'simulator/attack/restart',
-        'R6 power loss of all, whose logs began new files between a state and its stability, and who gave older decisions up: nothing is lost',
+        'loses nothing if all members rotate logs before a checkpoint is stable, then prune and crash',
       ),
       test(
         'simulator/attack/epochs',
-        'a restart in the next epoch, after the log began anew between the last checkpoint and the end',
+        'a member restarts in the new epoch if its vote log was rotated just before the epoch ended',
       ),
     ],
   },
@@ -107,10 +107,7 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test(
-        'simulator/attack/handover',
-        'not what a gateway signed with an earlier key, however many epochs were skipped',
-      ),
+      test('simulator/attack/handover', 'is dropped if its gateway rotated its key, even if the member skips an epoch'),
     ],
   },
   {
@@ -120,7 +117,7 @@ export const EPOCHS = [
     patches: [
       patch('consensus/handover', 'if (outlivesEpoch(envelope, before, now)) return undefined;', 'return undefined;'),
     ],
-    killers: [test('simulator/attack/handover', 'one of a gateway with another key does not')],
+    killers: [test('simulator/attack/handover', 'is rejected if its gateway has a new key')],
   },
   {
     name: 'observers-vote',
@@ -155,7 +152,7 @@ export const EPOCHS = [
     ],
     killers: [
       epochSeeds(100, ['framing']),
-      test('consensus/membership/membership', 'needs a proof against that very member'),
+      test('consensus/membership/membership', 'requires valid evidence against the named member'),
     ],
   },
   {
@@ -165,7 +162,7 @@ export const EPOCHS = [
     patches: [
       patch('evidence/evaluate', 'liar !== undefined && equalBytes(liar.publicKey, publicKey)', 'liar !== undefined'),
     ],
-    killers: [test('crypto/execution-verifier', 'proves nothing against who has another key by now')],
+    killers: [test('crypto/execution-verifier', 'rejects evidence against a member whose key has since changed')],
   },
   {
     name: 'judged-by-the-current-table',
@@ -183,7 +180,7 @@ export const EPOCHS = [
     killers: [
       test(
         'consensus/membership/membership',
-        'stays what the first change made it; later ones up to it join the same table',
+        'is fixed by the first change, and later changes go into the same pending table',
       ),
     ],
   },
@@ -238,7 +235,7 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test('host/stable', 'is durable only after the store knows what will never come, and nothing leaves before'),
+      test('host/stable', 'is synced after the gap in the decisions is flushed, and before any message is sent'),
     ],
   },
   {
@@ -262,10 +259,7 @@ export const EPOCHS = [
       patch('evidence/evidence-codec', 'const limits = limitsOf(epoch);', 'const limits = limitsOf(0 as Epoch);'),
     ],
     killers: [
-      test(
-        'evidence/evidence-codec',
-        'a lie about what was prepared before the first stable checkpoint of a later epoch is read by that epoch’s bounds',
-      ),
+      test('evidence/evidence-codec', 'decodes evidence with the sequence window of the epoch that it belongs to'),
     ],
   },
   {
@@ -282,7 +276,7 @@ export const EPOCHS = [
     killers: [
       // Use a unit test, because only about one simulator seed in a thousand reaches this case. The swarm must shrink,
       // and a member must restart before its log is compacted.
-      test('records/durable', 'reads what it kept in an epoch with more members, and passes over it'),
+      test('records/durable', 'skips the batches of an older, larger membership, and keeps those of the current epoch'),
     ],
   },
   {
@@ -293,7 +287,7 @@ export const EPOCHS = [
     killers: [
       test(
         'simulator/attack/epochs',
-        'an observer asks those that had dropped what it needs, once nobody else is heard',
+        'an observer falls back to members that reported pruned logs when its only supplier crashes',
       ),
     ],
   },
@@ -310,7 +304,10 @@ export const EPOCHS = [
     ],
     killers: [
       epochSeeds(200, ['liveness'], BAD_SUPPLIER),
-      test('simulator/attack/epochs', 'an observer that a liar once told of great heights asks the others too'),
+      test(
+        'simulator/attack/epochs',
+        'an observer catches up from honest members after a Byzantine member claimed to be far ahead',
+      ),
     ],
   },
   {
@@ -324,14 +321,16 @@ export const EPOCHS = [
         '',
       ),
     ],
-    killers: [test('simulator/scenarios/epoch-schedules', 'a member that left comes back with a new key only')],
+    killers: [test('simulator/scenarios/epoch-schedules', 'a member that left can rejoin only with a new key')],
   },
   {
     name: 'protocol-of-the-newest',
     section: '7.10',
     rule: 'An epoch uses the newest protocol that all its members support.',
     patches: [patch('protocol/protocol-version', 'Math.min(...members', 'Math.max(...members')],
-    killers: [test('protocol/protocol-version', 'an epoch follows the newest rules that all its members know')],
+    killers: [
+      test('protocol/protocol-version', 'an epoch uses the highest protocol version that all its members support'),
+    ],
   },
   {
     name: 'protocol-taken-back',
@@ -341,7 +340,7 @@ export const EPOCHS = [
     killers: [
       test(
         'consensus/membership/change',
-        'upgrade: the swarm follows the newest rules that all know, and nobody takes it back',
+        'upgrade selects the highest protocol that all members support, and a join does not lower it',
       ),
     ],
   },
@@ -357,8 +356,14 @@ export const EPOCHS = [
       ),
     ],
     killers: [
-      test('protocol/protocol-version', 'rules are unknown only once they hold'),
-      test('client/epochs/epoch-follower', 'goes no further than it knows the rules, and says so once'),
+      test(
+        'protocol/protocol-version',
+        'reports an unsupported protocol version only once all members have upgraded to it',
+      ),
+      test(
+        'client/epochs/epoch-follower',
+        'stops before an epoch with an unsupported protocol version, and reports the failure once',
+      ),
     ],
   },
   {
@@ -366,13 +371,13 @@ export const EPOCHS = [
     section: '7.11',
     rule: 'Only operators can designate a successor swarm.',
     patches: [patch('client/epochs/verify-succession', 'key === signed.key', 'key.length > 0')],
-    killers: [test('client/epochs/succession', 'signed by somebody who is no operator does not hold')],
+    killers: [test('client/epochs/succession', 'is rejected if its signer is not an operator')],
   },
   {
     name: 'successor-of-any-state',
     section: '7.11',
     rule: 'A successor begins with a state that a quorum certified.',
     patches: [patch('client/epochs/verify-succession', 'must(failed === undefined,', 'must(certificate !== failed,')],
-    killers: [test('client/epochs/succession', 'signed by fewer than a quorum does not hold')],
+    killers: [test('client/epochs/succession', 'is rejected if less than a quorum signed its checkpoint')],
   },
 ];

@@ -13,7 +13,10 @@ const told = (/** @type {string} */ title) => test('consensus/member/signed-vote
 const framed = (max) => seeds(max, ['framing']);
 
 /** The test that compares the evidence verifier's NEW-VIEW rule with the rule that members follow. */
-const RULES_AGREE = test('conformance/evidence/new-view-rule', 'agree about whatever a leader starts with');
+const RULES_AGREE = test(
+  'conformance/evidence/new-view-rule',
+  "agrees with the engine's check on correct and altered NEW-VIEW entries",
+);
 
 /**
  * Mutants of the rules that define valid evidence against a member. A mutant of the code that detects a specific
@@ -29,10 +32,10 @@ export const EVIDENCE = [
     patches: [patch('evidence/evaluate', 'verify(member.publicKey, signed, signature)', 'verify !== undefined')],
     killers: [
       framed(300),
-      test('evidence/evaluate', 'one of them signed by somebody else'),
-      test('evidence/evaluate', 'one of them from another swarm in which it has the same key'),
-      test('evidence/evaluate', 'one of them from another epoch, and told to be from this one'),
-      test('evidence/evaluate', 'itself altered to start with less'),
+      test('evidence/evaluate', 'is rejected with a statement signed by another member'),
+      test('evidence/evaluate', 'is rejected with a statement signed with the same key in another swarm'),
+      test('evidence/evaluate', 'is rejected with a signature copied from another epoch'),
+      test('evidence/evaluate', 'is rejected with a NEW-VIEW whose entries were removed'),
     ],
   },
   {
@@ -46,7 +49,7 @@ export const EVIDENCE = [
         'return whyNotContradictory(first.statement, second.statement) ?? signers.signatureError(first);',
       ),
     ],
-    killers: [framed(300), test('evidence/evaluate', 'one of them with the signature of the other')],
+    killers: [framed(300), test('evidence/evaluate', 'is rejected with one signature used for both statements')],
   },
   {
     name: 'convicted-by-two-views',
@@ -59,7 +62,11 @@ export const EVIDENCE = [
         'if (a.digest !== b.digest) return undefined;',
       ),
     ],
-    killers: [framed(300), test('evidence/evaluate', 'of two views'), test('evidence/evaluate', 'of two sequences')],
+    killers: [
+      framed(300),
+      test('evidence/evaluate', 'is rejected with statements for different views'),
+      test('evidence/evaluate', 'is rejected with statements for different sequences'),
+    ],
   },
   {
     name: 'convicted-by-unsigned-content',
@@ -68,16 +75,17 @@ export const EVIDENCE = [
     patches: [
       patch('evidence/evaluate', 'encodePayload(message)) === message.digest', 'encodePayload(message)) !== undefined'),
     ],
-    killers: [
-      test('evidence/evaluate', 'convicts nobody when a content is not the one under the digest that was signed'),
-    ],
+    killers: [test('evidence/evaluate', 'is rejected if a message does not match its signed digest')],
   },
   {
     name: 'convicted-by-other-parts',
     section: '8',
     rule: 'A NEW-VIEW is verified against exactly the VIEW-CHANGEs that it lists.',
     patches: [patch('evidence/evaluate', '![...included].every((name) => named.has(name))', 'named.size === 0')],
-    killers: [framed(300), test('evidence/evaluate', 'one of them exchanged for another of the same member')],
+    killers: [
+      framed(300),
+      test('evidence/evaluate', 'is rejected with a substituted VIEW-CHANGE from the same member'),
+    ],
   },
   {
     name: 'certificates-unread',
@@ -86,8 +94,8 @@ export const EVIDENCE = [
     patches: [patch('member/message-routing', 'context.signedVotes.onMessage(message);', '')],
     killers: [
       seeds(100, ['evidence-owed'], liar(0, 'equivocating-leader')),
-      told('two COMMITs prove that their member lies'),
-      told('two certificates for one slot accuse all who stand in both'),
+      told('accuses the signer of conflicting COMMITs'),
+      told('accuses every member that signed two conflicting certificates for one slot'),
     ],
   },
   {
@@ -101,7 +109,7 @@ export const EVIDENCE = [
         'earlier.signed.statement.digest !== statement.digest)',
       ),
     ],
-    killers: [seeds(500, ['framing', 'evidence']), told('COMMITs of two views accuse nobody')],
+    killers: [seeds(500, ['framing', 'evidence']), told('allows different COMMITs in different views')],
   },
   {
     name: 'certificate-read-by-its-bearers-epoch',
@@ -115,7 +123,7 @@ export const EVIDENCE = [
       ),
     ],
     killers: [
-      test('evidence/witness/witness', 'also with what stands in a certificate that somebody brings in the next one'),
+      test('evidence/witness/witness', 'detects a conflicting vote in a certificate received in the next epoch'),
     ],
   },
   {
@@ -123,7 +131,7 @@ export const EVIDENCE = [
     section: '11',
     rule: 'A member does not keep signed votes that are far above the window or below the stable checkpoint.',
     patches: [patch('member/signed-votes', ' && sequence <= stable + 2 * committee.table.windowSize', '')],
-    killers: [told('whatever a member signs, little of it is kept, and nothing that is stable')],
+    killers: [told('keeps a bounded number of votes per member, and drops those up to the stable checkpoint')],
   },
   {
     name: 'judge-lets-the-lowest-view-win',
@@ -160,7 +168,7 @@ export const EVIDENCE = [
     killers: [
       test(
         'conformance/evidence/new-view-rule',
-        'no leader is convicted that follows it, though more than f members lie about what was prepared',
+        'never accuses an honest leader, even if more than f members lie about prepared batches',
       ),
     ],
   },
@@ -169,6 +177,6 @@ export const EVIDENCE = [
     section: '8',
     rule: 'Without the fast path, a VIEW-CHANGE that contains votes is not valid in evidence.',
     patches: [patch('evidence/evaluate', '!committee.hasFastPath && viewChanges', 'committee.n < 0 && viewChanges')],
-    killers: [test('evidence/evaluate', 'is a proof with votes in it only where there is a fast path: protocol 1')],
+    killers: [test('evidence/evaluate', 'may contain last votes only in a protocol with the fast path: protocol 1')],
   },
 ];

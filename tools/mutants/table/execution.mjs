@@ -22,7 +22,7 @@ export const EXECUTION = [
     ],
     killers: [
       seeds(10, ['prefix', 'agreement']),
-      schedule('a decision that catching up and a new view bring at once is executed once (scenario 8)'),
+      schedule('a decision that arrives by both catch-up and a new view is executed once (scenario 8)'),
     ],
   },
   {
@@ -44,28 +44,43 @@ export const EXECUTION = [
     section: '9',
     rule: 'An envelope is decided as a whole only if none of its requests has expired.',
     patches: [patch('consensus/ledger', 'summary.earliestDeadline >=', 'summary.latestDeadline >=')],
-    killers: [test('consensus/whole-envelopes', 'gives one unusual request in an envelope its own outcome')],
+    killers: [
+      test(
+        'consensus/whole-envelopes',
+        'gives an expired, invalid or duplicate request its own outcome within an envelope',
+      ),
+    ],
   },
   {
     name: 'whole-envelope-with-far-deadline',
     section: '9',
     rule: 'An envelope is decided as a whole only if none of its deadlines is too far ahead.',
     patches: [patch('consensus/ledger', 'summary.latestDeadline <=', 'summary.earliestDeadline <=')],
-    killers: [test('consensus/whole-envelopes', 'gives one unusual request in an envelope its own outcome')],
+    killers: [
+      test(
+        'consensus/whole-envelopes',
+        'gives an expired, invalid or duplicate request its own outcome within an envelope',
+      ),
+    ],
   },
   {
     name: 'whole-envelope-with-system-request',
     section: '9',
     rule: 'An envelope is decided as a whole only if members interpret none of its requests.',
     patches: [patch('consensus/ledger', 'summary.categories.every(', 'summary.categories.some(')],
-    killers: [test('consensus/whole-envelopes', 'gives one unusual request in an envelope its own outcome')],
+    killers: [
+      test(
+        'consensus/whole-envelopes',
+        'gives an expired, invalid or duplicate request its own outcome within an envelope',
+      ),
+    ],
   },
   {
     name: 'whole-envelope-leaves-a-nonce-fresh',
     section: '9',
     rule: 'An envelope that is decided as a whole uses all of its nonces.',
     patches: [patch('consensus/deduplication', 'let index = 1; index < count;', 'let index = 2; index < count;')],
-    killers: [test('consensus/whole-envelopes', 'marks a range of nonces exactly as it marks them one by one')],
+    killers: [test('consensus/whole-envelopes', 'marking a range of nonces as used equals marking them one by one')],
   },
   {
     name: 'client-forgotten-too-soon',
@@ -79,10 +94,7 @@ export const EXECUTION = [
       ),
     ],
     killers: [
-      test(
-        'consensus/attack/bounds',
-        'E1 one request, signed again with a later deadline before any answer came, is executed once',
-      ),
+      test('consensus/attack/bounds', 'E1 executes a request once even if it is signed again with a later deadline'),
     ],
   },
   {
@@ -103,9 +115,7 @@ export const EXECUTION = [
     section: '9',
     rule: 'A request whose deadline is before the log time is not executed.',
     patches: [patch('consensus/ledger', 'if (request.expiresAt < this.time) return OUTCOMES.expired;', '')],
-    killers: [
-      attack('a request whose deadline log time has passed comes out as expired, and log time never goes back'),
-    ],
+    killers: [attack('cannot move log time backwards to execute an expired request')],
   },
   {
     name: 'log-time-goes-back',
@@ -114,9 +124,7 @@ export const EXECUTION = [
     patches: [
       patch('consensus/ledger', 'if (batch !== undefined && batch.time > this.time)', 'if (batch !== undefined)'),
     ],
-    killers: [
-      attack('a request whose deadline log time has passed comes out as expired, and log time never goes back'),
-    ],
+    killers: [attack('cannot move log time backwards to execute an expired request')],
   },
   {
     name: 'clock-at-execution',
@@ -138,21 +146,21 @@ export const EXECUTION = [
     patches: [
       patch('member/context', 'distance <= this.committee.table.logTimeBoundMs', 'distance <= Number.MAX_SAFE_INTEGER'),
     ],
-    killers: [attack('a fresh batch whose time is 60000 ms from every honest clock gets no vote')],
+    killers: [attack('get no vote if their timestamp is 60000 ms from the honest clocks')],
   },
   {
     name: 'deadlines-by-the-clock',
     section: '6',
     rule: "Deadlines are checked against log time if log time is later than the member's clock.",
     patches: [patch('member/admission', 'Math.max(deadlineClock, ledger.logTime)', 'deadlineClock')],
-    killers: [test('simulator/attack/clocks', 'refuses a deadline that log time has passed, and speaks of clocks')],
+    killers: [test('simulator/attack/clocks', 'rejects a deadline before log time, with a hint to check the clocks')],
   },
   {
     name: 'waits-by-the-clock',
     section: '10',
     rule: 'Durations are measured with a monotonic clock.',
     patches: [patch('member/member-replica', 'context.at = event.at', 'context.at = event.clock')],
-    killers: [test('simulator/attack/clocks', 'brings a member back that was cut off meanwhile')],
+    killers: [test('simulator/attack/clocks', 'lets a disconnected member catch up')],
   },
   {
     name: 'old-batch-refused',
@@ -165,9 +173,7 @@ export const EXECUTION = [
         "const batch = slot.batchOf(proposal.digest);\n    if (batch !== undefined && batch !== 'null' && context.at - batch.time > context.committee.table.logTimeBoundMs) return;\n    if (batch !== undefined && batch !== 'null') this.slots.persistBatch(slot, batch);\n    slot.votedAt",
       ),
     ],
-    killers: [
-      schedule('a batch that was prepared before a long outage is decided after it, however old it is by then'),
-    ],
+    killers: [schedule('a batch prepared before a long outage is decided afterwards despite its old timestamp')],
   },
   {
     name: 'state-not-compared',
@@ -180,7 +186,9 @@ export const EXECUTION = [
         'if (own.stateDigest.length > 0) return;',
       ),
     ],
-    killers: [test('consensus/member/checkpoints', 'stops when a quorum certifies another state than its own')],
+    killers: [
+      test('consensus/member/checkpoints', 'halts when a quorum certifies a state that differs from the local state'),
+    ],
   },
   {
     name: 'unequal-checkpoints-counted',
@@ -190,7 +198,7 @@ export const EXECUTION = [
       patch('member/checkpoints', 'groups.get(message.digest) ?? []', "groups.get('') ?? []"),
       patch('member/checkpoints', 'groups.set(message.digest, group);', "groups.set('', group);"),
     ],
-    killers: [attack('CHECKPOINTs of different states make nothing stable (scenario 27)')],
+    killers: [attack('a CHECKPOINT for a different state does not count toward a quorum (scenario 27)')],
   },
   {
     name: 'stable-without-quorum',
@@ -204,8 +212,8 @@ export const EXECUTION = [
       ),
     ],
     killers: [
-      attack('CHECKPOINTs of different states make nothing stable (scenario 27)'),
-      test('consensus/member/checkpoints', 'is stable on a quorum of equal ones, and moves the window then'),
+      attack('a CHECKPOINT for a different state does not count toward a quorum (scenario 27)'),
+      test('consensus/member/checkpoints', 'become stable and advance the window on a quorum of matching CHECKPOINTs'),
     ],
   },
   {
@@ -228,7 +236,7 @@ export const EXECUTION = [
     patches: [
       patch('consensus/deduplication', '|| this.clients.size < this.clientsMax;', '|| this.clients.size >= 0;'),
     ],
-    killers: [test('consensus/ledger', 'a client beyond the cap is refused')],
+    killers: [test('consensus/ledger', 'a new client is refused when the client table is full')],
   },
   {
     name: 'state-by-order-of-arrival',
@@ -241,6 +249,6 @@ export const EXECUTION = [
         'this.sortedKeys ??= [...this.clients.keys()];',
       ),
     ],
-    killers: [test('consensus/ledger', 'has one digest whatever order its clients came in')],
+    killers: [test('consensus/ledger', 'encodes the client table independently of the order in which clients arrived')],
   },
 ];

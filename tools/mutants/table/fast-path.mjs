@@ -23,7 +23,7 @@ export const FAST_PATH = [
     patches: [
       patch('pbft/view-change-rules', 'weight >= needed && !candidates.has(vote.sequence)', 'weight >= needed'),
     ],
-    killers: [attack('an old certificate does not replace a decided value, though a liar dates its vote back')],
+    killers: [attack('keeps a decision when a Byzantine member presents an older certificate and backdates its vote')],
   },
   {
     name: 'votes-by-highest-view',
@@ -36,7 +36,7 @@ export const FAST_PATH = [
         'candidates.set(vote.sequence, reported.find((first) => first.vote.sequence === vote.sequence && first.vote.digest === vote.digest).vote);',
       ),
     ],
-    killers: [attack('one liar’s claim of a later view does not replace a committed value')],
+    killers: [attack('keeps a committed value when a Byzantine member claims a vote in a later view')],
   },
   {
     name: 'votes-of-one-view',
@@ -49,7 +49,7 @@ export const FAST_PATH = [
         '`${vote.sequence} ${vote.view} ${vote.digest}`',
       ),
     ],
-    killers: [attack('null does not replace a decided value for which one member has voted again in between')],
+    killers: [attack('keeps a decision across two view changes if only one member voted for it again')],
   },
   {
     name: 'votes-of-liars-needed',
@@ -70,14 +70,14 @@ export const FAST_PATH = [
     section: '3',
     rule: "Votes in VIEW-CHANGEs count by weight, and an isolated member's votes do not count.",
     patches: [patch('pbft/view-change-rules', '+ committee.weightOf([sender]);', '+ 1;')],
-    killers: [row('weighs votes: with an isolated member')],
+    killers: [row('ignores the vote of an isolated member')],
   },
   {
     name: 'votes-above-their-certificate',
     section: '3',
     rule: 'Within the same view, a prepared certificate takes precedence over votes.',
     patches: [patch('pbft/view-change-rules', 'earlier.view < vote.view', 'earlier.view <= vote.view')],
-    killers: [row('weighs votes: in the view of a certificate')],
+    killers: [row('prefers a certificate to votes from the same view')],
   },
   {
     name: 'judge-ignores-votes',
@@ -89,7 +89,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'conformance/evidence/new-view-rule',
-        'agree about what the votes of a quorum demand, and that is often something else than certificates do',
+        "agrees with the engine's check if VIEW-CHANGEs also carry fast-path votes",
       ),
     ],
   },
@@ -100,7 +100,7 @@ export const FAST_PATH = [
     patches: [patch('pbft/view-changes', '...(votes.length > 0 ? { votes } : {}),', '')],
     killers: [
       fastSeeds(20, ['view-change']),
-      attack('a decision outlives a power loss in which nobody has more than its PREPARE'),
+      attack('keeps a decision after a power loss that leaves the other members only their PREPAREs'),
     ],
   },
   {
@@ -108,21 +108,21 @@ export const FAST_PATH = [
     section: '3',
     rule: "A leader's VIEW-CHANGE includes the entries of its own NEW-VIEW, even if that NEW-VIEW is not yet durable.",
     patches: [patch('pbft/own-votes', "if (draft.kind === 'newView') this.promiseEntries(draft);", '')],
-    killers: [row('tells of the entries of its own NEW-VIEW before that is back from the disk')],
+    killers: [row("reports the entries of the leader's own NEW-VIEW as votes before they are durable")],
   },
   {
     name: 'voted-batch-dropped',
     section: '3',
     rule: 'A member keeps the batch for which it last voted.',
     patches: [patch('pbft/slot', 'this.decision?.digest, voted]', 'this.decision?.digest]')],
-    killers: [row('keeps the batch of its last vote through a view that names none')],
+    killers: [row('keeps the batch of the last vote across a view that does not re-propose it')],
   },
   {
     name: 'new-view-without-voted-batch',
     section: '3',
     rule: 'Before it starts a view, the leader fetches each batch that is carried over because of votes alone.',
     patches: [patch('pbft/view-changes', ' || this.missingVotedIn(usable).length > 0', '')],
-    killers: [row('has its leader fetch a batch that it knows by votes alone, before it starts the view')],
+    killers: [row('makes the new leader fetch a batch known only from votes before it sends NEW-VIEW')],
   },
   {
     name: 'fast-by-a-quorum',
@@ -140,10 +140,10 @@ export const FAST_PATH = [
     rule: 'A fast-path certificate is valid only with the PREPAREs of all voting members.',
     patches: [patch('protocol/certificates/certificates', 'if (absent !== undefined)', 'if (absent === -1)')],
     killers: [
-      test('protocol/certificates/fast-path', 'is refused with the votes of a quorum'),
+      test('protocol/certificates/fast-path', 'is rejected with the votes of only a quorum'),
       test(
         'client/golden',
-        'the certificate of the fast path holds, and fails with the votes of a quorum or under another name',
+        'the fast-path certificate is valid, but not with a vote missing or with PREPAREs given as COMMITs',
       ),
     ],
   },
@@ -159,37 +159,35 @@ export const FAST_PATH = [
     section: '3',
     rule: 'A member recognizes its own PREPARE in a fast-path certificate.',
     patches: [patch('pbft/own-votes', '(unanimous === true ? this.accepted : this.committed)', 'this.committed')],
-    killers: [row('is nothing new to a member that gave it')],
+    killers: [row('is accepted if the member has a record of that vote')],
   },
   {
     name: 'commit-held-for-ever',
     section: '3',
     rule: 'A COMMIT that was delayed for the fast path is sent when the timer expires.',
     patches: [patch('pbft/pbft-engine', "if (timer === 'commit') this.agreement.onCommitTimer();", '')],
-    killers: [row('commits when its wait is over')],
+    killers: [row('sends COMMIT when the wait for the last PREPARE times out')],
   },
   {
     name: 'no-commit-after-fast-decision',
     section: '3',
     rule: 'A member that decided on the fast path still sends its COMMIT to a peer that needs it.',
     patches: [patch('pbft/agreement', ' && !this.owesCommit(slot, view)', '')],
-    killers: [row('gives its COMMIT after the decision to a member that needs it, once')],
+    killers: [row('sends COMMIT once after deciding, if a peer fell back to the slow path')],
   },
   {
     name: 'waits-after-misses',
     section: '3',
     rule: 'Members stop waiting for the fast path if one member is repeatedly late.',
     patches: [patch('pbft/fast-path', 'this.waits = !this.waits;', '')],
-    killers: [
-      attack('a healthy swarm decides without a COMMIT, and one with a dead member as soon as without the fast path'),
-    ],
+    killers: [attack('decides without COMMITs, and adds latency to only three decisions after a member crashes')],
   },
   {
     name: 'waits-for-the-unheard',
     section: '3',
     rule: 'Members do not wait for the fast path while one member is unreachable.',
     patches: [patch('pbft/fast-path', 'this.touch?.isReachable(member) === true', 'member >= 0')],
-    killers: [row('does not begin while a member is not heard')],
+    killers: [row('is skipped while a member is silent')],
   },
   {
     name: 'only-the-first-holder-asked',
@@ -199,7 +197,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'protocol 1: a view starts although a liar names certificates and serves no batch',
+        'in protocol 1 makes progress if a Byzantine member reports certificates and withholds the batches',
       ),
     ],
   },
@@ -211,7 +209,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'protocol 2: what was acknowledged before a power loss is executed again, without the leader',
+        'in protocol 2 executes an acknowledged request again after a power loss, without the leader',
       ),
     ],
   },
@@ -223,7 +221,7 @@ export const FAST_PATH = [
     killers: [
       test(
         'simulator/attack/votes-alone',
-        'protocol 2: a time that half of the members refuse does not become log time',
+        'in protocol 2 does not adopt a future timestamp that half of the members rejected',
       ),
     ],
   },
@@ -233,7 +231,7 @@ export const FAST_PATH = [
     rule: 'A member votes again for a batch that it already voted for, even if its clock has changed since.',
     patches: [patch('pbft/agreement', 'if (this.ownVotes.lastVote(sequence)?.digest === digest) return false;', '')],
     killers: [
-      test('simulator/attack/votes-alone', 'a decision is kept although all clocks are set back before the next view'),
+      test('simulator/attack/votes-alone', 'keeps a decision although all clocks are set back before the next view'),
     ],
   },
 ];

@@ -8,7 +8,10 @@ export const FOUNDING_OPERATORS = [
     rule: 'Generated operators need a majority, unless the user sets a threshold.',
     patches: [patch('local-swarm/folder/operator-form', 'Math.floor(count / 2) + 1', 'Math.ceil(count / 2)')],
     killers: [
-      test('cli/arguments/operator-form-options', 'that are generated have numbered files, and need a majority'),
+      test(
+        'cli/arguments/operator-form-options',
+        '--operators generates numbered key files, and sets the threshold to a majority',
+      ),
     ],
   },
   {
@@ -16,12 +19,7 @@ export const FOUNDING_OPERATORS = [
     section: '16',
     rule: "A local swarm does not touch a member's files unless it has the keys to complete the change.",
     patches: [patch('local-swarm/members/local-operators', ' || this.keyFiles.length < this.threshold', '')],
-    killers: [
-      test(
-        'local-swarm/members/local-operators',
-        'do not begin a change with too few keys, and count a copied key once',
-      ),
-    ],
+    killers: [test('local-swarm/members/local-operators', 'cannot start a change with too few distinct operator keys')],
   },
   {
     name: 'local-swarm-reappoints-dismissed-guard',

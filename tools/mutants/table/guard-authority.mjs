@@ -13,21 +13,21 @@ export const GUARD_AUTHORITY = [
     section: '12.1',
     rule: "Above a threshold of 1, one operator's appointment is invalid.",
     patches: [patch('guards/appointment', 'threshold > 1', 'threshold < 1')],
-    killers: [test('guards/note', "one operator's appointment is rejected")],
+    killers: [test('guards/note', 'rejects a note from a guard that a single operator appointed')],
   },
   {
     name: 'one-operator-commands',
     section: '12.2',
     rule: "Above a threshold of 1, one operator's note is rejected.",
     patches: [patch('guards/note', 'threshold > 1', 'threshold < 1')],
-    killers: [test('guards/note', "one operator's note is rejected")],
+    killers: [test('guards/note', 'rejects a note signed by a single operator')],
   },
   {
     name: 'listed-guards-never-expire',
     section: '12.1',
     rule: 'A guard of the member table expires.',
     patches: [patch('guards/appointment', ' || nowMs > guard.until', '')],
-    killers: [test('guards/note', 'a listed guard is rejected after its term')],
+    killers: [test('guards/note', 'rejects a guard whose entry in the member table has expired')],
   },
   {
     name: 'heads-ignore-the-threshold',
@@ -35,7 +35,10 @@ export const GUARD_AUTHORITY = [
     rule: 'Members apply the operator threshold to loggers.',
     patches: [patch('modules/log-heads/module', '...committee.table,', '...committee.table, operatorThreshold: 1,')],
     killers: [
-      test('modules/log-heads/log-heads', 'above a threshold of 1, only a logger of the member table has a log'),
+      test(
+        'modules/log-heads/log-heads',
+        'with an operator threshold above 1, only a logger in the member table can record audit log heads',
+      ),
     ],
   },
   {
@@ -43,28 +46,35 @@ export const GUARD_AUTHORITY = [
     section: '12.6',
     rule: 'A verifier checks a signed appointment against the newest epoch.',
     patches: [patch('client/protection/verify-head', 'listing ?? epochs.newest', 'listing ?? genesis')],
-    killers: [test('cli/log/check-log', 'a logger must be in the member table after its operator was removed')],
+    killers: [
+      test(
+        'cli/log/check-log',
+        'checkLog requires the audit logger to be in the member table after its appointing operator was removed',
+      ),
+    ],
   },
   {
     name: 'pruning-avoids-known-heads',
     section: '12.6',
     rule: 'A log that is pruned beyond a known head does not match that head.',
     patches: [patch('cli/log/check-log', 'head.size < verdict.oldest', 'false')],
-    killers: [test('cli/log/check-log', 'pruning does not avoid the comparison with a known head')],
+    killers: [
+      test('cli/log/check-log', 'checkLog rejects an audit log that is pruned beyond the head that members recorded'),
+    ],
   },
   {
     name: 'replaced-logs-grow',
     section: '12.7',
     rule: 'The head of a log is final once the log is restored.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.has(next)', 'false')],
-    killers: [test('modules/log-heads/log-heads', 'leaves the last head of its predecessor unchanged forever')],
+    killers: [test('modules/log-heads/log-heads', 'freezes the last head of the log that it replaces')],
   },
   {
     name: 'restores-skip-numbers',
     section: '12.7',
     rule: 'Restored logs are numbered consecutively.',
     patches: [patch('modules/log-heads/log-heads', 'this.byLog.has(previous)', 'true')],
-    killers: [test('modules/log-heads/log-heads', 'takes the next number, up to the limit')],
+    killers: [test('modules/log-heads/log-heads', 'must use the next restore number, up to the limit')],
   },
   {
     name: 'any-logger-restores',
@@ -78,21 +88,23 @@ export const GUARD_AUTHORITY = [
     section: '12.7',
     rule: 'An appointment covers restored logs only from protocol 3 on.',
     patches: [patch('audit-log/head', 'basis.isProtocol3 === true && ', '')],
-    killers: [test('modules/log-heads/log-heads', 'is an unrelated log in protocol 2')],
+    killers: [test('modules/log-heads/log-heads', 'is treated as an unrelated log in protocol version 2')],
   },
   {
     name: 'gaps-unrecorded',
     section: '12.7',
     rule: 'A restored log records each gap.',
     patches: [patch('audit-log/restore-gap', '(missing === 0 || isPruned)', 'true')],
-    killers: [test('cli/log/check-log', 'a restored log must record its gap')],
+    killers: [test('cli/log/check-log', 'checkLog rejects a restored audit log that does not record its gap')],
   },
   {
     name: 'restores-unwitnessed',
     section: '12.7',
     rule: 'A verifier rejects a restore that the members have not witnessed.',
     patches: [patch('cli/log/check-log', 'heads[restores] === undefined', 'false')],
-    killers: [test('cli/log/check-log', 'a restore that the members have not witnessed is invalid')],
+    killers: [
+      test('cli/log/check-log', 'checkLog rejects a restored audit log whose head the members have not recorded'),
+    ],
   },
   {
     name: 'gaps-without-import',
@@ -102,7 +114,7 @@ export const GUARD_AUTHORITY = [
     killers: [
       test(
         'memory-logger/memory-logger',
-        'nothing is written to an older copy of a log, though members come back later than the logger',
+        'appends nothing to a rolled-back log, even if the members respond only after the logger has started',
       ),
     ],
   },
@@ -111,7 +123,12 @@ export const GUARD_AUTHORITY = [
     section: '12.5',
     rule: 'An approved override is executed once, also across a restart.',
     patches: [patch('orchestrator/respond/approved-overrides', 'if (!isLevel)', 'if (false)')],
-    killers: [test('orchestrator/respond/approved-overrides', 'executes each override once, also across a restart')],
+    killers: [
+      test(
+        'orchestrator/respond/approved-overrides',
+        'executes each approved operator override once, also across a restart',
+      ),
+    ],
   },
   {
     name: 'old-overrides-act',
@@ -136,6 +153,6 @@ export const GUARD_AUTHORITY = [
     section: '12.1',
     rule: 'A change of the operators does not record a dismissed guard again.',
     patches: [patch('cli/guards/keep-guards', 'tables.some(', '[newest].some(')],
-    killers: [test('cli/guards/keep-guards', 'skips a dismissed guard')],
+    killers: [test('cli/guards/keep-guards', 'guardsToRecord, on a change of operators, skips a dismissed guard')],
   },
 ];

@@ -31,7 +31,7 @@ export const HOST = [
     section: '6',
     rule: 'A message is sent only after the records on which it depends are durable.',
     patches: [patch('host/effect-runner', 'this.options.commits.whenDurable(act);', 'act();')],
-    killers: [test('host/order', 'holds back a vote, and everything after it, until it is durable')],
+    killers: [test('host/order', 'delays a vote and all later output until the vote is durable')],
   },
   {
     name: 'sync-covers-what-came-later',
@@ -60,10 +60,7 @@ export const HOST = [
     patches: [patch('host/group-commit', 'this.decisionsFirst ||= entry.kind', 'this.decisionsFirst &&= entry.kind')],
     killers: [
       seeds(10, ['durable-content']),
-      test(
-        'host/stable',
-        'leaves only after the decisions below it are durable, and the state; both before the log’s sync',
-      ),
+      test('host/stable', 'is sent only after the decisions are flushed and then the state is synced'),
     ],
   },
   {
@@ -111,7 +108,7 @@ export const HOST = [
     section: '6',
     rule: 'If a transferred state did not become durable, the member resumes below the gap that it had recorded.',
     patches: [patch('host/recovery', 'decisions.reopenGap(next, finish);', 'finish();')],
-    killers: [test('node/member/gap-behind', 'goes on with decisions')],
+    killers: [test('node/member/gap-behind', 'resumes at the old sequence, and can catch up with decisions')],
   },
   {
     name: 'own-block-taken-for-an-echo',
@@ -119,7 +116,7 @@ export const HOST = [
     rule: 'A leader that crashed after sending its block but before syncing it accepts that block from its peers.',
     patches: [patch('host/inbox', "sender === runtime.self && kind !== 'proposal'", 'sender === runtime.self')],
     killers: [
-      test('simulator/attack/linear', 'gets it back from the others, and decides with them while a fourth is down'),
+      test('simulator/attack/linear', 'recovers the block from its peers, and decides while another member is down'),
     ],
   },
 ];

@@ -8,8 +8,8 @@ function mutant(name, rule, change, title, file = 'modules/shared-state/hostile-
 /** @param {string} find @param {string} replace */
 const inHandler = (find, replace) => patch('shared-state/changes/change-handler', find, replace);
 
-const LOWERED = 'cancels the approvals from before, submitted or not';
-const LIMITED = 'is limited for each key, by the steps of its changes';
+const LOWERED = 'cancels earlier approvals, submitted or not, if the number is lowered';
+const LIMITED = 'applies to each operator key separately, and counts each step of a change';
 
 /** Mutants of the rules that keep one party from reviving old signatures, and from crowding out the other parties. */
 export const HOSTILE_OPERATORS = [
@@ -21,7 +21,7 @@ export const HOSTILE_OPERATORS = [
       'const used = this.authorities.use(',
       'const used = this.authorities.loneOperatorRefusal(authority, this.newest) ?? this.authorities.use(',
     ),
-    'does not revive a system request that one operator sent in vain',
+    'does not allow the replay of a request that was rejected for too few approvals',
   ),
   mutant(
     'lower-threshold-accepts-old-approvals',
@@ -75,7 +75,7 @@ export const HOSTILE_OPERATORS = [
     'orchestrator-limits-operators',
     "An orchestrator's rate limit does not apply to the keys of operators and members.",
     patch('gateway/gateway', 'envelope.summary.count, envelope.signer)', 'envelope.summary.count)'),
-    'does not apply to the own key of an operator or a member',
+    'does not apply to requests signed by an operator or a member',
     'node/control/client-limit',
   ),
 ];

@@ -39,13 +39,13 @@ export const LARGE_ARGUMENTS = [
     'upload-by-anybody',
     "Only a policy's requesters upload parts.",
     inTickets('lifecycle', 'if (isFailure(permitted)) return permitted;', ''),
-    spec('requires a requester that is not halted'),
+    spec('requires a permitted requester that is not halted'),
   ),
   mutant(
     'parts-shared',
     "A requester cannot use up another requester's parts.",
     inTickets('uploads', '[requester, kind, key, part]', '[kind, key, part]'),
-    spec('is not used by another requester, and not overwritten by another caller without a key'),
+    spec('cannot be used by another requester or overwritten by another anonymous caller'),
   ),
   mutant(
     'parts-never-expire',
@@ -63,19 +63,19 @@ export const LARGE_ARGUMENTS = [
     'arguments-never-freed',
     'The arguments of ended tickets use a bounded share of the state.',
     inTickets('stored-arguments', ' * ARGUMENT_SHARES.ended', ''),
-    spec('holds every open ticket, and only the tickets that ended last'),
+    spec('keeps the arguments of open tickets and of the most recently ended tickets only'),
   ),
   mutant(
     'work-uncounted',
     'Verifying arguments counts towards the work limit of a batch.',
     inTickets('large-arguments', 'bytes.length / BYTES_PER_STEP.verify', '0'),
-    spec('may have exactly 1 MiB, of which one batch verifies two'),
+    spec('may have exactly 1 MiB of arguments, but one batch accepts only two such tickets'),
   ),
   mutant(
     'arguments-not-inherited',
     'A successor keeps the arguments of its tickets.',
     patch('shared-state/successor-state', "'arguments',", ''),
-    spec('keeps its arguments in a successor, which discards uploads'),
+    spec('keeps its arguments after a restore from a snapshot, which discards unused uploads'),
   ),
   mutant(
     'arguments-cut',
@@ -93,12 +93,15 @@ export const LARGE_ARGUMENTS = [
     'arguments-approved-unread',
     'A model approves uploaded arguments only after reading them.',
     patch('agent-tools/mcp/shown-ticket', 'ticket.arguments_bytes !== undefined ||', ''),
-    test('agent-tools/mcp/served-tools', 'approve uploaded arguments only after all of them were read'),
+    test(
+      'agent-tools/mcp/served-tools',
+      'allow approval of a ticket with uploaded arguments only after they were read in full',
+    ),
   ),
   mutant(
     'input-previewed',
     'The hook shortens an input only in a swarm that cannot store large arguments.',
     patch('agent-tools/hook/ticket-series', '!isOlderSwarm || ', ''),
-    test('agent-tools/hook/gate', 'shows all of a large input, and denies one above 1 MiB'),
+    test('agent-tools/hook/gate', 'shows approvers a large input in full, and rejects an input above 1 MiB'),
   ),
 ];

@@ -16,7 +16,7 @@ const engine = (title) => test('consensus/hotstuff/hotstuff-engine', title);
  */
 const linear = (title) => test('simulator/attack/linear', title);
 
-const apart = test('consensus/hotstuff/agreement', 'nobody decides apart from the others');
+const apart = test('consensus/hotstuff/agreement', 'never decides conflicting blocks in 6000 random runs');
 
 /**
  * Mutants of the HotStuff rules for votes, locked blocks, decisions and views.
@@ -78,7 +78,7 @@ export const LINEAR = [
     killers: [
       test(
         'consensus/hotstuff/pacemaker',
-        'last longer after each that failed, up to a cap; only a decision makes them short again',
+        'doubles the timeout per failed view up to a cap, and resets it only on a decision',
       ),
     ],
   },
@@ -93,7 +93,7 @@ export const LINEAR = [
         'this.timedOutMembers(view, (theirs) => theirs >= view).length > 0',
       ),
     ],
-    killers: [test('consensus/hotstuff/pacemaker', 'takes f + 1 of them: one alone may lie')],
+    killers: [test('consensus/hotstuff/pacemaker', 'requires TIMEOUTs from f + 1 members')],
   },
   {
     name: 'linear-timeouts-of-other-views',
@@ -106,14 +106,14 @@ export const LINEAR = [
         'this.committee.isQuorum(this.timeouts.keys())',
       ),
     ],
-    killers: [test('consensus/hotstuff/pacemaker', 'takes a quorum for that very view')],
+    killers: [test('consensus/hotstuff/pacemaker', 'requires a quorum of TIMEOUTs for the same view to end that view')],
   },
   {
     name: 'linear-one-view-each',
     section: '4',
     rule: 'Each leader leads two consecutive views.',
     patches: [patch('protocol/epochs/committee', 'pbft: 1, hotstuff: 2', 'pbft: 1, hotstuff: 1')],
-    killers: [linear('member 0 of four: decisions go on, each within a second')],
+    killers: [linear('decides each request within a second while member 0 of four is down')],
   },
   {
     name: 'linear-leader-for-ever',
@@ -129,7 +129,7 @@ export const LINEAR = [
     killers: [
       test(
         'simulator/scenarios/liveness-schedules',
-        'HotStuff: a leader that censors a client has two views, then the next one serves it (scenario 21)',
+        'a request that a HotStuff leader censors is ordered by the next leader (scenario 21)',
       ),
     ],
   },
@@ -138,7 +138,7 @@ export const LINEAR = [
     section: '6',
     rule: 'A block and its batch are durable before the vote for the block is sent.',
     patches: [patch('hotstuff/voter', 'if (!this.isOwnProposal(digest))', 'if (proposal.sender === context.self)')],
-    killers: [engine('votes for a block, which is durable first, to the leader of the next view')],
+    killers: [engine('persists a proposed block, then sends its vote to the next leader')],
   },
   {
     name: 'linear-lock-not-durable',
@@ -146,8 +146,8 @@ export const LINEAR = [
     rule: 'The locked block is durable before the vote that depends on it is sent.',
     patches: [patch('hotstuff/voter', 'this.persistLock();', '')],
     killers: [
-      engine('locks the lower of two certified blocks in a row, durably, before the vote that shows it'),
-      engine('is locked though the blocks that showed it are gone (new file: false)'),
+      engine('persists a lock on the first of two consecutive certified blocks before it votes'),
+      engine('keeps its lock without the stored blocks (log rotated: false)'),
     ],
   },
   {
@@ -161,7 +161,7 @@ export const LINEAR = [
         'this.safety.restore({ votedView: ROOT_VIEW, locked });',
       ),
     ],
-    killers: [engine('gives its vote again as it was, to the leader that waits for it, and no other in that view')],
+    killers: [engine('resends its last vote, and does not vote for another block in that view')],
   },
   {
     name: 'linear-lock-forgotten',
@@ -174,7 +174,7 @@ export const LINEAR = [
         'this.safety.restore({ votedView, locked: this.root });',
       ),
     ],
-    killers: [engine('is locked though the blocks that showed it are gone (new file: false)')],
+    killers: [engine('keeps its lock without the stored blocks (log rotated: false)')],
   },
   {
     name: 'linear-votes-after-a-tear',
@@ -187,7 +187,7 @@ export const LINEAR = [
         'if (recovered.tornTail && !this.context.votes) {',
       ),
     ],
-    killers: [engine('votes in no view of which a torn log may have lost a vote')],
+    killers: [engine('abstains in every view for which a torn write may have lost a vote')],
   },
   {
     name: 'linear-votes-after-a-timeout',
@@ -201,14 +201,14 @@ export const LINEAR = [
         'if (!context.votes || view !== context.view',
       ),
     ],
-    killers: [engine('votes no more in a view that it gave up')],
+    killers: [engine('does not vote in a view after timing out in that view')],
   },
   {
     name: 'linear-votes-go-nowhere',
     section: '4',
     rule: 'Votes are sent to the leader of the next view.',
     patches: [patch('hotstuff/voter', 'leaderOf((view + 1) as View)', 'leaderOf(view)')],
-    killers: [engine('votes for a block, which is durable first, to the leader of the next view')],
+    killers: [engine('persists a proposed block, then sends its vote to the next leader')],
   },
   {
     name: 'linear-window-ignored',
@@ -221,7 +221,7 @@ export const LINEAR = [
         'block.batch !== NULL_DIGEST && sequence < 0',
       ),
     ],
-    killers: [engine('votes for no block with a batch above its window')],
+    killers: [engine('rejects a non-empty block above the sequence window')],
   },
   {
     name: 'linear-time-ignored',
@@ -230,21 +230,21 @@ export const LINEAR = [
     patches: [
       patch('hotstuff/voter', 'return batch && context.refuseTime(proposal.sender, batch.time);', 'return undefined;'),
     ],
-    killers: [engine('votes for no block whose time is far from its clock')],
+    killers: [engine('rejects a block whose timestamp is far from the local clock')],
   },
   {
     name: 'linear-proposes-for-ever',
     section: '4',
     rule: 'A leader proposes empty blocks only while earlier blocks still need them to be decided.',
     patches: [patch('hotstuff/proposer', 'if (batch === undefined && !this.needsEmptyBlock()) return;', '')],
-    killers: [engine('as a leader, is silent while nothing waits and everybody knows what was decided')],
+    killers: [engine('as a leader, proposes nothing while no request is pending or undecided')],
   },
   {
     name: 'linear-decides-in-secret',
     section: '4',
     rule: 'If only the leader knows of a decision, it proposes another block to inform the other members.',
     patches: [patch('hotstuff/proposer', 'this.views.owesProposal || ', '')],
-    killers: [linear('member 0 of four: decisions go on, each within a second')],
+    killers: [linear('decides each request within a second while member 0 of four is down')],
   },
   {
     name: 'linear-boundary-ignored',
@@ -258,23 +258,21 @@ export const LINEAR = [
       ),
       patch('hotstuff/chain', 'return !beyond && sequence', 'return sequence'),
     ],
-    killers: [
-      linear('a node joins an idle swarm, and votes from the next epoch on; nothing above the boundary is executed'),
-    ],
+    killers: [linear('votes from the next epoch on, and the old epoch executes nothing beyond its last sequence')],
   },
   {
     name: 'linear-blocks-not-fetched',
     section: '10',
     rule: 'A member fetches a missing block by its digest when another block extends it.',
     patches: [patch('hotstuff/hotstuff-catch-up', 'return named.slice(0, FETCH_ITEMS_MAX);', 'return [];')],
-    killers: [engine('asks for the block below one that it cannot place, and votes when it comes')],
+    killers: [engine('fetches the missing parent of a block, and votes when the parent arrives')],
   },
   {
     name: 'linear-second-vote-counts',
     section: '8',
     rule: 'Two votes from one member in one view count once, and are evidence if they conflict.',
     patches: [patch('hotstuff/vote-collector', 'earlier.view >= vote.view', 'earlier.view > vote.view')],
-    killers: [engine('counts a repeated vote once, and the second of a liar for nothing')],
+    killers: [engine('counts a repeated vote once, and accuses the sender of a conflicting vote')],
   },
   {
     name: 'linear-height-excuses',
@@ -287,7 +285,9 @@ export const LINEAR = [
         'return ([...ONCE_PER_VIEW, ...ONCE_PER_SLOT]',
       ),
     ],
-    killers: [test('crypto/execution-verifier', 'convict for a second vote in one view, whatever its height')],
+    killers: [
+      test('crypto/execution-verifier', 'is valid for two conflicting vote messages in one view, at any height'),
+    ],
   },
   {
     name: 'linear-certificate-with-a-gap',
@@ -300,7 +300,7 @@ export const LINEAR = [
         'if (third !== second + 1)',
       ),
     ],
-    killers: [test('protocol/certificates/commit-chain', 'refused: a gap below the second')],
+    killers: [test('protocol/certificates/commit-chain', 'are rejected with a view gap before the second block')],
   },
   {
     name: 'linear-old-certificate',
@@ -308,7 +308,10 @@ export const LINEAR = [
     rule: "After a timeout, a block's certificate must be at least as new as any certificate named in the timeouts.",
     patches: [patch('protocol/certificates/quorum-certificates', 'if (justified < newest)', 'if (justified < 0)')],
     killers: [
-      test('protocol/certificates/quorum-certificates', 'refused: a certificate older than one that a timeout names'),
+      test(
+        'protocol/certificates/quorum-certificates',
+        'is rejected with a certificate older than one that a timeout names',
+      ),
     ],
   },
   {
@@ -322,14 +325,16 @@ export const LINEAR = [
         'if (timeouts.view > view - 1)',
       ),
     ],
-    killers: [test('protocol/certificates/quorum-certificates', 'refused: timeouts of an older view')],
+    killers: [
+      test('protocol/certificates/quorum-certificates', 'is rejected with a timeout certificate for an older view'),
+    ],
   },
   {
     name: 'linear-window-stays-full',
     section: '3',
     rule: 'While the window is full, the leader proposes empty blocks to reach the checkpoint that advances the window.',
     patches: [patch('hotstuff/proposer', 'endsEpoch || isFull ||', 'endsEpoch ||')],
-    killers: [engine('as a leader, makes room with an empty block when what waits is above the window')],
+    killers: [engine('as a leader, proposes empty blocks to advance a full window while a request is pending')],
   },
   {
     name: 'linear-decisions-dropped',
@@ -338,16 +343,14 @@ export const LINEAR = [
     patches: [
       patch('hotstuff/chain', '(sequence > stable || sequence <= this.reach)', 'stable >= 0 && sequence <= this.reach'),
     ],
-    killers: [engine('executes all that one certificate decides, however far above what is executed')],
+    killers: [engine('executes a long chain of blocks that one certificate decides')],
   },
   {
     name: 'linear-silent-after-a-tear',
     section: '4',
     rule: 'After a torn vote log, a member still sends timeouts.',
     patches: [patch('hotstuff/views', 'safety.voted(through);', 'this.markTimedOut(through);')],
-    killers: [
-      linear('torn logs of all after power loss: they give up the views in which they may have voted, and go on'),
-    ],
+    killers: [linear('HotStuff decides without waiting for a timeout after all members restart with torn vote logs')],
   },
   {
     name: 'linear-abstains-in-silence',
@@ -356,9 +359,7 @@ export const LINEAR = [
     patches: [
       patch('hotstuff/hotstuff-engine', 'if (this.context.view <= this.abstained)', 'if (this.context.view < 0)'),
     ],
-    killers: [
-      linear('torn logs of all after power loss: they give up the views in which they may have voted, and go on'),
-    ],
+    killers: [linear('HotStuff decides without waiting for a timeout after all members restart with torn vote logs')],
   },
   {
     name: 'linear-abstention-forgotten',
@@ -371,14 +372,14 @@ export const LINEAR = [
         'timeout?.view ?? ROOT_VIEW) as View',
       ),
     ],
-    killers: [engine('nor after one more restart, whose log is whole (new file: false)')],
+    killers: [engine('still abstains after a torn write and a second restart (log rotated: false)')],
   },
   {
     name: 'linear-own-block-not-durable',
     section: '4.7',
     rule: 'A leader that receives its own lost block from a peer makes the block durable before voting for it.',
     patches: [patch('hotstuff/voter', 'if (!this.isOwnProposal(digest))', 'if (proposal.sender !== context.self)')],
-    killers: [engine('makes its own block durable that others bring back, before it votes for it')],
+    killers: [engine('persists its own block received from a peer before voting for it')],
   },
   {
     name: 'linear-proposes-unreserved',
@@ -386,7 +387,7 @@ export const LINEAR = [
     rule: 'A member durably reserves a view before it proposes in that view.',
     patches: [patch('hotstuff/proposer', 'if (view <= this.reserved) return;', 'if (view > ROOT_VIEW) return;')],
     killers: [
-      engine('has the views of this turn and the next on record before it proposes in them'),
+      engine('persists a reservation of its current and next leader views when it proposes'),
       seeds(100, ['durable-first'], { engine: 'hotstuff' }),
     ],
   },
@@ -396,7 +397,7 @@ export const LINEAR = [
     rule: 'A restarted member does not propose in a view that it had reserved before the restart.',
     patches: [patch('hotstuff/proposer', 'if (view <= this.barred) {', 'if (view === ROOT_VIEW) {')],
     killers: [
-      engine('proposes nothing in a view that was reserved, and gives it up at once'),
+      engine('times out at once, without proposing, in a view reserved before the restart'),
       seeds(2000, ['one-vote'], { engine: 'hotstuff', profile: 'harsh' }),
     ],
   },
@@ -411,7 +412,7 @@ export const LINEAR = [
         'this.proposer.restore(ROOT_VIEW, this.abstained);',
       ),
     ],
-    killers: [engine('proposes nothing in its next turn after a torn log: what is lost may have reserved it')],
+    killers: [engine('proposes nothing in its next leader view after a torn write')],
   },
   {
     name: 'linear-waits-for-who-gave-up',
@@ -424,6 +425,6 @@ export const LINEAR = [
         'if (view === ROOT_VIEW)',
       ),
     ],
-    killers: [engine('gives a view up with its leader, which brings it to no end')],
+    killers: [engine('times out early when the leader of the view has timed out')],
   },
 ];

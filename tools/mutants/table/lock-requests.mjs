@@ -49,12 +49,12 @@ export const LOCK_REQUESTS = [
     'lock-counts-from-response',
     'A holder measures the ttl from the time before it sent the lock request.',
     [REQUEST, 'ttlMs, askedMs)', 'ttlMs, performance.now())'],
-    [REQUEST, 'counts the ttl from before it sent the request'],
+    [REQUEST, 'counts the TTL from the time it sent the request'],
   ),
   mutant(
     'lock-retry-without-cancellation',
     'A client cancels a lock request with an unknown outcome before it tries again.',
     ['client/state/locks', '(options) => sent.cancel(options)', 'undefined'],
-    [REQUEST, 'repeats its cancellation before it asks for another lease'],
+    [REQUEST, 'retries the cancellation of an unanswered request before it requests another lease'],
   ),
 ];

@@ -7,7 +7,7 @@ export const MAINTENANCE = [
     section: '6.4',
     rule: 'Pruning keeps the decisions after the newest state.',
     patches: [patch('records/durable-recovery', 'Math.min(stable, recoverState(records)?.sequence ?? 0)', 'stable')],
-    killers: [test('storage/prune', 'keeps the decisions after the state')],
+    killers: [test('storage/prune', 'keeps the decisions after the saved state')],
   },
   {
     name: 'prune-beyond-stable',
@@ -48,14 +48,21 @@ export const MAINTENANCE = [
     section: '13.1',
     rule: 'An unsigned report of another genesis never makes a member unready.',
     patches: [patch('node/member/unready', 'causes = member.swarm().reachesQuorum', 'causes = false')],
-    killers: [test('node/member/genesis-watch', 'leaves a member with a quorum ready')],
+    killers: [
+      test('node/member/genesis-watch', 'keeps a member with a quorum ready when one peer reports a different genesis'),
+    ],
   },
   {
     name: 'unsigned-genesis-overrides-heartbeats',
     section: '13.1',
     rule: "An unsigned report of another genesis is ignored while the peer's signed heartbeats arrive.",
     patches: [patch('node/member/genesis-watch', 'this.unreachable().filter(', '[...this.peers.keys()].filter(')],
-    killers: [test('node/member/genesis-watch', 'ignores a report about a peer whose signed heartbeats arrive')],
+    killers: [
+      test(
+        'node/member/genesis-watch',
+        'ignores a genesis mismatch reported for a peer whose signed heartbeats arrive',
+      ),
+    ],
   },
   {
     name: 'authority-replaced-silently',
@@ -63,7 +70,7 @@ export const MAINTENANCE = [
     rule: 'Provisioning replaces a certificate authority only on request.',
     patches: [patch('provisioning/authority-check', '|| isAllowed)', '|| true)')],
     killers: [
-      test('cli/commands/deployment/provision', 'replaces the authority only on request if its key is missing'),
+      test('cli/commands/deployment/provision', 'replaces the CA only with --new-authority if the CA key is missing'),
     ],
   },
 ];

@@ -7,14 +7,14 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'A batch cannot carry a protected call.',
     patches: [patch('agent-tools/proxy/relay', "this.check(message, problem).action !== 'pass'", 'false')],
-    killers: [test('agent-tools/proxy/relay', 'refuses a batch')],
+    killers: [test('agent-tools/proxy/relay', 'does not forward a protected tool call with a batch around it')],
   },
   {
     name: 'mcp-proxy-ambiguous-field',
     section: '15',
     rule: 'A message that a server could read differently is refused.',
     patches: [patch('agent-tools/proxy/screening', 'return isFound;', 'return false;')],
-    killers: [test('agent-tools/proxy/relay', 'refuses a duplicate name')],
+    killers: [test('agent-tools/proxy/relay', 'does not forward a protected tool call with a duplicate name')],
   },
   {
     name: 'mcp-proxy-carriage-return',
@@ -28,7 +28,9 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'A call whose numbers would change is refused.',
     patches: [patch('agent-tools/proxy/screening', ' || !isExactJson(inputText)', '')],
-    killers: [test('agent-tools/proxy/relay', 'refuses a rounded number')],
+    killers: [
+      test('agent-tools/proxy/relay', 'does not forward a protected tool call with a number that parsing would round'),
+    ],
   },
   {
     name: 'mcp-proxy-unapproved-arguments',
@@ -42,14 +44,21 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'A misspelt name does not leave a tool unprotected.',
     patches: [patch('agent-tools/proxy/tool-check', 'missing.length > 0', 'false')],
-    killers: [test('agent-tools/proxy/relay', 'refuses all calls if a protected name is misspelt')],
+    killers: [
+      test(
+        'agent-tools/proxy/relay',
+        'rejects calls if the configuration protects a tool that the server does not have',
+      ),
+    ],
   },
   {
     name: 'mcp-proxy-other-server',
     section: '15',
     rule: 'An approval is valid for one server.',
     patches: [patch('agent-tools/proxy/call-records', 'keyedHash(serverIdentity)', "keyedHash('')")],
-    killers: [test('agent-tools/proxy/protected-calls', 'finds its ticket again, but not through another server')],
+    killers: [
+      test('agent-tools/proxy/protected-calls', 'reuses its ticket on a retry, but not for a different MCP server'),
+    ],
   },
   {
     name: 'mcp-proxy-other-environment',
@@ -63,14 +72,18 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'A retry after a change of the environment does not run again.',
     patches: [patch('agent-tools/proxy/protected-calls', "state === 'no_effect'", 'true')],
-    killers: [test('agent-tools/proxy/environments', 'share an unsure run until it is settled')],
+    killers: [
+      test('agent-tools/proxy/environments', 'both block a call with an unknown outcome until its ticket is settled'),
+    ],
   },
   {
     name: 'mcp-proxy-repeat-is-retry',
     section: '15',
     rule: 'A call after a delivered result gets a new ticket.',
     patches: [patch('agent-tools/proxy/host', 'delivery.record.release()', 'delivery.record.keep()')],
-    killers: [test('agent-tools/proxy/protected-calls', 'is a new ticket after its result was delivered')],
+    killers: [
+      test('agent-tools/proxy/protected-calls', 'runs again when it is repeated after its result was delivered'),
+    ],
   },
   {
     name: 'mcp-proxy-crossed-cancellation',
@@ -80,7 +93,7 @@ export const MCP_PROXY = [
     killers: [
       test(
         'agent-tools/proxy/protected-calls',
-        'returns the stored result after a cancellation that crossed the response',
+        'returns the stored result on a retry if a cancellation arrived just after the response',
       ),
     ],
   },
@@ -97,7 +110,10 @@ export const MCP_PROXY = [
     rule: 'Only the answer to the open question continues a run.',
     patches: [patch('agent-tools/proxy/tool-run', '=== this.question.state', '!== undefined')],
     killers: [
-      test('agent-tools/proxy/protected-calls', 'continues a round only with the state that the proxy gave out'),
+      test(
+        'agent-tools/proxy/protected-calls',
+        'continues after a user input request only with the requestState that the proxy issued',
+      ),
     ],
   },
   {
@@ -105,6 +121,8 @@ export const MCP_PROXY = [
     section: '15',
     rule: 'A call that the server may have processed is unsure.',
     patches: [patch('agent-tools/proxy/http-exchange', '!REFUSALS.includes(statusCode)', 'false')],
-    killers: [test('agent-tools/proxy/http-upstream', 'records a gateway timeout as unsure')],
+    killers: [
+      test('agent-tools/proxy/http-upstream', 'after a gateway timeout from the server, records the ticket as unsure'),
+    ],
   },
 ];

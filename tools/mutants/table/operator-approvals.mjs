@@ -33,28 +33,48 @@ export const OPERATOR_APPROVALS = [
     section: '16',
     rule: 'An approval binds the swarm.',
     patches: [patch('shared-state/changes/signing', 'digestBytes(swarmId), ', '')],
-    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+      ),
+    ],
   },
   {
     name: 'approval-of-any-change',
     section: '16',
     rule: 'An approval binds the change.',
     patches: [patch('shared-state/changes/signing', ', encodeJson(change)', '')],
-    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+      ),
+    ],
   },
   {
     name: 'approval-of-any-revision',
     section: '16',
     rule: 'An approval binds its revision.',
     patches: [patch('shared-state/changes/signing', '.u64(revision).u64(expiresAt)', '.u64(expiresAt)')],
-    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+      ),
+    ],
   },
   {
     name: 'approval-of-any-expiry',
     section: '16',
     rule: 'An approval binds its expiry.',
     patches: [patch('shared-state/changes/signing', '.u64(expiresAt)', '')],
-    killers: [test('modules/shared-state/approvals', 'binds the change, the swarm, the revision and the expiry')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        'is rejected if its change, swarm, revision or expiry differs from the signed one',
+      ),
+    ],
   },
   {
     name: 'approval-replayed',
@@ -110,14 +130,14 @@ export const OPERATOR_APPROVALS = [
     section: '16',
     rule: 'A recorded approval stops counting when it expires.',
     patches: [patch('shared-state/changes/pending-changes', ' && time < expiresAt', '')],
-    killers: [test('modules/shared-state/approvals', 'expires')],
+    killers: [test('modules/shared-state/approvals', 'no longer counts after its expiry time')],
   },
   {
     name: 'expired-approval-accepted',
     section: '16',
     rule: 'An expired approval is rejected.',
     patches: [patch('shared-state/changes/change-handler', 'approval.expires_at <= time', 'false')],
-    killers: [test('modules/shared-state/approvals', 'expires')],
+    killers: [test('modules/shared-state/approvals', 'no longer counts after its expiry time')],
   },
   {
     name: 'pending-changes-unlimited',
@@ -127,7 +147,7 @@ export const OPERATOR_APPROVALS = [
     killers: [
       test(
         'modules/shared-state/approvals',
-        'is limited for each key, without blocking other keys or the last approval',
+        "is rejected at the operator's limit of pending approvals, unless it completes a change",
       ),
     ],
   },
@@ -137,7 +157,7 @@ export const OPERATOR_APPROVALS = [
     rule: 'A withdrawn approval stops counting.',
     patches: [patch('shared-state/changes/change-handler', '!keys.has(key)', 'true')],
     killers: [
-      test('modules/shared-state/approvals', 'cancels the approval for good, but lets its signer approve again'),
+      test('modules/shared-state/approvals', 'cancels the approval permanently, but lets the operator approve again'),
     ],
   },
   {
@@ -159,14 +179,24 @@ export const OPERATOR_APPROVALS = [
     patches: [
       patch('shared-state/changes/change-handler', 'if (revision < this.closed.cancelledAt(key, id))', 'if (false)'),
     ],
-    killers: [test('modules/shared-state/approvals', 'affects only the approval of its signer, in its swarm, once')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        "cannot be replayed, used in another swarm or applied to another operator's approval",
+      ),
+    ],
   },
   {
     name: 'withdrawal-of-any-swarm',
     section: '16',
     rule: 'A withdrawal binds the swarm.',
     patches: [patch('shared-state/changes/signing', '.digest(swarmId)', '')],
-    killers: [test('modules/shared-state/approvals', 'affects only the approval of its signer, in its swarm, once')],
+    killers: [
+      test(
+        'modules/shared-state/approvals',
+        "cannot be replayed, used in another swarm or applied to another operator's approval",
+      ),
+    ],
   },
   {
     name: 'changes-in-protocol-2',

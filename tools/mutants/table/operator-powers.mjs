@@ -7,7 +7,12 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'One operator cannot change the members while the threshold is above 1.',
     patches: [patch('consensus/membership/authorities', 'threshold === 1', 'true')],
-    killers: [test('modules/shared-state/table-changes', 'is not changed by the system request of one operator')],
+    killers: [
+      test(
+        'modules/shared-state/table-changes',
+        'rejects a change from a single operator, but accepts it from a quorum of members',
+      ),
+    ],
   },
   {
     name: 'system-request-by-removed-operator',
@@ -23,7 +28,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/table-changes',
-        'stop acting alone before the epoch of a removal or a higher threshold starts',
+        'are bound by a removal or a higher threshold at once, before the next epoch starts',
       ),
     ],
   },
@@ -46,7 +51,9 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'A removed operator key cannot be added again.',
     patches: [patch('consensus/membership/change-rules', 'used !== undefined', 'false')],
-    killers: [test('modules/shared-state/table-changes', 'never return with a removed key')],
+    killers: [
+      test('modules/shared-state/table-changes', 'cannot add a removed key again, as an operator or as a member'),
+    ],
   },
   {
     name: 'threshold-lowered-silently',
@@ -59,7 +66,12 @@ export const OPERATOR_POWERS = [
         'threshold = Math.min(operatorThresholdOf(table), table.operators.length + add.length - remove.length) }',
       ),
     ],
-    killers: [test('modules/shared-state/table-changes', 'cannot approve a removal that leaves too few')],
+    killers: [
+      test(
+        'modules/shared-state/table-changes',
+        'cannot approve a removal that leaves fewer operators than the threshold',
+      ),
+    ],
   },
   {
     name: 'members-change-operators',
@@ -76,10 +88,7 @@ export const OPERATOR_POWERS = [
       patch('shared-state/changes/signers', "approvers.filter(({ role }) => role === 'operator')", 'approvers'),
     ],
     killers: [
-      test(
-        'modules/shared-state/table-changes',
-        'change the members with a quorum, and are not counted together with operators',
-      ),
+      test('modules/shared-state/table-changes', 'need a quorum of members, to which operator approvals do not count'),
     ],
   },
   {
@@ -88,7 +97,7 @@ export const OPERATOR_POWERS = [
     rule: 'Operators do not count toward a quorum.',
     patches: [patch('shared-state/changes/signers', "approvers.filter(({ role }) => role === 'member')", 'approvers')],
     killers: [
-      test('modules/shared-state/table-changes', 'are not helped by an operator that has the name of a member'),
+      test('modules/shared-state/table-changes', "do not reach a quorum through an operator that has a member's name"),
     ],
   },
   {
@@ -96,28 +105,38 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'An approved change passes all membership rules.',
     patches: [patch('consensus/membership/membership', 'operation, this.options)', 'operation, SKIP_SLOW_CHECKS)')],
-    killers: [test('modules/shared-state/table-changes', 'checks the evidence of an isolation when it is applied')],
+    killers: [
+      test(
+        'modules/shared-state/table-changes',
+        'rejects the isolation of a member with invalid evidence at the last approval',
+      ),
+    ],
   },
   {
     name: 'full-client-table-blocks-operators',
     section: '16',
     rule: 'Operators always have room in the client table.',
     patches: [patch('consensus/deduplication', ' || this.reserved.has(signerKey)', '')],
-    killers: [test('modules/shared-state/table-changes', 'with a full client table in protocol 3 get the status: ok')],
+    killers: [
+      test(
+        'modules/shared-state/table-changes',
+        'that send a request while the client table is full get, in protocol 3, the status: ok',
+      ),
+    ],
   },
   {
     name: 'lone-operator-keeps-rights',
     section: '16',
     rule: 'One operator has only the rights of a client while the threshold is above 1.',
     patches: [patch('shared-state/changes/lone-operators', 'isOperator: false', 'isOperator: true')],
-    killers: [test('modules/shared-state/lone-operators', 'needs a second one to set a policy')],
+    killers: [test('modules/shared-state/lone-operators', 'needs a second operator to set a policy')],
   },
   {
     name: 'lone-operator-resumes',
     section: '16',
     rule: 'One operator cannot resume.',
     patches: [patch('shared-state/changes/lone-operators', ' && this.halts.get(request) === undefined', '')],
-    killers: [test('modules/shared-state/lone-operators', 'can halt, but cannot resume')],
+    killers: [test('modules/shared-state/lone-operators', 'can halt tickets, but cannot resume them')],
   },
   {
     name: 'halt-without-cooldown',
@@ -127,7 +146,7 @@ export const OPERATOR_POWERS = [
     killers: [
       test(
         'modules/shared-state/lone-operators',
-        'cannot halt anything for a day after its halt was resumed, while the others can',
+        'cannot halt tickets for a day after its halt was lifted, while other operators can',
       ),
     ],
   },
@@ -137,7 +156,10 @@ export const OPERATOR_POWERS = [
     rule: 'One operator sets a limited number of halts.',
     patches: [patch('shared-state/changes/lone-operators', 'own.length < CHANGE_BOUNDS.loneHalts', 'true')],
     killers: [
-      test('modules/shared-state/lone-operators', 'can set only a few halts on kinds, and can still halt everything'),
+      test(
+        'modules/shared-state/lone-operators',
+        'can halt only a limited number of ticket kinds, but can still halt all tickets',
+      ),
     ],
   },
   {
@@ -145,7 +167,12 @@ export const OPERATOR_POWERS = [
     section: '16',
     rule: 'An approval from before a halt does not resume it.',
     patches: [patch('shared-state/changes/effects', 'halt.revision <= revision', 'true')],
-    killers: [test('modules/shared-state/lone-operators', 'cannot resume with an approval from before the halt')],
+    killers: [
+      test(
+        'modules/shared-state/lone-operators',
+        'cannot lift a halt with an approval that was signed before the halt',
+      ),
+    ],
   },
   {
     name: 'table-hash-without-threshold',

@@ -16,21 +16,21 @@ export const OUTCOMES = [
     section: '9',
     rule: 'A majority is more than half of the votes cast.',
     patches: [patch('ballots/outcome', 'return 2 * own.counted > cast;', 'return 2 * own.counted >= cast;')],
-    killers: [outcome('half of what was cast')],
+    killers: [outcome('fails the majority rule on a tie')],
   },
   {
     name: 'half-is-two-thirds',
     section: '9',
     rule: 'A two-thirds majority requires at least two thirds of the votes cast.',
     patches: [patch('ballots/outcome', 'return 3 * own.counted >= 2 * cast;', 'return 2 * own.counted >= cast;')],
-    killers: [outcome('less than two thirds')],
+    killers: [outcome('fails the two-thirds rule with 3 votes to 2')],
   },
   {
     name: 'unanimous-without-the-silent',
     section: '9',
     rule: 'Unanimity requires a vote from every voter.',
     patches: [patch('ballots/outcome', 'return own.votes === voters.length;', 'return own.counted === cast;')],
-    killers: [outcome('all but one that is silent')],
+    killers: [outcome('fails the unanimous rule if one voter does not vote')],
   },
   {
     name: 'threshold-of-who-votes',
@@ -43,21 +43,21 @@ export const OUTCOMES = [
         '100 * own.counted >= thresholdPercent * cast',
       ),
     ],
-    killers: [outcome('60 of 100, where 61 are asked for')],
+    killers: [outcome('fails a 61 percent threshold with 60 percent of the weight')],
   },
   {
     name: 'ties-won',
     section: '9',
     rule: 'Without a rule, a choice wins only if it has more votes than every other choice.',
     patches: [patch('ballots/outcome', 'other.counted < own.counted', 'other.counted <= own.counted')],
-    killers: [outcome('a tie'), outcome('has as many as another')],
+    killers: [outcome('is rejected on a tie'), outcome('is undecided on a tie')],
   },
   {
     name: 'turnout-ignored',
     section: '9',
     rule: 'A ballot has no winner if the turnout is below the required minimum.',
     patches: [patch('ballots/outcome', 'if (!isEnough ||', 'if (')],
-    killers: [outcome('too few take part')],
+    killers: [outcome('is undecided below the required turnout')],
   },
   {
     name: 'abstain-counts',
@@ -70,7 +70,10 @@ export const OUTCOMES = [
         'const options = counts;',
       ),
     ],
-    killers: [outcome('more than half of what was cast'), outcome('has most, while more abstain')],
+    killers: [
+      outcome('passes the majority rule with 2 votes to 1, ignoring abstentions'),
+      outcome('selects the choice with the most votes even if most voters abstain'),
+    ],
   },
   {
     name: 'cap-of-what-was',
@@ -78,8 +81,8 @@ export const OUTCOMES = [
     rule: 'A cap is a share of the total weight after capping, so a group that is capped at half cannot decide alone.',
     patches: [patch('ballots/weights', 'rest -= group;', '')],
     killers: [
-      outcome('keep a provider from deciding alone, however many agents it has'),
-      outcome('cut a group down to its share of what all count then'),
+      outcome('prevent one model provider from deciding alone, even with 900 of 902 voters'),
+      outcome('reduce a group to its allowed share of the resulting total weight'),
     ],
   },
   {
@@ -87,7 +90,7 @@ export const OUTCOMES = [
     section: '9',
     rule: 'If several caps apply to a voter, the strictest cap counts.',
     patches: [patch('ballots/weights', 'const under = caps.map(', 'const under = caps.slice(0, 1).map(')],
-    killers: [outcome('of two tags leave each voter the least')],
+    killers: [outcome('give a voter the lower weight when two caps apply')],
   },
   {
     name: 'open-vote-for-nothing',
@@ -98,7 +101,7 @@ export const OUTCOMES = [
     ],
     killers: [
       seeds(40, ['ballots'], { ballots: { questions: 3, voters: 3, openMs: 200 } }),
-      test('modules/ballots/ballots', 'takes no vote for a choice that is none'),
+      test('modules/ballots/ballots', 'rejects a vote for a choice out of range'),
     ],
   },
   {
@@ -118,10 +121,7 @@ export const OUTCOMES = [
       ),
     ],
     killers: [
-      test(
-        'modules/ballots/ballots',
-        'about a value that all members must approve asks those who vote, and nobody else',
-      ),
+      test('modules/ballots/ballots', 'on a proposed value must list exactly the non-isolated members as voters'),
     ],
   },
   {
@@ -129,9 +129,7 @@ export const OUTCOMES = [
     section: '9',
     rule: 'A value that requires unanimous approval is not ordered until all members have approved it.',
     patches: [patch('node/api/node-api', 'if (!isApproved) return', 'if (!isApproved && leftMs > 1e9) return')],
-    killers: [
-      test('node/api/unanimity', 'is rejected when a member is silent, which the reason names; nothing is ordered'),
-    ],
+    killers: [test('node/api/unanimity', 'is rejected if a member does not vote, and the reason names that member')],
   },
   {
     name: 'outcome-believed',
@@ -144,7 +142,7 @@ export const OUTCOMES = [
         'must(sums.result.length > 0,',
       ),
     ],
-    killers: [test('client/ballots/verify-ballot', 'does not hold with another outcome')],
+    killers: [test('client/ballots/verify-ballot', 'rejects a record with a changed outcome')],
   },
   {
     name: 'vote-shown-unasked',
@@ -154,7 +152,7 @@ export const OUTCOMES = [
       patch('cli/ballots/cast-vote', 'if (terms === undefined && !mayBeSeen)', "if (terms === undefined && id === '')"),
     ],
     killers: [
-      test('cli/commands/coordination/ballot', 'cast shows a vote and its reason to nobody unless the voter says so'),
+      test('cli/commands/coordination/ballot', '`cast` sends a vote and its reason only if the voter passes --open'),
     ],
   },
 ];

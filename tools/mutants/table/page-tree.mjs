@@ -7,14 +7,14 @@ export const PAGE_TREE = [
     section: '9',
     rule: 'Each page in a proof must have the digest that its parent page lists for the key.',
     patches: [patch('page-tree/proof', 'pageDigest(hash, page) !== wanted', 'false')],
-    killers: [test('page-tree/page-tree', 'is refused with an earlier leaf')],
+    killers: [test('page-tree/page-tree', 'is rejected with an outdated leaf')],
   },
   {
     name: 'loaded-page-believed',
     section: '9',
     rule: 'A page is loaded only if its content matches its digest.',
     patches: [patch('page-tree/version', 'pageDigest(hash, bytes) !== digest', 'false')],
-    killers: [test('page-tree/page-tree', 'is not loaded from a missing or a changed page')],
+    killers: [test('page-tree/page-tree', 'fails to load if a page is missing or corrupted')],
   },
   {
     name: 'version-written-over',
@@ -22,10 +22,7 @@ export const PAGE_TREE = [
     rule: 'A change copies the pages of a committed version instead of modifying them.',
     patches: [patch('page-tree/page-tree', 'children: [...children]', 'children')],
     killers: [
-      test(
-        'page-tree/page-tree',
-        'has what a map has, in pages of the right size, and leaves earlier versions as they were',
-      ),
+      test('page-tree/page-tree', 'matches a Map, keeps valid page sizes, and leaves earlier versions unchanged'),
     ],
   },
   {
@@ -39,6 +36,6 @@ export const PAGE_TREE = [
         'const bytesBefore = child.digest === undefined ? sizeOf(child) : 0;',
       ),
     ],
-    killers: [test('page-tree/page-tree', 'comes to the same digest however often it is committed and loaded')],
+    killers: [test('page-tree/page-tree', 'has the same digest regardless of how often it is committed and reloaded')],
   },
 ];

@@ -8,7 +8,10 @@ export const PROCESSES = [
     rule: 'A command that is killed by a real-time signal counts as failed.',
     patches: [patch('cli/lock/command-process', '(status ?? 0) & SIGNAL_BITS', '0')],
     killers: [
-      test('cli/ticket/run-command', 'leaves its exit code in the ticket when it is killed by a signal without a name'),
+      test(
+        'cli/ticket/run-command',
+        'reports its exit code for the ticket when it is killed by a signal without a name',
+      ),
     ],
   },
   {
@@ -16,7 +19,12 @@ export const PROCESSES = [
     section: '14',
     rule: "The command's descendants are ended with the lock, even if they have cleared their environment.",
     patches: [patch('cli/lock/process-tree', '?.includes(mark) === true', '=== mark')],
-    killers: [test('cli/lock/supervisor', 'finds an orphan without the variable by the descriptor that it inherited')],
+    killers: [
+      test(
+        'cli/lock/supervisor',
+        'finds an orphan with a cleared environment by an inherited file descriptor (on Linux)',
+      ),
+    ],
   },
   {
     name: 'unmarked-child-outlives-signal',
@@ -24,7 +32,10 @@ export const PROCESSES = [
     rule: 'An unmarked child process is ended before the lock is released, even if a forwarded signal has ended its parent.',
     patches: [patch('cli/lock/forwarding', 'this.tree?.remember()', 'this.tree?.toString()')],
     killers: [
-      test('cli/ticket/run-command', 'does not leave a child without marks behind when a forwarded signal ends it'),
+      test(
+        'cli/ticket/run-command',
+        'leaves no child running after SIGTERM, even one that inherited no environment or descriptors',
+      ),
     ],
   },
   {
@@ -32,7 +43,7 @@ export const PROCESSES = [
     section: '14',
     rule: 'An argument that is not valid UTF-8 is rejected, so that two different keys never become the same key.',
     patches: [patch('cli/arguments/input-encoding', '?.equals(Buffer.from(argument)) === true', '!== undefined')],
-    killers: [test('cli/arguments/input-encoding', 'is refused if it stands for an invalid byte')],
+    killers: [test('cli/arguments/input-encoding', 'is rejected if the character replaces an invalid UTF-8 byte')],
   },
   {
     name: 'directory-sync-error-is-ignored',
@@ -48,6 +59,6 @@ export const PROCESSES = [
     section: '6',
     rule: "On macOS a reserved number is used only after the drive's cache is flushed.",
     patches: [patch('storage/level', "process.platform !== 'darwin'", "process.platform !== 'aix'")],
-    killers: [test('storage/platforms', "a reserved number counts only after the drive's cache is flushed")],
+    killers: [test('storage/platforms', "writing a counter also flushes the drive's cache")],
   },
 ];

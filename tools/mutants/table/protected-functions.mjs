@@ -22,7 +22,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/approvals/require-approval',
-        'runs once for concurrent and later identical calls, and says that a result is stored',
+        'runs once for concurrent and later identical calls, and prints that it returns a stored result',
       ),
     ],
   },
@@ -32,7 +32,7 @@ export const PROTECTED_FUNCTIONS = [
     rule: 'Two functions with the same name do not share a ticket.',
     patches: [patch('client/approvals/recent-calls', '(sources.get(action) ?? source) !== source', 'false')],
     killers: [
-      test('client/approvals/require-approval', 'does not take the ticket of another function with the same name'),
+      test('client/approvals/require-approval', 'does not use the ticket of another function with the same name'),
     ],
   },
   {
@@ -40,14 +40,21 @@ export const PROTECTED_FUNCTIONS = [
     section: '15',
     rule: 'Identical calls on two instances do not share a ticket.',
     patches: [patch('client/approvals/recent-calls', 'first.deref() !== receiver', 'false')],
-    killers: [test('client/approvals/require-approval', 'does not take the ticket of another instance')],
+    killers: [
+      test('client/approvals/require-approval', 'does not use the ticket of the same method on another object'),
+    ],
   },
   {
     name: 'approved-call-in-a-database-store',
     section: '15',
     rule: 'A protected function cannot use a store that runs it again after a rollback.',
     patches: [patch('client/approvals/approval-options', 'store?.rollsBack !== false', 'false')],
-    killers: [test('client/approvals/require-approval', 'refuses a store that would run the function again')],
+    killers: [
+      test(
+        'client/approvals/require-approval',
+        'rejects a transactional store, which would run the function again after a rollback',
+      ),
+    ],
   },
   {
     name: 'approved-call-runs-after-abort',
@@ -62,7 +69,10 @@ export const PROTECTED_FUNCTIONS = [
     rule: 'One call runs a protected function at most once.',
     patches: [patch('client/approvals/run-approved', ' || this.hasRun ||', ' ||')],
     killers: [
-      test('client/approvals/require-approval', 'reports no_effect, and gets a new ticket only in the next call'),
+      test(
+        'client/approvals/require-approval',
+        'fails with NO_EFFECT if it reports no effect, and runs again on the next call',
+      ),
     ],
   },
   {
@@ -103,7 +113,7 @@ export const PROTECTED_FUNCTIONS = [
     killers: [
       test(
         'client/approvals/local-setup',
-        'creates a policy for a new kind, and never replaces a policy of the operators',
+        'ensureLocalPolicy creates a policy for a new ticket kind, and never replaces an existing policy',
       ),
     ],
   },

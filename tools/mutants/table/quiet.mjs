@@ -9,7 +9,7 @@ export const QUIET = [
     section: '10.1',
     rule: 'A member with work ignores the quiet interval that a peer announces.',
     patches: [patch('member/quiet-mode', '? Infinity : this.endedAt', '? Infinity : Infinity')],
-    killers: [test(SWARM, 'does not hide silence from members that have work')],
+    killers: [test(SWARM, 'does not delay crash detection by active members')],
   },
   {
     name: 'quiet-interval-unbounded',

@@ -7,7 +7,7 @@ export const RECOVERY = [
     section: '7.12',
     rule: 'A snapshot belongs to the trusted swarm.',
     patches: [patch('recovery/snapshot-verifier', '(trusted ?? id)', 'id')],
-    killers: [test('recovery/snapshot', 'is invalid with another swarm')],
+    killers: [test('recovery/snapshot', 'is invalid with an unexpected swarm id')],
   },
   {
     name: 'snapshot-of-any-state',
@@ -21,14 +21,14 @@ export const RECOVERY = [
     section: '7.12',
     rule: 'A state without a certificate matches the genesis.',
     patches: [patch('recovery/snapshot-verifier', '=== this.head.genesis.predecessor?.initialState', "!== ''")],
-    killers: [test('recovery/snapshot', 'proves its initial state with its genesis')],
+    killers: [test('recovery/snapshot', 'rejects a snapshot whose initial state does not match the genesis')],
   },
   {
     name: 'snapshot-of-any-decision',
     section: '7.12',
     rule: 'Each decision in a snapshot is certified.',
     patches: [patch('recovery/snapshot-verifier', 'must(failed === undefined,', 'must(true,')],
-    killers: [test('recovery/snapshot', 'is invalid with a decision of a minority')],
+    killers: [test('recovery/snapshot', 'is invalid with a decision signed by less than a quorum')],
   },
   {
     name: 'snapshot-extends-ended-epoch',
@@ -49,21 +49,21 @@ export const RECOVERY = [
     section: '7.12',
     rule: 'A snapshot is not certified before the pinned epoch.',
     patches: [patch('recovery/snapshot-verifier', 'epoch >= pin.epoch', 'true')],
-    killers: [test('recovery/snapshot', 'is invalid with a state before the pin')],
+    killers: [test('recovery/snapshot', 'is invalid with a state older than the pinned epoch')],
   },
   {
     name: 'snapshot-skips-checkpoints',
     section: '7.12',
     rule: 'A verifier executes decisions as the members do.',
     patches: [patch('recovery/snapshot-verifier', 'ledger.checkpoint();', ';')],
-    killers: [test('recovery/snapshot', 'forgets clients at checkpoints, as the members do')],
+    killers: [test('recovery/snapshot', 'evicts old clients at checkpoints during replay, as the members do')],
   },
   {
     name: 'successor-id-without-state',
     section: '7.13',
     rule: 'The swarm id covers the initial state.',
     patches: [patch('protocol/epochs/predecessor', '.digest(initialState)', '')],
-    killers: [test('recovery/snapshot', 'has an id that covers its predecessor')],
+    killers: [test('recovery/snapshot', 'has a swarm id that depends on every predecessor field of the genesis')],
   },
   {
     name: 'successor-starts-from-any-state',
@@ -91,7 +91,9 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'Revisions exceed those of every earlier swarm.',
     patches: [patch('shared-state/successor-state', 'stoppedAt * 1000', '2 ** 40')],
-    killers: [test('shared-state/successor-state', 'continues above an earlier successor of the same snapshot')],
+    killers: [
+      test('shared-state/successor-state', 'uses higher revisions than an earlier restore of the same snapshot'),
+    ],
   },
   {
     name: 'successor-keeps-leased-keys',
@@ -99,7 +101,10 @@ export const RECOVERY = [
     rule: 'Keys end with their leases.',
     patches: [patch('shared-state/successor-state', 'isLeased || ', '')],
     killers: [
-      test('shared-state/successor-state', 'has the keys, namespaces and limits, but nothing that depends on a lease'),
+      test(
+        'shared-state/successor-state',
+        'keeps keys, namespaces and limits, but drops leases with their keys and locks',
+      ),
     ],
   },
   {
@@ -108,7 +113,10 @@ export const RECOVERY = [
     rule: 'Leases, locks and pending changes are not inherited.',
     patches: [patch('shared-state/successor-state', ' || !inherited.has(storageKey[0])', '')],
     killers: [
-      test('shared-state/successor-state', 'has the keys, namespaces and limits, but nothing that depends on a lease'),
+      test(
+        'shared-state/successor-state',
+        'keeps keys, namespaces and limits, but drops leases with their keys and locks',
+      ),
     ],
   },
   {
@@ -116,98 +124,116 @@ export const RECOVERY = [
     section: '7.13',
     rule: 'A finished ticket does not run again.',
     patches: [patch('shared-state/successor-state', "'ticketKey',", '')],
-    killers: [test('shared-state/successor-state', 'knows the keys of finished tickets')],
+    killers: [test('shared-state/successor-state', 'returns the finished ticket for a repeated request')],
   },
   {
     name: 'successor-continues-watches',
     section: '7.13',
     rule: 'A watcher of the old swarm reads the state again.',
     patches: [patch('shared-state/successor-state', 'history.compacted = store.revision;', '')],
-    killers: [test('shared-state/successor-state', 'makes watchers of the old swarm read again')],
+    killers: [test('shared-state/successor-state', 'has no change history for watchers of the old swarm')],
   },
   {
     name: 'successor-keeps-grants',
     section: '7.13',
     rule: 'Every open ticket becomes unsure.',
     patches: [patch('shared-state/tickets/inherit', "ticket.state === 'unsure'", "ticket.state !== 'started'")],
-    killers: [test('shared-state/successor-state', 'lets operators settle a ticket that was granted')],
+    killers: [
+      test('shared-state/successor-state', 'lets only operators record the outcome of a ticket that was granted'),
+    ],
   },
   {
     name: 'successor-reserves-nothing',
     section: '7.13',
     rule: 'Every unsure ticket reserves its cost.',
     patches: [patch('shared-state/tickets/inherit', 'budgets.reserve(ticket, time);', '')],
-    killers: [test('shared-state/successor-state', 'lets operators settle a ticket that was asked')],
+    killers: [
+      test('shared-state/successor-state', 'lets only operators record the outcome of a ticket that was asked'),
+    ],
   },
   {
     name: 'successor-settles-early',
     section: '7.13',
     rule: "No ticket is settled while the old swarm's receipt may be valid.",
     patches: [patch('shared-state/tickets/inherit', ' + policies.recordedIn(ticket).receipt_ms', '')],
-    killers: [test('shared-state/successor-state', 'lets operators settle a ticket that was granted')],
+    killers: [
+      test('shared-state/successor-state', 'lets only operators record the outcome of a ticket that was granted'),
+    ],
   },
   {
     name: 'successor-not-halted',
     section: '7.13',
     rule: 'A successor starts halted.',
     patches: [patch('shared-state/tickets/inherit', 'haltAll(parts);', '')],
-    killers: [test('shared-state/successor-state', 'is halted with a warning, and keeps the other halts')],
+    killers: [test('shared-state/successor-state', 'halts all tickets with a warning, and keeps existing halts')],
   },
   {
     name: 'successor-store-by-own-id',
     section: '7.13',
     rule: 'Ticket stores keep the id of the first swarm.',
     patches: [patch('client/tickets/with-ticket', 'tickets.originId', 'tickets.swarmId')],
-    killers: [test('client/tickets/successor-store', 'an executor finds its records after the swarm id has changed')],
+    killers: [
+      test(
+        'client/tickets/successor-store',
+        'withTicket returns the stored result instead of running again after the swarm id has changed',
+      ),
+    ],
   },
   {
     name: 'successor-restarts-from-snapshot',
     section: '7.13',
     rule: 'A member keeps the state that it has stored.',
     patches: [patch('node/member/initial-state', 'recovered.state ?? ', '')],
-    killers: [test('node/member/initial-state', 'keeps a later state that is not yet stable')],
+    killers: [
+      test(
+        'node/member/initial-state',
+        'keeps its own newer state instead of the snapshot, even without a stable checkpoint',
+      ),
+    ],
   },
   {
     name: 'succession-by-one-operator',
     section: '7.11',
     rule: 'A succession needs the operator threshold.',
     patches: [patch('client/epochs/verify-succession', 'signers.length >= threshold', 'signers.length >= 1')],
-    killers: [test('cli/snapshot/recovery', 'in the format with one signature follows a threshold of 2')],
+    killers: [
+      test('cli/snapshot/recovery', 'in the single-signature format is valid only for threshold 1 (threshold 2)'),
+    ],
   },
   {
     name: 'succession-counts-twice',
     section: '7.11',
     rule: 'Each operator counts once.',
     patches: [patch('client/epochs/verify-succession', '[...new Set(signers)]', 'signers')],
-    killers: [test('cli/snapshot/recovery', 'needs the threshold of different operators')],
+    killers: [test('cli/snapshot/recovery', 'needs signatures from the threshold number of distinct operators')],
   },
   {
     name: 'succession-of-earlier-epoch',
     section: '7.11',
     rule: 'A succession includes the pinned epoch.',
     patches: [patch('client/epochs/verify-succession', 'outdated === undefined', 'true')],
-    killers: [test('cli/snapshot/recovery', 'that omits a known epoch is neither valid nor signed')],
+    killers: [test('cli/snapshot/recovery', 'cannot be verified or signed if it omits a known epoch')],
   },
   {
     name: 'succession-of-other-origin',
     section: '7.11',
     rule: 'A successor keeps the origin of the old swarm.',
     patches: [patch('client/epochs/verify-succession', ' && predecessor.originId === originId(hash, genesis)', '')],
-    killers: [test('cli/snapshot/recovery', 'is signed only for the named successor and its state')],
+    killers: [test('cli/snapshot/recovery', 'is not signed for a wrong initial state or a second successor')],
   },
   {
     name: 'succession-signed-unchecked',
     section: '7.11',
     rule: 'An operator signs only a state that follows from the snapshot.',
     patches: [patch('cli/commands/membership/sign-succession', 'initialStateFor(predecessor, snapshot);', '')],
-    killers: [test('cli/snapshot/recovery', 'is signed only for the named successor and its state')],
+    killers: [test('cli/snapshot/recovery', 'is not signed for a wrong initial state or a second successor')],
   },
   {
     name: 'succession-from-extended-epoch',
     section: '7.11',
     rule: 'An operator signs for no snapshot that continues an epoch after its known end.',
     patches: [patch('cli/commands/membership/sign-succession', 'epoch <= chain.changes.length', 'true')],
-    killers: [test('cli/snapshot/recovery', 'is not signed for a snapshot in which retired keys extend their epoch')],
+    killers: [test('cli/snapshot/recovery', 'is not signed for a snapshot forged with the keys of an ended epoch')],
   },
   {
     name: 'snapshot-replaces-newer',
@@ -217,7 +243,7 @@ export const RECOVERY = [
     killers: [
       test(
         'cli/snapshot/recovery',
-        'a saved snapshot is replaced neither by an older one nor by that of another swarm',
+        '`snapshot save` does not overwrite a newer snapshot or a snapshot of another swarm',
       ),
     ],
   },
@@ -232,6 +258,6 @@ export const RECOVERY = [
         'true',
       ),
     ],
-    killers: [test('cli/snapshot/recovery', 'is signed only for the named successor and its state')],
+    killers: [test('cli/snapshot/recovery', 'is not signed for a wrong initial state or a second successor')],
   },
 ];

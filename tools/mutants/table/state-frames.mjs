@@ -8,7 +8,7 @@ export const STATE_FRAMES = [
     rule: 'A WebSocket frame for the shared state requires the role that the table of operations specifies.',
     patches: [patch('node/live/state-calls', '!hasRole(caller, role)', "!hasRole(caller, 'reader')")],
     killers: [
-      test('node/live/live-server', 'takes put_key from the role that the table names, and answers as over HTTP'),
+      test('node/live/live-server', "enforces the required role for put_key, and responds in the HTTP API's format"),
     ],
   },
   {
@@ -16,9 +16,7 @@ export const STATE_FRAMES = [
     section: '14',
     rule: 'A WebSocket watch continues from the revision at which its last frame ended.',
     patches: [patch('node/live/state-watches', 'watch.after = found.revision', 'watch.after = view.revision')],
-    killers: [
-      test('node/live/state-watches', 'miss no change and tell none twice, whatever is written while they catch up'),
-    ],
+    killers: [test('node/live/state-watches', 'deliver each change exactly once despite writes during catch-up')],
   },
   {
     name: 'socket-watch-hides-gap',
@@ -31,6 +29,6 @@ export const STATE_FRAMES = [
         'view.changes({ of, prefix, after: Math.max(after, view.usage.compacted) })',
       ),
     ],
-    killers: [test('node/live/state-watches', 'end with COMPACTED in place of a gap, and do not begin behind one')],
+    killers: [test('node/live/state-watches', 'fail with COMPACTED instead of skipping compacted changes')],
   },
 ];

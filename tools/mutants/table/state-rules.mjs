@@ -7,7 +7,7 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A write with `if_revision` succeeds only if the key has that revision.',
     patches: [patch('shared-state/keys', 'wanted !== undefined && wanted !== found', 'false')],
-    killers: [test('shared-state/keys', 'changes nothing: update of another revision')],
+    killers: [test('shared-state/keys', 'leaves the state unchanged: update with a wrong revision')],
   },
   {
     name: 'transaction-in-part',
@@ -16,35 +16,35 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/transaction', 'keys.refusal(caller, writes)', 'keys.refusal(caller, writes.slice(0, 1))'),
     ],
-    killers: [test('shared-state/keys', 'makes no write when a later step is NOT_PERMITTED')],
+    killers: [test('shared-state/keys', 'writes nothing when a later step fails with NOT_PERMITTED')],
   },
   {
     name: 'state-without-limit',
     section: '14',
     rule: "A client's request cannot make the state exceed its limits.",
     patches: [patch('shared-state/keys', 'return store.lackOfRoom(bytes, keys);', 'return undefined;')],
-    killers: [test('shared-state/keys', 'keys of 4 is just enough for {"op":"put","key":"c","value":"v"}')],
+    killers: [test('shared-state/keys', 'need keys to be at least 4 to allow {"op":"put","key":"c","value":"v"}')],
   },
   {
     name: 'request-in-two-writings',
     section: '14',
     rule: 'A request must be in canonical JSON, so that it has only one encoding.',
     patches: [patch('shared-state/read-request', 'canonicalJson(json) === written', "canonicalJson(json) !== ''")],
-    killers: [test('shared-state/read-request', 'is refused for a field twice')],
+    killers: [test('shared-state/read-request', 'is rejected if it has a duplicate field')],
   },
   {
     name: 'namespace-open-to-all',
     section: '14',
     rule: 'Only the listed writers may write in a namespace.',
     patches: [patch('shared-state/namespaces', 'this.writers.get(nearest)?.has(id) === true', "id !== ''")],
-    killers: [test('shared-state/permissions', 'refuses a stranger in a namespace')],
+    killers: [test('shared-state/permissions', 'rejects a write in a namespace by an unlisted client')],
   },
   {
     name: 'own-prefix-open-to-all',
     section: '14',
     rule: 'Only the client with that id may write under `~<id>/`.',
     patches: [patch('shared-state/namespaces', 'name.startsWith(`~${id}/`)', "name.includes('/')")],
-    killers: [test('shared-state/permissions', "refuses a write below another client's id")],
+    killers: [test('shared-state/permissions', "rejects a write under another client's private prefix")],
   },
   {
     name: 'limits-set-by-anybody',
@@ -53,14 +53,14 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/namespaces', 'isOperator ? undefined : fail(', 'isOperator || true ? undefined : fail('),
     ],
-    killers: [test('shared-state/permissions', 'refuses limits from a client')],
+    killers: [test('shared-state/permissions', 'rejects set_limits from a client')],
   },
   {
     name: 'delegation-for-anybody',
     section: '14',
     rule: 'A delegation is valid only for the client that it names.',
     patches: [patch('shared-state/callers', '`${delegate} ${as.key} ${as.signature}`', '`${as.key} ${as.signature}`')],
-    killers: [test('shared-state/permissions', 'refuses a delegation to another client')],
+    killers: [test('shared-state/permissions', 'rejects a delegation to another client')],
   },
   {
     name: 'lease-of-another-used',
@@ -69,14 +69,14 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/leases', 'return lease.owner === caller.id ? lease', "return caller.id !== '' ? lease"),
     ],
-    killers: [test('shared-state/permissions', "refuses the end of another client's lease")],
+    killers: [test('shared-state/permissions', "rejects the revocation of another client's lease")],
   },
   {
     name: 'word-on-another-renewal',
     section: '14',
     rule: "A member's expiry vote counts only for the renewal that it names.",
     patches: [patch('shared-state/leases', 'lease?.renewals !== renewals', 'lease === undefined')],
-    killers: [test('shared-state/leases', 'stays on words about an earlier renewal')],
+    killers: [test('shared-state/leases', 'ignores expiry votes for an earlier renewal')],
   },
   {
     name: 'words-outlive-a-renewal',
@@ -85,14 +85,14 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/leases', 'renewals: lease.renewals + 1, expiredBy: []', 'renewals: lease.renewals + 1'),
     ],
-    killers: [test('shared-state/leases', 'forgets the words before a renewal')],
+    killers: [test('shared-state/leases', 'discards its expiry votes when it is renewed')],
   },
   {
     name: 'words-outlive-an-epoch',
     section: '14',
     rule: 'The expiry votes that end a lease must all come from one epoch.',
     patches: [patch('shared-state/expiry', 'votes.epoch === epoch ? votes.expiredBy : []', 'votes.expiredBy')],
-    killers: [test('shared-state/leases', 'forgets the words of an earlier epoch')],
+    killers: [test('shared-state/leases', 'discards expiry votes of an earlier epoch')],
   },
   {
     name: 'renewal-not-counted-anew',
@@ -105,7 +105,7 @@ export const STATE_RULES = [
         'if (known !== undefined) return known;',
       ),
     ],
-    killers: [test('shared-state/lease-clock', 'begins anew with a renewal')],
+    killers: [test('shared-state/lease-clock', 'restarts when the lease is renewed')],
   },
   {
     name: 'lock-for-one-more',
@@ -125,14 +125,14 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A watcher is notified if changes that it has not received were compacted.',
     patches: [patch('shared-state/history', 'after < this.compacted', 'after + 1 < this.compacted')],
-    killers: [test('shared-state/history', 'tells nothing of a revision of which a part is gone')],
+    killers: [test('shared-state/history', 'returns no changes of a partly compacted revision')],
   },
   {
     name: 'revision-told-in-part',
     section: '14',
     rule: 'A watch response contains either all changes of a revision or none.',
     patches: [patch('shared-state/history', 'revision > reached && (resultBytes', '(resultBytes')],
-    killers: [test('shared-state/history', 'ends a large answer between two revisions')],
+    killers: [test('shared-state/history', 'splits a large response only between revisions')],
   },
   {
     name: 'work-without-a-budget',
@@ -140,10 +140,7 @@ export const STATE_RULES = [
     rule: 'The work of executing one envelope is bounded.',
     patches: [patch('shared-state/work-limit', ' && spent.steps <= max.steps', '')],
     killers: [
-      test(
-        'shared-state/work-limit',
-        'ends requests that walk far for a small answer, at the same one on a member that has read or restarted',
-      ),
+      test('shared-state/work-limit', 'stops long scans at the same request whether or not the member has restarted'),
     ],
   },
   {
@@ -153,7 +150,7 @@ export const STATE_RULES = [
     patches: [
       patch('shared-state/work-limit', "request.op === 'renew' || request.op === 'expire'", "request.op === 'renew'"),
     ],
-    killers: [test('shared-state/work-limit', 'never puts off the time of a lease')],
+    killers: [test('shared-state/work-limit', 'never rejects lease renewals or expiry votes')],
   },
   {
     name: 'answer-of-one-believed',
@@ -166,7 +163,7 @@ export const STATE_RULES = [
         'attestations.filter((each) => attesterOf(basis, bytes, each) !== undefined).length > committee.f',
       ),
     ],
-    killers: [test('shared-state/attestation', 'signed by one member twice')],
+    killers: [test('shared-state/attestation', 'are counted once per member')],
   },
   {
     name: 'state-request-executed-twice',
@@ -179,21 +176,28 @@ export const STATE_RULES = [
         "if (outcome === OUTCOMES.decided || request.category === 'state') outcome = this.apply(",
       ),
     ],
-    killers: [test('modules/shared-state/module', 'executes a request only with a fresh nonce and in time')],
+    killers: [test('modules/shared-state/module', 'skips a request that has a used nonce or has expired')],
   },
   {
     name: 'pages-of-another-state',
     section: '14',
     rule: 'A state is restored only with the pages that match its root digest.',
     patches: [patch('consensus/modules/module-states', 'version?.digest !== pages', 'version === undefined')],
-    killers: [test('modules/shared-state/module', 'is not restored without its pages, or with those of another state')],
+    killers: [
+      test(
+        'modules/shared-state/module',
+        'cannot be restored if the Merkle pages are missing or belong to another state',
+      ),
+    ],
   },
   {
     name: 'pages-beside-the-digest',
     section: '14',
     rule: 'The state digest covers the root of the page tree.',
     patches: [patch('protocol/messages/state-chunks', ', ...beside);', ');')],
-    killers: [test('protocol/log/shared-state', 'offer no state with another root than the certified one')],
+    killers: [
+      test('protocol/log/shared-state', 'rejects a state offer that differs from its certificate: another root'),
+    ],
   },
   {
     name: 'state-in-protocol-1',
@@ -206,14 +210,14 @@ export const STATE_RULES = [
         'false',
       ),
     ],
-    killers: [test('protocol/log/shared-state', 'in protocol 1 makes a batch and a relay malformed')],
+    killers: [test('protocol/log/shared-state', 'require protocol 2: in protocol 1 the rejection code is malformed')],
   },
   {
     name: 'state-whole-without-pages',
     section: '14',
     rule: 'A transferred state is installed only after all its pages have arrived.',
     patches: [patch('member/transfer/state-parts', ' && this.tree?.isWhole !== false', '')],
-    killers: [test('member/transfer/state-parts', 'is not whole without its pages')],
+    killers: [test('member/transfer/state-parts', 'is incomplete while pages are missing')],
   },
   {
     name: 'pages-not-synced',
@@ -233,14 +237,14 @@ export const STATE_RULES = [
         '.finally(() => writer.close()))) await nextTurn();',
       ),
     ],
-    killers: [test('storage/pages/page-store', 'keeps the old files when it is closed in the middle of a copy')],
+    killers: [test('storage/pages/page-store', 'keeps the old files if it is closed during compaction')],
   },
   {
     name: 'reader-writes',
     section: '14',
     rule: 'A caller with the reader role may submit only envelopes that contain only reads.',
     patches: [patch('node/api/attested-api', 'isFailure(request) || !isRead(request)', 'isFailure(request)')],
-    killers: [test('node/api/attested', 'of a reader may only read')],
+    killers: [test('node/api/attested', 'is rejected by the read endpoint unless it contains only reads')],
   },
   {
     name: 'latest-without-a-barrier',
@@ -253,16 +257,19 @@ export const STATE_RULES = [
         "read === 'latest'",
       ),
     ],
-    killers: [test('node/api/state', 'are read by /key?key=a without a decision, or with 1 if no quorum answers')],
+    killers: [
+      test(
+        'node/api/state',
+        'serves /key?key=a without consensus, or with 1 consensus rounds if the quorum read fails',
+      ),
+    ],
   },
   {
     name: 'lease-by-time-of-day',
     section: '14',
     rule: 'A member measures a ttl with a monotonic clock.',
     patches: [patch('node/state/member-state', 'committee().epoch, monotonicMs())', 'committee().epoch, Date.now())')],
-    killers: [
-      test('node/state/member-state', 'counts a ttl by its monotonic clock alone, whatever the time of day does'),
-    ],
+    killers: [test('node/state/member-state', 'measure a TTL with the monotonic clock, ignoring wall clock changes')],
   },
   {
     name: 'attester-believed',
@@ -275,7 +282,7 @@ export const STATE_RULES = [
         'const member = response === undefined ? undefined : committee.indexOf(node);',
       ),
     ],
-    killers: [test('node/api/attested', 'is executed once, also when too few have signed the first answer')],
+    killers: [test('node/api/attested', 'is not executed again when retried after too few members signed the result')],
   },
   {
     name: 'signatures-requested-for-a-forgery',
@@ -289,7 +296,7 @@ export const STATE_RULES = [
       ),
     ],
     killers: [
-      test('node/api/attested', 'causes no request for a signature if it is forged, or if the pool rejects it'),
+      test('node/api/attested', "triggers no request for a peer's signature if it is forged or the pool is full"),
     ],
   },
   {
@@ -297,8 +304,6 @@ export const STATE_RULES = [
     section: '14',
     rule: 'A member responds to a signed watch before the other members compact the changes that they must attest.',
     patches: [patch('node/api/attested-api', ' && bytes <= bytesMax', '')],
-    killers: [
-      test('node/api/attested', 'of a quiet prefix is signed before the changes of other keys push its beginning out'),
-    ],
+    killers: [test('node/api/attested', 'returns early, before writes to other keys compact its start revision')],
   },
 ];

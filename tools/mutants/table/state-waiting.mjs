@@ -25,22 +25,19 @@ export const STATE_WAITING = [
       "const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;",
       "this.grant(head, fence); const question = { of: 'locks', prefix: this.name, after: fence - 1 } as const;",
     ],
-    [WAITERS, 'get the lock, and only in their turn, when a member says that it holds the lock'],
+    [WAITERS, 'get the lock, and only in their turn, when a member falsely reports the waiter as the holder'],
   ),
   mutant(
     'waiter-asks-one-member',
     'A lock waiter asks more than one member whether it has acquired the lock.',
     ['client/state/lock-queue', 'void this.crossCheck(head, signal, asked.leave);', ''],
-    [WAITERS, 'get the lock, and only in their turn, when a member withholds its turn'],
+    [WAITERS, 'get the lock, and only in their turn, when a member hides that the waiter got the lock'],
   ),
   mutant(
     'saved-time-of-other-renewal',
     "A lease's saved elapsed time applies only to the renewal for which it was measured.",
     ['shared-state/lease-clock', 'savedRenewals === renewals ? elapsedMs : 0', 'elapsedMs'],
-    [
-      'shared-state/lease-clock',
-      'applies a saved time only to its own renewal, while the log is replayed and after it',
-    ],
+    ['shared-state/lease-clock', 'applies a saved elapsed time only to the renewal for which it was saved'],
   ),
   mutant(
     'ttl-starts-again',
@@ -50,7 +47,7 @@ export const STATE_WAITING = [
       'this.clock = new LeaseClock(ports.identity.nodeId, ports.savedTimes.restored)',
       'this.clock = new LeaseClock(ports.identity.nodeId)',
     ],
-    ['node/state/member-state', 'continues a ttl after a crash, without the downtime'],
+    ['node/state/member-state', 'continue a TTL after a crash, without counting the downtime'],
   ),
   mutant(
     'saved-time-unchecked',
@@ -62,13 +59,13 @@ export const STATE_WAITING = [
     'ttl-lease-revoked-in-use',
     '`put --ttl` does not revoke a lease that other keys or locks use.',
     [TTL_LEASES, ' && leases[0].attached === 1', ''],
-    [TTL_LEASES, 'leave alone a lease of a program with the same key, and one that a user has put to other use'],
+    [TTL_LEASES, "are cleaned up without revoking an application's lease or a lease that another key uses"],
   ),
   mutant(
     'ttl-lease-revoked-unsigned',
     '`put --ttl` revokes a lease only after a signed read shows that the key no longer uses the lease.',
     [TTL_LEASES, 'entry?.lease !== holder.lease && ', ''],
-    [TTL_LEASES, 'are not revoked because one member calls them unused'],
+    [TTL_LEASES, 'are not revoked when one member falsely reports them as unused'],
   ),
   mutant(
     'client-believes-future-revision',
@@ -78,18 +75,18 @@ export const STATE_WAITING = [
       'throw new UnreachableError(`a member has not reached revision ${revision}`, { cause: thrown });',
       '',
     ],
-    ['client/state/reached', 'does not end a watch while only a liar answers'],
+    ['client/state/reached', 'a watch keeps retrying while it receives only false FUTURE_REVISION responses'],
   ),
   mutant(
     'future-cursor-without-quorum',
     'A member reports a cursor as being in the future only after heartbeats from a quorum confirm that.',
     ['node/api/reached', '!committee.isQuorum(committee.isVoter(self) ? [self, ...below] : below)', 'false'],
-    ['node/api/reached', 'is judged correctly when no quorum is heard'],
+    ['node/api/reached', 'is accepted if no quorum is reachable'],
   ),
   mutant(
     'future-cursor-from-backlog',
     "Old heartbeats in a member's backlog do not show that a cursor is in the future.",
     ['node/api/reached', 'let sinceMs = Infinity;', 'let sinceMs = startMs;'],
-    ['node/api/reached', 'is not judged by old heartbeats that the broker is still delivering'],
+    ['node/api/reached', 'is not rejected based on old heartbeats that the broker is still delivering'],
   ),
 ];

@@ -21,7 +21,7 @@ export const SWARM_KEY = [
         'member !== undefined ? member',
       ),
     ],
-    killers: [agreement('an isolated member')],
+    killers: [agreement('rejects a dealing from an isolated member')],
   },
   {
     name: 'deals-again',
@@ -34,14 +34,14 @@ export const SWARM_KEY = [
         'if (parts > DEALING_PARTS_MAX)',
       ),
     ],
-    killers: [agreement('a second one of a member')],
+    killers: [agreement('are rejected for a repeated dealer')],
   },
   {
     name: 'claims-again',
     section: '9',
     rule: 'Each member may submit only one key claim.',
     patches: [patch('modules/swarm-key/key-agreement', 'if (this.claims.has(sender))', 'if (sender < 0)')],
-    killers: [agreement('that differ do not add up, and a member claims once')],
+    killers: [agreement('do not form a quorum if they differ, and each member may claim only once')],
   },
   {
     name: 'claim-unsigned',
@@ -54,7 +54,7 @@ export const SWARM_KEY = [
         'if (memberKey === undefined || !verify(memberKey, bytes, signature) === undefined)',
       ),
     ],
-    killers: [agreement("with another member's signature do not count")],
+    killers: [agreement("are rejected with another member's signature")],
   },
   {
     name: 'key-of-few',
@@ -67,7 +67,7 @@ export const SWARM_KEY = [
         '!committee.hasHonest(same.map(([sender]) => sender))',
       ),
     ],
-    killers: [agreement('of a quorum make the key, and certify it')],
+    killers: [agreement('complete the key generation with a certificate when a quorum agrees')],
   },
   {
     name: 'old-dealing-in-new-epoch',
@@ -76,7 +76,7 @@ export const SWARM_KEY = [
     patches: [
       patch('modules/swarm-key/key-agreement', 'if (request.epoch !== committee.epoch)', 'if (request.epoch < 0)'),
     ],
-    killers: [agreement('one of another epoch')],
+    killers: [agreement('are rejected for a wrong epoch')],
   },
   {
     name: 'part-unchecked',
@@ -89,7 +89,7 @@ export const SWARM_KEY = [
         'if (signature.length > 0)',
       ),
     ],
-    killers: [test('node/swarm-key/key-ceremony', 'leaves out a forged part, and says whose it is')],
+    killers: [test('node/swarm-key/key-ceremony', 'excludes a forged partial signature, and reports its sender')],
   },
   {
     name: 'compact-certificate-unchecked',
@@ -102,6 +102,6 @@ export const SWARM_KEY = [
         'const message = swarmDecisionBytes(domain, place.sequence, place.batchDigest);\n    if (message.length === signature.length)',
       ),
     ],
-    killers: [test('client/decisions/verify-compact', 'fails with any change of it, or of the key')],
+    killers: [test('client/decisions/verify-compact', 'is rejected after any change to the certificate or the key')],
   },
 ];

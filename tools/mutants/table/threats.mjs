@@ -16,7 +16,7 @@ export const THREATS = [
     section: '12.3',
     rule: "Copies of a member's messages that an outsider sends do not count as flooding by that member.",
     patches: [patch('threats/detectors/flooding', "if (novelty !== 'new' || ", 'if (')],
-    killers: [detects('is none where a stranger copies what a member said')],
+    killers: [detects('reports nothing for many copies of one signed message')],
   },
   {
     name: 'blamed-for-being-heard',
@@ -24,9 +24,7 @@ export const THREATS = [
     rule: "Votes for decided batches do not count as flooding, even if the other members' votes were not observed.",
     patches: [patch('threats/detectors/flooding', 'Math.max(votes, ', 'Math.max(0, ')],
     killers: [
-      detects(
-        'is none where the votes of all others are kept from here, while they say that the swarm decides as fast',
-      ),
+      detects("reports nothing if only one member's votes arrive, but their rate matches the reported decisions"),
     ],
   },
   {
@@ -34,28 +32,30 @@ export const THREATS = [
     section: '12.3',
     rule: 'A member is blamed only for the parts of a message that its signature covers.',
     patches: [patch('threats/observation', 'SIGNED_WHOLE.includes(kind) && ', '')],
-    killers: [test('threats/observation', 'is nobody’s fault where whoever carries the message can exchange it')],
+    killers: [
+      test('threats/observation', 'does not blame the signer for invalid content that can be replaced in transit'),
+    ],
   },
   {
     name: 'blamed-for-lost-votes',
     section: '12.3',
     rule: 'A member is not accused of a missing vote, because the broker may have lost the vote.',
     patches: [patch('threats/detectors/participation', 'shareOf(missed), []', 'shareOf(missed), [name]')],
-    killers: [detects('show whom it looks like, and accuse nobody: a broker may have lost them')],
+    killers: [detects('suspects the member without accusing it, because the broker may have lost the votes')],
   },
   {
     name: 'leader-blamed-for-a-cut',
     section: '12.3',
     rule: 'A leader that was cut off from the other members is not blamed for its silence.',
     patches: [patch('threats/leader-suspicion', 'if (!swarmModel.isCutOff(raised.name)) this', 'this')],
-    killers: [detects('is not when it was out of their reach')],
+    killers: [detects('does not accuse a leader that the members could not reach')],
   },
   {
     name: 'leader-blamed-by-one',
     section: '12.3',
     rule: 'A leader is suspected of censoring a request only if more than f members know the request.',
     patches: [patch('threats/waiting-requests', '[committee.f]', '[0]')],
-    killers: [detects('that one member alone knows is not: it may have invented it')],
+    killers: [detects('does not accuse the leader if only one member reports the skipped request')],
   },
   {
     name: 'leader-blamed-for-a-lost-proposal',
@@ -68,14 +68,14 @@ export const THREATS = [
         'const untilMs: number | undefined = atMs;',
       ),
     ],
-    killers: [detects('is no request that the leader leaves out')],
+    killers: [detects('reports no censorship when later requests are ordered')],
   },
   {
     name: 'blamed-for-having-been-away',
     section: '12.3',
     rule: 'A member that has just returned is not expected to vote.',
     patches: [patch('threats/swarm-model', 'return sinceMs - member.returnedAtMs > RETURNING_MS;', 'return true;')],
-    killers: [detects('are nothing odd of a member that was away')],
+    killers: [detects('ignores missing votes of a member that was offline')],
   },
   {
     name: 'help-taken-for-a-replay',
@@ -85,8 +85,8 @@ export const THREATS = [
       patch('threats/detectors/replay', 'return [observed.by, ...receivers].every(', 'return receivers.every('),
     ],
     killers: [
-      detects('are the help of a member that lags, and takes the others to be where it is'),
-      detects('are what a member asked for before it was started anew: a view that the others have entered since'),
+      detects('ignores old votes that are resent by a lagging member'),
+      detects("ignores a restarted member's repeated VIEW-CHANGE for a view that the others have entered"),
     ],
   },
   {
@@ -100,29 +100,27 @@ export const THREATS = [
         'return 0;',
       ),
     ],
-    killers: [detects('while all stand still is not: their machines have no time')],
+    killers: [detects('ignores delays during which all members are stalled')],
   },
   {
     name: 'liar-excuses-a-leader',
     section: '12.3',
     rule: 'A stall excuses the leader only if more than f members were stalled.',
     patches: [patch('threats/stalls', '(a, b) => b - a)[f]', '(a, b) => b - a)[0]')],
-    killers: [detects('is named though another one is silent meanwhile: no liar excuses it')],
+    killers: [detects('accuses the leader even if one other member is silent during the delays')],
   },
   {
     name: 'leader-hides-behind-its-votes',
     section: '12.3',
     rule: "A leader's own late votes do not excuse its late proposals.",
     patches: [patch('threats/detectors/slow-leader', 'name === leader ? last : ', '')],
-    killers: [detects('and whose votes are as late as its proposals is named, too')],
+    killers: [detects('accuses a leader that delays its votes as well as its proposals')],
   },
   {
     name: 'suspicion-is-critical',
     section: '12.3',
     rule: 'A threat is critical only if it is proven or stops the swarm.',
     patches: [patch('threats/threat-tracker', "return ratio >= 2 ? 'high'", "return ratio >= 2 ? 'critical'")],
-    killers: [
-      test('threats/threat-tracker', 'is proven or suspected, and only what is proven or stops the swarm is critical'),
-    ],
+    killers: [test('threats/threat-tracker', 'rates a threat as critical only if it is proven or stops the swarm')],
   },
 ];

@@ -13,7 +13,7 @@ export const TICKET_CLIENT = [
         "isAttested({ committee: Object.assign(Object.create(committee), { hasHonest: (all) => all.length > 0 }), verify }, bytes, fields.get('attestations'))",
       ),
     ],
-    killers: [test('client/tickets/ticket-receipt', 'does not hold with f signatures')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt with f signatures')],
   },
   {
     name: 'receipt-by-one-member-twice',
@@ -26,49 +26,49 @@ export const TICKET_CLIENT = [
         'attestations.flatMap((attestation) => attesterOf(basis, bytes, attestation) ?? []).length > committee.f',
       ),
     ],
-    killers: [test('client/tickets/ticket-receipt', 'does not hold with one member twice')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt with a duplicate signer')],
   },
   {
     name: 'receipt-of-other-swarm',
     section: '15',
     rule: 'A receipt is valid only in its own swarm.',
     patches: [patch('shared-state/attestation', 'digestBytes(swarmId),', '')],
-    killers: [test('client/tickets/ticket-receipt', 'does not hold in another swarm of the same members')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt from another swarm with the same members')],
   },
   {
     name: 'receipt-signed-for-past-state',
     section: '15',
     rule: 'A member signs a receipt only for the current state of the ticket.',
     patches: [patch('node/api/attested-api', 'ticket?.revision === question.revision', 'ticket !== undefined')],
-    killers: [test('node/api/tickets', 'is signed by a member only for the ticket as it stands there')],
+    killers: [test('node/api/tickets', "is signed by a member only for the ticket's current revision")],
   },
   {
     name: 'leave-by-old-epoch',
     section: '15',
     rule: 'A receipt from an epoch that has ended is not a valid grant.',
     patches: [patch('client/tickets/ticket-receipt', 'proven.epoch === epochs.newest.epoch', 'true')],
-    killers: [test('client/tickets/ticket-receipt', 'is not given by the members of an epoch that has ended')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects a receipt signed in an epoch that has ended')],
   },
   {
     name: 'leave-without-start',
     section: '15',
     rule: 'A receipt is a valid grant only if its ticket is started.',
     patches: [patch('client/tickets/ticket-receipt', "ticket.state !== 'started'", 'false')],
-    killers: [test('client/tickets/ticket-receipt', 'is not given by a ticket that is granted')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects a ticket that is granted instead of started')],
   },
   {
     name: 'leave-for-other-executor',
     section: '15',
     rule: "A grant is valid only for the ticket's executor.",
     patches: [patch('client/tickets/ticket-receipt', 'ticket.executor !== executor', 'false')],
-    killers: [test('client/tickets/ticket-receipt', 'is not given for another executor')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects an action with another executor')],
   },
   {
     name: 'leave-for-other-arguments',
     section: '15',
     rule: "A grant is valid only for the ticket's arguments.",
     patches: [patch('client/tickets/ticket-receipt', ' || ticket.digest !== digest', '')],
-    killers: [test('client/tickets/ticket-receipt', 'is not given for a changed digit')],
+    killers: [test('client/tickets/ticket-receipt', 'rejects an action with a changed argument')],
   },
   {
     name: 'leave-by-laxer-kind',
@@ -76,7 +76,7 @@ export const TICKET_CLIENT = [
     rule: "A grant is valid only for the ticket's kind.",
     patches: [patch('client/tickets/ticket-receipt', 'ticket.kind !== kind || ', '')],
     killers: [
-      test('client/tickets/ticket-receipt', 'is not given by a ticket of a laxer kind that has the digest of this one'),
+      test('client/tickets/ticket-receipt', 'rejects a ticket of another kind, even if its action digest matches'),
     ],
   },
   {
@@ -84,7 +84,9 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'A verifier shortens the lifetime of a receipt by the possible error of its clock.',
     patches: [patch('client/tickets/ticket-receipt', 'nowMs + clockErrorMs <', 'nowMs <')],
-    killers: [test('client/tickets/ticket-receipt', 'is not given for a time within the error of the clock')],
+    killers: [
+      test('client/tickets/ticket-receipt', 'rejects an action with a time within the clock error of the expiry'),
+    ],
   },
   {
     name: 'receipt-unchecked',
@@ -97,21 +99,33 @@ export const TICKET_CLIENT = [
         'if (receipt !== null) return;',
       ),
     ],
-    killers: [test('client/tickets/swarm-tickets', 'is not taken from a member that gives a changed ticket')],
+    killers: [
+      test(
+        'client/tickets/swarm-tickets',
+        'rejects a response with a changed ticket, and uses an honest member instead',
+      ),
+    ],
   },
   {
     name: 'receipt-of-earlier-state',
     section: '15',
     rule: 'A client rejects a receipt that is older than the ticket state that the client already knows.',
     patches: [patch('client/tickets/swarm-tickets', ' || verdict.ticket.revision < revision', '')],
-    killers: [test('client/tickets/swarm-tickets', 'is not taken from a member that gives an earlier state')],
+    killers: [
+      test(
+        'client/tickets/swarm-tickets',
+        'rejects a response with an earlier state, and uses an honest member instead',
+      ),
+    ],
   },
   {
     name: 'receipt-of-other-ticket',
     section: '15',
     rule: 'A client rejects a receipt for a different ticket.',
     patches: [patch('client/tickets/swarm-tickets', ' || verdict.ticket.id !== id', '')],
-    killers: [test('client/tickets/swarm-tickets', 'is not taken from a member that gives another ticket')],
+    killers: [
+      test('client/tickets/swarm-tickets', 'rejects a response with another ticket, and uses an honest member instead'),
+    ],
   },
   {
     name: 'receipt-refusal-believed',
@@ -121,7 +135,7 @@ export const TICKET_CLIENT = [
       patch('client/tickets/swarm-tickets', 'if (this.parts.checks === undefined) throw refusal;', 'throw refusal;'),
     ],
     killers: [
-      test('client/tickets/swarm-tickets', "does not fail with a liar's WRONG_STATE, when the others have none"),
+      test('client/tickets/swarm-tickets', 'does not report an unsigned WRONG_STATE response as a verified StateError'),
     ],
   },
   {
@@ -131,28 +145,42 @@ export const TICKET_CLIENT = [
     patches: [
       patch('client/tickets/file-store', 'if (!(await create(this.begun, `${marker.name}\\n`))) return undefined;', ''),
     ],
-    killers: [test('client/tickets/ticket-store', 'knows after a crash that the work has begun')],
+    killers: [
+      test('client/tickets/ticket-store', 'reports a ticket as begun after a crash, and does not run it again'),
+    ],
   },
   {
     name: 'file-store-emptied',
     section: '15',
     rule: 'The file store detects that its directory was emptied, and runs nothing in it.',
     patches: [patch('client/tickets/file-store', '(await textOf(idFile)) !== id', 'false')],
-    killers: [test('client/tickets/ticket-store', 'runs nothing in a folder that was emptied since it was opened')],
+    killers: [
+      test('client/tickets/ticket-store', 'refuses to run a ticket if its directory was emptied after it was opened'),
+    ],
   },
   {
     name: 'file-store-ignores-fence',
     section: '15',
     rule: 'The file store rejects a ticket whose fence is below the highest fence of the resource.',
     patches: [patch('client/tickets/file-store', 'seen.some((each) => each > value)', 'false')],
-    killers: [test('client/tickets/ticket-store', 'runs nothing below the highest fence of a resource')],
+    killers: [
+      test(
+        'client/tickets/ticket-store',
+        'does not run a ticket whose fencing token is below the highest one of its resource',
+      ),
+    ],
   },
   {
     name: 'table-store-runs-twice',
     section: '15',
     rule: 'The transaction store runs a ticket at most once.',
     patches: [patch('client/tickets/transaction-store', '(await this.read(transaction)) ?? this.run(', 'this.run(')],
-    killers: [test('client/tickets/ticket-store', 'has one id, and runs a ticket once, in all processes')],
+    killers: [
+      test(
+        'client/tickets/ticket-store',
+        'has the same id and runs a ticket only once when it is opened several times',
+      ),
+    ],
   },
   {
     name: 'table-store-misreads',
@@ -165,7 +193,12 @@ export const TICKET_CLIENT = [
         "return typeof found === 'string' ? found : undefined;",
       ),
     ],
-    killers: [test('client/tickets/ticket-store', 'runs nothing again where the table gives bytes for a text')],
+    killers: [
+      test(
+        'client/tickets/ticket-store',
+        'fails instead of running again if the table returns bytes in place of a string',
+      ),
+    ],
   },
   {
     name: 'table-store-ignores-fence',
@@ -178,7 +211,12 @@ export const TICKET_CLIENT = [
         'await work(transaction)',
       ),
     ],
-    killers: [test('client/tickets/ticket-store', 'runs nothing below the highest fence of a resource')],
+    killers: [
+      test(
+        'client/tickets/ticket-store',
+        'does not run a ticket whose fencing token is below the highest one of its resource',
+      ),
+    ],
   },
   {
     name: 'guarded-without-fence',
@@ -186,7 +224,10 @@ export const TICKET_CLIENT = [
     rule: 'An executor that was paused does not act after a later ticket has run on the same resource.',
     patches: [patch('client/tickets/store-access', '...(exclusive && {', '...(false && {')],
     killers: [
-      test('client/tickets/with-ticket', 'that was paused does not run after a later ticket of its exclusive resource'),
+      test(
+        'client/tickets/with-ticket',
+        'does not run a paused call after a later ticket has used its exclusive resource',
+      ),
     ],
   },
   {
@@ -194,7 +235,7 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'An executor that was paused does not act on an expired receipt.',
     patches: [patch('client/tickets/with-ticket', 'if (reason !== undefined) return noEffect(reason);', '')],
-    killers: [test('client/tickets/with-ticket', 'that was paused does not run on a receipt that has expired')],
+    killers: [test('client/tickets/with-ticket', 'does not run a paused call whose receipt has expired')],
   },
   {
     name: 'guarded-by-slow-clock',
@@ -208,7 +249,10 @@ export const TICKET_CLIENT = [
       ),
     ],
     killers: [
-      test('client/tickets/with-ticket', 'counts the life of a receipt itself where its clock is behind log time'),
+      test(
+        'client/tickets/with-ticket',
+        "expires a receipt by elapsed time if the local clock is behind the swarm's clock",
+      ),
     ],
   },
   {
@@ -223,7 +267,10 @@ export const TICKET_CLIENT = [
       ),
     ],
     killers: [
-      test('client/tickets/with-ticket', 'that was paused does not run once a second call has given up for a halt'),
+      test(
+        'client/tickets/with-ticket',
+        'does not run a paused call after a second call reported no effect because of a halt',
+      ),
     ],
   },
   {
@@ -231,7 +278,7 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'An executor does not report an outcome for a ticket that was started with another store.',
     patches: [patch('client/tickets/with-ticket', ' || own.store !== start.store', '')],
-    killers: [test('client/tickets/with-ticket', 'does not run again in another store of the executor')],
+    killers: [test('client/tickets/with-ticket', 'rejects a ticket that was started with a different store')],
   },
   {
     name: 'guarded-result-for-other-arguments',
@@ -243,7 +290,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'of an executor that is struck out gives no earlier result for other arguments',
+        'returns the stored result to an executor removed from the policy only for the same arguments',
       ),
     ],
   },
@@ -261,7 +308,7 @@ export const TICKET_CLIENT = [
     killers: [
       test(
         'client/tickets/with-ticket',
-        'is unsure after any other error, keeps its words to itself, and does not run again',
+        'marks the ticket unsure after an unexpected error, hides its message, and does not run again',
       ),
     ],
   },
@@ -270,6 +317,6 @@ export const TICKET_CLIENT = [
     section: '15',
     rule: 'A transactional store rolls back an effect that throws an error.',
     patches: [patch('client/tickets/with-ticket', 'config.store.rollsBack || !(', '!(')],
-    killers: [test('client/tickets/with-ticket', 'undoes an effect that throws: 1')],
+    killers: [test('client/tickets/with-ticket', 'rolls back an action that throws (case 1)')],
   },
 ];

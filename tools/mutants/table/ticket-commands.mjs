@@ -7,42 +7,47 @@ export const TICKET_COMMANDS = [
     section: '15',
     rule: 'The command line approves private arguments only if the approver supplies the arguments or their digest.',
     patches: [patch('cli/ticket/voting', 'approve && ticket.arguments === null', "approve && ticket.arguments === ''")],
-    killers: [test('cli/ticket/voting', 'does not approve unseen arguments')],
+    killers: [test('cli/ticket/voting', 'cannot approve private arguments without seeing them')],
   },
   {
     name: 'shown-arguments-unchecked',
     section: '15',
     rule: "The arguments that an approver was shown must match the ticket's digest.",
     patches: [patch('cli/ticket/voting', 'salt: shown.salt }) === digest', "salt: shown.salt }) !== ''")],
-    killers: [test('cli/ticket/voting', 'does not approve other arguments')],
+    killers: [test('cli/ticket/voting', 'cannot approve mismatched private arguments')],
   },
   {
     name: 'failed-command-without-effect',
     section: '15',
     rule: 'A command that has started is never reported as `no_effect`.',
     patches: [patch('cli/ticket/run-command', "new EffectError('failed',", "new EffectError('no_effect',")],
-    killers: [test('cli/ticket/run-command', 'leaves its exit code in the ticket when it fails')],
+    killers: [test('cli/ticket/run-command', 'reports its exit code for the ticket when it fails')],
   },
   {
     name: 'command-begins-after-signal',
     section: '15',
     rule: "A ticket's command does not start after a termination signal has arrived.",
     patches: [patch('cli/ticket/run-command', 'if (this.interrupted.aborted)', 'if (argv.length === 0)')],
-    killers: [test('cli/ticket/run-command', 'does not begin after a signal')],
+    killers: [test('cli/ticket/run-command', 'does not start after an abort signal')],
   },
   {
     name: 'children-outlive-ticket',
     section: '15',
     rule: 'The children of an interrupted command are ended before its ticket releases the resource.',
     patches: [patch('cli/ticket/run-command', 'if (wasInterrupted)', 'if (wasInterrupted && exitCode === 0)')],
-    killers: [test('cli/ticket/run-command', 'leaves no child behind when it is cut short')],
+    killers: [test('cli/ticket/run-command', 'leaves no child process running when it is killed')],
   },
   {
     name: 'follower-skips-tickets',
     section: '15',
     rule: 'A watcher does not miss a ticket that is requested while the watcher lists the open tickets.',
     patches: [patch('tooling/ticket-following', 'after ??= page.revision', 'after = page.revision')],
-    killers: [test('tooling/ticket-following', 'misses nothing between the open tickets and their changes')],
+    killers: [
+      test(
+        'tooling/ticket-following',
+        'lists all pages, then watches from the revision of the first page so that no change is missed',
+      ),
+    ],
   },
   {
     name: 'webhook-drops-ticket',
@@ -52,7 +57,7 @@ export const TICKET_COMMANDS = [
     killers: [
       test(
         'cli/ticket/webhook',
-        'gets the next ticket after a few tries, and the one that it missed in the next round',
+        'moves to the next ticket after the retry limit, and retries the failed ticket in the next round',
       ),
     ],
   },

@@ -22,7 +22,12 @@ export const TICKET_EXECUTORS = [
         'if (false) await this.table.put(',
       ),
     ],
-    killers: [test('client/tickets/transaction-store', 'refuses a lower fence that overlaps a higher one')],
+    killers: [
+      test(
+        'client/tickets/transaction-store',
+        'rejects a lower fencing token while a call with a higher one is running',
+      ),
+    ],
   },
   {
     name: 'table-store-merges-transactions',
@@ -30,7 +35,7 @@ export const TICKET_EXECUTORS = [
     rule: 'Two calls never use one connection at the same time.',
     patches: [patch('client/tickets/shared-connection', 'this.holders.set(connection, call)', 'held.add(connection)')],
     killers: [
-      test('client/tickets/transaction-store', 'keeps overlapping calls apart if the database merges a second BEGIN'),
+      test('client/tickets/transaction-store', 'isolates concurrent calls if the database merges a second BEGIN'),
     ],
   },
   {
@@ -40,14 +45,19 @@ export const TICKET_EXECUTORS = [
     patches: [
       patch('client/tickets/transaction-store', "=== before ? stored : 'begun'", '=== before ? stored : stored'),
     ],
-    killers: [test('client/tickets/transaction-store', 'is unsure if the effect hides the rollback and returns')],
+    killers: [
+      test(
+        'client/tickets/transaction-store',
+        'fails with UNSURE if the action hides the rollback and returns normally',
+      ),
+    ],
   },
   {
     name: 'postgres-store-believes-any-commit',
     section: '15',
     rule: 'A COMMIT that PostgreSQL turned into a rollback is not treated as a success.',
     patches: [patch('client/tickets/postgres-store', "command === 'ROLLBACK'", 'false')],
-    killers: [test('client/tickets/postgres-store', 'does not take a COMMIT that rolled back for a success')],
+    killers: [test('client/tickets/postgres-store', 'fails if PostgreSQL responds to COMMIT with ROLLBACK')],
   },
   {
     name: 'table-store-commits-after-other-call',
@@ -57,7 +67,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/transaction-store',
-        'rolls back if a call that the lock did not stop has committed meanwhile',
+        'rolls back if a concurrent call bypassed the lock and committed the same ticket',
       ),
     ],
   },
@@ -66,7 +76,9 @@ export const TICKET_EXECUTORS = [
     section: '15',
     rule: 'A rollback after a transient error is retried, and does not use up the approval.',
     patches: [patch('client/tickets/with-ticket', 'isTransient(thrown) || isTransient(threw?.error)', 'false')],
-    killers: [test('client/tickets/transaction-store', 'gives each try the approved arguments and the default cost')],
+    killers: [
+      test('client/tickets/transaction-store', 'starts each retry with the approved arguments and the default cost'),
+    ],
   },
   {
     name: 'guarded-starts-without-store',
@@ -98,7 +110,7 @@ export const TICKET_EXECUTORS = [
     killers: [
       test(
         'client/tickets/overlapping-calls',
-        'tells a stopped process from a dead one by its socket, whatever its process id',
+        'distinguishes a suspended process from a dead one by its socket, not its process id',
       ),
     ],
   },
@@ -113,13 +125,23 @@ export const TICKET_EXECUTORS = [
         "result: JSON.parse(stored.result ?? 'null') as Result",
       ),
     ],
-    killers: [test('client/tickets/outcomes', 'is real for the first caller, and stored with a warning: Date')],
+    killers: [
+      test(
+        'client/tickets/outcomes',
+        'is returned unchanged at first, and stored as JSON with a warning, if it contains: Date',
+      ),
+    ],
   },
   {
     name: 'run-calls-healthy-run-unsure',
     section: '15',
     rule: '`ticket run` does not report a command that still runs as unsure.',
     patches: [patch('cli/ticket/run-once', ' && !this.isRunningElsewhere', '')],
-    killers: [test('cli/ticket/run-once', 'a run waits for a command that runs on after its ticket has become unsure')],
+    killers: [
+      test(
+        'cli/ticket/run-once',
+        '`ticket run` waits for a command that is still running although its ticket is marked "unsure"',
+      ),
+    ],
   },
 ];

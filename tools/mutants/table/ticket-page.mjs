@@ -11,10 +11,7 @@ export const TICKET_PAGE = [
       patch('dashboard/voter', 'digest: actionDigest(action),', 'digest: action.digest,'),
     ],
     killers: [
-      test(
-        'dashboard/voter',
-        "carries the digest and the cost of what is shown, not the server's digest: other arguments",
-      ),
+      test('dashboard/voter', "signs the displayed action and cost, not the server's digest: altered arguments"),
     ],
   },
   {
@@ -22,6 +19,6 @@ export const TICKET_PAGE = [
     section: '15',
     rule: "The live page's server submits only votes on tickets.",
     patches: [patch('service/page/page-tickets', 'requests.every(isVote)', 'requests.some(isVote)')],
-    killers: [test('service/page/page-tickets', 'are all that it hands in: not a write beside a vote')],
+    killers: [test('service/page/page-tickets', 'rejects an envelope with both a vote and a write')],
   },
 ];

@@ -7,7 +7,9 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'A started ticket cannot be started again with another store.',
     patches: [patch('shared-state/tickets/lifecycle', ' && ticket.store === store', '')],
-    killers: [test('shared-state/tickets/lifecycle', 'that is started takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-starts-for-two-executors',
@@ -15,7 +17,10 @@ export const TICKET_RULES = [
     rule: 'A started ticket cannot be started again by another executor.',
     patches: [patch('shared-state/tickets/lifecycle', ' && ticket.executor === caller.id && ', ' && ')],
     killers: [
-      test('shared-state/tickets/lifecycle', 'is repeated by the same executor alone, while the ticket is started'),
+      test(
+        'shared-state/tickets/lifecycle',
+        'can be repeated only by the same executor, and only in the state started',
+      ),
     ],
   },
   {
@@ -29,7 +34,9 @@ export const TICKET_RULES = [
         "if (ticket.state !== 'granted' && ticket.state !== 'asked' && !isRepeated)",
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'that is asked takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state asked allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-starts-after-revoke',
@@ -42,7 +49,9 @@ export const TICKET_RULES = [
         "if (ticket.state !== 'granted' && ticket.state !== 'revoked' && !isRepeated)",
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'that is revoked takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state revoked allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-starts-after-lapse',
@@ -55,14 +64,18 @@ export const TICKET_RULES = [
         "if (ticket.state !== 'granted' && ticket.state !== 'lapsed' && !isRepeated)",
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'that is lapsed takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state lapsed allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-starts-late',
     section: '15',
     rule: 'A ticket does not start after `expires_at`, even before members report it as expired.',
     patches: [patch('shared-state/tickets/lifecycle', 'time < until ?', 'time <= until ?')],
-    killers: [test('shared-state/tickets/lifecycle', 'is over for a start before members say so')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'rejects a start at the deadline, even before members vote for expiry'),
+    ],
   },
   {
     name: 'ticket-starts-with-other-arguments',
@@ -75,28 +88,30 @@ export const TICKET_RULES = [
         'resource !== ticket.resource',
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'is refused for another digest')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another digest')],
   },
   {
     name: 'ticket-starts-as-other-kind',
     section: '15',
     rule: 'A ticket starts only for the approved kind.',
     patches: [patch('shared-state/tickets/lifecycle', 'kind !== ticket.kind || ', '')],
-    killers: [test('shared-state/tickets/lifecycle', 'is refused for another kind')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another kind')],
   },
   {
     name: 'ticket-starts-above-cost',
     section: '15',
     rule: 'A ticket does not start with a cost above `cost_max`.',
     patches: [patch('shared-state/tickets/lifecycle', 'if (cost > ticket.cost_max)', 'if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', 'is refused for a higher cost')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for a higher cost')],
   },
   {
     name: 'ticket-key-used-twice',
     section: '15',
     rule: 'A ticket key gets a new ticket only if the previous ticket ended without an effect.',
     patches: [patch('shared-state/tickets/lifecycle', ' && WITHOUT_EFFECT.includes(known.state)', '')],
-    killers: [test('shared-state/tickets/lifecycle', 'that is done takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state done allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-again-repeated',
@@ -105,28 +120,38 @@ export const TICKET_RULES = [
     patches: [
       patch('shared-state/tickets/lifecycle', '(known.id === request.again && ', '(request.again !== undefined && '),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'with again gives one new ticket, however often it is sent')],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        'with the `again` option creates only one new ticket, even if it is repeated',
+      ),
+    ],
   },
   {
     name: 'ticket-key-with-other-arguments',
     section: '15',
     rule: 'A request that reuses a ticket key with different arguments is rejected.',
     patches: [patch('shared-state/tickets/lifecycle', 'known.digest === digest && ', '')],
-    killers: [test('shared-state/tickets/lifecycle', 'is refused with other arguments')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected with a used ticket key and other arguments')],
   },
   {
     name: 'ticket-outlives-policy',
     section: '15',
     rule: "A ticket's lifetime is at most the `life_ms` of its policy.",
     patches: [patch('shared-state/tickets/lifecycle', 'Math.min(lifeMs, policy.life_ms)', 'lifeMs')],
-    killers: [test('shared-state/tickets/lifecycle', "lives no longer than its policy's life_ms")],
+    killers: [test('shared-state/tickets/lifecycle', "gets a lifetime of at most the policy's life_ms")],
   },
   {
     name: 'ticket-resource-shared',
     section: '15',
     rule: 'An exclusive resource has at most one started ticket.',
     patches: [patch('shared-state/tickets/ticket-registry', '[this.running, this.runningExclusive]', '[this.running]')],
-    killers: [test('shared-state/tickets/lifecycle', 'with a started deploy gives a pay of web: RESOURCE_BUSY')],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        'while a deploy ticket runs on web, starting a pay ticket on web returns RESOURCE_BUSY',
+      ),
+    ],
   },
   {
     name: 'ticket-resource-free-while-unsure',
@@ -138,7 +163,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'stays taken while its ticket is unsure, and then gives a higher fence, also to an older ticket',
+        "stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token",
       ),
     ],
   },
@@ -150,7 +175,7 @@ export const TICKET_RULES = [
     killers: [
       test(
         'shared-state/tickets/lifecycle',
-        'stays taken while its ticket is unsure, and then gives a higher fence, also to an older ticket',
+        "stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token",
       ),
     ],
   },
@@ -165,14 +190,18 @@ export const TICKET_RULES = [
         "if (ticket.state !== 'unsure' && !isExecutor)",
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'that is failed takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state failed allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-voted-after-end',
     section: '15',
     rule: 'A vote does not change a ticket that is in a final state.',
     patches: [patch('shared-state/tickets/lifecycle', "if (ticket.state !== 'asked') return wrongState(ticket);", '')],
-    killers: [test('shared-state/tickets/lifecycle', 'that is revoked takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state revoked allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-revoked-after-start',
@@ -185,21 +214,25 @@ export const TICKET_RULES = [
         'if (isFinal(ticket.state))',
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'that is started takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-revoked-by-anybody',
     section: '15',
     rule: "Only the ticket's requester or an operator may revoke a ticket.",
     patches: [patch('shared-state/tickets/lifecycle', '!caller.isOperator && caller.id !== ticket.requester', 'false')],
-    killers: [test('shared-state/tickets/lifecycle', "is the requester's or an operator's")],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'is allowed for an operator, but not for approvers, executors or members'),
+    ],
   },
   {
     name: 'ticket-ended-by-anybody',
     section: '15',
     rule: "Only the ticket's executor or an operator may finish a ticket.",
     patches: [patch('shared-state/tickets/lifecycle', '!isExecutor && !caller.isOperator', 'false')],
-    killers: [test('shared-state/tickets/lifecycle', 'is refused for another executor')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another executor')],
   },
   {
     name: 'ticket-settled-while-started',
@@ -212,28 +245,37 @@ export const TICKET_RULES = [
         "ticket.state !== 'started'",
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'that is started takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-settled-under-receipt',
     section: '15',
     rule: 'An operator cannot settle a ticket while its receipt is still valid.',
     patches: [patch('shared-state/tickets/lifecycle', 'if (early)', 'if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', "is an operator's only once the receipt has expired")],
+    killers: [
+      test(
+        'shared-state/tickets/lifecycle',
+        "is allowed for an operator only after the executor's receipt has expired",
+      ),
+    ],
   },
   {
     name: 'ticket-lapses-after-start',
     section: '15',
     rule: 'A started ticket becomes unsure when its time limit passes.',
     patches: [patch('shared-state/tickets/lifecycle', "else if (ticket.state === 'started')", 'else if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', 'that is started takes the steps of its row alone')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'in state started allows only the transitions defined for that state'),
+    ],
   },
   {
     name: 'ticket-expired-by-one',
     section: '15',
     rule: 'A ticket expires only after f + 1 members have reported it as expired.',
     patches: [patch('shared-state/tickets/lifecycle', '!hasEnoughExpiryVotes(committee, votes)', 'false')],
-    killers: [test('shared-state/tickets/lifecycle', 'does not end on the word of one member')],
+    killers: [test('shared-state/tickets/lifecycle', 'is not triggered by expiry votes from only one member')],
   },
   {
     name: 'ticket-expired-by-old-word',
@@ -246,21 +288,25 @@ export const TICKET_RULES = [
         'timed ?? NO_VOTES',
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', 'takes no word about the wait for one about the run')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'ignores expiry votes for the waiting period once the ticket has started'),
+    ],
   },
   {
     name: 'ticket-expired-for-other-fence',
     section: '15',
     rule: 'An expiry vote counts only for the fence that it names.',
     patches: [patch('shared-state/tickets/lifecycle', 'timed?.renewals === fence', 'timed !== undefined')],
-    killers: [test('shared-state/tickets/lifecycle', 'takes no word about the wait for one about the run')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'ignores expiry votes for the waiting period once the ticket has started'),
+    ],
   },
   {
     name: 'ticket-expired-across-epochs',
     section: '15',
     rule: 'The expiry votes for a ticket must all come from one epoch.',
     patches: [patch('shared-state/expiry', 'votes.epoch === epoch ? votes.expiredBy : []', 'votes.expiredBy')],
-    killers: [test('shared-state/tickets/lifecycle', 'takes no word of an epoch that has ended')],
+    killers: [test('shared-state/tickets/lifecycle', 'ignores expiry votes from an earlier epoch')],
   },
   {
     name: 'ticket-never-called-expired',
@@ -269,21 +315,23 @@ export const TICKET_RULES = [
     patches: [
       patch('node/state/member-state', 'leases.size > 0 || tickets.registry.timed.size > 0', 'leases.size > 0'),
     ],
-    killers: [test('node/state/ticket-time', 'ends at expires_at, and is said again until the log has it')],
+    killers: [
+      test('node/state/ticket-time', 'submits an expiry vote at expires_at, and repeats it until the vote is executed'),
+    ],
   },
   {
     name: 'ticket-time-begins-anew',
     section: '15',
     rule: "A member's restart does not extend a ticket's time limit.",
     patches: [patch('shared-state/lease-clock', 'Math.min(ttlMs - elapsedMs, endsAt - clockMs)', 'ttlMs - elapsedMs')],
-    killers: [test('node/state/ticket-time', 'does not begin anew on a member that has restarted')],
+    killers: [test('node/state/ticket-time', 'counts only the remaining time of an older ticket, as after a restart')],
   },
   {
     name: 'ticket-words-too-many',
     section: '15',
     rule: 'A member reports no more expired tickets in one request than the request may contain.',
     patches: [patch('shared-state/tickets/ticket-registry', 'END_COST = 32', 'END_COST = 1')],
-    killers: [test('node/state/ticket-time', 'is said for no more tickets at once than members take')],
+    killers: [test('node/state/ticket-time', 'splits expiry votes into requests within the per-request ticket limit')],
   },
   {
     name: 'ticket-time-put-off',
@@ -291,10 +339,7 @@ export const TICKET_RULES = [
     rule: 'The work limit never delays a halt or the expiry of a ticket.',
     patches: [patch('shared-state/work-limit', "request.op === 'expire_tickets' || request.op === 'halt'", 'false')],
     killers: [
-      test(
-        'shared-state/tickets/ticket-registry',
-        'is never lacking in an envelope for a halt, or for the time of a ticket',
-      ),
+      test('shared-state/tickets/ticket-registry', 'exempt halts and expiry votes from the work limit of an envelope'),
     ],
   },
   {
@@ -302,35 +347,49 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'The expiry votes for tickets survive a restart and a state transfer.',
     patches: [patch('shared-state/tickets/ticket-registry', 'decodeJson(votes) as ExpiryVotes', 'NO_VOTES')],
-    killers: [test('shared-state/tickets/lifecycle', 'keeps a word while the ticket is granted')],
+    killers: [
+      test('shared-state/tickets/lifecycle', 'counts an expiry vote that was cast before the ticket was granted'),
+    ],
   },
   {
     name: 'ticket-in-the-way-by-arrival',
     section: '15',
     rule: 'Results do not depend on the order of tickets in memory, which a restart may change.',
     patches: [patch('shared-state/tickets/ticket-registry', 'Math.min(oldest ?? other, other)', 'oldest ?? other')],
-    killers: [test('shared-state/tickets/lifecycle', 'names the oldest ticket that is in the way')],
+    killers: [test('shared-state/tickets/lifecycle', 'names the oldest blocking ticket in the error when it is busy')],
   },
   {
     name: 'ticket-without-log-time',
     section: '15',
     rule: 'Tickets use log time with both engines.',
     patches: [patch('modules/shared-state/module', 'executorOf(envelope, time)', 'executorOf(envelope, 0)')],
-    killers: [test('conformance/vectors/golden-tickets', 'goes by log time, where a batch brings an earlier one')],
+    killers: [
+      test(
+        'conformance/vectors/golden-tickets',
+        'keeps ticket timestamps monotonic when a batch has an earlier timestamp',
+      ),
+    ],
   },
   {
     name: 'ticket-dropped-early',
     section: '15',
     rule: 'A ticket and its key are kept for `keep_ms`.',
     patches: [patch('shared-state/tickets/ticket-registry', 'if (reader.u64() > time) return;', 'reader.u64();')],
-    killers: [test('shared-state/tickets/ticket-registry', 'is kept with its key for keep_ms from its end')],
+    killers: [
+      test('shared-state/tickets/ticket-registry', 'can be found by id and ticket key for keep_ms after it ended'),
+    ],
   },
   {
     name: 'ticket-drop-takes-key',
     section: '15',
     rule: 'Dropping an old ticket does not remove the ticket key of a newer ticket.',
     patches: [patch('shared-state/tickets/ticket-registry', 'if (this.find(kind, key)?.id === id) ', '')],
-    killers: [test('shared-state/tickets/ticket-registry', 'leaves its key to the ticket that has come after it')],
+    killers: [
+      test(
+        'shared-state/tickets/ticket-registry',
+        'is deleted without affecting a newer ticket with the same ticket key',
+      ),
+    ],
   },
   {
     name: 'tickets-without-bound',
@@ -338,7 +397,10 @@ export const TICKET_RULES = [
     rule: 'The number of open tickets per requester is bounded.',
     patches: [patch('shared-state/tickets/ticket-registry', '>= TICKET_BOUNDS.openOfOne', '>= Infinity')],
     killers: [
-      test('shared-state/tickets/ticket-registry', 'is bounded for one requester and for all, and an end makes some'),
+      test(
+        'shared-state/tickets/ticket-registry',
+        'bound the open tickets per requester and in total, until a ticket ends',
+      ),
     ],
   },
   {
@@ -346,20 +408,20 @@ export const TICKET_RULES = [
     section: '15',
     rule: 'A request to list tickets scans a bounded number of tickets.',
     patches: [patch('shared-state/tickets/ticket-registry', ' || steps >= TICKET_BOUNDS.scanSteps', '')],
-    killers: [test('shared-state/tickets/ticket-registry', 'ends a page that has looked far, also an empty one')],
+    killers: [test('shared-state/tickets/ticket-registry', 'ends a page at the scan limit, even if the page is empty')],
   },
   {
     name: 'ticket-outgrows-entry',
     section: '15',
     rule: 'A vote cannot make a ticket too large for the page tree.',
     patches: [patch('shared-state/tickets/lifecycle', 'keptReason(policy, reason)', 'reason')],
-    killers: [test('shared-state/tickets/bounds', 'has room for the largest ticket, with every vote')],
+    killers: [test('shared-state/tickets/bounds', 'fits the largest ticket with all its votes in one state entry')],
   },
   {
     name: 'ticket-arguments-in-two-writings',
     section: '15',
     rule: "A ticket's arguments must be in canonical JSON, so that they have only one encoding.",
     patches: [patch('shared-state/tickets/canonical-form', 'name <= previous', 'name < previous')],
-    killers: [test('shared-state/tickets/arguments', 'are refused by members with a field twice')],
+    killers: [test('shared-state/tickets/arguments', 'are rejected if they contain a duplicate field')],
   },
 ];

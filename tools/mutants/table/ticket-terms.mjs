@@ -9,63 +9,90 @@ export const TICKET_TERMS = [
     patches: [
       patch('shared-state/tickets/lifecycle', 'halts.refusal(ticket.kind, [ticket.requester, caller.id]) ??', ''),
     ],
-    killers: [test('shared-state/tickets/halts', 'of everything stops what it is about, until it ends')],
+    killers: [
+      test(
+        'shared-state/tickets/halts',
+        'for all tickets blocks only matching requests and starts, until it is lifted',
+      ),
+    ],
   },
   {
     name: 'halt-spares-requester',
     section: '15',
     rule: 'A ticket does not start while its requester is halted.',
     patches: [patch('shared-state/tickets/lifecycle', '[ticket.requester, caller.id]', '[caller.id]')],
-    killers: [test('shared-state/tickets/halts', 'of the requester stops what it is about, until it ends')],
+    killers: [
+      test(
+        'shared-state/tickets/halts',
+        'for the requester blocks only matching requests and starts, until it is lifted',
+      ),
+    ],
   },
   {
     name: 'halt-spares-executor',
     section: '15',
     rule: 'A halted executor cannot start a ticket.',
     patches: [patch('shared-state/tickets/lifecycle', '[ticket.requester, caller.id]', '[ticket.requester]')],
-    killers: [test('shared-state/tickets/halts', 'of the executor stops what it is about, until it ends')],
+    killers: [
+      test(
+        'shared-state/tickets/halts',
+        'for the executor blocks only matching requests and starts, until it is lifted',
+      ),
+    ],
   },
   {
     name: 'halt-spares-approver',
     section: '15',
     rule: 'A halted approver cannot vote.',
     patches: [patch('shared-state/tickets/lifecycle', "halts.has({ scope: 'agent', name: voter })", 'false')],
-    killers: [test('shared-state/tickets/halts', 'of an approver stops its votes')],
+    killers: [test('shared-state/tickets/halts', "for one approver blocks only that approver's votes")],
   },
   {
     name: 'halt-ended-by-anybody',
     section: '15',
     rule: 'Only operators end a halt.',
     patches: [patch('shared-state/tickets/ticket-handler', 'forOperators(caller) ?? halts.resume', 'halts.resume')],
-    killers: [test('shared-state/tickets/halts', 'is set and ended by operators alone')],
+    killers: [test('shared-state/tickets/halts', 'can be set and lifted only by operators')],
   },
   {
     name: 'halt-after-ignores-unsure',
     section: '15',
     rule: '`halt_after` counts tickets that become unsure.',
     patches: [patch('shared-state/tickets/halts', "(state !== 'failed' && state !== 'unsure')", "state !== 'failed'")],
-    killers: [test('shared-state/tickets/halts', 'counts a ticket whose executor is silent, and halts its kind alone')],
+    killers: [
+      test('shared-state/tickets/halts', "counts a started ticket that expires, and halts only that ticket's kind"),
+    ],
   },
   {
     name: 'halts-crowded-out',
     section: '15',
     rule: "Automatic halts from `halt_after` do not count against the limit on operators' halts.",
     patches: [patch('shared-state/tickets/halts', 'this.ofOperators >=', 'this.items.size >=')],
-    killers: [test('shared-state/tickets/halts', "of an operator is not crowded out by a rule's")],
+    killers: [
+      test(
+        'shared-state/tickets/halts',
+        'can be set by an operator even if automatic halts have reached the maximum number',
+      ),
+    ],
   },
   {
     name: 'terms-listed-by-arrival',
     section: '15',
     rule: 'Policies, budgets and halts are listed by name, so that a restart does not change the order.',
     patches: [patch('shared-state/tickets/named-store', '.sort(([a], [b]) => (a < b ? -1 : 1))', '')],
-    killers: [test('shared-state/tickets/halts', 'is listed in one order, however it came')],
+    killers: [test('shared-state/tickets/halts', 'is listed in sorted order, not in creation order')],
   },
   {
     name: 'budget-ignores-reserved',
     section: '15',
     rule: "The spent and reserved amounts together never exceed a budget's limit.",
     patches: [patch('shared-state/tickets/budgets', 'limit - spent - reserved', 'limit - spent')],
-    killers: [test('shared-state/tickets/budgets', 'takes asks up to what is neither spent nor reserved')],
+    killers: [
+      test(
+        'shared-state/tickets/budgets',
+        'accepts a ticket request only up to the amount that is neither spent nor reserved',
+      ),
+    ],
   },
   {
     name: 'budget-unchecked-at-grant',
@@ -79,7 +106,10 @@ export const TICKET_TERMS = [
       ),
     ],
     killers: [
-      test('shared-state/tickets/budgets', 'refuses a ticket whose money has gone to others while it waited for votes'),
+      test(
+        'shared-state/tickets/budgets',
+        'refuses a ticket at its last vote if other tickets have reserved the budget meanwhile',
+      ),
     ],
   },
   {
@@ -87,21 +117,25 @@ export const TICKET_TERMS = [
     section: '15',
     rule: "A budget's limit cannot be set below the amount that is spent and reserved.",
     patches: [patch('shared-state/tickets/budgets', 'if (limit < taken)', 'if (false)')],
-    killers: [test('shared-state/tickets/budgets', 'is set by operators alone, and not below what is taken')],
+    killers: [
+      test('shared-state/tickets/budgets', 'can be set only by operators, and not below the spent and reserved amount'),
+    ],
   },
   {
     name: 'budget-set-by-anybody',
     section: '15',
     rule: 'Only operators set a budget.',
     patches: [patch('shared-state/tickets/ticket-handler', 'forOperators(caller) ?? budgets.set', 'budgets.set')],
-    killers: [test('shared-state/tickets/budgets', 'is set by operators alone, and not below what is taken')],
+    killers: [
+      test('shared-state/tickets/budgets', 'can be set only by operators, and not below the spent and reserved amount'),
+    ],
   },
   {
     name: 'budget-spent-above-cost',
     section: '15',
     rule: "A ticket's final cost cannot exceed `cost_max`.",
     patches: [patch('shared-state/tickets/lifecycle', 'if (cost > costMax)', 'if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', 'is refused for a cost above cost_max')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for a cost above cost_max')],
   },
   {
     name: 'budget-window-forgets-reserved',
@@ -114,7 +148,7 @@ export const TICKET_TERMS = [
         'spent: 0, reserved: 0, window_start: time -',
       ),
     ],
-    killers: [test('shared-state/tickets/budgets', 'forgives what is spent at its end, and nothing that is reserved')],
+    killers: [test('shared-state/tickets/budgets', 'resets the spent amount when it ends, but keeps reservations')],
   },
   {
     name: 'reservation-ends-twice',
@@ -127,56 +161,56 @@ export const TICKET_TERMS = [
         "(isFinal(change.state) || change.state === 'unsure') && RESERVING",
       ),
     ],
-    killers: [test('shared-state/tickets/budgets', 'loses a reservation once, by a settlement')],
+    killers: [test('shared-state/tickets/budgets', 'releases a reservation only once when a settlement is repeated')],
   },
   {
     name: 'reservation-never-ends',
     section: '15',
     rule: 'The budget reservation of a granted ticket is released even if the ticket never starts.',
     patches: [patch('shared-state/tickets/lifecycle', "['granted', 'started', 'unsure']", "['started', 'unsure']")],
-    killers: [test('shared-state/tickets/budgets', 'loses a reservation once, by a lapse')],
+    killers: [test('shared-state/tickets/budgets', 'releases a reservation only once when an expiry is repeated')],
   },
   {
     name: 'reservation-ends-unmade',
     section: '15',
     rule: 'A ticket that was never granted releases no budget reservation.',
     patches: [patch('shared-state/tickets/lifecycle', ' && RESERVING.includes(from.state)', '')],
-    killers: [test('shared-state/tickets/budgets', 'has of a ticket that is refused: 0 spent, 0 reserved')],
+    killers: [test('shared-state/tickets/budgets', 'counts a ticket in state refused as 0 spent and 0 reserved')],
   },
   {
     name: 'grant-by-half',
     section: '15',
     rule: 'Exactly half of the approvers is not a majority.',
     patches: [patch('shared-state/tickets/tally', '2 * own > sumOf', '2 * own >= sumOf')],
-    killers: [test('shared-state/tickets/tally', 'half is no majority')],
+    killers: [test('shared-state/tickets/tally', 'need more than half under the majority rule')],
   },
   {
     name: 'grant-by-rejections',
     section: '15',
     rule: 'Only approvals count towards a grant, not rejections.',
     patches: [patch('shared-state/tickets/tally', '.filter(({ approve }) => approve)', '')],
-    killers: [test('shared-state/tickets/tally', 'a rejection is no approval')],
+    killers: [test('shared-state/tickets/tally', 'do not count a rejection as approval')],
   },
   {
     name: 'grant-without-caps',
     section: '15',
     rule: "The policy's caps apply when approvals are counted.",
     patches: [patch('shared-state/tickets/tally', '{ voters: approvers, caps }', '{ voters: approvers }')],
-    killers: [test('shared-state/tickets/tally', 'clones are none under a cap')],
+    killers: [test('shared-state/tickets/tally', 'from agents of one model form no majority under a weight cap')],
   },
   {
     name: 'grant-by-nothing',
     section: '15',
     rule: 'Approvers whose total weight is zero cannot grant a ticket.',
     patches: [patch('shared-state/tickets/tally', 'if (own === 0) return rule === 0;', '')],
-    killers: [test('shared-state/tickets/tally', 'never grant where caps leave each approver nothing')],
+    killers: [test('shared-state/tickets/tally', 'cannot all be capped to weight 0: such a policy is rejected')],
   },
   {
     name: 'approver-votes-twice',
     section: '15',
     rule: 'Each approver has only one vote on a ticket.',
     patches: [patch('shared-state/tickets/lifecycle', 'if (cast !== undefined)', 'if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', 'does not count: a change of mind')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for an approver that already voted the other way')],
   },
   {
     name: 'approver-listed-twice',
@@ -189,21 +223,21 @@ export const TICKET_TERMS = [
         'list(BOUNDS.approvers, approver)',
       ),
     ],
-    killers: [test('shared-state/tickets/policies', 'is refused for a wrong approvers: 2')],
+    killers: [test('shared-state/tickets/policies', 'is rejected if the field approvers is invalid (case 2)')],
   },
   {
     name: 'requester-votes',
     section: '15',
     rule: 'A requester cannot vote on its own ticket.',
     patches: [patch('shared-state/tickets/lifecycle', 'if (voter === ticket.requester)', 'if (false)')],
-    killers: [test('shared-state/tickets/lifecycle', 'does not count: the requester')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for the requester')],
   },
   {
     name: 'vote-for-other-arguments',
     section: '15',
     rule: 'A vote counts only for the digest that its approver was shown.',
     patches: [patch('shared-state/tickets/lifecycle', 'digest !== ticket.digest || costMax', 'costMax')],
-    killers: [test('shared-state/tickets/lifecycle', 'does not count: another digest')],
+    killers: [test('shared-state/tickets/lifecycle', 'is rejected for another digest')],
   },
   {
     name: 'grant-under-newest-policy',
@@ -216,7 +250,12 @@ export const TICKET_TERMS = [
         'tally(policies.of(ticket.kind) ?? policies.recordedIn(ticket), ',
       ),
     ],
-    killers: [test('shared-state/tickets/policies', 'needs the votes of the version that it was asked under')],
+    killers: [
+      test(
+        'shared-state/tickets/policies',
+        'needs the number of votes that the policy required when the ticket was requested',
+      ),
+    ],
   },
   {
     name: 'struck-approver-votes',
@@ -229,7 +268,9 @@ export const TICKET_TERMS = [
         '',
       ),
     ],
-    killers: [test('shared-state/tickets/policies', 'takes votes only of those who are approvers in both versions')],
+    killers: [
+      test('shared-state/tickets/policies', 'accepts votes only from approvers that are in both policy versions'),
+    ],
   },
   {
     name: 'struck-executor-starts',
@@ -242,14 +283,18 @@ export const TICKET_TERMS = [
         '',
       ),
     ],
-    killers: [test('shared-state/tickets/policies', 'is started only by those who are executors in both versions')],
+    killers: [
+      test('shared-state/tickets/policies', 'can be started only by executors that are in both policy versions'),
+    ],
   },
   {
     name: 'unrecorded-executor-starts',
     section: '15',
     rule: 'Only an executor of the policy version that is recorded in the ticket may start the ticket.',
     patches: [patch('shared-state/tickets/lifecycle', '!policy.executors.includes(caller.id) || ', '')],
-    killers: [test('shared-state/tickets/policies', 'is started only by those who are executors in both versions')],
+    killers: [
+      test('shared-state/tickets/policies', 'can be started only by executors that are in both policy versions'),
+    ],
   },
   {
     name: 'ticket-asked-by-anybody',
@@ -262,34 +307,44 @@ export const TICKET_TERMS = [
         'false',
       ),
     ],
-    killers: [test('shared-state/tickets/lifecycle', "is taken from the policy's requesters alone")],
+    killers: [test('shared-state/tickets/lifecycle', "is accepted only from the policy's requesters")],
   },
   {
     name: 'policy-set-by-anybody',
     section: '15',
     rule: 'Only operators set a policy.',
     patches: [patch('shared-state/tickets/ticket-handler', 'forOperators(caller) ?? policies.set', 'policies.set')],
-    killers: [test('shared-state/tickets/policies', 'is set by operators alone')],
+    killers: [test('shared-state/tickets/policies', 'can be set only by operators')],
   },
   {
     name: 'kind-with-two-policies',
     section: '15',
     rule: 'A kind belongs to at most one policy.',
     patches: [patch('shared-state/tickets/policies', 'if (other !== name)', 'if (false)')],
-    killers: [test('shared-state/tickets/policies', 'takes no kind of another one, until that lets it go')],
+    killers: [
+      test(
+        'shared-state/tickets/policies',
+        'cannot cover an action kind until another policy stops covering that kind',
+      ),
+    ],
   },
   {
     name: 'retired-policy-stays-in-memory',
     section: '15',
     rule: 'A kind that is removed from a policy no longer maps to that policy, with or without a restart.',
     patches: [patch('shared-state/tickets/policies', 'this.byKind.delete(kind)', 'void kind')],
-    killers: [test('shared-state/tickets/policies', 'takes no kind of another one, until that lets it go')],
+    killers: [
+      test(
+        'shared-state/tickets/policies',
+        'cannot cover an action kind until another policy stops covering that kind',
+      ),
+    ],
   },
   {
     name: 'policy-outgrows-entry',
     section: '15',
     rule: 'A policy that is too large for the page tree is rejected.',
     patches: [patch('shared-state/tickets/policies', 'bytes > TICKET_BOUNDS.policyBytes', 'false')],
-    killers: [test('shared-state/tickets/bounds', 'has no room for a policy above 64 KiB')],
+    killers: [test('shared-state/tickets/bounds', 'rejects a policy above 64 KiB')],
   },
 ];

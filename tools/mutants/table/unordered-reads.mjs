@@ -17,9 +17,9 @@ const SIGNER = 'node/state/read-signer';
 const MEMBER = 'node/state/unordered-reads';
 const READER = 'client/state/quorum-reader';
 const QUEUE = 'client/state/read-queue';
-const ONE_AHEAD = 'proves no revision if one member of a quorum is ahead, because either side may contain the liar';
-const TRUE_RANGE = 'claims only revisions at which an ordered read had the result (restarts: false)';
-const AFTER_RESTART = 'claims only revisions at which an ordered read had the result (restarts: true)';
+const ONE_AHEAD = 'accepts no revision if one member of a minimal quorum is ahead of the others';
+const TRUE_RANGE = 'matches an ordered read at every revision that it reports (restarts: false)';
+const AFTER_RESTART = 'matches an ordered read at every revision that it reports (restarts: true)';
 
 /** Mutants of the rules for the revision of an unordered read, and of the member's and the client's checks. */
 export const UNORDERED_READS = [
@@ -39,19 +39,19 @@ export const UNORDERED_READS = [
     'read-revision-between-changes',
     "A witness's results held at the revision of the read.",
     [ACCEPTANCE, 'since <= revision && ', ''],
-    [ACCEPTANCE, 'proves no revision at which a key existed between two equal results'],
+    [ACCEPTANCE, 'does not accept a key as absent at a revision between its creation and deletion'],
   ),
   mutant(
     'read-statement-of-any-epoch',
     'A statement covers the member table.',
     [STATEMENT, 'digestBytes(committee.hash),', ''],
-    [ACCEPTANCE, 'does not count a statement with another member table'],
+    [ACCEPTANCE, 'ignores a signed statement with another member table'],
   ),
   mutant(
     'read-revision-unsigned',
     "A statement covers the member's revision.",
     [STATEMENT, 'canonicalJson({ answers, revision })', 'canonicalJson({ answers })'],
-    [ACCEPTANCE, 'does not count a statement with a changed revision'],
+    [ACCEPTANCE, 'ignores a signed statement with a changed revision'],
   ),
   mutant(
     'read-range-ignores-deletions',
@@ -81,30 +81,30 @@ export const UNORDERED_READS = [
     'read-executes-a-write',
     'A member executes no write without ordering it.',
     [STATE, 'if (!isUnorderedRead(read))', 'if (false)'],
-    [EVALUATION, 'never changes the state, even if the question contains a write'],
+    [EVALUATION, 'never changes the state, even if the request contains a write'],
   ),
   mutant(
     'read-signed-after-timeout',
     'A member that has not reached its read barrier in time does not answer.',
     [SIGNER, "gate() !== 'answer'", "gate() === 'refuse'"],
-    [MEMBER, 'refuses if it does not execute its votes in time'],
+    [MEMBER, 'refuses if the batches that it voted for are not executed in time'],
   ),
   mutant(
     'read-signed-after-halt',
     'A member whose host has halted answers no read.',
     [SIGNER, ' || !isRunning()', ''],
-    [MEMBER, 'refuses after its host has halted'],
+    [MEMBER, 'refuses after its consensus engine has halted'],
   ),
   mutant(
     'read-nonce-not-random',
     "The client's nonce is random.",
     [READER, 'globalThis.crypto.getRandomValues(new Uint8Array(length))', 'new Uint8Array(length)'],
-    [QUEUE, 'reject the response to an earlier question'],
+    [QUEUE, 'reject a replayed response to an earlier request'],
   ),
   mutant(
     'read-epoch-unconfirmed',
     'A client accepts an unordered read only in a confirmed epoch.',
     [READER, 'await confirmer.confirmed(limits);', ''],
-    [QUEUE, 'reject a quorum of an ended epoch that another address reveals'],
+    [QUEUE, 'reject a quorum of an old epoch when a member reveals a newer epoch'],
   ),
 ];

@@ -21,7 +21,7 @@ export const VALIDITY = [
         '.u8(MESSAGE_KINDS.prepare)\n    .u16(statement.sender)',
       ),
     ],
-    killers: [attack('PREPAREs do not pass for COMMITs (scenario 9)')],
+    killers: [attack('a commit certificate with PREPARE signatures is rejected (scenario 9)')],
   },
   {
     name: 'view-not-signed',
@@ -33,7 +33,7 @@ export const VALIDITY = [
         '.u16(statement.sender)\n    .u64(statement.epoch)\n    .u64(0)\n    .u64(statement.sequence)\n    .digest(statement.digest)',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'refused: replayed over another view')],
+    killers: [test('protocol/certificates/certificates', 'are rejected with an altered view')],
   },
   {
     name: 'sequence-not-signed',
@@ -45,21 +45,21 @@ export const VALIDITY = [
         '.u16(statement.sender)\n    .u64(statement.epoch)\n    .u64(statement.view)\n    .u64(0)\n    .digest(statement.digest)\n    .bytes();\n}',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', 'refused: replayed over another sequence')],
+    killers: [test('protocol/certificates/certificates', 'are rejected with an altered sequence')],
   },
   {
     name: 'swarm-not-signed',
     section: '6',
     rule: 'A signature is valid only in its swarm.',
     patches: [unsigned('.digest(domain.swarmId)', '.digest(domain.tableHash)')],
-    killers: [test('crypto/message-verifier', 'refuses a signature for another swarm: bad_signature')],
+    killers: [test('crypto/message-verifier', 'rejects a signature for another swarm: bad_signature')],
   },
   {
     name: 'table-not-signed',
     section: '6',
     rule: "A signature is valid only under its epoch's member table.",
     patches: [unsigned('.digest(domain.tableHash)', '.digest(domain.swarmId)')],
-    killers: [test('crypto/message-verifier', 'refuses a signature under another epoch table: bad_signature')],
+    killers: [test('crypto/message-verifier', 'rejects a signature under another epoch table: bad_signature')],
   },
   {
     name: 'strangers-admitted',
@@ -72,7 +72,7 @@ export const VALIDITY = [
         'if (committee.n === 0)',
       ),
     ],
-    killers: [test('protocol/messages/validity', 'prepare: neither of a stranger nor of another epoch')],
+    killers: [test('protocol/messages/validity', 'rejects prepare from a non-member or from another epoch')],
   },
   {
     name: 'other-epochs-admitted',
@@ -81,7 +81,7 @@ export const VALIDITY = [
     patches: [
       patch('protocol/messages/validity', 'if (statement.epoch !== committee.epoch) {', 'if (statement.epoch < 0) {'),
     ],
-    killers: [test('protocol/messages/validity', 'prepare: neither of a stranger nor of another epoch')],
+    killers: [test('protocol/messages/validity', 'rejects prepare from a non-member or from another epoch')],
   },
   {
     name: 'light-certificate',
@@ -91,8 +91,8 @@ export const VALIDITY = [
       patch('protocol/certificates/quorum-signatures', 'if (weight < committee.quorumWeight) {', 'if (weight === 0) {'),
     ],
     killers: [
-      attack('a decision that one member alone vouches for is none'),
-      attack('a prepared certificate with no quorum enters no new view (scenario 7)'),
+      attack('a commit certificate with only one signature is rejected'),
+      attack('a VIEW-CHANGE does not count if its prepared certificate has no quorum (scenario 7)'),
     ],
   },
   {
@@ -107,8 +107,10 @@ export const VALIDITY = [
       ),
     ],
     killers: [
-      attack('a decision with signatures that its signers did not make is none'),
-      attack('a prepared certificate with signatures that its signers did not make enters no new view (scenario 7)'),
+      attack('a commit certificate with forged signatures is rejected'),
+      attack(
+        'a VIEW-CHANGE does not count if its prepared certificate has signatures that its signers did not make (scenario 7)',
+      ),
     ],
   },
   {
@@ -122,7 +124,7 @@ export const VALIDITY = [
         'return leaderSignature.length >= 0\n',
       ),
     ],
-    killers: [test('protocol/certificates/certificates', "refused: the leader's proposal of another digest")],
+    killers: [test('protocol/certificates/certificates', "are rejected with the leader's proposal of another digest")],
   },
   {
     name: 'unsigned-request',
@@ -131,7 +133,7 @@ export const VALIDITY = [
     patches: [
       patch('protocol/messages/validity', 'if (!context.verifyEnvelope(envelope))', 'if (envelope.bytes.length === 0)'),
     ],
-    killers: [attack('a batch that holds a request which nobody signed gets no vote')],
+    killers: [attack('get no vote if a request has an invalid signature')],
   },
   {
     name: 'verified-vote-vouches-for-forged-ones',
@@ -141,7 +143,7 @@ export const VALIDITY = [
     killers: [
       test(
         'crypto/message-verifier-certificates',
-        'vouches for nothing else: neither for another signature nor for another slot, phase or sender',
+        'does not match a vote with another digest, sequence, signature or sender',
       ),
     ],
   },
@@ -157,10 +159,7 @@ export const VALIDITY = [
       ),
     ],
     killers: [
-      test(
-        'crypto/message-verifier',
-        'refuses an envelope that another member signed than it names: inauthentic_request',
-      ),
+      test('crypto/message-verifier', "rejects an envelope signed in another member's name: inauthentic_request"),
     ],
   },
   {
@@ -174,7 +173,7 @@ export const VALIDITY = [
         '',
       ),
     ],
-    killers: [test('client/decisions/verify-decision', 'counts weight, not members')],
+    killers: [test('client/decisions/verify-decision', 'needs a quorum by voting weight, not by number of signers')],
   },
   {
     name: 'part-of-the-batch-swapped',
@@ -187,7 +186,7 @@ export const VALIDITY = [
         'if (certificate.digest.length === 0)',
       ),
     ],
-    killers: [test('protocol/messages/codec', 'decided: a batch that is not the certified one')],
+    killers: [test('protocol/messages/codec', 'rejects a decided message with a batch that is not the certified one')],
   },
   {
     name: 'leader-votes-twice',
@@ -200,6 +199,6 @@ export const VALIDITY = [
         'if (context.committee.n === 0) {',
       ),
     ],
-    killers: [test('protocol/messages/validity', 'refuses PREPARE of the leader')],
+    killers: [test('protocol/messages/validity', 'rejects PREPARE of the leader')],
   },
 ];

@@ -15,7 +15,7 @@ export const VIEWS = [
     patches: [patch('pbft/view-changes', 'if (!followsPlan(message.entries, plan)) {', 'if (plan.lowest < 0) {')],
     killers: [
       seeds(40, ['new-view'], liar(1, 'new-view-liar')),
-      schedule('a NEW-VIEW that leaves out what was prepared is refused, and is a proof'),
+      schedule('a NEW-VIEW that omits a prepared batch is rejected and becomes evidence'),
     ],
   },
   {
@@ -29,7 +29,7 @@ export const VIEWS = [
         '',
       ),
     ],
-    killers: [schedule('a NEW-VIEW that leaves out what was prepared is refused, and is a proof')],
+    killers: [schedule('a NEW-VIEW that omits a prepared batch is rejected and becomes evidence')],
   },
   {
     name: 'second-new-view-unpunished',
@@ -43,10 +43,7 @@ export const VIEWS = [
       ),
     ],
     killers: [
-      test(
-        'simulator/attack/views',
-        'A7 a second NEW-VIEW of one leader is evidence, also once the first one was entered',
-      ),
+      test('simulator/attack/views', "treats a leader's second NEW-VIEW as evidence, even after the view has started"),
     ],
   },
   {
@@ -56,21 +53,26 @@ export const VIEWS = [
     patches: [
       patch('pbft/view-changes', 'this.received.has(context.leader)', 'this.received.size > context.committee.n'),
     ],
-    killers: [test('simulator/attack/requested-views', 'follow the leader that gives itself up, with what waits')],
+    killers: [
+      test(
+        'simulator/attack/requested-views',
+        'moves all members to a new view if only the leader receives the request',
+      ),
+    ],
   },
   {
     name: 'gives-up-under-load',
     section: '3',
     rule: 'A leader steps down for a member that left the view alone, but only while no request is waiting.',
     patches: [patch('node/member/hand-on', 'poolEnvelopes === 0', 'poolEnvelopes >= 0')],
-    killers: [test('node/member/hand-on', 'goes on with it while something waits')],
+    killers: [test('node/member/hand-on', 'does not step down if a request is pending')],
   },
   {
     name: 'lowest-view-wins',
     section: '3',
     rule: 'If a slot has two prepared certificates, the new view uses the one from the higher view.',
     patches: [patch('pbft/view-change-rules', 'earlier.view < vote.view', 'earlier.view > vote.view')],
-    killers: [schedule('of two certificates for a slot, the one of the higher view goes on')],
+    killers: [schedule('of two prepared certificates for a sequence, a new view uses the one from the higher view')],
   },
   {
     name: 'lowest-stable-wins',
@@ -99,7 +101,7 @@ export const VIEWS = [
     killers: [
       test(
         'simulator/attack/restart',
-        'R1 SAFETY: NEW-VIEW durable, the checkpoint that it adopts is not: no second decision at a stable sequence',
+        'keeps agreement if new leaders crash before storing the checkpoint of their NEW-VIEW',
       ),
     ],
   },
@@ -121,9 +123,7 @@ export const VIEWS = [
     section: '3',
     rule: 'A leader builds a NEW-VIEW only from VIEW-CHANGEs whose batches it has.',
     patches: [patch('pbft/view-changes', '.filter((message) => this.missingBatchesOf(message).length === 0)', '')],
-    killers: [
-      schedule('a batch that a liar says to be prepared, and that it keeps to itself, does not stop the next view'),
-    ],
+    killers: [schedule('a prepared batch that a Byzantine member withholds does not block the next view')],
   },
   {
     name: 'new-view-of-too-few',
@@ -136,11 +136,7 @@ export const VIEWS = [
         'if (senders.length === 0) return',
       ),
     ],
-    killers: [
-      attack(
-        'a new view over fewer VIEW-CHANGEs than a quorum is not entered, whatever was decided before (scenario 7)',
-      ),
-    ],
+    killers: [attack('a NEW-VIEW without a quorum of VIEW-CHANGEs is rejected (scenario 7)')],
   },
   {
     name: 'proposes-over-entries',
@@ -155,7 +151,7 @@ export const VIEWS = [
     ],
     killers: [
       seeds(60, ['engine-throws', 'one-vote', 'agreement']),
-      test('consensus/pbft/view-changes', 'proposes as the new leader above the entries'),
+      test('consensus/pbft/view-changes', 'as the new leader, proposes new batches after the NEW-VIEW entries'),
     ],
   },
   {
@@ -169,7 +165,7 @@ export const VIEWS = [
         'if (above.length >= 0 || !context.committee.hasHonest(',
       ),
     ],
-    killers: [schedule('f + 1 members that ask for a view take everyone along, also those that know of no reason')],
+    killers: [schedule('all members join a view change that f + 1 members request')],
   },
   {
     name: 'joins-anybody',
@@ -182,42 +178,42 @@ export const VIEWS = [
         'if (above.length === 0 && !context.committee.hasHonest(',
       ),
     ],
-    killers: [attack('one member that asks for views, near and far, takes nobody along (scenario 24)')],
+    killers: [attack('VIEW-CHANGEs from a single member make no other member leave its view (scenario 24)')],
   },
   {
     name: 'joins-the-largest',
     section: '3',
     rule: 'If f + 1 members request different higher views, a member joins the smallest of these views.',
     patches: [patch('pbft/view-changes', 'Math.min(...above.map', 'Math.max(...above.map')],
-    killers: [attack('of the views that f + 1 members ask for, the smallest is joined (scenario 17)')],
+    killers: [attack('members join the lowest of the views that f + 1 members request (scenario 17)')],
   },
   {
     name: 'request-not-relayed',
     section: '3',
     rule: 'A member relays each admitted request to all members.',
     patches: [patch('member/relay', 'if (envelopes.length === 0) return;', 'return;')],
-    killers: [liveness('a relayed request is decided in view 0, and nobody leaves it for want of knowing it')],
+    killers: [liveness('a request sent to a non-leader is decided without a view change')],
   },
   {
     name: 'stalled-leader-kept-secret',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members if the leader does not propose it.',
     patches: [patch('member/relay', 'this.send(due);', '')],
-    killers: [test('member/relay', 'goes to all when the leader has not proposed it for a status interval')],
+    killers: [test('member/relay', 'is broadcast if the leader does not propose it within a status interval')],
   },
   {
     name: 'requests-told-out-of-order',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members after a fixed delay, not at a heartbeat.',
     patches: [patch('member/relay', 'this.wakeAt(dueAt);\n        break;', 'break;')],
-    killers: [test('member/relay', 'goes to all after exactly that time')],
+    killers: [test('member/relay', 'is broadcast after exactly one status interval')],
   },
   {
     name: 'request-stays-with-old-leader',
     section: '3',
     rule: 'A request that was sent only to the leader is relayed to all members when the view changes.',
     patches: [patch('member/member-replica', 'relay.update();', '')],
-    killers: [test('member/relay', 'goes to all when the view is left')],
+    killers: [test('member/relay', 'is broadcast on a view change')],
   },
   {
     name: 'timer-with-head-start',
@@ -227,37 +223,35 @@ export const VIEWS = [
       patch('member/relay', 'context.pool.setCommon(envelope.id, false);', ';'),
       patch('member/relay', 'pool.setCommon(id, false);', ';'),
     ],
-    killers: [test('member/relay', 'is timed from when all are told')],
+    killers: [test('member/relay', 'starts the progress timer when it is broadcast')],
   },
   {
     name: 'told-request-untimed',
     section: '3',
     rule: 'The progress timer for a request starts once the request is relayed to all members.',
     patches: [patch('member/relay', 'context.pool.setCommon(envelope.id, true);', ';')],
-    killers: [test('member/relay', 'is timed from when all are told')],
+    killers: [test('member/relay', 'starts the progress timer when it is broadcast')],
   },
   {
     name: 'leader-keeps-requests',
     section: '3',
     rule: 'A leader relays a request to all members if it cannot propose the request soon.',
     patches: [patch('member/relay', 'context.leads) this.markLeaderOnly(envelope);', 'context.leads) ;')],
-    killers: [test('member/relay', 'goes to all from a leader that cannot propose it yet')],
+    killers: [test('member/relay', 'is broadcast by a leader that cannot propose it yet')],
   },
   {
     name: 'dead-proposal-not-relayed',
     section: '3',
     rule: 'A request whose proposal is abandoned in a view change is relayed to all members.',
     patches: [patch('member/relay', '[...this.proposed, ...this.leaderOnly.keys()]', '[...this.leaderOnly.keys()]')],
-    killers: [test('member/relay', 'goes to all when the view is left in which it was proposed')],
+    killers: [test('member/relay', 'is broadcast on a view change, even if it was already proposed')],
   },
   {
     name: 'any-progress-counts',
     section: '3',
     rule: 'Only the execution of the oldest waiting request stops its timer.',
     patches: [patch('pbft/progress', 'if (id !== this.timed) return;', '')],
-    killers: [
-      liveness('a leader that keeps deciding does not get around a request that it never hears of (scenario 21)'),
-    ],
+    killers: [liveness('a leader that omits one request is replaced, although it decides others (scenario 21)')],
   },
   {
     name: 'reputation-ignored',
@@ -267,7 +261,7 @@ export const VIEWS = [
       patch('protocol/epochs/leader-schedule', '(reputation * (TURNS_MAX - 1)) / REPUTATION_ONE', 'TURNS_MAX - 1'),
     ],
     killers: [
-      test('simulator/attack/slow-leader', 'loses the lead, and most of its turns, once reputation decisions say so'),
+      test('simulator/attack/slow-leader', 'is replaced, and leads fewer views, once its reputation is lowered'),
     ],
   },
   {
@@ -275,28 +269,30 @@ export const VIEWS = [
     section: '5',
     rule: 'A member with a reputation of zero still gets a turn as leader.',
     patches: [patch('protocol/epochs/leader-schedule', 'turns: 1 + Math.floor(', 'turns: Math.floor(')],
-    killers: [test('protocol/epochs/committee', 'have turns by what they are held to be worth, and nobody has none')],
+    killers: [
+      test('protocol/epochs/committee', 'gives more turns for a higher reputation, and at least one to each member'),
+    ],
   },
   {
     name: 'isolated-leads',
     section: '5',
     rule: 'An isolated member never leads.',
     patches: [patch('protocol/epochs/leader-schedule', '.filter(({ isolated }) => !isolated)', '')],
-    killers: [test('protocol/epochs/committee', 'never leads')],
+    killers: [test('protocol/epochs/committee', 'is never the leader')],
   },
   {
     name: 'timer-not-doubled',
     section: '3',
     rule: 'The view timeout doubles with each failed view.',
     patches: [patch('pbft/progress', 'this.failedViews++;', '')],
-    killers: [liveness('views last longer after each failed one, until even a slow network decides')],
+    killers: [liveness('the view timeout grows after each failed view until a slow network can decide')],
   },
   {
     name: 'timer-never-falls',
     section: '3',
     rule: 'The view timeout is reset once the timed request is executed.',
     patches: [patch('pbft/progress', 'if (this.context.active) this.failedViews = 0;', '')],
-    killers: [liveness('a faulty leader every so many views costs the same time each time (scenario 16)')],
+    killers: [liveness('the view timeout does not keep growing across separate leader failures (scenario 16)')],
   },
   {
     name: 'new-view-clock-too-soon',
@@ -309,7 +305,7 @@ export const VIEWS = [
         'if (asking.length > 0) this.progress',
       ),
     ],
-    killers: [liveness('a member that leaves a view alone asks for the next one only, until a quorum asks with it')],
+    killers: [liveness('a member that alone requests a view change does not move on to higher views')],
   },
   {
     name: 'view-change-sent-once',
@@ -318,7 +314,7 @@ export const VIEWS = [
     patches: [patch('pbft/pbft-catch-up', 'this.forward(message.sender, held);', 'continue;')],
     killers: [
       seeds(400, ['liveness'], liar(0, 'silent')),
-      liveness('VIEW-CHANGEs that were lost come again until the view is entered (scenario 18)'),
+      liveness('lost VIEW-CHANGEs are resent until the view starts (scenario 18)'),
     ],
   },
   {
@@ -326,14 +322,14 @@ export const VIEWS = [
     section: '1',
     rule: 'A NEW-VIEW is resent to a peer that lacks it.',
     patches: [patch('pbft/pbft-catch-up', 'this.forward(message.sender, viewChanges.current);', '')],
-    killers: [liveness('a NEW-VIEW that was lost comes again to the member that lacks it (scenario 18)')],
+    killers: [liveness('a lost NEW-VIEW is resent to the member that lacks it (scenario 18)')],
   },
   {
     name: 'proposes-without-state',
     section: '3',
     rule: 'A leader that lacks the stable state does not propose.',
     patches: [patch('pbft/proposer', 'if (context.ledger.executed < context.stable) return;', '')],
-    killers: [schedule('a leader that lacks the stable state proposes nothing, and the next view goes on')],
+    killers: [schedule('a leader that lacks the stable state proposes nothing, and a later view decides')],
   },
   {
     name: 'two-view-changes-unpunished',
@@ -361,7 +357,7 @@ export const VIEWS = [
     killers: [
       test(
         'consensus/pbft/view-changes',
-        'a new leader counts no isolated member among the f + 1 that it asks for a batch',
+        'a new leader requests a missing batch from f + 1 members, not counting isolated members',
       ),
     ],
   },
@@ -371,7 +367,10 @@ export const VIEWS = [
     rule: 'A member that restarts during a view still does not vote for a NEW-VIEW entry whose time is in the future.',
     patches: [patch('pbft/view-changes', 'context.stable, uncertified);', 'context.stable);')],
     killers: [
-      test('simulator/attack/clocks', 'gets no vote for a time from the future, also of a member that restarts in it'),
+      test(
+        'simulator/attack/clocks',
+        'gets no new vote if its timestamp is in the future, even from a restarted member',
+      ),
     ],
   },
   {
@@ -379,6 +378,11 @@ export const VIEWS = [
     section: '3',
     rule: 'A restarted member checks the time of NEW-VIEW entries as soon as it has read its clock.',
     patches: [patch('pbft/pbft-engine', 'if (context.committee.hasFastPath) this.agreement.resume();', '')],
-    killers: [test('simulator/attack/clocks', 'gets the vote for a right time that a crash kept from being made')],
+    killers: [
+      test(
+        'simulator/attack/clocks',
+        'gets the vote of a member that crashed just before voting, if its timestamp is valid',
+      ),
+    ],
   },
 ];

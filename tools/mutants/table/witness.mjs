@@ -17,21 +17,21 @@ export const WITNESS = [
     section: '8',
     rule: "A message that an outsider forges in a member's name is not evidence.",
     patches: [patch('evidence/witness/epoch-witness', '|| !this.isValid(second)) return', ') return')],
-    killers: [hears('are none when a stranger made one of them, whichever comes first')],
+    killers: [hears('produce no evidence if either message is forged')],
   },
   {
     name: 'stranger-keeps-the-truth-out',
     section: '8',
     rule: 'An earlier forged message does not displace a message that the member really signed.',
     patches: [patch('evidence/witness/epoch-witness', '      replace();\n', '')],
-    killers: [hears('are a proof though a stranger said the first one before, or something else')],
+    killers: [hears('produce evidence even if forged messages arrive first')],
   },
   {
     name: 'liar-moves-the-window',
     section: '8',
     rule: "The witness's window advances only when f + 1 members have advanced.",
     patches: [patch('evidence/witness/horizon', 'farthest[this.committee.f]', 'farthest[0]')],
-    killers: [hears('f liars that say everything everywhere fill their own shares, and move nobody')],
+    killers: [hears("stays bounded under a flood from f Byzantine members, without evicting other members' votes")],
   },
   {
     name: 'witness-forgets',
@@ -47,7 +47,7 @@ export const WITNESS = [
     patches: [patch('evidence/witness/witness', '.flatMap((signed) => this.observe(signed))', '.flatMap(() => [])')],
     killers: [
       seeds(1000, ['watchdog-owed'], liar(0, 'equivocating-leader')),
-      test('evidence/witness/new-views', 'brings votes along that contradict others'),
+      test('evidence/witness/new-views', 'reports a vote inside a VIEW-CHANGE that conflicts with an earlier vote'),
     ],
   },
   {
@@ -61,14 +61,14 @@ export const WITNESS = [
         '',
       ),
     ],
-    killers: [hears('nor is one forgotten that was ahead of all, when they come there')],
+    killers: [hears('remembers an early CHECKPOINT, and detects a conflict when the swarm reaches its sequence')],
   },
   {
     name: 'witness-keeps-what-is-farthest',
     section: '8',
     rule: 'A Byzantine member cannot evict its earlier statements from the witness by sending ones that are farther ahead.',
     patches: [patch('evidence/witness/outliers', 'away(a) - away(b)', 'away(b) - away(a)')],
-    killers: [hears('nor is one forgotten that was ahead of all, when they come there')],
+    killers: [hears('remembers an early CHECKPOINT, and detects a conflict when the swarm reaches its sequence')],
   },
   {
     name: 'slots-of-all-views-mixed',
@@ -96,6 +96,11 @@ export const WITNESS = [
         'viewChanges.length < 1 ||',
       ),
     ],
-    killers: [test('evidence/witness/new-views', 'with what was prepared, before them')],
+    killers: [
+      test(
+        'evidence/witness/new-views',
+        'accepts a NEW-VIEW with the prepared batch, received before its VIEW-CHANGEs',
+      ),
+    ],
   },
 ];

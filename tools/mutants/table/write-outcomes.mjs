@@ -33,7 +33,7 @@ export const WRITE_OUTCOMES = [
     ['client/state/signed-channel', 'thrown instanceof NotSentError', 'thrown instanceof RefusedRequest'],
     [
       'client/state/signed-channel',
-      'calls a write unknown that members refuse without signatures, and gives their reason',
+      "fails a write with UNKNOWN_OUTCOME and the members' reason if their rejections are unsigned",
     ],
   ),
   mutant(
@@ -52,12 +52,12 @@ export const WRITE_OUTCOMES = [
     'client-follows-redirect',
     'A client does not follow HTTP redirects.',
     ['client/swarm/links/http-exchange', "redirect: 'manual', ", ''],
-    ['client/swarm/links/http-link', 'are not followed to another address'],
+    ['client/swarm/links/http-link', 'does not follow redirects'],
   ),
   mutant(
     'answer-without-limit',
     'A client stops reading a response that is too large.',
     ['client/swarm/links/answer-body', ' && bytes <= ANSWER_BYTES_MAX', ''],
-    [BAD_MEMBER, 'asks the next member when one compresses too much'],
+    [BAD_MEMBER, 'tries the next member when one sends a gzip bomb'],
   ),
 ];
