@@ -1,11 +1,18 @@
 import 'reflect-metadata';
 import { once } from 'node:events';
-import { connect, type AddressInfo } from 'node:net';
+import { type Server } from 'node:http';
+import { connect, type AddressInfo, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { Controller, Get, Module } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { type FastifyAdapter, type NestFastifyApplication } from '@nestjs/platform-fastify';
+import { until } from '@concordat/until';
 import { createTestApp } from './testing/test-app';
-import { OpenRequests, settledWithin } from './open-requests';
+import { OpenRequests } from './open-requests';
+
+/** Longer than the test's timeout, so that a drain that waits for its deadline fails the test. */
+const NEVER_MS = 600_000;
+const REQUEST = 'GET /nothing HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n';
 
 const answers: (() => void)[] = [];
 
@@ -34,18 +41,21 @@ describe('graceful HTTP shutdown', () => {
     requests = new OpenRequests(app.get<HttpAdapterHost<FastifyAdapter>>(HttpAdapterHost).httpAdapter);
     await app.listen(0, '127.0.0.1');
   });
-  afterEach(() => app.close());
+  afterEach(() => {
+    jest.restoreAllMocks();
+    return app.close();
+  });
 
   const ask = async (): Promise<Promise<Response>[]> => {
     const response = fetch(`${await app.getUrl()}/slow`);
-    expect(await settledWithin(() => answers.length > 0, 5_000)).toBe(true);
+    await until('the request arrives', () => answers.length > 0);
     return [response];
   };
 
   it('waits for in-flight requests, and responds with Connection: close', async () => {
     const [response] = await ask();
     let hasEnded = false;
-    const ending = requests.end(10_000).then(() => (hasEnded = true));
+    const ending = requests.end(NEVER_MS).then(() => (hasEnded = true));
     expect(hasEnded).toBe(false);
     answers[0]?.();
     expect((await response)?.headers.get('connection')).toBe('close');
@@ -53,30 +63,55 @@ describe('graceful HTTP shutdown', () => {
     await ending;
   });
 
-  it('responds to a request that was sent but not yet read', async () => {
-    const { port } = app.getHttpServer().address() as AddressInfo;
-    const socket = connect(port, '127.0.0.1');
-    const exchange = async (): Promise<string> => {
-      socket.write('GET /nothing HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n');
-      const [answer] = (await once(socket, 'data')) as [Buffer];
-      return answer.toString();
+  /** Stops the monotonic clock. The returned function advances it, and waits until the drain has read the new time. */
+  function stopClock(): (ms: number) => Promise<void> {
+    const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
+    return async (ms) => {
+      clock.mockReturnValue(performance.now() + ms).mockClear();
+      await until('the drain reads the clock', () => clock.mock.calls.length >= 20);
     };
-    await exchange();
-    const fromMs = performance.now();
-    expect(await settledWithin(() => performance.now() - fromMs > 200, 5_000)).toBe(true);
-    // This request arrives just as the server, which is shutting down, has concluded that no more requests will arrive.
-    // The request must still get a response.
-    const last = exchange();
-    await requests.end(1_000);
-    expect(await last).toMatch(/^HTTP\/1.1 404[^]*connection: close/);
+  }
+
+  async function openConnection(isUsed: boolean): Promise<Socket> {
+    const server: Server = app.getHttpServer();
+    server.keepAliveTimeout = NEVER_MS;
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    await once(server, 'connection');
+    if (isUsed) {
+      socket.write(REQUEST);
+      await once(socket, 'data');
+    }
+    return socket;
+  }
+
+  it.each([
+    { when: 'before its first request', isUsed: false, sent: 0, pauseMs: 1_500 },
+    { when: 'between two requests', isUsed: true, sent: 0, pauseMs: 1_500 },
+    { when: 'in the headers of a request', isUsed: true, sent: 10, pauseMs: 8_000 },
+  ])('responds to a client that pauses for $pauseMs ms $when', async ({ isUsed, sent, pauseMs }) => {
+    const advance = stopClock();
+    const socket = await openConnection(isUsed);
+    const response = text(socket);
+    socket.write(REQUEST.slice(0, sent));
+    const stopped = requests.end(NEVER_MS).then(() => app.close());
+    await advance(pauseMs / 2);
+    await advance(pauseMs / 2);
+    socket.write(REQUEST.slice(sent));
+    expect(await response).toMatch(/^HTTP\/1.1 404[^]*connection: close/);
+    await stopped;
+  });
+
+  it('closes a keep-alive connection without waiting if the server has been idle for five seconds', async () => {
+    const response = text(await openConnection(true));
+    jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 5_001);
+    await requests.end(NEVER_MS);
+    expect(await response).toBe('');
   });
 
   it('serves a follow-up request from a client that just got a slow response', async () => {
     const [response] = await ask();
-    const fromMs = performance.now();
-    expect(await settledWithin(() => performance.now() - fromMs > 200, 5_000)).toBe(true);
     // The clock stands still, so that the client is back within the quiet period however busy the machine is.
-    const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
+    const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 200);
     requests.beginEnd();
     answers[0]?.();
     await (await response)?.json();
@@ -98,11 +133,9 @@ describe('graceful HTTP shutdown', () => {
     const gone = new AbortController();
     const response = fetch(`${await app.getUrl()}/slow`, { signal: gone.signal });
     const failed = expect(response).rejects.toThrow();
-    expect(await settledWithin(() => answers.length > 0, 5_000)).toBe(true);
+    await until('the request arrives', () => answers.length > 0);
     gone.abort();
     await failed;
-    const startMs = performance.now();
-    await requests.end(10_000);
-    expect(performance.now() - startMs).toBeLessThan(5_000);
+    await expect(requests.end(NEVER_MS)).resolves.toBeUndefined();
   });
 });

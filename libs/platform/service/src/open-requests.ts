@@ -4,10 +4,15 @@ import { setImmediate as afterReading, setTimeout as pause } from 'node:timers/p
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 
 const LOOK_EVERY_MS = 5;
-/** The server counts as idle after this long without a new connection, request or response. */
+/** The server stops listening after this long without a new connection, request or response. */
 const QUIET_MS = 100;
-/** The maximum wait for the server to become idle, because some clients never stop sending. */
+/** The maximum wait for that pause, because some clients never stop sending. */
 const QUIET_WITHIN_MS = 500;
+/**
+ * The server closes keep-alive connections only after this long without activity. Our TypeScript client closes its idle
+ * connections sooner, so it cannot be sending on a connection that the server closes for this reason.
+ */
+const IDLE_MS = 5_000;
 
 /**
  * Polls until a condition is true, and resolves with false on timeout. Before each check, the event loop first handles
@@ -24,9 +29,8 @@ export async function settledWithin(condition: () => boolean, withinMs: number):
   }
 }
 
-/** Tracks the HTTP requests in progress, and drains them before the server stops. */
+/** Drains the requests and connections of an HTTP server before the server stops. */
 export class OpenRequests {
-  private open = 0;
   private lastActivityMs = Number.NEGATIVE_INFINITY;
   private isEnding = false;
   private readonly server: Server;
@@ -37,10 +41,8 @@ export class OpenRequests {
     this.server = fastify.server;
     this.server.on('connection', () => (this.lastActivityMs = performance.now()));
     fastify.addHook('onRequest', (_request, reply, done) => {
-      this.open++;
       this.lastActivityMs = performance.now();
       reply.raw.once('close', () => {
-        this.open--;
         this.lastActivityMs = performance.now();
       });
       done();
@@ -59,22 +61,21 @@ export class OpenRequests {
     this.isEnding = true;
   }
 
-  /** Stops accepting connections. Resolves when no request is in progress, or after `withinMs`. */
+  /** Stops accepting connections. Resolves when all connections are closed, or after `withinMs`. */
   async end(withinMs: number): Promise<void> {
     const deadlineMs = performance.now() + withinMs;
+    const leftMs = (): number => deadlineMs - performance.now();
+    const idleMs = (): number => performance.now() - this.lastActivityMs;
     this.beginEnd();
-    // A client whose connection was just closed may reconnect once more. Keep accepting until the server is idle, so
-    // that the client gets a response instead of a connection error.
-    await this.quietBefore(deadlineMs);
+    // A client whose connection was just closed may reconnect once more. Keep accepting for a moment, so that the client
+    // gets a response. A later connection is refused, which tells the client that it can safely retry elsewhere.
+    await settledWithin(() => idleMs() >= QUIET_MS, Math.min(QUIET_WITHIN_MS, leftMs()));
     // Close only the TCP listener. The HTTP server's `close` would also cut idle connections whose next request is in
-    // transit.
-    TcpServer.prototype.close.call(this.server);
-    await this.quietBefore(deadlineMs);
-    await settledWithin(() => this.open === 0, deadlineMs - performance.now());
-  }
-
-  private async quietBefore(deadlineMs: number): Promise<void> {
-    const isQuiet = (): boolean => performance.now() - this.lastActivityMs >= QUIET_MS;
-    await settledWithin(isQuiet, Math.min(QUIET_WITHIN_MS, deadlineMs - performance.now()));
+    // transit, and their clients could not tell whether the request was executed.
+    let areAllClosed = false;
+    TcpServer.prototype.close.call(this.server, () => (areAllClosed = true));
+    await settledWithin(() => areAllClosed || idleMs() >= IDLE_MS, leftMs());
+    this.server.closeIdleConnections();
+    await settledWithin(() => areAllClosed, leftMs());
   }
 }
