@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { ensureNatsServer } from '../scripts/ensure.mjs';
+import { until } from '../tools/testing/until.mjs';
 import { buildRelease, RELEASES } from './build.mjs';
 import { recordState } from './record-state.mjs';
 
@@ -80,13 +81,17 @@ const propose = (urls) =>
 /** Adds a fifth member, which starts a new epoch and creates checkpoints. */
 async function addMember({ urls, nats, run }, folder) {
   const added = run('add-node', '--data', folder, '--server', urls[0], '--nats', nats);
-  for (;;) {
-    if (added.exitCode !== null) throw new Error('the fifth member has exited');
-    const { epoch, total_nodes: members, healthy_nodes: healthy } = await ask(urls[0], '/api/v1/cluster/status');
-    if (epoch === 1 && members === 5 && healthy === 5) break;
-    await new Promise((done) => setTimeout(done, 100));
-  }
+  await until('five members are healthy', async () => {
+    const { total_nodes: members, healthy_nodes: healthy } = await ask(urls[0], '/api/v1/cluster/status');
+    return members === 5 && healthy === 5;
+  });
   return added;
+}
+
+async function saveSnapshot({ urls, run }, folder) {
+  const swarm = ['--server', urls[0], '--genesis', join(folder, 'genesis.json')];
+  const [code] = await once(run('snapshot', 'save', join(folder, 'saved.snapshot'), ...swarm), 'exit');
+  if (code !== 0) throw new Error('the snapshot could not be saved');
 }
 
 /** Returns every decision in a member's history, oldest first. */
@@ -123,6 +128,7 @@ async function record(release, folder, engine) {
     const fifth = await addMember(swarm, folder);
     await propose(swarm.urls);
     writeFileSync(join(folder, 'decisions.json'), `${JSON.stringify(await decisionsAt(swarm.urls[0]), null, 1)}\n`);
+    if (release.protocol >= 3) await saveSnapshot(swarm, folder);
     await end(fifth);
   } finally {
     await swarm.stop();
