@@ -8,9 +8,8 @@ process.env.PATH += delimiter + join(__dirname, '.concordat/tools/nats-server/us
 
 /** Runs all projects with one summary: `npx jest`, or `npx jest --selectProjects consensus storage`. */
 module.exports = {
-  projects: ['libs/*/*', 'apps/*', 'tools/model', 'tools/mutants', 'observability', 'releases', 'e2e'].map(
+  projects: ['libs/*/*', 'apps/*', 'tools/*', 'observability', 'releases', 'e2e'].map(
     (folder) => `<rootDir>/${folder}/jest.config.cjs`,
   ),
   maxWorkers: 2,
-  testSequencer: '<rootDir>/tools/jest/sequencer.cjs',
 };

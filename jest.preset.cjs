@@ -53,7 +53,7 @@ function swc(syntax) {
  * @param {number} [overrides.testTimeoutMs] the timeout of each test or hook; it is generous, so that a busy machine
  *   does not fail a test that waits for a process
  */
-function jestProject(displayName, rootDir, { testTimeoutMs = 20_000, ...overrides } = {}) {
+function jestProject(displayName, rootDir, { testTimeoutMs = 90_000, ...overrides } = {}) {
   return {
     displayName,
     rootDir,
@@ -61,12 +61,13 @@ function jestProject(displayName, rootDir, { testTimeoutMs = 20_000, ...override
     id: 'concordat',
     runtime: resolve(__dirname, 'tools/jest/runtime.cjs'),
     testEnvironment: resolve(__dirname, 'tools/jest/environment.cjs'),
+    testRunner: resolve(__dirname, 'tools/jest/timed-runner.cjs'),
     testMatch: ['<rootDir>/src/**/*.spec.ts'],
     moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json', 'node'],
     resolver: resolve(__dirname, 'tools/jest/resolver.cjs'),
     transform: { '\\.ts$': swc('typescript'), '\\.m?js$': swc('ecmascript') },
     globals: { testTimeoutMs },
-    setupFilesAfterEnv: [resolve(__dirname, 'tools/jest/timeout.cjs')],
+    setupFilesAfterEnv: [resolve(__dirname, 'tools/jest/setup.cjs')],
     transformIgnorePatterns: [`/node_modules/(?!(?:.*/node_modules/)?(?:${TRANSFORMED.join('|')})/)`],
     ...overrides,
   };

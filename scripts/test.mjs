@@ -1,125 +1,81 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+// `node scripts/test.mjs` runs the quick tests. `.ci/run` passes `--gate`, and `.ci/full` passes `--full [PART...]`.
+import { randomInt } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative, sep } from 'node:path';
-import { performance } from 'node:perf_hooks';
-import { buildableReleases } from '../releases/build.mjs';
+import { join } from 'node:path';
+import { addReports, EMPTY_REPORT, summaryOf, withFailure } from '../tools/checks/report.mjs';
+import { recordRun } from '../tools/checks/results.mjs';
+import { runStep } from '../tools/checks/run-step.mjs';
+import { startStopwatch } from '../tools/testing/stopwatch.cjs';
 import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode } from './ensure.mjs';
-import { planTests, QUICK } from '../libs/testing/conformance/test-plan.mjs';
-import { runCheck, runCounted, runSpecs, runSpecsBeside } from './test-runs.mjs';
+import { givenSetting } from './given.mjs';
+import { readTestPlan } from './test-plan.mjs';
 
-/**
- * Maps each command-line option to the parts of the test suite that it runs. Each entry is `[part]`, or `[part, kind]`
- * to run only one kind of spec from that part.
- */
-const PARTS = {
-  '': [['quick']],
-  '--all': [['quick'], ['longer']],
-  '--longer': [['longer']],
-  '--quick-e2e': [['quick', 'e2e']],
-};
+/** @import { Report, Step } from '../tools/checks/types' */
 
-/**
- * A large young generation saves garbage collections, because unit tests allocate many short-lived objects. Parallel
- * collection is off, because both cores are busy anyway.
- */
-const UNIT_FLAGS = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--single-threaded-gc'];
-const UNITS = { flags: UNIT_FLAGS, args: ['--ignoreProjects', 'e2e', '--maxWorkers', '2'] };
+const SEED_MAX = 2 ** 31 - 1;
 
-/** How each kind of spec is run. `--forceExit` makes Jest exit even if a failed test left processes or sockets open. */
-const SPECS = {
-  pure: { ...UNITS, run: runSpecsBeside },
-  unit: UNITS,
-  e2e: { args: ['--selectProjects', 'e2e', '--runInBand', '--forceExit'] },
-  schedules: { args: ['--selectProjects', 'e2e', '--runInBand'], run: runSpecsBeside },
-  released: { script: 'e2e/released/run.mjs', isPossible: () => buildableReleases().length > 0 },
-  browser: { script: 'e2e/browser/run.mjs' },
-  installed: { script: 'e2e/installed/run.mjs' },
-  chart: { script: 'k8s/check/run.mjs' },
-};
-
-/** The tests that are not Jest specs. */
-const OTHERS = {
-  quick: [{ name: 'mutants', run: runCounted, script: 'tools/mutants/main.mjs', args: ['--sample'] }],
-  longer: [
-    { name: 'mutants', run: runCounted, script: 'tools/mutants/main.mjs' },
-    { name: 'model', run: runCounted, script: 'tools/model/main.mjs' },
-    { name: 'rules and dashboards', run: runCheck, script: 'observability/test.mjs' },
-  ],
-};
-
-const NOT_OURS = new Set(['node_modules', 'dist', 'coverage']);
-
-/** Yields the path of every spec file, relative to the repository root. */
-function* specsBelow(folder) {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory() && !NOT_OURS.has(entry.name) && !entry.name.startsWith('.')) yield* specsBelow(path);
-    else if (/\.spec\.tsx?$/.test(entry.name)) yield relative(ROOT, path).split(sep).join('/');
-  }
+/** @param {readonly string[]} args @returns {[name: string, steps: Step[]][]} */
+function selectRuns([option, ...parts]) {
+  const { quick, gate, full } = readTestPlan();
+  if (option === undefined) return [['quick', quick]];
+  if (option === '--gate') return [['gate', gate]];
+  if (option !== '--full')
+    throw new SetupError(`unknown option ${option}: to run single suites, use \`npx jest PATH\`.`);
+  const unknown = parts.find((part) => !Object.hasOwn(full, part));
+  if (unknown !== undefined)
+    throw new SetupError(`there is no part ${unknown}: choose from ${Object.keys(full).join(', ')}.`);
+  return parts.length === 0 ? Object.entries(full) : parts.map((part) => [part, full[part]]);
 }
 
-/**
- * Returns the test runs of the quick or the longer part, in order. The pure specs and the simulated schedules start
- * first, in the background, so that they can use the idle CPU time of all other runs.
- */
-function runsOf(part) {
-  const plan = planTests([...specsBelow(ROOT)].sort(), (spec) => readFileSync(join(ROOT, spec), 'utf8'));
-  const kinds = Object.entries(plan[part]).filter(([kind]) => SPECS[kind].isPossible?.() ?? true);
-  const place = ([kind]) => ({ pure: -2, schedules: -1, e2e: 1 })[kind] ?? 0;
-  kinds.sort((a, b) => place(a) - place(b));
-  return [...kinds.map(([kind, specs]) => ({ name: kind, run: runSpecs, specs, ...SPECS[kind] })), ...OTHERS[part]];
+/** @param {boolean} isFresh whether the default is a random seed @returns {string} */
+function chooseSeed(isFresh) {
+  const seed = givenSetting('CONCORDAT_SEED') || String(isFresh ? randomInt(SEED_MAX) : 1);
+  if (!/^\d+$/.test(seed) || Number(seed) > SEED_MAX)
+    throw new SetupError(`CONCORDAT_SEED is ${seed}, but must be a whole number from 0 to ${SEED_MAX}.`);
+  return seed;
 }
 
-/** Prepares the test prerequisites, runs the parts, and prints the duration of each run. */
-async function runParts(parts) {
+/** Installs and builds once, and then runs all steps, also after a failure. @param {string[]} args @returns {Report} */
+function runTests(args) {
+  const runs = selectRuns(args);
+  const isFull = args[0] === '--full';
+  const seed = chooseSeed(isFull);
+  const elapsed = startStopwatch();
   ensureNode();
   ensureDependencies();
   ensureBuilt();
   const natsServer = ensureNatsServer();
-  const total = { passed: 0, failed: 0, skipped: 0 };
-  const times = [];
-  const counted = [];
-  const folder = mkdtempSync(join(tmpdir(), 'concordat-test-'));
-  // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves about a third of each start.
-  const shared = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: join(folder, 'compile-cache') };
+  // The tests start the same bundles thousands of times. From Node.js 22 on, cached bytecode saves a third of each start.
+  const cache = mkdtempSync(join(tmpdir(), 'concordat-bytecode-'));
+  const env = { ...process.env, NATS_SERVER_BIN: natsServer, NODE_COMPILE_CACHE: cache, CONCORDAT_SEED: seed };
+  const runSteps = (run, steps) =>
+    steps.reduce((report, step) => {
+      const name = `${run}: ${step.name}`;
+      console.log(`== ${name}${isFull ? ` (CONCORDAT_SEED=${seed})` : ''}`);
+      return addReports(report, runStep({ ...step, name }, ROOT, env));
+    }, EMPTY_REPORT);
   try {
-    for (const [part, only] of parts)
-      for (const { name, run, ...options } of runsOf(part)) {
-        if (only !== undefined && name !== only) continue;
-        const startedMs = performance.now();
-        // A mutant is only certain to be killed by the full version of its test.
-        const env = { ...shared, [QUICK]: part === 'quick' && name !== 'mutants' ? 'true' : '' };
-        const count = (counts) => {
-          for (const key of Object.keys(total)) total[key] += counts[key];
-          const seconds = Math.round((counts.durationMs ?? performance.now() - startedMs) / 1000);
-          times.push(`${part} ${name}: ${counts.passed} passed, ${counts.failed} failed, ${seconds} s`);
-        };
-        const outcome = run({ ...options, env, report: join(folder, `${part}-${name}.json`) });
-        if (outcome instanceof Promise) counted.push(outcome.then(count));
-        else count(outcome);
-      }
-    await Promise.all(counted);
+    const report = runs.map(([run, steps]) => recordRun(ROOT, run, () => runSteps(run, steps))).reduce(addReports);
+    return { ...report, steps: [...report.steps, { name: 'total, with set-up', ...elapsed() }] };
   } finally {
-    rmSync(folder, { recursive: true, force: true });
-    for (const line of times) console.log(line);
+    rmSync(cache, { recursive: true, force: true });
   }
-  return total;
 }
 
-/**
- * `node scripts/test.mjs [--all | --longer | --quick-e2e]` runs the quick tests by default. `--all` runs everything,
- * `--longer` only the tests that the quick run omits, and `--quick-e2e` only the quick end-to-end tests. The last line
- * of output is `N passed, N failed`.
- */
-let total = { passed: 0, failed: 1, skipped: 0 };
-try {
-  const asked = process.argv.slice(2).join(' ');
-  const parts = PARTS[asked];
-  if (parts === undefined) throw new SetupError(`unknown option ${asked}: choose --all, --longer or --quick-e2e.`);
-  total = await runParts(parts);
-} catch (error) {
-  console.error(error instanceof SetupError ? `concordat: ${error.message}` : error);
+/** @param {Report} report */
+function finish(report) {
+  // As a step of the gate, `npm test` leaves the summary to the gate.
+  if (process.env.TEST_REPORT) writeFileSync(process.env.TEST_REPORT, JSON.stringify(report));
+  else console.log(summaryOf(report));
+  process.exitCode = report.failed > 0 ? 1 : 0;
 }
-if (total.skipped > 0) console.log(`${total.skipped} skipped`);
-console.log(`${total.passed} passed, ${total.failed} failed`);
-process.exitCode = total.failed > 0 ? 1 : 0;
+
+const args = process.argv.slice(2);
+try {
+  if (args.includes('--list')) console.log(Object.keys(readTestPlan().full).join('\n'));
+  else finish(runTests(args));
+} catch (error) {
+  if (!(error instanceof SetupError)) console.error(error);
+  finish(withFailure(EMPTY_REPORT, error.message));
+}

@@ -7,10 +7,10 @@ import { bundlePatched } from '../mutants/bundle.mjs';
 import patchModule from '../mutants/patch.cjs';
 import { MUTANTS } from '../mutants/table/index.mjs';
 
-const USAGE = 'Usage: node tools/model/main.mjs [--large] [--keep] [--report FILE] [NAME...]';
+const USAGE = 'Usage: node tools/model/main.mjs [--large] [--keep] [NAME...]';
 
 function readArguments() {
-  const options = { large: { type: 'boolean' }, keep: { type: 'boolean' }, report: { type: 'string' } };
+  const options = { large: { type: 'boolean' }, keep: { type: 'boolean' } };
   try {
     return parseArgs({ options, allowPositionals: true });
   } catch (error) {
@@ -54,8 +54,8 @@ await withSetupErrors(async () => {
     });
     keep ||= counts.failed > 0;
     if (keep) console.log(`To print a counterexample: cd "${join(folder, 'NAME')}" && "${spin}" -t -p -b model.pml`);
-    if (values.report === undefined) console.log(`${counts.passed} passed, ${counts.failed} failed`);
-    else writeFileSync(values.report, JSON.stringify(counts));
+    if (process.env.TEST_REPORT) writeFileSync(process.env.TEST_REPORT, JSON.stringify(counts));
+    else console.log(`${counts.passed} passed, ${counts.failed} failed`);
     process.exitCode = counts.failed > 0 ? 1 : 0;
   } finally {
     if (!keep) rmSync(folder, { recursive: true, force: true });

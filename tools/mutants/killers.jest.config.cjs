@@ -5,6 +5,7 @@ const ROOT = resolve(__dirname, '../..');
 
 /** A jest configuration that can run any spec in `libs` and `apps`. Each run adds the patches of its mutant. */
 module.exports = {
-  ...jestProject('mutants', ROOT, { testMatch: ['<rootDir>/{libs/*,apps}/*/src/**/*.spec.ts'] }),
+  // The timeout is short, because some mutants make their test wait forever.
+  ...jestProject('mutants', ROOT, { testTimeoutMs: 20_000, testMatch: ['<rootDir>/{libs/*,apps}/*/src/**/*.spec.ts'] }),
   roots: ['<rootDir>/libs', '<rootDir>/apps'],
 };

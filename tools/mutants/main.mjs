@@ -1,14 +1,14 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { performance } from 'node:perf_hooks';
-import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { ROOT } from './bundle.mjs';
 import { failuresWithoutMutant, runSeeds, runTest } from './killers.mjs';
+import { KNOWN_SEEDS, seedKillersOf } from './known-seeds.mjs';
 import { endJest } from './run-jest.mjs';
 import patchModule from './patch.cjs';
 import { failureText, killRow } from './report.mjs';
-import { changedFiles, sampleOf } from './sample.mjs';
+import { recentFiles, sampleOf, shardOf } from './sample.mjs';
 import { selfCheck } from './self-check.mjs';
 import { MUTANTS } from './table/index.mjs';
 
@@ -16,18 +16,14 @@ import { MUTANTS } from './table/index.mjs';
 
 /** The number of processes that run concurrently. */
 const WORKERS = 2;
+const PROGRESS_INTERVAL = 50;
 
-/**
- * The file that stores, for each mutant, the simulator seed that last detected it. That seed is tried first, because it
- * usually detects the mutant again. `--learn` updates the file.
- */
-const KNOWN_SEEDS = fileURLToPath(new URL('known-seeds.json', import.meta.url));
 /** @type {Record<string, number>} */
-const knownSeeds = JSON.parse(readFileSync(KNOWN_SEEDS, 'utf8'));
+const knownSeeds = JSON.parse(readFileSync(resolve(ROOT, KNOWN_SEEDS), 'utf8'));
 
-/** Returns the seeds to try for a mutant, in order. @param {string} name the mutant's name @param {number} max */
-const seedsFor = (name, max) => [
-  ...(knownSeeds[name] === undefined ? [] : [knownSeeds[name]]),
+/** Returns the seeds to try for a killer, starting with its stored seed. @param {string} key @param {number} max */
+const seedsFor = (key, max) => [
+  ...(knownSeeds[key] === undefined ? [] : [knownSeeds[key]]),
   ...Array.from({ length: max }, (_, at) => at + 1),
 ];
 
@@ -64,45 +60,56 @@ function unappliedPatches(mutants) {
 }
 
 /**
- * Runs every killer against its mutant. Also checks that the same tests and seeds pass on the unpatched sources.
+ * Runs every killer against its mutant.
  *
  * @param {readonly Mutant[]} mutants
  * @param {() => string} newFolder
+ * @param {boolean} isVerbose whether to print each result instead of the progress
  */
-async function killAll(mutants, newFolder) {
+async function killAll(mutants, newFolder, isVerbose) {
   /** @type {Kill[]} */
   const kills = [];
+  const pairs = mutants.flatMap((mutant) => mutant.killers.map((killer) => ({ mutant, killer })));
+  await inParallel(
+    pairs.map(({ mutant, killer }) => async () => {
+      const key = seedKillersOf([mutant]).find((each) => each.killer === killer)?.key;
+      const outcome =
+        killer.kind === 'seeds'
+          ? await runSeeds(mutant.patches, { ...killer, seeds: seedsFor(key ?? '', killer.max) }, newFolder())
+          : await runTest(mutant.patches, killer);
+      const kill = { mutant, killer, key, ...outcome };
+      kills.push(kill);
+      if (isVerbose) console.log(killRow(kill));
+      else if (kills.length % PROGRESS_INTERVAL === 0) console.log(`${kills.length} of ${pairs.length} checks`);
+    }),
+  );
+  return kills;
+}
+
+/**
+ * Checks the runner itself, and that the same tests and seeds pass on the unpatched sources. Returns the problems.
+ *
+ * @param {readonly Kill[]} kills
+ * @param {() => string} newFolder
+ */
+async function checkBaseline(kills, newFolder) {
   /** @type {string[]} */
   const faults = [];
-  const note = (/** @type {Kill} */ kill) => {
-    kills.push(kill);
-    console.log(killRow(kill));
-  };
-  const pairs = mutants.flatMap((mutant) => mutant.killers.map((killer) => ({ mutant, killer })));
-  const tests = pairs.map(({ killer }) => killer).filter((killer) => killer.kind === 'test');
+  const tests = kills.map(({ killer }) => killer).filter((killer) => killer.kind === 'test');
   const testBaseline = async () => {
     if (tests.length > 0)
       for (const text of await failuresWithoutMutant(tests)) faults.push(`without any mutant: ${text}`);
   };
-  const attempts = pairs.map(({ mutant, killer }) => async () => {
-    const outcome =
-      killer.kind === 'seeds'
-        ? await runSeeds(mutant.patches, { ...killer, seeds: seedsFor(mutant.name, killer.max) }, newFolder())
-        : await runTest(mutant.patches, killer);
-    note({ mutant, killer, ...outcome });
-  });
   const harness = async () => {
     faults.push(...(await selfCheck(newFolder)));
   };
-  await inParallel([harness, testBaseline, ...attempts]);
-  await inParallel(
-    seedsUsed(kills).map(({ options, seeds }) => async () => {
-      const outcome = await runSeeds([], { options: JSON.parse(options), seeds, rules: 'any' }, newFolder());
-      if (outcome.verdict !== 'survived')
-        faults.push(`without any mutant: options ${options}, seed ${outcome.seed}: ${outcome.reason}`);
-    }),
-  );
-  return { kills, faults };
+  const seedBaselines = seedsUsed(kills).map(({ options, seeds }) => async () => {
+    const outcome = await runSeeds([], { options: JSON.parse(options), seeds, rules: 'any' }, newFolder());
+    if (outcome.verdict !== 'survived')
+      faults.push(`without any mutant: options ${options}, seed ${outcome.seed}: ${outcome.reason}`);
+  });
+  await inParallel([testBaseline, harness, ...seedBaselines]);
+  return faults;
 }
 
 /** Returns the seeds that killed a mutant, grouped by simulator options. @param {readonly Kill[]} kills */
@@ -117,63 +124,63 @@ function seedsUsed(kills) {
   return [...used].map(([options, seeds]) => ({ options, seeds: [...seeds] }));
 }
 
-/** Saves the seed that killed each mutant, for the next run. @param {readonly Kill[]} kills */
+/** Saves the seed that killed each mutant. @param {readonly Kill[]} kills */
 function learn(kills) {
-  for (const { mutant, seed } of kills) if (seed !== undefined) knownSeeds[mutant.name] = seed;
-  const known = MUTANTS.map(({ name }) => name).filter((name) => knownSeeds[name] !== undefined);
-  writeFileSync(
-    KNOWN_SEEDS,
-    `${JSON.stringify(Object.fromEntries(known.map((name) => [name, knownSeeds[name]])), null, 2)}\n`,
-  );
+  for (const { key, verdict, seed } of kills) if (verdict === 'killed' && key && seed !== undefined) knownSeeds[key] = seed;
+  const entries = seedKillersOf(MUTANTS).map(({ key }) => [key, knownSeeds[key]]);
+  writeFileSync(resolve(ROOT, KNOWN_SEEDS), `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
+}
+
+/** Returns a message for each mutant that the gate's stored schedule no longer detects. @param {readonly Kill[]} kills */
+const outdatedSeeds = (kills) =>
+  kills
+    .filter(({ key, verdict, seed }) => verdict === 'killed' && key && seed !== knownSeeds[key])
+    .map(({ mutant }) => `a stored seed is out of date: run \`node tools/mutants/main.mjs --learn ${mutant.name}\``);
+
+/** @param {readonly string[]} names @param {{ readonly recent?: boolean, readonly shard?: string }} options */
+function select(names, { recent, shard = '1/1' }) {
+  const unknown = names.filter((name) => !MUTANTS.some((mutant) => mutant.name === name));
+  if (unknown.length > 0) throw new Error(`no mutant is called ${unknown.join(', ')}`);
+  if (names.length > 0) return MUTANTS.filter(({ name }) => names.includes(name));
+  return recent ? sampleOf(MUTANTS, recentFiles(ROOT)) : shardOf(MUTANTS, shard);
 }
 
 /**
- * Returns every third mutant, starting at index `third`, or all mutants if it is undefined. @param {string | undefined}
- * third
- */
-function thirdOf(third) {
-  if (third === undefined) return MUTANTS;
-  if (!/^[012]$/.test(third)) throw new Error('MUTANTS_THIRD must be 0, 1 or 2');
-  return MUTANTS.filter((_, at) => at % 3 === Number(third));
-}
-
-/**
- * `node main.mjs [--report FILE] [--learn] [--sample] [NAME...]` runs all mutants, a sample, or the named ones.
- * `--list` prints the rule that each mutant breaks.
+ * `node main.mjs [--learn] [--recent | --shard K/N | NAME...]` runs all mutants, those of recently changed files, a
+ * part, or the named ones. `--list` prints the rule that each mutant breaks.
  */
 async function main() {
-  const args = process.argv.slice(2);
-  if (args.includes('--list')) {
-    for (const { section, name, rule } of MUTANTS) console.log(`${section}\t${name}\t${rule}`);
+  const flag = /** @type {const} */ ({ type: 'boolean' });
+  const { values: options, positionals: names } = parseArgs({
+    options: { list: flag, learn: flag, recent: flag, shard: { type: 'string' } },
+    allowPositionals: true,
+  });
+  const chosen = select(names, options);
+  if (options.list) {
+    for (const { section, name, rule } of chosen) console.log(`${section}\t${name}\t${rule}`);
     return;
   }
-  const at = args.indexOf('--report');
-  const report = at === -1 ? undefined : args.splice(at, 2)[1];
-  const learning = args.indexOf('--learn');
-  if (learning !== -1) args.splice(learning, 1);
-  const sampling = args.indexOf('--sample');
-  if (sampling !== -1) args.splice(sampling, 1, ...sampleOf(MUTANTS, changedFiles(ROOT)).map(({ name }) => name));
-  const unknown = args.filter((name) => !MUTANTS.some((mutant) => mutant.name === name));
-  if (unknown.length > 0) throw new Error(`no mutant is called ${unknown.join(', ')}`);
-  const chosen =
-    args.length === 0 ? thirdOf(process.env['MUTANTS_THIRD']) : MUTANTS.filter(({ name }) => args.includes(name));
-  const startedMs = performance.now();
+  // A mutant must be detected with the seed that the gate uses.
+  delete process.env['CONCORDAT_SEED'];
+  const report = process.env['TEST_REPORT'];
   const unfit = unappliedPatches(chosen);
   const base = mkdtempSync(join(tmpdir(), 'concordat-mutants-'));
+  const newFolder = folders(base);
   try {
     const fit = chosen.filter(({ name }) => !unfit.some((text) => text.startsWith(`${name}: `)));
-    const { kills, faults } = await killAll(fit, folders(base));
-    if (learning !== -1) learn(kills);
+    const kills = await killAll(fit, newFolder, report === undefined);
+    if (options.learn) learn(kills);
     const alive = kills.filter(({ verdict }) => verdict !== 'killed');
-    for (const text of unfit) console.log(`MUTANT DOES NOT FIT ${text}`);
-    for (const kill of alive) console.log(failureText(kill));
-    for (const text of faults) console.log(`FAULT ${text}`);
-    const failed = new Set([...alive.map(({ mutant }) => mutant.name), ...unfit]).size + faults.length;
-    const killed = chosen.length - new Set([...alive.map(({ mutant }) => mutant.name), ...unfit]).size;
-    const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-    console.log(`${killed} of ${chosen.length} mutants killed, ${faults.length} faults, ${seconds} s`);
-    if (report !== undefined) writeFileSync(report, JSON.stringify({ passed: killed, failed }));
-    process.exitCode = failed > 0 ? 1 : 0;
+    const failures = [
+      ...unfit.map((text) => `MUTANT DOES NOT FIT ${text}`),
+      ...alive.map(failureText),
+      // The gate has just run its tests without any mutant.
+      ...(options.recent ? [] : [...outdatedSeeds(kills), ...(await checkBaseline(kills, newFolder))]),
+    ];
+    const passed = fit.length - new Set(alive.map(({ mutant }) => mutant)).size;
+    console.log([...failures, `${passed} of ${chosen.length} mutants killed`].join('\n'));
+    if (report !== undefined) writeFileSync(report, JSON.stringify({ passed, failed: failures.length, failures }));
+    process.exitCode = failures.length > 0 ? 1 : 0;
   } finally {
     endJest();
     rmSync(base, { recursive: true, force: true });

@@ -5,7 +5,7 @@ import { ROOT } from './bundle.mjs';
  * The time limit of a process. A mutant that causes an endless loop reaches this limit, and is reported as broken
  * instead of killed.
  */
-const TIMEOUT_MS = 150_000;
+const TIMEOUT_MS = 600_000;
 
 /**
  * Runs a Node script and resolves with its output when it exits.

@@ -2,37 +2,49 @@ import { spawnSync } from 'node:child_process';
 
 /** @import { Mutant } from './types' */
 
-/** The number of mutants that the quick test runs. It is small enough that the test takes only seconds. */
-const SAMPLE_MAX = 8;
+/** The number of mutants that the gate runs. */
+const SAMPLE_SIZE = 32;
+const COMMITS_MAX = 200;
 
 /**
- * Returns the files that changed since this branch diverged from `main`. Returns an empty set if git is unavailable.
+ * Returns the changed files, newest change first, starting with uncommitted changes. Returns no files without git.
  *
  * @param {string} root
- * @returns {ReadonlySet<string>}
+ * @returns {readonly string[]}
  */
-export function changedFiles(root) {
+export function recentFiles(root) {
   const lines = (/** @type {readonly string[]} */ ...args) => {
-    const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' });
+    const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 26 });
     return status === 0 ? stdout.split('\n').filter((line) => line !== '') : [];
   };
-  const [base = 'HEAD'] = lines('merge-base', 'HEAD', 'main');
-  return new Set([...lines('diff', '--name-only', base), ...lines('ls-files', '--others', '--exclude-standard')]);
+  const uncommitted = [...lines('diff', '--name-only', 'HEAD'), ...lines('ls-files', '--others', '--exclude-standard')];
+  return [...new Set([...uncommitted, ...lines('log', `--max-count=${COMMITS_MAX}`, '--name-only', '--format=')])];
 }
 
 /**
- * Selects a few mutants for the quick test: first those whose source or test has changed, then an even spread over all
- * subjects.
+ * Selects the mutants whose source or test has changed most recently.
  *
- * @param {readonly Mutant[]} mutants ordered by subject
- * @param {ReadonlySet<string>} changed the changed files
+ * @param {readonly Mutant[]} mutants
+ * @param {readonly string[]} recent the changed files, newest change first
  * @returns {readonly Mutant[]}
  */
-export function sampleOf(mutants, changed) {
-  const isTouched = (/** @type {Mutant} */ { patches, killers }) =>
-    patches.some(({ file }) => changed.has(file)) ||
-    killers.some((killer) => killer.kind === 'test' && changed.has(killer.file));
-  const stride = Math.ceil(mutants.length / SAMPLE_MAX);
-  const spread = mutants.filter((_, index) => index % stride === 0);
-  return [...new Set([...mutants.filter(isTouched), ...spread])].slice(0, SAMPLE_MAX);
+export function sampleOf(mutants, recent) {
+  const ages = new Map(recent.map((file, age) => [file, age]));
+  const ageOf = (/** @type {Mutant} */ { patches, killers }) => {
+    const parts = [...patches, ...killers.filter((killer) => killer.kind === 'test')];
+    return Math.min(...parts.map(({ file }) => ages.get(file) ?? recent.length));
+  };
+  return [...mutants].sort((a, b) => ageOf(a) - ageOf(b)).slice(0, SAMPLE_SIZE);
+}
+
+/**
+ * Returns the Kth of N disjoint parts of the mutants.
+ *
+ * @param {readonly Mutant[]} mutants
+ * @param {string} shard `K/N`
+ */
+export function shardOf(mutants, shard) {
+  const [, part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
+  if (part < 1 || part > parts) throw new Error(`--shard is ${shard}, but must be K/N with K from 1 to N`);
+  return mutants.filter((_, index) => index % parts === part - 1);
 }

@@ -65,6 +65,8 @@ export interface Outcome {
 export interface Kill extends Outcome {
   readonly mutant: Mutant;
   readonly killer: Killer;
+  /** The key of a simulator killer in known-seeds.json. */
+  readonly key: string | undefined;
 }
 
 /** The result of one test. */

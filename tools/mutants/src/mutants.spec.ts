@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { patched } from '../patch.cjs';
 import { MUTANTS } from '../table/index.mjs';
@@ -15,25 +15,25 @@ const SECTIONS = ['1', '2', '3', '4', '5', '6', '7', '8', '9', '10', '11', '12']
  */
 const BESIDE_SCHEDULES = ['0', '7.11', '7.12', '7.13', '8', '9', '12', '13', '14', '15', '16'];
 
-describe('patches', () => {
+describe('a source patch', () => {
   const patch = { file: 'a.ts', find: 'one', replace: 'two' };
 
-  it('change their file, and no other', () => {
+  it('changes only the file that it names', () => {
     expect(patched('a.ts', 'one and more', [patch])).toBe('two and more');
     expect(patched('b.ts', 'one and more', [patch])).toBe('one and more');
   });
 
-  it.each(['none', 'one one'])('are refused where their text does not stand exactly once: %s', (text) => {
+  it.each(['none', 'one one'])('is rejected unless its search text occurs exactly once: %s', (text) => {
     expect(() => patched('a.ts', text.replace('none', 'nothing'), [patch])).toThrow(/times instead of once/);
   });
 
-  it('take their replacement as it is', () => {
+  it('inserts its replacement literally', () => {
     expect(patched('a.ts', 'one', [{ ...patch, replace: '$& $1' }])).toBe('$& $1');
   });
 });
 
-describe('mutants', () => {
-  it('have names of their own, a killer each, and change something', () => {
+describe('the table of mutants (deliberate bugs)', () => {
+  it('gives each mutant a unique name, a detecting test and a real change', () => {
     expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
     for (const { killers, patches } of MUTANTS) {
       expect(killers.length).toBeGreaterThan(0);
@@ -42,11 +42,11 @@ describe('mutants', () => {
     }
   });
 
-  it.each(SECTIONS)('break a rule of section %s', (section) => {
+  it.each(SECTIONS)('has a mutant for section %s of the specification', (section) => {
     expect(MUTANTS.filter((mutant) => mutant.section === section).length).toBeGreaterThan(0);
   });
 
-  it('of engines, membership and catching up are killed by the simulator in most cases, not only by the test beside the rule', () => {
+  it('has the simulator detect most mutants of the engines, membership and catch-up', () => {
     const scheduled = MUTANTS.filter(
       ({ section }) => !BESIDE_SCHEDULES.some((each) => `${section}.`.startsWith(`${each}.`)),
     );
@@ -56,7 +56,22 @@ describe('mutants', () => {
     expect(simulated.length).toBeGreaterThan(scheduled.length / 2);
   });
 
-  it.each(MUTANTS)('$name fits the sources', ({ patches }) => {
+  it('names a test in the gate for every mutant of libs/core and libs/features', () => {
+    const required = MUTANTS.filter(({ patches }) => patches.some(({ file }) => /^libs\/(core|features)\//.test(file)));
+    // known-schedules.gate.spec.ts runs the schedules of the simulator killers.
+    const outside = required.filter(({ killers }) =>
+      killers.every((killer) => killer.kind === 'test' && killer.file.endsWith('.full.spec.ts')),
+    );
+    expect(required).not.toEqual([]);
+    expect(outside.map(({ name }) => name)).toEqual([]);
+  });
+
+  it('names only spec files that exist', () => {
+    const tests = MUTANTS.flatMap(({ killers }) => killers).filter((killer) => killer.kind === 'test');
+    expect(tests.filter(({ file }) => !existsSync(resolve(ROOT, file)))).toEqual([]);
+  });
+
+  it.each(MUTANTS)('has patches for $name that apply to the current sources', ({ patches }) => {
     for (const file of new Set(patches.map((change) => change.file)))
       expect(patched(file, read(file), patches)).not.toBe(read(file));
   });

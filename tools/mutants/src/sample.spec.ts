@@ -1,4 +1,4 @@
-import { sampleOf } from '../sample.mjs';
+import { sampleOf, shardOf } from '../sample.mjs';
 import type { Mutant } from '../types';
 
 const mutants: readonly Mutant[] = Array.from({ length: 100 }, (_, n) => ({
@@ -8,16 +8,24 @@ const mutants: readonly Mutant[] = Array.from({ length: 100 }, (_, n) => ({
   patches: [{ file: `source-${String(n)}.ts`, find: 'a', replace: 'b' }],
   killers: [{ kind: 'test', file: `test-${String(n)}.spec.ts`, title: 'a test' }],
 }));
-const sampled = (...changed: string[]): string[] => sampleOf(mutants, new Set(changed)).map(({ name }) => name);
+const sampled = (...changed: string[]): string[] => sampleOf(mutants, changed).map(({ name }) => name);
 
-describe('the sample of the quick test', () => {
-  it('has some of all subjects', () => {
-    expect(sampled()).toEqual(Array.from({ length: 8 }, (_, n) => `m${String(n * 13)}`));
+describe('the selection of mutants', () => {
+  it('starts with the mutants whose source or test changed last', () => {
+    expect(sampled('README.md', 'source-50.ts', 'test-13.spec.ts').slice(0, 3)).toEqual(['m50', 'm13', 'm0']);
   });
 
-  it('has first what was changed, its source or its test, and stays small', () => {
-    expect(sampled('source-50.ts', 'test-13.spec.ts').slice(0, 3)).toEqual(['m13', 'm50', 'm0']);
-    const all = mutants.flatMap(({ patches }) => patches.map(({ file }) => file));
-    expect(sampled(...all)).toHaveLength(8);
+  it('has the same size whether no file or every file has changed', () => {
+    expect(sampled()).toHaveLength(32);
+    expect(sampled(...mutants.flatMap(({ patches }) => patches.map(({ file }) => file)))).toHaveLength(32);
+  });
+
+  it('puts each mutant into exactly one shard', () => {
+    const all = ['1/3', '2/3', '3/3'].flatMap((shard) => shardOf(mutants, shard));
+    expect([all.length, new Set(all).size]).toEqual([100, 100]);
+  });
+
+  it.each(['0/2', '3/2', '2'])('rejects the invalid shard %s', (shard) => {
+    expect(() => shardOf(mutants, shard)).toThrow('must be K/N');
   });
 });

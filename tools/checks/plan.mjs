@@ -1,0 +1,101 @@
+import { basename } from 'node:path';
+import { kindOf, tierOf } from './specs.mjs';
+
+/** @import { Kind } from './specs.mjs' */
+/** @import { Step, Tier } from './types' */
+
+const JEST = 'node_modules/jest/bin/jest.js';
+/**
+ * A large young generation saves garbage collections, because unit tests allocate many short-lived objects. Parallel
+ * collection is off, because both cores are busy anyway.
+ */
+const UNIT_FLAGS = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--single-threaded-gc'];
+const END_TO_END = [JEST, '--selectProjects', 'e2e', '--runInBand'];
+
+/** The arguments with which Node.js runs each kind of spec, in the order of a run. @type {Record<Kind, string[]>} */
+const RUNNERS = {
+  unit: [...UNIT_FLAGS, JEST, '--ignoreProjects', 'e2e'],
+  schedules: END_TO_END,
+  processes: END_TO_END,
+  released: ['e2e/released/run.mjs'],
+  browser: ['e2e/browser/run.mjs'],
+  installed: ['e2e/installed/run.mjs'],
+  chart: ['k8s/check/run.mjs'],
+};
+
+/** The numbers of parts among which `.ci/full` divides these checks. Raise one when a part nears 20 minutes. */
+const PROCESS_PARTS = 3;
+const MUTANT_PARTS = 2;
+
+/** @param {string} name @param {readonly string[]} args @returns {Step} */
+const script = (name, ...args) => ({ name, command: ['node', ...args] });
+
+/** @param {string} name @param {readonly string[]} args @returns {Step} */
+const reporting = (name, ...args) => ({ ...script(name, ...args), reports: true });
+
+/**
+ * Returns the parts `NAME-1` to `NAME-count`.
+ *
+ * @param {string} name @param {number} count @param {(index: number) => Step[]} stepsOf
+ */
+const numbered = (name, count, stepsOf) =>
+  Object.fromEntries(Array.from({ length: count }, (_, index) => [`${name}-${index + 1}`, stepsOf(index)]));
+
+/**
+ * Returns the steps of `npm test`, of `.ci/run`, and of each part of `.ci/full`.
+ *
+ * @param {readonly string[]} allSpecs
+ * @param {object} setting
+ * @param {string} setting.reporter the absolute path of the Jest reporter
+ * @param {string} setting.node the version of Node.js in the images
+ * @param {boolean} setting.hasVectors whether third-party test vectors are available
+ * @returns {{ quick: Step[], gate: Step[], full: Record<string, Step[]> }}
+ */
+export function planOf(allSpecs, { reporter, node, hasVectors }) {
+  /** @param {Tier} tier @param {readonly Kind[]} kinds all kinds, if empty */
+  const select = (tier, ...kinds) =>
+    allSpecs.filter((spec) => tierOf(spec) === tier && (kinds.length === 0 || kinds.includes(kindOf(spec))));
+  // With `--forceExit`, Jest exits even if a failed test left processes or sockets open.
+  const options = ['--ci', '--forceExit', `--reporters=${reporter}`, '--runTestsByPath'];
+  /** Returns one step for each kind. @param {readonly string[]} selected @returns {Step[]} */
+  const jest = (selected) =>
+    Object.entries(RUNNERS).flatMap(([kind, runner]) => {
+      const specs = selected.filter((spec) => kindOf(spec) === kind);
+      return specs.length === 0 ? [] : { ...reporting(kind, ...runner, ...options, ...specs), specs };
+    });
+  /** @param {readonly Step[]} steps */
+  const onImageNode = (steps) => steps.map((step) => ({ ...step, node }));
+
+  const gate = [
+    script('types', 'scripts/typecheck.mjs'),
+    script('lint', 'scripts/lint.mjs'),
+    script('examples', 'scripts/examples.mjs'),
+    ...(hasVectors ? [script('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
+    ...jest(select('gate')),
+    reporting('mutants', 'tools/mutants/main.mjs', '--recent'),
+  ];
+  /** @type {Record<string, Step[]>} */
+  const full = {
+    // The gate runs the quick tests only on the oldest Node.js, and only with fixed seeds.
+    units: jest([...select('quick'), ...select('full', 'unit')]),
+    models: [reporting('models', 'tools/model/main.mjs')],
+    ...Object.fromEntries(select('full', 'schedules').map((spec) => [basename(spec, '.spec.ts'), jest([spec])])),
+    ...numbered('mutants', MUTANT_PARTS, (index) => [
+      reporting('mutants', 'tools/mutants/main.mjs', `--shard=${index + 1}/${MUTANT_PARTS}`),
+    ]),
+    ...numbered('processes', PROCESS_PARTS, (index) =>
+      jest(select('full', 'processes').filter((_, at) => at % PROCESS_PARTS === index)),
+    ),
+    releases: jest(select('full', 'released')),
+    packages: jest(select('full', 'installed')),
+    operations: [
+      ...jest(select('full', 'browser', 'chart')),
+      script('alerts and dashboards', 'observability/test.mjs'),
+    ],
+  };
+  return {
+    quick: jest(select('quick')),
+    gate: [{ name: 'npm test', command: ['npm', 'test', '--silent'], reports: true }, ...onImageNode(gate)],
+    full: Object.fromEntries(Object.entries(full).map(([part, steps]) => [part, onImageNode(steps)])),
+  };
+}
