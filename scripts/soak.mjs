@@ -1,33 +1,47 @@
+// `npm run soak [-- MINUTES [OPTION...]]` runs the simulator with fresh seeds, for 30 minutes by default. Without options
+// for `concordat simulate`, it divides the time among all workloads and both engines, and then runs all Twins scenarios
+// and the attacks on seven real members. It stops at the first failure.
 import { spawnSync } from 'node:child_process';
-import { join } from 'node:path';
-import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode } from './ensure.mjs';
+import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode, withSetupErrors } from './ensure.mjs';
 
-/** Runs the full version of a test that `npm test` runs in a reduced form. Returns true if it passes. */
-function runTest(project, pattern, more) {
-  const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
-  const args = [jest, '--selectProjects', project, '--testPathPatterns', pattern];
-  return (
-    spawnSync(process.execPath, args, { cwd: ROOT, stdio: 'inherit', env: { ...process.env, ...more } }).status === 0
+const ENGINES = ['pbft', 'hotstuff'];
+
+/**
+ * Returns the options of each run, and its share of the time. The mix of all workloads gets half.
+ *
+ * @returns {Promise<{ options: string[], share: number }[]>}
+ */
+async function allRuns() {
+  // Imported lazily, because a fresh clone has no node_modules.
+  const { bundled } = await import('./bundled.mjs');
+  const { WORKLOADS } = await bundled('libs/testing/simulator', 'src/index.ts');
+  const mix = WORKLOADS.map(({ flag }) => flag);
+  const singles = [[], ...mix.map((flag) => [flag])];
+  return [{ flags: mix, share: 0.5 }, ...singles.map((flags) => ({ flags, share: 0.5 / singles.length }))].flatMap(
+    ({ flags, share }) =>
+      ENGINES.map((engine) => ({ options: ['--protocol', engine, ...flags], share: share / ENGINES.length })),
   );
 }
 
-/**
- * `npm run soak [-- minutes]` runs all Twins scenarios (simulations in which a member runs twice with the same signing
- * key), and all attack tests on a swarm of seven members. It then runs the simulator with new random seeds for the
- * given time (default 30 minutes). If a simulation violates a rule, the command stops and prints the seed.
- */
-try {
+/** Runs a Node.js script, and takes over its exit code. @param {string} script @param {string[]} args */
+function passes(script, args, env = process.env) {
+  process.exitCode = spawnSync(process.execPath, [script, ...args], { cwd: ROOT, stdio: 'inherit', env }).status ?? 1;
+  return process.exitCode === 0;
+}
+
+await withSetupErrors(async () => {
+  const [minutes = '30', ...given] = process.argv.slice(2);
+  if (!(Number(minutes) > 0)) throw new SetupError(`the first argument is ${minutes}, but must be a number of minutes.`);
   ensureNode();
   ensureDependencies();
   ensureBuilt();
-  const [minutes = '30', ...rest] = process.argv.slice(2);
-  const cli = join(ROOT, 'dist', 'apps', 'cli', 'main.cjs');
-  const args = [cli, 'simulate', '--minutes', minutes, ...rest];
-  const twinsHold = runTest('simulator', 'twins/twins.spec', { TWINS_STRIDE: '1' });
-  const attacksAnswered = runTest('e2e', 'attacks', { ATTACKED_NODES: '7', NATS_SERVER_BIN: ensureNatsServer() });
-  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' });
-  process.exitCode = twinsHold && attacksAnswered ? (status ?? 1) : 1;
-} catch (error) {
-  console.error(error instanceof SetupError ? `concordat: ${error.message}` : error);
-  process.exitCode = 1;
-}
+  for (const { options, share } of given.length > 0 ? [{ options: given, share: 1 }] : await allRuns()) {
+    const args = ['simulate', '--minutes', String(Number((Number(minutes) * share).toPrecision(4))), ...options];
+    console.log(`== concordat ${args.join(' ')}`);
+    if (!passes('dist/apps/cli/main.cjs', args)) return;
+  }
+  if (given.length > 0) return;
+  const specs = ['libs/testing/simulator/src/twins/twins.full.spec.ts', 'e2e/src/attacks.spec.ts'];
+  const env = { ...process.env, TWINS_STRIDE: '1', ATTACKED_NODES: '7', NATS_SERVER_BIN: ensureNatsServer() };
+  passes('node_modules/jest/bin/jest.js', ['--runInBand', '--runTestsByPath', ...specs], env);
+});

@@ -1,0 +1,32 @@
+import { MIX, sweep, unreached, unusedFaultsAndSteps, type Report } from './simulate';
+
+/** Runs one process per engine, because each process runs at half speed until its JIT compiler has warmed up. */
+const withBothEngines = (flags: readonly string[], pbft: number, hotstuff: number): Promise<Report[]> =>
+  Promise.all([
+    sweep('pbft', [...flags, '--jobs', '1'], 1, pbft),
+    sweep('hotstuff', [...flags, '--jobs', '1'], pbft + 1, hotstuff),
+  ]);
+
+describe('simulated schedules with fixed seeds, for both engines', () => {
+  it('violate no rule with plain proposals, and cover every fault and every protocol step', async () => {
+    for (const report of await withBothEngines([], 400, 200)) {
+      expect([...unusedFaultsAndSteps([report]), ...report.surprising]).toEqual([]);
+      expect(report.real_signatures).toBe(report.schedules / 200);
+      expect(report.mean['sequences']).toBeGreaterThan(8);
+      expect(report.mean['decided']).toBeGreaterThan(14);
+      expect(report.mean['views']).toBeGreaterThan(1.4);
+      expect(report.mean['faults']).toBeGreaterThan(4.2);
+    }
+  });
+
+  it('violate no rule with tickets and Byzantine members, and mostly execute a ticket', async () => {
+    for (const { mean, tickets, schedules } of await withBothEngines(['--tickets'], 25, 15)) {
+      expect(mean['liars']).toBeGreaterThanOrEqual(1);
+      expect(tickets?.['effect_applied']).toBeGreaterThan(schedules / 2);
+    }
+  });
+
+  it('violate no rule with all workloads together, and cover every interaction between them', async () => {
+    expect(unreached(await withBothEngines(MIX, 25, 15), 'mixed')).toEqual([]);
+  });
+});
