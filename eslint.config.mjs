@@ -113,8 +113,8 @@ function boundaryRule({ specs }) {
     onlyDependOnLibsWithTags: may.map((target) => `type:${target}`),
     ...(packages && !specs ? { allowedExternalImports: packages } : {}),
   }));
-  // The root package.json contains the version and belongs to no project.
-  const allow = ['../../../package.json'];
+  // These belong to no project: the root package.json, which contains the version, and the tests' polling function.
+  const allow = ['../../../package.json', '@concordat/until'];
   return [
     'error',
     {

@@ -12,15 +12,15 @@ import {
   ROOT,
   withSetupErrors,
 } from '../scripts/ensure.mjs';
-import { startPrometheus, startSwarm, until } from './live/processes.mjs';
+import { until } from '../tools/testing/until.mjs';
+import { startPrometheus, startSwarm } from './live/processes.mjs';
 import { dashboardQueries } from './live/queries.mjs';
 
 // `npx nx run observability:check` runs the rule tests, and runs each dashboard query against a real Prometheus that
 // scrapes a real swarm.
 
 const FOLDER = join(ROOT, 'observability');
-const START_MS = 30_000;
-const DATA_MS = 60_000;
+
 const failures = [];
 
 function promtool(binary, args, input) {
@@ -45,12 +45,7 @@ async function checkNames(binary, processes) {
   const fixed = JSON.parse(readFileSync(join(FOLDER, 'fixed-names.json'), 'utf8'));
   for (const { node, url } of processes) {
     // The guards start a little later than the members.
-    const text = await until(`waiting for ${node} to respond`, START_MS, () =>
-      fetch(`${url}/metrics`).then(
-        (answer) => answer.text(),
-        () => undefined,
-      ),
-    );
+    const text = await until(`a response from ${node}`, async () => (await fetch(`${url}/metrics`)).text());
     const { said: output } = promtool(binary, ['check', 'metrics'], text);
     const odd = output.split('\n').filter((line) => line !== '' && !fixed.includes(line.split(' ')[0]));
     failures.push(...odd.map((line) => `${node}: ${line}`));
@@ -103,9 +98,9 @@ async function checkQueries(prometheus, swarm) {
   const look = async () => {
     const answers = await Promise.all(missing.map(({ expr }) => prometheus.ask(expr)));
     missing = missing.filter((_, index) => !answers[index].some(({ value }) => Number.isFinite(Number(value[1]))));
-    return missing.length === 0 || undefined;
+    return missing.length === 0;
   };
-  await until('every query has data', DATA_MS, look).catch(() => undefined);
+  await until('every query has data', look).catch(() => undefined);
   failures.push(...missing.map(({ panel, expr }) => `${panel}: no data for ${expr}`));
   for (const { metric } of await prometheus.ask('ALERTS{alertstate="firing"}'))
     failures.push(`${metric.alertname} fires during normal operation`);

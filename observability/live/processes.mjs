@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT } from '../../scripts/ensure.mjs';
+import { until } from '../../tools/testing/until.mjs';
 
 const ATTEMPTS_MAX = 10;
 /** The range of ports to use. It lies below the ephemeral ports that systems assign to outgoing connections. */
@@ -16,20 +17,6 @@ async function end(child) {
   const ended = once(child, 'exit');
   child.kill('SIGTERM');
   await ended;
-}
-
-/**
- * Polls `probe` until it returns a value other than undefined. After `timeoutMs`, rejects with an error that names
- * `what`.
- */
-export async function until(what, timeoutMs, probe) {
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    const found = await probe();
-    if (found !== undefined) return found;
-    if (performance.now() > deadline) throw new Error(`${what}: timed out after ${timeoutMs / 1_000} s`);
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
 }
 
 /** Starts a swarm with `concordat up`. Returns the service, name and URL of each process. */
@@ -82,12 +69,7 @@ export async function startPrometheus(binary, folder, configFile) {
     '--log.level=error',
   ];
   const child = spawn(binary, args, { stdio: ['ignore', 'inherit', 'inherit'] });
-  const answers = async () =>
-    fetch(`http://${address}/-/ready`).then(
-      ({ ok }) => ok || undefined,
-      () => undefined,
-    );
-  await until('Prometheus is ready', 30_000, answers);
+  await until('Prometheus is ready', async () => (await fetch(`http://${address}/-/ready`)).ok);
   return {
     ask: async (query) => {
       const answer = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(query)}`);

@@ -40,25 +40,3 @@ export function run(command, args, { cwd = ROOT, env = process.env } = {}) {
     });
   });
 }
-
-/**
- * Retries `ask` until it resolves. After `seconds`, rejects with its last error.
- *
- * @template T
- * @param {string} what
- * @param {number} seconds
- * @param {() => Promise<T>} ask rejects while the condition is not met
- * @returns {Promise<T>}
- */
-export async function eventually(what, seconds, ask) {
-  const deadline = performance.now() + seconds * 1_000;
-  for (;;) {
-    try {
-      return await ask();
-    } catch (error) {
-      if (performance.now() > deadline)
-        throw new Error(`timed out after ${seconds} s waiting for ${what}: ${error.message}`, { cause: error });
-      await new Promise((resolve) => setTimeout(resolve, 250));
-    }
-  }
-}

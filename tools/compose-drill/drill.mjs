@@ -6,8 +6,9 @@
 // running.
 import { parseArgs } from 'node:util';
 import { ensurePrometheus, withSetupErrors } from '../../scripts/ensure.mjs';
+import { until } from '../testing/until.mjs';
 import { makeBaseImages } from './base-images.mjs';
-import { eventually, run, say } from './commands.mjs';
+import { run, say } from './commands.mjs';
 import { panelsWithoutData } from './dashboards.mjs';
 import { openEngine } from './engine.mjs';
 
@@ -49,9 +50,10 @@ async function decide(member, value) {
 async function reportedByAll(members, ids) {
   for (const member of members)
     for (const id of ids)
-      await eventually(`${id} at ${member}`, 30, async () => {
+      await until(`${id} at ${member}`, async () => {
         const { status } = await ask(`http://${ADDRESS}:${portOf(member)}/api/v1/consensus/${id}`);
         if (status !== 'decided') throw new Error(`the status is ${status}`);
+        return true;
       });
   say(`${members.join(', ')} report all ${ids.length} decisions`);
 }
@@ -64,18 +66,14 @@ async function drill(env, services) {
 
   await compose('kill', 'nats-1');
   say('killed nats-1, one of three NATS servers');
-  ids.push(
-    await eventually('a decision without nats-1', 30, () => decide('node-1', { step: 'a NATS server is gone' })),
-  );
+  ids.push(await until('a decision without nats-1', () => decide('node-1', { step: 'a NATS server is gone' })));
 
   const { node_statuses: statuses } = await ask(`http://${ADDRESS}:${portOf('node-0')}/api/v1/cluster/status`);
   const { node_id: leader } = statuses.find(({ is_leader: leads }) => leads);
   const others = MEMBERS.filter((member) => member !== leader);
   await compose('kill', leader);
   say(`killed ${leader}, the leader`);
-  ids.push(
-    await eventually('a decision without the leader', 30, () => decide(others[0], { step: 'the leader is gone' })),
-  );
+  ids.push(await until('a decision without the leader', () => decide(others[0], { step: 'the leader is gone' })));
   await reportedByAll(others, ids);
 
   await compose('up', '--wait', '--wait-timeout', '180', ...services);
@@ -83,13 +81,17 @@ async function drill(env, services) {
   ids.push(await decide(leader, { step: 'both are back' }));
   await reportedByAll(MEMBERS, ids);
 
-  const panels = await eventually('data for every panel of the dashboards', 90, async () => {
-    // Rate queries need activity between two scrapes.
-    for (const member of MEMBERS) await propose(member, { step: 'the dashboards are looked at' });
-    const { asked, empty } = await panelsWithoutData(`http://${ADDRESS}:9090`);
-    if (empty.length > 0) throw new Error(`no data: ${empty.join('; ')}`);
-    return asked;
-  });
+  const panels = await until(
+    'data for every panel of the dashboards',
+    async () => {
+      // Rate queries need activity between two scrapes.
+      for (const member of MEMBERS) await propose(member, { step: 'the dashboards are looked at' });
+      const { asked, empty } = await panelsWithoutData(`http://${ADDRESS}:9090`);
+      if (empty.length > 0) throw new Error(`no data: ${empty.join('; ')}`);
+      return asked;
+    },
+    90_000,
+  );
   say(`Prometheus has data for all ${panels} queries of the dashboards`);
 }
 

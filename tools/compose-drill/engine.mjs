@@ -11,7 +11,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { SetupError } from '../../scripts/ensure.mjs';
-import { eventually, run, WORK } from './commands.mjs';
+import { until } from '../testing/until.mjs';
+import { run, WORK } from './commands.mjs';
 
 /** The first Debian release whose docker compose supports `up --wait`. */
 const COMPOSE_RELEASE = 'trixie';
@@ -81,7 +82,7 @@ async function startEngine(env) {
     await ended;
   };
   try {
-    await eventually('the Docker engine', 60, () => run('docker', ['info'], { env: own }));
+    await until('the Docker engine', () => run('docker', ['info'], { env: own }));
   } catch (error) {
     await stop();
     throw new Error(`dockerd did not start:\n${readFileSync(log, 'utf8').slice(-2_000)}`, { cause: error });

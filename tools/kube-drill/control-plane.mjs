@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, run } from '../compose-drill/commands.mjs';
+import { run } from '../compose-drill/commands.mjs';
+import { until } from '../testing/until.mjs';
 
 /** The cluster's address, inside its own network namespace. */
 export const ADDRESS = '10.10.0.1';
@@ -43,7 +44,7 @@ export async function startControlPlane(folder, bin, start) {
     '--authorization-mode=Node,RBAC',
     '--enable-admission-plugins=NodeRestriction',
   ]);
-  await eventually('the API server', 60, () =>
+  await until('the API server', () =>
     run(join(bin, 'kubectl'), ['--kubeconfig', kubeconfig, 'get', '--raw', '/readyz']),
   );
   start('kube-controller-manager', join(bin, 'kube-controller-manager'), [

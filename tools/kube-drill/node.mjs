@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { eventually, run } from '../compose-drill/commands.mjs';
+import { run } from '../compose-drill/commands.mjs';
+import { until } from '../testing/until.mjs';
 import { ADDRESS, DOMAIN, NODE } from './control-plane.mjs';
 import { PAUSE } from './images.mjs';
 import { storage } from './storage.mjs';
@@ -85,7 +86,7 @@ export async function startNode({ folder, bin, cni, images, kubeconfig, start })
   write('cni/pods.conflist', network);
   start('containerd', 'containerd', ['--config', write('containerd.toml', containerd(folder, cni))]);
   const ctr = ['--address', join(folder, 'containerd.sock'), '--namespace', 'k8s.io'];
-  await eventually('containerd', 30, () => run('ctr', [...ctr, 'version']));
+  await until('containerd', () => run('ctr', [...ctr, 'version']));
   await run('ctr', [...ctr, 'images', 'import', images]);
   start('coredns', join(bin, 'coredns'), ['-conf', write('Corefile', dns(kubeconfig))]);
   start('kubelet', join(bin, 'kubelet'), [
@@ -97,10 +98,11 @@ export async function startNode({ folder, bin, cni, images, kubeconfig, start })
   ]);
   const kubectl = (...args) => run(join(bin, 'kubectl'), ['--kubeconfig', kubeconfig, ...args]);
   await kubectl('apply', '--filename', write('storage.json', storage(folder)));
-  await eventually('the node', 60, () => kubectl('wait', '--for=condition=Ready', `node/${NODE}`, '--timeout=10s'));
+  await until('the node', () => kubectl('wait', '--for=condition=Ready', `node/${NODE}`, '--timeout=10s'));
   start('kube-proxy', join(bin, 'kube-proxy'), ['--config', write('proxy.json', proxy(kubeconfig))]);
-  await eventually('the addresses of services', 60, async () => {
+  await until('the addresses of services', async () => {
     const { status } = await fetch(PROXY_HEALTH);
     if (status !== 200) throw new Error(`kube-proxy responded with ${status}`);
+    return true;
   });
 }

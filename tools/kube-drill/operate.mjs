@@ -1,7 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/ensure.mjs';
-import { eventually, say } from '../compose-drill/commands.mjs';
+import { say } from '../compose-drill/commands.mjs';
+import { until } from '../testing/until.mjs';
 import { CHART, Release } from './release.mjs';
 
 const QUORUM = 3;
@@ -68,7 +69,7 @@ async function underLoad(release, act) {
 }
 
 const isReady = ({ kubectl }, pod) =>
-  eventually(`${pod}, ready`, 120, () => kubectl('wait', '--for=condition=Ready', `pod/${pod}`, '--timeout=60s'));
+  until(`${pod}, ready`, () => kubectl('wait', '--for=condition=Ready', `pod/${pod}`, '--timeout=60s'), 120_000);
 
 const rolledOut = ({ kubectl, members }) => kubectl('rollout', 'status', `statefulset/${members}`, '--timeout=5m');
 
@@ -123,7 +124,7 @@ async function grow(release) {
   await kubectl('rollout', 'status', `statefulset/${members}-nats`, '--timeout=5m');
   await helm('upgrade', 'prod', CHART, '--reuse-values', '--set=members.replicas=5');
   const identityOptions = ['--genesis', 'identities/operator/genesis.json', '--key', 'identities/node-4/key.json'];
-  await eventually('joining', 60, () => concordat('join', '--node-id', 'node-4', ...identityOptions, '--server', url));
+  await until('joining', () => concordat('join', '--node-id', 'node-4', ...identityOptions, '--server', url));
   await rolledOut(release);
   return 'node-4 joined, after all broker servers were configured for it';
 }

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate as turn } from 'node:timers/promises';
 import { type LogHead, readEntry } from '@concordat/audit-log';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, NoteWriter, type KeySigner, type Threat } from '@concordat/guards';
 import { type BusHandler } from '@concordat/nats';
 import { createEpochTable, digest, nodeId, toHex, utf8Bytes } from '@concordat/protocol';
 import { AuditLogFiles, StorageFailure } from '@concordat/storage';
+import { until } from '@concordat/until';
 import { savePosition } from './log/decision-position';
 import { createLoggerMetrics } from './metrics';
 import { MemoryLogger, type MemoryLoggerOptions } from './memory-logger';
@@ -85,8 +85,12 @@ async function begun(count: number) {
 const REPORTS = 'bft.test.threat.monitor.report';
 /** Returns the security monitor's signed report of a critical threat, with the current time. */
 function report(): Uint8Array {
-  const until = Date.now() + YEAR_MS;
-  const guard = { nodeId: 'monitor', role: 'security-monitor', publicKey: monitor.publicKey, until } as const;
+  const guard = {
+    nodeId: 'monitor',
+    role: 'security-monitor',
+    publicKey: monitor.publicKey,
+    until: Date.now() + YEAR_MS,
+  } as const;
   const threat: Threat = {
     ...{ id: 't', certainty: 'suspected', kind: 'network-partition', level: 'critical', members: [], reasons: [] },
     ...{ since: Date.now(), seen: Date.now(), over: false, score: 1 },
@@ -95,25 +99,27 @@ function report(): Uint8Array {
   return utf8Bytes(JSON.stringify(note));
 }
 
-/** Waits for a condition. Disk operations take real time, so the fake clock advances by `stepMs` in each turn. */
-async function until(holds: () => boolean, stepMs = 0): Promise<void> {
-  const deadline = jest.getRealSystemTime() + 10_000;
-  while (!holds()) {
-    if (jest.getRealSystemTime() > deadline) throw new Error(`timed out while waiting for ${String(holds)}`);
-    await jest.advanceTimersByTimeAsync(stepMs);
-    await turn();
-  }
-}
+/** Returns a probe that advances the fake clock by `stepMs` before each check. Disk operations take real time. */
+const advancing = (stepMs: number, condition: () => boolean) => async (): Promise<boolean> => {
+  await jest.advanceTimersByTimeAsync(stepMs);
+  return condition();
+};
 
 it('loses no log entries when the local clock temporarily jumps a year ahead', async () => {
   const { files, swarm, memoryLogger } = await begun(9);
   swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
-  await until(() => memoryLogger.witnessed?.size === 9);
+  await until(
+    'the witnessed head',
+    advancing(0, () => memoryLogger.witnessed?.size === 9),
+  );
   const prune = jest.spyOn(files, 'prune');
   jest.setSystemTime(Date.now() + YEAR_MS);
   // The second call starts only after the first has finished.
-  await until(() => prune.mock.calls.length >= 2, 1_000);
+  await until(
+    'two prunings',
+    advancing(1_000, () => prune.mock.calls.length >= 2),
+  );
   jest.setSystemTime(Date.now() - YEAR_MS);
   const left = 9 - files.chain.tree.base.size + (await files.archive.kept(0, 100)).length;
   await memoryLogger.stop();
@@ -127,7 +133,10 @@ it("prunes log entries that are expired by both the local clock and the members'
   await savePosition(files, { next: 1, time: Date.now() });
   swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
-  await until(() => files.chain.tree.base.size > 0, 1_000);
+  await until(
+    'the pruning',
+    advancing(1_000, () => files.chain.tree.base.size > 0),
+  );
   await memoryLogger.stop();
   await files.close();
   expect(files.chain.tree.base.size).toBe(8);
@@ -139,7 +148,10 @@ it("timestamps an entry with the members' time if the local clock is a year behi
   await savePosition(files, { next: 1, time });
   swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
-  await until(() => memoryLogger.witnessed !== undefined);
+  await until(
+    'the witnessed head',
+    advancing(0, () => memoryLogger.witnessed !== undefined),
+  );
   jest.setSystemTime(time - YEAR_MS);
   swarm.threats?.(report(), REPORTS);
   await memoryLogger.stop();
@@ -156,7 +168,10 @@ it('appends nothing to a rolled-back log, even if the members respond only after
   // Simulate a logger that lost its original log. The members still report the head of that log, which has more entries
   // than the current log.
   swarm.head = { log: 'logger', size: 5, root: 'c'.repeat(64) };
-  await until(() => memoryLogger.damage !== undefined, 1_000);
+  await until(
+    'the damage report',
+    advancing(1_000, () => memoryLogger.damage !== undefined),
+  );
   expect(memoryLogger.damage ?? 'no damage').toMatch('a known log head shows that it had 5 entries');
   await memoryLogger.stop();
   const size = files.durableSize;

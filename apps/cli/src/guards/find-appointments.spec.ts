@@ -15,4 +15,4 @@ it("findAppointments finds all guard appointments from a provisioned operator's 
   const session = new Session(surroundings, new Output(surroundings, false));
   const found = await findAppointments(join(folder.path, 'operator', 'genesis.json'), session);
   expect(found.map(({ value }) => value.role).sort()).toEqual(GUARD_ROLES.toSorted());
-}, 60_000);
+});

@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { eventually, temporaryFolder } from '@concordat/tooling/testing';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { newProcessMarks, startCommand } from './child';
 import { machineMs, send } from './process-tree';
 import { fromPs, hasVariable, processTable } from './process-table';
@@ -96,7 +97,7 @@ describe('the supervisor of a command under a lock', () => {
     const command = await startCommand(['sh', '-c', script, file], process.env, kinship);
     await command.exit.finally(command.stopForwarding);
     const orphan = Number(readFileSync(file, 'utf8'));
-    await eventually('env has run', () => !hasVariable(orphan, kinship.mark) || undefined);
+    await until('env has run', () => !hasVariable(orphan, kinship.mark));
     const { input, hasActed } = supervisor(kinship);
     input.end();
     await hasActed;

@@ -11,7 +11,6 @@ import { Output } from '../output/output';
 import { type Captured, CapturedSurroundings, run } from '../testing/captured';
 import { fetchSnapshot } from './fetch-snapshot';
 
-jest.setTimeout(60_000);
 const folder = temporaryFolder();
 afterAll(folder.remove);
 let files = 0;

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TicketState } from '@concordat/client';
-import { eventually, temporaryFolder, ticketOf } from '@concordat/tooling/testing';
+import { temporaryFolder, ticketOf } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { newProcessMarks } from '../lock/child';
 import { send } from '../lock/process-tree';
 import { processTable } from '../lock/process-table';
@@ -29,7 +30,7 @@ describe('a command run under an approval ticket', () => {
       require('fs').writeFileSync(process.argv[1], String(pid));`;
     const ended = run([process.execPath, '-e', script, at('unmarked')]).catch(String);
     const written = (): number => (existsSync(at('unmarked')) ? Number(readFileSync(at('unmarked'), 'utf8')) : 0);
-    const child = await eventually('the child runs', () => written() || undefined);
+    const child = await until('the child runs', () => written() || undefined);
     process.listeners('SIGTERM').at(-1)?.('SIGTERM');
     expect(await ended).toContain('exit code 143');
     const hasSurvived = processTable()?.some(({ pid }) => pid === child);

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { type Ticket } from '@concordat/client';
-import { eventually, ticketOf } from '@concordat/tooling/testing';
+import { ticketOf } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { Webhook, webhookAddress } from './webhook';
 
 const KEY = createSecretKey(Buffer.alloc(32, 7));
@@ -69,7 +70,7 @@ async function served(
     server.closeAllConnections();
     await once(server.close(), 'close');
   });
-  const told = (count: number) => eventually(`${count} events`, () => (events.length >= count ? true : undefined));
+  const told = (count: number) => until(`${count} events`, () => events.length >= count);
   return { posts, events, seen, told, ids: () => posts.map(({ body }) => body.ticket.id) };
 }
 

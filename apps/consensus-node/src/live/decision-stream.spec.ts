@@ -24,9 +24,6 @@ describe('rotation of decision publishers', () => {
   });
 });
 
-// The tests start a broker several times. The timeout is generous, to allow for busy machines.
-jest.setTimeout(60_000);
-
 /**
  * A short request timeout. Requests sent while the broker is down get no response, and the default timeout would delay
  * the retry by 5 s.

@@ -10,7 +10,8 @@ import {
   type Ready,
 } from '@concordat/local-swarm';
 import { EXIT, type ExitCode } from '@concordat/tooling';
-import { eventually, temporaryFolder } from '@concordat/tooling/testing';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { runCli } from '../../program';
 import { CapturedSurroundings } from '../../testing/captured';
 import { FakeSystem, type FakeBehaviour } from '../../testing/fake-swarm';
@@ -275,7 +276,7 @@ describe('concordat up', () => {
     const control = await ControlClient.connect(data);
     expect(await control.detour({ 'node-0': 'nats://127.0.0.1:77' })).toBe('nats://me:secret@127.0.0.1:1');
     control.close();
-    await eventually('it is started a third time', () => system.children[2]);
+    await until('it is started a third time', () => system.children[2]);
     expect(system.children.map(({ spec }) => spec.env['NATS_URL'])).toEqual([
       'nats://me:secret@127.0.0.1:1',
       'nats://me:secret@127.0.0.1:77',

@@ -21,7 +21,7 @@ describe('concordat simulate', () => {
     expect(out).toMatch(/canary +the planted defect was detected within \d+ schedules/);
     expect(out).toMatch(/schedules with real signatures +1/);
     expect(out).toContain('equivocating-leader');
-  }, 60_000);
+  });
 
   it('simulates key-value clients only with --shared-state', async () => {
     const reportWith = async (...flags: string[]): Promise<SimulateReport> =>
@@ -50,7 +50,7 @@ describe('concordat simulate', () => {
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ accepted +│ [1-9]/);
     expect((await run(['simulate', '--unordered-reads'])).err).toContain('requires --shared-state or --tickets.');
-  }, 60_000);
+  });
 
   it('simulates operator actions with --operators, and prints their coverage', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
@@ -96,7 +96,7 @@ describe('concordat simulate --messages', () => {
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/pbft messages +-?[\d.]+ [-+] [\d.]+ n \+ 1\.\d+ n\^2, R\^2 = (1|0\.9999)/);
     expect(out).toMatch(/hotstuff messages +-?[\d.]+ \+ [34]\.\d+ n, R\^2 = (1|0\.99)/);
-  }, 60_000);
+  });
 
   it('prints the costs per engine and swarm size as JSON with --json', async () => {
     const { out } = await run(['simulate', '--messages', ...SIZES, '--json']);
@@ -109,11 +109,11 @@ describe('concordat simulate --messages', () => {
     expect(costs.every(({ messages, bytes, cpu_ms: cpuMs }) => messages > 0 && bytes > messages && cpuMs > 0)).toBe(
       true,
     );
-  }, 60_000);
+  });
 
   it('fits no curve to only two swarm sizes, and rejects --members without --messages', async () => {
     const { out } = await run(['simulate', '--messages', '--members', '4', '7', '--json']);
     expect((JSON.parse(out) as MessagesReport).fits).toEqual({ pbft: null, hotstuff: null });
     expect((await run(['simulate', '--members', '4'])).exitCode).toBe(EXIT.usage);
-  }, 60_000);
+  });
 });

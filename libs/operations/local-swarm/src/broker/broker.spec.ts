@@ -2,7 +2,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { BusRequestError, connectBus } from '@concordat/nats';
 import { EXIT } from '@concordat/tooling';
-import { eventually, startTestBroker, temporaryFolder } from '@concordat/tooling/testing';
+import { startTestBroker, temporaryFolder } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { startBroker, useBroker, type BrokerEnd } from './broker';
 
 const reaperOf = (watched: Set<number>) => ({
@@ -22,7 +23,7 @@ describe('the broker of a local swarm', () => {
     const broker = await startBroker({ env: process.env, anyPort: true, reaper: reaperOf(watched), onEnd });
     const [pid = 0] = watched;
     process.kill(pid, 'SIGKILL');
-    const next = await eventually('a new nats-server', () => [...watched].find((other) => other !== pid));
+    const next = await until('a new nats-server', () => [...watched].find((other) => other !== pid));
     expect(ends).toEqual([{ restartInMs: 1_000 }]);
     const bus = await connectBus({ url: broker.url, name: 'test', waitOnFirstConnectMs: 5_000 });
     await expect(bus.request('void', new Uint8Array(0), { timeoutMs: 1_000 })).rejects.toThrow(BusRequestError);

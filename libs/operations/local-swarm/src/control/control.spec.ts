@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '@concordat/tooling';
-import { eventually, temporaryFolder } from '@concordat/tooling/testing';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { ControlClient, ControlServer } from './control';
 import { controlPath, isUp } from './control-socket';
 
@@ -40,7 +41,7 @@ describe('the control socket of a running swarm', () => {
     await client.detour({ 'node-1': WAY });
     expect([...detours]).toEqual([['node-1', WAY]]);
     client.close();
-    await eventually('the member is back', () => (detours.get('node-1') === undefined ? true : undefined));
+    await until('the member is back', () => detours.get('node-1') === undefined);
   });
 
   it("restores a member's broker address on request, and not again on disconnect", async () => {

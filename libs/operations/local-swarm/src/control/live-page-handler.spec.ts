@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { type ChildProcess } from 'node:child_process';
 import { PassThrough } from 'node:stream';
-import { eventually } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { LivePageHandler } from './live-page-handler';
 
 /** A fake of the attack's child process. */
@@ -62,7 +62,7 @@ describe('handler for commands from the live page', () => {
     await orders.handle({ attack: 'flood' });
     expect(await orders.handle({ attack: 'replay' })).toEqual({ error: 'the attack "flood" is still running' });
     for (let line = 0; line < 1_000; line++) attack.stderr.write(`${'x'.repeat(1_000)}\n`);
-    const said = await eventually('it has said something', async () => {
+    const said = await until('it has said something', async () => {
       const state = await orders.handle({ look: true });
       return 'attack' in state && state.attack?.said.length === 60 ? state.attack : undefined;
     });

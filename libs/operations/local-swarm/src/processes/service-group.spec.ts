@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, temporaryFolder } from '@concordat/tooling/testing';
+import { temporaryFolder } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { FakeChild } from '../testing/fake-child';
 import { ServiceGroup, type ServiceName } from './service-group';
 
@@ -42,7 +43,7 @@ describe('a group of services', () => {
   it('restarts only the service whose file has changed', async () => {
     const ended = run('broker', 'member');
     writeFileSync(join(folder.path, 'broker'), 'changed');
-    await eventually('a restart', () => children[2]);
+    await until('a restart', () => children[2]);
     expect(children.map(({ signals }) => signals)).toEqual([['SIGTERM'], [], []]);
     stop.abort();
     expect(await ended).toBe(0);

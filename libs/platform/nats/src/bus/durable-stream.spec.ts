@@ -4,12 +4,12 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '@concordat/until';
 import { connectBus } from './connect-bus';
 import { DurableStream } from './durable-stream';
 import { type NatsBus } from './nats-bus';
 import { type NatsServer, type NatsServerOptions } from '../server/nats-server';
 import { startBroker } from '../testing/broker';
-import { eventually } from '../testing/eventually';
 
 const PATIENCE_MS = 60_000;
 jest.setTimeout(2 * PATIENCE_MS);
@@ -45,7 +45,7 @@ describe('a JetStream stream after a broker restart', () => {
     await broker.stop();
     meanwhile?.();
     broker = await start(disk, { port: broker.port });
-    await eventually('the reconnect', () => bus.stats().reconnects > reconnects, PATIENCE_MS);
+    await until('the reconnect', () => bus.stats().reconnects > reconnects);
   }
 
   beforeEach(async () => {

@@ -1,3 +1,4 @@
+import { until } from '@concordat/until';
 import { createUser } from 'nkeys.js';
 import { type BusStatus } from './bus';
 import { BusConnectError, BusUnavailableError } from './bus-errors';
@@ -6,7 +7,6 @@ import { type NatsBus } from './nats-bus';
 import { type NatsBusOptions } from './bus-options';
 import { type NatsServer } from '../server/nats-server';
 import { startBroker } from '../testing/broker';
-import { eventually } from '../testing/eventually';
 
 const bytesOf = (value: string): Uint8Array => Buffer.from(value);
 const open: { close?(): Promise<void>; stop?(signal?: NodeJS.Signals): Promise<void> }[] = [];
@@ -36,10 +36,10 @@ describe('NatsBus during a broker outage', () => {
     const got: string[] = [];
     bus.subscribe('t.x', (bytes) => got.push(Buffer.from(bytes).toString()));
     bus.publish('t.x', bytesOf('before'));
-    await eventually('the first message', () => got.length === 1);
+    await until('the first message', () => got.length === 1);
 
     await first.stop('SIGKILL');
-    await eventually('the loss to be seen', () => bus.status() === 'disconnected');
+    await until('the loss to be seen', () => bus.status() === 'disconnected');
     for (let count = 0; count < 1_000; count += 1) expect(bus.publish('t.x', bytesOf('lost'))).toBe(false);
     await expect(bus.flush()).rejects.toThrow(BusUnavailableError);
     await expect(bus.request('t.x', bytesOf(''), { timeoutMs: 1_000 })).rejects.toMatchObject({ code: 'unavailable' });
@@ -47,9 +47,9 @@ describe('NatsBus during a broker outage', () => {
     bus.subscribe('t.y', (bytes) => whileDown.push(Buffer.from(bytes).toString()));
 
     await broker({ port: first.port, maxPayloadBytes: 2_048 });
-    await eventually('the reconnect', () => bus.status() === 'connected');
+    await until('the reconnect', () => bus.status() === 'connected');
     for (const subject of ['t.x', 't.y']) expect(bus.publish(subject, bytesOf('after'))).toBe(true);
-    await eventually('both messages', () => got.length === 2 && whileDown.length === 1);
+    await until('both messages', () => got.length === 2 && whileDown.length === 1);
     expect(got).toEqual(['before', 'after']);
     expect(bus.stats()).toMatchObject({ sentMessages: 3, droppedDisconnected: 1_000, droppedOverflow: 0 });
     expect(bus.maxPayloadBytes).toBe(2_048);
@@ -60,7 +60,7 @@ describe('NatsBus during a broker outage', () => {
     const gone = await broker();
     const bus = await connected(gone.url, { reconnectDelayMinMs: 60_000, reconnectDelayMaxMs: 60_000 });
     await gone.stop('SIGKILL');
-    await eventually('the loss to be seen', () => bus.status() === 'disconnected');
+    await until('the loss to be seen', () => bus.status() === 'disconnected');
     const startMs = performance.now();
     await bus.close();
     expect(bus.status()).toBe('closed');
@@ -72,7 +72,7 @@ describe('NatsBus during a broker outage', () => {
     const events: BusStatus[] = [];
     await connected(leaving.url, { onStatus: (status) => events.push(status) });
     process.kill(leaving.pid, 'SIGUSR2');
-    await eventually('the lame duck', () => events.some(({ kind }) => kind === 'lameDuck'));
+    await until('the lame duck', () => events.some(({ kind }) => kind === 'lameDuck'));
   });
 });
 
@@ -91,8 +91,8 @@ describe('NatsBus with a broker that stops reading', () => {
     } finally {
       process.kill(stalled.pid, 'SIGCONT');
     }
-    await eventually('what was taken', () => got.length === 10);
-    await eventually('room again', () => bus.publish('t.x', new Uint8Array(100_000)));
+    await until('what was taken', () => got.length === 10);
+    await until('room again', () => bus.publish('t.x', new Uint8Array(100_000)));
   });
 });
 
@@ -167,11 +167,11 @@ describe('NatsBus credentials and permissions', () => {
     const refusing = await broker({ port: first.port, config: users(anything).replace('right', 'other') });
     const refusals = (): number =>
       events.filter((event) => event.kind === 'fault' && event.code === 'authentication_failed').length;
-    await eventually('five refusals', () => refusals() >= 5);
+    await until('five refusals', () => refusals() >= 5);
     expect(bus.status()).toBe('disconnected');
     await refusing.stop('SIGKILL');
     await broker({ port: first.port, config: users(anything) });
-    await eventually('the reconnect', () => bus.status() === 'connected');
+    await until('the reconnect', () => bus.status() === 'connected');
   });
 
   it('reports denied subjects, and subscribes again once the broker permits it', async () => {
@@ -186,7 +186,7 @@ describe('NatsBus credentials and permissions', () => {
     const given = bus.subscribe('t.never', (bytes) => ended.push(Buffer.from(bytes).toString()));
     bus.publish('t.no', bytesOf('x'));
     await bus.flush();
-    await eventually('three refusals', () => faults.length === 3);
+    await until('three refusals', () => faults.length === 3);
     expect(faults).toEqual(
       [
         ['subscription', 't.no'],
@@ -203,11 +203,11 @@ describe('NatsBus credentials and permissions', () => {
     given.unsubscribe();
 
     await first.stop('SIGKILL');
-    await eventually('the loss to be seen', () => bus.status() === 'disconnected');
+    await until('the loss to be seen', () => bus.status() === 'disconnected');
     await broker({ port: first.port, config: users(anything) });
-    await eventually('the reconnect', () => bus.status() === 'connected');
+    await until('the reconnect', () => bus.status() === 'connected');
     for (const subject of ['t.never', 't.no']) bus.publish(subject, bytesOf('y'));
-    await eventually('the message', () => got.length === 1);
+    await until('the message', () => got.length === 1);
     expect({ got, ended }).toEqual({ got: ['y'], ended: [] });
   });
 });

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { until } from '@concordat/until';
 import { connectBus } from './connect-bus';
 import { type NatsBus } from './nats-bus';
 import { type NatsServer } from '../server/nats-server';
 import { startBroker } from '../testing/broker';
-import { eventually } from '../testing/eventually';
 
 const folder = mkdtempSync(join(tmpdir(), 'concordat-refusals-'));
 const accountsFile = join(folder, 'accounts.conf');
@@ -64,7 +64,7 @@ describe('an exceeded subscription limit on the broker', () => {
     await bus.flush();
     expect(bus.subscriptions.problem()).toMatch(/limit refuses 2 required subscriptions.*uses 5/);
     reload({ limit: 5 });
-    await eventually('the recovery', () => bus.subscriptions.problem() === undefined, WAIT_MS);
+    await until('the recovery', () => bus.subscriptions.problem() === undefined);
     expect(await working(subjects)).toEqual(subjects);
   });
 
@@ -74,7 +74,7 @@ describe('an exceeded subscription limit on the broker', () => {
     await server.stop('SIGKILL');
     writeAccounts({ limit: 4 });
     server = await startBroker({ config, port: server.port });
-    await eventually('the refusal', () => bus.subscriptions.problem() !== undefined, WAIT_MS);
+    await until('the refusal', () => bus.subscriptions.problem() !== undefined);
     expect(await working(subjects)).toEqual(['a', 'b', 'c', 'd']);
   });
 
@@ -94,10 +94,10 @@ describe('a denied subscription', () => {
     listen(['a', 'b'], { queue: 'q' });
     await bus.flush();
     reload({ deny: 'b' });
-    await eventually('the refusal', () => bus.subscriptions.problem() !== undefined, WAIT_MS);
+    await until('the refusal', () => bus.subscriptions.problem() !== undefined);
     expect(bus.subscriptions.problem()).toBe("the broker's permissions refuse the subscription to b");
     reload({});
-    await eventually('the recovery', () => bus.subscriptions.problem() === undefined, WAIT_MS);
+    await until('the recovery', () => bus.subscriptions.problem() === undefined);
     expect(await working(['a', 'b'])).toEqual(['a', 'b']);
   });
 
@@ -107,7 +107,7 @@ describe('a denied subscription', () => {
     await bus.flush();
     expect(bus.subscriptions.problem()).toContain('subscription to _INBOX.');
     reload({});
-    await eventually('the recovery', () => bus.subscriptions.problem() === undefined, WAIT_MS);
+    await until('the recovery', () => bus.subscriptions.problem() === undefined);
     bus.connection.subscribe('ask', { callback: (_, message) => message.respond('yes') });
     const { bytes } = await bus.request('ask', new Uint8Array(0), { timeoutMs: WAIT_MS });
     expect(Buffer.from(bytes).toString()).toBe('yes');

@@ -5,13 +5,13 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
+import { until } from '@concordat/until';
 import { NatsError } from 'nats';
 import { type NatsBusOptions } from '../bus/bus-options';
 import { connectBus } from '../bus/connect-bus';
 import { type NatsBus } from '../bus/nats-bus';
 import { startBroker } from '../testing/broker';
 import { issueCertificate, type TestCertificate } from '../testing/certificates';
-import { eventually } from '../testing/eventually';
 import { connectClient } from './client-connection';
 
 it('connects and reconnects to a broker at localhost without querying a DNS server', async () => {
@@ -19,9 +19,9 @@ it('connects and reconnects to a broker at localhost without querying a DNS serv
   const first = await startBroker();
   const bus = await connectBus({ url: `nats://localhost:${first.port}`, name: 'test' });
   await first.stop('SIGKILL');
-  await eventually('the loss to be seen', () => bus.status() === 'disconnected');
+  await until('the loss to be seen', () => bus.status() === 'disconnected');
   const second = await startBroker({ port: first.port });
-  await eventually('the reconnect', () => bus.status() === 'connected');
+  await until('the reconnect', () => bus.status() === 'connected');
   for (const question of questions) expect(question).not.toHaveBeenCalled();
   await bus.close();
   await second.stop();
@@ -139,7 +139,7 @@ describe('a TLS connection to a broker', () => {
     const named = await serve(certificate, { info: { connect_urls: [`127.0.0.1:${advertised.port}`] } });
     const bus = await connected(`tls://${host}:${named.port}`, { tls: { caFile: certificate.certFile } });
     named.stop();
-    await eventually('the reconnect', () => bus.stats().reconnects === 1);
+    await until('the reconnect', () => bus.stats().reconnects === 1);
     expect(bus.server).toBe(`127.0.0.1:${advertised.port}`);
   });
 
@@ -148,7 +148,7 @@ describe('a TLS connection to a broker', () => {
     const server = await serve(certificate, { greeting: 'first', info: { tls_required: false } });
     const bus = await connected(`tls://127.0.0.1:${server.port}`, { tls: { caFile: certificate.certFile } });
     server.drop();
-    await eventually('the reconnect', () => bus.stats().reconnects === 1);
+    await until('the reconnect', () => bus.stats().reconnects === 1);
     await expect(bus.flush()).resolves.toBeUndefined();
   });
 

@@ -3,12 +3,12 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
+import { until } from '@concordat/until';
 import { connectBus } from '../bus/connect-bus';
 import { type NatsBus } from '../bus/nats-bus';
 import { type NatsServer } from '../server/nats-server';
 import { startBroker } from '../testing/broker';
 import { issueCertificate, type TestCertificate } from '../testing/certificates';
-import { eventually } from '../testing/eventually';
 import { FAILED_SERVERS_MAX, REASON_LENGTH_MAX, ReconnectFailures } from './reconnect-failures';
 
 const tls = ({ certFile, keyFile }: TestCertificate, more = ''): string =>
@@ -84,11 +84,11 @@ describe('a bus with a TLS broker', () => {
   });
 
   async function expectReason(reason: string, stop?: () => void): Promise<void> {
-    await eventually(reason, () => bus.reconnectFailures().join().includes(reason), 15_000).catch(() => undefined);
+    await until(reason, () => bus.reconnectFailures().join().includes(reason)).catch(() => undefined);
     const failures = bus.reconnectFailures();
     stop?.();
     await restart(tls(valid));
-    await eventually('the reconnect', () => bus.status() === 'connected', 15_000);
+    await until('the reconnect', () => bus.status() === 'connected');
     expect(failures).toEqual([expect.stringMatching(`server 127.0.0.1:${server.port}: .*${reason}`)]);
     expect(bus.reconnectFailures()).toEqual([]);
   }
@@ -99,7 +99,7 @@ describe('a bus with a TLS broker', () => {
     copyFileSync(renewed.certFile, valid.certFile);
     copyFileSync(renewed.keyFile, valid.keyFile);
     process.kill(server.pid, 'SIGHUP');
-    await eventually('the reload', () => log.some((line) => line.includes('Reloaded server configuration')));
+    await until('the reload', () => log.some((line) => line.includes('Reloaded server configuration')));
     await bus.refreshBrokerCertificates();
     expect(bus.brokerCertificates()[0]?.validTo).toContain('2101');
     expect(bus.stats().reconnects).toBe(reconnects);

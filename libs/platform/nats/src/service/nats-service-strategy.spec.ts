@@ -1,5 +1,6 @@
 import { ApiError } from '@concordat/api/api-error';
 import { InvariantError } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Controller, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { Ctx, EventPattern, MessagePattern, Payload } from '@nestjs/microservices';
@@ -11,7 +12,6 @@ import { type NatsBus } from '../bus/nats-bus';
 import { NatsServiceStrategy } from './nats-service-strategy';
 import { ServiceContext } from './service-context';
 import { connectNatsService } from './service-error-filter';
-import { eventually } from '../testing/eventually';
 import { type Answer, ServiceSwarm } from '../testing/service-swarm';
 
 type Propose = { readonly kind?: string };
@@ -194,7 +194,7 @@ describe('NATS service errors', () => {
   it('returns 503 above the in-flight limit, and accepts requests again below it', async () => {
     await swarm.member(Api, { inFlightMax: 2 });
     const waiting = [1, 2].map(() => swarm.ask('bft.s1.api.cluster.status'));
-    await eventually('two requests', () => held.length === 2);
+    await until('two requests', () => held.length === 2);
     expect(await swarm.ask('bft.s1.api.cluster.status.n1')).toEqual(
       refusal(503, 'OVERLOADED', '2 requests are already in progress'),
     );
@@ -202,7 +202,7 @@ describe('NATS service errors', () => {
     release();
     expect((await Promise.all(waiting)).map(({ body }) => body)).toEqual([{ ok: true }, { ok: true }]);
     const next = swarm.ask('bft.s1.api.cluster.status');
-    await eventually('another request', () => held.length === 1);
+    await until('another request', () => held.length === 1);
     release();
     expect((await next).body).toEqual({ ok: true });
   });
@@ -294,7 +294,7 @@ describe('NATS service readiness', () => {
   it('completes in-flight requests before it closes', async () => {
     const member = await swarm.member(Api);
     const waiting = swarm.ask('bft.s1.api.cluster.status');
-    await eventually('the request', () => held.length === 1);
+    await until('the request', () => held.length === 1);
     const closing = member.close();
     const isAnswered = (): Promise<boolean> =>
       swarm.ask('bft.s1.api.propose.n1', '{}').then(
@@ -313,10 +313,10 @@ describe('a NATS service during broker failures', () => {
     const other = await ServiceSwarm.start();
     const { strategy, bus } = await other.member(named('a'), { ready: false });
     await other.broker.stop('SIGKILL');
-    await eventually('the loss to be seen', () => bus.status() === 'disconnected');
+    await until('the loss to be seen', () => bus.status() === 'disconnected');
     await strategy.setReady(true);
     const again = await ServiceSwarm.start({ port: other.broker.port });
-    await eventually('the reconnect', () => bus.status() === 'connected');
+    await until('the reconnect', () => bus.status() === 'connected');
     await bus.flush();
     const both = [await again.ask('bft.s1.api.health'), await again.ask('bft.s1.api.health.n1')];
     expect(both.map(({ body }) => body)).toEqual(['a', 'a']);

@@ -1,7 +1,7 @@
 import { InvariantError } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { type Bus, type BusStatus } from '../bus/bus';
 import { BusClosedError, BusRequestError, InvalidSubjectError, PayloadTooLargeError } from '../bus/bus-errors';
-import { eventually } from './eventually';
 
 /** The callbacks through which a bus under test reports events. */
 export interface BusListeners {
@@ -47,7 +47,7 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
     });
     afterAll(() => harness.close());
 
-    it('delivers the bytes and the subject, to every subscriber, its own included', async () => {
+    it('delivers the payload and subject to every subscriber, including the publisher', async () => {
       const [a, b] = [await connect(), await connect()];
       const seen: string[] = [];
       for (const bus of [a, b]) {
@@ -55,11 +55,11 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
         await bus.flush();
       }
       expect(a.publish('t.one.x', Uint8Array.of(0, 255, 13, 10))).toBe(true);
-      await eventually('two deliveries', () => seen.length === 2);
+      await until('two deliveries', () => seen.length === 2);
       expect(seen).toEqual(['t.one.x 00ff0d0a', 't.one.x 00ff0d0a']);
     });
 
-    it('keeps subjects apart, and matches wildcards by token', async () => {
+    it('delivers a message only to subscriptions whose subject or wildcard matches', async () => {
       const bus = await connect();
       const [exact, star, tail] = [
         await collect(bus, 't.a.b'),
@@ -69,7 +69,7 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       for (const subject of ['t.a.b', 't.c.b', 't.a.c', 't.a', 't.a.b.c', 'u.a.b'])
         bus.publish(subject, bytesOf(subject));
       await bus.flush();
-      await eventually('the last of each', () => tail.length === 3);
+      await until('the last of each', () => tail.length === 3);
       expect({ exact, star, tail }).toEqual({
         exact: ['t.a.b'],
         star: ['t.a.b', 't.c.b'],
@@ -77,7 +77,7 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       });
     });
 
-    it('keeps the order of each publisher', async () => {
+    it('delivers the messages of each publisher in order', async () => {
       const [receiver, a, b] = [await connect(), await connect(), await connect()];
       const got = await collect(receiver, 't.order');
       const numbers = Array.from({ length: 2_000 }, (_, index) => index);
@@ -85,7 +85,7 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
         a.publish('t.order', bytesOf(`a${number}`));
         b.publish('t.order', bytesOf(`b${number}`));
       }
-      await eventually('all of them', () => got.length === 4_000);
+      await until('all of them', () => got.length === 4_000);
       for (const publisher of ['a', 'b']) {
         expect(got.filter((entry) => entry.startsWith(publisher))).toEqual(
           numbers.map((number) => `${publisher}${number}`),
@@ -93,40 +93,40 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       }
     });
 
-    it('carries 900 kB whole', async () => {
+    it('delivers a 900 kB payload unchanged', async () => {
       const [a, b] = [await connect(), await connect()];
       const payload = new Uint8Array(900_000).map((_, index) => (index * 31) & 0xff);
       const got: Uint8Array[] = [];
       b.subscribe('t.large', (bytes) => got.push(Uint8Array.from(bytes)));
       await b.flush();
       a.publish('t.large', payload);
-      await eventually('the payload', () => got.length === 1);
+      await until('the payload', () => got.length === 1);
       expect(Buffer.compare(got[0] as Uint8Array, payload)).toBe(0);
     });
 
-    it('refuses what is above the limit, sends nothing of it, and stays usable', async () => {
+    it('rejects an oversized payload without sending it, and stays usable', async () => {
       const bus = await connect();
       const got = await collect(bus, 't.limit');
       const oversized = new Uint8Array(bus.maxPayloadBytes + 1);
       expect(() => bus.publish('t.limit', oversized)).toThrow(PayloadTooLargeError);
       await expect(bus.request('t.limit', oversized, { timeoutMs: 500 })).rejects.toThrow(PayloadTooLargeError);
       bus.publish('t.limit', bytesOf('fits'));
-      await eventually('what fits', () => got.length === 1);
+      await until('what fits', () => got.length === 1);
       expect(got).toEqual(['fits']);
       expect(bus.stats()).toMatchObject({ sentMessages: 1, sentBytes: 4, receivedMessages: 1, receivedBytes: 4 });
     });
 
-    it('shares the messages of a queue group', async () => {
+    it('delivers each message to exactly one subscriber of a queue group', async () => {
       const [a, b] = [await connect(), await connect()];
       const [first, second] = [await collect(a, 't.queue', 'g'), await collect(b, 't.queue', 'g')];
       const sent = Array.from({ length: 200 }, (_, index) => String(index));
       for (const entry of sent) a.publish('t.queue', bytesOf(entry));
-      await eventually('each message once', () => first.length + second.length === 200);
+      await until('each message once', () => first.length + second.length === 200);
       expect([...first, ...second].sort((x, y) => Number(x) - Number(y))).toEqual(sent);
       expect(Math.min(first.length, second.length)).toBeGreaterThan(0);
     });
 
-    it('ends one subscription and leaves the others', async () => {
+    it('keeps delivering to other subscriptions after one unsubscribes', async () => {
       const bus = await connect();
       const ended: string[] = [];
       const subscription = bus.subscribe('t.end', (bytes) => ended.push(text(bytes)));
@@ -134,11 +134,11 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       subscription.unsubscribe();
       subscription.unsubscribe();
       bus.publish('t.end', bytesOf('x'));
-      await eventually('the other one', () => stays.length === 1);
+      await until('the other one', () => stays.length === 1);
       expect(ended).toEqual([]);
     });
 
-    it("reports a handler's exception and goes on delivering", async () => {
+    it("reports a handler's exception and continues to deliver messages", async () => {
       const errors: string[] = [];
       const bus = await connect({ onError: (error, subject) => errors.push(`${subject}: ${error.message}`) });
       const got: string[] = [];
@@ -148,11 +148,11 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       });
       await bus.flush();
       for (const entry of ['1', '2']) bus.publish('t.throws', bytesOf(entry));
-      await eventually('both', () => got.length === 2);
+      await until('both', () => got.length === 2);
       expect(errors).toEqual(['t.throws: no 1', 't.throws: no 2']);
     });
 
-    it('hands an InvariantError to the owner and delivers nothing any more', async () => {
+    it('calls onFatal and stops delivering messages when a handler throws an InvariantError', async () => {
       const [fatal, errors]: [string[], string[]] = [[], []];
       const bus = await connect({
         onFatal: (error) => fatal.push(error.message),
@@ -166,12 +166,12 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       bus.publish('t.bug', bytesOf(''));
       bus.publish('t.after', bytesOf('late'));
       await bus.flush();
-      await eventually('the owner to hear of it', () => fatal.length === 1);
+      await until('the owner to hear of it', () => fatal.length === 1);
       await bus.flush();
       expect({ fatal, errors, got }).toEqual({ fatal: ['two digests'], errors: [], got: [] });
     });
 
-    it('answers a request, and says at once that nobody answers', async () => {
+    it('returns the response to a request, or fails with no_responders if the subject has no subscriber', async () => {
       const bus = await connect();
       await harness.echo('t.echo');
       const reply = await bus.request('t.echo', bytesOf('hello'), { timeoutMs: 5_000 });
@@ -185,14 +185,14 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       expect(performance.now() - startMs).toBeLessThan(10_000);
     });
 
-    it('gives up on a request that is not answered', async () => {
+    it('times out a request that gets no response', async () => {
       const bus = await connect();
       await collect(bus, 't.silent');
       await expect(bus.request('t.silent', bytesOf(''), { timeoutMs: 30 })).rejects.toMatchObject({ code: 'timeout' });
     });
 
     it.each(['', 'a b', 'a\r\nPUB x 0', 'a..b', '.a', 'a.', 'a.*', 'a.>'])(
-      'refuses to publish on %j',
+      'refuses to publish on the invalid subject %j',
       async (subject) => {
         const bus = await connect();
         expect(() => bus.publish(subject, bytesOf(''))).toThrow(InvalidSubjectError);
@@ -200,18 +200,21 @@ export function describeBus(name: string, start: () => Promise<BusHarness>): voi
       },
     );
 
-    it.each(['', 'a b', 'a\nb', 'a..b', 'a.>.b', 'a.b>'])('refuses to subscribe to %j', async (subject) => {
-      const bus = await connect();
-      expect(() => bus.subscribe(subject, () => undefined)).toThrow(InvalidSubjectError);
-    });
+    it.each(['', 'a b', 'a\nb', 'a..b', 'a.>.b', 'a.b>'])(
+      'refuses to subscribe to the invalid subject %j',
+      async (subject) => {
+        const bus = await connect();
+        expect(() => bus.subscribe(subject, () => undefined)).toThrow(InvalidSubjectError);
+      },
+    );
 
-    it('delivers on closing what was published, and then drops and counts', async () => {
+    it('flushes pending messages on close, and counts later messages as dropped', async () => {
       const events: string[] = [];
       const [sender, receiver] = [await connect({ onStatus: ({ kind }) => events.push(kind) }), await connect()];
       const got = await collect(receiver, 't.close');
       sender.publish('t.close', bytesOf('last'));
       await Promise.all([sender.close(), sender.close()]);
-      await eventually('the last one', () => got.length === 1);
+      await until('the last one', () => got.length === 1);
       expect(sender.status()).toBe('closed');
       expect(sender.publish('t.close', bytesOf('x'))).toBe(false);
       expect(sender.stats()).toMatchObject({ sentMessages: 1, droppedDisconnected: 1 });

@@ -16,7 +16,6 @@ import { AuditLogFiles, type Retention } from './audit-log-files';
 import { LogArchive } from './log-archive';
 import { LogDamage } from './log-segment';
 
-jest.setTimeout(60_000);
 afterAll(removeTemporaryFolders);
 
 const hash: Hash = (...parts) => {

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { aborted } from '@concordat/tooling';
-import { eventually } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { BODY_BYTES_MAX, CALLS_MAX, type Endpoint, openEndpoint, type CallLogEntry } from './endpoint';
 import { type Gate, type Verdict } from './gate';
 
@@ -49,7 +49,7 @@ describe('HTTP endpoint of the approval hook', () => {
       await aborted(gone);
       throw gone.reason as Error;
     });
-  const arrived = (count: number) => eventually('calls', () => before.mock.calls.length === count || undefined);
+  const arrived = (count: number) => until('calls', () => before.mock.calls.length === count);
 
   beforeEach(async () => {
     told = [];
@@ -117,7 +117,7 @@ describe('HTTP endpoint of the approval hook', () => {
     await arrived(1);
     agent.abort();
     await expect(sent).rejects.toThrow('aborted');
-    expect(await eventually('the end', () => told[0]?.outcome)).toBe('deny: the agent has disconnected');
+    expect(await until('the end', () => told[0]?.outcome)).toBe('deny: the agent has disconnected');
   });
 
   it('denies calls above the concurrency limit, and denies waiting calls at shutdown', async () => {

@@ -1,6 +1,7 @@
 import { type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
-import { eventually, LoneMember } from '@concordat/tooling/testing';
+import { LoneMember } from '@concordat/tooling/testing';
 import { sha256 } from '@concordat/tooling';
+import { until } from '@concordat/until';
 import { Gate, type GateOptions, type Verdict } from './gate';
 import { parseRules, unrestrictedTools } from './rules';
 import { type ToolCall } from './tool-call';
@@ -38,7 +39,7 @@ describe("the hook's approval check for tool calls", () => {
   const before = (call: ToolCall, options?: Partial<GateOptions>, gone = new AbortController()): Promise<Verdict> =>
     gateOf(options).before(call, gone.signal);
   const tickets = async (): Promise<readonly Ticket[]> => (await approver.tickets.list()).tickets;
-  const newest = (): Promise<Ticket> => eventually('an ask', async () => (await tickets())[0]);
+  const newest = (): Promise<Ticket> => until('an ask', async () => (await tickets())[0]);
   const setPolicy = (terms: Partial<PolicyTerms>) =>
     member.operator.tickets.setPolicy({
       ...{ name: 'act', kinds: ['act'], requesters: [hook.tickets.id!], executors: [hook.tickets.id!], rule: 1 },
@@ -205,7 +206,7 @@ describe("the hook's approval check for tool calls", () => {
       throw new Error('lost');
     });
     await expect(before(callOf('Pay'))).rejects.toThrow('lost');
-    await eventually('its end', async () => (await tickets()).find(({ state }) => state === 'no_effect'));
+    await until('its end', async () => (await tickets()).find(({ state }) => state === 'no_effect'));
     expect(await before(callOf('Pay'))).toMatchObject({ decision: 'allow' });
   });
 

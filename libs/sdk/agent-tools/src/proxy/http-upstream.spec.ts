@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { eventually } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { Client } from '@modelcontextprotocol/client';
 import {
   createMcpHandler,
@@ -141,10 +141,10 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
       expect([effects, await scene.states()]).toEqual([['ask'], ['done']]);
       const stop = new AbortController();
       const hanging = client.callTool({ name: 'hang' }, { signal: stop.signal });
-      const signal = await eventually('the call', () => signals[0]);
+      const signal = await until('the call', () => signals[0]);
       stop.abort();
       await expect(hanging).rejects.toThrow();
-      await eventually('the cancellation', () => signal.aborted || undefined);
+      await until('the cancellation', () => signal.aborted);
     },
   );
 
@@ -154,12 +154,12 @@ describe('MCP proxy between the official MCP client and an HTTP server', () => {
     sessions.clear();
     await Promise.all([proxy.call('b'), proxy.call('c')]);
     expect([effects.sort(), sessions.size]).toEqual([['a', 'b', 'c'], 1]);
-    await eventually('a notification', () => {
+    await until('a notification', () => {
       lamp.sendToolListChanged();
       return proxy.host.all('notifications/tools/list_changed')[0];
     });
     await proxy.stop();
-    await eventually('the end of the session', () => sessions.size === 0 || undefined);
+    await until('the end of the session', () => sessions.size === 0);
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { eventually } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { DONE, ProxyScene } from '../testing/proxy-scene';
 
 let scene: ProxyScene;
@@ -11,7 +11,7 @@ afterEach(() => {
 /** Resolves with the callback of the next timer of this length. Fake timers would also expire the swarm's requests. */
 function nextTimer(ms: number): Promise<() => void> {
   const { mock } = jest.spyOn(globalThis, 'setTimeout');
-  return eventually(`a timer of ${ms} ms`, () => mock.calls.find(([, delayMs]) => delayMs === ms)?.[0]);
+  return until(`a timer of ${ms} ms`, () => mock.calls.find(([, delayMs]) => delayMs === ms)?.[0]);
 }
 
 describe('time and size limits of the MCP proxy', () => {

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { parseRules } from '../hook/rules';
 import { DONE, ProxyScene } from '../testing/proxy-scene';
 import { CallRecords, RECORDS_MAX } from './call-records';
@@ -61,7 +61,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     proxy.result = '{"content":[],"structuredContent":{"id":9007199254740993}}';
     const id = proxy.start();
     await proxy.response(id);
-    await eventually('the release', () => readdirSync(join(scene.folder, 'calls')).length === 0 || undefined);
+    await until('the release', () => readdirSync(join(scene.folder, 'calls')).length === 0);
     await proxy.cancel(id);
     await proxy.stop();
     const { text, result } = await (await scene.proxy()).call();
@@ -82,10 +82,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
   it('runs once for concurrent calls through two proxies', async () => {
     const proxies = [await scene.proxy({}, VOTED), await scene.proxy({}, VOTED)];
     const calls = [...proxies, ...proxies].map((proxy) => proxy.call());
-    await eventually(
-      'four waits',
-      () => proxies.flatMap(({ log }) => log).filter((line) => line.includes('waiting'))[3],
-    );
+    await until('four waits', () => proxies.flatMap(({ log }) => log).filter((line) => line.includes('waiting'))[3]);
     await approve();
     expect((await Promise.all(calls)).map(({ status }) => status).sort()).toEqual([
       'stored',
@@ -112,7 +109,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
     const start = tickets.start.bind(tickets);
     tickets.start = (...args) => proxy.cancel(id).then(() => start(...args));
     const id = proxy.start();
-    await eventually('the end', async () => (await scene.states()).find((state) => /done|no_effect/.test(state)));
+    await until('the end', async () => (await scene.states()).find((state) => /done|no_effect/.test(state)));
     expect(proxy.calls).toHaveLength(0);
   });
 
@@ -134,7 +131,7 @@ describe('a tool call that needs approval in the MCP proxy', () => {
   it('returns "running" at the wait limit, and reports its outcome after a swarm outage', async () => {
     const proxy = await scene.proxy({ waitMs: 1000, timeoutMs: 1000 });
     proxy.result = undefined;
-    await eventually('the deadline', async () => (await proxy.call()).status === 'running' || undefined);
+    await until('the deadline', async () => (await proxy.call()).status === 'running');
     jest.spyOn(scene.client.tickets, 'finish').mockRejectedValueOnce(new Error('the swarm is down'));
     proxy.server.respond(await proxy.server.received(CALL), DONE);
     await scene.ticket('done');

@@ -1,4 +1,4 @@
-import { eventually } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { parseRules } from '../hook/rules';
 import { DONE, ProxyScene } from '../testing/proxy-scene';
 import { MESSAGE_BYTES_MAX } from './lines';
@@ -31,7 +31,7 @@ describe('message relay of the MCP proxy', () => {
       [proxy.server, proxy.host],
     ] as const) {
       for (const line of lines) from.send(line);
-      await eventually('the last line', () => to.lines.find((line) => line === lines.at(-1)));
+      await until('the last line', () => to.lines.find((line) => line === lines.at(-1)));
       expect(to.lines.slice(-lines.length)).toEqual(lines);
     }
   });

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { type PolicyTerms, type Ticket, type TicketState } from '@concordat/client';
-import { eventually, LoneMember } from '@concordat/tooling/testing';
+import { LoneMember } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { STATUS_KEY } from '../proxy/answers';
 import { CANCELLED, type Fields, fieldsOf, type Message, messagesIn, responseTo } from '../proxy/json-rpc';
 import { type ProxyOptions, runProxy } from '../proxy/relay';
@@ -43,7 +44,7 @@ export class Peer {
   }
 
   received(method: string, index = 0): Promise<Message> {
-    return eventually(method, () => this.all(method)[index]);
+    return until(method, () => this.all(method)[index]);
   }
 }
 
@@ -110,7 +111,7 @@ export class TestProxy {
   }
 
   async response(id: number): Promise<Response> {
-    const { text, fields } = await eventually(`response ${id}`, () =>
+    const { text, fields } = await until(`response ${id}`, () =>
       this.host.messages.find((message) => message.id === String(id) && message.method === undefined),
     );
     const result = fieldsOf(fields['result']);
@@ -168,7 +169,7 @@ export class ProxyScene {
   }
 
   ticket(state: TicketState): Promise<Ticket> {
-    return eventually(`a ticket is ${state}`, async () => (await this.approver.list({ state })).tickets[0]);
+    return until(`a ticket is ${state}`, async () => (await this.approver.list({ state })).tickets[0]);
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,3 @@
-export { eventually } from './eventually';
 export { FakeServer, type FakeAnswer, type FakeRequest, type Routes } from './fake-server';
 export { LoneMember } from './lone-member';
 export { startTestBroker } from './nats';

@@ -1,5 +1,6 @@
 import { connectBus, type NatsBus, type NatsServer } from '@concordat/nats';
-import { eventually, startTestBroker } from '@concordat/tooling/testing';
+import { startTestBroker } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { FilteringLink, type MessageFilter } from './filtering-link';
 import { FrameReader } from './nats-frames';
 
@@ -62,7 +63,7 @@ describe('the fault-injecting NATS proxy', () => {
     // them.
     await member.flush();
     say(other, 't.vote', '3');
-    await eventually('both are heard', () => (heard.length === 2 ? true : undefined));
+    await until('both are heard', () => heard.length === 2);
     expect(heard).toEqual(['other t.status 2', 'other t.vote 3']);
   });
 
@@ -71,7 +72,7 @@ describe('the fault-injecting NATS proxy', () => {
     const startMs = performance.now();
     say(member, 't.a', 'x'.repeat(200_000));
     say(member, 't.b', 'y');
-    await eventually('all is heard', () => (heard.length === 4 ? true : undefined));
+    await until('all is heard', () => heard.length === 4);
     expect(performance.now() - startMs).toBeGreaterThan(50);
     expect(heard.filter((line) => line.startsWith('other')).map((line) => line.slice(6, 9))).toEqual(['t.a', 't.b']);
   });
