@@ -58,6 +58,6 @@ describe('settings of a security monitor', () => {
 
   it.each([
     ['DETECT_REPLAYS must be a number above 0', { DETECT_REPLAYS: '0' }],
-    ['appoints a orchestrator', { APPOINTMENT_FILE: appointmentOf('orchestrator') }],
+    ['appoints the role orchestrator', { APPOINTMENT_FILE: appointmentOf('orchestrator') }],
   ])('are rejected with the error: %s', (says, wrong) => expect(() => configure({ ...env, ...wrong })).toThrow(says));
 });

@@ -121,7 +121,7 @@ function appointmentError(
   { signer, genesis, role }: { readonly signer: KeySigner; readonly genesis: Genesis; readonly role: string },
 ): string | undefined {
   const { value } = appointment;
-  if (value.role !== role) return `appoints a ${value.role}, but this service is a ${role}`;
+  if (value.role !== role) return `appoints the role ${value.role}, but this service has the role ${role}`;
   if (value.public_key !== toBase64Url(signer.publicKey)) return 'appoints a different key from the one in KEY_FILE';
   const { table } = genesis;
   const suite = signatureSuite(table.signatureScheme);

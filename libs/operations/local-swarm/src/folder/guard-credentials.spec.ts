@@ -32,7 +32,9 @@ describe('generated guard credentials', () => {
     const addresses = { NATS_URL: 'nats://127.0.0.1:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
     const { identity } = configureGuard(GUARD_SETTINGS, addresses, env, 'orchestrator');
     expect(identity.nodeId).toBe('orchestrator');
-    expect(() => configureGuard(GUARD_SETTINGS, addresses, env, 'memory-logger')).toThrow('appoints a orchestrator');
+    expect(() => configureGuard(GUARD_SETTINGS, addresses, env, 'memory-logger')).toThrow(
+      'appoints the role orchestrator',
+    );
   });
 
   it('are renewed with the same key when less than a month of validity remains', () => {
