@@ -8,10 +8,11 @@ import socket
 import threading
 import time
 import unittest
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any, NamedTuple
+from unittest import mock
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from concordat_client import Key, SwarmError, read
@@ -34,6 +35,32 @@ def until(condition: Callable[[], object]) -> None:
         if time.monotonic() > deadline:
             raise TimeoutError("the condition never held")
         time.sleep(0.002)
+
+
+class SkippingClock:
+    """A monotonic clock that a test can move forward."""
+
+    def __init__(self) -> None:
+        self._real = time.monotonic
+        self._skipped = 0.0
+
+    def monotonic(self) -> float:
+        return self._real() + self._skipped
+
+    def skip(self, seconds: float) -> None:
+        self._skipped += seconds
+
+
+@contextlib.contextmanager
+def three_rounds() -> Iterator[None]:
+    """Makes one call with a timeout of WAIT_SECONDS give up after about three rounds of attempts.
+
+    The pauses between rounds use up the timeout without waiting. A short timeout could end before the first response.
+    """
+    clock = SkippingClock()
+    fake = mock.Mock(wraps=time, monotonic=clock.monotonic, sleep=lambda _: clock.skip(WAIT_SECONDS / 3))
+    with mock.patch("concordat_client.state.turns.time", fake), mock.patch("concordat_client.batching.time", fake):
+        yield
 
 
 GENESIS = {**golden("genesis"), "batch_requests_max": 1000, "batch_bytes_max": 2**20, "nonce_window": 4096}

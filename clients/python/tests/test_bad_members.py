@@ -6,6 +6,7 @@ import asyncio
 import functools
 import importlib
 import os
+import socket
 import threading
 import time
 import unittest
@@ -16,7 +17,7 @@ from unittest import mock
 
 from concordat_client import Swarm, SwarmError
 
-from .fakes import WAIT_SECONDS, Call, Member, until
+from .fakes import WAIT_SECONDS, Call, Member, SkippingClock, until
 
 OK = b"HTTP/1.1 200 OK\r\n"
 CHUNKED = OK + b"transfer-encoding: chunked\r\n\r\n"
@@ -91,9 +92,23 @@ class BadMembers(unittest.TestCase):
                 self.assertRaisesRegex(SwarmError, "timed out", Swarm(self.good.url).call, "get_health", timeout=0.1)
 
     def test_a_slow_member_leaves_time_for_the_next(self) -> None:
-        self.bad.answer = sending(OK, b"x", 1000, 0.01)
-        with mock.patch("concordat_client.members.SHARE_SECONDS_MIN", 0):
-            self.assertEqual(Swarm(self.bad.url, self.good.url).call("get_health", timeout=2), {"fine": True})
+        clock = SkippingClock()
+
+        def stall(call: Call) -> None:
+            """Uses up half of the timeout, and the other half if the client stays connected."""
+            clock.skip(WAIT_SECONDS)
+            call.connection.sendall(OK)
+            call.connection.settimeout(WAIT_SECONDS / 2)
+            try:
+                call.connection.recv(1)
+            except socket.timeout:
+                clock.skip(WAIT_SECONDS)
+            raise ConnectionError
+
+        self.bad.answer = stall
+        swarm = Swarm(self.bad.url, self.good.url)
+        with mock.patch("time.monotonic", clock.monotonic):
+            self.assertEqual(swarm.call("get_health", timeout=2 * WAIT_SECONDS), {"fine": True})
 
     def test_a_watch_switches_members_after_a_malformed_or_empty_batch_list(self) -> None:
         self.good.answer = lambda _: {"batches": [{"cursor": 1, "decisions": []}]}

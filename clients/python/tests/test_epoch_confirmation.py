@@ -23,7 +23,19 @@ from concordat_client.epochs import Epoch, Epochs
 from concordat_client.scope import CLOSED, Closed
 from concordat_client.state.epoch_confirmer import CONFIRMATION_SECONDS, EpochConfirmer, Moment
 
-from .fakes import EPOCH, GENESIS, KEYS, Call, Member, certificate_of, confirmation, golden
+from .fakes import (
+    EPOCH,
+    GENESIS,
+    KEYS,
+    WAIT_SECONDS,
+    Call,
+    Member,
+    SkippingClock,
+    certificate_of,
+    confirmation,
+    golden,
+    three_rounds,
+)
 from .state_fakes import RIGHT, ROOT, SIGNERS, checkpoint, proof_of, results
 from .test_state_requests import FALSE, TRUE, TwoMembers
 
@@ -89,8 +101,8 @@ class EpochConfirmation(TwoMembers):
     def test_a_read_proof_from_an_ended_epoch_is_rejected(self) -> None:
         proof = proof_of("m", ROOT, RIGHT)
         self.second.answer = lambda _: {**verify_key(GENESIS, proof, "m")}
-        with self.assertRaisesRegex(UnprovenError, "epoch 0, which has ended"):
-            self.swarm(self.second).state.get("m", read="proven", timeout=1)
+        with three_rounds(), self.assertRaisesRegex(UnprovenError, "epoch 0, which has ended"):
+            self.swarm(self.second).state.get("m", read="proven", timeout=WAIT_SECONDS)
 
     def test_a_read_proof_of_the_initial_state_of_the_current_epoch_is_accepted(self) -> None:
         proof = proof_of("m", ROOT, RIGHT)
@@ -108,11 +120,21 @@ class EpochConfirmation(TwoMembers):
         confirmer = EpochConfirmer(survey, mock.Mock(epochs=Epochs(GENESIS)), mock.Mock())
         closed = threading.Event()
         self.addCleanup(CLOSED.reset, CLOSED.set((closed,)))
-        self.assertRaises(Closed, confirmer.verify, closed.set, time.monotonic() + 1)
+        self.assertRaises(Closed, confirmer.verify, closed.set, time.monotonic() + WAIT_SECONDS)
 
     def test_a_client_with_a_pinned_epoch_rejects_a_quorum_of_an_earlier_epoch(self) -> None:
         alone = pickle.loads(pickle.dumps(self.swarm(self.first, pin=EpochPin(1))))
-        self.assertRaisesRegex(UnprovenError, "epoch 1 cannot be verified", alone.state.put, "a", "1", timeout=1)
+        clock = SkippingClock()
+
+        def confirm(nonce: str) -> Any:
+            """Uses up a third of the timeout, which therefore ends after the client has received responses."""
+            clock.skip(WAIT_SECONDS / 3)
+            return confirmation(nonce)
+
+        with mock.patch.object(self.first, "confirm", confirm):
+            fake = mock.patch("concordat_client.state.epoch_confirmer.time", wraps=time, monotonic=clock.monotonic)
+            with fake, self.assertRaisesRegex(UnprovenError, "epoch 1 cannot be verified"):
+                alone.state.put("a", "1", timeout=WAIT_SECONDS)
         self.assertEqual(self.first.calls, [])
         self.assertEqual(self.swarm(pin=EpochPin(1, NEXT.hash.hex())).state.get("a"), TRUE)
         self.assertRaisesRegex(UnprovenError, "not the pinned", self.swarm(pin=EpochPin(1, "0" * 64)).state.get, "a")

@@ -10,7 +10,7 @@ from concordat_client.encoding import base64url
 from concordat_client.envelope import read_envelope
 from concordat_client.epochs import Epoch, Epochs
 
-from .fakes import GENESIS, Call
+from .fakes import GENESIS, WAIT_SECONDS, Call, three_rounds
 from .state_fakes import SIGNERS, results
 from .test_state_requests import TwoMembers
 
@@ -37,10 +37,12 @@ class OperatorRequests(TwoMembers):
 
         self.first.answer = admit_operator
         swarm = self.swarm(self.first, key=OPERATOR)
-        self.assertRaisesRegex(StateError, "table is full", swarm.tickets.halt, "all", timeout=1)
+        with three_rounds():
+            self.assertRaisesRegex(StateError, "table is full", swarm.tickets.halt, "all", timeout=WAIT_SECONDS)
         with mock.patch.object(Epoch, "is_reserved", return_value=True):
             self.assertEqual([swarm.tickets.halt("all") for _ in range(2)], [{"scope": "all"}] * 2)
-            self.assertRaisesRegex(StateError, "table is full", swarm.state.put, "a", "1", timeout=1)
+            with three_rounds():
+                self.assertRaisesRegex(StateError, "table is full", swarm.state.put, "a", "1", timeout=WAIT_SECONDS)
         self.assertEqual(len(set(nonces)), 2)
 
     def test_client_table_space_is_reserved_for_operators_since_protocol_3(self) -> None:

@@ -11,7 +11,7 @@ from unittest import mock
 
 from concordat_client import Swarm, SwarmError, batching
 
-from .fakes import GENESIS, Call, Member
+from .fakes import GENESIS, WAIT_SECONDS, Call, Member, three_rounds
 
 Answer = Callable[[Call], Any]
 
@@ -26,7 +26,7 @@ EXPIRED: Answer = mock.Mock(return_value={"status": "expired"})
 WRITES: dict[str, Callable[[Swarm], object]] = {
     "propose": lambda swarm: swarm.propose(1),
     "decide": lambda swarm: swarm.decide(1),
-    "put": lambda swarm: swarm.state.put("a", "1", timeout=2),
+    "put": lambda swarm: swarm.state.put("a", "1"),
 }
 
 
@@ -49,8 +49,8 @@ class FailedWriteOutcomes(unittest.TestCase):
             "no quorum": [refusing(503, "NO_QUORUM")],
         }
         for name, answers in cases.items():
-            with self.subTest(name), self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME") as raised:
-                self.swarm(*answers, genesis=GENESIS).decide(1, timeout=0.2)
+            with three_rounds(), self.subTest(name), self.assertRaisesRegex(SwarmError, "^UNKNOWN_OUTCOME") as raised:
+                self.swarm(*answers, genesis=GENESIS).decide(1, timeout=WAIT_SECONDS)
             self.assertFalse(raised.exception.is_retryable)
 
     def test_a_signed_proposal_fails_definitely_after_f_plus_one_equal_rejections(self) -> None:
@@ -65,7 +65,7 @@ class FailedWriteOutcomes(unittest.TestCase):
 
     def test_a_signed_proposal_is_sent_to_the_next_member_after_one_rejection(self) -> None:
         for lie in CONFLICT, EXPIRED, refusing(429, "POOL_FULL"), mock.Mock(return_value={"status": "active"}):
-            self.assertEqual(self.swarm(lie, None, genesis=GENESIS).decide(1, timeout=5)["decided_value"], 1)
+            self.assertEqual(self.swarm(lie, None, genesis=GENESIS).decide(1, timeout=WAIT_SECONDS)["decided_value"], 1)
 
     def test_an_unsigned_write_that_may_have_executed_has_an_unknown_outcome_and_is_not_resent(self) -> None:
         for answer in HANGS_UP, refusing(503, "STOPPING"), refusing(408, "HTTP_408"), mock.Mock(return_value={}):
@@ -93,7 +93,7 @@ class FailedWriteOutcomes(unittest.TestCase):
             if host == "127.0.0.1":
                 return resolve(host, *rest, **options)
             if host == "slow.localhost":
-                released.wait(10)
+                released.wait()
             raise socket.gaierror("unknown name")
 
         firsts = ["gone.localhost:1", "slow.localhost:1", f"https://127.0.0.1:{stalling.getsockname()[1]}"]

@@ -17,7 +17,7 @@ from concordat_client.envelope import client_name, read_envelope
 from concordat_client.epochs import Epoch
 from concordat_client.state.plain_messages import plain_message
 
-from .fakes import EPOCH, GENESIS, KEYS, WAIT_SECONDS, Call, Member, confirmation
+from .fakes import EPOCH, GENESIS, KEYS, WAIT_SECONDS, Call, Member, confirmation, three_rounds
 from .state_fakes import SIGNERS, attested, checkpoint, executing, results
 
 TRUE, FALSE = {"revision": 7, "entry": None}, {"revision": 666, "entry": None}
@@ -62,8 +62,8 @@ class SignedRequests(TwoMembers):
             # Use a new member, because the previous client's last request may still arrive at the old one.
             liar = Member(self)
             liar.answer = lie
-            with self.subTest(name), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
-                self.swarm(liar).state.put("a", "1", timeout=0.15)
+            with three_rounds(), self.subTest(name), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
+                self.swarm(liar).state.put("a", "1", timeout=WAIT_SECONDS)
             self.assertLessEqual(len({call.envelope for call in liar.calls if call.envelope}), 1)
 
     def test_a_write_to_a_protocol_1_swarm_fails_as_not_supported_before_it_is_sent(self) -> None:
@@ -75,8 +75,8 @@ class SignedRequests(TwoMembers):
 
     def test_a_forged_read_result_raises_unproven_error(self) -> None:
         self.first.answer = LIES["one signer twice"]
-        with self.assertRaisesRegex(UnprovenError, "1 of the required 2"):
-            self.swarm(self.first).state.get("a", timeout=1)
+        with three_rounds(), self.assertRaisesRegex(UnprovenError, "1 of the required 2"):
+            self.swarm(self.first).state.get("a", timeout=WAIT_SECONDS)
 
     def test_a_signed_error_message_is_reworded_for_users_after_verification(self) -> None:
         failure = {"revision": 1, "error": "NOT_PERMITTED", "message": "it takes an operator's key"}
@@ -105,7 +105,9 @@ class SignedRequests(TwoMembers):
 
     def test_a_write_that_was_never_sent_fails_with_a_connection_error(self) -> None:
         self.first.stop()
-        self.assertRaisesRegex(SwarmError, "^REFUSED_CONN", self.swarm(self.first).state.put, "a", "1", timeout=0.2)
+        with three_rounds():
+            state = self.swarm(self.first).state
+            self.assertRaisesRegex(SwarmError, "^REFUSED_CONN", state.put, "a", "1", timeout=WAIT_SECONDS)
 
     def test_a_read_without_a_result_is_retried_in_a_new_envelope(self) -> None:
         self.first.answer = LIES["a used nonce"]
@@ -142,7 +144,8 @@ class SignedRequests(TwoMembers):
         self.assertEqual(state.get("a"), TRUE)
         for former in SIGNERS[:2]:
             self.first.answer = mock.Mock(side_effect=lambda call, by=former: results(call, FALSE, [by, SIGNERS[2]]))
-            self.assertRaises(UnprovenError, state.get, "a", timeout=0.5)
+            with three_rounds():
+                self.assertRaises(UnprovenError, state.get, "a", timeout=WAIT_SECONDS)
 
     def test_invalid_input_raises_a_specific_error_before_sending(self) -> None:
         state: Any = self.swarm().state

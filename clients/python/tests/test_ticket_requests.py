@@ -9,7 +9,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 from concordat_client import StateError, SwarmError
 
-from .fakes import Call
+from .fakes import WAIT_SECONDS, Call, three_rounds
 from .state_fakes import SIGNERS, attested, executing, results
 from .test_state_requests import TwoMembers
 from .ticket_fakes import PAYMENT, receipt_of, started
@@ -81,8 +81,8 @@ class TicketRequests(TwoMembers):
 
     def test_an_unsigned_request_has_an_unknown_outcome_if_its_response_is_lost(self) -> None:
         self.first.answer = self.second.answer = mock.Mock(side_effect=ConnectionResetError())
-        with self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
-            self.swarm(genesis=None).tickets.request("pay", "k", PAYMENT, timeout=0.05)
+        with three_rounds(), self.assertRaisesRegex(StateError, "^UNKNOWN_OUTCOME"):
+            self.swarm(genesis=None).tickets.request("pay", "k", PAYMENT, timeout=WAIT_SECONDS)
 
     def test_an_unverified_read_ignores_a_response_older_than_the_call(self) -> None:
         self.first.answer = lambda call: {"revision": 8 if "halts" in call.path else 9, "halts": ["ended"]}
