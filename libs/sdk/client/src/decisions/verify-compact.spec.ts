@@ -151,10 +151,10 @@ describe('a compact (threshold-signed) decision certificate', () => {
   });
 
   it('is rejected after any change to the certificate or the key', () => {
+    expect(reasonOf(verify(compact, key))).toBe('holds');
     const held: string[] = [];
     for (const { path, value } of mutants(compact as unknown as Json)) if (verify(value, key).holds) held.push(path);
-    for (const { path, value } of mutants({ ...key, claims: key.claims.slice(0, 1) } as unknown as Json))
-      if (verify(compact, value).holds) held.push(path);
+    for (const { path, value } of mutants(key as unknown as Json)) if (verify(compact, value).holds) held.push(path);
     expect(held).toEqual([]);
   });
 

@@ -5,7 +5,7 @@ import { fetchEpochChain, verifyEpochChain, type AcrossEpochs } from './epoch-ch
 import { CertificateError } from '../json/json-fields';
 import { primitives } from '../testing/decided';
 import { EpochHistory, type ChangeOptions } from '../testing/epoch-history';
-import { sampledMutants, type Json } from '../testing/mutants';
+import { countRejectedVariants } from '../testing/tampering';
 import { verifyDecision, type DecisionVerdict } from '../decisions/verify-decision';
 
 /** The timeout for tests that verify thousands of signatures. */
@@ -22,6 +22,12 @@ const chainReason = (across: AcrossEpochs): string => {
   const verdict = verifyEpochChain(genesis, primitives, across);
   return verdict.holds ? 'holds' : verdict.reason;
 };
+const withRsaKeys = (table: EpochTable): EpochTable => ({
+  ...table,
+  signatureScheme: 'rsa-pss-2048',
+  operators: [],
+  members: table.members.map((member, index) => ({ ...member, publicKey: new Uint8Array(294).fill(index) })),
+});
 /** Returns the whole chain, with its last change (to epoch 3) rebuilt with the given options. */
 const lastMade = (options: ChangeOptions, table = tableOf(3)): unknown => ({
   ...whole,
@@ -136,7 +142,13 @@ describe('decision verification across epochs', () => {
       'an empty trusted table of another signature scheme',
       history.decision(0),
       { trustedTable: { ...tableOf(2), signatureScheme: 'rsa-pss-2048', members: [], operators: [] } },
-      /trusted table/,
+      /trusted table: members/,
+    ],
+    [
+      'a valid trusted table of another signature scheme',
+      history.decision(2),
+      { trustedTable: withRsaKeys(tableOf(2)) },
+      /trusted table uses the signature scheme rsa-pss-2048, but the genesis uses ed25519/,
     ],
   ];
   it.each(rows)('rejects a decision with %s', (_, certificate, across, reason) => {
@@ -152,21 +164,15 @@ describe('decision verification across epochs', () => {
   });
 });
 
-/** The quick test tries only every seventh change. */
-const STRIDE = process.env['QUICK_TEST'] ? 7 : 1;
+/** These tests try every seventh change. epoch-chain.full.spec.ts tries all changes. */
+const STRIDE = 7;
 
 describe('verification of a tampered epoch chain', () => {
   it(
     'rejects a change to any character, number, key or list item',
     () => {
       const certificate = history.decision(3);
-      let tried = 0;
-      for (const mutant of sampledMutants(JSON.parse(JSON.stringify(whole)) as Json, STRIDE)) {
-        const verdict = verify(certificate, { chain: mutant.value });
-        if (verdict.holds) throw new Error(`holds with ${mutant.path}`);
-        if (verdict.reason === '') throw new Error(`no reason for ${mutant.path}`);
-        tried++;
-      }
+      const tried = countRejectedVariants(whole, (chain) => verify(certificate, { chain }), STRIDE);
       expect(tried).toBeGreaterThan(5_000 / STRIDE);
     },
     MANY_MS,
@@ -176,13 +182,7 @@ describe('verification of a tampered epoch chain', () => {
     'rejects any change to a decision certificate of a later epoch',
     () => {
       const chain = history.chain(0, 1);
-      let tried = 0;
-      for (const mutant of sampledMutants(history.decision(1) as unknown as Json, STRIDE)) {
-        const verdict = verify(mutant.value, { chain });
-        if (verdict.holds) throw new Error(`holds with ${mutant.path}`);
-        if (verdict.reason === '') throw new Error(`no reason for ${mutant.path}`);
-        tried++;
-      }
+      const tried = countRejectedVariants(history.decision(1), (value) => verify(value, { chain }), STRIDE);
       expect(tried).toBeGreaterThan(5_000 / STRIDE);
     },
     MANY_MS,
@@ -246,9 +246,7 @@ describe('verification of a tampered epoch chain', () => {
   it.each(rows)('rejects a chain with %s', (_, chain, reason) => expect(chainReason({ chain })).toMatch(reason));
 
   it('rejects a chain in which the signature scheme changes', () => {
-    const rsa = { ...grown, signatureScheme: 'rsa-pss-2048', operators: [] } as const;
-    const members = rsa.members.map((member, index) => ({ ...member, publicKey: new Uint8Array(294).fill(index) }));
-    expect(chainReason({ chain: lastMade({}, { ...rsa, members }) })).toMatch(
+    expect(chainReason({ chain: lastMade({}, withRsaKeys(grown)) })).toMatch(
       /changes\[2\]: epoch change: the signature scheme must not change, but the new table uses rsa-pss-2048/,
     );
   });

@@ -104,7 +104,7 @@ describe("a member's partial threshold signature", () => {
   it.each([decision, checkpoint])('is valid for the $what that it signs, and is rejected when corrupted', (part) => {
     const { node_id, epoch, sequence, what } = part;
     expect(check(part)).toEqual({ holds: true, node_id, epoch, sequence, what });
-    const held = [...mutants({ ...part, signature: 'AAAA' })].filter(({ value }) => check(value).holds);
+    const held = [...mutants({ ...part })].filter(({ value }) => check(value).holds);
     expect(held).toEqual([]);
   });
 
