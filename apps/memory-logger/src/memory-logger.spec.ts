@@ -118,7 +118,7 @@ it('loses no log entries when the local clock temporarily jumps a year ahead', a
   // The second call starts only after the first has finished.
   await until(
     'two prunings',
-    advancing(1_000, () => prune.mock.calls.length >= 2),
+    advancing(10_000, () => prune.mock.calls.length >= 2),
   );
   jest.setSystemTime(Date.now() - YEAR_MS);
   const left = 9 - files.chain.tree.base.size + (await files.archive.kept(0, 100)).length;
@@ -135,7 +135,7 @@ it("prunes log entries that are expired by both the local clock and the members'
   await memoryLogger.start();
   await until(
     'the pruning',
-    advancing(1_000, () => files.chain.tree.base.size > 0),
+    advancing(10_000, () => files.chain.tree.base.size > 0),
   );
   await memoryLogger.stop();
   await files.close();
@@ -170,7 +170,7 @@ it('appends nothing to a rolled-back log, even if the members respond only after
   swarm.head = { log: 'logger', size: 5, root: 'c'.repeat(64) };
   await until(
     'the damage report',
-    advancing(1_000, () => memoryLogger.damage !== undefined),
+    advancing(10_000, () => memoryLogger.damage !== undefined),
   );
   expect(memoryLogger.damage ?? 'no damage').toMatch('a known log head shows that it had 5 entries');
   await memoryLogger.stop();

@@ -1,8 +1,8 @@
 import 'reflect-metadata';
-import { setImmediate } from 'node:timers/promises';
 import { readJson } from '@concordat/client';
 import { fromHex, toBase64Url } from '@concordat/protocol';
 import { controllersModule, createTestApp } from '@concordat/service/testing';
+import { until } from '@concordat/until';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { validatorHandlers } from './handlers';
 import { golden, goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
@@ -61,8 +61,7 @@ describe("the validator's REST API", () => {
     const forged = bytes.with(70, (bytes[70] ?? 0) ^ 1);
     for (const said of [bytes, goldenMessage('status'), goldenMessage('checkpoint'), forged])
       busy.deliver(`bft.${busy.genesis.swarm}.consensus.n1.commit`, said);
-    const deadlineMs = performance.now() + 10_000;
-    while ((await status()).total_validations < 4 && performance.now() < deadlineMs) await setImmediate();
+    await until('four validations', async () => (await status()).total_validations >= 4);
     expect(await status()).toMatchObject({ total_validations: 4, success_rate: 0.75, average_confidence: 1 });
   });
 

@@ -1,5 +1,5 @@
-import { setTimeout } from 'node:timers/promises';
 import { digest, encodeMessage, sequence, toHex, view, type Draft } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { goldenCertificate, goldenMessage, WatchedSwarm } from './testing/watched-swarm';
 
 const commit = (letter: string, at = 9): Draft => ({
@@ -159,11 +159,10 @@ describe('validation of bus traffic', () => {
     hear(swarm, ahead.signAs(1, commit('a', 40), 1), ahead.signAs(1, commit('b', 40), 1));
     // Keep sending messages of the new epoch. The validator fetches epochs only when it sees a message of an unknown
     // epoch, and these fetches are rate-limited.
-    const deadlineMs = performance.now() + 5_000;
-    while (swarm.published.length === 0 && performance.now() < deadlineMs) {
+    await until('the evidence', () => {
       hear(swarm, ahead.signAs(2, commit('a', 40), 1));
-      await setTimeout(10);
-    }
+      return swarm.published.length > 0;
+    });
     expect(validator.epochs.newest.epoch).toBe(1);
     expect(swarm.published).toHaveLength(1);
   });
@@ -193,11 +192,10 @@ describe('a validator that restarts while no member responds', () => {
     expect(after.validator.evidence()).toEqual([]);
     after.answers.set('cluster.epochs', goldenCertificate('epochs'));
     // The validator fetches epochs at a limited rate, so retry until it has the new epoch.
-    const deadlineMs = performance.now() + 5_000;
-    while (after.validator.epochs.newest.epoch === 0 && performance.now() < deadlineMs) {
+    await until('the new epoch', async () => {
       await after.validator.checkCertificate(goldenCertificate('decision-epoch-1'), undefined);
-      await setTimeout(10);
-    }
+      return after.validator.epochs.newest.epoch > 0;
+    });
     expect(after.validator.evidence()).toEqual(before.validator.evidence());
   });
 });

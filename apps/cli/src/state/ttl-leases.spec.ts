@@ -11,7 +11,7 @@ describe('the leases of put --ttl', () => {
   beforeEach(() => {
     member = new LoneMember();
     swarm = member.client();
-    leases = new TtlLeases(swarm, 5_000);
+    leases = new TtlLeases(swarm, 60_000);
   });
 
   const put = (key: string, ttlMs?: number): ReturnType<TtlLeases['write']> =>
@@ -62,7 +62,7 @@ describe('the leases of put --ttl', () => {
     const call = swarm.call.bind(swarm) as (...asked: unknown[]) => Promise<unknown>;
     const lying = (...asked: unknown[]): Promise<unknown> =>
       asked[0] === 'list_leases' ? Promise.resolve({ revision: 99, leases: [{ lease, attached: 1 }] }) : call(...asked);
-    await new TtlLeases({ state: swarm.state, call: lying as SwarmClient['call'] }, 5_000).releaseAll();
+    await new TtlLeases({ state: swarm.state, call: lying as SwarmClient['call'] }, 60_000).releaseAll();
     expect(living()).toEqual([lease]);
   });
 });

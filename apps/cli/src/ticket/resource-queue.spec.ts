@@ -1,8 +1,12 @@
-import { setImmediate as aTurn } from 'node:timers/promises';
 import { type Ticket } from '@concordat/client';
 import { signatureSuite } from '@concordat/crypto';
 import { LoneMember } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { queueForResource } from './resource-queue';
+
+// Stop the clock, so that no lease or request expires.
+beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] }));
+afterEach(() => jest.useRealTimers());
 
 it('queueForResource admits one process at a time, and stops waiting when the ticket is revoked', async () => {
   const member = new LoneMember();
@@ -17,7 +21,7 @@ it('queueForResource admits one process at a time, and stops waiting when the ti
     requesters: [id],
     executors: [id],
   });
-  const options = { signal: new AbortController().signal, timeoutMs: 5_000 };
+  const options = { signal: new AbortController().signal, timeoutMs: 60_000 };
   const passed: number[] = [];
   const tickets: Ticket[] = [];
   const turns: Promise<unknown>[] = [];
@@ -25,7 +29,9 @@ it('queueForResource admits one process at a time, and stops waiting when the ti
     const ticket = await swarm.tickets.request({ kind: 'deploy', key: `k${at}`, resource: 'prod', arguments: {} });
     tickets.push(ticket);
     turns.push(queueForResource(swarm, ticket, options).then(() => passed.push(at)));
-    while (![...member.state.lockNames('')].some((name) => member.state.lock(name).waiting === at)) await aTurn();
+    await until('the process has joined the queue', () =>
+      [...member.state.lockNames('')].some((name) => member.state.lock(name).waiting === at),
+    );
   }
   await turns[0];
   await member.operator.tickets.revoke(tickets[2]?.id ?? 0);

@@ -28,6 +28,8 @@ describe("a member's control endpoint", () => {
   let orchestrator: NoteWriter;
 
   beforeEach(async () => {
+    // Stop the clock of the member's rate limits and of its time budget for proofs.
+    jest.spyOn(systemClock, 'monotonicMs').mockReturnValue(systemClock.monotonicMs());
     member = new FakeMember();
     app = await httpAppOf(member);
     const signer = signerOf(suite.generate());
@@ -35,7 +37,7 @@ describe("a member's control endpoint", () => {
       nodeId: 'o',
       role: 'orchestrator',
       publicKey: signer.publicKey,
-      until: Date.now() + 60_000,
+      until: Date.now() + 3_600_000,
     } as const;
     const appointment = appoint(member.swarmId, guard, signerOf(OPERATOR));
     orchestrator = new NoteWriter(member.swarmId, signer, Date.now, appointment);
@@ -93,7 +95,7 @@ describe("a member's control endpoint", () => {
     const propose = async (): Promise<number> =>
       (await app.inject({ method: 'POST', url: '/api/v1/propose', payload: { value: 1 } })).statusCode;
     const statuses = [await propose(), await propose(), await propose(), await propose(), await propose()];
-    expect(statuses.filter((status) => status === 429).length).toBeGreaterThanOrEqual(1);
+    expect(statuses.filter((status) => status === 429)).toHaveLength(3);
     const own = {
       value: new Uint8Array(1),
       priority: 'normal',
@@ -105,8 +107,6 @@ describe("a member's control endpoint", () => {
   });
 
   it('approves the isolation of a member only with valid evidence against that member', async () => {
-    // The member limits the time that it spends on proofs. A busy machine must not reach that limit.
-    jest.spyOn(systemClock, 'monotonicMs').mockReturnValue(systemClock.monotonicMs());
     const proof = toBase64Url(encodeEvidence(member.equivocation(3, 'commit', 7)));
     const isolate = { kind: 'approve-isolation', node_id: 'n3', proof } as const;
     const { approval } = await ask(isolate);

@@ -103,7 +103,14 @@ describe('the REST API for audit logs', () => {
 
   it('serves one read of decisions at a time, and rejects excess requests with POOL_FULL', async () => {
     await member.gateway.propose(proposal(1)).then(() => member.decide());
-    const answers = await Promise.all(Array.from({ length: 40 }, () => ask('GET', 'decisions?from=1')));
+    // Block the reads until the first response, so that the queue fills.
+    const read = member.decisions.read.bind(member.decisions);
+    jest.spyOn(member.decisions, 'read').mockImplementation(async (...range) => {
+      await Promise.race(requests);
+      return read(...range);
+    });
+    const requests = Array.from({ length: 40 }, () => ask('GET', 'decisions?from=1'));
+    const answers = await Promise.all(requests);
     const codes = answers.map(({ status, body }) => body.error?.code ?? status);
     expect(new Set(codes)).toEqual(new Set([200, 'POOL_FULL']));
     const { most, bytesMax } = member.decisions.reads;

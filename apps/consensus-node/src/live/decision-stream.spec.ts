@@ -1,9 +1,9 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { connectBus, findNatsServer, type NatsBus, type NatsServer, startNatsServer } from '@concordat/nats';
 import { type Committee, memberIndex, OBSERVER } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { FakeMember } from '../testing/fake-member';
 import { DecisionStream, isTurnOf, rarelyWhileQuiet } from './decision-stream';
 
@@ -29,6 +29,8 @@ describe('rotation of decision publishers', () => {
  * the retry by 5 s.
  */
 const IMPATIENT = { timeout: 500 };
+/** The timeout for requests that must succeed at the first attempt. */
+const PATIENT = { timeout: 60_000 };
 
 describe('the JetStream stream of decisions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-stream-'));
@@ -86,34 +88,34 @@ describe('the JetStream stream of decisions', () => {
       const manager = await bus.connection.jetstreamManager(IMPATIENT);
       return (await manager.streams.info('decisions_fake')).state.messages;
     };
-    while ((await held().catch(() => 0)) < count) await pause(10);
-    const consumer = await bus.connection.jetstream().consumers.get('decisions_fake');
+    await until(`${count} messages in the stream`, async () => (await held()) >= count);
+    const consumer = await bus.connection.jetstream(PATIENT).consumers.get('decisions_fake');
     const frames = [];
     for await (const message of await consumer.fetch({ max_messages: count })) frames.push(message.json());
     return frames as Awaited<ReturnType<typeof read>>;
   }
 
   it('stores each decision once with several publishers, also after they restart', async () => {
-    const members = [0, 1, 2].map((self) => publishing(self));
+    const members = [0, 1, 2].map((self) => publishing(self, new FakeMember(), PATIENT));
     const said = ['a', 'b', 'c', 'd', 'e', 'f'];
     for (const text of said.slice(0, 3)) for (const member of members) await propose(member, text);
     const first = await read(3);
     expect(first.map(({ cursor }) => cursor).sort()).toEqual([1, 2, 3]);
     for (const stream of streams.splice(0)) stream.stop();
     for (const text of said.slice(3, 5)) for (const member of members) await propose(member, text);
-    for (const [self, member] of members.entries()) publishing(self, member);
+    for (const [self, member] of members.entries()) publishing(self, member, PATIENT);
     await read(5);
     for (const member of members) await propose(member, 'f');
     const all = (await read(6)).sort((a, b) => a.cursor - b.cursor);
     expect(all.map(({ cursor, decisions }) => [cursor, decisions[0]?.value])).toEqual(
       said.map((text, index) => [index + 1, text]),
     );
+    expect(troubles).toBe(0);
   });
 
   it('is refilled with every decision after it is deleted on the broker', async () => {
-    expect(troubles).toBe(0);
     for (const stream of streams.splice(0)) stream.stop();
-    const manager = await bus.connection.jetstreamManager();
+    const manager = await bus.connection.jetstreamManager(PATIENT);
     await manager.streams.delete('decisions_fake');
     const members = [0, 1, 2].map((self) => publishing(self));
     for (const member of members) await propose(member, 'before');
@@ -130,7 +132,7 @@ describe('the JetStream stream of decisions', () => {
     expect(all.map(({ cursor }) => cursor).sort((a, b) => a - b)).toEqual(
       Array.from({ length: count }, (_, n) => n + 1),
     );
-    const { state } = await (await bus.connection.jetstreamManager()).streams.info('decisions_fake');
+    const { state } = await (await bus.connection.jetstreamManager(PATIENT)).streams.info('decisions_fake');
     expect(state.messages).toBe(count);
   }
 
@@ -147,7 +149,7 @@ describe('the JetStream stream of decisions', () => {
     'has each decision once after the broker loses recent writes, when the members %s',
     async (how) => {
       for (const stream of streams.splice(0)) stream.stop();
-      const manager = await bus.connection.jetstreamManager();
+      const manager = await bus.connection.jetstreamManager(PATIENT);
       await manager.streams.delete('decisions_fake');
       const members = [0, 1, 2].map((self) => publishing(self, new FakeMember(), IMPATIENT));
       const decide = async (from: number, through: number): Promise<void> => {

@@ -1,9 +1,11 @@
 import 'reflect-metadata';
-import { connect as dial } from 'node:net';
+import { once } from 'node:events';
+import { connect as dial, type Socket } from 'node:net';
 import { ALL_OPERATIONS } from '@concordat/api';
 import { type Caller, OriginCheck } from '@concordat/service';
 import { createMetrics } from '@concordat/telemetry';
 import { encodeMessage, toBase64Url } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { type NestFastifyApplication } from '@nestjs/platform-fastify';
 import { createHttpApp } from '../testing/http-app-of';
 import { FakeMember } from '../testing/fake-member';
@@ -183,11 +185,18 @@ describe('the WebSocket interface', () => {
 
   it('closes a rejected connection even if the client keeps its side open', async () => {
     const asked = ['GET /ws/a HTTP/1.1', 'Host: 127.0.0.1', 'Connection: Upgrade', 'Upgrade: websocket'];
-    expect(await exchange(...asked, 'Authorization: Bearer no', '', '')).toMatch(/^HTTP\/1\.1 401 /);
-    const left = await new Promise((resolve) =>
-      app.getHttpServer().getConnections((_: unknown, count: number) => resolve(count)),
-    );
-    expect(left).toBe(0);
+    const accepted = once(app.getHttpServer(), 'connection') as Promise<[Socket]>;
+    const client = dial({ port: Number(new URL(url).port), host: '127.0.0.1', allowHalfOpen: true });
+    let received = '';
+    client.on('data', (chunk) => (received += String(chunk)));
+    client.write([...asked, 'Authorization: Bearer no', '', ''].join('\r\n'));
+    try {
+      const [serverSide] = await accepted;
+      await until('the server closes the connection', () => serverSide.destroyed && client.readableEnded);
+      expect(received).toMatch(/^HTTP\/1\.1 401 /);
+    } finally {
+      client.destroy();
+    }
   });
 
   it('serves a request that offers an HTTP/2 upgrade as normal HTTP/1.1', async () => {

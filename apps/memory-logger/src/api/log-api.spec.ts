@@ -2,8 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nativeHash } from '@concordat/crypto';
-import { type LogHead } from '@concordat/audit-log';
-import { type Signed } from '@concordat/guards';
 import { digest } from '@concordat/protocol';
 import { AuditLogFiles } from '@concordat/storage';
 import { LogApi, type LoggerPort } from './log-api';
@@ -19,29 +17,19 @@ const identity = {
 const open = (): Promise<AuditLogFiles> =>
   AuditLogFiles.open({ folder, hash: nativeHash, key: new Uint8Array(32).fill(7) });
 
-/**
- * Requests a proof for a log of two entries. Returns the Merkle root that the logger signed in the proof, or undefined
- * if the logger refuses the request.
- */
-async function signedRootOfTwo(files: AuditLogFiles): Promise<string | undefined> {
-  const api = new LogApi({ identity, logName: 'logger', files, damage: undefined } as unknown as LoggerPort);
-  const proof = await api.prove({ index: 0, size: 2 }).catch(() => undefined);
-  return (proof as { readonly head: Signed<LogHead> } | undefined)?.head.value.root;
-}
-
 it('never signs two different Merkle roots for one log size, even if a power loss drops an entry', async () => {
-  const roots: (string | undefined)[] = [];
   for (const through of [2, 3]) {
     const files = await open();
     if (files.durableSize === 0) files.append({ kind: 'gap', from: 1, through: 1 }, 0, false);
     await files.flush();
     // This entry is only buffered. It can take up to a second to reach the disk.
     files.append({ kind: 'gap', from: 2, through }, 0, false);
-    roots.push(await signedRootOfTwo(files));
+    const api = new LogApi({ identity, logName: 'logger', files, damage: undefined } as unknown as LoggerPort);
+    await expect(api.prove({ index: 0, size: 2 })).rejects.toThrow('a log size of 2 entries');
+    expect(await api.prove({ index: 0, size: 1 })).toMatchObject({ head: { value: { size: 1 } } });
     // Simulate a power failure by closing the archive without a flush.
     await files.archive.close();
   }
-  expect(new Set(roots.filter((root) => root !== undefined)).size).toBeLessThanOrEqual(1);
 });
 
 it('returns an empty page at the end of the log, and FUTURE_CURSOR beyond the end', async () => {

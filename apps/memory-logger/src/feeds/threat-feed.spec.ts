@@ -70,17 +70,36 @@ it.each([
     'a threat report signed by an unknown key',
     said(new NoteWriter(SWARM, signerOf(), () => NOW, appointment).write('threat', threat)),
     'report',
+    'the appointment is for a different key',
   ],
   [
     'a threat report sent on the subject for responses',
     said(new NoteWriter(SWARM, guard, () => NOW, appointment).write('threat', threat)),
     'response',
+    'kind must be response',
   ],
-  ['a malformed message', utf8Bytes('{'), 'report'],
-])('does not log %s', (_, bytes, kind) => {
+  [
+    'a threat report of a guard without an appointment',
+    said(new NoteWriter(SWARM, guard, () => NOW).write('threat', threat)),
+    'report',
+    'not signed by an operator of this swarm or by an appointed guard',
+  ],
+  [
+    'a threat report with a forged signature',
+    said(
+      new NoteWriter(SWARM, { ...signerOf(), publicKey: guard.publicKey }, () => NOW, appointment).write(
+        'threat',
+        threat,
+      ),
+    ),
+    'report',
+    'signature is invalid',
+  ],
+  ['a malformed message', utf8Bytes('{'), 'report', 'must be an object'],
+])('does not log %s', (_, bytes, kind, reason) => {
   const { feed, logged, refused } = feedOf();
   feed.onMessage(bytes, `bft.s.threat.monitor.${kind}`);
-  expect([logged.length, refused.length]).toEqual([0, 1]);
+  expect([logged, refused]).toEqual([[], [expect.stringContaining(reason)]]);
 });
 
 it('logs valid evidence once, also across a restart, and rejects invalid evidence', async () => {

@@ -31,6 +31,8 @@ class Room {
 @Module({})
 class House {}
 
+afterEach(() => jest.restoreAllMocks());
+
 describe('an HTTP application', () => {
   const apps: NestFastifyApplication[] = [];
   const logged: unknown[] = [];
@@ -118,6 +120,8 @@ describe('an HTTP application', () => {
     const app = await open({ access, requestsPerSecond: 2 });
     const ask = (remoteAddress: string, name?: string, url = '/read') =>
       app.inject({ url, remoteAddress, headers: name === undefined ? {} : { authorization: `Bearer ${name}` } });
+    // Stop the clock, so that all requests fall into one period of the rate limit.
+    jest.spyOn(performance, 'now').mockReturnValue(performance.now());
     const crowd = await Promise.all(Array.from({ length: 5 }, () => ask('10.0.0.1')));
     expect(crowd.map(({ statusCode }) => statusCode).sort()).toEqual([200, 200, 429, 429, 429]);
     const refused = await ask('10.0.0.1', undefined, '/nowhere');

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo } from 'node:net';
 import { openTraces } from './traces';
@@ -15,6 +16,9 @@ const SPAN = {
 const OPTIONS = { service: 'consensus-node', fields: { swarm: 'local' } };
 
 describe('trace export', () => {
+  beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] }));
+  afterEach(() => jest.useRealTimers());
+
   it('sends spans with their ids and times to the collector, at the latest on stop', async () => {
     const server = createServer();
     const arrived = new Promise<string>((done) =>
@@ -51,10 +55,16 @@ describe('trace export', () => {
   });
 
   it('stops promptly if the collector is unreachable', async () => {
-    const sink = await openTraces({ ...OPTIONS, url: 'http://127.0.0.1:1/v1/traces' });
+    const silent = createServer();
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    const { port } = silent.address() as AddressInfo;
+    const sink = await openTraces({ ...OPTIONS, url: `http://127.0.0.1:${port}/v1/traces` });
     for (let n = 0; n < 10_000; n++) sink.write(SPAN);
-    const startMs = performance.now();
-    await sink.stop();
-    expect(performance.now() - startMs).toBeLessThan(3_000);
+    await once(silent, 'request');
+    const onStopped = jest.fn();
+    void sink.stop().then(onStopped);
+    await jest.advanceTimersByTimeAsync(500);
+    silent.close().closeAllConnections();
+    expect(onStopped).toHaveBeenCalled();
   });
 });

@@ -13,6 +13,7 @@ async function apiOf(listener: RequestListener): Promise<HttpApi> {
   return new HttpApi(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, 'secret');
 }
 afterEach(() => {
+  jest.useRealTimers();
   server.closeAllConnections();
   server.close();
 });
@@ -25,12 +26,13 @@ const refusing =
 describe('HttpApi', () => {
   it.each<[string, RequestListener]>([
     ['hangs up', (request) => request.destroy()],
-    ['does not answer', () => undefined],
+    ['does not answer', () => jest.advanceTimersByTime(300)],
     ['stops', refusing(503, 'STOPPING')],
     ['is a proxy that fails', (_, response) => response.writeHead(502).end('Bad Gateway')],
     ['returns an unexpected body', (_, response) => response.end('{}')],
   ])('fails a write with UNKNOWN_OUTCOME when the server %s', async (_, listener) => {
     const api = await apiOf(listener);
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
     await expect(api.call('propose', { value: 1 }, { timeoutMs: 300 })).rejects.toMatchObject({
       exitCode: EXIT.unreachable,
       code: 'UNKNOWN_OUTCOME',

@@ -1,14 +1,7 @@
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import {
-  ControlClient,
-  controlPath,
-  freePorts,
-  openSwarmState,
-  withoutSecrets,
-  type Ready,
-} from '@concordat/local-swarm';
+import { ControlClient, controlPath, openSwarmState, withoutSecrets, type Ready } from '@concordat/local-swarm';
 import { EXIT, type ExitCode } from '@concordat/tooling';
 import { temporaryFolder } from '@concordat/tooling/testing';
 import { until } from '@concordat/until';
@@ -26,10 +19,12 @@ interface Run {
   readonly says: (text: string) => Promise<void>;
 }
 
-/** Finds `count` consecutive free ports, and returns the first. */
+/**
+ * Finds `count` consecutive free ports, and returns the first. The ports are below the ephemeral range, so the system
+ * does not assign them to other sockets. The process id keeps concurrent runs apart.
+ */
 async function freeBase(count: number): Promise<number> {
-  for (;;) {
-    const [base = 0] = await freePorts(1, '127.0.0.1');
+  for (let base = 13_000 + (process.pid % 64) * count; ; base += count) {
     const open = await Promise.all(
       Array.from({ length: count }, (_, i) => base + i).map(
         (port) =>
@@ -39,7 +34,7 @@ async function freeBase(count: number): Promise<number> {
           }),
       ),
     );
-    if (base + count < 65_536 && open.every(Boolean)) return base;
+    if (open.every(Boolean)) return base;
   }
 }
 
@@ -351,7 +346,7 @@ describe('concordat up', () => {
 
   it('continues without a member that fails to start, and reports the cause and its recovery', async () => {
     const data = join(folder.path, 'without');
-    const dies = { nodeIds: ['node-2'], words: 'consensus-node: the log is damaged', times: 2 };
+    const dies = { nodeIds: ['node-2'], words: 'consensus-node: the log is damaged', times: Infinity };
     const { system, said, ended, says } = up(['--data', data, '--no-guards', '--json'], { dies });
     await says('"ready"');
     const help = `if its key or its data are lost or damaged, replace it: concordat replace-node --node-id node-2 --data ${data}`;
@@ -359,6 +354,7 @@ describe('concordat up', () => {
       nodes: [{ takes_part: true }, { takes_part: true }, { takes_part: false }, { takes_part: true }],
       missing: [{ node_id: 'node-2', reason: 'the log is damaged', help }],
     });
+    dies.times = 0;
     await says('member_ready');
     system.stop();
     expect(await ended).toBe(EXIT.done);

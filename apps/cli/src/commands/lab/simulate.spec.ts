@@ -1,3 +1,4 @@
+import crypto from 'node:crypto';
 import { describeSimulation, type MessagesReport, type SimulateReport } from '@concordat/lab';
 import { EXIT } from '@concordat/tooling';
 import { run } from '../../testing/captured';
@@ -62,12 +63,11 @@ describe('concordat simulate', () => {
   });
 
   it('picks a random seed when none is given', async () => {
-    const seeds = new Set<number>();
-    for (let index = 0; index < 2; index++) {
-      const { out } = await run(['simulate', '--count', '1', '--json']);
-      seeds.add((JSON.parse(out) as SimulateReport).first_seed);
+    for (const seed of [3, 11]) {
+      const random = jest.spyOn(crypto, 'randomInt').mockImplementationOnce(() => seed);
+      const { out } = await run(['simulate', '--count', '1', '--json']).finally(() => random.mockRestore());
+      expect((JSON.parse(out) as SimulateReport).first_seed).toBe(seed);
     }
-    expect(seeds.size).toBe(2);
   });
 });
 

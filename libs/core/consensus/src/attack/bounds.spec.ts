@@ -249,8 +249,11 @@ describe('resource limits under attack', () => {
     const committee = testCommittee(4, { batchRequestsMax: 4 });
     const member = new Driver(0, { committee });
     member.submit(envelopeOf('alice', { count: 5 })).drained();
-    const proposal = member.signed.find((message) => message.kind === 'prePrepare');
-    if (proposal === undefined) return; // refusing the envelope is also correct
+    const proposals = () => member.signed.filter((message) => message.kind === 'prePrepare');
+    expect(proposals()).toEqual([]);
+    member.submit(envelopeOf('bob', { count: 4 })).drained();
+    expect(proposals()).toHaveLength(1);
+    const proposal = proposals()[0]!;
     const limits = wireLimits(committee.table);
     const frame = decodeFrame(encodeMessage(proposal), limits);
     expect(isRejection(isRejection(frame) ? frame : decodePayload(portableHash, frame, limits))).toBe(false);

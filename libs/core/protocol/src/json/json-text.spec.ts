@@ -49,7 +49,8 @@ describe('memberTexts', () => {
   );
 
   it('terminates without throwing on truncated JSON', () => {
-    for (const text of ['{', '{"a', '{"a":', '{"a":1', '{"a":[', '{"a":"', '{"a":"\\']) memberTexts(text);
+    for (const text of ['{', '{"a', '{"a":', '{"a":1', '{"a":[', '{"a":"', '{"a":"\\'])
+      expect(() => memberTexts(text)).not.toThrow();
   });
 });
 

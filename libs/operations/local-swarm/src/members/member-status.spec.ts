@@ -25,7 +25,10 @@ function runningProcess(nodeId: string): MemberProcess {
 
 describe('waiting for a quorum at swarm startup', () => {
   const servers: FakeServer[] = [];
+  // Fake the request timeouts, so that a slow response does not count as a missing member.
+  beforeEach(() => jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask', 'performance'] }));
   afterEach(async () => {
+    jest.useRealTimers();
     await Promise.all(servers.splice(0).map((server) => server.close()));
   });
 
@@ -34,7 +37,11 @@ describe('waiting for a quorum at swarm startup', () => {
       members.map(async (member, index): Promise<LocalMember> => {
         const nodeId = `node-${index}`;
         const process = runningProcess(nodeId);
-        if ('deaths' in member) return { nodeId, url: 'http://127.0.0.1:1', process };
+        if ('deaths' in member) {
+          const failing = await FakeServer.listen({});
+          servers.push(failing);
+          return { nodeId, url: failing.url, process };
+        }
         const { ready, votes = true, isolated = false } = member;
         const reasons = ready ? [] : ['it exchanges messages with no quorum'];
         const server = await FakeServer.listen({

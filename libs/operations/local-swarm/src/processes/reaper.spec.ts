@@ -39,8 +39,8 @@ describe('the reaper of orphaned processes', () => {
   });
 
   it('ignores process groups, PID 1 and malformed PIDs', async () => {
-    const { sent, kill } = processes({});
+    const kill = jest.fn();
     expect(await reaper('+0\n+-5\n+1\n+x\n*7\n', kill)).toBe(0);
-    expect(sent).toEqual([]);
+    expect(kill).not.toHaveBeenCalled();
   });
 });

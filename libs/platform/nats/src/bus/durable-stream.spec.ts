@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@concordat/until';
 import { connectBus } from './connect-bus';
 import { DurableStream } from './durable-stream';
@@ -11,8 +10,7 @@ import { type NatsBus } from './nats-bus';
 import { type NatsServer, type NatsServerOptions } from '../server/nats-server';
 import { startBroker } from '../testing/broker';
 
-const PATIENCE_MS = 60_000;
-jest.setTimeout(2 * PATIENCE_MS);
+jest.setTimeout(120_000);
 
 const brokers: NatsServer[] = [];
 let folder: string;
@@ -84,29 +82,22 @@ describe('a JetStream stream after a broker restart', () => {
 });
 
 describe('a JetStream stream in a NATS cluster', () => {
+  // These ports are below the ephemeral range, so the system does not assign them to other sockets. The process id
+  // keeps concurrent runs apart.
+  let nextPort = 13_300 + (process.pid % 39) * 5;
+
   async function freePort(): Promise<number> {
-    const server = createServer().listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const { port } = server.address() as AddressInfo;
-    await once(server.close(), 'close');
-    return port;
+    return until('a free port', async () => {
+      const port = nextPort++;
+      const server = createServer().listen(port, '127.0.0.1');
+      await once(server, 'listening');
+      await once(server.close(), 'close');
+      return port;
+    });
   }
 
-  /**
-   * Retries `work` until it succeeds. The NATS servers refuse to create streams until they have elected a leader, and
-   * that leader knows every server.
-   */
-  async function whenFormed<T>(work: () => Promise<T>): Promise<T> {
-    const deadlineMs = performance.now() + PATIENCE_MS;
-    for (;;) {
-      try {
-        return await work();
-      } catch (error) {
-        if (performance.now() >= deadlineMs) throw error;
-        await pause(100);
-      }
-    }
-  }
+  /** The NATS servers refuse to create streams until they have elected a leader that knows every server. */
+  const whenFormed = <T>(work: () => Promise<T>) => until('the NATS cluster accepts the request', work);
 
   it.each([2, 3])('gets a replica on each of %i servers, even if created with one replica', async (servers) => {
     const ports = await Promise.all(Array.from({ length: servers }, freePort));

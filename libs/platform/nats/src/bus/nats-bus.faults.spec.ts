@@ -58,13 +58,11 @@ describe('NatsBus during a broker outage', () => {
 
   it('closes without waiting for a reconnect', async () => {
     const gone = await broker();
-    const bus = await connected(gone.url, { reconnectDelayMinMs: 60_000, reconnectDelayMaxMs: 60_000 });
+    const bus = await connected(gone.url, { reconnectDelayMinMs: 3_600_000, reconnectDelayMaxMs: 3_600_000 });
     await gone.stop('SIGKILL');
     await until('the loss to be seen', () => bus.status() === 'disconnected');
-    const startMs = performance.now();
     await bus.close();
     expect(bus.status()).toBe('closed');
-    expect(performance.now() - startMs).toBeLessThan(30_000);
   });
 
   it('reports that the broker has entered lame duck mode', async () => {

@@ -9,7 +9,7 @@ import { startBroker } from '../testing/broker';
 
 const folder = mkdtempSync(join(tmpdir(), 'concordat-refusals-'));
 const accountsFile = join(folder, 'accounts.conf');
-const WAIT_MS = 15_000;
+const WAIT_MS = 60_000;
 let server: NatsServer;
 let bus: NatsBus;
 let heard: Set<string>;

@@ -68,7 +68,11 @@ describe('startNatsServer', () => {
     const binary = join(folder, 'mute');
     writeFileSync(binary, '#!/bin/sh\necho starting >&2\nexec sleep 60\n');
     chmodSync(binary, 0o755);
-    await expect(startNatsServer({ binary, startTimeoutMs: 200 })).rejects.toMatchObject({
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
+    // Let the timeout pass only after the process has logged its line.
+    const onLog = (): void => void setImmediate(() => jest.advanceTimersByTime(200));
+    const starting = startNatsServer({ binary, startTimeoutMs: 200, onLog }).finally(() => jest.useRealTimers());
+    await expect(starting).rejects.toMatchObject({
       code: 'timeout',
       message: expect.stringContaining('starting') as string,
     });

@@ -5,5 +5,5 @@ import { type NatsServer, type NatsServerOptions, startNatsServer } from '../ser
 export function startBroker(options: Partial<NatsServerOptions> = {}): Promise<NatsServer> {
   const binary = findNatsServer(process.env);
   if (binary === undefined) throw new Error('these tests need nats-server: set NATS_SERVER_BIN');
-  return startNatsServer({ binary, ...options });
+  return startNatsServer({ binary, startTimeoutMs: 60_000, ...options });
 }

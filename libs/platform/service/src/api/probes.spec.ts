@@ -4,6 +4,8 @@ import { OPEN_ACCESS } from '../access/access-policy';
 import { controllersModule, createTestApp } from '../testing/test-app';
 import { BARE_GUARD } from '../testing/bare-guard';
 
+afterEach(() => jest.restoreAllMocks());
+
 describe("a guard's readiness and liveness probes", () => {
   const reasons: string[] = [];
   let app: NestFastifyApplication;
@@ -34,6 +36,8 @@ describe("a guard's readiness and liveness probes", () => {
   });
 
   it('are exempt from the rate limit', async () => {
+    // Stop the clock, so that all requests fall into one period of the rate limit.
+    jest.spyOn(performance, 'now').mockReturnValue(performance.now());
     const urls = ['/health', '/health', '/livez', '/readyz'];
     const answers = await Promise.all(urls.map((url) => ask(url, '10.0.0.1')));
     expect(answers.slice(1).map(([status]) => status)).toEqual([429, 200, 503]);

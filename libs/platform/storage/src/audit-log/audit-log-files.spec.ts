@@ -252,8 +252,10 @@ describe('audit log pruning', () => {
     bench = await begun(20);
     const disk = bench.disk.copy();
     const receipt = await bench.log.prune(retention, signer);
+    const kept = bench.disk.list(bench.folder);
+    expect(disk.list(bench.folder).length).toBeGreaterThan(kept.length);
     const log = await bench.restart(disk);
     expect([log.chain.tree.base.size, log.durableSize]).toEqual([receipt?.value.size, 20]);
-    expect(disk.list(bench.folder)).toHaveLength(bench.files.length);
+    expect(disk.list(bench.folder)).toEqual(kept);
   });
 });

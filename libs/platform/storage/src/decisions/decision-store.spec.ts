@@ -2,6 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { portableHash, OUTCOMES } from '@concordat/protocol';
 import { DURATION_UNKNOWN } from '@concordat/records';
+import { until } from '@concordat/until';
 import { DecisionStore, type DecisionStoreOptions } from './decision-store';
 import { BufferFull } from '../errors';
 import { MemoryFileSystem, platformError } from '../testing/memory-file-system';
@@ -158,7 +159,9 @@ describe('DecisionStore', () => {
     const indexed = async (options: Partial<DecisionStoreOptions>): Promise<void> => {
       const store = await open(temporaryFolder(), new MemoryFileSystem(), options);
       store.append(sketchDecision(1, [decided(1), decided(2)]));
-      while (store.durableSequence === 0) await new Promise(setImmediate);
+      expect(store.durableSequence).toBe(0);
+      await until('the flush', () => store.durableSequence > 0);
+      expect(store.durableSequence).toBe(1);
       await store.close();
     };
     await indexed({ indexIntervalMs: 1 });

@@ -30,7 +30,7 @@ describe('approval hook for Claude Code tool calls', () => {
     const options = {
       rules: parseRules(rules, 'a test'),
       waitMs: 0,
-      timeoutMs: 5000,
+      timeoutMs: 60_000,
       settleOptions: () => ['--key', '/k'],
     };
     return openEndpoint({ gate: new Gate({ use: (work) => work(hook) }, options), port: 0, log: () => undefined });

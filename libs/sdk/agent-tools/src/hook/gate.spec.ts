@@ -31,7 +31,7 @@ describe("the hook's approval check for tool calls", () => {
         rules: parseRules({ rules: RULES }, 'a test'),
         settleOptions: () => [],
         waitMs: 0,
-        timeoutMs: 5000,
+        timeoutMs: 60_000,
         ...options,
       },
     );

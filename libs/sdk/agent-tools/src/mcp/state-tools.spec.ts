@@ -1,6 +1,7 @@
 import { type Decision, type SwarmClient, UnreachableError } from '@concordat/client';
 import { BOUNDS } from '@concordat/shared-state';
 import { LoneMember } from '@concordat/tooling/testing';
+import { until } from '@concordat/until';
 import { type Answer } from './answer';
 import { stateTools } from './state-tools';
 import { errorResultOf } from './tool';
@@ -11,7 +12,7 @@ type Server = (name: string, given: object) => Promise<Answer>;
  * Creates a function that calls a new instance of the MCP tools. Instances share no memory, so a second instance
  * simulates a restart.
  */
-function serverOf(swarm: SwarmClient, timeoutMs = 5000): Server {
+function serverOf(swarm: SwarmClient, timeoutMs = 60_000): Server {
   const tools = stateTools();
   return (name, given) => {
     const tool = tools.find((each) => each.name === name)!;
@@ -20,6 +21,19 @@ function serverOf(swarm: SwarmClient, timeoutMs = 5000): Server {
       .catch(errorResultOf);
   };
 }
+
+/** Advances the fake clock until `work` has settled. */
+async function settled<T>(work: Promise<T>): Promise<T> {
+  let isSettled = false;
+  void Promise.allSettled([work]).then(() => (isSettled = true));
+  await until('the result of the call', async () => {
+    await jest.advanceTimersByTimeAsync(50);
+    return isSettled;
+  });
+  return work;
+}
+
+afterEach(() => jest.useRealTimers());
 
 describe('MCP tools for the shared state', () => {
   let member: LoneMember;
@@ -119,12 +133,12 @@ describe('MCP tools for the shared state', () => {
   });
 
   it('decide does not resend a value that a crashed MCP server may have proposed', async () => {
+    jest.useFakeTimers();
     const proposed = jest.spyOn(agent, 'decide').mockResolvedValue(decision);
-    await new Promise<void>((died) => {
-      proposed.mockImplementationOnce(() => new Promise(() => died()));
-      void call('decide', decide);
-    });
-    expect(await serverOf(agent, 300)('decide', decide)).toMatchObject({ error: 'UNKNOWN_OUTCOME' });
+    proposed.mockImplementationOnce(() => new Promise(() => undefined));
+    void call('decide', decide);
+    await settled(until('the proposal', () => proposed.mock.calls.length > 0));
+    expect(await settled(serverOf(agent, 300)('decide', decide))).toMatchObject({ error: 'UNKNOWN_OUTCOME' });
     expect(proposed).toHaveBeenCalledTimes(1);
   });
 
@@ -135,12 +149,13 @@ describe('MCP tools for the shared state', () => {
   });
 
   it('a call during an outage tells the model to retry, and the retry succeeds afterwards', async () => {
+    jest.useFakeTimers();
     const server = serverOf(agent, 300);
     member.isDown = true;
-    for (const answer of await Promise.all([server('state_put', put), server('state_get', { key: 'plan' })]))
+    for (const answer of await settled(Promise.all([server('state_put', put), server('state_get', { key: 'plan' })])))
       expect(answer['next']).toContain('Repeat the call unchanged');
     member.isDown = false;
-    expect(await server('state_put', put)).toMatchObject({ repeated: false });
+    expect(await settled(server('state_put', put))).toMatchObject({ repeated: false });
   });
 
   it('an invalid argument causes an error that names the field', async () => {

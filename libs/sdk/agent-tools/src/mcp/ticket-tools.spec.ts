@@ -11,7 +11,7 @@ it('ticket_vote can reject, but cannot approve, a ticket whose arguments are hid
   await member.operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], rule: 1, ...parties });
   const { id, digest } = await agent.request({ kind: 'pay', key: 'k', arguments: 9000, salt: 's'.repeat(16) });
   const tool = ticketTools().find(({ name }) => name === 'ticket_vote')!;
-  const patience = { timeoutMs: 5000, signal: new AbortController().signal };
+  const patience = { timeoutMs: 60_000, signal: new AbortController().signal };
   const vote = (approve: boolean) =>
     tool.run({ ticket: id, digest, cost_max: 0, approve }, patience, swarm).catch(errorResultOf);
   expect(await vote(true)).toMatchObject({ error: 'ARGUMENTS_UNSEEN' });

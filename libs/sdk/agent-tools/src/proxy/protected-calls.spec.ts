@@ -129,9 +129,15 @@ describe('a tool call that needs approval in the MCP proxy', () => {
   });
 
   it('returns "running" at the wait limit, and reports its outcome after a swarm outage', async () => {
-    const proxy = await scene.proxy({ waitMs: 1000, timeoutMs: 1000 });
+    const proxy = await scene.proxy({ waitMs: 70_000, timeoutMs: 60_000 });
     proxy.result = undefined;
-    await until('the deadline', async () => (await proxy.call()).status === 'running');
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    const response = proxy.call();
+    await proxy.server.received(CALL);
+    const reachLimit = timers.mock.calls.find(([, delayMs]) => delayMs === 130_000)![0];
+    timers.mockRestore();
+    reachLimit();
+    expect((await response).status).toBe('running');
     jest.spyOn(scene.client.tickets, 'finish').mockRejectedValueOnce(new Error('the swarm is down'));
     proxy.server.respond(await proxy.server.received(CALL), DONE);
     await scene.ticket('done');

@@ -11,6 +11,7 @@ const MEBIBYTE = Buffer.alloc(2 ** 20, ' ');
 const options = { timeoutMs: 60_000 };
 const servers = new RawServers();
 afterEach(() => {
+  jest.useRealTimers();
   servers.stop();
   jest.restoreAllMocks();
 });
@@ -63,6 +64,8 @@ describe.each([
 
 describe('a client with a faulty member', () => {
   const ACCEPTED = response(202, '{"proposal_id":"id"}');
+  /** Lets half of a proposal's timeout pass on the fake clock. */
+  const stall = (): void => void setImmediate(() => jest.advanceTimersByTime(1_000));
 
   it('leaves time for the next member when one is silent', async () => {
     const silent = (_: string, { signal }: { readonly signal: AbortSignal }): Promise<never> =>
@@ -80,20 +83,22 @@ describe('a client with a faulty member', () => {
 
   it.each<[string, (done: (error: Error) => void) => void]>([
     ['fails', (done) => done(Object.assign(new Error('unknown'), { code: 'ENOTFOUND' }))],
-    ['hangs', () => undefined],
+    ['hangs', stall],
   ])('sends an unsigned proposal to the next member if the DNS lookup %s', async (_, resolve) => {
     const member = await servers.start(ACCEPTED);
     jest.spyOn(dns, 'lookup').mockImplementation((...args: unknown[]) => resolve(args.at(-1) as () => void));
     const members = new HttpLink(['localhost:1', member], jest.fn(), undefined, quickFetch());
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
     expect(await members.ask('propose', { value: 1 }, { timeoutMs: 2_000 })).toEqual({ proposal_id: 'id' });
   });
 
   it.each<[string, RawAnswer]>([
     ['fails', FINE],
-    ['stalls', () => undefined],
+    ['stalls', stall],
   ])('sends an unsigned proposal to the next member if the TLS handshake %s', async (_, answer) => {
     const addresses = [(await servers.start(answer)).replace('http', 'https'), await servers.start(ACCEPTED)];
     const members = new HttpLink(addresses, jest.fn(), undefined, quickFetch());
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
     expect(await members.ask('propose', { value: 1 }, { timeoutMs: 2_000 })).toEqual({ proposal_id: 'id' });
   });
 

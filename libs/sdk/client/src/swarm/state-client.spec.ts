@@ -36,7 +36,10 @@ describe('a state client', () => {
     members = new StateLink();
     client = createStateClient(genesis, { servers: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
   });
-  afterEach(() => client?.close());
+  afterEach(async () => {
+    await client?.close();
+    jest.restoreAllMocks();
+  });
   afterAll(() => {
     server.closeAllConnections();
     server.close();
@@ -49,8 +52,16 @@ describe('a state client', () => {
 
   it('rejects a value that the members did not sign', async () => {
     await client?.state.put('color', 'blue');
-    members.all(async ({ honest }) => JSON.parse(JSON.stringify(await honest()).replace('blue', 'pink')) as unknown);
-    await expect(client?.state.get('color', { timeoutMs: 1_000 })).rejects.toThrow(/sign/);
+    // Each forged response uses up a third of the timeout.
+    const now = performance.now.bind(performance);
+    let skippedMs = 0;
+    jest.spyOn(performance, 'now').mockImplementation(() => now() + skippedMs);
+    members.all(async ({ honest }) => {
+      const forged = JSON.stringify(await honest()).replace('blue', 'pink');
+      if (forged.includes('pink')) skippedMs += 20_000;
+      return JSON.parse(forged) as unknown;
+    });
+    await expect(client?.state.get('color', { timeoutMs: 60_000 })).rejects.toThrow(/sign/);
   });
 
   it('revokes its leases when it closes', async () => {
