@@ -81,6 +81,7 @@ beforeEach(async () => {
         // A Request stops following its signal when it is garbage-collected.
         Object.assign(outgoing, { request });
         const response = override?.(request, body) ?? (await respond(request));
+        if (outgoing.destroyed) return;
         outgoing.writeHead(response.status, Object.fromEntries(response.headers)).flushHeaders();
         pipeline(response.body ? Readable.fromWeb(response.body) : Readable.from([]), outgoing, () => undefined);
       },
