@@ -29,14 +29,15 @@ export {
   cryptographyOf,
   nothingSwept,
   runSweep,
-  type Clients,
-  type StateSwept,
   type SweepFailure,
   type SweepFigures,
   type SweepResult,
 } from './schedules/sweep';
-export { type OperatorsSwept } from './operators/reach';
-export { type ReadCounts } from './reads/reach';
-export { TICKET_EVENTS, type TicketsSwept } from './tickets/reach';
+export { OPERATOR_EVENTS } from './operators/reach';
+export { READ_EVENTS } from './reads/reach';
+export { TICKET_EVENTS } from './tickets/reach';
+export { type StateSwept } from './state/reach';
+export { MIXED_EVENTS } from './workloads/reach';
+export { isMixed, withWriter, WORKLOADS, workloadsOf, type Clients, type WorkloadCounts } from './workloads/table';
 export { type Fit } from './messages/fit';
 export { MESSAGE_SIZES, measureMessages, messageFit, type MessageCost } from './messages/measure';

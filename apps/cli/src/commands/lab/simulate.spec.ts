@@ -40,26 +40,22 @@ describe('concordat simulate', () => {
     expect(out).toMatch(/ granted +│ 1 /);
   });
 
-  it.each(['--shared-state', '--messages'])('rejects --tickets together with %s', async (flag) => {
-    const { exitCode, err } = await run(['simulate', '--tickets', flag]);
+  it('rejects --tickets together with --messages', async () => {
+    const { exitCode, err } = await run(['simulate', '--tickets', '--messages']);
     expect(exitCode).toBe(EXIT.usage);
-    expect(err).toContain(`pass --tickets or ${flag}, not both.`);
+    expect(err).toContain('pass --tickets or --messages, not both.');
   });
 
-  it('simulates reads with --unordered-reads, which requires --shared-state or --tickets', async () => {
+  it('adds unordered reads with --unordered-reads', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--shared-state', '--unordered-reads']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ accepted +│ [1-9]/);
-    expect((await run(['simulate', '--unordered-reads'])).err).toContain('requires --shared-state or --tickets.');
   });
 
   it('simulates operator actions with --operators, and prints their coverage', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--operators']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ applied_put +│ 1 /);
-    expect((await run(['simulate', '--operators', '--tickets'])).err).toContain(
-      'pass --operators or --tickets, not both.',
-    );
   });
 
   it('picks a random seed when none is given', async () => {

@@ -2,33 +2,22 @@ import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { describeMessages, describeSimulation, holds, measureAll, runSimulation } from '@concordat/lab';
 import { ENGINES, type EngineName } from '@concordat/protocol';
-import { MESSAGE_SIZES } from '@concordat/simulator';
+import { MESSAGE_SIZES, withWriter, WORKLOADS, workloadsOf, type Clients } from '@concordat/simulator';
 import { EXIT, usageError, type ExitCode } from '@concordat/tooling';
 import { Option, type Command } from 'commander';
 import { integer, positive } from '../../arguments/options';
 import { type Session } from '../../session';
 
-interface SimulateOptions {
+interface SimulateOptions extends Clients {
   readonly protocol: EngineName;
   readonly seed?: number;
   readonly count?: number;
   readonly minutes?: number;
   readonly jobs: number;
-  readonly sharedState?: true;
-  readonly tickets?: true;
-  readonly operators?: true;
-  readonly unorderedReads?: true;
   readonly messages?: true;
   readonly members?: readonly number[];
 }
 
-/** The options that exclude each other. */
-const MODES = [
-  ['operators', '--operators'],
-  ['tickets', '--tickets'],
-  ['messages', '--messages'],
-  ['sharedState', '--shared-state'],
-] as const;
 const COUNT_DEFAULT = 1000;
 const COUNT_MAX = 10_000_000;
 /** The upper bound for a random first seed, which keeps seeds short enough to type. */
@@ -42,10 +31,10 @@ const MEMBERS_MEASURED_MAX = 200;
  * members.
  */
 export function registerSimulate(program: Command, session: Session): void {
-  program
+  const command = program
     .command('simulate')
     .description(
-      'Run the consensus engine in a deterministic simulator, with injected faults and Byzantine members. Each seed produces one schedule of events. Exits with 1 if a rule of the protocol is violated.',
+      'Run the consensus engine in a deterministic simulator, with injected faults and Byzantine members. Each seed produces one schedule of events. Workload options, such as --tickets and --operators, can be combined: the workloads then share one replicated state in each schedule. If a rule is violated, prints a command that replays the schedule, and exits with 1.',
     )
     .addOption(new Option('--protocol <engine>', 'consensus engine').choices(Object.keys(ENGINES)).default('pbft'))
     .option(
@@ -67,14 +56,9 @@ export function registerSimulate(program: Command, session: Session): void {
       new Option('--jobs <n>', 'number of schedules to run in parallel')
         .argParser(integer(1, 256))
         .default(availableParallelism(), 'the number of CPU cores'),
-    )
-    .option('--shared-state', 'add clients that use keys, leases and locks, and check their histories')
-    .option('--tickets', 'add f Byzantine members, and clients that request, approve and execute tickets')
-    .option('--operators', 'add f Byzantine members, and honest and hostile operators that act under a threshold')
-    .option(
-      '--unordered-reads',
-      'with --shared-state or --tickets: add unordered reads, and f members that attack them',
-    )
+    );
+  for (const { flag, help } of WORKLOADS) command.option(flag, help);
+  command
     .option(
       '--messages',
       'instead of simulating faults, count the messages per decision for each engine and swarm size',
@@ -86,19 +70,13 @@ export function registerSimulate(program: Command, session: Session): void {
 async function simulate(options: SimulateOptions, session: Session): Promise<ExitCode> {
   if (options.minutes !== undefined && options.count !== undefined)
     throw usageError('pass --count or --minutes, not both.');
-  const [mode, other] = MODES.filter(([name]) => options[name]).map(([, flag]) => flag);
-  if (mode !== undefined && other !== undefined) throw usageError(`pass ${mode} or ${other}, not both.`);
-  if (options.unorderedReads === true && mode !== '--shared-state' && mode !== '--tickets')
-    throw usageError('--unordered-reads requires --shared-state or --tickets.');
+  const workloads = workloadsOf(options);
+  if (options.messages === true && workloads[0] !== undefined)
+    throw usageError(`pass ${workloads[0].flag} or --messages, not both.`);
   if (options.messages === true) return measure(options.members ?? MESSAGE_SIZES, session);
   if (options.members !== undefined) throw usageError('--members requires --messages.');
   const engine = options.protocol;
-  const clients = {
-    sharedState: options.sharedState === true,
-    tickets: options.tickets === true,
-    operators: options.operators === true,
-    unorderedReads: options.unorderedReads === true,
-  };
+  const clients: Clients = withWriter(Object.fromEntries(workloads.map(({ option }) => [option, true])));
   const firstSeed = options.seed ?? randomInt(FRESH_MAX);
   const count =
     options.minutes === undefined ? (options.count ?? (options.seed === undefined ? COUNT_DEFAULT : 1)) : COUNT_MAX;

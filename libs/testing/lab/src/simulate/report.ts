@@ -2,19 +2,20 @@ import type { EngineName } from '@concordat/protocol';
 import {
   COUNTED_FAULTS,
   FaultCoverage,
+  isMixed,
   STEPS_OF,
   whyImpossible,
+  WORKLOADS,
+  workloadsOf,
   type CanaryResult,
   type Clients,
-  type OperatorsSwept,
   type ProtocolStep,
-  type ReadCounts,
   type ScheduleResult,
   type StateSwept,
   type SweepFailure,
   type SweepFigures,
   type SweepResult,
-  type TicketsSwept,
+  type WorkloadCounts,
 } from '@concordat/simulator';
 import { renderFields, renderTable } from '@concordat/tooling';
 
@@ -27,12 +28,14 @@ interface ViolationEntry {
   readonly text: string;
   readonly trace_hash: string;
   readonly report: string;
+  /** The command that runs this schedule again. */
+  readonly replay: string;
   /** The smallest schedule found that violates the same rule. Only set for the first violation. */
   readonly shrunk?: { readonly options: ScheduleResult['options']; readonly report: string };
 }
 
-/** What `concordat simulate --json` prints. */
-export interface SimulateReport {
+/** What `concordat simulate --json` prints. The counts of a workload are only present with its flag. */
+export interface SimulateReport extends Partial<WorkloadCounts<'field'>> {
   readonly protocol: EngineName;
   readonly first_seed: number;
   readonly schedules: number;
@@ -45,14 +48,8 @@ export interface SimulateReport {
   readonly profiles: SweepResult['profiles'];
   /** The number of schedules that used real hashes and signatures. */
   readonly real_signatures: number;
-  /** Only present with --shared-state. */
-  readonly shared_state?: StateSwept;
-  /** Only present with --tickets. For each ticket state and each race, the number of schedules that reached it. */
-  readonly tickets?: TicketsSwept;
-  /** Only present with --operators. For each case, the number of schedules that reached it. */
-  readonly operators?: OperatorsSwept;
-  /** Only present with --unordered-reads. How often each case occurred. */
-  readonly unordered_reads?: ReadCounts;
+  /** Only present if several workloads write. For each interaction, the number of schedules that reached it. */
+  readonly mixed?: SweepResult['mixed'];
   readonly canary: CanaryResult | null;
   /** How often each fault was injected at each protocol step. Impossible combinations are omitted. */
   readonly coverage: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -95,9 +92,14 @@ const AVERAGED = [
 const meansOf = (figures: SweepFigures): Record<string, number> =>
   Object.fromEntries(AVERAGED.map((name) => [name, rounded(figures[name] / Math.max(1, figures.schedules), 2)]));
 
-function violationOf(failure: SweepFailure, shrunk: ScheduleResult | undefined): ViolationEntry {
+function violationOf(
+  failure: SweepFailure,
+  flags: readonly string[],
+  shrunk: ScheduleResult | undefined,
+): ViolationEntry {
   const { seed, rule, member, atMs, text, traceHash, report } = failure;
-  const entry = { seed, rule, member, at_ms: rounded(atMs, 2), text, trace_hash: traceHash, report };
+  const replay = `concordat simulate ${flags.join(' ')} --seed ${seed}`;
+  const entry = { seed, rule, member, at_ms: rounded(atMs, 2), text, trace_hash: traceHash, report, replay };
   if (shrunk?.seed !== seed) return entry;
   return { ...entry, shrunk: { options: shrunk.options, report: shrunk.report } };
 }
@@ -114,6 +116,8 @@ export function reportOf({
   shrunk,
 }: SimulateOutcome): SimulateReport {
   const coverage = new FaultCoverage(swept.coverage);
+  const workloads = workloadsOf(clients);
+  const flags = ['--protocol', engine, ...workloads.map(({ flag }) => flag)];
   const seconds = elapsedMs / 1000;
   const steps: readonly ProtocolStep[] = STEPS_OF[engine];
   const faults = COUNTED_FAULTS.filter((fault) =>
@@ -130,10 +134,8 @@ export function reportOf({
     mean: meansOf(swept.figures),
     profiles: swept.profiles,
     real_signatures: swept.figures.real,
-    ...(clients.sharedState === true ? { shared_state: swept.state } : {}),
-    ...(clients.tickets === true ? { tickets: swept.tickets } : {}),
-    ...(clients.operators === true ? { operators: swept.operators } : {}),
-    ...(clients.unorderedReads === true ? { unordered_reads: swept.reads } : {}),
+    ...Object.fromEntries(workloads.map(({ field, name }) => [field, swept[name]])),
+    ...(isMixed(clients) && { mixed: swept.mixed }),
     canary: canary ?? null,
     coverage: Object.fromEntries(
       faults.map((fault) => [
@@ -147,7 +149,7 @@ export function reportOf({
     ),
     uncovered: coverage.missing(engine),
     surprising: coverage.surprising(engine),
-    violations: swept.failures.map((failure) => violationOf(failure, shrunk)),
+    violations: swept.failures.map((failure) => violationOf(failure, flags, shrunk)),
   };
 }
 
@@ -170,14 +172,12 @@ export function describeSimulation(report: SimulateReport): string {
     ['violations', violations.length],
   ]);
   const matrix = report.schedules > 1 ? `${coverageTable(report)}\n` : '';
-  const reach =
-    reachTable('tickets', report.tickets) +
-    reachTable('operators', report.operators) +
-    reachTable('unordered reads', report.unordered_reads, 'times');
+  const tables = WORKLOADS.map(({ field, unit }) => reachTable(field.replaceAll('_', ' '), report[field], unit));
+  const reach = tables.join('') + reachTable('mixed', report.mixed, 'schedules');
   return `${matrix}${reach}${fields}${violations.map(violationText).join('')}`;
 }
 
-const reachTable = (title: string, counts: Readonly<Record<string, number>> | undefined, unit = 'schedules'): string =>
+const reachTable = (title: string, counts: object | undefined, unit: string): string =>
   counts ? `${renderTable([title, unit], Object.entries(counts))}\n` : '';
 
 const stateText = ({ answered, unknown, holds, expired, paged, crossed }: StateSwept): string =>
@@ -196,7 +196,7 @@ function coverageTable({ protocol, coverage }: SimulateReport): string {
   );
 }
 
-function violationText({ report, shrunk }: ViolationEntry): string {
-  if (shrunk === undefined) return `\n\n${report}`;
-  return `\n\n${report}\n\nSHRUNK to the smallest schedule that still violates the rule:\n${shrunk.report}`;
+function violationText({ report, shrunk, replay }: ViolationEntry): string {
+  const smallest = shrunk ? `\n\nSHRUNK to the smallest schedule that still violates the rule:\n${shrunk.report}` : '';
+  return `\n\n${report}${smallest}\n\nTo replay this violation, run: ${replay}`;
 }

@@ -1,14 +1,16 @@
-import type { CommittedBlock } from '@concordat/consensus';
 import { toBase64Url, type Committee, type MemberChange, type MemberIndex } from '@concordat/protocol';
-import type { OperatorChange, StateChange } from '@concordat/shared-state';
+import type { OperatorChange, StateChange, StateOperation, StateView } from '@concordat/shared-state';
 import { factsAfter, factsOf, thresholdIn, type Facts } from '../operators/facts';
 import type { Intent } from '../operators/keyring';
-import { requestsIn, type ExecutedRequest } from '../operators/operator-log';
+import type { ExecutedBlock, ExecutedRequest } from '../operators/operator-log';
+import { effectOf, findEffect } from '../operators/request-effects';
+import { ticketChanges } from '../tickets/ticket-log';
 import type { Blame } from '../watch';
 import { SWARM } from './locks';
 import { ApprovalModel, type Moment } from './operator-approvals';
+import type { StateChecker } from './shared-state';
 
-/** A halt, with the key that set it. */
+/** A halt, with the key that set it alone. `by` is empty for an approved or automatic halt. */
 interface Halted {
   readonly by: string;
   readonly sequence: number;
@@ -26,19 +28,24 @@ interface Halted {
 export class OperatorsChecker {
   /** The cases that the run has reached; see OPERATOR_EVENTS. */
   readonly reached = new Set<string>();
+  /** The ids of the executed requests that had operator rights. */
+  readonly withRights = new Set<string>();
   private now: Moment;
   private readonly approvals = new ApprovalModel(() => this.now);
   private readonly factsAt = new Map<number, Facts>();
   private readonly usedKeys = new Set<string>();
   private readonly systemRequests = new Set<string>();
-  private readonly halts = new Map<unknown, Halted>();
+  private readonly halts = new Map<string, Halted>();
   /** The keys whose halt was resumed. No run lasts until the end of their cooldown. */
   private readonly coolingDown = new Set<string>();
 
+  /** With `hasTickets`, the ticket checkers verify the refusals that depend on tickets and budgets. */
   constructor(
     private readonly blame: Blame,
     committee: Committee,
     private readonly intents: ReadonlyMap<string, Intent>,
+    private readonly stateChecker: Pick<StateChecker, 'operatorsWrote'>,
+    private readonly hasTickets: boolean,
   ) {
     this.now = { sequence: 0, time: 0, committee, facts: factsOf(committee.table) };
     this.adopt(this.facts);
@@ -49,21 +56,28 @@ export class OperatorsChecker {
     return this.now.facts;
   }
 
+  /** The sequence of the last checked block. */
+  get sequence(): number {
+    return this.now.sequence;
+  }
+
   get hasPending(): boolean {
     return this.approvals.recorded.some((each) => this.approvals.flawOf(each) === undefined);
   }
 
-  /** Checks the next block of the log, which `committee` has ordered. */
-  checkBlock(block: CommittedBlock, committee: Committee): void {
+  /** Checks the next block of the log, which `committee` has ordered. With tickets, `view` must contain the block. */
+  checkBlock(block: ExecutedBlock, committee: Committee, view?: StateView): void {
     this.now = { sequence: block.sequence, time: block.logTime, committee, facts: this.facts };
-    for (const request of requestsIn(block)) {
+    for (const request of block.requests) {
       // A request that exceeds the work limits is not executed.
       if (request.status === 'ENVELOPE_FULL') continue;
-      const { op } = JSON.parse(request.text) as { readonly op?: string };
+      const operation = JSON.parse(request.text) as StateOperation;
+      const { op } = operation;
       if (request.isSystem) this.checkSystem(request);
       else if (op === 'approve_change') this.checkApproval(request);
       else if (op === 'withdraw_change') this.checkWithdrawal(request);
-      else this.checkDirect(request);
+      else if (findEffect(operation) !== undefined) this.checkDirect(request, operation as StateChange['request']);
+      if (view !== undefined && (op === 'finish' || op === 'expire_tickets')) this.adoptAutomaticHalts(request, view);
     }
     this.factsAt.set(block.sequence, this.facts);
   }
@@ -103,8 +117,10 @@ export class OperatorsChecker {
       if (suffices) this.report('operator-progress', request, `${keys.length} approvals count, which is enough`);
       this.noteShortfall(approval, operators.keys);
     } else if (request.status === 'failed') {
-      if (after !== undefined) this.report('operator-progress', request, 'the change is valid');
-      approvals.cancel('failed', approval, [approval.key]);
+      const wasExecuted = suffices && this.mayFail(approval.change);
+      if (wasExecuted) this.withRights.add(request.id);
+      else if (after !== undefined) this.report('operator-progress', request, 'the change is valid');
+      approvals.cancel('failed', approval, wasExecuted ? keys : [approval.key]);
       reached.add('change_failed');
     } else if (!suffices) {
       const counts = `${operators.keys.length} of ${thresholdIn(this.facts)} operators and ${keys.length} members`;
@@ -113,6 +129,8 @@ export class OperatorsChecker {
     else {
       if (!operators.suffices) reached.add('applied_by_members');
       if (earlier.some((each) => each.epoch < epoch && keys.includes(each.key))) reached.add('applied_across_epochs');
+      this.withRights.add(request.id);
+      if (approval.change.kind === 'state') this.noteEffect(approval.change.request, request.revision, '');
       this.apply(approval, after);
     }
   }
@@ -148,22 +166,50 @@ export class OperatorsChecker {
     if (isSpent) this.reached.add('withdrawal_replayed');
   }
 
-  private checkDirect(executed: ExecutedRequest): void {
-    const { sender } = executed;
-    const request = JSON.parse(executed.text) as StateChange['request'];
-    const isHalted = this.facts.has(`halt/${String(request['name'])}`);
-    // These two requests change nothing, whoever makes them.
-    if (request.op === (isHalted ? 'halt' : 'resume')) return;
+  private checkDirect(executed: ExecutedRequest, request: StateChange['request']): void {
+    const { id, sender, status } = executed;
+    const { item, value } = effectOf(request);
     const isOperator = this.approvals.roleOf(sender) === 'operator';
     const needsOthers = thresholdIn(this.facts) > 1;
+    // These two requests change nothing, whoever makes them.
+    if (request.op === (this.facts.has(item) ? 'halt' : 'resume')) {
+      if (isOperator) this.withRights.add(id);
+      return;
+    }
     const isLoneHalt = isOperator && needsOthers && request.op === 'halt';
     const isValid = isLoneHalt ? !this.coolingDown.has(sender) : isOperator && !needsOthers;
+    if (isValid) this.withRights.add(id);
+    // A requester or an executor may end its own ticket without operator rights. The ticket checkers know who that is.
+    if (value === undefined) return;
+    if (isValid && status !== 'ok' && this.mayFail({ kind: 'state', request })) return;
     this.expect(isValid, executed, 'operator-alone');
     if (isLoneHalt) this.reached.add(isValid ? 'halt_alone' : 'halt_in_cooldown');
     else this.reached.add(isValid ? 'direct_accepted' : 'direct_rejected');
     if (!isValid) return;
-    if (request.op === 'halt') this.halts.set(request['name'], { by: sender, sequence: this.now.sequence });
+    this.adoptRequest(request, executed.revision, sender);
+  }
+
+  private mayFail(change: OperatorChange): boolean {
+    return this.hasTickets && change.kind === 'state' && effectOf(change.request).dependsOnTickets === true;
+  }
+
+  /** Adopts the halts that a policy sets after failed tickets. No operator takes part in them. */
+  private adoptAutomaticHalts({ before, revision }: ExecutedRequest, view: StateView): void {
+    for (const { scope, name, by } of ticketChanges(view, before, revision).halts)
+      if (by === '') this.adoptRequest({ op: 'halt', scope, name }, revision, by);
+  }
+
+  private adoptRequest(request: StateChange['request'], revision: number, by: string): void {
+    this.noteEffect(request, revision, by);
     this.adopt(factsAfter(this.facts, { kind: 'state', request }, this.usedKeys));
+  }
+
+  /** Records who set a halt, and which write the watchers must receive. Call it before the facts change. */
+  private noteEffect(request: StateChange['request'], revision: number, by: string): void {
+    const { op, key, value } = request;
+    const { item } = effectOf(request);
+    if (op === 'halt' && !this.facts.has(item)) this.halts.set(item, { by, sequence: this.now.sequence });
+    if (op === 'put') this.stateChecker.operatorsWrote({ revision, key: String(key), value: String(value) });
   }
 
   /** No schedule has a system request from a quorum of members. One from an operator may fail, if a later one overtook it. */
@@ -184,7 +230,7 @@ export class OperatorsChecker {
 
   private haltResumedBy(change: OperatorChange): Halted | undefined {
     return change.kind === 'state' && change.request.op === 'resume'
-      ? this.halts.get(change.request['name'])
+      ? this.halts.get(effectOf(change.request).item)
       : undefined;
   }
 

@@ -1,8 +1,7 @@
-import { resultsOf } from '@concordat/consensus';
-import { sharedStateModule } from '@concordat/modules';
-import { canonicalJson, type Committee, view } from '@concordat/protocol';
-import { encodeStateRequest, SharedState, type Result, type UnorderedRead } from '@concordat/shared-state';
+import { canonicalJson, view } from '@concordat/protocol';
+import { encodeStateRequest, type Result, type UnorderedRead } from '@concordat/shared-state';
 import type { ReadLog } from '../reads/read-log';
+import { replay } from '../reads/replay';
 import type { Cluster } from '../world/cluster';
 import { nodeName } from '../world/epoch-history';
 import { SWARM } from './locks';
@@ -56,7 +55,7 @@ export class ReadsChecker {
   /** Checks that each accepted result is the one that an ordered read would have had at the returned revision. */
   finish(): void {
     const open = this.reads.splice(0).sort((a, b) => b.result.revision - a.result.revision);
-    for (const { state, time } of this.replay()) {
+    for (const { state, time } of replay(this.cluster, this.log.blocks)) {
       for (let next = open.at(-1); next !== undefined && next.result.revision <= state.revision; next = open.at(-1)) {
         open.pop();
         const { read, result } = next;
@@ -68,31 +67,5 @@ export class ReadsChecker {
       if (open.length === 0) return;
     }
     this.cluster.blame('read-result', SWARM, `the log does not lead to the revisions of ${open.length} reads`);
-  }
-
-  /** Executes the log on a new state, and yields that state at the start and after each request. */
-  private *replay(): Generator<{ readonly state: SharedState; readonly time: number }> {
-    const { signatures, history } = this.cluster;
-    let committee: Committee = this.cluster.committee;
-    const state = new SharedState({ ...signatures.basis, committee });
-    yield { state, time: 0 };
-    for (const block of this.log.blocks) {
-      const { sequence, batch, logTime: time } = block;
-      if (history.epochs.at(sequence).epoch !== committee.epoch) {
-        committee = history.epochs.at(sequence);
-        state.beginEpoch({ ...signatures.basis, committee });
-      }
-      for (const { envelope: id, results } of resultsOf(sharedStateModule, block)) {
-        const envelope = batch?.envelopes.find((each) => each.id === id);
-        if (envelope === undefined) throw new Error(`the batch at sequence ${sequence} has no envelope ${id}`);
-        const execute = state.executorOf(envelope, time);
-        for (const [index, { value }] of envelope.requests.entries()) {
-          if (results[index] === null) continue;
-          execute(value);
-          yield { state, time };
-        }
-      }
-      state.endBatch();
-    }
   }
 }

@@ -64,6 +64,11 @@ export class StateChecker {
     this.questions.set(envelope, { operation, atMs });
   }
 
+  /** Records a write that the operators were permitted to make. */
+  operatorsWrote(write: Written): void {
+    this.written.push(write);
+  }
+
   executed(execution: MemberResults): void {
     const { member, envelope, results } = execution;
     const first = this.results.get(envelope);
@@ -105,7 +110,9 @@ export class StateChecker {
       if (kind === 'put') present.add(key);
       return kind === 'put' || !present.delete(key);
     });
-    const written = this.written.filter(({ revision }) => revision <= view.revision);
+    const written = this.written
+      .filter(({ revision }) => revision <= view.revision)
+      .sort((a, b) => a.revision - b.revision);
     for (let at = 0; at < Math.max(asked.length, written.length); at++) {
       const [received, due] = [textOf(asked[at]), textOf(written[at])];
       if (received === due) continue;

@@ -31,12 +31,12 @@ export function areEnough({ approvers = [], caps: [cap] = [], rule }: PolicyTerm
 export class Accounts {
   /** The reserved cost, by ticket id. */
   readonly reservations = new Map<number, number>();
-  private readonly spendings: { readonly time: number; readonly cost: number }[] = [];
+  private spendings: { readonly time: number; readonly cost: number }[] = [];
 
   constructor(
     public limit: number,
-    private readonly since: number,
-    private readonly windowMs: number,
+    private since: number,
+    private windowMs: number,
   ) {}
 
   get reserved(): number {
@@ -47,6 +47,14 @@ export class Accounts {
     const windowOf = (time: number): number =>
       this.windowMs === 0 ? 0 : Math.floor((time - this.since) / this.windowMs);
     return sumOf(this.spendings.map(({ time, cost }) => (windowOf(time) === windowOf(now) ? cost : 0)));
+  }
+
+  /** A window of another length starts now, and keeps what was spent in the current one. */
+  setWindow(windowMs: number, time: number): void {
+    if (windowMs === this.windowMs) return;
+    this.spendings = [{ time, cost: this.spentAt(time) }];
+    this.since = time;
+    this.windowMs = windowMs;
   }
 
   end(ticket: number, cost: number, time: number): void {
@@ -66,7 +74,7 @@ export class TermsChecker {
 
   constructor(
     private readonly blame: Blame,
-    private readonly operator: string,
+    private readonly hasRights: (step: Step) => boolean,
   ) {}
 
   /** Returns the halt that applies to this kind of ticket or to one of these agents, if there is one. */
@@ -78,17 +86,19 @@ export class TermsChecker {
    * Checks one executed request (a step). Call it after the tickets that the request changed have been recorded in the
    * budgets' `Accounts`.
    */
-  check({ operation, caller, result, time, halts }: Step): void {
+  check(step: Step): void {
+    const { operation, result, time, halts } = step;
     for (const { scope, name } of halts) this.halts.add(`${scope}/${name}`);
     if (isFailure(result)) return;
-    if (TERMS.includes(operation.op) && caller !== this.operator)
+    if (TERMS.includes(operation.op) && !this.hasRights(step))
       this.blame('ticket-permission', SWARM, `${operation.op} by a client that is not an operator`);
     if (operation.op === 'halt') this.halts.add(`${operation.scope}/${operation.name ?? ''}`);
     if (operation.op === 'resume') this.halts.delete(`${operation.scope}/${operation.name ?? ''}`);
     if (operation.op === 'set_policy') for (const kind of operation.kinds) this.policies.set(kind, operation);
     if (operation.op === 'set_budget') {
-      const { name, limit, window_ms: windowMs = 0 } = operation;
-      const accounts = this.budgets.get(name) ?? new Accounts(limit, time, windowMs);
+      const { name, limit, window_ms: windowMs } = operation;
+      const accounts = this.budgets.get(name) ?? new Accounts(limit, time, windowMs ?? 0);
+      if (windowMs !== undefined) accounts.setWindow(windowMs, time);
       accounts.limit = limit;
       this.budgets.set(name, accounts);
     }

@@ -13,7 +13,7 @@ import type { Blame } from '../watch';
 import { SWARM } from './locks';
 import { areEnough, TermsChecker } from './ticket-terms';
 
-type Moves = Readonly<Partial<Record<TicketState, TicketOperation['op'][]>>>;
+type Moves = Readonly<Partial<Record<TicketState, Step['operation']['op'][]>>>;
 
 const ENDS: Moves = { done: ['finish'], failed: ['finish'], no_effect: ['finish'] };
 const WITHDRAWALS: Moves = { revoked: ['revoke_ticket'], lapsed: ['expire_tickets'] };
@@ -53,11 +53,12 @@ export class TicketsChecker {
   private fence = 0;
   private last = { revision: 0, time: 0 };
 
+  /** `hasRights` returns true for a request that has operator rights. */
   constructor(
     private readonly blame: Blame,
-    private readonly operator: string,
+    private readonly hasRights: (step: Step) => boolean,
   ) {
-    this.terms = new TermsChecker(blame, operator);
+    this.terms = new TermsChecker(blame, hasRights);
   }
 
   checkStep(step: Step): void {
@@ -142,11 +143,11 @@ export class TicketsChecker {
       accounts?.reservations.set(id, ticket.cost_max);
     }
     if (state === 'started') this.checkResource(ticket, policy);
-    if (state === 'revoked' && caller !== requester && caller !== this.operator)
+    if (state === 'revoked' && caller !== requester && !this.hasRights(step))
       this.broken('ticket-permission', ticket, 'is revoked by a client that is neither its requester nor an operator');
     if (operation.op === 'finish' && caller !== start?.caller) {
       const usableUntil = (start?.time ?? 0) + (policy.receipt_ms ?? 0);
-      if (caller !== this.operator || from !== 'unsure' || time < usableUntil)
+      if (!this.hasRights(step) || from !== 'unsure' || time < usableUntil)
         this.broken('ticket-settle', ticket, 'is ended by another client while its executor may still act');
     }
     if ((ticket.cost ?? 0) > ticket.cost_max) this.broken('ticket-budget', ticket, 'costs more than its maximum');

@@ -1,22 +1,24 @@
 import { namedOperators, toBase64Url, type EpochTable, type TableStep } from '@concordat/protocol';
 import type { OperatorChange, StateChange, StateView } from '@concordat/shared-state';
+import { effectOf } from './request-effects';
 
 /** Everything that operators control in a schedule, by item, such as `member/node-1` or `threshold`. */
 export type Facts = ReadonlyMap<string, string>;
 type Step = TableStep | StateChange;
 
-/** Reads the facts from a member table and a shared state. */
-export function factsOf(table: EpochTable, state?: StateView): Facts {
+/** Reads the facts from a member table and a shared state. Only the keys that start with `prefix` are facts. */
+export function factsOf(table: EpochTable, state?: StateView, prefix = ''): Facts {
   const facts = new Map([['threshold', String(table.operatorThreshold ?? 1)]]);
   for (const { name, key } of namedOperators(table)) facts.set(`operator/${name}`, key);
   for (const { nodeId, publicKey } of table.guards ?? []) facts.set(`guard/${nodeId}`, toBase64Url(publicKey));
   for (const { nodeId, publicKey, reputation } of table.members)
     facts.set(`member/${nodeId}`, toBase64Url(publicKey)).set(`reputation/${nodeId}`, String(reputation));
   if (state === undefined) return facts;
-  for (const { key, value } of state.list({ prefix: '' }).entries) facts.set(`key/${key}`, value);
+  for (const { key, value } of state.list({ prefix }).entries) facts.set(`key/${key}`, value);
   for (const { name, life_ms: lifeMs } of state.tickets.policies.list().policies)
     facts.set(`policy/${name}`, String(lifeMs));
-  for (const { name } of state.tickets.halts.all) facts.set(`halt/${name}`, 'halted');
+  for (const { name, limit } of state.tickets.budgets.all(0)) facts.set(`budget/${name}`, String(limit));
+  for (const { scope, name } of state.tickets.halts.all) facts.set(`halt/${scope}/${name}`, 'halted');
   return facts;
 }
 
@@ -34,8 +36,7 @@ function stepsOf(change: OperatorChange): readonly Step[] {
 function itemOf(step: Exclude<Step, { kind: 'operators' }>): string {
   if (step.kind === 'appoint' || step.kind === 'dismiss') return `guard/${step.node_id}`;
   if (step.kind !== 'state') return `${step.kind === 'reputation' ? 'reputation' : 'member'}/${step.node_id}`;
-  const { op, key, name } = step.request;
-  return op === 'put' ? `key/${String(key)}` : `${op === 'set_policy' ? 'policy' : 'halt'}/${String(name)}`;
+  return effectOf(step.request).item;
 }
 
 /** Returns the items for which a change supersedes earlier approvals (Spec §16.5). */
@@ -61,9 +62,9 @@ function applyStep(facts: Map<string, string>, step: Step, usedKeys: ReadonlySet
   const old = facts.get(item);
   switch (step.kind) {
     case 'state': {
-      const { op, value, life_ms: lifeMs } = step.request;
-      if (op === 'resume') return facts.delete(item);
-      facts.set(item, op === 'halt' ? 'halted' : String(op === 'put' ? value : lifeMs));
+      const { value } = effectOf(step.request);
+      if (value === null) return facts.delete(item);
+      if (value !== undefined) facts.set(item, value);
       return true;
     }
     case 'appoint':

@@ -1,8 +1,9 @@
 import { isMemberChange } from '@concordat/protocol';
-import type { OperatorChange } from '@concordat/shared-state';
+import type { OperatorChange, StateOperation } from '@concordat/shared-state';
 import type { Acting } from '../state/state-handler';
-import { holdersIn } from './facts';
-import { asChange, HALTED_KINDS, honestChange, privilegedRequest, reputationChange } from './proposals';
+import { holdersIn, thresholdIn } from './facts';
+import type { Approving } from './keyring';
+import { asChange, honestChange, privilegedRequest, reputationChange } from './proposals';
 import { approvalBy, LONG_LIFE_MS, operatorsOf, type Stage } from './stage';
 
 /** The fraction of signatures that are handed to a hostile operator, who submits them late or never. */
@@ -34,13 +35,29 @@ export function* campaign(stage: Stage): Acting {
   }
 }
 
+/**
+ * Lets just enough honest operators approve a request of another workload, and returns their approvals. Sometimes one
+ * operator first tries the request alone, and the last approval arrives separately.
+ */
+export function approveRequest(stage: Stage, request: StateOperation): Approving[] {
+  const { random, facts, outbox, overheard } = stage;
+  const signers = random.shuffled(operatorsOf(stage, 'honest')).slice(0, thresholdIn(facts()));
+  const approvals = signers.map(({ key }) => approvalBy(stage, key, asChange(request)));
+  if (random.chance(0.15)) {
+    outbox.post(request, random.pick(signers).key);
+    if (approvals.length > 1) for (const late of approvals.splice(-1)) send(stage, late);
+  }
+  overheard.push(...approvals);
+  return approvals;
+}
+
 /** Lets one honest operator halt, or make a request that is valid only while the threshold is 1. */
 export function actAlone(stage: Stage): void {
   const { random, keyring, outbox } = stage;
   const { key } = random.pick(operatorsOf(stage, 'honest'));
   if (random.chance(0.5)) send(stage, keyring.systemRequest([key], reputationChange(stage)));
   else if (random.chance(0.6)) outbox.post(privilegedRequest(stage), key);
-  else outbox.post({ op: 'halt', scope: 'kind', name: random.pick(HALTED_KINDS) }, key);
+  else outbox.post({ op: 'halt', scope: 'kind', name: random.pick(stage.kinds) }, key);
 }
 
 /** Returns the changes that the honest operators still have to make at the end: a write, and the removal of the others. */

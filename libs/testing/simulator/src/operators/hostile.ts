@@ -1,9 +1,9 @@
 import { ZERO_DIGEST } from '@concordat/protocol';
-import { signApproval, type OperatorChange } from '@concordat/shared-state';
+import { signApproval, type OperatorChange, type StateOperation } from '@concordat/shared-state';
 import { nodeName } from '../world/epoch-history';
 import { holdersIn } from './facts';
 import type { Approving } from './keyring';
-import { asChange, guardChange, HALTED_KINDS, privilegedRequest, reputationChange } from './proposals';
+import { asChange, guardChange, privilegedRequest, reputationChange } from './proposals';
 import { approvalBy, operatorsOf, type Stage } from './stage';
 
 /** A revision that no simulated run reaches. */
@@ -34,6 +34,13 @@ export class HostileOperators {
       const signers = random.chance(0.7) ? [random.pick(keys)] : keys;
       outbox.post(keyring.systemRequest(signers, reputationChange(this.stage)));
     } else this.requestDirectly(random.pick(operators.length > 0 ? operators : keys));
+  }
+
+  /** Tries to make a request with one key, before the honest operators have approved it. */
+  preempt(request: StateOperation): void {
+    const { random, outbox } = this.stage;
+    const keys = this.operatorKeys();
+    if (keys.length > 0) outbox.post(request, random.pick(keys));
   }
 
   private operatorKeys(): string[] {
@@ -77,7 +84,7 @@ export class HostileOperators {
   private requestDirectly(key: string): void {
     const { random, outbox } = this.stage;
     const op = random.pick(['halt', 'halt', 'halt', 'resume'] as const);
-    const ofHalt = { op, scope: 'kind', name: random.pick(HALTED_KINDS) } as const;
+    const ofHalt = { op, scope: 'kind', name: random.pick(this.stage.kinds) } as const;
     outbox.post(random.chance(0.7) ? ofHalt : privilegedRequest(this.stage), key);
   }
 }

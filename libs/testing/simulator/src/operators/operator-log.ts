@@ -1,56 +1,61 @@
-import { resultsOf, type CommittedBlock } from '@concordat/consensus';
-import { sharedStateModule } from '@concordat/modules';
-import { OUTCOMES, toBase64Url, utf8Text, type MemberIndex } from '@concordat/protocol';
+import type { CommittedBlock } from '@concordat/consensus';
+import { toBase64Url, utf8Text, type MemberIndex } from '@concordat/protocol';
 import { isFailure, type Result } from '@concordat/shared-state';
+import { requestsIn } from '../state/executed-requests';
 import { StateLog } from '../state/state-log';
 
 /** An executed state or system request. */
 export interface ExecutedRequest {
+  readonly id: string;
+  /** The revisions of the state before and after the request. */
+  readonly before: number;
+  readonly revision: number;
   readonly isSystem: boolean;
   /** The request as JSON. */
   readonly text: string;
-  /** The public key that signed the envelope. */
+  /** The public key that signed the envelope. It is empty for a gateway. */
   readonly sender: string;
   /** The error code, the status of an approval, `ok`, or `invalid` for a rejected system request. */
   readonly status: string;
 }
 
-function statusOf(result: Result | null | undefined): string {
-  if (result === null || result === undefined) return 'ok';
+function statusOf(result: Result | undefined): string {
+  if (result === undefined) return 'ok';
   if (isFailure(result)) return result.error;
   return 'status' in result ? result.status : 'ok';
 }
 
-/** Yields the state and system requests that a block executed. */
-export function* requestsIn(block: CommittedBlock): Generator<ExecutedRequest> {
-  let position = 0;
-  for (const { id, signer, requests } of block.batch?.envelopes ?? []) {
-    const results = resultsOf(sharedStateModule, block).find(({ envelope }) => envelope === id)?.results;
-    for (const [index, { category, value }] of requests.entries()) {
-      const outcome = block.outcomes[position++];
-      if (outcome !== OUTCOMES.decided && outcome !== OUTCOMES.invalid) continue;
-      if (signer.kind !== 'client' || (category !== 'state' && category !== 'system')) continue;
-      const status = outcome === OUTCOMES.invalid ? 'invalid' : statusOf(results?.[index]);
-      yield { isSystem: category === 'system', text: utf8Text(value), sender: toBase64Url(signer.publicKey), status };
-    }
-  }
+/** An executed block, with the revision after it. */
+export interface ExecutedBlock extends Pick<CommittedBlock, 'sequence' | 'logTime'> {
+  readonly requests: readonly ExecutedRequest[];
+  readonly revision: number;
 }
 
 /** Listens to the correct nodes, and collects each executed block once, in log order. */
 export class OperatorLog extends StateLog {
-  readonly blocks: CommittedBlock[] = [];
+  readonly blocks: ExecutedBlock[] = [];
   /** The number of process crashes so far. */
   stops = 0;
   private sequence = 0;
+  private revision = 0;
 
   override stopped(member: MemberIndex): void {
     super.stopped(member);
     this.stops++;
   }
 
-  override executed(member: MemberIndex, block: CommittedBlock): void {
-    super.executed(member, block);
-    if (block.sequence > this.sequence) this.blocks.push(block);
-    this.sequence = Math.max(this.sequence, block.sequence);
+  executed(_member: MemberIndex, block: CommittedBlock): void {
+    const { sequence, logTime } = block;
+    if (sequence <= this.sequence) return;
+    this.sequence = sequence;
+    const requests: ExecutedRequest[] = [];
+    for (const { id, envelope, value, isSystem, isInvalid, result } of requestsIn(block)) {
+      const sender = envelope.signer.kind === 'client' ? toBase64Url(envelope.signer.publicKey) : '';
+      const status = isInvalid ? 'invalid' : statusOf(result);
+      const before = this.revision;
+      this.revision = result?.revision ?? before;
+      requests.push({ id, before, revision: this.revision, isSystem, text: utf8Text(value), sender, status });
+    }
+    this.blocks.push({ sequence, logTime, requests, revision: this.revision });
   }
 }

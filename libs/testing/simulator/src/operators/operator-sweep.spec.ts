@@ -29,8 +29,7 @@ describe('simulations with operator approvals', () => {
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('run only when requested, and cannot be combined with the ticket workload', () => {
+  it('run only when requested', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).operators)).toEqual([]);
-    expect(() => optionsOf(1, { operators: true, tickets: true })).toThrow('cannot have tickets or sharedState');
   });
 });

@@ -1,20 +1,24 @@
 import { sharedStateModule } from '@concordat/modules';
-import { invariant, type Hash } from '@concordat/protocol';
+import { invariant } from '@concordat/protocol';
+import type { StateOperation } from '@concordat/shared-state';
 import { SWARM } from '../checkers/locks';
 import { OperatorsChecker } from '../checkers/operators';
-import { StateChecker } from '../checkers/shared-state';
-import type { KeyScheme } from '../keys/key-scheme';
 import { stubKey } from '../keys/stub-keys';
-import type { Random } from '../random';
+import { readOperatorState } from '../reads/readers';
+import type { UnorderedReads } from '../reads/unordered-reads';
 import type { Acting } from '../state/state-handler';
+import type { Traffic, TrafficParts } from '../workloads/traffic';
 import type { Cluster } from '../world/cluster';
+import type { Authority } from './authority';
+import { kindsOf } from './draws';
 import { factsOf } from './facts';
-import { actAlone, campaign, closingChanges } from './honest';
+import { actAlone, approveRequest, campaign, closingChanges } from './honest';
 import { HostileOperators } from './hostile';
 import { Keyring, type Position } from './keyring';
 import type { OperatorLog } from './operator-log';
 import { Outbox } from './outbox';
 import { OPERATOR_EVENTS, type OperatorEvent } from './reach';
+import { OPERATOR_KEYS } from './request-effects';
 import { approvalBy, operatorsOf, type Stage } from './stage';
 
 /** The virtual time between two rounds of requests. */
@@ -26,29 +30,33 @@ const ATTACKS_PER_ROUND = 5;
 const BACKLOG_MAX = 4;
 /** How often the honest operators sign the closing changes. An earlier change can still cancel their approvals. */
 const CLOSING_TRIES = 8;
+/** The fraction of the other workloads' privileged requests that the attacker also makes alone. */
+const PREEMPT_RATE = 0.25;
 
 /** Generates the traffic of honest and hostile operators, and checks what it causes. */
-export class OperatorTraffic {
+export class OperatorTraffic implements Traffic<readonly OperatorEvent[]>, Authority {
+  readonly intervalMs = ROUND_MS;
+  isDone = false;
+  private readonly cluster: Cluster;
   private readonly stage: Stage;
   private readonly checker: OperatorsChecker;
-  private readonly results: StateChecker;
+  private readonly rounds: Acting = this.script();
+  private reader: Acting | undefined;
   private readonly attacker: HostileOperators;
   private readonly counted = { pending_at_crash: 0, pending_at_snapshot: 0 };
 
   /** `log` must be registered as a listener of the cluster. */
   constructor(
-    private readonly cluster: Cluster,
+    { cluster, random, hash, scheme, stateChecker }: TrafficParts,
     private readonly log: OperatorLog,
-    random: Random,
-    hash: Hash,
-    scheme: KeyScheme,
   ) {
+    this.cluster = cluster;
+    const { tickets } = cluster.options;
     const { foundingOperators: founders } = cluster;
     invariant(founders !== undefined, 'the cluster must be founded with the option `operators`');
     const keyring = new Keyring(cluster.signatures, hash, () => stubKey(hash, random, scheme));
     for (const key of [...founders.honest, ...cluster.keys.map(({ first }) => first)]) keyring.add(key);
-    this.checker = new OperatorsChecker(cluster.blame, cluster.committee, keyring.intents);
-    this.results = new StateChecker(cluster.blame);
+    this.checker = new OperatorsChecker(cluster.blame, cluster.committee, keyring.intents, stateChecker, tickets);
     this.stage = {
       cluster,
       random,
@@ -56,6 +64,7 @@ export class OperatorTraffic {
       outbox: new Outbox(cluster, random, keyring.add()),
       hostile: founders.hostile.map((key) => keyring.add(key)),
       honestMin: founders.honest.length,
+      kinds: kindsOf(random, tickets),
       overheard: [],
       facts: () => this.checker.facts,
       position: () => this.position(),
@@ -63,33 +72,55 @@ export class OperatorTraffic {
     this.attacker = new HostileOperators(this.stage);
   }
 
-  get reached(): readonly OperatorEvent[] {
+  get outcome(): readonly OperatorEvent[] {
     return OPERATOR_EVENTS.filter((event) => this.checker.reached.has(event));
   }
 
-  /** Runs the cluster with faults, and then without faults until the honest operators have removed the hostile ones. */
-  run(): void {
-    const { cluster } = this;
-    const { durationMs, settleMs } = cluster.options;
-    const script = this.script();
-    const runRound = (endMs: number): void => {
-      this.stage.outbox.round();
-      cluster.runUntil(Math.min(endMs, cluster.elapsedMs + ROUND_MS));
-      this.check();
-    };
-    while (cluster.elapsedMs < durationMs && !cluster.failed) {
-      script.next();
-      runRound(durationMs);
-    }
-    cluster.heal();
-    const endMs = durationMs + settleMs;
-    while (cluster.elapsedMs < endMs && !cluster.failed && script.next().done !== true) runRound(endMs);
-    const [missing] = closingChanges(this.stage);
-    if (missing !== undefined && !cluster.failed)
-      cluster.blame('operator-progress', SWARM, `the honest operators could not apply ${JSON.stringify(missing)}`);
+  /** Adds a client that reads the operators' changes without ordering. */
+  addReads(reads: UnorderedReads): void {
+    this.reader = readOperatorState(reads);
   }
 
-  /** Runs the final checks. Call it after the swarm has settled. */
+  approve(request: StateOperation): StateOperation[] {
+    if (this.stage.random.chance(PREEMPT_RATE)) this.attacker.preempt(request);
+    return approveRequest({ ...this.stage, position: () => this.newestPosition() }, request);
+  }
+
+  hadRights(id: string): boolean {
+    return this.checker.withRights.has(id);
+  }
+
+  checkLog(): number {
+    const { cluster, log, checker } = this;
+    for (let block = log.blocks[0]; block !== undefined; block = log.blocks[0]) {
+      const { revision, sequence } = block;
+      const view = cluster.correctMembers
+        .flatMap(({ engine }) => engine?.moduleView(sharedStateModule) ?? [])
+        .find((each) => each.revision >= revision);
+      // Automatic halts are in no result, so the check waits for a running node that has them in its history.
+      if (view === undefined && cluster.options.tickets) break;
+      log.blocks.shift();
+      checker.checkBlock(block, cluster.history.epochs.at(sequence), view);
+    }
+    return checker.sequence;
+  }
+
+  beforeInterval(): void {
+    this.isDone = this.rounds.next().done === true;
+    this.stage.outbox.round();
+    if (!this.isDone) this.reader?.next();
+  }
+
+  afterInterval(): void {
+    this.check();
+  }
+
+  checkProgress(): void {
+    const [missing] = closingChanges(this.stage);
+    if (missing !== undefined)
+      this.cluster.blame('operator-progress', SWARM, `the honest operators could not apply ${JSON.stringify(missing)}`);
+  }
+
   finish(): void {
     this.check();
   }
@@ -143,12 +174,13 @@ export class OperatorTraffic {
     const { cluster, log, checker } = this;
     this.count('pending_at_crash', log.stops);
     this.count('pending_at_snapshot', log.pagedTakeovers);
-    for (const execution of log.executions.splice(0)) this.results.executed(execution);
-    for (const block of log.blocks.splice(0)) checker.checkBlock(block, cluster.history.epochs.at(block.sequence));
+    this.checkLog();
+    // The checkers of the shared state account for every change of the other keys.
+    const prefix = cluster.options.sharedState ? OPERATOR_KEYS : '';
     for (const { index, runtime } of cluster.correctMembers) {
       if (runtime === undefined) continue;
       const { executed, next = runtime.committee.table } = runtime.replica.state();
-      checker.checkMember(index, executed, factsOf(next, runtime.replica.moduleView(sharedStateModule)));
+      checker.checkMember(index, executed, factsOf(next, runtime.replica.moduleView(sharedStateModule), prefix));
     }
   }
 

@@ -4,16 +4,13 @@ import { nodeName } from '../world/epoch-history';
 import { holdersIn } from './facts';
 import { operatorsOf, type Stage } from './stage';
 
-/** The kinds of tickets that operators halt. */
-export const HALTED_KINDS = ['pay', 'deploy'] as const;
-
 export const asChange = (request: StateOperation): OperatorChange => ({ kind: 'state', request }) as OperatorChange;
 
 /** Returns a request that needs operator rights. There are few of them, so that changes repeat and supersede each other. */
-export function privilegedRequest({ random }: Stage): StateOperation {
+export function privilegedRequest({ random, kinds: [kind] }: Stage): StateOperation {
   const version = random.between(1, 2);
   if (random.chance(0.6)) return { op: 'put', key: '~agent/key', value: `${version}` };
-  const terms = { name: 'pay', kinds: ['pay'], requesters: 'anybody', rule: 0, executors: [] } as const;
+  const terms = { name: kind, kinds: [kind], requesters: 'anybody', rule: 0, executors: [] } as const;
   return { op: 'set_policy', ...terms, life_ms: 1000 * version };
 }
 
@@ -62,7 +59,7 @@ export function guardChange({ facts, keyring }: Stage): TableStep {
 /** Returns a change that honest operators may want now. It can be invalid by the time that it is approved. */
 export function honestChange(stage: Stage): OperatorChange {
   const { random, facts } = stage;
-  const name = HALTED_KINDS.find((kind) => facts().has(`halt/${kind}`));
+  const name = stage.kinds.find((kind) => facts().has(`halt/kind/${kind}`));
   if (name !== undefined && random.chance(0.4)) return asChange({ op: 'resume', scope: 'kind', name });
   if (random.chance(0.35)) return asChange(privilegedRequest(stage));
   if (random.chance(0.1))

@@ -42,9 +42,3 @@ export const OPERATOR_EVENTS = [
   'pending_at_snapshot',
 ] as const;
 export type OperatorEvent = (typeof OPERATOR_EVENTS)[number];
-
-/** For each case, the number of schedules that reached it. */
-export type OperatorsSwept = Readonly<Record<OperatorEvent, number>>;
-
-export const operatorsSweptOf = (reached: readonly OperatorEvent[] = []): OperatorsSwept =>
-  Object.fromEntries(OPERATOR_EVENTS.map((event) => [event, Number(reached.includes(event))])) as OperatorsSwept;

@@ -14,6 +14,8 @@ export interface Stage {
   readonly hostile: readonly string[];
   /** The number of honest operators in the genesis. Their number never falls below it. */
   readonly honestMin: number;
+  /** The kinds of tickets that operators halt. They also set the policy of the first kind. */
+  readonly kinds: readonly [string, string];
   /** Everything that honest keys have signed. The hostile operators can submit it at any time. */
   readonly overheard: (Approving | Withdrawing | Uint8Array)[];
   /** Returns the facts after the last executed sequence. */

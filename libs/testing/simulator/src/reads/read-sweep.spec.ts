@@ -43,9 +43,9 @@ describe('a simulation with quorum reads', () => {
     const { options, traceHash, reads } = runSchedule(3, WITH_STATE);
     expect(options.liars).toHaveLength(options.f);
     expect(runSchedule(3, options)).toMatchObject({ traceHash, reads });
-  }, 60_000);
+  });
 
-  it('requires a shared state or ticket workload', () => {
-    expect(() => optionsOf(1, { unorderedReads: true })).toThrow('needs either sharedState or tickets');
+  it('adds the key-value workload if no other workload writes', () => {
+    expect(optionsOf(1, { unorderedReads: true })).toEqual(optionsOf(1, WITH_STATE));
   });
 });

@@ -71,3 +71,14 @@ export function* readTickets(reads: UnorderedReads, ticketIds: () => Iterable<nu
     yield* reads.read([random.chance(0.5) ? { op: 'get_ticket', ticket } : other]);
   }
 }
+
+/** Reads the keys, policies and halts that operators change. */
+export function* readOperatorState(reads: UnorderedReads): Acting {
+  const choices: readonly UnorderedRead[] = [
+    { op: 'get', key: '~agent/key' },
+    { op: 'list', prefix: '~agent/' },
+    { op: 'list_policies' },
+    { op: 'list_halts' },
+  ];
+  for (;;) yield* reads.read([reads.stage.random.pick(choices)]);
+}

@@ -1,14 +1,12 @@
 import { DEFAULT_REPLICA_CONFIG } from '@concordat/consensus';
 import { ballotsModule } from '@concordat/modules';
 import { faultsTolerated, PROTOCOL_VERSION, type EngineName } from '@concordat/protocol';
+import { workloadOptions } from '../workloads/draws';
 import { ENTRY_BYTES } from '../world/disk';
 import { faultsOf, type FaultShape } from './fault-draws';
-import { operatorHardships } from '../operators/draws';
 import { Random } from '../random';
 import { membershipOf } from './membership-draws';
 import { STRATEGIES_OF, type Fault, type Liar, type Profile, type ScheduleOptions, type Strategy } from './schedule';
-import { stateBasis, stateHardships } from '../state/draws';
-import { ticketBasis, ticketHardships } from '../tickets/draws';
 
 /**
  * The base options for hand-written schedules: a swarm of four members, without faults, that runs PBFT without the fast
@@ -119,38 +117,7 @@ const SHAPES: Readonly<Record<Exclude<Profile, 'epochs'>, Shape>> = {
 
 /** Derives all options of a run from its seed, except those in `overrides`. The engine is never chosen at random. */
 export function optionsOf(seed: number, overrides: Partial<ScheduleOptions> = {}): ScheduleOptions {
-  if (overrides.unorderedReads === true) return readOptions(seed, overrides);
-  if (overrides.operators === true) return operatorOptions(seed, overrides);
-  if (overrides.tickets === true) return ticketOptions(seed, overrides);
-  if (overrides.sharedState !== true) return drawnOptions(seed, overrides);
-  const random = new Random(seed ^ 0x57a7e).fork();
-  const drawn = drawnOptions(seed, { ...stateBasis(random), ...overrides });
-  return { ...drawn, ...stateHardships(random, drawn), ...overrides };
-}
-
-function ticketOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {
-  if (overrides.sharedState === true) throw new RangeError('a schedule has tickets or sharedState, not both');
-  const random = new Random(seed ^ 0x71c4e7).fork();
-  const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), ...overrides });
-  return { ...drawn, ...ticketHardships(random, drawn), ...overrides };
-}
-
-/** Returns the options of a schedule with tickets, which has f Byzantine members, with more faults and epoch changes. */
-function readOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {
-  if ((overrides.sharedState === true) === (overrides.tickets === true) || overrides.operators === true)
-    throw new RangeError('a schedule with unorderedReads needs either sharedState or tickets, and no operators');
-  const random = new Random(seed ^ 0x4ead5).fork();
-  const profile = random.pick(['standard', 'harsh', 'epochs', 'epochs'] as const);
-  const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), profile, ...overrides });
-  return { ...drawn, ...ticketHardships(random, drawn), ...overrides };
-}
-
-function operatorOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {
-  if (overrides.sharedState === true || overrides.tickets === true)
-    throw new RangeError('a schedule with operators cannot have tickets or sharedState');
-  const random = new Random(seed ^ 0x09e7a).fork();
-  const drawn = drawnOptions(seed, { ...ticketBasis(random, overrides), profile: 'epochs', ...overrides });
-  return { ...operatorHardships(random, drawn), ...overrides };
+  return workloadOptions(seed, overrides, (given) => drawnOptions(seed, given));
 }
 
 function drawnOptions(seed: number, overrides: Partial<ScheduleOptions>): ScheduleOptions {

@@ -1,27 +1,17 @@
 import { ballotsModule } from '@concordat/modules';
 import type { Hash } from '@concordat/protocol';
+import { assemble, type Reached } from '../workloads/assemble';
+import { runTraffic } from '../workloads/traffic';
 import { BallotTraffic } from './ballot-traffic';
-import { Cluster, START } from '../world/cluster';
+import { START, type Cluster } from '../world/cluster';
 import type { FaultCoverage } from './fault-coverage';
 import { stubScheme, type KeyScheme } from '../keys/key-scheme';
 import type { SimulatedMember } from '../world/member';
-import { OperatorLog } from '../operators/operator-log';
-import { OperatorTraffic } from '../operators/operator-traffic';
-import type { OperatorEvent } from '../operators/reach';
 import { optionsOf } from './options';
 import { quickHash } from '../keys/quick-hash';
 import { Random } from '../random';
-import type { ReadCounts } from '../reads/reach';
-import { ReadLog } from '../reads/read-log';
-import { ReadStage } from '../reads/read-stage';
-import { UnorderedReads } from '../reads/unordered-reads';
 import type { ScheduleOptions } from './schedule';
 import { settle } from './settle';
-import { StateLog } from '../state/state-log';
-import { StateTraffic, type StateFigures } from '../state/state-traffic';
-import type { TicketEvent } from '../tickets/reach';
-import { TicketLog } from '../tickets/ticket-log';
-import { TicketTraffic } from '../tickets/ticket-traffic';
 import { entryText } from '../trace-text';
 import type { Violation } from '../verdict';
 import { Workload } from './workload';
@@ -54,21 +44,13 @@ export interface ScheduleStats {
 }
 
 /** The result of a run. */
-export interface ScheduleResult {
+export interface ScheduleResult extends Reached {
   readonly seed: number;
   readonly options: ScheduleOptions;
   readonly violations: readonly Violation[];
   /** A hash of all events. It is equal for two runs that behaved identically. */
   readonly traceHash: string;
   readonly stats: ScheduleStats;
-  /** Statistics of the shared state, if the schedule uses it. */
-  readonly state?: StateFigures;
-  /** The ticket states and races that the run reached, if the schedule uses tickets. */
-  readonly tickets?: readonly TicketEvent[];
-  /** The cases that the run reached, if the schedule has operators. */
-  readonly operators?: readonly OperatorEvent[];
-  /** How often each case occurred, if the schedule has unordered reads. */
-  readonly reads?: ReadCounts;
   /** How often each fault hit each protocol step. */
   readonly coverage: FaultCoverage;
   /**
@@ -88,43 +70,21 @@ export function runSchedule(
   keyScheme: KeyScheme = stubScheme(hash),
 ): ScheduleResult {
   const options = optionsOf(seed, overrides);
-  const stateLog = options.sharedState ? new StateLog() : undefined;
-  const ticketLog = options.tickets ? new TicketLog(() => cluster.elapsedMs) : undefined;
-  const operatorLog = options.operators ? new OperatorLog() : undefined;
-  const readLog = options.unorderedReads ? new ReadLog() : undefined;
-  const logs = [stateLog, ticketLog, operatorLog, readLog].filter((log) => log !== undefined);
-  const cluster: Cluster = new Cluster(seed, options, hash, logs, keyScheme);
-  const reads = readLog && new UnorderedReads(new ReadStage(cluster, new Random(seed ^ 0x4ead5), hash), readLog);
-  const state = stateLog && new StateTraffic(cluster, stateLog, new Random(seed ^ 0x57a7e), hash, keyScheme);
-  // Only a third of the schedules have large arguments, because they take longer to simulate.
-  const hasLargeArguments = options.protocol >= 3 && seed % 3 === 1;
-  const tickets =
-    ticketLog && new TicketTraffic(cluster, ticketLog, new Random(seed ^ 0x71c4e7), hash, keyScheme, hasLargeArguments);
-  const operators =
-    operatorLog && new OperatorTraffic(cluster, operatorLog, new Random(seed ^ 0x09e7a), hash, keyScheme);
-  if (reads !== undefined) (state ?? tickets)?.addReads(reads);
-  const traffic = state ?? tickets ?? operators;
+  const { cluster, traffic, reached } = assemble(seed, options, hash, keyScheme);
   const workload = new Workload(hash, new Random(seed ^ 0x5eed), cluster.signatures, START, options.workload);
   const nodes = cluster.members.map(({ index }) => index);
   cluster.start();
   for (const { atMs, to, envelope } of workload.plan(options.durationMs, nodes)) {
     for (const member of to) cluster.submit(member, envelope, atMs);
   }
-  if (traffic !== undefined) traffic.run();
+  if (traffic.length > 0) runTraffic(cluster, traffic);
   else if (options.ballots.questions === 0) cluster.runUntil(options.durationMs);
   else new BallotTraffic(cluster, new Random(seed ^ 0xba110), hash, keyScheme).run();
   const probes = cluster.correctMembers.map(({ index }) => workload.ofGateway(index, options.durationMs, 'probe'));
   settle(cluster, probes, () => workload.ofClient(cluster.elapsedMs, { text: 'beat' }));
   if (!cluster.failed) cluster.evidence.finish();
-  if (!cluster.failed) traffic?.finish();
-  if (!cluster.failed) reads?.checker.finish();
-  return {
-    ...resultOf(seed, cluster),
-    ...(state && { state: state.figures }),
-    ...(tickets && { tickets: tickets.reached }),
-    ...(operators && { operators: operators.reached }),
-    ...(reads && { reads: reads.stage.counts }),
-  };
+  for (const each of traffic) if (!cluster.failed) each.finish();
+  return { ...resultOf(seed, cluster), ...reached() };
 }
 
 /** Collects the result of a cluster's run. */

@@ -2,6 +2,7 @@ import type { Module, ReplicaConfig } from '@concordat/consensus';
 import type { CertificateForm, EngineName, LeaderElection, MessageKind } from '@concordat/protocol';
 import type { HostConfig } from '@concordat/replica-host';
 import type { AdversaryMaker } from '../adversaries/adversary';
+import type { Random } from '../random';
 import type { ProtocolStep } from './protocol-steps';
 
 /** Selects the messages to which a rule applies. An omitted field matches everything. */
@@ -249,19 +250,13 @@ export interface ScheduleOptions {
   readonly sharedState: boolean;
   /** With `sharedState` in protocol 3: whether all lock holders but one use the requests `lock` and `cancel_lock`. */
   readonly lockRequests?: boolean;
-  /**
-   * Whether clients request, approve and execute tickets. This option must be set explicitly, and cannot be combined
-   * with `sharedState`.
-   */
+  /** Whether clients request, approve and execute tickets. This option must be set explicitly. */
   readonly tickets: boolean;
-  /**
-   * Whether honest and hostile operators act under a threshold. This option must be set explicitly, and cannot be
-   * combined with `sharedState` or `tickets`.
-   */
+  /** Whether honest and hostile operators act under a threshold. This option must be set explicitly. */
   readonly operators: boolean;
   /**
    * Whether clients read without ordering, while f Byzantine members attack these reads. This option must be set
-   * explicitly, together with `sharedState` or `tickets`.
+   * explicitly. Without another workload, it implies `sharedState`.
    */
   readonly unorderedReads: boolean;
   readonly replica: ReplicaConfig;
@@ -280,3 +275,10 @@ export interface ScheduleOptions {
   readonly tolerated: readonly string[];
   readonly faults: readonly Fault[];
 }
+
+/** Draws the options for a workload. `drawPlain` derives from the seed all options that it is not given. */
+export type OptionsDraw = (
+  random: Random,
+  asked: Partial<ScheduleOptions>,
+  drawPlain: (given: Partial<ScheduleOptions>) => ScheduleOptions,
+) => ScheduleOptions;

@@ -1,17 +1,14 @@
 import type { EngineName } from '@concordat/protocol';
+import type { Reached } from '../workloads/assemble';
+import { countReached, MIXED_EVENTS, type MixedEvent } from '../workloads/reach';
+import { WORKLOADS, type Clients, type WorkloadCounts, type WorkloadEntry } from '../workloads/table';
 import { FaultCoverage } from './fault-coverage';
 import { STUBS, type Cryptography } from '../keys/key-scheme';
-import { operatorsSweptOf, type OperatorsSwept } from '../operators/reach';
-import { noReads, type ReadCounts } from '../reads/reach';
 import { runSchedule, type ScheduleResult } from './run-schedule';
-import type { Profile, ScheduleOptions } from './schedule';
-import { ticketsSweptOf, type TicketsSwept } from '../tickets/reach';
+import type { Profile } from './schedule';
 
 /** One in this many schedules uses real hashes and signatures. */
 export const REAL_INTERVAL = 200;
-
-/** The optional workloads that clients run in addition to plain proposals. */
-export type Clients = Partial<Pick<ScheduleOptions, 'sharedState' | 'tickets' | 'operators' | 'unorderedReads'>>;
 
 /** Statistics summed over many schedules. */
 export interface SweepFigures {
@@ -40,27 +37,6 @@ export interface SweepFigures {
   real: number;
 }
 
-/** Statistics summed over the schedules with shared state. */
-export interface StateSwept {
-  /** The number of key operations that got a response. `unknown` counts those that did not. */
-  answered: number;
-  unknown: number;
-  /** The number of times that a client acquired the lock. */
-  holds: number;
-  /** The number of schedules in which the members expired a lease. */
-  expired: number;
-  /** The number of schedules in which the resource rejected a paused holder's stale fence. */
-  fenced: number;
-  /** The number of schedules in which a member fetched pages and installed a snapshot. */
-  paged: number;
-  /** The number of schedules in which a member rejected a Byzantine member's pages. */
-  misled: number;
-  /** The number of schedules in which the page tree had at least three levels. */
-  deep: number;
-  /** The number of schedules in which an epoch ended. */
-  crossed: number;
-}
-
 /** A schedule that violated a rule. */
 export interface SweepFailure {
   readonly seed: number;
@@ -73,12 +49,10 @@ export interface SweepFailure {
 }
 
 /** The combined result of many schedules. It is plain data, so that it can be sent between processes. */
-export interface SweepResult {
+export interface SweepResult extends WorkloadCounts {
   readonly figures: SweepFigures;
-  readonly state: StateSwept;
-  readonly tickets: TicketsSwept;
-  readonly operators: OperatorsSwept;
-  readonly reads: ReadCounts;
+  /** For each interaction between workloads, the number of schedules that reached it. */
+  readonly mixed: Readonly<Record<MixedEvent, number>>;
   readonly profiles: Record<Profile, number>;
   readonly failures: SweepFailure[];
   /** The cell counts of a FaultCoverage. */
@@ -103,25 +77,19 @@ const NO_FIGURES: SweepFigures = {
   real: 0,
 };
 
-const NO_STATE: StateSwept = {
-  answered: 0,
-  unknown: 0,
-  holds: 0,
-  expired: 0,
-  fenced: 0,
-  paged: 0,
-  misled: 0,
-  deep: 0,
-  crossed: 0,
-};
+/** Builds the counts of all workloads from those of each one. */
+const byWorkload = (countsOf: (name: keyof WorkloadCounts, entry: WorkloadEntry) => object): WorkloadCounts =>
+  Object.fromEntries(WORKLOADS.map((entry) => [entry.name, countsOf(entry.name, entry)])) as WorkloadCounts;
+
+const countsOf = (reached: Reached): WorkloadCounts & Pick<SweepResult, 'mixed'> => ({
+  ...byWorkload((name, entry) => entry.count(reached[name])),
+  mixed: countReached(MIXED_EVENTS, reached.mixed),
+});
 
 /** Returns the result of a sweep with no schedules. */
 export const nothingSwept = (): SweepResult => ({
   figures: { ...NO_FIGURES },
-  state: { ...NO_STATE },
-  tickets: ticketsSweptOf(),
-  operators: operatorsSweptOf(),
-  reads: noReads(),
+  ...countsOf({}),
   profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0 },
   failures: [],
   coverage: new FaultCoverage().counts,
@@ -162,21 +130,6 @@ export function runSweep(
   return swept;
 }
 
-function stateSweptOf({ state, stats }: ScheduleResult): StateSwept {
-  if (state === undefined) return NO_STATE;
-  return {
-    answered: state.answered,
-    unknown: state.unknown,
-    holds: state.holds,
-    expired: Number(state.expiries > 0),
-    fenced: Number(state.staleWrites > 0),
-    paged: Number(state.pagedTakeovers > 0),
-    misled: Number(state.wrongPages > 0),
-    deep: Number(state.levels >= 3),
-    crossed: Number(stats.epochs > 0),
-  };
-}
-
 function sweptOf(result: ScheduleResult, real?: Cryptography): SweepResult {
   const { seed, options, stats, violations, coverage, traceHash, report } = result;
   const [first] = violations;
@@ -196,10 +149,7 @@ function sweptOf(result: ScheduleResult, real?: Cryptography): SweepResult {
       rescued: stats.rescues > 0 ? 1 : 0,
       real: isReal(seed) && real !== undefined ? 1 : 0,
     },
-    state: stateSweptOf(result),
-    tickets: ticketsSweptOf(result.tickets),
-    operators: operatorsSweptOf(result.operators),
-    reads: result.reads ?? noReads(),
+    ...countsOf(result),
     profiles: { quick: 0, standard: 0, harsh: 0, epochs: 0, [options.profile]: 1 },
     failures: first === undefined ? [] : [{ seed, ...first, traceHash, report }],
     coverage: coverage.counts,
@@ -225,10 +175,8 @@ export function addSwept(a: SweepResult, b: SweepResult): SweepResult {
   coverage.add(new FaultCoverage(b.coverage));
   return {
     figures: sum({ ...a.figures }, { ...b.figures }) as unknown as SweepFigures,
-    state: sum({ ...a.state }, { ...b.state }) as unknown as StateSwept,
-    tickets: sum(a.tickets, b.tickets) as TicketsSwept,
-    operators: sum(a.operators, b.operators) as OperatorsSwept,
-    reads: sum(a.reads, b.reads) as ReadCounts,
+    ...byWorkload((name) => sum({ ...a[name] }, { ...b[name] })),
+    mixed: sum(a.mixed, b.mixed) as SweepResult['mixed'],
     profiles: sum(a.profiles, b.profiles),
     failures: [...a.failures, ...b.failures].sort((one, other) => one.seed - other.seed),
     coverage: coverage.counts,

@@ -1,6 +1,6 @@
 import { PROTOCOL_VERSION } from '@concordat/protocol';
 import type { Random } from '../random';
-import type { Fault, Liar, ScheduleOptions } from '../schedules/schedule';
+import type { Fault, Liar, OptionsDraw, ScheduleOptions } from '../schedules/schedule';
 
 /** The shared-state workload of one schedule. */
 export interface StateShape {
@@ -38,8 +38,17 @@ export const SHAPE_WITH_READS: StateShape = {
   permits: 1,
 };
 
+/** The workload of a mixed schedule. It is small, to keep the simulation fast, but two holders compete for the lock. */
+export const MIXED_SHAPE: StateShape = { ...SHAPE_WITH_READS, holders: 2 };
+
+/** Draws the options of a schedule with shared state. */
+export const stateOptions: OptionsDraw = (random, asked, drawPlain) => {
+  const drawn = drawPlain({ ...stateBasis(random), ...asked });
+  return { ...drawn, ...stateHardships(random, drawn) };
+};
+
 /** Returns the base options for a schedule with shared state. The run lasts longer than a lease. */
-export const stateBasis = (random: Random): Partial<ScheduleOptions> => ({
+const stateBasis = (random: Random): Partial<ScheduleOptions> => ({
   protocol: PROTOCOL_VERSION,
   profile: random.pick(['standard', 'standard', 'harsh', 'epochs', 'epochs']),
   members: random.pick([4, 4, 4, 4, 4, 4, 4, 5, 7]),
@@ -51,7 +60,7 @@ export const stateBasis = (random: Random): Partial<ScheduleOptions> => ({
  * Adds faults that matter for shared state: a member that is down until it needs a snapshot, Byzantine members that
  * supply bad data, and clock jumps longer than a lease.
  */
-export function stateHardships(random: Random, drawn: ScheduleOptions): Partial<ScheduleOptions> {
+function stateHardships(random: Random, drawn: ScheduleOptions): Partial<ScheduleOptions> {
   const { members, durationMs, replica, membership, network, disk } = drawn;
   const faults: Fault[] = [];
   if (random.chance(0.7)) {

@@ -21,7 +21,6 @@ const CALL_TIMEOUT_MS = 300;
  * agree on it. All Byzantine members return the same false result.
  */
 export class StateHandler {
-  private readonly signer: StateSigner;
   /** The members that returned each result, by envelope and then by the result's JSON. */
   private readonly responses = new Map<Digest, Map<string, MemberIndex[]>>();
   readonly liars: readonly MemberIndex[];
@@ -30,8 +29,8 @@ export class StateHandler {
     private readonly cluster: Cluster,
     private readonly random: Random,
     private readonly checker: StateChecker,
+    private readonly signer: StateSigner = new StateSigner(cluster),
   ) {
-    this.signer = new StateSigner(cluster);
     this.liars = cluster.options.liars.map(({ member }) => member as MemberIndex);
   }
 

@@ -12,12 +12,11 @@ export interface MemberResults extends EnvelopeResults<Result> {
 
 const isPages = (message: Signed): boolean => message.kind === 'chunk' && message.index === PAGES_CHUNK;
 
-const memberResultsOf = (member: MemberIndex, block: CommittedBlock): MemberResults[] =>
+export const memberResultsOf = (member: MemberIndex, block: CommittedBlock): MemberResults[] =>
   resultsOf(sharedStateModule, block).map((each) => ({ ...each, member, sequence: block.sequence }));
 
 /** Buffers the shared-state events of the correct nodes until the traffic generator consumes them. */
 export class StateLog implements Checker {
-  readonly executions: MemberResults[] = [];
   /** The results that may be returned to clients. */
   readonly answers: MemberResults[] = [];
   /**
@@ -27,10 +26,6 @@ export class StateLog implements Checker {
   pagedTakeovers = 0;
   wrongPages = 0;
   private readonly fetching = new Set<MemberIndex>();
-
-  executed(member: MemberIndex, block: CommittedBlock): void {
-    this.executions.push(...memberResultsOf(member, block));
-  }
 
   acknowledged(member: MemberIndex, block: CommittedBlock): void {
     this.answers.push(...memberResultsOf(member, block));

@@ -1,10 +1,11 @@
 import { sharedStateModule } from '@concordat/modules';
-import type { Hash } from '@concordat/protocol';
-import { BOUNDS, isFailure, type Change, type Result } from '@concordat/shared-state';
+import { BOUNDS, isFailure, type Change, type Result, type StateView } from '@concordat/shared-state';
 import { LocksChecker, SWARM } from '../checkers/locks';
-import { StateChecker } from '../checkers/shared-state';
+import type { StateChecker } from '../checkers/shared-state';
+import type { Authority } from '../operators/authority';
+import { OPERATOR_KEYS } from '../operators/request-effects';
+import type { Traffic, TrafficParts } from '../workloads/traffic';
 import type { Cluster } from '../world/cluster';
-import type { KeyScheme } from '../keys/key-scheme';
 import { findAnomaly } from '../linearizability/check';
 import type { KeyAnswer, KeyCall, KeyOperation } from '../linearizability/history';
 import { RandomCalls } from '../linearizability/random-calls';
@@ -12,26 +13,13 @@ import type { Random } from '../random';
 import { readState } from '../reads/readers';
 import type { UnorderedReads } from '../reads/unordered-reads';
 import { stubKey } from '../keys/stub-keys';
-import { SHAPE_WITH_READS, shapeOf, type StateShape } from './draws';
+import type { SimulatedMember } from '../world/member';
+import { MIXED_SHAPE, SHAPE_WITH_READS, shapeOf, type StateShape } from './draws';
 import { LeaseCounters } from './lease-counters';
 import { LockHolder } from './lock-holder';
+import type { StateFigures } from './reach';
 import { StateHandler, type Acting } from './state-handler';
 import type { StateLog } from './state-log';
-
-/** Statistics of the shared state in one schedule. */
-export interface StateFigures {
-  /** The number of key operations that got a response. `unknown` counts those that did not. */
-  readonly answered: number;
-  readonly unknown: number;
-  /** The number of times that a client acquired the lock. */
-  readonly holds: number;
-  readonly staleWrites: number;
-  readonly expiries: number;
-  readonly pagedTakeovers: number;
-  readonly wrongPages: number;
-  /** The depth of the page tree. */
-  readonly levels: number;
-}
 
 /** The virtual time between two steps of the clients. */
 const INTERVAL_MS = 5;
@@ -47,7 +35,10 @@ interface Watcher {
 }
 
 /** Generates shared-state traffic: key clients, lock holders, watchers, and the members' lease expiry requests. */
-export class StateTraffic {
+export class StateTraffic implements Traffic<StateFigures> {
+  readonly intervalMs = INTERVAL_MS;
+  private readonly cluster: Cluster;
+  private readonly random: Random;
   private readonly shape: StateShape;
   private readonly checker: StateChecker;
   private readonly locks: LocksChecker;
@@ -55,21 +46,29 @@ export class StateTraffic {
   private readonly counters: LeaseCounters;
   private readonly history: KeyOperation[] = [];
   private readonly watchers = Array.from({ length: WATCHERS }, (): Watcher => ({ after: 0, changes: [] }));
+  /** The newest epoch and the number of lock acquisitions at the last check. */
+  private readonly seen = { epoch: 0, holds: 0 };
   private actors: Acting[];
   private reads: UnorderedReads | undefined;
+  private operators: Authority | undefined;
+  /** Whether the run omits the wait for the last leases, which would double the length of a run that only tests reads. */
+  private readonly isShort: boolean;
 
   /** `log` must be registered as a listener of the cluster. */
   constructor(
-    private readonly cluster: Cluster,
+    private readonly parts: TrafficParts,
     private readonly log: StateLog,
-    private readonly random: Random,
-    hash: Hash,
-    scheme: KeyScheme,
   ) {
-    const shape = (this.shape = cluster.options.unorderedReads ? SHAPE_WITH_READS : shapeOf(random));
+    const { cluster, random, hash, scheme, isMixed } = parts;
+    this.cluster = cluster;
+    this.random = random;
+    this.isShort = cluster.options.unorderedReads && !isMixed;
+    if (isMixed) this.shape = MIXED_SHAPE;
+    else this.shape = this.isShort ? SHAPE_WITH_READS : shapeOf(random);
+    const { shape } = this;
     const locks = (this.locks = new LocksChecker(cluster.blame, shape.permits));
-    this.checker = new StateChecker(cluster.blame);
-    const handler = (this.handler = new StateHandler(cluster, random, this.checker));
+    this.checker = parts.stateChecker;
+    const handler = (this.handler = new StateHandler(cluster, random, this.checker, parts.signer));
     this.counters = new LeaseCounters(cluster, handler);
     const key = (): Uint8Array => cluster.signatures.addClient(stubKey(hash, random, scheme));
     this.actors = [
@@ -90,10 +89,16 @@ export class StateTraffic {
   /** Lets the key clients try each get without ordering first, and adds clients that only read. */
   addReads(reads: UnorderedReads): void {
     this.reads = reads;
-    this.actors.push(...Array.from({ length: READERS }, () => readState(reads, this.shape.keys, this.history)));
+    const length = this.parts.isMixed ? 1 : READERS;
+    this.actors.push(...Array.from({ length }, () => readState(reads, this.shape.keys, this.history)));
   }
 
-  get figures(): StateFigures {
+  /** Keeps the clients working until the operators have made their last change. */
+  addOperators(operators: Authority): void {
+    this.operators = operators;
+  }
+
+  get outcome(): StateFigures {
     const { history, locks, log } = this;
     const unknown = history.filter(({ answer }) => answer === 'unknown').length;
     const pages = this.cluster.correctMembers[0]?.engine?.stableState()?.pages;
@@ -106,37 +111,38 @@ export class StateTraffic {
       pagedTakeovers: log.pagedTakeovers,
       wrongPages: log.wrongPages,
       levels: pages?.prove(new Uint8Array(0)).length ?? 0,
+      epochs: this.cluster.history.epochs.newest.epoch,
     };
   }
 
-  /**
-   * Runs the cluster with faults, and then for a while without. Then stops all clients and checks that their leases
-   * expire.
-   */
-  run(): void {
+  get isDone(): boolean {
+    return this.actors.length === 0 && this.memberWithLease === undefined;
+  }
+
+  /** Lets the clients act. They stop a while after the faults have ended, and abandon their leases. */
+  afterInterval(): void {
     const { cluster } = this;
-    const { durationMs, settleMs } = cluster.options;
-    this.runUntil(durationMs);
-    cluster.heal();
-    if (this.reads !== undefined) {
-      // The schedules without unordered reads check that leases end, which doubles the length of a run.
-      this.runUntil(durationMs + CALM_WITH_READS_MS);
-      return;
-    }
-    this.runUntil(durationMs + CALM_MS);
-    this.actors = [];
-    const withLease = () =>
-      cluster.correctMembers.find(({ engine }) => engine?.moduleView(sharedStateModule).leases.size !== 0);
-    this.runUntil(durationMs + settleMs, () => withLease() === undefined);
-    const late = withLease();
-    if (late !== undefined && !cluster.failed)
-      cluster.blame('lease-outlives', late.index, 'an abandoned lease never ends');
+    this.check();
+    for (const answer of this.log.answers.splice(0)) this.handler.onResult(answer);
+    for (const member of cluster.members) this.counters.tick(member);
+    for (const actor of this.actors) actor.next();
+    this.reads?.tick();
+    const endMs = cluster.options.durationMs + (this.isShort ? CALM_WITH_READS_MS : CALM_MS);
+    if (cluster.elapsedMs >= endMs && this.operators?.isDone !== false) this.actors = [];
+  }
+
+  checkProgress(): void {
+    // Clients that are still working have not abandoned their leases.
+    const late = this.actors.length === 0 ? this.memberWithLease : undefined;
+    if (late !== undefined) this.cluster.blame('lease-outlives', late.index, 'an abandoned lease never ends');
   }
 
   /** Checks all responses that clients and watchers received. Call it after the swarm has settled. */
   finish(): void {
     const { cluster, checker } = this;
     this.check();
+    // The operators' model supplies their writes, which the watchers must also have received.
+    this.operators?.checkLog();
     const anomaly = findAnomaly(this.history);
     if (anomaly !== undefined) cluster.blame('linearizability', SWARM, anomaly.text);
     for (const watcher of this.watchers) {
@@ -148,26 +154,34 @@ export class StateTraffic {
         watcher.after = received.revision;
       }
       checker.watched(watcher.changes, view);
+      if (watcher.changes.some(({ key }) => key.startsWith(OPERATOR_KEYS)))
+        this.parts.interactions.add('operator_write_watched');
     }
   }
 
-  private runUntil(endMs: number, isDone = (): boolean => false): void {
-    const { cluster } = this;
-    while (cluster.elapsedMs < endMs && !cluster.failed && !isDone()) {
-      cluster.runUntil(Math.min(endMs, cluster.elapsedMs + INTERVAL_MS));
-      this.check();
-      for (const answer of this.log.answers.splice(0)) this.handler.onResult(answer);
-      for (const member of cluster.members) this.counters.tick(member);
-      for (const actor of this.actors) actor.next();
-      this.reads?.tick();
-    }
+  /** A correct member with a lease for whose end the run must wait. */
+  private get memberWithLease(): SimulatedMember | undefined {
+    if (this.isShort) return undefined;
+    return this.cluster.correctMembers.find(({ engine }) => engine?.moduleView(sharedStateModule).leases.size !== 0);
   }
 
   private check(): void {
     const { cluster, checker } = this;
-    for (const execution of this.log.executions.splice(0)) checker.executed(execution);
-    for (const { index, engine } of cluster.correctMembers)
-      if (engine !== undefined) checker.check(index, engine.moduleView(sharedStateModule), cluster.elapsedMs);
+    for (const { index, runtime } of cluster.correctMembers) {
+      if (runtime === undefined) continue;
+      const view = runtime.replica.moduleView(sharedStateModule);
+      checker.check(index, view, cluster.elapsedMs);
+      this.noteInteractions(view, runtime.committee.epoch);
+    }
+  }
+
+  private noteInteractions({ leases, tickets }: StateView, epoch: number): void {
+    const { interactions } = this.parts;
+    if (epoch > this.seen.epoch && leases.size > 0) interactions.add('lease_across_epochs');
+    if (this.locks.holds > this.seen.holds && tickets.registry.open.size > 0)
+      interactions.add('lock_held_beside_open_ticket');
+    this.seen.epoch = Math.max(epoch, this.seen.epoch);
+    this.seen.holds = this.locks.holds;
   }
 
   /**

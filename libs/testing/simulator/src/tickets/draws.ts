@@ -1,7 +1,14 @@
 import { faultsTolerated, PROTOCOL_VERSION, type EngineName } from '@concordat/protocol';
 import type { Approver, PolicyTerms } from '@concordat/shared-state';
 import type { Random } from '../random';
-import { STRATEGIES_OF, type Fault, type Liar, type ScheduleOptions, type Strategy } from '../schedules/schedule';
+import {
+  STRATEGIES_OF,
+  type Fault,
+  type Liar,
+  type OptionsDraw,
+  type ScheduleOptions,
+  type Strategy,
+} from '../schedules/schedule';
 
 /** The kinds of ticket. Each has a policy of the same name. */
 export const KINDS = ['deploy', 'pay'] as const;
@@ -21,6 +28,12 @@ export interface Roles {
   readonly executors: readonly string[];
   readonly operator: string;
 }
+
+/** Draws the options of a schedule with tickets. */
+export const ticketOptions: OptionsDraw = (random, asked, drawPlain) => {
+  const drawn = drawPlain({ ...ticketBasis(random, asked), ...asked });
+  return { ...drawn, ...ticketHardships(random, drawn) };
+};
 
 /** Returns the base options for a schedule with tickets. Such a schedule always has f Byzantine members. */
 export function ticketBasis(random: Random, asked: Partial<ScheduleOptions>): Partial<ScheduleOptions> {

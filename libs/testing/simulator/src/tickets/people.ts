@@ -57,7 +57,11 @@ export function* setTerms({ calls, random, roles }: Stage): Acting {
   while (calls.sampleTickets()?.policies.get('pay') === undefined) {
     const posted = terms.map((each) => calls.post(roles.operator, each));
     while (!posted.every(({ isOver }) => isOver)) yield;
-    if (posted.some(({ result }) => result !== undefined)) return;
+    // One response shows that the envelope was executed. Under a threshold, the budget's last approval can arrive after
+    // the policies, which then fail.
+    const results = posted.flatMap(({ result }) => result ?? []);
+    const lacksBudget = results.some((result) => isFailure(result) && result.message.startsWith('budget:'));
+    if (results.length > 0 && !lacksBudget) return;
   }
 }
 

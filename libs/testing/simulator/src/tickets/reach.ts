@@ -38,12 +38,6 @@ const RACES = [
 export const TICKET_EVENTS = [...TICKET_STATES, ...RACES] as const;
 export type TicketEvent = (typeof TICKET_EVENTS)[number];
 
-/** For each ticket event, the number of schedules in which it happened. */
-export type TicketsSwept = Readonly<Record<TicketEvent, number>>;
-
-export const ticketsSweptOf = (reached: readonly TicketEvent[] = []): TicketsSwept =>
-  Object.fromEntries(TICKET_EVENTS.map((event) => [event, Number(reached.includes(event))])) as TicketsSwept;
-
 function ofRefusedStart(error: string, { state }: Ticket): TicketEvent | undefined {
   if (error === 'HALTED') return 'start_while_halted';
   if (error === 'RESOURCE_BUSY') return 'start_while_busy';

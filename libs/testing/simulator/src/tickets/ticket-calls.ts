@@ -1,7 +1,8 @@
 import type { EnvelopeResults } from '@concordat/consensus';
 import { sharedStateModule } from '@concordat/modules';
 import type { Digest, Envelope } from '@concordat/protocol';
-import type { Result, TicketOperation, TicketView } from '@concordat/shared-state';
+import type { Result, StateOperation, TicketOperation, TicketView } from '@concordat/shared-state';
+import { resultOfChange, type Authority } from '../operators/authority';
 import type { Cluster } from '../world/cluster';
 import type { Random } from '../random';
 import type { Acting } from '../state/state-handler';
@@ -21,7 +22,8 @@ interface Call {
 
 interface Sent {
   readonly envelope: Envelope;
-  readonly calls: readonly Call[];
+  /** Each call with its requests in the envelope: its own operation, or the operators' approvals of it. */
+  readonly calls: readonly { readonly call: Call; readonly requests: readonly StateOperation[] }[];
   readonly untilMs: number;
   againMs: number;
 }
@@ -33,6 +35,7 @@ interface Sent {
 export class TicketCalls {
   private readonly unsent = new Map<string, Call[]>();
   private readonly sent = new Map<Digest, Sent>();
+  private readonly authorities = new Map<string, Authority>();
 
   /** `publicKeys` maps each client id to its public key. */
   constructor(
@@ -44,6 +47,11 @@ export class TicketCalls {
 
   get nowMs(): number {
     return this.cluster.elapsedMs;
+  }
+
+  /** Makes a party submit the operators' approvals of each request, instead of the request itself. */
+  actThrough(party: string, operators: Authority): void {
+    this.authorities.set(party, operators);
   }
 
   /** Returns the tickets of a random member, which may be lagging. Returns undefined if that member is down. */
@@ -89,9 +97,13 @@ export class TicketCalls {
   onResults({ envelope, results }: EnvelopeResults<Result>): void {
     const calls = this.sent.get(envelope)?.calls ?? [];
     this.sent.delete(envelope);
-    for (const [at, call] of calls.entries()) {
+    const left = [...results];
+    for (const { call, requests } of calls) {
+      const own = left.splice(0, requests.length);
+      const result =
+        requests[0] === call.operation ? own[0] : own.map(resultOfChange).find((each) => each !== undefined);
       call.isOver = true;
-      if (!this.random.chance(LOST_RATE)) call.result = results[at] ?? undefined;
+      if (!this.random.chance(LOST_RATE)) call.result = result ?? undefined;
     }
   }
 
@@ -99,9 +111,12 @@ export class TicketCalls {
   round(): void {
     const { cluster, random, sent, nowMs } = this;
     for (const [party, publicKey] of random.shuffled([...this.publicKeys])) {
-      const calls = this.unsent.get(party);
+      const operators = this.authorities.get(party);
+      const calls = this.unsent
+        .get(party)
+        ?.map((call) => ({ call, requests: operators?.approve(call.operation) ?? [call.operation] }));
       if (calls === undefined) continue;
-      const operations = calls.map(({ operation }) => operation);
+      const operations = calls.flatMap(({ requests }) => requests);
       const envelope = this.signer.sign({ kind: 'client', publicKey }, operations);
       sent.set(envelope.id, { envelope, calls, untilMs: nowMs + CALL_TIMEOUT_MS, againMs: nowMs });
     }

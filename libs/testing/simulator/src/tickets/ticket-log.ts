@@ -1,13 +1,20 @@
-import { resultsOf, type CommittedBlock } from '@concordat/consensus';
-import { sharedStateModule } from '@concordat/modules';
+import type { CommittedBlock } from '@concordat/consensus';
 import { utf8Text, type MemberIndex } from '@concordat/protocol';
-import type { Halt, Result, StateView, Ticket, TicketOperation } from '@concordat/shared-state';
+import type { Halt, Result, StateOperation, StateView, Ticket } from '@concordat/shared-state';
+import { resultOfChange } from '../operators/authority';
+import { requestsIn } from '../state/executed-requests';
 import { StateLog } from '../state/state-log';
+
+/** The caller of a request inside an operators' change. */
+export const BY_CHANGE = 'operators';
 
 /** An executed request from the log. */
 interface Executed {
-  readonly operation: TicketOperation;
-  /** A client id, or a member's node id. */
+  readonly id: string;
+  readonly sequence: number;
+  /** For an approval that applied a change of the state or made it fail, this is the request inside the change. */
+  readonly operation: StateOperation;
+  /** A client id, a member's node id, or BY_CHANGE. */
   readonly caller: string;
   readonly result: Result;
   /** The log time at which the request was executed. */
@@ -22,7 +29,27 @@ export interface Step extends Executed {
   readonly halts: readonly Halt[];
 }
 
-/** Listens to the correct nodes, and yields each ticket request once, in log order. */
+/** Returns the tickets that changed and the halts that began between two revisions. */
+export function ticketChanges(view: StateView, after: number, through: number): Pick<Step, 'tickets' | 'halts'> {
+  const changed = through === after ? undefined : view.changes({ of: 'tickets', prefix: '', after, through });
+  const valuesOf = <Value>(isWanted: (kind: string, key: string) => boolean): Value[] =>
+    (changed?.changes ?? []).flatMap((change) =>
+      'value' in change && isWanted(change.kind, change.key) ? ((JSON.parse(change.value) as Value | null) ?? []) : [],
+    );
+  return {
+    tickets: valuesOf<Ticket>((kind) => kind === 'ticket'),
+    halts: valuesOf<Halt>((_, key) => key.startsWith('~halt/')),
+  };
+}
+
+function unwrapped(executed: Executed): Executed {
+  const { operation } = executed;
+  const result = resultOfChange(executed.result);
+  if (result === undefined || operation.op !== 'approve_change' || operation.change.kind !== 'state') return executed;
+  return { ...executed, operation: operation.change.request as StateOperation, caller: BY_CHANGE, result };
+}
+
+/** Listens to the correct nodes, and yields each state request once, in log order. */
 export class TicketLog extends StateLog {
   /** The number of process crashes so far. */
   stops = 0;
@@ -34,20 +61,16 @@ export class TicketLog extends StateLog {
     super();
   }
 
-  override executed(member: MemberIndex, block: CommittedBlock): void {
-    super.executed(member, block);
-    const { sequence, batch, logTime: time } = block;
+  executed(_member: MemberIndex, block: CommittedBlock): void {
+    const { sequence, logTime: time } = block;
     if (sequence <= this.sequence) return;
     this.sequence = sequence;
-    for (const { envelope: id, results } of resultsOf(sharedStateModule, block)) {
-      const envelope = batch?.envelopes.find((each) => each.id === id);
-      if (envelope === undefined) continue;
-      const { signer, signerKey, requests } = envelope;
+    for (const { id, envelope, value, result } of requestsIn(block)) {
+      if (result === undefined) continue;
+      const { signer, signerKey } = envelope;
       const caller = signer.kind === 'gateway' ? signer.nodeId : signerKey.slice(2);
-      for (const [at, { value }] of requests.entries()) {
-        const [operation, result] = [JSON.parse(utf8Text(value)) as TicketOperation, results[at] ?? undefined];
-        if (result !== undefined) this.waiting.push({ operation, caller, result, time, atMs: this.nowMs() });
-      }
+      const operation = JSON.parse(utf8Text(value)) as StateOperation;
+      this.waiting.push(unwrapped({ id, sequence, operation, caller, result, time, atMs: this.nowMs() }));
     }
   }
 
@@ -56,24 +79,14 @@ export class TicketLog extends StateLog {
     this.stops++;
   }
 
-  /** Yields the executed requests that have not been yielded yet, up to the revision of the given state. */
-  *steps(view: StateView): Generator<Step> {
+  /** Yields the executed requests that have not been yielded yet, up to the revision of a state and up to a sequence. */
+  *steps(view: StateView, sequence: number): Generator<Step> {
     for (let next = this.waiting[0]; next && next.result.revision <= view.revision; next = this.waiting[0]) {
-      const [after, through] = [this.revision, next.result.revision];
-      const changed = through === after ? undefined : view.changes({ of: 'tickets', prefix: '', after, through });
-      const valuesOf = <Value>(isWanted: (kind: string, key: string) => boolean): Value[] =>
-        (changed?.changes ?? []).flatMap((change) =>
-          'value' in change && isWanted(change.kind, change.key)
-            ? ((JSON.parse(change.value) as Value | null) ?? [])
-            : [],
-        );
+      if (next.sequence > sequence) return;
+      const after = this.revision;
       this.waiting.shift();
-      this.revision = through;
-      yield {
-        ...next,
-        tickets: valuesOf<Ticket>((kind) => kind === 'ticket'),
-        halts: valuesOf<Halt>((_, key) => key.startsWith('~halt/')),
-      };
+      this.revision = next.result.revision;
+      yield { ...next, ...ticketChanges(view, after, this.revision) };
     }
   }
 }

@@ -13,7 +13,7 @@ describe.each([
     expect(failures).toEqual([]);
     const common = ['asked', 'granted', 'started', 'done', 'effect_applied', 'word_of_liar', 'receipt_false'] as const;
     expect(common.filter((event) => tickets[event] === 0)).toEqual([]);
-  }, 60_000);
+  });
 });
 
 describe('a simulation of approval tickets', () => {
@@ -43,8 +43,7 @@ describe('a simulation of approval tickets', () => {
     expect(drawn.filter(({ faults, durationMs }) => faults.some(({ atMs }) => atMs >= durationMs))).toEqual([]);
   });
 
-  it('runs only when requested, and cannot be combined with the key-value workload', () => {
+  it('runs only when requested', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).tickets)).toEqual([]);
-    expect(() => optionsOf(1, { tickets: true, sharedState: true })).toThrow('tickets or sharedState, not both');
   });
 });

@@ -1,19 +1,20 @@
 import { sharedStateModule } from '@concordat/modules';
-import { clientId, type Hash } from '@concordat/protocol';
-import type { Ticket } from '@concordat/shared-state';
+import { clientId } from '@concordat/protocol';
+import { isFailure, type Ticket } from '@concordat/shared-state';
 import { SWARM } from '../checkers/locks';
-import { StateChecker } from '../checkers/shared-state';
 import { EffectsChecker } from '../checkers/ticket-effects';
+import { mayRefuse } from '../checkers/ticket-refusals';
 import { TimesChecker } from '../checkers/ticket-times';
 import { isOpen, TicketsChecker } from '../checkers/tickets';
+import type { Authority } from '../operators/authority';
+import { MIXED_EVENTS } from '../workloads/reach';
+import type { Traffic, TrafficParts } from '../workloads/traffic';
 import type { Cluster } from '../world/cluster';
-import type { KeyScheme } from '../keys/key-scheme';
-import type { Random } from '../random';
 import { readTickets } from '../reads/readers';
 import type { UnorderedReads } from '../reads/unordered-reads';
 import type { Acting } from '../state/state-handler';
-import { StateSigner } from '../state/state-signer';
 import { stubKey } from '../keys/stub-keys';
+import { KINDS } from './draws';
 import { cheat, Executor } from './executor';
 import { requestLarge } from './large-arguments';
 import { intervene, request, setTerms, settleUnsure, vote } from './people';
@@ -23,7 +24,7 @@ import { Resource } from './resource';
 import { forEachTicket, type Stage } from './stage';
 import { TicketCalls } from './ticket-calls';
 import { TicketCounters } from './ticket-counters';
-import type { Step, TicketLog } from './ticket-log';
+import { BY_CHANGE, type Step, type TicketLog } from './ticket-log';
 
 /** The virtual time between two steps of the clients. */
 const INTERVAL_MS = 15;
@@ -39,15 +40,17 @@ const INTERVENING_MS = 300;
  * Generates ticket traffic: requesters, approvers, an operator, executors with their resources, and the members' expiry
  * requests.
  */
-export class TicketTraffic {
+export class TicketTraffic implements Traffic<readonly TicketEvent[]> {
+  readonly intervalMs = INTERVAL_MS;
+  private readonly cluster: Cluster;
   private readonly stage: Stage;
   private readonly counters: TicketCounters;
-  private readonly results: StateChecker;
   private readonly tickets: TicketsChecker;
   private readonly times: TimesChecker;
   private readonly effects: EffectsChecker;
   private readonly watchers: Acting[];
   private reads: UnorderedReads | undefined;
+  private operators: Authority | undefined;
   private readonly actors = new Set<Acting>();
   /** The number of crashes, snapshots and epoch changes at the last check. */
   private readonly upheavals = { open_at_crash: 0, open_at_snapshot: 0, open_at_epoch: 0 };
@@ -55,13 +58,11 @@ export class TicketTraffic {
 
   /** `log` must be registered as a listener of the cluster. */
   constructor(
-    private readonly cluster: Cluster,
+    private readonly parts: TrafficParts,
     private readonly log: TicketLog,
-    random: Random,
-    hash: Hash,
-    scheme: KeyScheme,
-    hasLargeArguments: boolean,
   ) {
+    const { seed, cluster, random, hash, scheme, signer } = parts;
+    this.cluster = cluster;
     const publicKeys = new Map<string, Uint8Array>();
     const party = (publicKey = cluster.signatures.addClient(stubKey(hash, random, scheme))): string => {
       const id = clientId(hash, publicKey);
@@ -71,14 +72,15 @@ export class TicketTraffic {
     const [both, first, second, operator] = [party(), party(), party(), party(cluster.operator.publicKey)];
     const approvers = [both, party(), party(), party()];
     const roles = { requesters: [both, party()], approvers, executors: [first, second], operator };
-    const signer = new StateSigner(cluster);
     const calls = new TicketCalls(cluster, random, signer, publicKeys);
     const spawn = (acting: Acting): void => void this.actors.add(acting);
     const stage = (this.stage = { calls, random, roles, reached: new Set<TicketEvent>(), spawn });
     const behindMs = random.pick([0, 0, 0, 2000]);
     this.counters = new TicketCounters(cluster, signer);
-    this.results = new StateChecker(cluster.blame);
-    this.tickets = new TicketsChecker(cluster.blame, operator);
+    this.tickets = new TicketsChecker(
+      cluster.blame,
+      ({ id, caller }) => this.operators?.hadRights(id) ?? caller === operator,
+    );
     this.times = new TimesChecker(cluster, this.tickets.followed);
     this.effects = new EffectsChecker(cluster.blame, this.tickets.followed, behindMs === 0);
     const receipts = new Receipts(cluster, random, hash);
@@ -91,8 +93,8 @@ export class TicketTraffic {
       store: `store-${at}`,
     }));
     function* execute(ticket: Ticket): Acting {
-      for (const parts of random.shuffled(processes).slice(0, random.pick([0, 1, 1, 1, 1, 1, 2, 2, 2, 2])))
-        spawn(new Executor(parts).run(ticket));
+      for (const each of random.shuffled(processes).slice(0, random.pick([0, 1, 1, 1, 1, 1, 2, 2, 2, 2])))
+        spawn(new Executor(each).run(ticket));
       if (random.chance(0.4)) yield* cheat(random.pick(processes), ticket);
     }
     this.watchers = [
@@ -100,6 +102,8 @@ export class TicketTraffic {
       forEachTicket(stage, 'granted', execute),
       forEachTicket(stage, 'unsure', (ticket) => settleUnsure(stage, resource, ticket)),
     ];
+    // Only a third of the schedules have large arguments, because they take longer to simulate.
+    const hasLargeArguments = cluster.options.protocol >= 3 && seed % 3 === 1;
     spawn(this.begin(hasLargeArguments ? [requestLarge(stage, hash)] : []));
   }
 
@@ -109,26 +113,37 @@ export class TicketTraffic {
     this.watchers.push(readTickets(reads, () => this.tickets.followed.keys()));
   }
 
-  get reached(): readonly TicketEvent[] {
+  /** Replaces the single operator: policies, budgets, halts, revocations and settlements then need the threshold. */
+  addOperators(operators: Authority): void {
+    this.operators = operators;
+    this.stage.calls.actThrough(this.stage.roles.operator, operators);
+  }
+
+  get outcome(): readonly TicketEvent[] {
     return [...this.stage.reached];
   }
 
-  /**
-   * Runs the cluster with faults, and then without faults until all clients have finished. By then every ticket must be
-   * in a final state.
-   */
-  run(): void {
-    const { cluster } = this;
-    const { durationMs, settleMs } = cluster.options;
-    this.runUntil(durationMs);
-    cluster.heal();
-    this.runUntil(durationMs + settleMs, () => this.actors.size === 0 && this.open === undefined);
-    const { open } = this;
-    if (open !== undefined && !cluster.failed)
-      cluster.blame('ticket-ends', SWARM, `ticket ${open.id} stays ${open.state}`);
+  get isDone(): boolean {
+    return this.actors.size === 0 && this.open === undefined;
   }
 
-  /** Runs the final checks. Call it after the swarm has settled. */
+  afterInterval(): void {
+    const { cluster, actors } = this;
+    const { calls } = this.stage;
+    this.check();
+    for (const answer of this.log.answers.splice(0)) calls.onResults(answer);
+    for (const watcher of this.watchers) watcher.next();
+    this.reads?.tick();
+    for (const actor of actors) if (actor.next().done === true) actors.delete(actor);
+    if (this.moments % ROUND_MOMENTS === 0) calls.round();
+    if (this.moments++ % COUNT_MOMENTS === 0) for (const member of cluster.members) this.counters.tick(member);
+  }
+
+  checkProgress(): void {
+    const { open } = this;
+    if (open !== undefined) this.cluster.blame('ticket-ends', SWARM, `ticket ${open.id} stays ${open.state}`);
+  }
+
   finish(): void {
     this.check();
     this.effects.finish();
@@ -150,28 +165,13 @@ export class TicketTraffic {
     for (const acting of further) spawn(acting);
   }
 
-  private runUntil(endMs: number, isDone = (): boolean => false): void {
-    const { cluster, actors } = this;
-    const { calls } = this.stage;
-    while (cluster.elapsedMs < endMs && !cluster.failed && !isDone()) {
-      cluster.runUntil(Math.min(endMs, cluster.elapsedMs + INTERVAL_MS));
-      this.check();
-      for (const answer of this.log.answers.splice(0)) calls.onResults(answer);
-      for (const watcher of this.watchers) watcher.next();
-      this.reads?.tick();
-      for (const actor of actors) if (actor.next().done === true) actors.delete(actor);
-      if (this.moments % ROUND_MOMENTS === 0) calls.round();
-      if (this.moments++ % COUNT_MOMENTS === 0) for (const member of cluster.members) this.counters.tick(member);
-    }
-  }
-
   private check(): void {
     const { cluster, log } = this;
-    for (const execution of log.executions.splice(0)) this.results.executed(execution);
+    const sequence = this.operators?.checkLog() ?? Infinity;
     for (const { index, engine } of cluster.correctMembers) {
       const view = engine?.moduleView(sharedStateModule);
       if (view === undefined) continue;
-      for (const step of log.steps(view)) this.checkStep(step);
+      for (const step of log.steps(view, sequence)) this.checkStep(step);
       this.tickets.checkMember(index, view);
     }
     this.count('open_at_crash', log.stops);
@@ -184,6 +184,7 @@ export class TicketTraffic {
     const { reached } = this.stage;
     const { operation, tickets, halts } = step;
     const race = raceOf(step, 'ticket' in operation ? followed.get(operation.ticket)?.ticket : undefined);
+    if (this.operators?.hadRights(step.id) === true) this.checkOperatorStep(step);
     this.tickets.checkStep(step);
     this.times.check(step);
     if (race !== undefined) reached.add(race);
@@ -194,6 +195,20 @@ export class TicketTraffic {
       if (state === 'granted' && followed.get(id)?.policy !== terms.policies.get(kind))
         reached.add('grant_under_old_policy');
     }
+  }
+
+  /** The operators' model does not know tickets and spending, so it leaves the reason for a refusal to this check. */
+  private checkOperatorStep(step: Step): void {
+    const { operation, caller, result } = step;
+    if (isFailure(result) && !mayRefuse(this.tickets, step))
+      this.cluster.blame(
+        'operator-progress',
+        SWARM,
+        `${JSON.stringify(operation)} is valid, but fails with ${result.error}`,
+      );
+    const isForeign = operation.op === 'set_policy' && !KINDS.some((kind) => kind === operation.name);
+    const event = MIXED_EVENTS.find((each) => each === `approved_${isFailure(result) ? 'but_refused' : operation.op}`);
+    if (caller === BY_CHANGE && !isForeign && event !== undefined) this.parts.interactions.add(event);
   }
 
   private count(event: keyof typeof this.upheavals, times: number): void {

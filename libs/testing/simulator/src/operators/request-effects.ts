@@ -1,0 +1,42 @@
+import { invariant } from '@concordat/protocol';
+import type { StateChange, StateOperation } from '@concordat/shared-state';
+
+/** What a state request does when it has operator rights. */
+export interface RequestEffect {
+  /** The item that the request modifies (Spec §16.5). */
+  readonly item: string;
+  /** The item's new value, or null if the request removes it. Absent for a ticket, which the ticket checkers follow. */
+  readonly value?: string | null;
+  /** Whether the tickets and budgets can make the request fail. */
+  readonly dependsOnTickets?: true;
+}
+
+/** The prefix of the keys that only operators write in a schedule. */
+export const OPERATOR_KEYS = '~';
+
+/** Returns the effect of a request, or undefined if operator rights make no difference to the request. */
+export function findEffect(request: StateOperation): RequestEffect | undefined {
+  switch (request.op) {
+    case 'put':
+      return request.key.startsWith(OPERATOR_KEYS) ? { item: `key/${request.key}`, value: request.value } : undefined;
+    case 'set_policy':
+      return { item: `policy/${request.name}`, value: String(request.life_ms), dependsOnTickets: true };
+    case 'set_budget':
+      return { item: `budget/${request.name}`, value: String(request.limit), dependsOnTickets: true };
+    case 'halt':
+    case 'resume':
+      return { item: `halt/${request.scope}/${request.name ?? ''}`, value: request.op === 'halt' ? 'halted' : null };
+    case 'revoke_ticket':
+    case 'finish':
+      return { item: `ticket/${request.ticket}`, dependsOnTickets: true };
+    default:
+      return undefined;
+  }
+}
+
+/** Returns the effect of the request inside a change. */
+export function effectOf(request: StateChange['request']): RequestEffect {
+  const effect = findEffect(request as StateOperation);
+  invariant(effect !== undefined, `the reference model must know the request ${request.op}`);
+  return effect;
+}

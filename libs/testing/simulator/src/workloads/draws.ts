@@ -1,0 +1,30 @@
+import { operatorOptions } from '../operators/draws';
+import { Random } from '../random';
+import { readOptions } from '../reads/draws';
+import type { OptionsDraw, ScheduleOptions } from '../schedules/schedule';
+import { isMixed, withWriter, workloadsOf } from './table';
+
+/**
+ * Draws the options of a mixed schedule. Its faults last longer than those of a schedule with tickets, so that leases
+ * and tickets also expire during faults.
+ */
+const mixedOptions: OptionsDraw = (random, asked, drawPlain) => {
+  const basis = { durationMs: random.between(600, 1000), ...asked };
+  const drawn = (asked.operators === true ? operatorOptions : readOptions)(random, basis, drawPlain);
+  return { ...drawn, lockRequests: drawn.protocol >= 3 && random.chance(0.5) };
+};
+
+/** Draws the options that suit the enabled workloads. `drawPlain` draws those of a schedule without a workload. */
+export function workloadOptions(
+  seed: number,
+  overrides: Partial<ScheduleOptions>,
+  drawPlain: Parameters<OptionsDraw>[2],
+): ScheduleOptions {
+  const asked = withWriter(overrides);
+  const enabled = workloadsOf(asked);
+  // Operators make their own membership changes, so the planned changes of the other workloads do not suit them.
+  const leading = enabled.find(({ name }) => name === 'operators') ?? enabled.at(-1);
+  if (leading === undefined) return drawPlain(asked);
+  const draw = isMixed(asked) ? mixedOptions : leading.drawOptions;
+  return { ...draw(new Random(seed ^ leading.salt).fork(), asked, drawPlain), ...asked };
+}

@@ -1,0 +1,46 @@
+import { optionsOf } from '../schedules/options';
+import { runSchedule } from '../schedules/run-schedule';
+import { WORKLOADS, type Clients } from './table';
+
+const ALL: Clients = Object.fromEntries(WORKLOADS.map(({ option }) => [option, true]));
+const TIMEOUT_MS = 120_000;
+
+describe('a schedule with several workloads', () => {
+  it.each([
+    ['pbft', 3],
+    ['hotstuff', 32],
+  ] as const)(
+    'makes progress in every workload and violates no rule, with %s',
+    (engine, seed) => {
+      const { violations, state, tickets, operators, reads, mixed } = runSchedule(seed, { ...ALL, engine });
+      expect(violations).toEqual([]);
+      expect(state?.answered).toBeGreaterThan(10);
+      expect(state?.holds).toBeGreaterThan(0);
+      expect(state?.expiries).toBeGreaterThan(0);
+      expect(tickets).toEqual(expect.arrayContaining(['effect_applied', 'done', 'open_at_epoch']));
+      expect(operators).toEqual(expect.arrayContaining(['applied_rotate', 'applied_operators', 'direct_rejected']));
+      expect(reads?.accepted_get).toBeGreaterThan(0);
+      expect(reads?.accepted_ticket).toBeGreaterThan(0);
+      expect(reads?.accepted_in_later_epoch).toBeGreaterThan(0);
+      expect(mixed).toEqual(expect.arrayContaining(['approved_set_policy', 'lease_across_epochs']));
+    },
+    TIMEOUT_MS,
+  );
+
+  it(
+    'has the same trace when it runs again with the options that it reports',
+    () => {
+      const { options, traceHash } = runSchedule(3, ALL);
+      expect(runSchedule(3, options).traceHash).toBe(traceHash);
+    },
+    TIMEOUT_MS,
+  );
+
+  it.each([true, false])('has f Byzantine members and no fault after the fault phase (operators: %s)', (operators) => {
+    for (let seed = 1; seed <= 50; seed++) {
+      const { liars, f, faults, durationMs } = optionsOf(seed, { ...ALL, operators });
+      expect(liars).toHaveLength(f);
+      expect(faults.filter(({ atMs }) => atMs >= durationMs)).toEqual([]);
+    }
+  });
+});

@@ -1,0 +1,23 @@
+/** The interactions that schedules with all workloads should reach. */
+export const MIXED_EVENTS = [
+  // The operators approved this request as a change, in a schedule with tickets.
+  'approved_set_policy',
+  'approved_set_budget',
+  'approved_halt',
+  'approved_resume',
+  'approved_revoke_ticket',
+  'approved_finish',
+  'approved_but_refused',
+  // The clients of keys and locks overlapped with another workload.
+  'lease_across_epochs',
+  'lock_held_beside_open_ticket',
+  'operator_write_watched',
+] as const;
+export type MixedEvent = (typeof MIXED_EVENTS)[number];
+
+/** Returns 1 for each event that a schedule reached, and 0 for the others. */
+export const countReached = <Event extends string>(
+  events: readonly Event[],
+  reached: readonly Event[] = [],
+): Readonly<Record<Event, number>> =>
+  Object.fromEntries(events.map((event) => [event, Number(reached.includes(event))])) as Record<Event, number>;
