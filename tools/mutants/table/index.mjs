@@ -27,6 +27,7 @@ import { MAINTENANCE } from './maintenance.mjs';
 import { QUIET } from './quiet.mjs';
 import { MCP_AND_HOOK } from './mcp-and-hook.mjs';
 import { MCP_PROXY } from './mcp-proxy.mjs';
+import { MIXED_SCHEDULES } from './mixed-schedules.mjs';
 import { MODULES } from './modules.mjs';
 import { OUTCOMES } from './outcomes.mjs';
 import { OPERATOR_APPROVALS } from './operator-approvals.mjs';
@@ -131,4 +132,5 @@ export const MUTANTS = [
   ...SIMULATED_READS,
   ...STATE_SCHEDULES,
   ...TICKET_SCHEDULES,
+  ...MIXED_SCHEDULES,
 ];
