@@ -40,7 +40,7 @@ export const AGREEMENT = [
     killers: [
       seeds(40, ['agreement', 'certificate'], liar(0, 'equivocating-leader')),
       test(
-        'simulator/attack/splits',
+        'simulator/attack/splits.full',
         'keeps agreement and decides all requests while member 0 runs as two copies (scenario 4)',
       ),
     ],

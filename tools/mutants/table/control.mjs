@@ -44,7 +44,7 @@ export const CONTROL = [
     section: '12.4',
     rule: 'A member that has lost contact with a quorum ignores requests for a view change.',
     patches: [patch('member/member-replica', 'if (!catchUp.isOutOfTouch) engine.giveUp', 'engine.giveUp')],
-    killers: [test('simulator/attack/requested-views', 'is ignored by a disconnected member')],
+    killers: [test('simulator/attack/requested-views.gate', 'is ignored by a disconnected member')],
   },
   {
     name: 'clients-shut-out',

@@ -118,7 +118,7 @@ export const DURABILITY = [
     patches: [patch('records/scan', 'return proof === undefined', 'return proof === undefined || proof > 0')],
     killers: [
       test(
-        'storage/vote-log/vote-log-damage',
+        'storage/vote-log/vote-log-damage.gate',
         'is rejected, or loses at most its last write, if any bit of file 3 flips',
       ),
     ],
@@ -134,7 +134,7 @@ export const DURABILITY = [
         'if (!present.has(number)) break;\n    if (number < 0) throw',
       ),
     ],
-    killers: [test('storage/vote-log/vote-log-damage', "is rejected with the file's path if file 1 is missing")],
+    killers: [test('storage/vote-log/vote-log-damage.gate', "is rejected with the file's path if file 1 is missing")],
   },
   {
     name: 'vote-book-shut',
@@ -213,7 +213,7 @@ export const DURABILITY = [
     patches: [patch('member/restore', '[...olderStates, state]', '[state]')],
     killers: [
       test(
-        'simulator/attack/behind-after-restart',
+        'simulator/attack/behind-after-restart.gate',
         'catches up if members [0,1] restarted while their newest checkpoint was not yet stable',
       ),
     ],
@@ -229,7 +229,7 @@ export const DURABILITY = [
         'Math.ceil(windowSize / windowSize)',
       ),
     ],
-    killers: [test('simulator/attack/middle-state', 'succeeds if the window spans more than two checkpoints')],
+    killers: [test('simulator/attack/middle-state.gate', 'succeeds if the window spans more than two checkpoints')],
   },
   {
     name: 'votes-in-stable-slots',

@@ -83,7 +83,7 @@ export const EPOCHS = [
         'loses nothing if all members rotate logs before a checkpoint is stable, then prune and crash',
       ),
       test(
-        'simulator/attack/epochs',
+        'simulator/attack/epochs.gate',
         'a member restarts in the new epoch if its vote log was rotated just before the epoch ended',
       ),
     ],
@@ -286,7 +286,7 @@ export const EPOCHS = [
     patches: [patch('member/transfer/catch-up', 'members.filter(({ isHeard }) => isHeard)', 'members')],
     killers: [
       test(
-        'simulator/attack/epochs',
+        'simulator/attack/epochs.gate',
         'an observer falls back to members that reported pruned logs when its only supplier crashes',
       ),
     ],
@@ -305,7 +305,7 @@ export const EPOCHS = [
     killers: [
       epochSeeds(200, ['liveness'], BAD_SUPPLIER),
       test(
-        'simulator/attack/epochs',
+        'simulator/attack/epochs.gate',
         'an observer catches up from honest members after a Byzantine member claimed to be far ahead',
       ),
     ],

@@ -14,7 +14,7 @@ const engine = (title) => test('consensus/hotstuff/hotstuff-engine', title);
  *
  * @param {string} title
  */
-const linear = (title) => test('simulator/attack/linear', title);
+const linear = (title) => test('simulator/attack/linear.gate', title);
 
 const apart = test('consensus/hotstuff/agreement', 'never decides conflicting blocks in 6000 random runs');
 

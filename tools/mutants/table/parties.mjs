@@ -11,7 +11,7 @@ const mutant = (name, rule, [file, find, replace], title) => ({
   section: '13.6',
   rule,
   patches: [patch(`provisioning/party/${file}`, find, replace)],
-  killers: [test(`provisioning/party/${file === 'party-change' ? file : 'party'}`, title)],
+  killers: [test(`provisioning/party/${file === 'party-change' ? file : 'party.gate'}`, title)],
 });
 
 /** Mutants of the code with which several parties found and change a swarm. */

@@ -16,7 +16,7 @@ export const QUIET = [
     section: '10.1',
     rule: 'A STATUS announces at most 1 s.',
     patches: [patch('protocol/messages/catch-up-codec', ' || intervalMs > QUIET_INTERVAL_MS', '')],
-    killers: [test('protocol/messages/codec', 'rejects a quiet interval outside 1 to 1,000 ms')],
+    killers: [test('protocol/messages/codec.gate', 'rejects a quiet interval outside 1 to 1,000 ms')],
   },
   {
     name: 'quiet-interval-in-protocol-2',

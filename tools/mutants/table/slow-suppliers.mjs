@@ -2,7 +2,7 @@ import { patch, test } from './build.mjs';
 
 /** @import { Mutant } from '../types' */
 
-const SPEC = 'simulator/attack/slow-suppliers';
+const SPEC = 'simulator/attack/slow-suppliers.gate';
 const REQUESTS = 'member/transfer/part-requests';
 
 /**

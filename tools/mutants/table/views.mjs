@@ -55,7 +55,7 @@ export const VIEWS = [
     ],
     killers: [
       test(
-        'simulator/attack/requested-views',
+        'simulator/attack/requested-views.gate',
         'moves all members to a new view if only the leader receives the request',
       ),
     ],

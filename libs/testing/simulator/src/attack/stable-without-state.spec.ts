@@ -19,6 +19,7 @@ it.each<EngineName>(['pbft', 'hotstuff'])(
       if (effect.kind === 'stable' && effect.sequence > state)
         bare.push(`stable ${String(effect.sequence)} with the state after ${String(state)}`);
     }
+    expect(node.effects.map(({ kind }) => kind)).toContain('stable');
     expect(bare).toEqual([]);
   },
 );

@@ -50,7 +50,7 @@ export const CALM: ScheduleOptions = {
     viewChangeTimeoutMs: 200,
     viewChangeTimeoutMaxMs: 1600,
     statusIntervalMs: 100,
-    // Longer than any schedule. `idle-heartbeats.spec.ts` runs schedules in which the swarm becomes quiet.
+    // Longer than any schedule. `idle-heartbeats.full.spec.ts` runs schedules in which the swarm becomes quiet.
     quietAfterMs: 3_600_000,
     batchSize: 4,
     pipelineDepth: 4,

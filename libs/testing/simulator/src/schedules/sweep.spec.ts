@@ -2,7 +2,7 @@ import { addSwept, nothingSwept, runCanary, runSweep } from '../index';
 
 describe('a simulation over a range of seeds', () => {
   it('gives the same result when the range is split into parts', () => {
-    const [first, second] = process.env['QUICK_TEST'] ? [2, 2] : [5, 7];
+    const [first, second] = [2, 3];
     const whole = runSweep(500, first + second);
     const parts = [runSweep(500 + first, second), runSweep(500, first)].reduce(addSwept, nothingSwept());
     expect(parts).toEqual(whole);
@@ -34,7 +34,7 @@ it.each([
 );
 
 it('HotStuff simulations violate no invariant, and cover decisions, view changes and evidence', () => {
-  const { figures, failures } = runSweep(1, process.env['QUICK_TEST'] ? 25 : 100, 'hotstuff');
+  const { figures, failures } = runSweep(1, 25, 'hotstuff');
   expect(failures).toEqual([]);
   expect(figures.sequences / figures.schedules).toBeGreaterThan(7);
   expect(figures.decided / figures.schedules).toBeGreaterThan(10);

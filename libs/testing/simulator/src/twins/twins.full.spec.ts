@@ -17,7 +17,7 @@ const count = (items: Iterable<unknown>): number => [...items].length;
 const nameOf = (scenario: object): string => JSON.stringify(scenario);
 
 /**
- * The number of rounds. `TWINS_ROUNDS=4 npx jest --selectProjects simulator --testPathPatterns twins.spec` runs one
+ * The number of rounds. `TWINS_ROUNDS=4 npx jest --selectProjects simulator --testPathPatterns twins/twins` runs one
  * more round.
  */
 const ROUNDS = Number(process.env['TWINS_ROUNDS'] ?? 3);

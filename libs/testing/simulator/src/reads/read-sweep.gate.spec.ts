@@ -5,8 +5,7 @@ import type { ScheduleOptions } from '../schedules/schedule';
 import { addSwept, runSweep } from '../schedules/sweep';
 import type { ReadEvent } from './reach';
 
-const IS_QUICK = Boolean(process.env['QUICK_TEST']);
-const SEEDS = IS_QUICK ? 2 : 8;
+const SEEDS = 8;
 const WITH_STATE = { sharedState: true, unorderedReads: true };
 const WITH_TICKETS = { tickets: true, unorderedReads: true };
 
@@ -33,7 +32,7 @@ describe.each(['pbft', 'hotstuff'] as const)('simulations with quorum reads, wit
     const early = runSchedule(1, { ...EARLY_EPOCH, engine });
     expect([...failures, ...early.violations]).toEqual([]);
     expect(reads.accepted).toBeGreaterThan(SEEDS);
-    const required = IS_QUICK ? [] : (Object.keys(reads) as ReadEvent[]);
+    const required = (Object.keys(reads) as ReadEvent[]);
     expect(required.filter((event) => reads[event] + (early.reads?.[event] ?? 0) === 0)).toEqual([]);
   }, 180_000);
 });

@@ -5,7 +5,7 @@ const STRATEGIES = (Object.keys(ENGINES) as EngineName[]).flatMap((engine) =>
   STRATEGIES_OF[engine].map((strategy) => ({ engine, strategy })),
 );
 
-// The cases with one Byzantine member among four are in adversaries/conduct.spec.ts.
+// The cases with one Byzantine member among four are in adversaries/conduct.full.spec.ts.
 describe('two Byzantine members of seven', () => {
   it.each(STRATEGIES)(
     'violate no invariant of $engine with the strategies $strategy and double-voter',

@@ -115,6 +115,7 @@ describe('Byzantine members that run as two copies with one key (Twins)', () => 
       const weighted = weights.some((weight) => weight !== 1);
       const committee = weighted ? weightedCommittee(weights, { f: bad.length }) : testCommittee(weights.length);
       const failures: string[] = [];
+      proofs = 0;
       for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
         const failure = schedule(seed, committee, bad);
         if (failure !== undefined) failures.push(failure);

@@ -2,7 +2,7 @@ import { optionsOf } from '../schedules/options';
 import { runSchedule } from '../schedules/run-schedule';
 import { runSweep } from '../schedules/sweep';
 
-const SEEDS = process.env['QUICK_TEST'] ? 2 : 8;
+const SEEDS = 8;
 
 describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and locks with %s', (engine) => {
   it('violate no invariant, and cover held locks and expired leases', () => {
@@ -11,8 +11,8 @@ describe.each(['pbft', 'hotstuff'] as const)('simulations of keys, leases and lo
     expect(state.answered / SEEDS).toBeGreaterThan(10);
     expect(state.holds / SEEDS).toBeGreaterThan(0.5);
     expect(state.expired).toBeGreaterThan(SEEDS / 2);
-    const rarer = process.env['QUICK_TEST'] ? [] : (['fenced', 'misled', 'crossed'] as const);
-    expect((['unknown', 'paged', 'deep', ...rarer] as const).filter((name) => state[name] === 0)).toEqual([]);
+    const events = ['unknown', 'paged', 'deep', 'fenced', 'misled', 'crossed'] as const;
+    expect(events.filter((name) => state[name] === 0)).toEqual([]);
   }, 120_000);
 
   it('violate no invariant when locks are acquired in a single request', () => {
