@@ -33,7 +33,7 @@ describe('a PBFT swarm with BLS aggregate certificates', () => {
     for (let at = 0; at < 10; at++)
       expect(await signersOf(`without node-3: ${String(at)}`)).toEqual(['node-0', 'node-1', 'node-2']);
     swarm.member(3).start();
-    await wholeSwarm(swarm.member(3), 20_000);
+    await wholeSwarm(swarm.member(3));
     await swarm.member(2).end('SIGKILL');
     expect(await signersOf('now it is needed')).toEqual(['node-0', 'node-1', 'node-3']);
   });

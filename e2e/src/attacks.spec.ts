@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { CLI, concordat } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
-import { until } from './testing/until';
 
 /**
  * The maximum duration of an attack, in seconds. The guards detect every attack within this time, even on a busy
@@ -32,12 +31,11 @@ describe('a swarm under attack', () => {
     up = await LocalUp.start('--nodes', String(NODES));
     // `up` waits only for the members, so wait for the guards here.
     const raise = ['override', 'level', 'maximum', ...signed(), '--orchestrator', up.urlOf('orchestrator')];
-    await until('the orchestrator does what it is told', 30_000, async () =>
-      (await concordat(...raise)).exitCode === 0 ? true : undefined,
-    );
+    await until('the orchestrator does what it is told', async () => (await concordat(...raise)).exitCode === 0);
     for (const name of ['security-monitor', 'validator', 'memory-logger'])
-      await until(`the ${name} hears the swarm`, 30_000, async () =>
-        (await fetch(`${up.urlOf(name)}/health`).catch(() => undefined))?.ok === true ? true : undefined,
+      await until(
+        `the ${name} hears the swarm`,
+        async () => (await fetch(`${up.urlOf(name)}/health`).catch(() => undefined))?.ok === true,
       );
   });
   afterAll(() => up.stop());
@@ -54,7 +52,7 @@ describe('a swarm under attack', () => {
   });
 
   it('isolates only the members that are proven Byzantine', async () => {
-    const isolated = await until('they are isolated', 30_000, async () => {
+    const isolated = await until('they are isolated', async () => {
       const { node_statuses: nodes } = await statusOf(up.urlOf('node-0'));
       const found = nodes.filter((node) => node.isolated).map((node) => node.node_id);
       return found.length < LIARS.length ? undefined : found;
@@ -82,15 +80,15 @@ describe('a swarm under attack', () => {
     // The first output shows that the attack has started.
     await once(attack.stderr, 'data');
     const [witness, victim] = [up.urlOf('node-0'), up.urlOf('node-1')];
-    await until('the others miss it', 10_000, async () => {
+    await until('the others miss it', async () => {
       const { out_of_reach: missed } = await healthOf(witness);
-      return JSON.stringify(missed) === '["node-1"]' ? true : undefined;
+      return JSON.stringify(missed) === '["node-1"]';
     });
     expect(await concordat('propose', '1', '--wait', '--server', witness)).toMatchObject({ exitCode: 0 });
     attack.kill('SIGKILL');
     await ended;
     const isBack = JSON.stringify({ event: 'detour', node_id: 'node-1', nats_url: null });
-    await until('it takes its usual way, and votes', 30_000, async () =>
+    await until('it takes its usual way, and votes', async () =>
       up.events.some((event) => JSON.stringify(event) === isBack) && (await healthOf(victim))['votes'] === true
         ? true
         : undefined,

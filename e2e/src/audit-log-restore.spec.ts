@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AnswerOf } from '@concordat/api';
+import { until } from '@concordat/until';
 import { sequenceOf } from './testing/certificates';
 import { concordat } from './testing/command-line';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 jest.setTimeout(240_000);
 
@@ -21,7 +21,7 @@ it.each([2, 3])('each restore of an old audit log export records a gap, in proto
   const log = (...args: string[]) =>
     concordat('log', ...args, ...genesis, '--server', logger.url, '--witness', swarm.member(0).url);
   const statusWhen = (what: string, holds: (status: Status) => boolean): Promise<Status> =>
-    until(what, 60_000, async () => {
+    until(what, async () => {
       const status = (await logger.get('/api/v1/log/status')).body as Status;
       return holds(status) ? status : undefined;
     });

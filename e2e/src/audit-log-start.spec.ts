@@ -1,5 +1,5 @@
+import { until } from '@concordat/until';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 let swarm: Swarm;
 afterEach(() => swarm.stop());
@@ -10,13 +10,11 @@ it('an audit logger started before the members logs their first decision without
   const { process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '3600000' });
   await member.end('SIGTERM');
   logger.start();
-  await until('the logger finds no member', 30_000, () =>
-    Promise.resolve(logger.log().includes('"task":"heads"') || undefined),
-  );
+  await until('the logger finds no member', () => logger.log().includes('"task":"heads"'));
   member.start();
   await member.healthy();
   await member.decide('first');
-  const size = await until('the log has an entry', 20_000, async () => {
+  const size = await until('the log has an entry', async () => {
     const { body } = await logger.get('/api/v1/log/status');
     return body['size'] === 0 ? undefined : body['size'];
   });

@@ -7,11 +7,11 @@ import { startNatsServer } from '@concordat/nats';
 import { canonicalJson, fromHex, toHex, utf8Bytes, verifyMerklePath, subjectsOf } from '@concordat/protocol';
 import type { GuardIdentity } from '@concordat/service';
 import { NoteWriter, type Threat } from '@concordat/guards';
+import { until } from '@concordat/until';
 import { connect } from 'nats';
 import { concordat } from './testing/command-line';
 import { sequenceOf } from './testing/certificates';
 import { natsServerBinary, Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 jest.setTimeout(90_000);
 
@@ -51,7 +51,7 @@ const status = async (): Promise<Status> => (await logger.get('/api/v1/log/statu
  * entries. Returns the log's status.
  */
 const witnessed = (sequence: number): Promise<Status> =>
-  until(`the log has decision ${String(sequence)}, witnessed: ${logger.log().slice(-2_000)}`, 20_000, async () => {
+  until(`the log has decision ${String(sequence)}, witnessed: ${logger.log().slice(-2_000)}`, async () => {
     const now = await status();
     return now.sequence >= sequence && now.size > 0 && now.witnessed?.size === now.size ? now : undefined;
   });
@@ -71,9 +71,7 @@ it('the audit log records every decision, except the decisions that store its ow
   expect(verifyLog(nativeHash, texts, [head!])).toEqual({ holds: true, size, root: head!.root });
   // The members order each log head as a decision. The logger must process that decision without adding an entry for
   // it.
-  await until('the log saw its own head decided', 10_000, async () =>
-    (await status()).sequence >= head!.sequence ? true : undefined,
-  );
+  await until('the log saw its own head decided', async () => (await status()).sequence >= head!.sequence);
   expect((await status()).size).toBe(size);
 });
 
@@ -95,13 +93,11 @@ it('the audit log records a signed threat report, ignores a forged one, and is c
     // The second note is forged: it was changed after the guard signed it.
     client.publish(subject, JSON.stringify(note));
     client.publish(subject, JSON.stringify({ ...note, value: { ...note.value, at: note.value.at + 1 } }));
-    await until('the report is witnessed', 10_000, async () =>
-      (await status()).witnessed!.size > size ? true : undefined,
-    );
+    await until('the report is witnessed', async () => (await status()).witnessed!.size > size);
     expect((await entries()).slice(size)).toMatchObject([{ critical: true, event: { kind: 'note', note } }]);
     const streams = await client.jetstreamManager();
     const messages = async (name: string): Promise<number> => (await streams.streams.info(name)).state.messages;
-    await until('all is copied', 10_000, async () =>
+    await until('all is copied', async () =>
       (await messages('security_e2e')) === size && (await messages('security_critical_e2e')) === 1 ? true : undefined,
     );
     expect((await status()).copy).toBe('kept');
@@ -145,7 +141,7 @@ it('a rollback of the audit log is detected, and importing an export repairs the
   rmSync(data, { recursive: true });
   cpSync(older, data, { recursive: true });
   logger.start();
-  const damaged = await until('the rollback is found', 20_000, async () => {
+  const damaged = await until('the rollback is found', async () => {
     const now = await status();
     return now.status === 'damaged' ? now : undefined;
   });
@@ -186,6 +182,6 @@ it('the audit logger detects an entry appended with its stolen key, and members 
   const proof = stolen.tree.consistency(known.size).map(toHex);
   const growth = { head: signHead(swarmId, head, signer), appointment, proof };
   expect(await swarm.member(1).post('/api/v1/cluster/log-heads', growth)).toMatchObject({ status: 200, body: head });
-  await until('the logger finds out', 20_000, async () => ((await status()).status === 'damaged' ? true : undefined));
+  await until('the logger finds out', async () => ((await status()).status === 'damaged' ? true : undefined));
   expect(await decide('as ever')).toBeGreaterThan(known.sequence);
 });

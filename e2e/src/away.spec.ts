@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { readKeyFile, verifierPrimitives } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { nodeId } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { CatchUpLiar } from './testing/catch-up-liar';
 import { signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
@@ -9,7 +10,6 @@ import { metric } from './testing/metrics';
 import { proposeMany } from './testing/signed-load';
 import { type MemberProcess, Swarm } from './testing/swarm';
 import { epochsOf } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 const HALF = { clients: 10, envelopesPerClient: 9, requestsPerEnvelope: 280, valueBytes: 1_400 };
 const MISSED = 2 * HALF.clients * HALF.envelopesPerClient * HALF.requestsPerEnvelope;
@@ -61,8 +61,9 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
     await proposeMany(swarm, bus, HALF);
     expect(await score(1)).toMatchObject(effective);
     for (const member of honest()) {
-      await until(`${member.name} has dropped decisions`, 30_000, async () =>
-        (await metric(member, 'consensus_oldest_sequence')) > 1 ? true : undefined,
+      await until(
+        `${member.name} has dropped decisions`,
+        async () => (await metric(member, 'consensus_oldest_sequence')) > 1,
       );
       expect(await metric(member, 'consensus_epoch')).toBe(2);
     }
@@ -102,9 +103,7 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
     for (const member of honest()) member.freeze();
     const away = swarm.named(AWAY);
     away.start();
-    await until('it has found the lie', 60_000, async () =>
-      (await rejected(away, 'bad_chunk')) > 0 ? true : undefined,
-    );
+    await until('it has found the lie', async () => (await rejected(away, 'bad_chunk')) > 0);
     expect(await metric(away, 'consensus_snapshots_installed_total')).toBe(0);
     expect(await metric(away, 'consensus_snapshot_chunks')).toBe(0);
     expect(await metric(away, 'consensus_snapshot_chunks_in_all')).toBeGreaterThan(0);
@@ -115,7 +114,7 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
   it('the returning member gets the state from honest members with bounded memory, and votes again', async () => {
     const away = swarm.named(AWAY);
     let peak = 0;
-    await until('it has caught up', 60_000, async () => {
+    await until('it has caught up', async () => {
       peak = Math.max(peak, await resident(away));
       const { body } = await away.get('/api/v1/health');
       return body['epoch'] === 2 && body['votes'] === true && Number(body['total_decisions']) >= MISSED
@@ -123,9 +122,7 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
         : undefined;
     });
     // A quorum is four of five, and the Byzantine member does not vote, so the returning member must vote.
-    const decided = await until('a decision that needs its vote', 60_000, () =>
-      swarm.member(0).decide('with all four'),
-    );
+    const decided = await until('a decision that needs its vote', () => swarm.member(0).decide('with all four'));
     expect(signersOf(decided)).toEqual(['node-0', 'node-1', 'node-2', AWAY]);
     peak = Math.max(peak, await resident(away));
     const others = Math.max(...(await Promise.all(honest().map(resident))));

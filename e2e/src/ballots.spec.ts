@@ -2,10 +2,10 @@ import { verifyBallotText } from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { digest } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { Electorate } from './testing/electorate';
 import { Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 const VOTERS = 100;
 /** The last voter casts an invalid vote. */
@@ -48,7 +48,7 @@ describe('secret ballots of seven members and a hundred voters', () => {
     const one = async (): Promise<void> => {
       for (let voter = next++; voter < to; voter = next++) {
         const cast = voters.vote(paper, voter, voter % choices.length);
-        await until(`vote ${String(voter)}`, 60_000, async () => {
+        await until(`vote ${String(voter)}`, async () => {
           const { status, body } = await voters.cast(swarm.member(voter % 5), id, cast);
           const code = (body['error'] as { readonly code?: string } | undefined)?.code;
           // HAS_VOTED means that an earlier attempt succeeded, although its response did not arrive in time.
@@ -73,7 +73,7 @@ describe('secret ballots of seven members and a hundred voters', () => {
 
       const joining = await swarm.add('node-7');
       joining.start();
-      await until('node-7 follows', 60_000, async () => {
+      await until('node-7 follows', async () => {
         const { body } = await joining.get('/api/v1/health');
         return body['status'] === 'partitioned' ? undefined : true;
       });
@@ -102,7 +102,7 @@ describe('secret ballots of seven members and a hundred voters', () => {
         const outcome = { result: votes, invalid: [{ voter: LIAR, code: 'bad_choice' }] };
         expect(body).toMatchObject({ ...outcome, cast: VOTERS });
         // Request the record from a member that did not take part in generating the key.
-        const record = await until(`the record of ${id}`, 60_000, async () => {
+        const record = await until(`the record of ${id}`, async () => {
           const answer = await joining.get(`/api/v1/ballots/${encodeURIComponent(id)}/record`);
           return answer.status === 200 ? JSON.stringify(answer.body) : undefined;
         });

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GUARD_ROLES } from '@concordat/guards';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { ReloadableServer } from './testing/reloadable-server';
 import { type MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 type Permissions = Readonly<Record<'publish' | 'subscribe', readonly string[]>>;
 
@@ -36,7 +36,7 @@ describe('a swarm on a broker with the permissions of 0.2.0', () => {
   let guards: MemberProcess[];
   const urlOf = (user: string): string => server.url.replace('//', `//${user}:secret@`);
   const readiness = (process: MemberProcess, status: number, reason = ''): Promise<unknown> =>
-    until(`/readyz of ${process.name} is ${status} ${reason}`, 20_000, async () => {
+    until(`/readyz of ${process.name} is ${status} ${reason}`, async () => {
       const answer = await process.get('/readyz');
       const reasons = answer.body['reasons'];
       return answer.status === status && String(reasons).includes(reason) ? reasons : undefined;
@@ -65,7 +65,7 @@ describe('a swarm on a broker with the permissions of 0.2.0', () => {
     await member.end('SIGKILL');
     await server.reload(configOf({ limit }));
     member.start();
-    const first = await until('the member listens', 20_000, () => member.get('/readyz'));
+    const first = await until('the member listens', () => member.get('/readyz'));
     expect(first.status).toBe(503);
     await readiness(member, 503, 'raise max_subscriptions');
     const { body } = await member.get('/api/v1/health');

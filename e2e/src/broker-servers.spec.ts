@@ -1,11 +1,11 @@
 import { connect } from '@concordat/client';
 import { type EngineName, genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { freePort } from './testing/free-port';
 import { untilQuiet } from './testing/quiet';
 import { ReloadableServer } from './testing/reloadable-server';
 import { type MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const RESUME_MS = 10_000;
 const VOTES = ['consensus.*', 'direct.*.*'].flatMap((way) =>
@@ -75,9 +75,7 @@ class Cluster {
 
   /** Sends proposals to member 2, whose NATS server drops nothing, until one is decided. */
   async decides(): Promise<unknown> {
-    const { status } = await until('a decision', RESUME_MS, () =>
-      this.swarm.member(2).decide(1, { timeout_ms: 2_000 }),
-    );
+    const { status } = await until('a decision', () => this.swarm.member(2).decide(1, { timeout_ms: 2_000 }));
     return status;
   }
 }
@@ -92,8 +90,10 @@ describe('a swarm with PBFT on three NATS servers', () => {
   afterAll(() => cluster.swarm.stop());
   const onFirst = (): MemberProcess[] => [cluster.swarm.member(0), cluster.swarm.member(1), guard];
   const untilOnFirst = (isOn: boolean): Promise<boolean> =>
-    until(`all are ${isOn ? 'on' : 'off'} the first server`, 2 * RESUME_MS, () =>
-      Promise.resolve(onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn) || undefined),
+    until(
+      `all are ${isOn ? 'on' : 'off'} the first server`,
+      () => onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn),
+      2 * RESUME_MS,
     );
 
   it('moves members and guards off a server that is partitioned while idle, and keeps deciding', async () => {

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { nativeHash, readKeyFile, type KeyPair } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { Committee, digest, sequence, subjectsOf, view, type Draft, type EngineName } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { signedMessage } from './testing/liar';
 import { ProposingLiar } from './testing/proposing-liar';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 /** A Byzantine message, and the subject on which it is sent. */
 interface Lie {
@@ -124,7 +124,7 @@ describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', 
     try {
       await witness.decide('before');
       for (const index of others) {
-        const body = await until(`node-${String(index)} has a proof`, 10_000, async () => {
+        const body = await until(`node-${String(index)} has a proof`, async () => {
           const answer = await swarm.member(index).get('/api/v1/health');
           await witness.decide('while it lies');
           return (answer.body['byzantine_nodes'] as string[]).length > 0 ? answer.body : undefined;
@@ -140,9 +140,9 @@ describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', 
     expect(metrics).toMatch(/^byzantine_detections\{kind="equivocation"\} 1$/m);
     await restarted.end('SIGKILL');
     restarted.start();
-    await until(`${restarted.name} is back, and remembers`, 20_000, async () => {
+    await until(`${restarted.name} is back, and remembers`, async () => {
       const { body } = await restarted.get('/api/v1/health');
-      return (body['byzantine_nodes'] as string[]).includes(name) ? true : undefined;
+      return (body['byzantine_nodes'] as string[]).includes(name);
     });
   });
 });

@@ -4,12 +4,12 @@ import { promisify } from 'node:util';
 import { ALL_OPERATIONS, type CallName, type NamedOperation } from '@concordat/api';
 import { connect, type ConnectOptions, RefusedRequest } from '@concordat/client';
 import { writeJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Ajv2020 } from 'ajv/dist/2020';
 import { z } from 'zod';
 import { ensuredPython } from './testing/ensured';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
-import { until } from './testing/until';
 
 const PYTHON = `
 import json, sys, concordat
@@ -97,7 +97,7 @@ describe('API operations through the TypeScript and Python clients', () => {
     up = await LocalUp.start();
     const ready = ['orchestrator', 'security-monitor', 'validator'].map((guard) => `${up.urlOf(guard)}/readyz`);
     for (const url of [...ready, `${up.urlOf('memory-logger')}/api/v1/log/prove?index=0`])
-      await until(url, 60_000, async () => ((await fetch(url).catch(() => undefined))?.ok ? true : undefined));
+      await until(url, async () => ((await fetch(url).catch(() => undefined))?.ok ? true : undefined));
   });
   afterAll(() => up.stop());
 

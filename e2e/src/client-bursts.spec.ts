@@ -1,7 +1,6 @@
 import { connect, verifyDecision } from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
-import { scaledTimeouts } from './testing/busyness';
 import { Swarm } from './testing/swarm';
 
 describe.each(['pbft', 'hotstuff'] as const)(
@@ -9,7 +8,7 @@ describe.each(['pbft', 'hotstuff'] as const)(
   (engine) => {
     let swarm: Swarm;
     beforeAll(async () => {
-      swarm = await Swarm.start({ engine, environment: scaledTimeouts() });
+      swarm = await Swarm.start({ engine });
     });
     afterAll(() => swarm.stop());
 

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { ROOT, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const run = promisify(execFile);
 const HOUR_MS = 3_600_000;
@@ -75,7 +75,7 @@ describe('clock skew', () => {
     await swarm.member(0).decide('without its vote');
     const why = 'its clock is 3 hours ahead of the others';
     const status = () => swarm.member(0).get('/api/v1/cluster/status');
-    const seen = await until('the others know', 20_000, async () => {
+    const seen = await until('the others know', async () => {
       const { body } = await status();
       return body['can_tolerate_more_failures'] === false ? body : undefined;
     });
@@ -84,16 +84,14 @@ describe('clock skew', () => {
       expect.objectContaining({ node_id: 'node-3', state: 'wrong-clock', not_voting_because: why }),
     );
     // Poll, because each member checks the clocks on its own schedule, and node-3 may notice later than the others.
-    const readiness = await until('the member itself knows', 20_000, async () => {
+    const readiness = await until('the member itself knows', async () => {
       const answer = await swarm.member(3).get('/readyz');
       return answer.status === 200 ? undefined : answer;
     });
     expect(readiness).toEqual({ status: 503, body: { ready: false, reasons: [why] } });
     expect(await swarm.member(3).decide('handed in there all the same')).toMatchObject({ status: 'decided' });
     swarm.member(1).freeze();
-    await until('nobody promises decisions', 20_000, async () =>
-      (await status()).body['consensus_possible'] === false ? true : undefined,
-    );
+    await until('nobody promises decisions', async () => (await status()).body['consensus_possible'] === false);
     set(0, 3);
     await swarm.member(0).decide('with its vote');
     swarm.member(1).thaw();

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { CLI } from './testing/command-line';
-import { freePort } from './testing/free-port';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 
@@ -51,7 +50,7 @@ const SUCCESS = { exitCode: 0, err: '' };
 beforeAll(async () => {
   install();
   symlinkSync(join(ROOT, 'node_modules'), join(installed, 'node_modules'));
-  const args = ['--nodes', '1', '--no-guards', '--nats-port', String(await freePort())];
+  const args = ['--nodes', '1', '--no-guards'];
   up = await LocalUp.launch({ command: process.execPath, args: [main], cwd: home, env }, join(home, 'swarm'), args);
   await resultOf(start([CLI, 'state', 'put', 'color', 'blue']));
 });

@@ -2,11 +2,11 @@ import { encodeEvidence, type Evidence } from '@concordat/evidence';
 import { signatureSuite } from '@concordat/crypto';
 import { THREAT_KINDS, type GuardRole, type MemberCommand } from '@concordat/guards';
 import { digest, epoch, memberIndex, sequence, toBase64Url, view } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Load } from './testing/load';
 import { type MemberProcess, Swarm } from './testing/swarm';
 import { settledSequence } from './testing/swarm-checks';
 import { CompromisedGuard } from './testing/compromised-guard';
-import { until } from './testing/until';
 
 /** The longest pause in decisions that a compromised guard may cause. */
 const GAP_MAX_MS = 10_000;
@@ -58,15 +58,13 @@ describe('a compromised guard service', () => {
   /** Waits for more decisions. Fails if the swarm paused for too long, or if the attack had a lasting effect. */
   async function expectUnharmed(): Promise<void> {
     const before = load.acknowledged.length;
-    await until('the swarm decides on', 60_000, () =>
-      Promise.resolve(load.acknowledged.length >= before + DECISIONS ? true : undefined),
-    );
+    await until('the swarm decides on', () => load.acknowledged.length >= before + DECISIONS);
     await load.stop();
     const times = load.acknowledged.map(({ at }) => at).sort((a, b) => a - b);
     const gaps = times.slice(1).map((at, index) => at - (times[index] ?? at));
     expect(Math.max(...gaps)).toBeLessThan(GAP_MAX_MS);
     // All members must have the same history at the same sequence.
-    await settledSequence(swarm, 30_000);
+    await settledSequence(swarm);
     const states = await Promise.all(swarm.members.map((member) => member.get('/api/v1/cluster/status')));
     for (const { body } of states) {
       expect(body).toMatchObject({ epoch: 0, total_nodes: 4, byzantine_threshold: 1, quorum: 3, byzantine_nodes: 0 });
@@ -118,9 +116,9 @@ describe('a compromised guard service', () => {
         const now = { since: Date.now(), seen: Date.now(), over: false };
         thief.report({ ...threat, ...now, certainty: 'proven', proofs: ['a'.repeat(64)] });
       }
-      await until('it was heard', 20_000, async () => {
+      await until('it was heard', async () => {
         const { body } = await orchestrator.get('/api/v1/protection');
-        return (body['security'] as { threat_level: string }).threat_level === 'critical' ? true : undefined;
+        return (body['security'] as { threat_level: string }).threat_level === 'critical';
       });
       await expectUnharmed();
       await thief.close();

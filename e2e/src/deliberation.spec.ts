@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { verifyBallotPaper, verifyBallotText, voteFor } from '@concordat/client';
 import { signatureSuite, verifierPrimitives } from '@concordat/crypto';
 import { ballotCastBytes, toBase64Url } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { Swarm, type Answer } from './testing/swarm';
-import { until } from './testing/until';
 
 const suite = signatureSuite('ed25519');
 const WAIT_MS = 60_000;
@@ -88,7 +88,7 @@ describe('open ballots', () => {
 
       const seen = await Promise.all(
         [0, 3].map((member) =>
-          until(`the outcome at member ${String(member)}`, WAIT_MS, async () => {
+          until(`the outcome at member ${String(member)}`, async () => {
             const { body } = await swarm.member(member).get(path);
             return body['status'] === 'tallied' ? body : undefined;
           }),
@@ -122,7 +122,7 @@ describe('open ballots', () => {
       const why = { status: 'rejected', reason: 'not approved by node-2', missing: ['node-2'] };
       expect(rejected).toMatchObject(why);
       const id = encodeURIComponent(String(rejected['proposal_id']));
-      const told = await until('another member tells of it', WAIT_MS, async () => {
+      const told = await until('another member tells of it', async () => {
         const answer = await swarm.member(3).get(`/api/v1/consensus/${id}`);
         return answer.body['status'] === 'active' ? undefined : answer.body;
       });

@@ -1,8 +1,8 @@
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { HEADER_BYTES, PACKED_VERSION, subjectsOf, WIRE_VERSION } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { metric } from './testing/metrics';
 import { Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 /** Returns a value with repetitive text, which compresses well. */
 const wordy = (n: number): unknown => ({ n, notes: 'temperature pressure humidity '.repeat(20) });
@@ -55,7 +55,7 @@ describe('a swarm in which two of four members use the `edge` profile', () => {
       const value = wordy(n);
       const { proposal_id: id } = await member.decide(value);
       for (const other of swarm.members) {
-        await until(`${other.name} has it`, 10_000, async () => {
+        await until(`${other.name} has it`, async () => {
           const { body } = await other.get(`/api/v1/consensus/${String(id)}`);
           return body['status'] === 'decided' && JSON.stringify(body['decided_value']) === JSON.stringify(value)
             ? body
@@ -90,7 +90,7 @@ describe('a swarm in which two of four members use the `edge` profile', () => {
       bus.publish(sample.subject, announcing(600_000));
       bus.publish(sample.subject, garbage);
     }
-    await until('all are counted', 10_000, async () => {
+    await until('all are counted', async () => {
       const now = await count();
       const others = swarm.members.map(({ name }, i) => [name, i] as const).filter(([name]) => name !== sender);
       const grown = others.every(([, i]) => {
@@ -108,7 +108,7 @@ describe('a swarm in which two of four members use the `edge` profile', () => {
     for (let n = 0; n < 20; n++) await swarm.member(n % 3).decide(wordy(200 + n));
     const goal = await executed(swarm.member(0));
     away.start();
-    await until('it has what was decided', 20_000, async () => ((await executed(away)) >= goal ? true : undefined));
+    await until('it has what was decided', async () => ((await executed(away)) >= goal ? true : undefined));
     await away.healthy();
     await away.decide(wordy(300));
   });

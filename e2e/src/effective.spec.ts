@@ -1,9 +1,8 @@
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { metric } from './testing/metrics';
 import { Swarm } from './testing/swarm';
 import { settledSequence } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 const EFFECTIVE_MAX_MS = 1_000;
 const CHANGES = 7;
@@ -23,13 +22,14 @@ describe('an idle swarm of four with default settings', () => {
     const sums = (): Promise<number[]> =>
       Promise.all(swarm.members.map((member) => metric(member, 'consensus_epoch_change_seconds_sum')));
     for (let epoch = 1; epoch <= CHANGES; epoch++) {
-      await settledSequence(swarm, 20_000);
+      await settledSequence(swarm);
       const [slower, before] = [busyness(), await sums()];
       const wish = { kind: 'reputation', node_id: 'node-1', behavior_score: epoch % 2, reason: 'test' } as const;
       expect(await changes.ask(swarm.member(0), wish)).toMatchObject({ status: 200, body: { effective_epoch: epoch } });
       for (const member of swarm.members)
-        await until(`${member.name} is in epoch ${String(epoch)}`, 20_000, async () =>
-          (await metric(member, 'consensus_epoch_change_seconds_count')) === epoch ? true : undefined,
+        await until(
+          `${member.name} is in epoch ${String(epoch)}`,
+          async () => (await metric(member, 'consensus_epoch_change_seconds_count')) === epoch,
         );
       const after = await sums();
       busy.push((slower + busyness()) / 2);

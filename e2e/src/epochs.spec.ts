@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { createClientSigner, createKeyFile, nativeHash, signatureSuite, type KeyPair } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { approve, encodeSystemRequest, millis, subjectsOf } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
 import { type MemberProcess, ROOT, Swarm } from './testing/swarm';
 import { settledSequence } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 const CLI = join(ROOT, 'dist/apps/cli/main.cjs');
 const suite = signatureSuite('ed25519');
@@ -17,19 +17,19 @@ const json = (bytes: Uint8Array): Record<string, unknown> =>
 
 /** Waits until a member's health response contains the expected fields. */
 const says = (member: MemberProcess, expected: Record<string, unknown>): Promise<true> =>
-  until(`${member.name} says ${JSON.stringify(expected)}`, 20_000, async () => {
+  until(`${member.name} says ${JSON.stringify(expected)}`, async () => {
     const { body } = await member.get('/api/v1/health');
-    return Object.entries(expected).every(([field, value]) => body[field] === value) ? true : undefined;
+    return Object.entries(expected).every(([field, value]) => body[field] === value);
   });
 
 /** Waits for a decision whose certificate contains the given member's vote. */
 const commits = (swarm: Swarm, name: string): Promise<true> =>
-  until(`${name} is among those who commit`, 20_000, async () => {
+  until(`${name} is among those who commit`, async () => {
     // A member that requests a view change stops voting. If no other member joins that view change, the member resumes
     // voting only when no proposal is pending. So do not propose until it has resumed.
     const { body } = await swarm.named(name).get('/api/v1/health');
     if (body['current_phase'] === 'view-change') throw new Error(`${name} asks for another view`);
-    return signersOf(await swarm.named(name).decide('count me')).includes(name) ? true : undefined;
+    return signersOf(await swarm.named(name).decide('count me')).includes(name);
   });
 
 describe('membership changes across epochs', () => {
@@ -115,15 +115,15 @@ describe('membership changes across epochs', () => {
     const observer = await swarm.add('node-9');
     observer.start();
     await says(observer, { epoch: 1, votes: false });
-    await settledSequence(swarm, 20_000);
+    await settledSequence(swarm);
     expect(await observer.post('/api/v1/propose', { value: 1 })).toMatchObject({
       status: 503,
       body: { error: { code: 'NOT_A_MEMBER' } },
     });
     const decided = await swarm.member(0).decide('seen by all');
-    await until('the observer tells of it', 10_000, async () => {
+    await until('the observer tells of it', async () => {
       const { body } = await observer.get(`/api/v1/consensus/${String(decided['proposal_id'])}`);
-      return body['status'] === 'decided' ? true : undefined;
+      return body['status'] === 'decided';
     });
     const metrics = await (await fetch(`${observer.url}/metrics`)).text();
     const sent = (kind: string): number =>
@@ -237,9 +237,9 @@ describe('membership changes across epochs', () => {
     try {
       let out = '';
       child.stdout.on('data', (bytes: Buffer) => (out += bytes.toString('utf8')));
-      const ready = await until('the node votes', 40_000, () => {
+      const ready = await until('the node votes', () => {
         const line = out.split('\n').find((text) => text.includes('"ready"'));
-        return Promise.resolve(line === undefined ? undefined : (JSON.parse(line) as { node_id: string; url: string }));
+        return line === undefined ? undefined : (JSON.parse(line) as { node_id: string; url: string });
       });
       expect(ready.node_id).toBe('node-6');
       const health = (await (await fetch(`${ready.url}/api/v1/health`)).json()) as Record<string, unknown>;

@@ -1,21 +1,20 @@
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { signersOf } from './testing/certificates';
 import { expectAllThere, Load } from './testing/load';
 import { Swarm } from './testing/swarm';
 import { logOnDisk, oneLog, settledSequence } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 /** Waits until the clients have received more than the given number of decisions. */
 const loaded = (load: Load, decisions: number): Promise<true> =>
-  until('load runs', 20_000, () => Promise.resolve(load.acknowledged.length > decisions ? true : undefined));
+  until('load runs', () => load.acknowledged.length > decisions);
 
 /** Kills a member while clients propose at other members. Returns the milliseconds until decisions resume. */
 async function gapAfterKill(swarm: Swarm, index: number, load: Load): Promise<number> {
   const killedAt = Date.now();
   await swarm.member(index).end('SIGKILL');
   const before = load.acknowledged.length;
-  const next = await until('decisions go on', 10_000, () =>
-    Promise.resolve(load.acknowledged.slice(before).find((each) => each.at > killedAt + 100)),
+  const next = await until('decisions go on', () =>
+    load.acknowledged.slice(before).find((each) => each.at > killedAt + 100),
   );
   return next.at - killedAt;
 }
@@ -25,10 +24,14 @@ async function longestGap(swarm: Swarm, index: number, load: Load, ms: number): 
   const from = Date.now();
   const before = load.acknowledged.length;
   await swarm.member(index).end('SIGKILL');
-  const since = await until('decisions go on', 10_000 + ms, () => {
-    const times = load.acknowledged.slice(before).map(({ at }) => at);
-    return Promise.resolve((times.at(-1) ?? 0) > from + ms ? times : undefined);
-  });
+  const since = await until(
+    'decisions go on',
+    () => {
+      const times = load.acknowledged.slice(before).map(({ at }) => at);
+      return (times.at(-1) ?? 0) > from + ms ? times : undefined;
+    },
+    10_000 + ms,
+  );
   return Math.max(...since.map((at, place) => at - (since[place - 1] ?? from)));
 }
 
@@ -53,13 +56,13 @@ describe('member crashes', () => {
     expect(await gapAfterKill(swarm, leader, load)).toBeLessThan(2000 * busyness());
     swarm.member(leader).start();
     await swarm.member(leader).healthy();
-    await until('the restarted member votes again', 20_000, async () => {
+    await until('the restarted member votes again', async () => {
       const decided = await others[0]?.decide('does it vote?');
       return decided !== undefined && signersOf(decided).includes(`node-${String(leader)}`) ? true : undefined;
     });
     await load.stop();
     // A member can execute a decision later than the member that acknowledged it.
-    await settledSequence(swarm, 10_000);
+    await settledSequence(swarm);
     await Promise.all(swarm.members.map((member) => expectAllThere(member, load.acknowledged.slice(-200))));
     await expectAllThere(swarm.member(leader), load.acknowledged);
   });
@@ -71,10 +74,10 @@ describe('member crashes', () => {
     for (const _ of [1, 2]) {
       const leader = await swarm.leader(6);
       await swarm.member(leader).end('SIGKILL');
-      const decided = await until('decisions go on', 15_000, () => witness.decide({ after: leader }));
+      const decided = await until('decisions go on', () => witness.decide({ after: leader }));
       expect(signersOf(decided)).not.toContain(`node-${String(leader)}`);
     }
-    const lost = await until('both are missed', 10_000, async () => {
+    const lost = await until('both are missed', async () => {
       const { body } = await witness.get('/api/v1/cluster/status');
       return body['healthy_nodes'] === 5 ? body : undefined;
     });
@@ -95,7 +98,7 @@ describe('member crashes', () => {
       // While the next member is frozen, a quorum requires the vote of the restarted member.
       const other = swarm.member((index + 1) % swarm.members.length);
       other.freeze();
-      const decided = await until('decisions need its vote', 10_000, () =>
+      const decided = await until('decisions need its vote', () =>
         swarm.member((index + 2) % swarm.members.length).decide({ after: member.name }),
       );
       expect(signersOf(decided)).toContain(member.name);
@@ -104,7 +107,7 @@ describe('member crashes', () => {
     await load.stop();
     console.log(`longest time without a decision, in ms: ${gaps.join(', ')}`);
     expect(Math.max(...gaps)).toBeLessThan(2000 * busyness());
-    await settledSequence(swarm, 10_000);
+    await settledSequence(swarm);
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged.slice(-200));
     await expectAllThere(swarm.member(0), load.acknowledged);
     await Promise.all(swarm.members.map((member) => member.end('SIGTERM')));
@@ -132,20 +135,20 @@ describe.each(['pbft', 'hotstuff'] as const)('loss of the quorum, with %s', (eng
     }
     for (const member of swarm.members) member.start();
     await swarm.healthy();
-    await until('decisions go on', 15_000, () => swarm.member(2).decide('after'));
+    await until('decisions go on', () => swarm.member(2).decide('after'));
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   });
 
   it('a member rejects proposals while two of four are down, and decides again when they return', async () => {
     await swarm.member(0).decide('before');
     await Promise.all([1, 2].map((index) => swarm.member(index).end('SIGKILL')));
-    await until('node-3 says partitioned', 10_000, async () => {
+    await until('node-3 says partitioned', async () => {
       const { body } = await swarm.member(3).get('/api/v1/health');
-      return body['status'] === 'partitioned' ? true : undefined;
+      return body['status'] === 'partitioned';
     });
     expect((await swarm.member(3).post('/api/v1/propose', { value: 1 })).status).toBe(503);
     for (const index of [1, 2]) swarm.member(index).start();
     await swarm.healthy();
-    await until('decisions go on', 15_000, () => swarm.member(3).decide('after'));
+    await until('decisions go on', () => swarm.member(3).decide('after'));
   });
 });

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { concordatIn } from './testing/command-line';
 import { metric } from './testing/metrics';
 import { SmallDisk } from './testing/small-disk';
 import { type MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const CHECKPOINT_INTERVAL = 8;
 
@@ -31,10 +31,14 @@ describe('a member whose disk is full', () => {
     const value = 'x'.repeat(65_000);
     const hasSecondFile = (member: MemberProcess): boolean =>
       readdirSync(dataOf(member)).filter((name) => name.startsWith('decisions-')).length > 1;
-    await until('a second file of decisions', 120_000, async () => {
-      await Promise.all(Array.from({ length: 16 }, () => first.decide(value)));
-      return swarm.members.every(hasSecondFile) || undefined;
-    });
+    await until(
+      'a second file of decisions',
+      async () => {
+        await Promise.all(Array.from({ length: 16 }, () => first.decide(value)));
+        return swarm.members.every(hasSecondFile);
+      },
+      120_000,
+    );
     for (let index = 0; index < 3 * CHECKPOINT_INTERVAL; index++) await first.decide(index);
   }, 400_000);
   afterAll(async () => {
@@ -54,17 +58,17 @@ describe('a member whose disk is full', () => {
 
   async function fillUntilExit(member: MemberProcess, disk: SmallDisk): Promise<void> {
     const exits = member.unexpectedExits.length;
-    await until(`the exit of ${member.name}`, 30_000, async () => {
+    await until(`the exit of ${member.name}`, async () => {
       disk.fill();
       await swarm.member(0).decide('x'.repeat(5_000));
-      return member.unexpectedExits.length > exits || undefined;
+      return member.unexpectedExits.length > exits;
     });
     expect(member.log().trim().split('\n').at(-1)).toContain(`concordat prune --data-dir ${disk.path}`);
     disk.fill();
   }
 
   async function expectRecovery(member: MemberProcess): Promise<void> {
-    await until(`${member.name} ready`, 30_000, async () => (await member.get('/readyz')).status === 200 || undefined);
+    await until(`${member.name} ready`, async () => (await member.get('/readyz')).status === 200);
     expect((await member.get(`/api/v1/consensus/${oldest}`)).body).toMatchObject({ error: { code: 'PRUNED' } });
     expect(member.log()).not.toContain('has lost');
   }
@@ -94,7 +98,7 @@ describe('a member whose disk is full', () => {
     member.start({ RETAIN_SEQUENCES: '1' });
     await expectRecovery(member);
     await swarm.member(1).end('SIGTERM');
-    await until('a decision that needs both votes', 60_000, () => member.decide('after'));
+    await until('a decision that needs both votes', () => member.decide('after'));
     expect((await swarm.member(0).get('/api/v1/health')).body['byzantine_nodes']).toEqual([]);
   }, 200_000);
 });

@@ -5,10 +5,10 @@ import { promisify } from 'node:util';
 import { createKeyFile, nativeHash, signatureSuite } from '@concordat/crypto';
 import { NoteWriter } from '@concordat/guards';
 import { swarmId, toBase64Url } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { sequenceOf } from './testing/certificates';
 import { CLI, type CommandResult, concordatIn } from './testing/command-line';
 import { type MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 jest.setTimeout(240_000);
 
@@ -38,17 +38,13 @@ async function approveTwice(...args: string[]): Promise<void> {
 }
 
 const healthHas = (guard: MemberProcess, field: string, value: string): Promise<true> =>
-  until(
-    `${field} of ${guard.name} is ${value}`,
-    WAIT_MS,
-    async () => (await guard.get('/health')).body[field] === value || undefined,
-  );
+  until(`${field} of ${guard.name} is ${value}`, async () => (await guard.get('/health')).body[field] === value);
 
 async function expectWitnessed(guard: MemberProcess): Promise<void> {
   const decided = sequenceOf(await swarm.member(0).decide('value'));
-  await until(`the members witness ${guard.name}`, WAIT_MS, async () => {
+  await until(`the members witness ${guard.name}`, async () => {
     const { witnessed } = (await guard.get('/api/v1/log/status')).body as { witnessed?: { sequence: number } };
-    return (witnessed?.sequence ?? 0) > decided || undefined;
+    return (witnessed?.sequence ?? 0) > decided;
   });
   const witnesses = swarm.members.flatMap(({ url }) => ['--witness', url]);
   expect(await run('log', 'export', file('log.json'), '--server', guard.url, ...witnesses)).toMatchObject({
@@ -107,9 +103,9 @@ it('`override release` is rejected for a member that is not isolated', async () 
 
 it('the audit log names the operators that approved a change', async () => {
   const tail = [CLI, 'log', 'tail', '--limit', '100', '--server', logger.url];
-  await until('the change is logged', WAIT_MS, async () => {
+  await until('the change is logged', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, tail);
-    return /approved by the operators second, operator-1: override.*minimal/.test(stdout) || undefined;
+    return /approved by the operators second, operator-1: override.*minimal/.test(stdout);
   });
 });
 
@@ -123,9 +119,9 @@ it('operators appoint, renew and dismiss a running guard that has no appointment
   await approveTwice('appoint', '--role', 'memory-logger', '--node-id', 'late', key, '--until', '2998-01-01');
   await expectWitnessed(late);
   await approveTwice('guard', 'renew', 'late', '--until', '2999-01-01');
-  await until('the metric shows the new end', WAIT_MS, async () => {
+  await until('the metric shows the new end', async () => {
     const metrics = await (await fetch(`${late.url}/metrics`)).text();
-    return metrics.includes(` ${Date.parse('2999-01-01') / 1_000}\n`) || undefined;
+    return metrics.includes(` ${Date.parse('2999-01-01') / 1_000}\n`);
   });
   await approveTwice('guard', 'dismiss', 'late');
   await healthHas(late, 'status', 'unappointed');

@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as dial, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { connect, type NatsConnection } from 'nats';
 import { WebSocket } from 'ws';
 import { Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 const TOKENS = { planner: 'a-planner', eye: 'an-eye' } as const;
 const FLOOD = 400;
@@ -57,7 +57,7 @@ describe('a member with misbehaving clients', () => {
     ((await response.json()) as { readonly error: { readonly code: string } }).error.code;
   /** Asserts that a well-behaved client is served within a second, despite the other clients. */
   async function servesOthers(): Promise<void> {
-    const answer = await until('a decision for somebody else', 5_000, async () => {
+    const answer = await until('a decision for somebody else', async () => {
       const reply = await bus.request('bft.e2e.api.propose', JSON.stringify({ value: 'fine', wait: true }), {
         timeout: 1_000,
       });
@@ -171,7 +171,7 @@ describe('a member with misbehaving clients', () => {
     await servesOthers();
     expect((await Promise.all(asked)).length).toBe(20 * FLOOD);
     // The member must delay frames that exceed the per-second limit, and must not drop them.
-    await until('every frame is answered', 20_000, () => Promise.resolve(answered === FLOOD || undefined));
+    await until('every frame is answered', () => answered === FLOOD);
     expect(residentMb() - before).toBeLessThan(GROWTH_MB_MAX);
     await servesOthers();
   });

@@ -1,9 +1,8 @@
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { SUBJECT_KINDS, subjectsOf } from '@concordat/protocol';
-import { scaledTimeouts } from './testing/busyness';
+import { until } from '@concordat/until';
 import { Swarm } from './testing/swarm';
 import { leakedKeys } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 const json = (bytes: Uint8Array): Record<string, unknown> =>
   JSON.parse(Buffer.from(bytes).toString('utf8')) as Record<string, unknown>;
@@ -23,7 +22,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
   let bus: NatsBus;
 
   beforeAll(async () => {
-    swarm = await Swarm.start({ engine, environment: scaledTimeouts() });
+    swarm = await Swarm.start({ engine });
     bus = await connectBus({ url: swarm.nats.url, name: 'e2e' });
   });
 
@@ -45,7 +44,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
     expect(body['proposal_id']).toMatch(new RegExp(`^node-1:${String(first)}:\\d+$`));
     expect(typeof body['estimated_time_ms']).toBe('number');
     for (const member of swarm.members) {
-      const decided = await until('decided everywhere', 5_000, async () => {
+      const decided = await until('decided everywhere', async () => {
         const answer = await member.get(`/api/v1/consensus/${String(body['proposal_id'])}`);
         return answer.body['status'] === 'decided' ? answer.body : undefined;
       });
@@ -99,9 +98,9 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
     expect(proposed).toMatchObject({ status: 'decided', decided_value: 7 });
     // Any member may respond to the requests below, and a member can learn of the decision later than the first one.
     for (const member of swarm.members)
-      await until('decided everywhere', 10_000, async () => {
+      await until('decided everywhere', async () => {
         const { body } = await member.get(`/api/v1/consensus/${String(proposed['proposal_id'])}`);
-        return body['status'] === 'decided' ? true : undefined;
+        return body['status'] === 'decided';
       });
     expect(await ask(subjects.api('health', 'node-3'), {})).toMatchObject({ node_id: 'node-3' });
     expect(await ask(subjects.api('consensus'), { proposal_id: proposed['proposal_id'] })).toMatchObject({
@@ -147,7 +146,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
       new Uint8Array(500_000).fill(1),
     ];
     for (const subject of subjects) for (const payload of payloads) bus.publish(subject, payload);
-    const counted = await until('refusals are counted', 10_000, async () => {
+    const counted = await until('refusals are counted', async () => {
       const metrics = await (await fetch(`${swarm.member(0).url}/metrics`)).text();
       const total = metrics
         .split('\n')

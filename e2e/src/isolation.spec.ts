@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { readKeyFile, verifierPrimitives } from '@concordat/crypto';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { subjectsOf, type Committee, type EngineName, type View } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { sequenceOf, signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
 import { concordat } from './testing/command-line';
@@ -9,7 +10,6 @@ import { Liar } from './testing/liar';
 import { metric } from './testing/metrics';
 import { type MemberProcess, Swarm } from './testing/swarm';
 import { epochsOf } from './testing/swarm-checks';
-import { until } from './testing/until';
 import { VotingLiar } from './testing/voting-liar';
 
 interface Entry {
@@ -64,9 +64,9 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
     const at = Number(body['executed_sequence']) + 4;
     if (engine === 'pbft') liar.equivocate(epochs.newest, at, 1);
     else liar.equivocateAbove(epochs.newest, await metric(swarm.member(0), 'consensus_view'), at);
-    await until(`${name} is proven to lie in epoch ${String(epoch)}`, 20_000, async () => {
+    await until(`${name} is proven to lie in epoch ${String(epoch)}`, async () => {
       const found = await Promise.all([0, 1].map((index) => proofsAt(swarm.member(index), `?node_id=${name}`)));
-      return found.every((proofs) => proofs.some((proof) => proof.epoch === epoch)) ? true : undefined;
+      return found.every((proofs) => proofs.some((proof) => proof.epoch === epoch));
     });
     // A member's votes do not count in the views in which it equivocated, so advance past those views. Otherwise a
     // second Byzantine member could lose its votes in the same views, and no quorum could form.
@@ -76,7 +76,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
 
   async function isInForce(epoch: number, isolated: readonly string[]): Promise<void> {
     for (const member of swarm.members)
-      await until(`${member.name} is in epoch ${String(epoch)}`, 20_000, async () => {
+      await until(`${member.name} is in epoch ${String(epoch)}`, async () => {
         const { body } = await member.get('/api/v1/cluster/status');
         if (body['epoch'] !== epoch) return undefined;
         const nodes = body['node_statuses'] as { node_id: string; isolated: boolean }[];
@@ -92,7 +92,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
    * three sequences after the last decided block. Returns the leader.
    */
   const idleLeader = (liar: VotingLiar, committee: Committee, decided: number): Promise<number> =>
-    until('the newest block is certified', 20_000, async () => {
+    until('the newest block is certified', async () => {
       const views = await Promise.all([0, 1, 2].map((index) => metric(swarm.member(index), 'consensus_view')));
       const newest = Math.max(...views);
       return liar.votedFor.has(decided + 3) && newest > liar.votedIn ? committee.leaderOf(newest as View) : undefined;
@@ -111,12 +111,12 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
       const before = await left();
       swarm.member(leader).freeze();
       const asked = witnesses[0]?.post('/api/v1/propose', { value: 'lead me' });
-      await until('the others leave the view', 30_000, async () =>
-        (await left()).every((count, index) => count > (before[index] ?? 0)) ? true : undefined,
+      await until('the others leave the view', async () =>
+        (await left()).every((count, index) => count > (before[index] ?? 0)),
       );
       swarm.member(leader).thaw();
       expect(await asked).toMatchObject({ status: 200 });
-      const seen = await until('a later view has a leader', 30_000, async () => {
+      const seen = await until('a later view has a leader', async () => {
         const { body } = await (witnesses[0] ?? swarm.member(0)).get('/api/v1/health');
         return body['current_phase'] === 'idle' && body['leader_node'] !== swarm.member(leader).name
           ? String(body['leader_node'])
@@ -189,7 +189,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
     const votedBefore = liar.votedFor.size;
     const { body } = await swarm.member(leader).post('/api/v1/propose', { value: 'who votes?' });
     const id = String(body['proposal_id']);
-    await until('everybody has voted who can, and nothing came of it', 20_000, async () => {
+    await until('everybody has voted who can, and nothing came of it', async () => {
       const answers = await Promise.all(awake.map((member) => member.get(`/api/v1/why?proposal_id=${id}`)));
       const weights = answers.map(({ body: why }) => (why['have'] as { weight: number }).weight);
       const needs = answers.map(({ body: why }) => why['need']);
@@ -197,7 +197,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
     });
     expect((await swarm.member(leader).get(`/api/v1/consensus/${id}`)).body['status']).toBe('active');
     swarm.member(frozen).thaw();
-    const decided = await until('it is decided with the third', 30_000, async () => {
+    const decided = await until('it is decided with the third', async () => {
       const { body: answer } = await swarm.member(leader).get(`/api/v1/consensus/${id}`);
       return answer['status'] === 'decided' ? answer : undefined;
     });
@@ -219,8 +219,8 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
         body: { status: 'effective', effective_epoch: 2 },
       });
       await isInForce(2, []);
-      await until('it is among those who commit', 20_000, async () =>
-        signersOf(await swarm.named(LIAR).decide('count me')).includes(LIAR) ? true : undefined,
+      await until('it is among those who commit', async () =>
+        signersOf(await swarm.named(LIAR).decide('count me')).includes(LIAR),
       );
       expect((await proofsAt(swarm.member(0), `?node_id=${LIAR}`)).map(({ epoch }) => epoch)).not.toContain(2);
       expect(await cli('isolate', '--node-id', LIAR)).toMatchObject({

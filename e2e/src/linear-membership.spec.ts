@@ -1,3 +1,4 @@
+import { until } from '@concordat/until';
 import { signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
 import { expectAllThere, Load } from './testing/load';
@@ -5,7 +6,6 @@ import { metric } from './testing/metrics';
 import { shapeOf } from './testing/shape';
 import { Swarm } from './testing/swarm';
 import { decidedAt, logOnDisk, oneLog, settledSequence, tookOver } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 describe('a HotStuff swarm with BLS aggregate certificates', () => {
   let swarm: Swarm;
@@ -24,26 +24,26 @@ describe('a HotStuff swarm with BLS aggregate certificates', () => {
     const changes = new Changes(swarm);
     const witness = swarm.member(1);
     load = new Load([swarm.member(0), witness], 1);
-    await until('the swarm is further than a checkpoint and the gap', 30_000, async () =>
-      (await metric(witness, 'consensus_executed_sequence')) > 80 ? true : undefined,
+    await until(
+      'the swarm is further than a checkpoint and the gap',
+      async () => (await metric(witness, 'consensus_executed_sequence')) > 80,
     );
     const joined = await swarm.add('node-4');
     joined.start();
-    await until('the new member takes over a state', 20_000, async () =>
-      (await metric(joined, 'consensus_snapshots_installed_total')) > 0 ? true : undefined,
+    await until(
+      'the new member takes over a state',
+      async () => (await metric(joined, 'consensus_snapshots_installed_total')) > 0,
     );
     expect(await shapeOf(swarm, await changes.join(witness, joined))).toEqual({ epoch: 1, n: 5, f: 1, quorum: 4 });
-    await until('the new member votes', 20_000, async () =>
-      signersOf(await witness.decide('does it vote?')).includes('node-4') ? true : undefined,
+    await until('the new member votes', async () =>
+      signersOf(await witness.decide('does it vote?')).includes('node-4'),
     );
     const left = await changes.leave(witness, 'node-3');
     expect(await shapeOf(swarm, left)).toEqual({ epoch: 2, n: 4, f: 1, quorum: 3 });
     const before = load.acknowledged.length;
-    await until('decisions go on', 10_000, () =>
-      Promise.resolve((load?.acknowledged.length ?? 0) > before + 5 ? true : undefined),
-    );
+    await until('decisions go on', () => (load?.acknowledged.length ?? 0) > before + 5);
     await load.stop();
-    await settledSequence(swarm, 10_000);
+    await settledSequence(swarm);
     for (const index of [0, 2]) await expectAllThere(swarm.member(index), load.acknowledged);
     const [all = [], later = []] = await Promise.all([0, 4].map((index) => decidedAt(swarm, swarm.member(index))));
     expect(later.length).toBeGreaterThan(5);

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { connect } from '@concordat/client';
+import { until } from '@concordat/until';
 import { WebSocket } from 'ws';
 import { concordatIn } from './testing/command-line';
 import { LockedSwarm } from './testing/locked-swarm';
 import { SWARM } from './testing/provisioned';
-import { until } from './testing/until';
 
 describe('a swarm with TLS and broker authentication', () => {
   let swarm: LockedSwarm;
@@ -53,7 +53,7 @@ describe('a swarm with TLS and broker authentication', () => {
     await client.close();
     const files = ['--nkey', brokerFiles.nkeyFile, '--nats-ca', brokerFiles.caFile];
     const asked = ['req', `bft.${SWARM}.api.cluster.status`, '{}', '--nats', locked.natsUrl, ...files];
-    await until('all four are healthy', 20_000, async () => {
+    await until('all four are healthy', async () => {
       const { exitCode, body } = await concordatIn({}, ...asked);
       return exitCode === 0 && body['total_nodes'] === 4 && body['healthy_nodes'] === 4 ? true : undefined;
     });
@@ -63,9 +63,7 @@ describe('a swarm with TLS and broker authentication', () => {
     const operator = await swarm.provisioned.connect('operator');
     const { streams } = await operator.connection.jetstreamManager();
     for (const name of [`decisions_${SWARM}`, `security_${SWARM}`])
-      await until(`${name} holds something`, 20_000, async () =>
-        (await streams.info(name)).state.messages > 0 ? true : undefined,
-      );
+      await until(`${name} holds something`, async () => (await streams.info(name)).state.messages > 0);
     await operator.close();
     for (const running of swarm.processes)
       expect([running.name, running.log().match(/.*permission.*/gi)]).toEqual([running.name, null]);

@@ -1,14 +1,13 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { readKeyFile, verifierPrimitives } from '@concordat/crypto';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { Liar } from './testing/liar';
 import { expectAllThere, Load } from './testing/load';
 import { shapeOf } from './testing/shape';
 import { type Answer, Swarm } from './testing/swarm';
 import { decidedAt, epochsOf, logOnDisk, oneLog, settledSequence } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 /**
  * The checkpoint interval, in sequences. A membership change takes effect within three intervals (the voting window
@@ -68,13 +67,11 @@ describe('a swarm that grows and shrinks', () => {
     ] as const;
     for (const [index, f] of rows)
       shapes.push(await shapeOf(swarm, await changes.leave(swarm.member(index % 3), `node-${String(index)}`, f)));
-    await until('decisions go on', 10_000, () =>
-      Promise.resolve(load.acknowledged.length > grown + 20 ? true : undefined),
-    );
+    await until('decisions go on', () => load.acknowledged.length > grown + 20);
     for (const index of [0, 1, 2]) {
-      await until(`node-${String(index)} has a proof in this epoch too`, 10_000, async () => {
+      await until(`node-${String(index)} has a proof in this epoch too`, async () => {
         const { body } = await swarm.member(index).get('/api/v1/health');
-        return JSON.stringify(body['byzantine_nodes']) === JSON.stringify([BYZANTINE]) ? true : undefined;
+        return JSON.stringify(body['byzantine_nodes']) === JSON.stringify([BYZANTINE]);
       });
     }
     await load.stop();
@@ -89,7 +86,7 @@ describe('a swarm that grows and shrinks', () => {
     ]);
     expect(liar.sent).toBeGreaterThan(100);
     expect(grown).toBeGreaterThan(20);
-    await settledSequence(swarm, 20_000);
+    await settledSequence(swarm);
     for (const index of [0, 1, 2, 3]) await expectAllThere(swarm.member(index), load.acknowledged);
     const told = await Promise.all([0, 4].map((index) => decidedAt(swarm, swarm.member(index))));
     expect(told[1]).toEqual(told[0]);
@@ -101,7 +98,7 @@ describe('a swarm that grows and shrinks', () => {
   it(`applies a join or leave within ${String(EFFECTIVE_MAX_MS)} ms when idle (median)`, async () => {
     const took: Record<string, number> = {};
     const measured = async (what: string, act: () => Promise<Answer>): Promise<void> => {
-      await settledSequence(swarm, 10_000);
+      await settledSequence(swarm);
       const before = busyness();
       const from = performance.now();
       const answer = await act();
@@ -114,7 +111,7 @@ describe('a swarm that grows and shrinks', () => {
     const join = async (index: number): Promise<void> => {
       const node = await swarm.add(`node-${String(index)}`);
       node.start();
-      await until(`${node.name} follows`, 20_000, async () => {
+      await until(`${node.name} follows`, async () => {
         const { body } = await node.get('/api/v1/health');
         return body['status'] !== 'partitioned' && body['epoch'] === 6 + Object.keys(took).length ? true : undefined;
       });
@@ -132,7 +129,7 @@ describe('a swarm that grows and shrinks', () => {
   });
 
   it('ends with the same log at all members, and no unexpected process exit', async () => {
-    await settledSequence(swarm, 10_000);
+    await settledSequence(swarm);
     expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
     await Promise.all(swarm.members.map((member) => member.end('SIGTERM')));
     const logs = await Promise.all(swarm.members.map((member) => logOnDisk(swarm, member)));

@@ -1,14 +1,11 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { until } from '@concordat/until';
 import { CLI } from './testing/command-line';
-import { freePort } from './testing/free-port';
+import { freePort, withFreePorts } from './testing/free-port';
 import { natsServerBinary } from './testing/swarm';
-import { until } from './testing/until';
-
-const START_MS = 60_000;
 
 describe('CLI discovery of local swarms', () => {
   const home = mkdtempSync(join(tmpdir(), 'concordat-named-'));
@@ -34,23 +31,13 @@ describe('CLI discovery of local swarms', () => {
 
   async function up(cwd: string, ...args: string[]): Promise<{ child: ChildProcess; said: string; nats: string }> {
     const natsPort = await freePort();
-    const ports = [
-      '--port',
-      randomInt(15_000, 30_000),
-      '--nats-port',
-      natsPort,
-      '--guards-port',
-      randomInt(10_000, 15_000),
-    ];
-    const child = spawn(process.execPath, [CLI, 'up', '--nodes', '1', ...ports.map(String), ...args], { cwd, env });
+    const all = await withFreePorts(['--nats-port', String(natsPort), ...args]);
+    const child = spawn(process.execPath, [CLI, 'up', '--nodes', '1', ...all], { cwd, env });
     children.push(child);
     let said = '';
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => (said += text));
-    await until('up is ready, or ends', START_MS, () =>
-      Promise.resolve(/Stop it from|^concordat: /m.exec(said) ?? undefined),
-    );
-    if (/port \d+ is in use/.test(said)) return up(cwd, ...args);
+    await until('up is ready, or ends', () => /Stop it from|^concordat: /m.exec(said) ?? undefined);
     expect(said).toContain('is up');
     return { child, said, nats: `nats://127.0.0.1:${natsPort}` };
   }
@@ -63,9 +50,7 @@ describe('CLI discovery of local swarms', () => {
   });
   afterAll(async () => {
     for (const child of children) child.kill();
-    await until('all have ended', START_MS, () =>
-      Promise.resolve(children.every((child) => (child.exitCode ?? child.signalCode) !== null) || undefined),
-    );
+    await until('all have ended', () => children.every((child) => (child.exitCode ?? child.signalCode) !== null));
     rmSync(home, { recursive: true, force: true });
   });
 
@@ -79,11 +64,7 @@ describe('CLI discovery of local swarms', () => {
     );
     await expectLine('concordat req bft.blue.api.cluster.status', 0, 'swarm_id', home);
     await expectLine('concordat protect --monitor-duration 1', 0, 'Threat level');
-    await until(
-      'the logger answers',
-      START_MS,
-      async () => (await shell('concordat log tail')).code === 0 || undefined,
-    );
+    await until('the logger answers', async () => (await shell('concordat log tail')).code === 0);
   });
 
   it('does not confuse two swarms with the same name, even after one is killed', async () => {

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type NatsServer, startNatsServer } from '@concordat/nats';
+import { until } from '@concordat/until';
 import { connect, type NatsConnection } from 'nats';
 import { createUser } from 'nkeys.js';
 import { CLI } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { natsServerBinary, ROOT } from './testing/swarm';
-import { until } from './testing/until';
 
 const PAGE = readFileSync(join(ROOT, 'docs/nats.md'), 'utf8');
 
@@ -90,7 +90,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
   it('name a decision stream that contains messages', async () => {
     const [line] = LINES.filter(({ verb }) => verb === 'stream view');
     const manager = await admin.jetstreamManager();
-    const held = await until('decisions are kept', 10_000, async () => {
+    const held = await until('decisions are kept', async () => {
       const { state } = await manager.streams.info(line?.subject ?? '');
       return state.messages > 0 ? state.messages : undefined;
     });
@@ -101,7 +101,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
     'discover all members and guards with $subject',
     async ({ subject }) => {
       // Guards may still be starting when the swarm is up.
-      const nodes = await until('everybody answers', 30_000, async () => {
+      const nodes = await until('everybody answers', async () => {
         const found = new Set<string>();
         const answers = await admin.requestMany(subject, '', { maxWait: 500, maxMessages: SERVICES.length });
         for await (const answer of answers)

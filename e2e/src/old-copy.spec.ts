@@ -1,9 +1,9 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EngineName } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Swarm } from './testing/swarm';
 import { settledSequence } from './testing/swarm-checks';
-import { until } from './testing/until';
 
 describe.each<EngineName>(['pbft', 'hotstuff'])(
   'a member whose data directory was restored from an old copy, with %s',
@@ -24,7 +24,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])(
         for (let n = 0; n < count; n++) await witness.decide(n);
       };
       await decide(3);
-      await settledSequence(swarm, 10_000);
+      await settledSequence(swarm);
       await member.end('SIGTERM');
       cpSync(data, copy, { recursive: true });
       member.start();
@@ -38,15 +38,13 @@ describe.each<EngineName>(['pbft', 'hotstuff'])(
       rmSync(data, { recursive: true });
       cpSync(copy, data, { recursive: true });
       member.start();
-      await until('it stops', 20_000, () => Promise.resolve(member.unexpectedExits.length > 0 ? true : undefined));
+      await until('it stops', () => member.unexpectedExits.length > 0);
       expect(member.unexpectedExits).toEqual(['exit code 1']);
       expect(member.log()).toMatch(
         /this member's key has voted for (the state after )?sequence \d+, but its data directory has no record/,
       );
       member.start();
-      await until('it refuses to start', 20_000, () =>
-        Promise.resolve(member.unexpectedExits.length > 1 ? true : undefined),
-      );
+      await until('it refuses to start', () => member.unexpectedExits.length > 1);
       expect(member.log()).toContain(`node-3 must no longer vote from ${data}: this member's key has voted for `);
       expect(await witness.decide('they go on')).toMatchObject({ byzantine_detected: [] });
     });

@@ -3,11 +3,10 @@ import { nativeHash, readKeyFile, signatureSuite } from '@concordat/crypto';
 import { NoteWriter, type OperatorCommand, type Response, type SignedNote } from '@concordat/guards';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { Committee, subjectsOf, swarmId } from '@concordat/protocol';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { Liar } from './testing/liar';
 import { type Answer, type MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const suite = signatureSuite('ed25519');
 
@@ -37,7 +36,7 @@ describe('the orchestrator of a running swarm', () => {
   });
 
   const response = (action: Response['action']): Promise<Response> =>
-    until(`${action} was tried`, 20_000, () => Promise.resolve(responses.find((each) => each.action === action)));
+    until(`${action} was tried`, () => responses.find((each) => each.action === action));
   const override = (command: OperatorCommand): Promise<Answer> =>
     orchestrator.post('/api/v1/override', operator.write('override', command));
 
@@ -47,9 +46,9 @@ describe('the orchestrator of a running swarm', () => {
     liar.equivocate(new Committee(swarm.genesis.table, nativeHash), 4, 1);
     expect(await response('isolate')).toMatchObject({ done: true, members: ['node-3'] });
     expect(responses[0]?.took_ms).toBeLessThan(1_000 * busyness());
-    await until('it is isolated', 20_000, async () => {
+    await until('it is isolated', async () => {
       const { body } = await orchestrator.get('/api/v1/protection');
-      return (body['metrics'] as { nodes_isolated: number }).nodes_isolated === 1 ? true : undefined;
+      return (body['metrics'] as { nodes_isolated: number }).nodes_isolated === 1;
     });
     await swarm.member(0).decide({ after: 'isolation' });
     await liar.close();
@@ -66,7 +65,7 @@ describe('the orchestrator of a running swarm', () => {
       view: Number(before['current_view']),
     } as const;
     expect(await override({ kind: 'members', command: leave })).toMatchObject({ status: 200 });
-    await until('another member leads', 10_000, async () =>
+    await until('another member leads', async () =>
       (await swarm.member(0).get('/api/v1/health')).body['leader_node'] === before['leader_node'] ? undefined : true,
     );
     const stranger = suite.generate();
@@ -87,9 +86,9 @@ describe('the orchestrator of a running swarm', () => {
     await orchestrator.end('SIGKILL');
     await swarm.member(0).decide({ without: 'an orchestrator' });
     orchestrator.start();
-    await until('it is back', 20_000, async () => {
+    await until('it is back', async () => {
       const answer = await orchestrator.get('/health').catch(() => undefined);
-      return answer?.body['protection_level'] === 'enhanced' ? true : undefined;
+      return answer?.body['protection_level'] === 'enhanced';
     });
   });
 });

@@ -1,7 +1,7 @@
+import { until } from '@concordat/until';
 import { Broker } from './testing/broker';
 import { Link } from './testing/link';
 import { Swarm, type Answer } from './testing/swarm';
-import { until } from './testing/until';
 
 interface Why {
   readonly status: string;
@@ -53,19 +53,19 @@ describe('network partitions between member processes', () => {
   };
   /** Polls a member's `why` endpoint until one of the reasons contains `words`, and returns that response. */
   const because = (index: number, id: string, words: string): Promise<Why> =>
-    until(`member ${String(index)} says: ${words}`, 10_000, async () => {
+    until(`member ${String(index)} says: ${words}`, async () => {
       const answer = await why(index, id);
       return answer.reasons.some((reason) => reason.includes(words)) ? answer : undefined;
     });
   const health = (index: number, expected: string): Promise<Answer> =>
-    until(`member ${String(index)} is ${expected}`, 10_000, async () => {
+    until(`member ${String(index)} is ${expected}`, async () => {
       const answer = await swarm.member(index).get('/api/v1/health');
       return answer.body['status'] === expected ? answer : undefined;
     });
   const decidedEverywhere = (id: string): Promise<unknown> =>
-    until(`${id} is decided everywhere`, 20_000, async () => {
+    until(`${id} is decided everywhere`, async () => {
       const answers = await Promise.all(swarm.members.map((member) => member.get(`/api/v1/consensus/${id}`)));
-      return answers.every(({ body }) => body['status'] === 'decided') ? true : undefined;
+      return answers.every(({ body }) => body['status'] === 'decided');
     });
 
   it('a disconnected member reports the partition, and recovers when the link heals', async () => {
@@ -73,7 +73,7 @@ describe('network partitions between member processes', () => {
     const id = await propose(3, 'from the island');
     // Wait until member 3 reports all three peers as unreachable. It already reports a lost quorum after two peers, and
     // the third peer may time out slightly later.
-    const cut = await until('member 3 misses all others', 10_000, async () => {
+    const cut = await until('member 3 misses all others', async () => {
       const { status: code, body } = await swarm.member(3).get('/api/v1/health');
       const missing = body['out_of_reach'] as readonly string[];
       return missing.length === 3 ? { code, status: body['status'], missing } : undefined;
@@ -85,7 +85,7 @@ describe('network partitions between member processes', () => {
     expect(answer.reasons[0]).toContain('The other members may be able to decide without it.');
     expect(answer.what_would_help).toContain("Repair this member's connection to the NATS server.");
     await swarm.member(0).decide('without it');
-    const others = await until('the others miss it', 10_000, async () => {
+    const others = await until('the others miss it', async () => {
       const { body } = await status(0);
       const { groups } = body['connectivity'] as { groups: unknown };
       return JSON.stringify(groups).includes('node-3') ? undefined : body;
@@ -100,7 +100,7 @@ describe('network partitions between member processes', () => {
   it('a member that can receive but not send reports a partition, and the others keep deciding', async () => {
     link(2).swallow(['out']);
     await health(2, 'partitioned');
-    const body = await until('member 2 knows that nobody hears it', 10_000, async () => {
+    const body = await until('member 2 knows that nobody hears it', async () => {
       const { body: said } = await status(2);
       const { one_way: oneWay } = said['connectivity'] as { one_way: { from: string; to: string }[] };
       const deaf = ['node-0', 'node-1', 'node-3'].every((name) =>
@@ -139,7 +139,7 @@ describe('network partitions between member processes', () => {
     const id = String(body['proposal_id']);
     expect((await because(witness, id, "The proposal's deadline has passed")).status).toBe('active');
     for (const index of away) link(index).heal();
-    const answer = await until('it is ordered', 20_000, async () => {
+    const answer = await until('it is ordered', async () => {
       const said = await why(witness, id);
       return said.status === 'expired' ? said : undefined;
     });
@@ -158,9 +158,7 @@ describe('network partitions between member processes', () => {
     expect(answer.timer).toMatchObject({ timer: 'progress' });
     expect(answer.timer?.runs_out_in_ms).toBeLessThan(5000);
     expect(answer.what_would_help[0]).toContain(`to the leader node-${String(witness)}`);
-    await until('the next leader has it decided', 20_000, async () =>
-      (await why(witness, id)).status === 'decided' ? true : undefined,
-    );
+    await until('the next leader has it decided', async () => (await why(witness, id)).status === 'decided');
     swarm.member(leader).start();
   });
 });

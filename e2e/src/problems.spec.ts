@@ -3,17 +3,15 @@ import { X509Certificate } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DAY_MS, digest, genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { CLI } from './testing/command-line';
 import { freePort } from './testing/free-port';
 import { metric } from './testing/metrics';
 import { Provisioned } from './testing/provisioned';
 import { MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const logged = (member: MemberProcess, pattern: RegExp): Promise<unknown> =>
-  until(`${String(pattern)} in the log of ${member.name}`, 30_000, () =>
-    Promise.resolve(pattern.test(member.log()) || undefined),
-  );
+  until(`${String(pattern)} in the log of ${member.name}`, () => pattern.test(member.log()));
 
 /** Expects a problem in the member's log, in its health response and in `concordat status`. */
 async function expectProblem(member: MemberProcess, code: string, pattern: RegExp): Promise<void> {

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, fileStore, type SwarmClient, type Ticket, withTicket } from '@concordat/client';
 import { createKeyFile, signatureSuite } from '@concordat/crypto';
+import { until } from '@concordat/until';
 import { type CommandResult, concordat } from './testing/command-line';
 import { ensuredPython } from './testing/ensured';
 import { LocalUp } from './testing/local-up';
 import { ROOT, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const PYTHON_EXECUTOR = `
 import json, sys
@@ -107,7 +107,7 @@ describe.each([
     const survivor = old.member(0);
     await survivor.end('SIGTERM');
     survivor.start();
-    await until('the survivor responds', 30_000, () => survivor.get('/livez'));
+    await until('the survivor responds', () => survivor.get('/livez'));
     const saved = await inOld('snapshot', 'save', at('last'), '--server', survivor.url);
     expect(saved).toMatchObject({ exitCode: 0, body: { keys: 13, open_tickets: 0 } });
     createKeyFile(at('reader.json'), 'ed25519');
@@ -177,10 +177,8 @@ describe.each([
 
   it('gives the restored keys to a new member, and to a member restarted without the snapshot file', async () => {
     const hasKeys = (url: string): Promise<true> =>
-      until(
-        `${url} has the inherited keys`,
-        60_000,
-        async () => (await (await fetch(`${url}/api/v1/state`)).text()).includes('"keys":12') || undefined,
+      until(`${url} has the inherited keys`, async () =>
+        (await (await fetch(`${url}/api/v1/state`)).text()).includes('"keys":12'),
       );
     const added = await inNext('add-node', '--detach');
     expect(added).toMatchObject({ exitCode: 0 });
@@ -194,7 +192,7 @@ describe.each([
   it('lets an operator record the outcome of a ticket that started after the backup', async () => {
     const { tickets } = await clientOf(next.folder, next.urlOf('node-0'));
     const { use_by: useBy } = await tickets.get(waiting.id);
-    await until('the receipt has expired', 20_000, () => Promise.resolve(Date.now() > useBy! || undefined));
+    await until('the receipt has expired', () => Date.now() > useBy!);
     expect(await inNext('ticket', 'settle', String(waiting.id), 'done', '--as-operator')).toMatchObject({
       exitCode: 0,
     });

@@ -13,10 +13,10 @@ import {
 } from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisFromJson, genesisToJson, type Genesis } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { sequenceOf } from './testing/certificates';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
-import { until } from './testing/until';
 
 type Answer = Record<string, unknown>;
 
@@ -101,7 +101,7 @@ describe.each(FOLDERS)('a swarm started on data that release $release wrote with
     const [last] = known.slice(-1);
     let before = sequenceOf(await ask(urls[0] ?? '', `/api/v1/consensus/${String(last?.id)}`));
     for (const url of urls) {
-      const decided = await until(`${url} has a value decided`, 30_000, async () => {
+      const decided = await until(`${url} has a value decided`, async () => {
         const answer = await ask(url, '/api/v1/propose?wait=true', { value: { by: url } });
         return answer['status'] === 'decided' ? answer : undefined;
       });
@@ -144,7 +144,7 @@ describe.each(FOLDERS)('a swarm started on data that release $release wrote with
         .map((line) => JSON.parse(line.slice(line.indexOf('{'))) as unknown);
       expect(written.length).toBeGreaterThan(3);
       const logger = up.urlOf('memory-logger');
-      const entries = await until('the log goes on', 30_000, async () => {
+      const entries = await until('the log goes on', async () => {
         const { entries: found } = (await ask(logger, '/api/v1/log/entries?from=0')) as { entries: unknown[] };
         return found.length > written.length ? found : undefined;
       });

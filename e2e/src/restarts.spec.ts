@@ -4,11 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Random } from '@concordat/simulator';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { copyOf, damage, DAMAGES, filesIn } from './testing/damage';
 import { KeptUp, type UpNode, type UpReady } from './testing/kept-up';
-import { until } from './testing/until';
 
 /**
  * Environment variables control this test. RESTART_SEED reproduces a run. RESTART_KILLS, RESTART_ATTACKS and
@@ -63,8 +62,9 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
           // On a busy machine, some members are not yet ready when `up` returns. Wait until `up` reports each of them
           // as ready.
           for (const { node_id: node } of missing)
-            await until(`${node} is back (${JSON.stringify(missing)})`, DECIDES_MS * busyness(), () =>
-              Promise.resolve(up?.errors.includes(`"member_ready","node_id":"${node}"`) === true ? true : undefined),
+            await until(
+              `${node} is back (${JSON.stringify(missing)})`,
+              () => up?.errors.includes(`"member_ready","node_id":"${node}"`) === true,
             );
           const url = nodes[random.below(nodes.length)]?.url ?? '';
           for (const [id, value] of [...decided].slice(-CHECKED)) {
@@ -111,15 +111,14 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
     const { nodes, guards } = await start(folder);
     // `up` waits only for the members, and an attack that no guard sees has no consequences.
     for (const { name, url } of guards)
-      await until(`the ${name} is ready`, DECIDES_MS * busyness(), async () =>
-        (await fetch(`${url}/health`).catch(() => undefined))?.ok === true ? true : undefined,
+      await until(
+        `the ${name} is ready`,
+        async () => (await fetch(`${url}/health`).catch(() => undefined))?.ok === true,
       );
     const duration = isolated.length > 0 ? ['30', '--until-answered'] : ['5'];
     await concordat('attack', attack, '--data', folder, '--duration', ...duration);
     for (const { node_id: node, url } of nodes.filter(({ node_id: id }) => !isolated.includes(id)))
-      await until(`${node} has applied the isolation`, DECIDES_MS * busyness(), async () =>
-        (await isolatedAt(url)).length === isolated.length ? true : undefined,
-      );
+      await until(`${node} has applied the isolation`, async () => (await isolatedAt(url)).length === isolated.length);
     await up?.stop();
     const { missing } = await start(folder);
     expect(missing.map(({ node_id: node }) => node)).toEqual(isolated);
@@ -134,9 +133,9 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
     expect(added).toMatchObject({ exitCode: 0, body: { event: 'ready', node_id: 'node-4', epoch: 1 } });
     const { url, pid } = added.body as { readonly url: string; readonly pid: number };
     process.kill(pid, 'SIGKILL');
-    await until('it votes again', DECIDES_MS * busyness(), async () => {
+    await until('it votes again', async () => {
       const answer = await fetch(`${url}/readyz`).catch(() => undefined);
-      return answer?.ok === true ? true : undefined;
+      return answer?.ok === true;
     });
     await up?.stop();
     const { nodes, missing } = await start(folder, '--no-guards');

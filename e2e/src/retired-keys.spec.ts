@@ -4,10 +4,10 @@ import { promisify } from 'node:util';
 import { connect, type ConnectOptions, StateError, type SwarmClient, UnreachableError } from '@concordat/client';
 import { createKeyFile, readKeyFile } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { OldMemberProxy } from './testing/old-member-proxy';
 import { ROOT, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const run = promisify(execFile);
 const PATIENT_MS = 30_000;
@@ -41,9 +41,7 @@ describe("a Byzantine member that forges responses with its own key and another 
       ...(await changes.proven(swarm.member(0), 'node-3', nextKey)),
     });
     for (const member of swarm.members)
-      await until(`${member.name} is in epoch 1`, PATIENT_MS, async () =>
-        (await member.get('/api/v1/health')).body['epoch'] === 1 ? true : undefined,
-      );
+      await until(`${member.name} is in epoch 1`, async () => (await member.get('/api/v1/health')).body['epoch'] === 1);
     liar = await OldMemberProxy.before(swarm.member(2).url, swarm.genesis, keys);
     oldMember = await OldMemberProxy.before(swarm.member(0).url, swarm.genesis);
     holder = await clientOf([swarm.member(0).url]);

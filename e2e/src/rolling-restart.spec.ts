@@ -1,12 +1,11 @@
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
-import { scaledTimeouts } from './testing/busyness';
+import { until } from '@concordat/until';
 import { Collector } from './testing/collector';
 import { DirectLoad } from './testing/direct-load';
 import { expectAllThere } from './testing/load';
 import { ReadinessWatch, ready } from './testing/readiness';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 describe('tracing and graceful shutdown', () => {
   let swarm: Swarm;
@@ -15,7 +14,7 @@ describe('tracing and graceful shutdown', () => {
   let collector: Collector;
   beforeAll(async () => {
     collector = await Collector.start();
-    const environment = { ...scaledTimeouts(), TRACES_URL: collector.url, TRACES_RATIO: '1' };
+    const environment = { TRACES_URL: collector.url, TRACES_RATIO: '1' };
     swarm = await Swarm.start({ environment });
     watcher = await connect({ servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) });
   });
@@ -48,10 +47,10 @@ describe('tracing and graceful shutdown', () => {
     const [cause, caller] = ['a'.repeat(32), 'b'.repeat(16)];
     const headers = { traceparent: `00-${cause}-${caller}-01` };
     const { body } = await swarm.member(1).post('/api/v1/propose?wait=true', { value: 'traced' }, headers);
-    const spans = await until('four members have told what they did', 15_000, () => {
+    const spans = await until('four members have told what they did', () => {
       const [root] = collector.spans.filter(({ links = [] }) => links.some(({ spanId }) => spanId === caller));
       const trace = collector.spans.filter(({ traceId }) => traceId === root?.traceId);
-      return Promise.resolve(trace.filter(({ name }) => name === 'order').length === 4 ? trace : undefined);
+      return trace.filter(({ name }) => name === 'order').length === 4 ? trace : undefined;
     });
     const named = (name: string) => spans.filter((span) => span.name === name);
     const [root] = named('proposal');
@@ -86,8 +85,8 @@ describe('tracing and graceful shutdown', () => {
     expect(readiness.looks).toBeGreaterThan(20);
     expect(readiness.worst).toHaveLength(1);
     await expectAllThere(swarm.member(0), load.acknowledged);
-    await until('the watcher has seen all that was acknowledged', 10_000, () =>
-      Promise.resolve(load.acknowledged.every(({ value }) => followed.seen.has(JSON.stringify(value))) || undefined),
+    await until('the watcher has seen all that was acknowledged', () =>
+      load.acknowledged.every(({ value }) => followed.seen.has(JSON.stringify(value))),
     );
     expect(followed.cursors).toEqual(followed.cursors.map((_, index) => index + 1));
   });
@@ -105,7 +104,7 @@ describe('tracing and graceful shutdown', () => {
     for (const guard of guards) stops.push(() => guard.end('SIGKILL'));
     for (const service of [member, ...guards]) {
       const ended = service.end('SIGTERM');
-      const why = await until('it says that it stops', 10_000, async () => {
+      const why = await until('it says that it stops', async () => {
         const { status, body } = await service.get('/readyz');
         return status === 503 ? body['reasons'] : undefined;
       });

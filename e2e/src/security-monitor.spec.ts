@@ -4,17 +4,14 @@ import { createKeyFile, nativeHash, readKeyFile, signatureSuite } from '@concord
 import { appoint, isNoteRefusal, NoteReader, type Threat } from '@concordat/guards';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { Committee, digest, sequence, subjectsOf, swarmId, view, type DraftOf } from '@concordat/protocol';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { signedMessage } from './testing/liar';
 import { Load } from './testing/load';
 import { freePort } from './testing/free-port';
 import { MemberProcess, ROOT, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const PROGRAM = join(ROOT, 'dist/apps/security-monitor/main.cjs');
 const NAME = 'monitor';
-/** The time within which a threat must be reported, on an idle machine. */
-const REPORTED_WITHIN_MS = 5_000;
 const FLOOD = { messages: 20, everyMs: 20 };
 
 const suite = signatureSuite('ed25519');
@@ -40,9 +37,7 @@ async function startMonitor(swarm: Swarm): Promise<MemberProcess> {
   };
   const monitor = new MemberProcess(NAME, `http://127.0.0.1:${port}`, folder, environment, PROGRAM);
   monitor.start();
-  await until('the monitor hears the swarm', 20_000, async () =>
-    (await monitor.get('/health')).status === 200 ? true : undefined,
-  );
+  await until('the monitor hears the swarm', async () => (await monitor.get('/health')).status === 200);
   return monitor;
 }
 
@@ -53,9 +48,7 @@ describe('a security monitor', () => {
   const reports: Threat[] = [];
 
   const reported = (kind: Threat['kind'], name: string): Promise<Threat> =>
-    until(`${kind} by ${name}`, REPORTED_WITHIN_MS * busyness(), () =>
-      Promise.resolve(reports.find((threat) => threat.kind === kind && threat.members.includes(name))),
-    );
+    until(`${kind} by ${name}`, () => reports.find((threat) => threat.kind === kind && threat.members.includes(name)));
 
   beforeAll(async () => {
     swarm = await Swarm.start();
@@ -83,9 +76,7 @@ describe('a security monitor', () => {
     const load = new Load(swarm.members);
     const decideSome = (): Promise<true> => {
       const { length } = load.acknowledged;
-      return until('the swarm decides', 20_000, () =>
-        Promise.resolve(load.acknowledged.length > length + 100 || undefined),
-      );
+      return until('the swarm decides', () => load.acknowledged.length > length + 100);
     };
     await decideSome();
     const member = swarm.member(2);

@@ -1,10 +1,9 @@
 import { type SecurityEvent } from '@concordat/client';
+import { until } from '@concordat/until';
 import { Broker } from './testing/broker';
-import { busyness } from './testing/busyness';
 import { Link } from './testing/link';
 import { Load } from './testing/load';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 it('the orchestrator replaces a leader with a 300 ms delay within 10 s, and marks no member as Byzantine', async () => {
   const broker = await Broker.start();
@@ -18,10 +17,8 @@ it('the orchestrator replaces a leader with a 300 ms delay within 10 s, and mark
     expect(await swarm.leader(1)).toBe(0);
     link.delayMs = 300;
     load = new Load([swarm.member(2)], 1);
-    await until('another member leads', 10_000 * busyness(), async () =>
-      (await swarm.leader(1)) === 0 ? undefined : true,
-    );
-    const events = await until('the orchestrator tells what it did', 10_000, async () => {
+    await until('another member leads', async () => ((await swarm.leader(1)) === 0 ? undefined : true));
+    const events = await until('the orchestrator tells what it did', async () => {
       const told = (await orchestrator.get('/api/v1/protection/events')).body['events'] as SecurityEvent[];
       return told.some(({ name }) => name === 'view-change') ? told : undefined;
     });

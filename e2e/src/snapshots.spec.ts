@@ -1,7 +1,7 @@
+import { until } from '@concordat/until';
 import { signersOf } from './testing/certificates';
 import { expectAllThere, Load } from './testing/load';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const sequenceOf = (body: Record<string, unknown>): number => (body['certificate'] as { sequence: number }).sequence;
 
@@ -19,7 +19,7 @@ describe('a member that is far behind', () => {
     // Let the other members advance by more than the checkpoint interval plus SNAPSHOT_GAP, the lag above which a
     // member fetches the whole state. The killed member then requests a state transfer, although it could still fetch
     // the decisions.
-    await until('the others are far ahead', 60_000, async () => {
+    await until('the others are far ahead', async () => {
       const decided = await others[0]?.decide('how far?');
       return decided !== undefined && sequenceOf(decided) > sequenceOf(before) + 300 ? true : undefined;
     });
@@ -28,7 +28,7 @@ describe('a member that is far behind', () => {
     away.start();
     await away.healthy();
     const votes = (value: string): Promise<true> =>
-      until('it votes again', 20_000, async () => {
+      until('it votes again', async () => {
         const decided = await others[0]?.decide(value);
         return decided !== undefined && signersOf(decided).includes('node-3') ? true : undefined;
       });

@@ -3,13 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { findAnomaly } from '@concordat/simulator';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { chaosPlan, MEMBER_FAULTS, stepText } from './testing/chaos-plan';
 import { ChaosSwarm } from './testing/chaos-swarm';
 import { FencedResource } from './testing/fenced-resource';
 import { numberFrom } from './testing/number-from';
 import { KeyWatcher, outOfOrder, readsOfWatcher, StateLoad } from './testing/state-load';
-import { until } from './testing/until';
 
 /** CHAOS_SEED reproduces the faults and the engine of a run. CHAOS_MINUTES sets the duration. */
 const SEED = numberFrom('CHAOS_SEED', randomInt(2 ** 32));
@@ -94,10 +93,8 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
       expect(tooFew()).toEqual([]);
       await Promise.all([resource.stop(), load.stop()]);
 
-      const last = await until('a last write', RECOVERY_MS, () => load.conclude(overHttp));
-      await until('the watcher at the last write', RECOVERY_MS, () =>
-        Promise.resolve(watcher.changes.find(({ revision }) => revision >= last)),
-      );
+      const last = await until('a last write', () => load.conclude(overHttp));
+      await until('the watcher at the last write', () => watcher.changes.find(({ revision }) => revision >= last));
       const { history } = load;
       const unknown = history.filter(({ answer }) => answer === 'unknown').length;
       process.stderr.write(
@@ -110,9 +107,9 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
       expect(outOfOrder(watcher.changes)).toEqual([]);
       expect(findAnomaly([...history, ...readsOfWatcher(changes, history)])).toBeUndefined();
 
-      await until('the lock of killed holders free', RECOVERY_MS, async () => {
+      await until('the lock of killed holders free', async () => {
         const { held, waiting } = await overHttp.state.holders('resource');
-        return held + waiting === 0 ? true : undefined;
+        return held + waiting === 0;
       });
       expect(chaos.swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
     },

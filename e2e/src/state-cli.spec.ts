@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { busyness, scaledTimeouts } from './testing/busyness';
 import { type Ended, runs, Shell } from './testing/shell';
 import { Swarm } from './testing/swarm';
 
@@ -28,7 +27,7 @@ const json = async (...args: readonly string[]): Promise<Record<string, unknown>
 const containing = (text: string): string => expect.stringContaining(text) as string;
 
 beforeAll(async () => {
-  swarm = await Swarm.start({ environment: scaledTimeouts() });
+  swarm = await Swarm.start();
 });
 afterAll(async () => {
   for (const { child } of shells) child.kill('SIGKILL');

@@ -7,9 +7,9 @@ import {
   UnprovenError,
 } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { LyingProxy } from './testing/lying-proxy';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const CHECKPOINT_INTERVAL = 8;
 const SNAPSHOT_GAP = 24;
@@ -78,7 +78,7 @@ describe('the shared state of a running swarm', () => {
       const held = await one.elect(way, 'one');
       await expect(other.lock(way, { waitMs: 0 })).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
       const next = other.lock(way);
-      await until('the other waits', 10_000, async () => ((await one.holders(way)).waiting === 1 ? true : undefined));
+      await until('the other waits', async () => ((await one.holders(way)).waiting === 1 ? true : undefined));
       expect((await other.holders(way)).holders).toEqual([
         { lease: held.lease, owner: one.id ?? '', value: 'one', fence: held.fence },
       ]);

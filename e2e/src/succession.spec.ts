@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { verifySuccessionText } from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const CHECKPOINT_INTERVAL = 4;
 
@@ -25,12 +25,14 @@ describe('a swarm that has permanently lost its quorum', () => {
     const survivor = old.member(0);
     const decided = [];
     for (let value = 0; value <= CHECKPOINT_INTERVAL; value++) decided.push(await survivor.decide(value));
-    await until('a quorum certified a state', 20_000, async () =>
-      (await survivor.get('/api/v1/cluster/certified')).status === 200 ? true : undefined,
+    await until(
+      'a quorum certified a state',
+      async () => (await survivor.get('/api/v1/cluster/certified')).status === 200,
     );
     await Promise.all([old.member(2), old.member(3)].map((lost) => lost.end('SIGKILL')));
-    await until('nothing can be decided any more', 20_000, async () =>
-      (await survivor.post('/api/v1/propose', { value: 'too late' })).status === 503 ? true : undefined,
+    await until(
+      'nothing can be decided any more',
+      async () => (await survivor.post('/api/v1/propose', { value: 'too late' })).status === 503,
     );
 
     const [genesis, file] = [join(old.folder, 'genesis.json'), join(old.folder, 'succession.json')];

@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connectBus } from '@concordat/nats';
 import { subjectsOf } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { concordat } from './testing/command-line';
 import { Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 /** The timeout for key generation. Each member needs seconds of computation, and longer on a busy machine. */
 const KEY_DEADLINE_MS = 120_000;
@@ -26,20 +26,28 @@ describe('a swarm with a threshold key', () => {
   afterAll(() => swarm.stop());
 
   const keyOf = (member: MemberProcess, epoch: number): Promise<Record<string, unknown>> =>
-    until(`${member.name} knows the key of epoch ${String(epoch)}`, KEY_DEADLINE_MS, async () => {
-      const { status, body } = await member.get('/api/v1/cluster/key');
-      return status === 200 && body['epoch'] === epoch ? body : undefined;
-    });
+    until(
+      `${member.name} knows the key of epoch ${String(epoch)}`,
+      async () => {
+        const { status, body } = await member.get('/api/v1/cluster/key');
+        return status === 200 && body['epoch'] === epoch ? body : undefined;
+      },
+      KEY_DEADLINE_MS,
+    );
 
   /**
    * Polls a member for a decision's compact certificate. The certificate is available once this member and enough other
    * members have their shares of the swarm key.
    */
   const compactOf = (member: MemberProcess, id: unknown): Promise<Record<string, unknown>> =>
-    until(`a certificate from ${member.name}`, KEY_DEADLINE_MS, async () => {
-      const { status, body } = await member.get(`/api/v1/consensus/${encodeURIComponent(String(id))}/certificate`);
-      return status === 200 ? body : undefined;
-    });
+    until(
+      `a certificate from ${member.name}`,
+      async () => {
+        const { status, body } = await member.get(`/api/v1/consensus/${encodeURIComponent(String(id))}/certificate`);
+        return status === 200 ? body : undefined;
+      },
+      KEY_DEADLINE_MS,
+    );
 
   async function verify(certificate: unknown, key: unknown, epochs: readonly string[] = []): Promise<number> {
     writeFileSync(
@@ -97,11 +105,15 @@ describe('a swarm with a threshold key', () => {
       const at = text.indexOf('"signature":"') + 60;
       const changed = text.slice(0, at) + (text[at] === 'A' ? 'B' : 'A') + text.slice(at + 1);
       expect(await verify(changed, key)).toBe(1);
-      const stable = await until('a checkpoint under the key', KEY_DEADLINE_MS, async () => {
-        await first.decide('one more');
-        const { status, body } = await first.get('/api/v1/cluster/checkpoint');
-        return status === 200 ? body : undefined;
-      });
+      const stable = await until(
+        'a checkpoint under the key',
+        async () => {
+          await first.decide('one more');
+          const { status, body } = await first.get('/api/v1/cluster/checkpoint');
+          return status === 200 ? body : undefined;
+        },
+        KEY_DEADLINE_MS,
+      );
       expect(await verify(stable, key)).toBe(0);
       // The member does not store its share on disk. It recovers the share from the dealings in the log.
       third.start();
@@ -110,7 +122,7 @@ describe('a swarm with a threshold key', () => {
 
       const joining = await swarm.add('node-4');
       joining.start();
-      await until('node-4 follows', 20_000, async () => {
+      await until('node-4 follows', async () => {
         const { body } = await joining.get('/api/v1/health');
         return body['status'] === 'partitioned' ? undefined : true;
       });

@@ -9,12 +9,11 @@ import { promisify } from 'node:util';
 import { connect, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
 import { createKeyFile, nativeHash, readKeyFile } from '@concordat/crypto';
 import { clientId } from '@concordat/protocol';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { CLI } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { type Ended, runs, Shell } from './testing/shell';
 import { ROOT } from './testing/swarm';
-import { until } from './testing/until';
 
 const folder = mkdtempSync(join(tmpdir(), 'concordat-tickets-'));
 const at = (name: string): string => join(folder, name);
@@ -219,7 +218,7 @@ it("an approver is notified by a webhook, and must supply a ticket's private arg
   expect(await ticket('vote', id, 'approve', ...BOB)).toMatchObject({ exitCode: 1, err: containing('are private') });
   await watcher.prints(/watching/);
   const later = await operator.tickets.request({ kind: 'pay', key: 'invoice-18', arguments: {} });
-  await until('both are posted', 20_000, () => Promise.resolve(posted[1]));
+  await until('both are posted', () => posted[1]);
   expect(posted.map((post) => post.ticket.id).sort((a, b) => a - b)).toEqual([Number(id), later.id]);
   expect(signatures[0]).toMatch(/^v1,.{44}$/);
   expect(posted).toContainEqual(expect.objectContaining({ link: containing(`/#ticket=${id}`) }));

@@ -3,11 +3,10 @@ import { type LogEntry, type TicketNote, ticketNoteIn } from '@concordat/audit-l
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import type { Ticket, TicketState } from '@concordat/shared-state';
-import { busyness, scaledTimeouts } from './testing/busyness';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { Executors, type Point } from './testing/executors';
 import { type MemberProcess, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 jest.setTimeout(120_000);
 
@@ -27,7 +26,7 @@ let approver: SwarmClient;
 let invoices = 0;
 
 beforeAll(async () => {
-  swarm = await Swarm.start({ engine: 'hotstuff', environment: scaledTimeouts() });
+  swarm = await Swarm.start({ engine: 'hotstuff' });
   ({ process: logger } = await swarm.createGuard('memory-logger', { HEAD_INTERVAL_MS: '500' }, 'logger'));
   logger.start();
   executors = new Executors(swarm);
@@ -156,7 +155,7 @@ describe('tickets in the audit log', () => {
     return all;
   };
   const notesThrough = (revision: number): Promise<TicketNote[]> =>
-    until(`the log has revision ${String(revision)}`, 20_000, async () => {
+    until(`the log has revision ${String(revision)}`, async () => {
       const notes = (await entries()).flatMap(({ event }) => ticketNoteIn(event) ?? []);
       return notes.some((note) => 'revision' in note && note.revision === revision) ? notes : undefined;
     });
@@ -184,7 +183,7 @@ describe('tickets in the audit log', () => {
     const { revision: kept } = await asked('patient');
     logger.start();
     // The dropped history could also have contained operators' changes. Their feed records its own gap, in any order.
-    const notes = await until('the gap in the changes', 20_000, async () => {
+    const notes = await until('the gap in the changes', async () => {
       const all = await notesThrough(kept);
       return all.some(({ about }) => about === 'change-gap') ? all : undefined;
     });

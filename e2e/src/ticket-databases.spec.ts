@@ -4,13 +4,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { connect, withTicket, postgresStore, type SwarmClient, transactionStore } from '@concordat/client';
 import { createKeyFile } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Client, Pool, type PoolClient } from 'pg';
-import { scaledTimeouts } from './testing/busyness';
 import { DatabaseExecutor, type ExecutorPlan, type Order } from './testing/database-executor';
 import { ensuredPostgresPython, type PostgresPython } from './testing/ensured';
 import { Postgres } from './testing/postgres';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const SCHEMA = `
 CREATE TABLE paid (invoice int);
@@ -35,7 +34,7 @@ beforeAll(async () => {
   postgres = await Postgres.start();
   pool = new Pool({ connectionString: postgres.url }).on('error', () => undefined);
   await pool.query(SCHEMA);
-  swarm = await Swarm.start({ environment: scaledTimeouts() });
+  swarm = await Swarm.start();
   const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
   const { privateKey } = createKeyFile(join(swarm.folder, 'payer.json'), 'ed25519');
   payer = await connect({ ...reach, privateKey });
@@ -76,9 +75,9 @@ async function firstTime(fault: string): Promise<string> {
 }
 
 const lockWaiters = (count: number): Promise<true> =>
-  until(`${count} transactions wait for a lock`, 30_000, async () => {
+  until(`${count} transactions wait for a lock`, async () => {
     const { rows } = await pool.query('SELECT FROM pg_locks WHERE NOT granted');
-    return rows.length >= count || undefined;
+    return rows.length >= count;
   });
 
 describe('transactionStore on a user-defined PostgreSQL table', () => {

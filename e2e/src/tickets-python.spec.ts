@@ -17,7 +17,6 @@ import { createKeyFile } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
 import { canonicalArguments } from '@concordat/shared-state';
 import { AWKWARD_TEXTS, DEEPEST_TEXT, numberTexts, REFUSED_TEXTS } from './testing/json-texts';
-import { busyness } from './testing/busyness';
 import { ProtectedFunctions } from './testing/protected-functions';
 import { ROOT, Swarm } from './testing/swarm';
 

@@ -1,7 +1,7 @@
 import { connect, type ConnectOptions, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %s swarm', (engine) => {
   let swarm: Swarm;
@@ -27,14 +27,14 @@ describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %
     const revision = await (await clientOf()).state.put('a', 'ü');
     const { state, tickets } = await clientOf(options);
     const attempts: Promise<unknown>[] = [];
-    await until('reads that execute no request', 15_000, async () => {
+    await until('reads that execute no request', async () => {
       const before = await executed();
       const reading = Promise.all([state.get('a'), state.list('a'), state.holders('l'), tickets.list()]);
       attempts.push(reading);
       await reading;
       // This read makes member 0 execute any ordered read that another member has answered.
       await swarm.member(0).get('/api/v1/state/key?key=a');
-      return (await executed()) === before ? true : undefined;
+      return (await executed()) === before;
     });
     for (const results of await Promise.all(attempts))
       expect(results).toMatchObject([

@@ -1,14 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { PROTOCOL_VERSION } from '@concordat/protocol';
-import { scaledTimeouts } from './testing/busyness';
+import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { concordat } from './testing/command-line';
 import { DirectLoad } from './testing/direct-load';
 import { expectAllThere } from './testing/load';
 import { ready } from './testing/readiness';
 import { ROOT, Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 const NEXT = PROTOCOL_VERSION + 1;
 /** A build of the code under test that also supports the next protocol version. */
@@ -19,7 +18,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
   let load: DirectLoad | undefined;
   beforeAll(async () => {
     execFileSync(process.execPath, [join(ROOT, 'e2e/next-release.mjs')]);
-    swarm = await Swarm.start({ environment: scaledTimeouts() });
+    swarm = await Swarm.start();
   });
   afterAll(async () => {
     await load?.stop();
@@ -66,11 +65,9 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     const mistaken = { kind: 'upgrade', node_id: last.name, protocol: NEXT } as const;
     const asked = new Changes(swarm, [swarm.operator], Date.now()).ask(first, mistaken);
     expect(await asked).toMatchObject({ status: 200, body: { status: 'effective' } });
-    await until('the old release stops', 20_000, () => Promise.resolve(last.unexpectedExits.length === 1 || undefined));
+    await until('the old release stops', () => last.unexpectedExits.length === 1);
     last.start();
-    await until('it does not start either', 20_000, () =>
-      Promise.resolve(last.unexpectedExits.length === 2 || undefined),
-    );
+    await until('it does not start either', () => last.unexpectedExits.length === 2);
     const why = `follows protocol ${String(NEXT)}, but this release supports only protocols up to ${String(PROTOCOL_VERSION)}`;
     expect(last.log().split(why)).toHaveLength(3);
 

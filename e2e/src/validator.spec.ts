@@ -14,14 +14,13 @@ import {
   type Draft,
   type EngineName,
 } from '@concordat/protocol';
-import { busyness } from './testing/busyness';
+import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { signedMessage } from './testing/liar';
 import { Load } from './testing/load';
 import { startViewWithALie } from './testing/new-view-liar';
 import { ProposingLiar } from './testing/proposing-liar';
 import { Swarm, type MemberProcess } from './testing/swarm';
-import { until } from './testing/until';
 
 const subjects = subjectsOf('e2e');
 /** The maximum time from the misbehavior to the published evidence, on an idle machine. */
@@ -105,9 +104,9 @@ const LIES: Readonly<Record<EngineName, readonly Lie[]>> = {
       message: 'proposal',
       tell: async ({ swarm, name, key, committee }) => {
         const liar = await ProposingLiar.connect(swarm, name, key, committee);
-        const proposed = until('it leads', 30_000, async () => {
+        const proposed = until('it leads', async () => {
           await swarm.member(1).post('/api/v1/propose', { value: 'something to propose' });
-          return liar.proposed > 0 ? true : undefined;
+          return liar.proposed > 0;
         });
         await proposed.catch(async (error: unknown) => {
           await liar.close();
@@ -154,7 +153,7 @@ describe.each(ENGINES)('the validator service during member crashes, with %s', (
     for (const member of swarm.members) {
       const { length } = load.acknowledged;
       const isDeciding = (): true | undefined => load.acknowledged.length > length + 20 || undefined;
-      await until('the swarm decides', 20_000, () => Promise.resolve(isDeciding()));
+      await until('the swarm decides', () => isDeciding());
       await member.end('SIGKILL');
       member.start();
       await member.healthy();
@@ -198,9 +197,7 @@ describe.each(ENGINES)('the validator service with Byzantine members, with %s', 
       key: readKeyFile(join(swarm.folder, name, 'key.json')),
     });
     const isIt = (found: object): boolean => JSON.stringify(found) === JSON.stringify(about);
-    const report = await until('a report', deadlineMs, () =>
-      Promise.resolve(reported.find((one) => isIt(one.about))),
-    ).finally(endLie);
+    const report = await until('a report', () => reported.find((one) => isIt(one.about)), deadlineMs).finally(endLie);
     subscription.unsubscribe();
     const { body } = await validator.get(`/api/v1/evidence?node_id=${name}`);
     const entries = body['evidence'] as (typeof about & { readonly id: string })[];
@@ -216,9 +213,9 @@ describe.each(ENGINES)('the validator service with Byzantine members, with %s', 
     const known = (await validator.get('/api/v1/evidence')).body;
     await validator.end('SIGKILL');
     validator.start();
-    await until('it answers the same', 20_000, async () => {
+    await until('it answers the same', async () => {
       const { body } = await validator.get('/api/v1/evidence');
-      return JSON.stringify(body) === JSON.stringify(known) ? true : undefined;
+      return JSON.stringify(body) === JSON.stringify(known);
     });
   });
 });

@@ -6,10 +6,10 @@ import { promisify } from 'node:util';
 import { connect, JsonText, type SwarmClient } from '@concordat/client';
 import { connectBus, type NatsBus, startNatsServer } from '@concordat/nats';
 import { genesisToJson, subjectsOf } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { WebSocket } from 'ws';
 import { CLI, concordat } from './testing/command-line';
 import { natsServerBinary, ROOT, Swarm } from './testing/swarm';
-import { until } from './testing/until';
 
 const run = promisify(execFile);
 
@@ -108,9 +108,7 @@ describe('the exact JSON text of a value', () => {
   };
   const inFrame = async (text: string, index: number): Promise<string> => {
     socket.send(`{"type":"propose","request_id":${String(index)},"wait":true,"value":${text}}`);
-    return until('an answer', 20_000, () =>
-      Promise.resolve(frames.find((frame) => frame.endsWith(`,"request_id":${String(index)}}`))),
-    );
+    return until('an answer', () => frames.find((frame) => frame.endsWith(`,"request_id":${String(index)}}`)));
   };
 
   it.each<[string, (text: string, index: number) => Promise<string>]>([
@@ -165,14 +163,12 @@ describe('the exact JSON text of a value', () => {
       ([id, text]) => `{"proposal_id":"${id}","status":"decided","category":"general","value":${text}}`,
     );
     const lacking = (all: string): string[] => entries.filter((entry) => !all.includes(entry));
-    await until('all executed', 20_000, async () =>
-      lacking(await read('decisions?after=0')).length === 0 ? 1 : undefined,
-    );
+    await until('all executed', async () => (lacking(await read('decisions?after=0')).length === 0 ? 1 : undefined));
     expect(lacking(await ask('decisions', '{"after":0}'))).toEqual([]);
-    await until('all events', 20_000, () => Promise.resolve(lacking(frames.join('\n')).length === 0 ? 1 : undefined));
+    await until('all events', () => (lacking(frames.join('\n')).length === 0 ? 1 : undefined));
     const consumer = await bus.connection.jetstream().consumers.get('decisions_e2e');
     let kept = '';
-    await until('the copy of the broker', 20_000, async () => {
+    await until('the copy of the broker', async () => {
       for await (const message of await consumer.fetch({ max_messages: 1_000, expires: 1_000 }))
         kept += message.string();
       return lacking(kept).length === 0 ? 1 : undefined;

@@ -1,28 +1,9 @@
-import { randomInt } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { NatsServerError, startNatsServer, type NatsServer } from '@concordat/nats';
+import { startNatsServer, type NatsServer } from '@concordat/nats';
+import { freePort } from './free-port';
 import { natsServerBinary } from './swarm';
-
-/**
- * The range from which the broker's port is chosen. It is below the ephemeral ports, so no outgoing connection can take
- * the port while the broker is down.
- */
-const PORTS = [15_000, 30_000] as const;
-const START_ATTEMPTS = 20;
-
-/** Starts a server on a port that will still be free when the server restarts. */
-export async function onKeptPort(launchAt: (port: number) => Promise<NatsServer>): Promise<NatsServer> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await launchAt(randomInt(...PORTS));
-    } catch (error) {
-      if (!(error instanceof NatsServerError) || error.code !== 'port_in_use' || attempt === START_ATTEMPTS)
-        throw error;
-    }
-  }
-}
 
 /** A nats-server with JetStream that a test can kill, wipe, and restart on the same port. */
 export class Broker {
@@ -36,7 +17,7 @@ export class Broker {
 
   static async start(): Promise<Broker> {
     const folder = mkdtempSync(join(tmpdir(), 'concordat-broker-'));
-    return new Broker(await onKeptPort((port) => launch(port, folder)), folder);
+    return new Broker(await launch(await freePort(), folder), folder);
   }
 
   get url(): string {

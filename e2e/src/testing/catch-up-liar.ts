@@ -18,9 +18,9 @@ import {
   type Signed,
   type SnapshotOffer,
 } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { signedMessage } from './liar';
 import type { Swarm } from './swarm';
-import { until } from './until';
 
 const STATUS_INTERVAL_MS = 50;
 const CHUNK_BYTES = 65_536;
@@ -62,9 +62,9 @@ export class CatchUpLiar {
   async learnOffer(from: NodeId): Promise<void> {
     const snapshot = { sequence: sequence(1), from: 0, count: 0 };
     const nothing = { batches: [], viewChanges: [], envelopes: [], decided: undefined };
-    await until('an honest member offers its state', 20_000, () => {
+    await until('an honest member offers its state', () => {
       this.send(from, { kind: 'fetch', ...nowhere, origin: this.name, ...nothing, snapshot });
-      return Promise.resolve(this.offer);
+      return this.offer;
     });
   }
 

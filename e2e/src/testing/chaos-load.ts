@@ -124,7 +124,7 @@ export class ChaosLoad {
 }
 
 async function proposeAt(member: MemberProcess, value: unknown): Promise<Report> {
-  return acknowledgementOf(await member.decide(value, { timeout_ms: PROPOSAL_TIMEOUT_MS }));
+  return acknowledgementOf(await member.decideOnce(value, { timeout_ms: PROPOSAL_TIMEOUT_MS }));
 }
 
 function acknowledgementOf(body: Record<string, unknown>): Report {

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '@concordat/until';
 import type { ChaosLoad } from './chaos-load';
 import { chaosPlan, MEMBER_FAULTS, stepText, type MemberFault, type Step } from './chaos-plan';
 import type { ChaosSwarm, Recovery } from './chaos-swarm';
-import { until } from './until';
 
 /**
  * The longest allowed time without a decision. The limit applies while at most f members are faulty, and also after a
@@ -91,8 +91,6 @@ async function perform(chaos: ChaosSwarm, load: ChaosLoad, step: Step): Promise<
  * block the others.
  */
 async function progressSince(load: ChaosLoad, since: number): Promise<number> {
-  const fresh = await until('a decision in spite of the fault', RECOVERY_DEADLINE_MS, () =>
-    Promise.resolve(load.firstAskedAfter(since)),
-  );
+  const fresh = await until('a decision in spite of the fault', () => load.firstAskedAfter(since));
   return Math.round(fresh.at - since);
 }

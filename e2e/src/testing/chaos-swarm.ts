@@ -1,9 +1,9 @@
 import type { EngineName } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { Broker } from './broker';
 import { type MemberFault, type PlannedFault, type Step } from './chaos-plan';
 import { Link, type Direction } from './link';
 import { Swarm, type MemberProcess } from './swarm';
-import { until } from './until';
 
 const NODES = 4;
 const SWALLOWED: Readonly<Record<'mute' | 'deaf' | 'isolated', readonly Direction[]>> = {
@@ -13,8 +13,6 @@ const SWALLOWED: Readonly<Record<'mute' | 'deaf' | 'isolated', readonly Directio
 };
 /** A member that does not respond within this time is considered frozen. */
 const FROZEN_MS = 250;
-/** The timeout for a member's start, allowing for all members starting concurrently on a busy machine. */
-const START_MS = 30_000;
 
 /**
  * A function that ends one fault. The function throws if the fault had no effect, because such a step would test
@@ -79,10 +77,14 @@ export class ChaosSwarm {
     const start = performance.now();
     const elapsed = (): number => Math.round(performance.now() - start);
     const deciding = this.swarm.members.map((member) =>
-      until(`a decision by ${member.name}`, deadlineMs, async () => {
-        await member.decide({ after: 'healing', by: member.name }, { timeout_ms: 5_000 });
-        return elapsed();
-      }),
+      until(
+        `a decision by ${member.name}`,
+        async () => {
+          await member.decide({ after: 'healing', by: member.name }, { timeout_ms: 5_000 });
+          return elapsed();
+        },
+        deadlineMs,
+      ),
     );
     const all = Promise.all(deciding);
     const firstMs = await Promise.race([Promise.any(deciding), all.then((times) => Math.min(...times))]);
@@ -108,11 +110,15 @@ export class ChaosSwarm {
 }
 
 async function reachesAll(member: MemberProcess, deadlineMs: number): Promise<void> {
-  await until(`${member.name} hears all members`, deadlineMs, async () => {
-    const { body } = await member.get('/api/v1/cluster/status');
-    const nodes = body['node_statuses'] as { state: string }[];
-    return nodes.every(({ state }) => state === 'healthy' || state === 'behind') ? true : undefined;
-  });
+  await until(
+    `${member.name} hears all members`,
+    async () => {
+      const { body } = await member.get('/api/v1/cluster/status');
+      const nodes = body['node_statuses'] as { state: string }[];
+      return nodes.every(({ state }) => state === 'healthy' || state === 'behind');
+    },
+    deadlineMs,
+  );
 }
 
 async function kill(member: MemberProcess): Promise<Heal> {
@@ -121,7 +127,7 @@ async function kill(member: MemberProcess): Promise<Heal> {
   return async () => {
     member.start();
     if (member.pid === undefined || member.pid === pid) throw new Error(`${member.name} is the process that it was`);
-    await until(`${member.name} runs again`, START_MS, async () => (await member.get('/api/v1/health')).status);
+    await until(`${member.name} runs again`, async () => (await member.get('/api/v1/health')).status);
   };
 }
 

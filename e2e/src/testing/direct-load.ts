@@ -1,6 +1,6 @@
+import { until } from '@concordat/until';
 import type { Acknowledged } from './load';
 import type { MemberProcess } from './swarm';
-import { until } from './until';
 
 /** The error codes which guarantee that the member did not accept the proposal. */
 const NOT_TAKEN = ['LEAVING', 'NO_QUORUM'];
@@ -35,7 +35,7 @@ export class DirectLoad {
   /** Resolves when ten more decisions were acknowledged. */
   more(): Promise<true> {
     const { length } = this.acknowledged;
-    return until('decisions', 30_000, () => Promise.resolve(this.acknowledged.length > length + 10 || undefined));
+    return until('decisions', () => this.acknowledged.length > length + 10);
   }
 
   /**

@@ -5,8 +5,8 @@ import { createClientSigner, nativeHash, signatureSuite, verifierPrimitives, typ
 import { encodeBallotRequest } from '@concordat/modules';
 import type { NatsBus } from '@concordat/nats';
 import { ballotCastBytes, millis, subjectsOf, swarmId, toBase64Url, type BallotCast } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import type { Answer, MemberProcess, Swarm } from './swarm';
-import { until } from './until';
 
 const suite = signatureSuite('ed25519');
 /** The timeout for key generation. Each member needs seconds of computation, and longer on a busy machine. */
@@ -33,7 +33,7 @@ export class Electorate {
   async ask(member: MemberProcess, question: string, choices: readonly string[]): Promise<string> {
     const voters = this.keys.map(({ publicKey }) => toBase64Url(publicKey));
     const body = { question, choices, voters, duration_ms: 3_600_000 };
-    return until(`a ballot from ${member.name}`, VOTE_DEADLINE_MS, async () => {
+    return until(`a ballot from ${member.name}`, async () => {
       const answer = await member.post('/api/v1/ballots', body);
       return answer.status === 200 ? (answer.body['ballot'] as string) : undefined;
     });
@@ -87,10 +87,14 @@ export class Electorate {
 
   /** Waits until a ballot has the given status. */
   become(member: MemberProcess, id: string, status: string, deadlineMs = VOTE_DEADLINE_MS): Promise<Answer> {
-    return until(`ballot ${id} ${status} at ${member.name}`, deadlineMs, async () => {
-      const answer = await member.get(`/api/v1/ballots/${encodeURIComponent(id)}`);
-      return answer.body['status'] === status ? answer : undefined;
-    });
+    return until(
+      `ballot ${id} ${status} at ${member.name}`,
+      async () => {
+        const answer = await member.get(`/api/v1/ballots/${encodeURIComponent(id)}`);
+        return answer.body['status'] === status ? answer : undefined;
+      },
+      deadlineMs,
+    );
   }
 
   private key(voter: number): KeyPair {

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { until } from '@concordat/until';
 import { Link } from './link';
-import { until } from './until';
 
 /** One end of a connection, with the data that it has received. */
 class End {
@@ -16,11 +16,11 @@ class End {
   }
 
   receives(text: string): Promise<true> {
-    return until(`'${text}' arrives`, 5_000, () => Promise.resolve(this.text === text ? true : undefined));
+    return until(`'${text}' arrives`, () => this.text === text);
   }
 
   ends(): Promise<'reset' | 'end'> {
-    return until('the connection ends', 5_000, () => Promise.resolve(this.ending));
+    return until('the connection ends', () => this.ending);
   }
 }
 
@@ -72,7 +72,7 @@ describe('Link, the fault-injecting TCP proxy', () => {
     const { member, broker } = await join();
     link.delayMs = 200;
     member.socket.write(' first');
-    await until('the link reads the bytes', 5_000, () => Promise.resolve(link.forwarded.out > 5 || undefined));
+    await until('the link reads the bytes', () => link.forwarded.out > 5);
     link.delayMs = 0;
     member.socket.write(' second');
     await expect(broker.receives('hello first second')).resolves.toBe(true);
@@ -146,6 +146,6 @@ describe('Link, the fault-injecting TCP proxy', () => {
     const { member, broker } = await join();
     broker.socket.end();
     expect(await member.ends()).toBe('end');
-    await until('it forgets them', 5_000, () => Promise.resolve(link.connections === 0 ? true : undefined));
+    await until('it forgets them', () => link.connections === 0);
   });
 });

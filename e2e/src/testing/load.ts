@@ -30,7 +30,7 @@ export class Load {
     for (let n = 0; this.running; n++) {
       const value = { client: name, n };
       try {
-        const body = await member.decide(value);
+        const body = await member.decideOnce(value);
         this.acknowledged.push({ proposalId: String(body['proposal_id']), value, at: Date.now() });
       } catch {
         // The outcome of an unacknowledged proposal is unknown, so it is not recorded. The member may be down, so pause
@@ -41,15 +41,10 @@ export class Load {
   }
 }
 
-/** Asserts that the member has every acknowledged decision, with the correct value. */
+/** Waits until the member has every acknowledged decision, and asserts that each has the correct value. */
 export async function expectAllThere(member: MemberProcess, acknowledged: readonly Acknowledged[]): Promise<void> {
   for (const { proposalId, value } of acknowledged) {
-    const { status, body } = await member.get(`/api/v1/consensus/${proposalId}`);
-    expect({ proposalId, status, state: body['status'], value: body['decided_value'] }).toEqual({
-      proposalId,
-      status: 200,
-      state: 'decided',
-      value,
-    });
+    const decision = await member.decided(proposalId);
+    expect({ proposalId, value: decision['decided_value'] }).toEqual({ proposalId, value });
   }
 }

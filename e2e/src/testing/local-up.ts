@@ -1,20 +1,15 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { randomInt } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { CLI } from './command-line';
+import { withFreePorts } from './free-port';
 import { natsServerBinary } from './swarm';
-import { until } from './until';
 
-const START_MS = 60_000;
-const START_ATTEMPTS = 10;
-/**
- * The range from which ports are chosen. It is below the ephemeral ports, so outgoing connections cannot take these
- * ports.
- */
-const PORTS = [15_000, 30_000] as const;
+/** `up` starts about ten processes. */
+const START_MS = 120_000;
 
 interface Service {
   readonly node_id?: string;
@@ -50,19 +45,17 @@ export class LocalUp {
 
   /** Starts a swarm with the given installation of `concordat`, with its data in `folder`. */
   static async launch(how: Launch, folder: string, args: readonly string[]): Promise<LocalUp> {
-    for (let attempt = 1; ; attempt++) {
-      const port = randomInt(...PORTS);
-      const all = ['up', '--data', folder, '--port', String(port), '--json', ...args];
-      const env = { ...how.env, NATS_SERVER_BIN: natsServerBinary() };
-      const child = spawn(how.command, [...how.args, ...all], { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: how.cwd });
-      const [output, events] = [linesOf(child.stdout), linesOf(child.stderr)];
-      const ready = await until('the swarm is up, or is not', START_MS, () =>
-        Promise.resolve(output[0] ?? (child.exitCode === null ? undefined : { event: 'ended' })),
-      );
-      if (ready['event'] === 'ready') return new LocalUp(child, folder, events, ready);
-      const taken = JSON.stringify(events).includes('PORT_IN_USE');
-      if (!taken || attempt === START_ATTEMPTS) throw new Error(`it did not start: ${JSON.stringify(events)}`);
-    }
+    const all = ['up', '--data', folder, '--json', ...(await withFreePorts(args))];
+    const env = { ...how.env, NATS_SERVER_BIN: natsServerBinary() };
+    const child = spawn(how.command, [...how.args, ...all], { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: how.cwd });
+    const [output, events] = [linesOf(child.stdout), linesOf(child.stderr)];
+    const ready = await until(
+      'the swarm is up, or is not',
+      () => output[0] ?? (child.exitCode === null ? undefined : { event: 'ended' }),
+      START_MS,
+    );
+    if (ready['event'] === 'ready') return new LocalUp(child, folder, events, ready);
+    throw new Error(`it did not start: ${JSON.stringify(events)}`);
   }
 
   /** Returns the URL of a member or a guard. */

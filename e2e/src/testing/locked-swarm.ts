@@ -1,14 +1,13 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { Provisioned } from './provisioned';
 import { freePort } from './free-port';
 import { MemberProcess, ROOT } from './swarm';
-import { until } from './until';
 
 const MEMBERS = ['node-0', 'node-1', 'node-2', 'node-3'];
 const GUARDS = ['orchestrator', 'security-monitor', 'validator', 'memory-logger'];
-const START_MS = 60_000;
 
 /** The options of an HTTPS request. */
 export interface Asked {
@@ -79,9 +78,7 @@ export class LockedSwarm {
   /** Waits until `/readyz` of every process returns the given status. */
   async ready(status: 200 | 503 = 200): Promise<void> {
     const prints = ({ name }: MemberProcess): Promise<true> =>
-      until(`/readyz of ${name} says ${status}`, START_MS, async () =>
-        (await this.ask(name, '/readyz')).status === status ? true : undefined,
-      );
+      until(`/readyz of ${name} says ${status}`, async () => (await this.ask(name, '/readyz')).status === status);
     try {
       await Promise.all(this.processes.map(prints));
     } catch (error) {

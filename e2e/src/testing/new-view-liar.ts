@@ -13,9 +13,9 @@ import {
   type View,
   type ViewChangeReference,
 } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { signedMessage } from './liar';
 import type { Swarm } from './swarm';
-import { until } from './until';
 
 /**
  * Simulates a Byzantine leader by signing with a member's key, while the member's real process keeps running. Waits
@@ -40,7 +40,7 @@ export async function startViewWithALie(
   });
   try {
     const isAsked = (): Promise<true | undefined> => Promise.resolve(committee.isQuorum(asked.keys()) || undefined);
-    await until(`a quorum asks for view ${String(at)}`, 20_000, isAsked);
+    await until(`a quorum asks for view ${String(at)}`, isAsked);
     const lie = signedMessage(swarm, name, key, committee, {
       kind: 'newView',
       view: at,

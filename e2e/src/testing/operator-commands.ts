@@ -1,5 +1,5 @@
+import { until } from '@concordat/until';
 import { concordat } from './command-line';
-import { until } from './until';
 
 /** The exit code of a command whose change needs more approvals. */
 export const PENDING = 6;
@@ -23,7 +23,7 @@ export async function newKeyOption(file: string): Promise<string> {
 
 /** Waits until a guard is healthy, which requires a valid appointment. */
 export const untilGuardIsHealthy = (url: string): Promise<true> =>
-  until(`the guard at ${url} is healthy`, 30_000, async () => {
+  until(`the guard at ${url} is healthy`, async () => {
     const response = await fetch(`${url}/health`);
     const text = await response.text();
     if (!response.ok) throw new Error(text);

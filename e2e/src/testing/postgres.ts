@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { Client } from 'pg';
 import { ensuredPostgres, type PostgresPrograms } from './ensured';
 import { freePort } from './free-port';
-import { until } from './until';
 
 /** The unprivileged user that runs PostgreSQL when the tests run as root, because PostgreSQL refuses to run as root. */
 const USER = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : undefined;
@@ -53,7 +53,7 @@ export class Postgres {
     const server = spawn(join(bin, 'postgres'), line, { ...options, stdio: 'ignore' });
     const postgres = new Postgres(server, folder, `postgresql://bank@127.0.0.1:${port}/postgres`);
     try {
-      await until('PostgreSQL answers', 30_000, async () => {
+      await until('PostgreSQL answers', async () => {
         const client = new Client(postgres.url);
         await client.connect();
         await client.end();

@@ -9,8 +9,8 @@ import {
   type NatsServer,
   startNatsServer,
 } from '@concordat/nats';
-import { onKeptPort } from './broker';
 import { concordat } from './command-line';
+import { freePort } from './free-port';
 import { natsServerBinary } from './swarm';
 
 /** The name of the provisioned swarm. `SERVER` is the name of its only NATS server. */
@@ -32,7 +32,7 @@ export class Provisioned {
     const made = await concordat('provision', '--out', folder, ...names, '--nats-store', join(folder, 'streams'));
     if (made.exitCode !== 0) throw new Error(JSON.stringify(made.body));
     const lines: string[] = [];
-    return new Provisioned(folder, await onKeptPort((port) => launch(folder, port, lines)), lines);
+    return new Provisioned(folder, await launch(folder, await freePort(), lines), lines);
   }
 
   /** The broker's log output. */

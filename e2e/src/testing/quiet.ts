@@ -7,8 +7,8 @@ import {
   wireLimits,
   type Genesis,
 } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { connect } from 'nats';
-import { until } from './until';
 
 /** Resolves when the last STATUS of every member announces the quiet interval. */
 export async function untilQuiet(servers: string, { swarm, table }: Genesis): Promise<void> {
@@ -25,9 +25,7 @@ export async function untilQuiet(servers: string, { swarm, table }: Genesis): Pr
       },
     });
   try {
-    await until('the swarm is quiet', 30_000, () =>
-      Promise.resolve(announcing.size === table.members.length || undefined),
-    );
+    await until('the swarm is quiet', () => announcing.size === table.members.length);
   } finally {
     await connection.close();
   }

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '@concordat/until';
 import type { MemberProcess } from './swarm';
-import { until } from './until';
+import { REQUEST_TIMEOUT_MS } from './timeouts';
 
-const ASK_TIMEOUT_MS = 5_000;
 const LOOK_EVERY_MS = 15;
 
 /** Returns why a process is not ready, or undefined if it is ready. A process that does not respond is not ready. */
 const unreadyBecause = (member: MemberProcess): Promise<string | undefined> =>
-  fetch(`${member.url}/readyz`, { signal: AbortSignal.timeout(ASK_TIMEOUT_MS) }).then(
+  fetch(`${member.url}/readyz`, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).then(
     async (response) => {
       const { ready, reasons = [] } = (await response.json()) as Readiness;
       return ready ? undefined : reasons.join(', ');
@@ -21,10 +21,8 @@ interface Readiness {
 }
 
 /** Waits until the process is ready. */
-export const ready = (member: MemberProcess, deadlineMs = 30_000): Promise<true> =>
-  until(`${member.name} ready`, deadlineMs, async () =>
-    (await unreadyBecause(member)) === undefined ? true : undefined,
-  );
+export const ready = (member: MemberProcess, deadlineMs?: number): Promise<true> =>
+  until(`${member.name} ready`, async () => (await unreadyBecause(member)) === undefined, deadlineMs);
 
 /** Polls the readiness of all members until it is stopped. */
 export class ReadinessWatch {

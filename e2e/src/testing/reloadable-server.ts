@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { type NatsServer, startNatsServer } from '@concordat/nats';
+import { until } from '@concordat/until';
 import { natsServerBinary } from './swarm';
-import { until } from './until';
 
 /** A nats-server whose configuration a test changes while it runs. */
 export class ReloadableServer {
@@ -35,7 +35,7 @@ export class ReloadableServer {
     const before = reloads();
     writeFileSync(join(this.folder, 'included.conf'), config);
     process.kill(this.server.pid, 'SIGHUP');
-    await until('the reload', 10_000, () => Promise.resolve(reloads() > before || undefined));
+    await until('the reload', () => reloads() > before);
   }
 
   async stop(): Promise<void> {

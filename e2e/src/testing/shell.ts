@@ -1,8 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
+import { until } from '@concordat/until';
 import { CLI } from './command-line';
-import { until } from './until';
 
-const OUTPUT_TIMEOUT_MS = 20_000;
 /** Python arguments that run a program in a pseudo-terminal, with standard input as its keyboard. */
 const WITH_TERMINAL = ['-c', 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))'];
 
@@ -36,9 +35,7 @@ export class Shell {
   /** Waits until the output matches the pattern, and returns the captured groups as numbers. */
   async prints(pattern: RegExp): Promise<number[]> {
     const all = (): string => `${this.output.out}\n${this.output.err}`;
-    const found = await until(String(pattern), OUTPUT_TIMEOUT_MS, () =>
-      Promise.resolve(pattern.exec(all()) ?? undefined),
-    ).catch((cause: unknown) =>
+    const found = await until(String(pattern), () => pattern.exec(all()) ?? undefined).catch((cause: unknown) =>
       Promise.reject(new Error(`it did not say ${String(pattern)}, but: ${all()}`, { cause })),
     );
     return found.slice(1).map(Number);

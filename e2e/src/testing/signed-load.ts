@@ -1,8 +1,8 @@
 import { createClientSigner, nativeHash, signatureSuite } from '@concordat/crypto';
 import type { NatsBus } from '@concordat/nats';
 import { millis, subjectsOf, swarmId } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import type { Swarm } from './swarm';
-import { until } from './until';
 
 /** The size of the load that the clients generate. */
 export interface SignedLoad {
@@ -53,13 +53,17 @@ export async function proposeMany(swarm: Swarm, bus: NatsBus, load: SignedLoad):
         firstNonce: BigInt(n * requestsPerEnvelope + 1),
         requests: Array.from({ length: requestsPerEnvelope }, () => ({ ...request, expiresAt })),
       });
-      const answer = await until('an envelope is taken and decided', DECISION_TIMEOUT_MS, async () => {
-        const reply = await bus.request(subject, bytes, { timeoutMs: DECISION_TIMEOUT_MS + 5_000 });
-        const response = JSON.parse(Buffer.from(reply.bytes).toString('utf8')) as Answered;
-        // On a busy machine a member may briefly miss heartbeats and return NO_QUORUM. It has not accepted the
-        // envelope, so retry.
-        return response.error?.code === 'NO_QUORUM' ? undefined : response;
-      });
+      const answer = await until(
+        'an envelope is taken and decided',
+        async () => {
+          const reply = await bus.request(subject, bytes, { timeoutMs: DECISION_TIMEOUT_MS + 5_000 });
+          const response = JSON.parse(Buffer.from(reply.bytes).toString('utf8')) as Answered;
+          // On a busy machine a member may briefly miss heartbeats and return NO_QUORUM. It has not accepted the
+          // envelope, so retry.
+          return response.error?.code === 'NO_QUORUM' ? undefined : response;
+        },
+        DECISION_TIMEOUT_MS,
+      );
       if (answer.status !== 'decided') throw new Error(`not decided: ${JSON.stringify(answer).slice(0, 300)}`);
       first ||= answer.first_proposal_id ?? '';
     }

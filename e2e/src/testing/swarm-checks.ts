@@ -11,9 +11,9 @@ import {
 import { nativeHash, verifierPrimitives } from '@concordat/crypto';
 import { type Epochs } from '@concordat/protocol';
 import { DataFolder } from '@concordat/storage';
+import { until } from '@concordat/until';
 import type { Acknowledgement } from './chaos-load';
 import type { MemberProcess, Swarm } from './swarm';
-import { until } from './until';
 
 /** The maximum number of concurrent requests to one member. */
 const ASKED_AT_ONCE = 4;
@@ -28,14 +28,18 @@ export interface Decided {
 }
 
 /** Waits until all pools are empty and all members have executed the same sequence. Returns that sequence. */
-export function settledSequence(swarm: Swarm, deadlineMs: number): Promise<number> {
-  return until('all members execute the same sequence', deadlineMs, async () => {
-    const all = await Promise.all(swarm.members.map(metricsOf));
-    const [first] = all;
-    return all.every(({ executed, waiting }) => executed === first?.executed && waiting === 0)
-      ? first?.executed
-      : undefined;
-  });
+export function settledSequence(swarm: Swarm, deadlineMs?: number): Promise<number> {
+  return until(
+    'all members execute the same sequence',
+    async () => {
+      const all = await Promise.all(swarm.members.map(metricsOf));
+      const [first] = all;
+      return all.every(({ executed, waiting }) => executed === first?.executed && waiting === 0)
+        ? first?.executed
+        : undefined;
+    },
+    deadlineMs,
+  );
 }
 
 async function metricsOf(member: MemberProcess): Promise<{ executed: number; waiting: number }> {
@@ -49,11 +53,15 @@ async function metricsOf(member: MemberProcess): Promise<{ executed: number; wai
 }
 
 /** Waits until a member reports all members as healthy, and returns its cluster status. */
-export function wholeSwarm(member: MemberProcess, deadlineMs: number): Promise<Record<string, unknown>> {
-  return until(`${member.name} sees all members well`, deadlineMs, async () => {
-    const { body } = await member.get('/api/v1/cluster/status');
-    return body['healthy_nodes'] === body['total_nodes'] ? body : undefined;
-  });
+export function wholeSwarm(member: MemberProcess, deadlineMs?: number): Promise<Record<string, unknown>> {
+  return until(
+    `${member.name} sees all members well`,
+    async () => {
+      const { body } = await member.get('/api/v1/cluster/status');
+      return body['healthy_nodes'] === body['total_nodes'] ? body : undefined;
+    },
+    deadlineMs,
+  );
 }
 
 /** Returns all decisions that a member reports, oldest first, after verifying their certificates. */

@@ -1,11 +1,22 @@
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { until } from '@concordat/until';
 import { freePort } from './free-port';
 import { MemberProcess, Swarm } from './swarm';
-import { until } from './until';
 
-it('freePort never returns the same port twice, even if the port is still unused', async () => {
-  const ports = new Set<number>();
-  for (let asked = 0; asked < 1_000; asked++) ports.add(await freePort());
-  expect(ports.size).toBe(1_000);
+it('freePort returns distinct ports to concurrent callers, even if the ports are still unused', async () => {
+  expect(new Set(await Promise.all(Array.from({ length: 100 }, freePort))).size).toBe(100);
+});
+
+it('freePort skips a port that is in use when it starts over', async () => {
+  const taken = await freePort();
+  const server = createServer();
+  await once(server.listen(taken, '127.0.0.1'), 'listening');
+  try {
+    for (let asked = 0; asked < 500; asked++) expect(await freePort()).not.toBe(taken);
+  } finally {
+    server.close();
+  }
 });
 
 describe('a test member whose port is used by another member', () => {
@@ -28,7 +39,7 @@ describe('a test member whose port is used by another member', () => {
     const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
     const second = await swarm.add('node-1');
     second.start({ HTTP_PORT: new URL(swarm.member(0).url).port });
-    await until('it ends', 20_000, () => Promise.resolve(second.unexpectedExits[0]));
+    await until('it ends', () => second.unexpectedExits[0]);
     expect(write).toHaveBeenCalledWith(expect.stringMatching(/^node-1 ended by itself: exit code 2.*EADDRINUSE/s));
   });
 });

@@ -21,8 +21,9 @@ import {
   type SignatureScheme,
 } from '@concordat/protocol';
 import type { GuardIdentity } from '@concordat/service';
+import { until } from '@concordat/until';
 import { freePort } from './free-port';
-import { until } from './until';
+import { GENEROUS_TIMEOUTS, REQUEST_TIMEOUT_MS } from './timeouts';
 
 /** The root of the checkout. The bundles under test are in its `dist` directory. */
 export const ROOT = resolve(__dirname, '../../..');
@@ -40,6 +41,11 @@ export interface SwarmOptions {
   readonly engine?: EngineName;
   /** The form of certificates. Default: lists of signatures. */
   readonly certificateForm?: CertificateForm;
+  /**
+   * With `generous` timeouts, the default, a slow machine causes no view change. A test that needs failover uses the
+   * `production` timeouts, and must tolerate unplanned view changes. Settings in `environment` override both.
+   */
+  readonly timeouts?: 'generous' | 'production';
   readonly environment?: Readonly<Record<string, string>>;
   /** The broker to use, which is stopped together with the swarm. Default: a new nats-server. */
   readonly broker?: Pick<NatsServer, 'url' | 'stop'>;
@@ -57,11 +63,13 @@ export interface SwarmOptions {
   readonly program?: string;
 }
 
-/** The start timeout per member. It is multiplied by the number of members, because they share the machine. */
-const START_MS = 7_500;
+/** The start timeout for every four members. It grows with the swarm, because the members share the machine. */
+const START_MS = 60_000;
 
 /** The number of lines from a member's log to include in a failure message. */
 const LOG_LINES = 20;
+
+const DECIDE_PATH = '/api/v1/propose?wait=true';
 
 /** An HTTP response. */
 export interface Answer {
@@ -105,6 +113,10 @@ export class MemberProcess {
     return this.child?.pid;
   }
 
+  get isRunning(): boolean {
+    return this.child?.exitCode === null && this.child.signalCode === null;
+  }
+
   /** Returns the member's log, for use in failure messages. */
   log(): string {
     const path = join(this.folder, 'member.log');
@@ -143,7 +155,7 @@ export class MemberProcess {
   /** Sends a signal to the process and waits for it to exit. */
   async end(signal: NodeJS.Signals): Promise<void> {
     const { child } = this;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
+    if (child === undefined || !this.isRunning) return;
     this.asked = true;
     const gone = new Promise<void>((done) => child.once('exit', () => done()));
     child.kill(signal);
@@ -161,36 +173,68 @@ export class MemberProcess {
   }
 
   async get(path: string): Promise<Answer> {
-    return answerOf(await fetch(`${this.url}${path}`, { signal: AbortSignal.timeout(10_000) }));
+    return answerOf(await fetch(`${this.url}${path}`, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }));
   }
 
   async post(path: string, body: unknown, more: Readonly<Record<string, string>> = {}): Promise<Answer> {
     const headers = { 'content-type': 'application/json', ...more };
     const init = { method: 'POST', headers, body: JSON.stringify(body) };
     try {
-      return await answerOf(await fetch(`${this.url}${path}`, { ...init, signal: AbortSignal.timeout(20_000) }));
+      return await answerOf(
+        await fetch(`${this.url}${path}`, { ...init, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }),
+      );
     } catch (error) {
       throw new Error(`${this.name} does not answer ${path}. ${this.loggedLast()}`, { cause: error });
     }
   }
 
-  /** Proposes a value and waits for its decision. */
+  /**
+   * Proposes a value and waits for its decision. A member that was stalled for a second responds with NO_QUORUM until
+   * the next heartbeats arrive. It has then not accepted the proposal, so this method sends it again, as clients do.
+   */
   async decide(value: unknown, more: Record<string, unknown> = {}): Promise<Record<string, unknown>> {
-    const { status, body } = await this.post('/api/v1/propose?wait=true', { value, ...more });
-    if (status !== 200 || body['status'] !== 'decided')
-      throw new Error(`not decided: ${String(status)} ${JSON.stringify(body).slice(0, 300)}`);
-    return body;
+    const { response } = await until(`${this.name} reaches a quorum`, async () => {
+      const response = this.post(DECIDE_PATH, { value, ...more });
+      // Any other failure ends the polling, because the member may have accepted the proposal.
+      return (await response.then(lacksQuorum, () => false)) ? undefined : { response };
+    });
+    return decisionIn(await response);
   }
 
-  async healthy(deadlineMs = 30_000): Promise<Record<string, unknown>> {
-    const health = await until(`${this.name} healthy`, deadlineMs, async () => {
-      const { status, body } = await this.get('/api/v1/health');
-      return status === 200 && body['status'] === 'healthy' ? body : undefined;
-    });
+  /** Like `decide`, but rejects at once if the member has no quorum. */
+  async decideOnce(value: unknown, more: Record<string, unknown> = {}): Promise<Record<string, unknown>> {
+    return decisionIn(await this.post(DECIDE_PATH, { value, ...more }));
+  }
+
+  /** Waits until this member has executed a proposal, and returns the decision. */
+  decided(proposalId: unknown): Promise<Record<string, unknown>> {
+    return until(`${this.name} has decided ${String(proposalId)}`, async () =>
+      decisionIn(await this.get(`/api/v1/consensus/${String(proposalId)}`)),
+    );
+  }
+
+  async healthy(deadlineMs?: number): Promise<Record<string, unknown>> {
+    const health = await until(
+      `${this.name} healthy`,
+      async () => {
+        const { status, body } = await this.get('/api/v1/health');
+        return status === 200 && body['status'] === 'healthy' ? body : undefined;
+      },
+      deadlineMs,
+    );
     if (health['node_id'] !== this.name)
       throw new Error(`${String(health['node_id'])} answers in the place of ${this.name}`);
     return health;
   }
+}
+
+const lacksQuorum = ({ body }: Answer): boolean =>
+  (body['error'] as { code: string } | undefined)?.code === 'NO_QUORUM';
+
+function decisionIn({ status, body }: Answer): Record<string, unknown> {
+  if (status !== 200 || body['status'] !== 'decided')
+    throw new Error(`not decided: ${String(status)} ${JSON.stringify(body).slice(0, 300)}`);
+  return body;
 }
 
 async function answerOf(response: Response): Promise<Answer> {
@@ -201,9 +245,7 @@ async function answerOf(response: Response): Promise<Answer> {
 /** Starts a service and waits until its health check passes. */
 async function startUntilHealthy(service: MemberProcess): Promise<MemberProcess> {
   service.start();
-  await until(`${service.name} hears the swarm`, 20_000, async () =>
-    (await service.get('/health')).status === 200 ? true : undefined,
-  );
+  await until(`${service.name} hears the swarm`, async () => (await service.get('/health')).status === 200);
   return service;
 }
 
@@ -216,6 +258,7 @@ export class Swarm {
     /** The operator's key, which may request changes to the member table. */
     readonly operator: StoredKey,
     private readonly environment: Readonly<Record<string, string>>,
+    private readonly timeouts: Readonly<Record<string, string>>,
   ) {}
 
   private readonly processes: MemberProcess[] = [];
@@ -258,7 +301,8 @@ export class Swarm {
     const genesis: Genesis = { swarm: called, random: digest(toHex(randomBytes(32))), table: founding };
     writeFileSync(join(folder, 'genesis.json'), JSON.stringify(genesisToJson(genesis)));
     const nats = options.broker ?? (await startNatsServer({ binary: natsServerBinary() }));
-    const swarm = new Swarm(folder, genesis, nats, operator, environment);
+    const timeouts = options.timeouts === 'production' ? {} : GENEROUS_TIMEOUTS;
+    const swarm = new Swarm(folder, genesis, nats, operator, environment, timeouts);
     for (const [index, name] of names.entries())
       await swarm.make(name, { NATS_URL: options.natsUrls?.[index] ?? nats.url });
     for (const member of swarm.members) {
@@ -287,6 +331,7 @@ export class Swarm {
     const made = new MemberProcess(name, `http://127.0.0.1:${String(port)}`, own, {
       // Disable the rate limit, because tests send requests as fast as they can.
       CLIENT_REQUESTS_PER_SECOND: '0',
+      ...this.timeouts,
       ...this.environment,
       NODE_ID: name,
       DATA_DIR: join(own, 'data'),
@@ -353,6 +398,7 @@ export class Swarm {
       GENESIS_FILE: join(this.folder, 'genesis.json'),
       NATS_URL: this.nats.url,
       HTTP_PORT: String(port),
+      ...this.timeouts,
       ...settings,
     };
     const program = join(ROOT, 'dist/apps', app, 'main.cjs');
@@ -380,12 +426,27 @@ export class Swarm {
 
   async healthy(): Promise<void> {
     try {
-      await Promise.all(this.members.map((member) => member.healthy(this.members.length * START_MS)));
+      await Promise.all(this.members.map((member) => member.healthy(Math.ceil(this.members.length / 4) * START_MS)));
     } catch (error) {
       throw new Error(this.members.map((member) => `${member.name}: ${member.log().slice(-1500)}`).join('\n'), {
         cause: error,
       });
     }
+  }
+
+  /**
+   * Proposes a value at the first of `members`, and waits until all of them have executed it, and therefore every
+   * earlier decision too. Returns the decision. Default: all running members.
+   */
+  async decideEverywhere(
+    value: unknown,
+    members: readonly MemberProcess[] = this.members.filter(({ isRunning }) => isRunning),
+  ): Promise<Record<string, unknown>> {
+    const [first, ...others] = members;
+    if (first === undefined) throw new Error('no member is running');
+    const decision = await first.decide(value);
+    await Promise.all(others.map((member) => member.decided(decision['proposal_id'])));
+    return decision;
   }
 
   /** Returns the index of the leader, as reported by member `witness`. */

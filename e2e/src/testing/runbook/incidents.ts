@@ -5,13 +5,11 @@ import { join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { nativeHash, readKeyFile } from '@concordat/crypto';
 import { clientId, digest, Epochs, genesisFromJson, sequence, subjectsOf, view } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { signedMessage } from '../liar';
 import { LockedSwarm } from '../locked-swarm';
 import type { MemberProcess } from '../swarm';
-import { until } from '../until';
 import { OperatorShell } from './operator-shell';
-
-const WAIT_MS = 30_000;
 
 const genesisOf = ({ provisioned }: LockedSwarm): unknown =>
   JSON.parse(readFileSync(provisioned.file('operator', 'genesis.json'), 'utf8'));
@@ -69,11 +67,7 @@ export class Incidents {
   /** Starts a stopped guard, and waits until it is healthy. */
   async restart(name: string): Promise<void> {
     this.process(name).start();
-    await until(
-      `${name} is healthy`,
-      WAIT_MS,
-      async () => (await this.swarm.ask(name, '/health')).status === 200 || undefined,
-    );
+    await until(`${name} is healthy`, async () => (await this.swarm.ask(name, '/health')).status === 200);
     await this.swarm.ready();
   }
 
@@ -117,11 +111,7 @@ export class Incidents {
           signedMessage({ genesis }, name, key, committee, vote),
         );
       }
-      await until(
-        'the members have evidence',
-        WAIT_MS,
-        async () => (await this.client.call('list_evidence')).evidence[0],
-      );
+      await until('the members have evidence', async () => (await this.client.call('list_evidence')).evidence[0]);
     } finally {
       await bus.close();
     }
@@ -132,7 +122,7 @@ export class Incidents {
     const witnessed = async (): Promise<number> => (await this.client.call('list_log_heads')).log_heads[0]?.size ?? 0;
     const size = Number((await this.shell.json('concordat log verify'))['size']);
     await this.proposal();
-    await until('the members witness a longer log', WAIT_MS, async () => (await witnessed()) > size || undefined);
+    await until('the members witness a longer log', async () => (await witnessed()) > size);
     await this.process('memory-logger').end('SIGKILL');
     const folder = this.swarm.provisioned.settings('memory-logger')['DATA_DIR']!;
     rmSync(folder, { recursive: true });
