@@ -6,8 +6,6 @@ import { sequenceOf } from './testing/certificates';
 import { concordat } from './testing/command-line';
 import { Swarm } from './testing/swarm';
 
-jest.setTimeout(240_000);
-
 type Status = AnswerOf<'get_log_status'>;
 
 let swarm: Swarm;

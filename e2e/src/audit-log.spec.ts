@@ -12,8 +12,7 @@ import { connect } from 'nats';
 import { concordat } from './testing/command-line';
 import { sequenceOf } from './testing/certificates';
 import { natsServerBinary, Swarm, type MemberProcess } from './testing/swarm';
-
-jest.setTimeout(90_000);
+import { executedEverywhere } from './testing/swarm-checks';
 
 interface Status {
   readonly status: string;
@@ -47,13 +46,15 @@ afterAll(async () => {
 
 const status = async (): Promise<Status> => (await logger.get('/api/v1/log/status')).body as unknown as Status;
 /**
- * Waits until the audit log contains the given decision, and the members have ordered a log head that covers all
+ * Waits until the audit log contains the given decision, and all members have executed a log head that covers all
  * entries. Returns the log's status.
  */
 const witnessed = (sequence: number): Promise<Status> =>
   until(`the log has decision ${String(sequence)}, witnessed: ${logger.log().slice(-2_000)}`, async () => {
     const now = await status();
-    return now.sequence >= sequence && now.size > 0 && now.witnessed?.size === now.size ? now : undefined;
+    if (now.sequence < sequence || now.size === 0 || now.witnessed?.size !== now.size) return undefined;
+    await executedEverywhere(swarm, now.witnessed.sequence);
+    return now;
   });
 const entries = async (): Promise<LogEntry[]> =>
   (await logger.get('/api/v1/log/entries?from=0')).body['entries'] as LogEntry[];
@@ -173,7 +174,7 @@ it("members reject a rewritten audit log signed with the logger's stolen key, an
 });
 
 it('the audit logger detects an entry appended with its stolen key, and members keep deciding', async () => {
-  const known = (await status()).witnessed!;
+  const known = (await witnessed(await decide('before the theft'))).witnessed!;
   const stolen = new LogChain(nativeHash);
   for (const entry of await entries()) stolen.take(canonicalJson(entry));
   stolen.append({ kind: 'gap', from: 1, through: 1 }, 0, false);

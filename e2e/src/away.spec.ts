@@ -37,6 +37,7 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
     // With five members, a quorum is four. So while one member is down, every other member must vote. When another
     // member later stops voting, the member that was down must vote instead.
     swarm = await Swarm.start({
+      timeouts: 'production',
       nodes: 5,
       checkpointInterval: 8,
       environment: { SNAPSHOT_GAP: '40', RETAIN_SEQUENCES: '24' },
@@ -65,7 +66,7 @@ describe(`catch-up after ${String(MISSED)} missed decisions and two epochs`, () 
         `${member.name} has dropped decisions`,
         async () => (await metric(member, 'consensus_oldest_sequence')) > 1,
       );
-      expect(await metric(member, 'consensus_epoch')).toBe(2);
+      await until(`${member.name} is in epoch 2`, async () => (await metric(member, 'consensus_epoch')) === 2);
     }
   });
 

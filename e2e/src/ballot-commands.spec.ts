@@ -46,6 +46,7 @@ describe('a secret ballot from the command line', () => {
       );
       const id = String(ballot);
 
+      await swarm.decideEverywhere('catch up');
       const cast = (name: string, choice: string, member: number) =>
         concordat('ballot', 'cast', id, choice, '--key', file(`${name}.json`), ...patience, ...at(member));
       expect(await cast('ada', 'no', 1)).toMatchObject({ exitCode: 0, body: { cast: 1 } });
@@ -54,6 +55,7 @@ describe('a secret ballot from the command line', () => {
       expect((await cast('ben', 'yes', 0)).exitCode).toBe(0);
       expect((await cast('cem', 'no', 2)).exitCode).toBe(0);
 
+      await swarm.decideEverywhere('catch up');
       const proof = await done('ballot', 'tally', id, '--out', file('ballot.json'), ...patience, ...at(1));
       const result = [
         { choice: 'yes', votes: 1 },

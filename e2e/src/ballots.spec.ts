@@ -69,6 +69,7 @@ describe('secret ballots of seven members and a hundred voters', () => {
         await ask(first, 'Shall we merge?', ['yes', 'no']),
         await ask(swarm.member(1), 'Which one?', ['a', 'b', 'c', 'd', 'e']),
       ];
+      await swarm.decideEverywhere('catch up');
       for (const ballot of ballots) await vote(ballot, 0, VOTERS / 2);
 
       const joining = await swarm.add('node-7');

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createUser, fromSeed } from 'nkeys.js';
 import { connectBus, type NatsBus } from '@concordat/nats';
 import { Provisioned, SWARM } from './testing/provisioned';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 const MEMBERS = ['node-0', 'node-1'];
 const GUARDS = ['validator', 'security-monitor', 'orchestrator', 'memory-logger'];
@@ -186,7 +187,9 @@ describe('a NATS broker configured by `concordat provision`', () => {
     as('client').connection.publish(`${S}.api.health.node-0`, '{}', { reply: target });
     expect(await refusal).toBe(target);
     expect(heard).toEqual([]);
-    const { bytes } = await as('client').request(`${S}.api.health.node-0`, Buffer.from('{}'), { timeoutMs: 5_000 });
+    const { bytes } = await as('client').request(`${S}.api.health.node-0`, Buffer.from('{}'), {
+      timeoutMs: REQUEST_TIMEOUT_MS,
+    });
     expect(Buffer.from(bytes).toString()).toBe('{}');
     service.unsubscribe();
     listener.unsubscribe();

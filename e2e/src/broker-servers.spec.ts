@@ -7,7 +7,6 @@ import { untilQuiet } from './testing/quiet';
 import { ReloadableServer } from './testing/reloadable-server';
 import { type MemberProcess, Swarm } from './testing/swarm';
 
-const RESUME_MS = 10_000;
 const VOTES = ['consensus.*', 'direct.*.*'].flatMap((way) =>
   ['prepare', 'commit', 'vote'].map((kind) => `bft.e2e.${way}.${kind}`),
 );
@@ -53,7 +52,11 @@ class Cluster {
     const stop = async (): Promise<void> => {
       await Promise.all(servers.map((server) => server.stop()));
     };
-    return new Cluster(await Swarm.start({ engine, natsUrls, broker: { url: urls.join(), stop } }), servers, configOf);
+    return new Cluster(
+      await Swarm.start({ timeouts: 'production', engine, natsUrls, broker: { url: urls.join(), stop } }),
+      servers,
+      configOf,
+    );
   }
 
   get first(): string {
@@ -75,7 +78,7 @@ class Cluster {
 
   /** Sends proposals to member 2, whose NATS server drops nothing, until one is decided. */
   async decides(): Promise<unknown> {
-    const { status } = await until('a decision', () => this.swarm.member(2).decide(1, { timeout_ms: 2_000 }));
+    const { status } = await until('a decision', () => this.swarm.member(2).decide(1));
     return status;
   }
 }
@@ -90,10 +93,8 @@ describe('a swarm with PBFT on three NATS servers', () => {
   afterAll(() => cluster.swarm.stop());
   const onFirst = (): MemberProcess[] => [cluster.swarm.member(0), cluster.swarm.member(1), guard];
   const untilOnFirst = (isOn: boolean): Promise<boolean> =>
-    until(
-      `all are ${isOn ? 'on' : 'off'} the first server`,
-      () => onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn),
-      2 * RESUME_MS,
+    until(`all are ${isOn ? 'on' : 'off'} the first server`, () =>
+      onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn),
     );
 
   it('moves members and guards off a server that is partitioned while idle, and keeps deciding', async () => {

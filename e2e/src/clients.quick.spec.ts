@@ -8,7 +8,7 @@ import { freePort } from './testing/free-port';
 import { ROOT, Swarm } from './testing/swarm';
 
 const run = promisify(execFile);
-const PROPOSALS = process.env['QUICK_TEST'] ? 30 : 150;
+const PROPOSALS = 150;
 
 describe('clients of a running swarm', () => {
   let swarm: Swarm;
@@ -16,7 +16,7 @@ describe('clients of a running swarm', () => {
   const clients: SwarmClient[] = [];
 
   beforeAll(async () => {
-    swarm = await Swarm.start();
+    swarm = await Swarm.start({ timeouts: 'production' });
     genesis = genesisToJson(swarm.genesis);
   });
   afterAll(async () => {
@@ -83,8 +83,9 @@ describe('clients of a running swarm', () => {
         .slice(0, 3)
         .map((url) => client(url)),
     );
-    const asked = { question: 'Deploy?', voters: agents.map(({ publicKey }) => publicKey ?? ''), duration_ms: 60_000 };
+    const asked = { question: 'Deploy?', voters: agents.map(({ publicKey }) => publicKey ?? ''), duration_ms: 600_000 };
     const ballot = await agents[0]!.ballots.open({ ...asked, secrecy: 'open', rule: 'two_thirds' });
+    await swarm.decideEverywhere('catch up');
     for (const [at, choice] of ['approve', 'approve', 'reject'].entries())
       await agents[at]!.ballots.vote(ballot, choice, { open: true, reason: `agent ${String(at)}` });
     for (const { outcome, votes } of await Promise.all(agents.map((agent) => agent.ballots.outcome(ballot)))) {

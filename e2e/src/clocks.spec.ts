@@ -34,7 +34,10 @@ describe('clock skew', () => {
   beforeAll(async () => {
     set(HOUR_MS, 0, 1, 2, 3);
     const preload = join(ROOT, 'e2e/src/testing/set-clock.cjs');
-    swarm = await Swarm.start({ environment: { NODE_OPTIONS: `--require "${preload}"`, CLOCKS_FOLDER: clocks } });
+    swarm = await Swarm.start({
+      timeouts: 'production',
+      environment: { NODE_OPTIONS: `--require "${preload}"`, CLOCKS_FOLDER: clocks },
+    });
     const genesis = genesisToJson(swarm.genesis);
     agent = await connect({ servers: swarm.members.map(({ url }) => url), genesis });
   });

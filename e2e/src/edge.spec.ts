@@ -21,7 +21,7 @@ describe('a swarm in which two of four members use the `edge` profile', () => {
   const plain = (): readonly MemberProcess[] => swarm.members.slice(0, 2);
 
   beforeAll(async () => {
-    swarm = await Swarm.start();
+    swarm = await Swarm.start({ timeouts: 'production' });
     for (const member of edge()) {
       await member.end('SIGTERM');
       member.start({ PROFILE: 'edge' });

@@ -9,6 +9,7 @@ import { signersOf } from './testing/certificates';
 import { Changes } from './testing/changes';
 import { type MemberProcess, ROOT, Swarm } from './testing/swarm';
 import { settledSequence } from './testing/swarm-checks';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 const CLI = join(ROOT, 'dist/apps/cli/main.cjs');
 const suite = signatureSuite('ed25519');
@@ -38,7 +39,7 @@ describe('membership changes across epochs', () => {
   let bus: NatsBus;
 
   beforeAll(async () => {
-    swarm = await Swarm.start({ checkpointInterval: 8 });
+    swarm = await Swarm.start({ timeouts: 'production', checkpointInterval: 8 });
     changes = new Changes(swarm);
     bus = await connectBus({ url: swarm.nats.url, name: 'e2e' });
   });
@@ -80,14 +81,15 @@ describe('membership changes across epochs', () => {
           priority: 'critical',
           proposer: '',
           metadata: new Uint8Array(0),
-          expiresAt: millis(Date.now() + 10_000),
+          expiresAt: millis(Date.now() + REQUEST_TIMEOUT_MS),
         },
       ],
     });
     const answer = json(
-      (await bus.request(subjectsOf('e2e').api('submit'), envelope.bytes, { timeoutMs: 10_000 })).bytes,
+      (await bus.request(subjectsOf('e2e').api('submit'), envelope.bytes, { timeoutMs: REQUEST_TIMEOUT_MS })).bytes,
     );
     expect(answer).toMatchObject({ status: 'rejected', outcomes: { invalid: 1 } });
+    await swarm.decideEverywhere('catch up');
     const { body } = await swarm.member(2).get('/api/v1/cluster/status');
     expect(body).toMatchObject({ epoch: 0, epoch_ends_at: null, next_epoch: null, total_nodes: 4 });
   });
@@ -99,12 +101,12 @@ describe('membership changes across epochs', () => {
       status: 200,
       body: { node_id: 'node-2', new_reputation: 0.7, is_byzantine: false, effective_epoch: 1, status: 'effective' },
     });
+    for (const member of swarm.members) await says(member, { epoch: 1 });
     for (const index of [0, 3])
       expect(await swarm.member(index).post(path, body, headers)).toMatchObject({
         status: 409,
         body: { error: { code: 'NONCE_USED' } },
       });
-    for (const member of swarm.members) await says(member, { epoch: 1 });
     const { body: cluster } = await swarm.member(3).get('/api/v1/cluster/status');
     expect(cluster).toMatchObject({ epoch_ends_at: null });
     const scores = (cluster['node_statuses'] as { reputation_score: number }[]).map((node) => node.reputation_score);

@@ -9,6 +9,7 @@ import { CLI } from './testing/command-line';
 import { ensuredPython, type Python } from './testing/ensured';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
+import { GENEROUS_TIMEOUTS } from './testing/timeouts';
 
 const run = promisify(execFile);
 
@@ -52,7 +53,7 @@ describe('the documented examples on a default local swarm', () => {
   beforeAll(async () => {
     python = ensuredPython();
     up = await LocalUp.launch(
-      { command: process.execPath, args: [CLI], env: process.env },
+      { command: process.execPath, args: [CLI], env: { ...process.env, ...GENEROUS_TIMEOUTS } },
       join(folder, '.concordat/local'),
       [],
     );

@@ -90,7 +90,7 @@ describe('a member whose disk is full', () => {
     await expectRecovery(member);
     expect(await metric(member, 'storage_free_bytes')).toBeGreaterThan(50 << 20);
     expect(await metric(member, 'storage_free_bytes')).toBeLessThan(200 << 20);
-  }, 200_000);
+  });
 
   it('prunes old decisions when restarted with RETAIN_SEQUENCES, and votes again', async () => {
     const member = swarm.member(2);
@@ -100,5 +100,5 @@ describe('a member whose disk is full', () => {
     await swarm.member(1).end('SIGTERM');
     await until('a decision that needs both votes', () => member.decide('after'));
     expect((await swarm.member(0).get('/api/v1/health')).body['byzantine_nodes']).toEqual([]);
-  }, 200_000);
+  });
 });

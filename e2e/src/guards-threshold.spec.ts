@@ -7,10 +7,9 @@ import { NoteWriter } from '@concordat/guards';
 import { swarmId, toBase64Url } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { sequenceOf } from './testing/certificates';
-import { CLI, type CommandResult, concordatIn } from './testing/command-line';
+import { CLI, type CommandResult, concordatIn, onceWitnessesAgree } from './testing/command-line';
 import { type MemberProcess, Swarm } from './testing/swarm';
-
-jest.setTimeout(240_000);
+import { executedEverywhere } from './testing/swarm-checks';
 
 const PENDING = 6;
 const WAIT_MS = 60_000;
@@ -42,12 +41,15 @@ const healthHas = (guard: MemberProcess, field: string, value: string): Promise<
 
 async function expectWitnessed(guard: MemberProcess): Promise<void> {
   const decided = sequenceOf(await swarm.member(0).decide('value'));
-  await until(`the members witness ${guard.name}`, async () => {
+  const head = await until(`the members witness ${guard.name}`, async () => {
     const { witnessed } = (await guard.get('/api/v1/log/status')).body as { witnessed?: { sequence: number } };
-    return (witnessed?.sequence ?? 0) > decided;
+    return (witnessed?.sequence ?? 0) > decided && witnessed;
   });
+  await executedEverywhere(swarm, head.sequence);
   const witnesses = swarm.members.flatMap(({ url }) => ['--witness', url]);
-  expect(await run('log', 'export', file('log.json'), '--server', guard.url, ...witnesses)).toMatchObject({
+  expect(
+    await onceWitnessesAgree(() => run('log', 'export', file('log.json'), '--server', guard.url, ...witnesses)),
+  ).toMatchObject({
     exitCode: 0,
   });
   expect(await run('log', 'verify', file('log.json'))).toMatchObject({ exitCode: 0 });

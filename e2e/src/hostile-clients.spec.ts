@@ -7,6 +7,7 @@ import { until } from '@concordat/until';
 import { connect, type NatsConnection } from 'nats';
 import { WebSocket } from 'ws';
 import { Swarm, type MemberProcess } from './testing/swarm';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 const TOKENS = { planner: 'a-planner', eye: 'an-eye' } as const;
 const FLOOD = 400;
@@ -35,7 +36,7 @@ describe('a member with misbehaving clients', () => {
     // Node.js 24, the young generation alone can exceed this test's memory limit.
     const NODE_OPTIONS = '--max-semi-space-size=4';
     swarm = await Swarm.start({
-      environment: { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: '100', NODE_OPTIONS },
+      environment: { API_TOKENS_FILE: file, CLIENT_REQUESTS_PER_SECOND: '25', NODE_OPTIONS },
     });
     member = swarm.member(0);
     bus = await connect({ servers: swarm.nats.url });
@@ -55,11 +56,11 @@ describe('a member with misbehaving clients', () => {
     });
   const codeOf = async (response: Response): Promise<string> =>
     ((await response.json()) as { readonly error: { readonly code: string } }).error.code;
-  /** Asserts that a well-behaved client is served within a second, despite the other clients. */
+  /** Asserts that a well-behaved client is served, despite the other clients. */
   async function servesOthers(): Promise<void> {
     const answer = await until('a decision for somebody else', async () => {
       const reply = await bus.request('bft.e2e.api.propose', JSON.stringify({ value: 'fine', wait: true }), {
-        timeout: 1_000,
+        timeout: REQUEST_TIMEOUT_MS,
       });
       const body = reply.json<{ readonly status?: string }>();
       return body.status === 'decided' ? body : undefined;
@@ -129,14 +130,19 @@ describe('a member with misbehaving clients', () => {
     ],
     [
       'NATS, malformed',
-      async () => (await bus.request('bft.e2e.api.propose', '{')).json<{ error: { code: string } }>().error.code,
+      async () =>
+        (await bus.request('bft.e2e.api.propose', '{', { timeout: REQUEST_TIMEOUT_MS })).json<{
+          error: { code: string };
+        }>().error.code,
       'MALFORMED_JSON',
     ],
     [
       'NATS, oversized',
       async () => {
         const payload = JSON.stringify({ value: 'x'.repeat(600_000) });
-        return (await bus.request('bft.e2e.api.propose', payload)).json<{ error: { code: string } }>().error.code;
+        return (await bus.request('bft.e2e.api.propose', payload, { timeout: REQUEST_TIMEOUT_MS })).json<{
+          error: { code: string };
+        }>().error.code;
       },
       'INVALID_FIELD',
     ],
@@ -166,7 +172,7 @@ describe('a member with misbehaving clients', () => {
     );
     expect([...new Set(told)].filter((answer) => answer !== 'NO_QUORUM').sort()).toEqual([200, 429]);
     const asked = Array.from({ length: 20 * FLOOD }, () =>
-      bus.request('bft.e2e.api.health.node-0', '{}', { timeout: 20_000 }),
+      bus.request('bft.e2e.api.health.node-0', '{}', { timeout: REQUEST_TIMEOUT_MS }),
     );
     await servesOthers();
     expect((await Promise.all(asked)).length).toBe(20 * FLOOD);

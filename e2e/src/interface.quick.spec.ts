@@ -2,7 +2,8 @@ import { connectBus, type NatsBus } from '@concordat/nats';
 import { SUBJECT_KINDS, subjectsOf } from '@concordat/protocol';
 import { until } from '@concordat/until';
 import { Swarm } from './testing/swarm';
-import { leakedKeys } from './testing/swarm-checks';
+import { leakedKeys, wholeSwarm } from './testing/swarm-checks';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 const json = (bytes: Uint8Array): Record<string, unknown> =>
   JSON.parse(Buffer.from(bytes).toString('utf8')) as Record<string, unknown>;
@@ -32,7 +33,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
   });
 
   const ask = async (subject: string, body: unknown): Promise<Record<string, unknown>> =>
-    json((await bus.request(subject, text(body), { timeoutMs: 10_000 })).bytes);
+    json((await bus.request(subject, text(body), { timeoutMs: REQUEST_TIMEOUT_MS })).bytes);
 
   it('accepts a proposal at one member, and returns the decision at every member', async () => {
     const value = { action: 'update_strategy', parameters: { algorithm: 'advanced_planning' } };
@@ -44,10 +45,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
     expect(body['proposal_id']).toMatch(new RegExp(`^node-1:${String(first)}:\\d+$`));
     expect(typeof body['estimated_time_ms']).toBe('number');
     for (const member of swarm.members) {
-      const decided = await until('decided everywhere', async () => {
-        const answer = await member.get(`/api/v1/consensus/${String(body['proposal_id'])}`);
-        return answer.body['status'] === 'decided' ? answer.body : undefined;
-      });
+      const decided = await member.decided(body['proposal_id']);
       expect(decided).toMatchObject({
         proposal_id: body['proposal_id'],
         decided_value: value,
@@ -60,11 +58,11 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
   });
 
   it('returns history, cluster status, health and metrics', async () => {
-    await swarm.member(0).decide('for the history');
+    await swarm.decideEverywhere('for the history');
     const history = (await swarm.member(0).get('/api/v1/history?limit=1')).body;
     expect(history).toMatchObject({ success_rate: 1 });
     expect(history['recent_decisions']).toHaveLength(1);
-    const cluster = (await swarm.member(0).get('/api/v1/cluster/status')).body;
+    const cluster = await wholeSwarm(swarm.member(0));
     expect(cluster).toMatchObject({
       total_nodes: 4,
       healthy_nodes: 4,
@@ -74,11 +72,12 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
       view_changes_count: 0,
     });
     expect(cluster['node_statuses']).toHaveLength(4);
-    const health = (await swarm.member(2).get('/api/v1/health')).body;
+    const health = await swarm.member(2).healthy();
     expect(health).toMatchObject({
       status: 'healthy',
       node_id: 'node-2',
-      is_leader: false,
+      leader_node: expect.stringMatching(leader) as string,
+      is_leader: health['leader_node'] === 'node-2',
       byzantine_nodes: [],
       byzantine_threshold: 1,
     });
@@ -97,11 +96,7 @@ describe.each(ENGINES)('the API of a running swarm with $engine', ({ engine, fir
     const proposed = await ask(subjects.api('propose'), { value: 7, wait: true });
     expect(proposed).toMatchObject({ status: 'decided', decided_value: 7 });
     // Any member may respond to the requests below, and a member can learn of the decision later than the first one.
-    for (const member of swarm.members)
-      await until('decided everywhere', async () => {
-        const { body } = await member.get(`/api/v1/consensus/${String(proposed['proposal_id'])}`);
-        return body['status'] === 'decided';
-      });
+    for (const member of swarm.members) await member.decided(proposed['proposal_id']);
     expect(await ask(subjects.api('health', 'node-3'), {})).toMatchObject({ node_id: 'node-3' });
     expect(await ask(subjects.api('consensus'), { proposal_id: proposed['proposal_id'] })).toMatchObject({
       status: 'decided',

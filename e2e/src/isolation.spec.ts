@@ -9,7 +9,8 @@ import { concordat } from './testing/command-line';
 import { Liar } from './testing/liar';
 import { metric } from './testing/metrics';
 import { type MemberProcess, Swarm } from './testing/swarm';
-import { epochsOf } from './testing/swarm-checks';
+import { epochsOf, executedEverywhere } from './testing/swarm-checks';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 import { VotingLiar } from './testing/voting-liar';
 
 interface Entry {
@@ -33,8 +34,8 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
   beforeAll(async () => {
     // Use slow heartbeats, so that the members replace a frozen PBFT leader before that leader has missed three
     // heartbeats. After three missed heartbeats, the members would report that they have no quorum.
-    const environment: Readonly<Record<string, string>> = engine === 'pbft' ? { STATUS_INTERVAL_MS: '2000' } : {};
-    swarm = await Swarm.start({ engine, checkpointInterval: 8, environment });
+    const environment = { STATUS_INTERVAL_MS: engine === 'pbft' ? '2000' : '500' };
+    swarm = await Swarm.start({ timeouts: 'production', engine, checkpointInterval: 8, environment });
     changes = new Changes(swarm);
     bus = await connectBus({ url: swarm.nats.url, name: 'e2e' });
     const where = ['--genesis', join(swarm.folder, 'genesis.json'), '--server', swarm.member(0).url];
@@ -62,7 +63,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
     liars.push(liar);
     const { body } = await swarm.member(0).get('/api/v1/cluster/status');
     const at = Number(body['executed_sequence']) + 4;
-    if (engine === 'pbft') liar.equivocate(epochs.newest, at, 1);
+    if (engine === 'pbft') liar.equivocate(epochs.newest, at, 1, Number(body['current_view']));
     else liar.equivocateAbove(epochs.newest, await metric(swarm.member(0), 'consensus_view'), at);
     await until(`${name} is proven to lie in epoch ${String(epoch)}`, async () => {
       const found = await Promise.all([0, 1].map((index) => proofsAt(swarm.member(index), `?node_id=${name}`)));
@@ -102,6 +103,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
   async function successors(): Promise<string[]> {
     const leaders: string[] = [];
     const viewOf = async (): Promise<number> => metric(swarm.member(0), 'consensus_view');
+    await swarm.decideEverywhere('catch up');
     const from = await viewOf();
     while ((await viewOf()) < from + 4) {
       const leader = await swarm.leader();
@@ -123,7 +125,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
           : undefined;
       });
       leaders.push(seen);
-      await swarm.member(0).decide(seen);
+      await swarm.decideEverywhere(seen);
     }
     return leaders;
   }
@@ -147,7 +149,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
     const { body: found } = await swarm.member(0).get(`/api/v1/evidence/${String(entry?.id)}`);
     const payload = Buffer.from(JSON.stringify({ id: entry?.id }));
     const verb = `${subjectsOf('e2e').api('evidence')}.node-0`;
-    const reply = await bus.request(verb, payload, { timeoutMs: 10_000 });
+    const reply = await bus.request(verb, payload, { timeoutMs: REQUEST_TIMEOUT_MS });
     expect(JSON.parse(Buffer.from(reply.bytes).toString('utf8'))).toEqual(found);
     const first = changes.ask(
       swarm.member(0),
@@ -155,6 +157,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])('isolation of proven Byzantine m
       '?wait=decision',
     );
     expect(await first).toMatchObject({ status: 200, body: { node_id: LIAR, quorum: 3, cluster_size: 4 } });
+    await executedEverywhere(swarm, await metric(swarm.member(0), 'consensus_executed_sequence'));
     const [other] = await proofsAt(swarm.member(1), `?node_id=${OTHER_LIAR}`);
     const { body: its } = await swarm.member(1).get(`/api/v1/evidence/${String(other?.id)}`);
     // Isolating a second member would exceed the limit of f isolated members. The request must be rejected even if the

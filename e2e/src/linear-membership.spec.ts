@@ -16,6 +16,7 @@ describe('a HotStuff swarm with BLS aggregate certificates', () => {
 
   it('adds a member by state transfer and removes another under load, without losing a decision', async () => {
     swarm = await Swarm.start({
+      timeouts: 'production',
       engine: 'hotstuff',
       certificateForm: 'bls-aggregate',
       checkpointInterval: 8,

@@ -70,7 +70,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   it(
     "detects and responds to an attack after the security monitor's key was replaced",
     async () => {
-      expect(await run('attack', 'malformed', '--duration', '60', '--until-answered')).toMatchObject({
+      expect(await run('attack', 'malformed', '--duration', '120', '--until-answered')).toMatchObject({
         exitCode: 0,
         body: { detected: { by: 'security-monitor' }, answered: { by: 'orchestrator' } },
       });

@@ -8,6 +8,7 @@ import { createUser } from 'nkeys.js';
 import { CLI } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { natsServerBinary, ROOT } from './testing/swarm';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 const PAGE = readFileSync(join(ROOT, 'docs/nats.md'), 'utf8');
 
@@ -73,7 +74,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
   it.each(LINES.filter(({ verb, subject }) => verb === 'req' && !subject.startsWith('$')))(
     'get a response to the request $subject $payload',
     async ({ subject, payload }) => {
-      const reply = await connection.request(subject, payload, { timeout: 10_000 });
+      const reply = await connection.request(subject, payload, { timeout: REQUEST_TIMEOUT_MS });
       expect(reply.headers?.get('Nats-Service-Error') ?? '').toBe('');
       expect(typeof reply.json()).toBe('object');
     },
@@ -103,7 +104,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
       // Guards may still be starting when the swarm is up.
       const nodes = await until('everybody answers', async () => {
         const found = new Set<string>();
-        const answers = await admin.requestMany(subject, '', { maxWait: 500, maxMessages: SERVICES.length });
+        const answers = await admin.requestMany(subject, '', { maxWait: 5_000, maxMessages: SERVICES.length });
         for await (const answer of answers)
           found.add(answer.json<{ readonly metadata: { readonly node: string } }>().metadata.node);
         return found.size === SERVICES.length ? found : undefined;

@@ -10,7 +10,7 @@ describe.each<EngineName>(['pbft', 'hotstuff'])(
   (engine) => {
     let swarm: Swarm;
     beforeAll(async () => {
-      swarm = await Swarm.start({ engine, checkpointInterval: 4 });
+      swarm = await Swarm.start({ timeouts: 'production', engine, checkpointInterval: 4 });
     });
     afterAll(() => swarm.stop());
 

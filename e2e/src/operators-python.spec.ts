@@ -17,7 +17,7 @@ describe('the Python client when two of three operators must approve', () => {
   async function seen(scene: string): Promise<unknown> {
     const env = { ...process.env, PYTHONPATH: join(ROOT, 'clients/python'), PYTHONDONTWRITEBYTECODE: '1' };
     const line = [join(__dirname, 'testing/operator-agents.py'), scene, up.folder, up.urlOf('node-0')];
-    return JSON.parse((await promisify(execFile)('python3', line, { env, timeout: 90_000 })).stdout);
+    return JSON.parse((await promisify(execFile)('python3', line, { env, timeout: 240_000 })).stdout);
   }
 
   it('applies a change when a second operator makes the same call', async () => {

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type ChangeList } from '@concordat/client';
+import { until } from '@concordat/until';
 import { concordatIn, type CommandResult } from './testing/command-line';
 import { LocalUp } from './testing/local-up';
 import { Shell } from './testing/shell';
@@ -56,7 +57,7 @@ describe('the CLI when two of three operators must approve', () => {
         code: 'APPROVALS_PENDING',
         progress: { threshold: 2 },
       });
-      const id = (await pending())[0]?.id ?? '';
+      const id = await until('the change is listed', async () => (await pending())[0]?.id);
       const shown = await new Shell(['change', 'show', id, '--swarm', up.folder], home()).finish();
       expect(shown.out).toContain(`"\\u001b[2J\\u202e${'long '.repeat(500)}end"`);
       const { revision } = await swarm.changes.get(id);

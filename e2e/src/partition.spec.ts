@@ -3,6 +3,8 @@ import { Broker } from './testing/broker';
 import { Link } from './testing/link';
 import { Swarm, type Answer } from './testing/swarm';
 
+const PHASE_TIMEOUT_MS = 15_000;
+
 interface Why {
   readonly status: string;
   readonly leader: string;
@@ -23,8 +25,8 @@ describe('network partitions between member processes', () => {
     const broker = await Broker.start();
     links = await Promise.all([0, 1, 2, 3].map(() => Link.open(broker.port)));
     // Use a phase timeout longer than the time needed to detect a silent member. The test can then query the swarm
-    // before a silent leader is replaced.
-    const environment = { PHASE_TIMEOUT_MS: '5000' };
+    // before a silent leader is replaced. With slow heartbeats, a member still accepts proposals for 5 s after a cut.
+    const environment = { PHASE_TIMEOUT_MS: String(PHASE_TIMEOUT_MS), STATUS_INTERVAL_MS: '500' };
     swarm = await Swarm.start({ broker, natsUrls: links.map(({ url }) => url), environment });
   });
   afterAll(async () => {
@@ -35,6 +37,7 @@ describe('network partitions between member processes', () => {
   afterEach(async () => {
     for (const link of links) link.heal();
     await swarm.healthy();
+    await swarm.decideEverywhere('healed');
   });
 
   const link = (index: number): Link => {
@@ -63,10 +66,7 @@ describe('network partitions between member processes', () => {
       return answer.body['status'] === expected ? answer : undefined;
     });
   const decidedEverywhere = (id: string): Promise<unknown> =>
-    until(`${id} is decided everywhere`, async () => {
-      const answers = await Promise.all(swarm.members.map((member) => member.get(`/api/v1/consensus/${id}`)));
-      return answers.every(({ body }) => body['status'] === 'decided');
-    });
+    Promise.all(swarm.members.map((member) => member.decided(id)));
 
   it('a disconnected member reports the partition, and recovers when the link heals', async () => {
     link(3).swallow(['in', 'out']);
@@ -117,7 +117,10 @@ describe('network partitions between member processes', () => {
   it('without a quorum, `why` names the missing members, and the proposal is decided after healing', async () => {
     for (const index of [2, 3]) link(index).swallow(['in', 'out']);
     const id = await propose(1, 'half');
-    const answer = await because(1, id, 'No other group has a quorum');
+    const answer = await until('member 1 has both votes, and misses both other members', async () => {
+      const said = await because(1, id, 'No other group has a quorum');
+      return said.have.weight >= 2 && said.missing.every(({ state }) => state === 'unreachable') && said;
+    });
     expect(answer).toMatchObject({ status: 'active', have: { weight: 2 }, need: 3 });
     expect(answer.missing.map(({ node_id: name, state }) => [name, state])).toEqual([
       ['node-2', 'unreachable'],
@@ -156,7 +159,7 @@ describe('network partitions between member processes', () => {
     const answer = await because(witness, id, `The leader ${name} is unreachable from this member.`);
     expect(answer.leader).toBe(name);
     expect(answer.timer).toMatchObject({ timer: 'progress' });
-    expect(answer.timer?.runs_out_in_ms).toBeLessThan(5000);
+    expect(answer.timer?.runs_out_in_ms).toBeLessThan(PHASE_TIMEOUT_MS);
     expect(answer.what_would_help[0]).toContain(`to the leader node-${String(witness)}`);
     await until('the next leader has it decided', async () => (await why(witness, id)).status === 'decided');
     swarm.member(leader).start();

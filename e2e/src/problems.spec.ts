@@ -54,8 +54,8 @@ describe('a genesis mismatch at one member', () => {
       KEY_FILE: file('node-3/key.json'),
       DATA_DIR: file('node-3/data'),
     });
-    expect(JSON.stringify(await peer.healthy())).not.toContain('genesis_mismatch');
     await logged(peer, /genesis_mismatch.*a problem ended/);
+    expect(JSON.stringify(await peer.healthy())).not.toContain('genesis_mismatch');
   });
 });
 

@@ -18,18 +18,19 @@ async function printed(program: string, ...given: readonly string[]): Promise<un
 }
 
 describe('the Python client', () => {
-  it('recognizes a long unterminated string as invalid JSON within 0.5 s of CPU time', async () => {
+  it('recognizes a long unterminated string as invalid JSON without quadratic work', async () => {
     const program = `
 import concordat
 from concordat_client.values import opened
-data = b'"' + 20_000 * b'\\\\"'
+data = b'"' + 200_000 * b'\\\\"'
 before = time.process_time()
 text = opened(data)[1]
 print(json.dumps([text, time.process_time() - before]))
 `;
     const [text, seconds] = (await printed(program)) as [unknown, number];
     expect(text).toBeNull();
-    expect(seconds).toBeLessThan(0.5);
+    // A linear scan takes milliseconds of CPU time, and a quadratic one takes minutes.
+    expect(seconds).toBeLessThan(20);
   });
 
   describe('with a token', () => {

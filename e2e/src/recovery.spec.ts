@@ -76,7 +76,7 @@ describe.each([
       rule: 0,
       executors,
       budget: 'money',
-      receipt_ms: 10_000,
+      receipt_ms: 40_000,
     });
     // These values need several responses.
     for (let index = 0; index < 12; index++) await agent.state.put(`prod/${index}`, 'x'.repeat(60_000));
@@ -121,7 +121,7 @@ describe.each([
       '--key',
       at('reader.json'),
       '--timeout-ms',
-      '500',
+      '5000',
     ];
     expect(await inOld(...exporting)).toMatchObject({ exitCode: 0, body: { exported: 13, may_be_stale: true } });
     expect(readFileSync(at('keys'), 'utf8')).toContain('after the backup');

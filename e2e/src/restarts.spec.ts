@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,20 +7,17 @@ import { until } from '@concordat/until';
 import { concordat } from './testing/command-line';
 import { copyOf, damage, DAMAGES, filesIn } from './testing/damage';
 import { KeptUp, type UpNode, type UpReady } from './testing/kept-up';
+import { SEED } from './testing/seed';
 
 /**
- * Environment variables control this test. RESTART_SEED reproduces a run. RESTART_KILLS, RESTART_ATTACKS and
- * RESTART_ENGINES extend the run. RESTART_FILES is a regular expression: each matching file is damaged in every
- * possible way.
+ * Environment variables control this test. RESTART_KILLS, RESTART_ATTACKS and RESTART_ENGINES extend the run.
+ * RESTART_FILES is a regular expression: each matching file is damaged in every possible way.
  */
-const SEED = Number(process.env['RESTART_SEED'] ?? randomInt(2 ** 32));
 const KILLS = Number(process.env['RESTART_KILLS'] ?? 3);
 const FILES = process.env['RESTART_FILES'];
 const ATTACKS = (process.env['RESTART_ATTACKS'] ?? 'equivocate').split(',');
 const ENGINES = (process.env['RESTART_ENGINES'] ?? 'pbft').split(',');
 
-/** The time within which a swarm must decide, on an idle machine. */
-const DECIDES_MS = 20_000;
 const RUN_MS = 3_600_000;
 const DAMAGED_FILES = 3;
 /** The probability that the swarm is killed while it starts. Otherwise it is killed while proposals are in flight. */
@@ -34,20 +30,27 @@ const CHECKED = 300;
 
 describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
   const temporary = mkdtempSync(join(tmpdir(), 'concordat-restarts-'));
-  const random = new Random(SEED);
   const swarm = ['--protocol', engine];
   let up: KeptUp | undefined;
 
   const start = async (folder: string, ...more: readonly string[]): Promise<UpReady> => {
     up = await KeptUp.start(folder, ...swarm, ...more);
-    return up.ready(DECIDES_MS * busyness());
+    return up.ready();
+  };
+  /** On a busy machine, `up` reports the swarm as ready while some members still start. Waits for those members. */
+  const untilReady = async (missing: UpReady['missing']): Promise<void> => {
+    for (const member of missing)
+      await until(`a missing member is ready: ${JSON.stringify(member)}`, () =>
+        up?.errors.includes(`"member_ready","node_id":"${member.node_id}"`),
+      );
   };
   afterEach(() => up?.stop());
   afterAll(() => rmSync(temporary, { recursive: true, force: true }));
 
   it(
-    `loses no decision after kill -9 of all processes at random times (RESTART_SEED=${SEED})`,
+    `loses no decision after kill -9 of all processes at random times (CONCORDAT_SEED=${SEED})`,
     async () => {
+      const random = new Random(SEED);
       const folder = join(temporary, 'killed');
       const decided = new Map<string, number>();
       const faults: string[] = [];
@@ -59,16 +62,10 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
         }
         try {
           const { nodes, missing } = await start(folder, ...(random.chance(GUARDED) ? [] : ['--no-guards']));
-          // On a busy machine, some members are not yet ready when `up` returns. Wait until `up` reports each of them
-          // as ready.
-          for (const { node_id: node } of missing)
-            await until(
-              `${node} is back (${JSON.stringify(missing)})`,
-              () => up?.errors.includes(`"member_ready","node_id":"${node}"`) === true,
-            );
+          await untilReady(missing);
           const url = nodes[random.below(nodes.length)]?.url ?? '';
           for (const [id, value] of [...decided].slice(-CHECKED)) {
-            const found = await valueOf(url, id);
+            const found = await until(`${url} has decided ${id}`, async () => valueOf(url, id));
             if (found !== value) faults.push(`start ${kill}: ${id} was ${value}, and is ${String(found)}`);
           }
           await propose(nodes, decided, random.below(LOAD_MS));
@@ -83,8 +80,9 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
   );
 
   it(
-    `starts with a random file damaged, or explains how to replace the member (RESTART_SEED=${SEED})`,
+    `starts with a random file damaged, or explains how to replace the member (CONCORDAT_SEED=${SEED})`,
     async () => {
+      const random = new Random(SEED);
       const whole = join(temporary, 'whole');
       const { nodes } = await start(whole);
       for (let value = 0; value < 20; value++) await proposeAt(nodes[0]?.url ?? '', value);
@@ -96,7 +94,9 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
       for (const { file, how } of FILES === undefined ? some : all.filter(({ file }) => new RegExp(FILES).test(file))) {
         const folder = copyOf(whole, join(temporary, 'damaged'));
         damage(join(folder, file), how, random);
-        const fault = await start(folder).then(unhelped, String);
+        const fault = await start(folder)
+          .then((ready) => untilReady(unhelped(ready)))
+          .then(() => undefined, String);
         if (fault !== undefined) faults.push(`${file} ${how}: ${fault}`);
         await up?.stop();
       }
@@ -115,13 +115,14 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
         `the ${name} is ready`,
         async () => (await fetch(`${url}/health`).catch(() => undefined))?.ok === true,
       );
-    const duration = isolated.length > 0 ? ['30', '--until-answered'] : ['5'];
+    const duration = isolated.length > 0 ? ['120', '--until-answered'] : ['5'];
     await concordat('attack', attack, '--data', folder, '--duration', ...duration);
     for (const { node_id: node, url } of nodes.filter(({ node_id: id }) => !isolated.includes(id)))
       await until(`${node} has applied the isolation`, async () => (await isolatedAt(url)).length === isolated.length);
     await up?.stop();
     const { missing } = await start(folder);
-    expect(missing.map(({ node_id: node }) => node)).toEqual(isolated);
+    expect(missing.map(({ node_id: node }) => node)).toEqual(expect.arrayContaining(isolated));
+    await untilReady(missing.filter(({ node_id: node }) => !isolated.includes(node)));
     for (const node of isolated)
       expect(await concordat('replace-node', '--node-id', node, '--data', folder)).toMatchObject({ exitCode: 0 });
   });
@@ -139,21 +140,18 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
     });
     await up?.stop();
     const { nodes, missing } = await start(folder, '--no-guards');
-    expect([nodes.map(({ node_id: node }) => node), missing]).toEqual([
-      ['node-0', 'node-1', 'node-2', 'node-3', 'node-4'],
-      [],
-    ]);
+    expect(nodes.map(({ node_id: node }) => node)).toEqual(['node-0', 'node-1', 'node-2', 'node-3', 'node-4']);
+    await untilReady(missing);
   });
 });
 
 /**
- * Returns a description of the members that unexpectedly failed to start, or undefined if there are none. Only node-3
- * may fail, because the test damaged its data. In that case, `up` must explain how to replace node-3.
+ * Returns the missing members that must still start. Only node-3 may fail, because the test damaged its data.
+ * In that case, `up` must explain how to replace node-3.
  */
-function unhelped({ missing }: UpReady): string | undefined {
+function unhelped({ missing }: UpReady): UpReady['missing'] {
   const replace = 'concordat replace-node --node-id node-3';
-  const others = missing.filter((one) => one.node_id !== 'node-3' || one.help?.includes(replace) !== true);
-  return others.length === 0 ? undefined : JSON.stringify(others);
+  return missing.filter((one) => one.node_id !== 'node-3' || one.help?.includes(replace) !== true);
 }
 
 async function proposeAt(url: string, value: number): Promise<string | undefined> {

@@ -14,7 +14,8 @@ describe('tracing and graceful shutdown', () => {
   let collector: Collector;
   beforeAll(async () => {
     collector = await Collector.start();
-    const environment = { TRACES_URL: collector.url, TRACES_RATIO: '1' };
+    // With slow heartbeats, a member that stalls briefly does not count as unreachable, which would affect readiness.
+    const environment = { STATUS_INTERVAL_MS: '500', TRACES_URL: collector.url, TRACES_RATIO: '1' };
     swarm = await Swarm.start({ environment });
     watcher = await connect({ servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) });
   });
@@ -75,6 +76,8 @@ describe('tracing and graceful shutdown', () => {
     for (const member of swarm.members) {
       await load.more();
       await member.end('SIGTERM');
+      const { looks } = readiness;
+      await until('readiness is polled while the member is down', () => readiness.looks > looks + 5);
       member.start();
       await ready(member);
     }
@@ -82,7 +85,6 @@ describe('tracing and graceful shutdown', () => {
     await Promise.all([load.stop(), readiness.stop()]);
     expect(load.unanswered).toEqual([]);
     expect(swarm.members.map(({ unexpectedExits }) => unexpectedExits)).toEqual([[], [], [], []]);
-    expect(readiness.looks).toBeGreaterThan(20);
     expect(readiness.worst).toHaveLength(1);
     await expectAllThere(swarm.member(0), load.acknowledged);
     await until('the watcher has seen all that was acknowledged', () =>

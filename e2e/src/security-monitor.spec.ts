@@ -12,7 +12,7 @@ import { MemberProcess, ROOT, Swarm } from './testing/swarm';
 
 const PROGRAM = join(ROOT, 'dist/apps/security-monitor/main.cjs');
 const NAME = 'monitor';
-const FLOOD = { messages: 20, everyMs: 20 };
+const FLOOD = { messages: 20, everyMs: 20, prepared: 5_000 };
 
 const suite = signatureSuite('ed25519');
 const subjects = subjectsOf('e2e');
@@ -97,20 +97,25 @@ describe('a security monitor', () => {
 
   it('reports equivocation as proven, and message flooding as suspected', async () => {
     const committee = new Committee(swarm.genesis.table, nativeHash);
-    const say = (name: string, place: Pick<DraftOf<'commit'>, 'view' | 'sequence'>, letter: string): void => {
+    const commit = (name: string, place: Pick<DraftOf<'commit'>, 'view' | 'sequence'>, letter: string): Uint8Array => {
       const key = readKeyFile(join(swarm.folder, name, 'key.json'));
       const lie = { kind: 'commit', ...place, digest: digest(letter.repeat(64)) } as const;
-      bus.publish(subjects.consensus(name, 'commit'), signedMessage(swarm, name, key, committee, lie));
+      return signedMessage(swarm, name, key, committee, lie);
     };
     const { view: current, certificate } = await swarm.member(0).decide('before the lie');
     const { sequence: decided } = certificate as { readonly sequence: number };
     const next = { view: view(Number(current)), sequence: sequence(decided + 1) };
-    for (const letter of ['a', 'b']) say('node-3', next, letter);
+    for (const letter of ['a', 'b'])
+      bus.publish(subjects.consensus('node-3', 'commit'), commit('node-3', next, letter));
     expect(await reported('equivocation', 'node-3')).toMatchObject({ certainty: 'proven', level: 'critical' });
 
     let at = 1_000_000;
+    const another = (): Uint8Array => commit('node-1', { view: view(0), sequence: sequence(++at) }, 'f');
+    // Sign in advance, so that the rate of the flood does not depend on the speed of signing.
+    const prepared = Array.from({ length: FLOOD.prepared }, another);
     const flood = setInterval(() => {
-      for (let left = FLOOD.messages; left > 0; left--) say('node-1', { view: view(0), sequence: sequence(++at) }, 'f');
+      for (let left = FLOOD.messages; left > 0; left--)
+        bus.publish(subjects.consensus('node-1', 'commit'), prepared.shift() ?? another());
     }, FLOOD.everyMs);
     const threat = await reported('message-flooding', 'node-1').finally(() => clearInterval(flood));
     expect(threat.certainty).toBe('suspected');

@@ -5,11 +5,17 @@ import { Link } from './testing/link';
 import { Load } from './testing/load';
 import { Swarm } from './testing/swarm';
 
-it('the orchestrator replaces a leader with a 300 ms delay within 10 s, and marks no member as Byzantine', async () => {
+it('the orchestrator replaces a leader with a 300 ms delay, and marks no member as Byzantine', async () => {
   const broker = await Broker.start();
   const link = await Link.open(broker.port);
-  // Use a long timeout, so that the members do not replace the leader without the orchestrator.
-  const swarm = await Swarm.start({ broker, natsUrls: [link.url], environment: { PHASE_TIMEOUT_MS: '5000' } });
+  // Use a long timeout, so that the members do not replace the leader without the orchestrator. The monitor keeps
+  // its production settings, for which the delay is too long.
+  const swarm = await Swarm.start({
+    timeouts: 'production',
+    broker,
+    natsUrls: [link.url],
+    environment: { PHASE_TIMEOUT_MS: '60000' },
+  });
   let load: Load | undefined;
   try {
     await swarm.startGuard('security-monitor');

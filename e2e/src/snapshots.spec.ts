@@ -33,6 +33,7 @@ describe('a member that is far behind', () => {
         return decided !== undefined && signersOf(decided).includes('node-3') ? true : undefined;
       });
     await votes('does it vote?');
+    await swarm.decideEverywhere('catch up');
     // This member does not have the decisions that it skipped by state transfer. It has the earlier and later
     // decisions, and the other members have all of them.
     expect((await away.get(`/api/v1/consensus/${missed?.proposalId ?? ''}`)).status).toBe(404);

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
@@ -8,21 +7,21 @@ import { chaosPlan, MEMBER_FAULTS, stepText } from './testing/chaos-plan';
 import { ChaosSwarm } from './testing/chaos-swarm';
 import { FencedResource } from './testing/fenced-resource';
 import { numberFrom } from './testing/number-from';
+import { SEED } from './testing/seed';
 import { KeyWatcher, outOfOrder, readsOfWatcher, StateLoad } from './testing/state-load';
 
-/** CHAOS_SEED reproduces the faults and the engine of a run. CHAOS_MINUTES sets the duration. */
-const SEED = numberFrom('CHAOS_SEED', randomInt(2 ** 32));
+/** CHAOS_MINUTES sets the duration. */
 const DURATION_MS = numberFrom('CHAOS_MINUTES', 1) * 60_000;
+/** The seed also selects the engine, so runs with fresh seeds cover both. */
 const ENGINE = SEED % 2 === 0 ? 'pbft' : 'hotstuff';
 /** On a slow machine, the run is extended by up to this time, until the counts in `ENOUGH` are reached. */
-const OVERTIME_MS = 240_000;
+const OVERTIME_MS = 480_000;
 const ENOUGH = { answered: 200, changes: 60, handOvers: 10, staleRefused: 1, kindsOfFaults: MEMBER_FAULTS.length };
-/** The lease TTL on an idle machine. */
-const TTL_MS = 1_500;
-const CALL_MS = 1_000;
-const RECOVERY_MS = 20_000;
+/** The test tolerates leases that expire and calls that time out. Both are short, so that faults cause some. */
+const TTL_MS = 3_000;
+const CALL_MS = 2_000;
 
-describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${ENGINE})`, () => {
+describe(`the shared state under random faults (CONCORDAT_SEED=${String(SEED)}, ${ENGINE})`, () => {
   let chaos: ChaosSwarm;
   let resource: FencedResource;
   let load: StateLoad;
@@ -34,11 +33,8 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
   beforeAll(async () => {
     chaos = await ChaosSwarm.start(ENGINE);
     const { swarm, broker } = chaos;
-    const [servers, genesis, slowness] = [
-      swarm.members.map(({ url }) => url),
-      genesisToJson(swarm.genesis),
-      busyness(),
-    ];
+    const servers = swarm.members.map(({ url }) => url);
+    const genesis = genesisToJson(swarm.genesis);
     const client = async (to: readonly string[]): Promise<SwarmClient> => {
       const connected = await connect({ servers: to, genesis });
       clients.push(connected);
@@ -47,8 +43,8 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
     overHttp = await client(servers);
     const others = [await client([...servers].reverse()), await client([broker.url])];
     watcher = new KeyWatcher(await client(servers));
-    load = new StateLoad([overHttp, ...others], SEED, Math.ceil(CALL_MS * slowness));
-    resource = new FencedResource({ servers, genesis, ttlMs: Math.ceil(TTL_MS * slowness) });
+    load = new StateLoad([overHttp, ...others], SEED, CALL_MS);
+    resource = new FencedResource({ servers, genesis, ttlMs: TTL_MS });
   });
 
   afterAll(async () => {
@@ -75,7 +71,7 @@ describe(`the shared state under random faults (CHAOS_SEED=${String(SEED)}, ${EN
         const heal = await chaos.inject(step);
         await pause(step.holdMs);
         await heal();
-        await chaos.recovered(RECOVERY_MS);
+        await chaos.recovered();
       } catch (error) {
         throw new Error(stepText(step), { cause: error });
       }

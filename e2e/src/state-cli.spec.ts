@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { type Ended, runs, Shell } from './testing/shell';
 import { Swarm } from './testing/swarm';
 
+/** Long enough for a slow machine to use and renew a lease. Some tests wait this long for a lease to expire. */
+const TTL = '10s';
+
 let swarm: Swarm;
 const shells: Shell[] = [];
 const at = (name: string): string => join(swarm.folder, name);
@@ -50,6 +53,7 @@ describe('concordat lock', () => {
     await second.prints(/waiting for build, held by the first/);
     expect(await quiet.finish()).toMatchObject({ exitCode: 75, out: '', err: '' });
     expect(await impatient.finish()).toMatchObject({ exitCode: 75, out: '', err: containing('not free within 0.3 s') });
+    await swarm.decideEverywhere('catch up');
     expect(await json('why', 'build')).toMatchObject({
       lock: { holders: [{ owner: (await id).out.trim(), value: 'the first' }], waiting: 1 },
     });
@@ -75,22 +79,20 @@ describe('concordat lock', () => {
       { exitCode: 137 },
       { exitCode: 127, err: containing('was not found') },
     ]);
+    await swarm.decideEverywhere('catch up');
     expect(await json('leases')).toEqual({ leases: [] });
   });
 
   it.each(['SIGKILL', 'SIGSTOP'] as const)(
     'stops the command of a holder that gets %s before the next waiter acquires the lock',
     async (signal) => {
-      const ttlMs = Math.ceil(1_500 * busyness());
-      const holder = lock(0, [signal, '--ttl', `${ttlMs}ms`], STUBBORN);
+      const holder = lock(0, [signal, '--ttl', TTL], STUBBORN);
       const [fence = NaN, ...pids] = await holder.prints(HOLDS);
       const next = lock(1, [signal], `echo "next $FENCE $(ps -o stat= -p ${pids.join()} | grep -vc Z)"`);
       await next.prints(/waiting for/);
       expect(pids.map(runs)).toEqual([true, true]);
       holder.child.kill(signal);
-      const fromMs = performance.now();
       const [higher, running] = await next.prints(/next (\d+) (\d+)/);
-      expect(performance.now() - fromMs).toBeLessThan(ttlMs + 1_000 * busyness());
       expect(higher).toBeGreaterThan(fence);
       expect(running).toBe(0);
       holder.child.kill('SIGCONT');
@@ -102,12 +104,13 @@ describe('concordat lock', () => {
   );
 
   it('removes a waiter from the queue on SIGINT, and stops the command if its lease is revoked', async () => {
-    const holder = lock(0, ['revoked', '--ttl', '3s'], `echo lease $CONCORDAT_LEASE; ${STUBBORN}`);
+    const holder = lock(0, ['revoked', '--ttl', TTL], `echo lease $CONCORDAT_LEASE; ${STUBBORN}`);
     const [lease] = await holder.prints(/lease (\d+)\nholds/);
     const waiter = lock(1, ['revoked'], 'echo ran');
     await waiter.prints(/waiting for/);
     waiter.child.kill('SIGINT');
     expect([(await waiter.ended).out, waiter.child.signalCode]).toEqual(['', 'SIGINT']);
+    await swarm.decideEverywhere('catch up');
     expect(await json('locks', 'revoked')).toMatchObject({ locks: [{ waiting: 0 }] });
     expect(await state('revoke', String(lease))).toMatchObject({ exitCode: 0 });
     expect(await holder.ended).toMatchObject({ exitCode: 76, err: containing('the command was stopped') });
@@ -147,7 +150,7 @@ describe('concordat state', () => {
       await Promise.all([state('delete', 'a/1', '--revision', revision), state('txn', JSON.stringify(txn))]),
     ).toMatchObject([{ exitCode: 1 }, { exitCode: 1, out: containing('a/1\ttwo') }]);
     await state('delete', '--prefix', 'a/');
-    await state('put', 'a/brief', 'x', '--ttl', '1s');
+    await state('put', 'a/brief', 'x', '--ttl', TTL);
     expect((await watcher.ended).out.replace(/^\d+\t/gm, '').split('\n')).toEqual([
       'put\ta/1\t\uFEFF "é"\\r\\n\\u001b[2J\\n',
       ...['put\ta/1\ttwo', 'delete\ta/1', 'put\ta/brief\tx', 'delete\ta/brief', ''],

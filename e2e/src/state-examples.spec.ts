@@ -73,7 +73,7 @@ describe.each([
       PYTHONDONTWRITEBYTECODE: '1',
     };
     const [command, ...args] = commandOf(code);
-    let { stdout: printed } = await promisify(execFile)(command, args, { cwd: folder, env, timeout: 90_000 });
+    let { stdout: printed } = await promisify(execFile)(command, args, { cwd: folder, env, timeout: 240_000 });
     for (const [, promised = ''] of code.matchAll(/(?:\/\/|#) → (.*)$/gm)) {
       expect(printed).toContain(promised);
       printed = printed.slice(printed.indexOf(promised) + promised.length);

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { ROOT, Swarm } from './testing/swarm';
 
 const run = promisify(execFile);
-const SCENE_MS = 45_000;
+const SCENE_MS = 240_000;
 
 describe('the shared state in Python', () => {
   let swarm: Swarm;

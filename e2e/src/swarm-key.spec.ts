@@ -6,6 +6,7 @@ import { until } from '@concordat/until';
 import { Changes } from './testing/changes';
 import { concordat } from './testing/command-line';
 import { Swarm, type MemberProcess } from './testing/swarm';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 /** The timeout for key generation. Each member needs seconds of computation, and longer on a busy machine. */
 const KEY_DEADLINE_MS = 120_000;
@@ -70,7 +71,10 @@ describe('a swarm with a threshold key', () => {
     const question = { epoch: 0, sequence, what: 'decision' };
     const payload = new TextEncoder().encode(JSON.stringify(question));
     const subject = subjectsOf('e2e').api('cluster.sign', member.name);
-    const reply = await bus.request(subject, payload, { timeoutMs: 5_000 }).finally(() => bus.close());
+    const reply = await until(`${member.name} has the decision and its share`, async () => {
+      const response = await bus.request(subject, payload, { timeoutMs: REQUEST_TIMEOUT_MS });
+      return !('error' in (JSON.parse(Buffer.from(response.bytes).toString()) as object)) && response;
+    }).finally(() => bus.close());
     const part = { ...(JSON.parse(Buffer.from(reply.bytes).toString()) as object), ...question, batch_digest };
     for (const at of [validator, member]) {
       const path = '/api/v1/validate/threshold-share';

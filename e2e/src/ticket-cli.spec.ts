@@ -66,7 +66,7 @@ it('the commands in docs/ticket-commands.md print the documented output', async 
   const { stdout, stderr } = await promisify(execFile)('bash', ['-e', '-c', code], {
     cwd: folder,
     env,
-    timeout: 90_000,
+    timeout: 240_000,
   });
   let printed = stdout;
   for (const [, promised = ''] of code.matchAll(/# → (.*)$/gm)) {
@@ -75,7 +75,7 @@ it('the commands in docs/ticket-commands.md print the documented output', async 
   }
   expect(stderr).toContain('(deploy of web) is waiting for the vote of alice');
   for (const text of [stdout, stderr]) expect(text).toMatch(/http:\/\/127\.0\.0\.1:\d+\/#ticket=\d+$/m);
-}, 100_000);
+});
 
 it('the CLI shows large ticket arguments to the approver, and verifies them against the receipt', async () => {
   await setPolicy('large', byBob());
@@ -127,7 +127,7 @@ describe('concordat ticket run', () => {
   });
 
   it('waits for a run of the same ticket that is still active, even beyond --unsure-after', async () => {
-    await setPolicy('long', { settle_ms: Math.round(3_000 * busyness()) });
+    await setPolicy('long', { settle_ms: 10_000 });
     const script = `echo runs; until [ -e '${at('may-end')}' ]; do sleep 0.1; done`;
     const first = run('long', ['--once', 'a'], script);
     await first.prints(/runs/);

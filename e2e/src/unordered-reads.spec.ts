@@ -7,7 +7,7 @@ describe.each(['pbft', 'hotstuff'] as const)('reads that bypass consensus in a %
   let swarm: Swarm;
   const clients: SwarmClient[] = [];
 
-  beforeAll(async () => (swarm = await Swarm.start({ engine })));
+  beforeAll(async () => (swarm = await Swarm.start({ timeouts: 'production', engine })));
   afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
   afterAll(() => swarm.stop());
 

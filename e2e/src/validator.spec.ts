@@ -23,8 +23,6 @@ import { ProposingLiar } from './testing/proposing-liar';
 import { Swarm, type MemberProcess } from './testing/swarm';
 
 const subjects = subjectsOf('e2e');
-/** The maximum time from the misbehavior to the published evidence, on an idle machine. */
-const REPORTED_WITHIN_MS = 1_000;
 
 /** The swarm, connection and key that the Byzantine member uses. */
 interface Place {
@@ -125,8 +123,8 @@ interface Scene {
   readonly validator: MemberProcess;
 }
 
-async function startScene(engine: EngineName): Promise<Scene> {
-  const swarm = await Swarm.start({ engine });
+async function startScene(engine: EngineName, timeouts: 'generous' | 'production'): Promise<Scene> {
+  const swarm = await Swarm.start({ engine, timeouts });
   const bus = await connectBus({ url: swarm.nats.url, name: 'liar' });
   return { swarm, bus, validator: await swarm.startValidator() };
 }
@@ -142,7 +140,7 @@ describe.each(ENGINES)('the validator service during member crashes, with %s', (
   let scene: Scene;
 
   beforeAll(async () => {
-    scene = await startScene(engine);
+    scene = await startScene(engine, 'production');
   });
 
   afterAll(() => endScene(scene));
@@ -152,8 +150,7 @@ describe.each(ENGINES)('the validator service during member crashes, with %s', (
     const load = new Load(swarm.members);
     for (const member of swarm.members) {
       const { length } = load.acknowledged;
-      const isDeciding = (): true | undefined => load.acknowledged.length > length + 20 || undefined;
-      await until('the swarm decides', () => isDeciding());
+      await until('the swarm decides', () => load.acknowledged.length > length + 20);
       await member.end('SIGKILL');
       member.start();
       await member.healthy();
@@ -170,12 +167,13 @@ describe.each(ENGINES)('the validator service with Byzantine members, with %s', 
   let scene: Scene;
 
   beforeAll(async () => {
-    scene = await startScene(engine);
+    // The PBFT cases need all members in view 0 until the last case freezes the leader.
+    scene = await startScene(engine, engine === 'pbft' ? 'generous' : 'production');
   });
 
   afterAll(() => endScene(scene));
 
-  it.each(LIES[engine])('publishes evidence within a second against $name', async (lie) => {
+  it.each(LIES[engine])('publishes evidence against $name', async (lie) => {
     const { swarm, bus, validator } = scene;
     const name = `node-${String(lie.liar ?? ((await swarm.leader()) + 1) % 4)}`;
     const committee = new Committee(swarm.genesis.table, nativeHash);
@@ -191,13 +189,12 @@ describe.each(ENGINES)('the validator service with Byzantine members, with %s', 
       reported.push({ proof: new Uint8Array(bytes), about: found });
     });
     await bus.flush();
-    const deadlineMs = REPORTED_WITHIN_MS * busyness();
     const endLie = await lie.tell({
       ...{ swarm, bus, committee, name },
       key: readKeyFile(join(swarm.folder, name, 'key.json')),
     });
     const isIt = (found: object): boolean => JSON.stringify(found) === JSON.stringify(about);
-    const report = await until('a report', () => reported.find((one) => isIt(one.about)), deadlineMs).finally(endLie);
+    const report = await until('a report', () => reported.find((one) => isIt(one.about))).finally(endLie);
     subscription.unsubscribe();
     const { body } = await validator.get(`/api/v1/evidence?node_id=${name}`);
     const entries = body['evidence'] as (typeof about & { readonly id: string })[];

@@ -10,6 +10,8 @@ import { until } from '@concordat/until';
 import { WebSocket } from 'ws';
 import { CLI, concordat } from './testing/command-line';
 import { natsServerBinary, ROOT, Swarm } from './testing/swarm';
+import { settledSequence } from './testing/swarm-checks';
+import { REQUEST_TIMEOUT_MS } from './testing/timeouts';
 
 const run = promisify(execFile);
 
@@ -98,7 +100,9 @@ describe('the exact JSON text of a value', () => {
     return (await fetch(`${swarm.member(0).url}/api/v1/propose?wait=true`, init)).text();
   };
   const ask = async (verb: 'propose' | 'consensus' | 'decisions', question: string): Promise<string> => {
-    const reply = await bus.request(subjectsOf('e2e').api(verb), Buffer.from(question), { timeoutMs: 10_000 });
+    const reply = await bus.request(subjectsOf('e2e').api(verb), Buffer.from(question), {
+      timeoutMs: REQUEST_TIMEOUT_MS,
+    });
     return Buffer.from(reply.bytes).toString('utf8');
   };
   const client = async (servers: string, trust: object): Promise<SwarmClient> => {
@@ -150,6 +154,7 @@ describe('the exact JSON text of a value', () => {
   });
 
   it('is returned unchanged by queries, events, streams and both clients', async () => {
+    await settledSequence(swarm);
     const { executed } = JSON.parse(await read('decisions?after=9007199254740991')) as { readonly executed: number };
     const trusted = join(swarm.folder, 'genesis.json');
     writeFileSync(trusted, JSON.stringify(genesis));
@@ -164,6 +169,8 @@ describe('the exact JSON text of a value', () => {
     );
     const lacking = (all: string): string[] => entries.filter((entry) => !all.includes(entry));
     await until('all executed', async () => (lacking(await read('decisions?after=0')).length === 0 ? 1 : undefined));
+    // Any member may respond over NATS.
+    await settledSequence(swarm);
     expect(lacking(await ask('decisions', '{"after":0}'))).toEqual([]);
     await until('all events', () => (lacking(frames.join('\n')).length === 0 ? 1 : undefined));
     const consumer = await bus.connection.jetstream().consumers.get('decisions_e2e');

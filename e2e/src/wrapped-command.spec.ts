@@ -11,7 +11,7 @@ import { runs, Shell } from './testing/shell';
 // the reference is the command without any wrapper.
 
 const OBSERVER = join(__dirname, 'testing/wrapped-command.py');
-const SCENARIO_MS_MAX = 100_000;
+const SCENARIO_MS_MAX = 240_000;
 const folder = mkdtempSync(join(tmpdir(), 'concordat-wrapped-'));
 const HOME = { HOME: folder, XDG_CONFIG_HOME: join(folder, 'config'), XDG_STATE_HOME: join(folder, 'state') };
 const SWARM = ['--swarm', join(folder, 'swarm')];

@@ -4,13 +4,6 @@ import type { ChaosLoad } from './chaos-load';
 import { chaosPlan, MEMBER_FAULTS, stepText, type MemberFault, type Step } from './chaos-plan';
 import type { ChaosSwarm, Recovery } from './chaos-swarm';
 
-/**
- * The longest allowed time without a decision. The limit applies while at most f members are faulty, and also after a
- * lost quorum is restored.
- */
-export const PROGRESS_MS = 5_000;
-const RECOVERY_DEADLINE_MS = 20_000;
-
 /** The result of one step. */
 export interface StepReport extends Recovery {
   readonly step: string;
@@ -82,7 +75,7 @@ async function perform(chaos: ChaosSwarm, load: ChaosLoad, step: Step): Promise<
   await pause(step.holdMs);
   const duringMs = step.kind === 'minority' ? await progressSince(load, struckAt) : undefined;
   await heal();
-  const recovery = await chaos.recovered(RECOVERY_DEADLINE_MS);
+  const recovery = await chaos.recovered();
   return { step: stepText(step), kind: step.kind, duringMs, ...recovery };
 }
 

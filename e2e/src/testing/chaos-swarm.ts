@@ -38,7 +38,13 @@ export class ChaosSwarm {
     const broker = await Broker.start();
     const links = await Promise.all(Array.from({ length: NODES }, () => Link.open(broker.port)));
     try {
-      const swarm = await Swarm.start({ engine, nodes: NODES, broker, natsUrls: links.map(({ url }) => url) });
+      const swarm = await Swarm.start({
+        timeouts: 'production',
+        engine,
+        nodes: NODES,
+        broker,
+        natsUrls: links.map(({ url }) => url),
+      });
       return new ChaosSwarm(swarm, broker, links);
     } catch (error) {
       await Promise.all(links.map((link) => link.close()));
@@ -73,23 +79,19 @@ export class ChaosSwarm {
    * Waits until every member has decided a new proposal and can reach all other members. Returns two durations in
    * milliseconds: until the first member decided, and until all members decided.
    */
-  async recovered(deadlineMs: number): Promise<Recovery> {
+  async recovered(): Promise<Recovery> {
     const start = performance.now();
     const elapsed = (): number => Math.round(performance.now() - start);
     const deciding = this.swarm.members.map((member) =>
-      until(
-        `a decision by ${member.name}`,
-        async () => {
-          await member.decide({ after: 'healing', by: member.name }, { timeout_ms: 5_000 });
-          return elapsed();
-        },
-        deadlineMs,
-      ),
+      until(`a decision by ${member.name}`, async () => {
+        await member.decide({ after: 'healing', by: member.name }, { timeout_ms: 5_000 });
+        return elapsed();
+      }),
     );
     const all = Promise.all(deciding);
     const firstMs = await Promise.race([Promise.any(deciding), all.then((times) => Math.min(...times))]);
     const allMs = Math.max(...(await all));
-    await Promise.all(this.swarm.members.map((member) => reachesAll(member, deadlineMs)));
+    await Promise.all(this.swarm.members.map((member) => reachesAll(member)));
     return { firstMs, allMs };
   }
 
@@ -109,16 +111,12 @@ export class ChaosSwarm {
   }
 }
 
-async function reachesAll(member: MemberProcess, deadlineMs: number): Promise<void> {
-  await until(
-    `${member.name} hears all members`,
-    async () => {
-      const { body } = await member.get('/api/v1/cluster/status');
-      const nodes = body['node_statuses'] as { state: string }[];
-      return nodes.every(({ state }) => state === 'healthy' || state === 'behind');
-    },
-    deadlineMs,
-  );
+async function reachesAll(member: MemberProcess): Promise<void> {
+  await until(`${member.name} hears all members`, async () => {
+    const { body } = await member.get('/api/v1/cluster/status');
+    const nodes = body['node_statuses'] as { state: string }[];
+    return nodes.every(({ state }) => state === 'healthy' || state === 'behind');
+  });
 }
 
 async function kill(member: MemberProcess): Promise<Heal> {

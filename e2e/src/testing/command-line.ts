@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { ROOT } from './swarm';
 
 /** The path of the `concordat` bundle. */
@@ -34,3 +35,10 @@ export function concordatIn(
     });
   });
 }
+
+/** Runs a `concordat log` command until enough of its witnesses have executed the same log head. */
+export const onceWitnessesAgree = (run: () => Promise<CommandResult>): Promise<CommandResult> =>
+  until('the witnesses agree on a log head', async () => {
+    const result = await run();
+    return (result.body['error'] as { code: string } | undefined)?.code !== 'NO_AGREEMENT' && result;
+  });

@@ -1,7 +1,7 @@
 const { readFileSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 
-// A ticket executor for ticket-databases.spec.ts. Each input line is a JSON request to execute one ticket, and each
+// A ticket executor for ticket-databases.gate.spec.ts. Each input line is a JSON request to execute one ticket, and each
 // output line is a response. database-executor.py is the Python equivalent.
 const { client, servers, folder, driver, place } = JSON.parse(process.argv[2]);
 const { connect, fileStore, guarded, postgresStore, sqliteStore } = require(client);
@@ -21,7 +21,7 @@ async function main() {
   print({ ready: true });
   for await (const line of createInterface({ input: process.stdin })) {
     const { ticket, invoice, statements, hangs, waitMs } = JSON.parse(line);
-    const pay = guarded(swarm, { kind: 'pay', store }, async (_, { transaction }) => {
+    const pay = guarded(swarm, { kind: 'transfer', store }, async (_, { transaction }) => {
       for (const sql of statements) await (transaction.query ? transaction.query(sql) : transaction.exec(sql));
       if (hangs) await new Promise(() => print({ ticket, hanging: true }));
       return invoice;

@@ -1,4 +1,4 @@
-"""A ticket executor for ticket-databases.spec.ts. Each input line asks it to execute one ticket."""
+"""A ticket executor for ticket-databases.gate.spec.ts. Each input line asks it to execute one ticket."""
 
 import contextlib
 import json
@@ -52,7 +52,7 @@ def say(**answer):
 
 
 def execute(ticket, invoice, statements, hangs=False, waitMs=30_000):
-    @with_ticket(swarm, kind="pay", store=store)
+    @with_ticket(swarm, kind="transfer", store=store)
     def pay(_, context):
         for sql in statements:
             with contextlib.closing(context.transaction.cursor()) as cursor:

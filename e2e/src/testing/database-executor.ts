@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { PostgresPython } from './ensured';
-import { ROOT, type Swarm } from './swarm';
+import type { SwarmAccess } from './shared-swarm';
+import { ROOT } from './swarm';
 
 /**
  * A request to an executor process to make one `withTicket` call. The call's effect runs the SQL `statements`. If
@@ -55,7 +56,7 @@ export class DatabaseExecutor {
   private readonly gone: Promise<OrderAnswer>;
   private readonly waiting = new Map<number | undefined, ((answer: OrderAnswer) => void)[]>();
 
-  constructor(swarm: Swarm, python: PostgresPython, { language, driver, place }: ExecutorPlan) {
+  constructor(swarm: SwarmAccess, python: PostgresPython, { language, driver, place }: ExecutorPlan) {
     const { folder } = swarm;
     const servers = swarm.members.map(({ url }) => url);
     const plan = JSON.stringify({ client: join(ROOT, 'dist/client/index.cjs'), servers, folder, driver, place });

@@ -46,11 +46,16 @@ export class Liar {
   /**
    * Sends two PREPAREs and two COMMITs with different digests for each of `count` sequences, in view 0 of the epoch.
    */
-  equivocate(committee: Committee, from: number, count: number): void {
+  equivocate(committee: Committee, from: number, count: number, inView = 0): void {
     for (let at = from; at < from + count; at++) {
       for (const kind of ['prepare', 'commit'] as const) {
         for (let time = 0; time < 2; time++) {
-          const lie: Draft = { kind, view: view(0), sequence: sequence(at), digest: digest(toHex(randomBytes(32))) };
+          const lie: Draft = {
+            kind,
+            view: view(inView),
+            sequence: sequence(at),
+            digest: digest(toHex(randomBytes(32))),
+          };
           this.bus.publish(
             subjectsOf(this.swarm.genesis.swarm).consensus(this.name, kind),
             signedMessage(this.swarm, this.name, this.key, committee, lie),

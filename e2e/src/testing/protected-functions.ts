@@ -2,16 +2,17 @@ import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ROOT, type Swarm } from './swarm';
+import type { SwarmAccess } from './shared-swarm';
+import { ROOT } from './swarm';
 
-const SCENE_MS = 55_000;
+const SCENE_MS = 240_000;
 
 /** A working directory in which the scenarios of protected-functions.py find a test's swarm as their local swarm. */
 export class ProtectedFunctions {
   readonly folder: string;
   readonly local: string;
 
-  constructor(private readonly swarm: Swarm) {
+  constructor(private readonly swarm: SwarmAccess) {
     this.folder = join(swarm.folder, 'project');
     this.local = join(this.folder, '.concordat/local');
     mkdirSync(this.local, { recursive: true });

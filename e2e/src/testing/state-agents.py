@@ -139,18 +139,18 @@ def leases():
     reader, writer = context.Pipe(False)
 
     def hold():
-        writer.send(state.lock(home + "killed", ttl=2).fence)
+        writer.send(state.lock(home + "killed", ttl=8).fence)
         threading.Event().wait()
 
-    with state.lock(home + "kept", ttl=2) as kept:
+    with state.lock(home + "kept", ttl=8) as kept:
         since = time.monotonic()
         child = context.Process(target=hold, daemon=True)
         child.start()
         writer.close()
         fence = reader.recv()
         child.kill()
-        with state.lock(home + "killed", wait=15) as held:
-            lost = kept.lost.wait(since + 3 - time.monotonic())
+        with state.lock(home + "killed", wait=60) as held:
+            lost = kept.lost.wait(since + 9 - time.monotonic())
             return {"higher": held.fence > fence, "lost": lost, "held": state.holders(kept.name)["held"]}
 
 

@@ -42,6 +42,15 @@ export function settledSequence(swarm: Swarm, deadlineMs?: number): Promise<numb
   );
 }
 
+/** Waits until all members have executed a sequence. Unlike `decideEverywhere`, this adds no decision. */
+export async function executedEverywhere(swarm: Swarm, sequence: number): Promise<void> {
+  for (const member of swarm.members)
+    await until(
+      `${member.name} has executed ${String(sequence)}`,
+      async () => (await metricsOf(member)).executed >= sequence,
+    );
+}
+
 async function metricsOf(member: MemberProcess): Promise<{ executed: number; waiting: number }> {
   const text = await (await fetch(`${member.url}/metrics`)).text();
   const gauge = (name: string): number => {

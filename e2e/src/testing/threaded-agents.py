@@ -21,9 +21,14 @@ def decide(number):
     envelopes.add(decided["certificate"]["envelope"])
 
 
+def total_decisions():
+    one = Swarm(sys.argv[2], genesis=swarm.genesis)
+    one.decide("count")  # After this, the member has executed all earlier proposals.
+    return one.call("get_history")["total_decisions"]
+
+
+before = total_decisions()
 with ThreadPoolExecutor(32) as pool:
     list(pool.map(decide, range(200)))
-one = Swarm(sys.argv[2], genesis=swarm.genesis)
-one.decide("last")  # After this, the member has executed all earlier proposals.
-total = one.call("get_history")["total_decisions"]
+total = total_decisions() - before
 print(json.dumps({"refused": refused, "total": total, "shared": len(envelopes) < 200 - len(refused)}))

@@ -9,7 +9,7 @@ import {
 } from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisToJson } from '@concordat/protocol';
-import { Swarm } from './testing/swarm';
+import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';
 
 interface Payment {
   readonly invoice: number;
@@ -21,14 +21,13 @@ const MIB = 1024 * 1024;
 const LARGEST = Array.from({ length: 45_590 }, (_, line) => `${10_000 + line}"\\😀€\u0001.`).join('') + 'last';
 
 describe('tickets of a running swarm', () => {
-  let swarm: Swarm;
+  let swarm: SwarmAccess;
   const clients: SwarmClient[] = [];
 
   beforeAll(async () => {
-    swarm = await Swarm.start({});
+    swarm = await sharedSwarm();
   });
   afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
-  afterAll(() => swarm.stop());
 
   async function clientOf(options: Partial<ConnectOptions> = {}): Promise<SwarmClient> {
     const servers = swarm.members.map(({ url }) => url);

@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { ensuredPythonTools } from './testing/ensured';
-import { ROOT, Swarm } from './testing/swarm';
+import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';
+import { ROOT } from './testing/swarm';
 
 const PACKAGE = join(ROOT, 'clients/python');
 const BENCH = join(ROOT, 'tools/bench/python_client.py');
@@ -43,15 +44,14 @@ describe('the sources of the Python package', () => {
 });
 
 describe('Python threads that share a client', () => {
-  let swarm: Swarm;
+  let swarm: SwarmAccess;
   let genesis: string;
   let urls: string[];
   beforeAll(async () => {
-    swarm = await Swarm.start();
+    swarm = await sharedSwarm();
     genesis = join(swarm.folder, 'genesis.json');
     urls = swarm.members.map(({ url }) => url);
   });
-  afterAll(() => swarm.stop());
 
   it('get each valid proposal decided once, in shared envelopes, despite invalid ones from other threads', async () => {
     const told = await printed('python3', join(__dirname, 'testing/threaded-agents.py'), genesis, ...urls);

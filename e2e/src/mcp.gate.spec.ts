@@ -9,7 +9,8 @@ import { clientId, genesisToJson } from '@concordat/protocol';
 import { Client, type ClientOptions } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { CLI } from './testing/command-line';
-import { ROOT, Swarm } from './testing/swarm';
+import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';
+import { ROOT } from './testing/swarm';
 
 type Fields = Record<string, unknown>;
 type Shown = Fields & { readonly id: number };
@@ -18,18 +19,17 @@ const CURRENT = '2026-07-28';
 const OLDEST = '2024-11-05';
 const PAGE = readFileSync(join(ROOT, 'docs/mcp.md'), 'utf8');
 
-let swarm: Swarm;
+let swarm: SwarmAccess;
 let operator: SwarmClient;
 let person: SwarmClient;
 
 beforeAll(async () => {
-  swarm = await Swarm.start({});
+  swarm = await sharedSwarm();
   const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
   [operator, person] = [await connect({ ...reach, privateKey: swarm.operator.privateKey }), await connect(reach)];
 });
 afterAll(async () => {
   await Promise.all([operator.close(), person.close()]);
-  await swarm.stop();
 });
 
 /** Creates a key. Returns its client id, and the command-line options that sign with it. */
@@ -93,7 +93,7 @@ describe('concordat mcp', () => {
     expect((await agent.call('ticket_wait', { ticket: id, wait_ms: 50 })).ticket['state']).toBe('asked');
     const granted = agent.call('ticket_wait', { ticket: id });
     const ended = agent.call('ticket_wait', { ticket: id, until: 'ended' });
-    const [shown] = (await approver.call('ticket_list', {}))['tickets'] as Shown[];
+    const [shown] = (await approver.call('ticket_list', { kind }))['tickets'] as Shown[];
     expect(shown).toMatchObject({ id, arguments: payment, waiting_for: [voter.id] });
     const vote = { ticket: id, digest: shown?.['digest'], cost_max: 90, approve: true };
     expect(await agent.call('ticket_vote', vote)).toMatchObject({ error: 'NOT_PERMITTED' });
@@ -144,6 +144,7 @@ describe('concordat mcp', () => {
           expect({ name, error: answer['error'] }).toEqual({ name });
     };
 
+    const first = await person.decide('the first');
     await callAll(2);
     const { fence } = (await person.state.holders('claimed')).holders[0]!;
     const lock = await person.state.lock('released', { waitMs: 0 });
@@ -162,7 +163,7 @@ describe('concordat mcp', () => {
     expect((await person.state.get('plan')).entry).toMatchObject({ value: 'second', version: 2 });
     const last = await person.decide('the last');
     const decided: unknown[] = [];
-    for await (const { decisions } of person.watch({ after: 0 })) {
+    for await (const { decisions } of person.watch({ after: first.sequence })) {
       decided.push(
         ...decisions
           .filter((each) => JSON.stringify(each.value).includes('one decision'))

@@ -8,14 +8,12 @@ import { concordat } from './testing/command-line';
 import { Executors, type Point } from './testing/executors';
 import { type MemberProcess, Swarm } from './testing/swarm';
 
-jest.setTimeout(120_000);
-
 const AMOUNT = 90;
 /**
- * The time after which a started ticket of the kind `brief` becomes `unsure`, on an idle machine. Tickets of the kind
- * `patient` never become `unsure` during the test.
+ * The time after which a started ticket of the kind `brief` becomes `unsure`. A slow executor must reach its
+ * effect before then. Tickets of the kind `patient` never become `unsure` during the test.
  */
-const SETTLE_MS = 2_000;
+const SETTLE_MS = 8_000;
 
 let swarm: Swarm;
 let logger: MemberProcess;
@@ -39,8 +37,7 @@ beforeAll(async () => {
     ...{ approvers: [{ id: approver.tickets.id! }], executors: [executors.id] },
   };
   await operator.tickets.setPolicy({ ...terms, name: 'patient', kinds: ['patient'], receipt_ms: 600_000 });
-  const settleMs = Math.round(SETTLE_MS * busyness());
-  await operator.tickets.setPolicy({ ...terms, name: 'brief', kinds: ['brief'], settle_ms: settleMs });
+  await operator.tickets.setPolicy({ ...terms, name: 'brief', kinds: ['brief'], settle_ms: SETTLE_MS });
 });
 afterAll(async () => {
   await Promise.all([operator, agent, approver].map((client) => client.close()));
@@ -135,13 +132,13 @@ it('open tickets keep their budget reservations and deadlines after all members 
   for (const each of processes) each.start();
   await swarm.healthy();
 
+  expect((await reached(unheard, 'lapsed')).state).toBe('lapsed');
   expect(await all()).toEqual(before);
   await approver.tickets.vote(waiting, true);
   for (const ticket of [waiting, ready, begun]) {
     expect(await executors.execute(ticket)).toMatchObject({ repeated: ticket === begun });
     expect(await standing(ticket)).toEqual(['done', 1]);
   }
-  expect((await reached(unheard, 'lapsed')).state).toBe('lapsed');
 });
 
 describe('tickets in the audit log', () => {

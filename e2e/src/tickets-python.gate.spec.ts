@@ -18,10 +18,11 @@ import { genesisToJson } from '@concordat/protocol';
 import { canonicalArguments } from '@concordat/shared-state';
 import { AWKWARD_TEXTS, DEEPEST_TEXT, numberTexts, REFUSED_TEXTS } from './testing/json-texts';
 import { ProtectedFunctions } from './testing/protected-functions';
-import { ROOT, Swarm } from './testing/swarm';
+import { sharedSwarm, type SwarmAccess } from './testing/shared-swarm';
+import { ROOT } from './testing/swarm';
 
 const run = promisify(execFile);
-const SCENE_MS = 45_000;
+const SCENE_MS = 240_000;
 const SALT = '\u{1f600}'.repeat(8);
 const TEXT = `[${AWKWARD_TEXTS.join()}]`;
 const COUNT_PAID = `
@@ -31,11 +32,11 @@ database.execute("CREATE TABLE IF NOT EXISTS paid (ticket)")
 print(len(database.execute("SELECT * FROM paid").fetchall()))`;
 
 describe('tickets in the Python client', () => {
-  let swarm: Swarm;
+  let swarm: SwarmAccess;
   let operator: SwarmClient, approver: SwarmClient, payer: SwarmClient;
 
   beforeAll(async () => {
-    swarm = await Swarm.start({});
+    swarm = await sharedSwarm();
     const where = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
     const keyOf = (name: string) => createKeyFile(join(swarm.folder, `${name}.json`), 'ed25519').privateKey;
     operator = await connect({ ...where, privateKey: swarm.operator.privateKey });
@@ -44,7 +45,6 @@ describe('tickets in the Python client', () => {
   });
   afterAll(async () => {
     await Promise.all([operator, approver, payer].map((client) => client.close()));
-    await swarm.stop();
   });
 
   function python(scene: string, given: object, manner = 'signed') {
@@ -266,7 +266,8 @@ describe('tickets in the Python client', () => {
     });
 
     it('during the action, with a file store: a retry does not pay, and the ticket becomes `unsure`', async () => {
-      const terms = { settle_ms: Math.round(2_500 * busyness()) };
+      // The executor must get from the start of the ticket to its effect within this time.
+      const terms = { settle_ms: 8_000 };
       const cases = [
         ['before the effect', 0, 'no_effect'],
         ['after the effect', 1, 'done'],

@@ -10,7 +10,7 @@ import { OldMemberProxy } from './testing/old-member-proxy';
 import { ROOT, Swarm } from './testing/swarm';
 
 const run = promisify(execFile);
-const PATIENT_MS = 30_000;
+const PATIENT_MS = 60_000;
 /** A short timeout, for calls that are expected to time out. */
 const BRIEF_MS = 700;
 /**
@@ -101,7 +101,13 @@ describe("a Byzantine member that forges responses with its own key and another 
     });
 
     it("accepts no response if it has only the Byzantine member's address", async () => {
-      expect(await outcomes([liar.url], BRIEF_MS)).toEqual([NO_ANSWER, NO_ANSWER, NO_ANSWER]);
+      // A call that times out before the forged response arrives proves nothing, so a slow machine gets more time.
+      for (let timeoutMs = BRIEF_MS; ; timeoutMs *= 2) {
+        const before = liar.forged;
+        expect(await outcomes([liar.url], timeoutMs)).toEqual([NO_ANSWER, NO_ANSWER, NO_ANSWER]);
+        if (liar.forged >= before + TRUTH.length) break;
+        expect(timeoutMs).toBeLessThan(PATIENT_MS);
+      }
     });
   });
 

@@ -13,6 +13,8 @@ import { Swarm } from './testing/swarm';
 
 const CHECKPOINT_INTERVAL = 8;
 const SNAPSHOT_GAP = 24;
+/** Long enough for a slow machine to renew a lease. One test waits this long for a lease to expire. */
+const LEASE_MS = 10_000;
 
 async function first(count: number, changes: AsyncIterable<Change>): Promise<string[]> {
   const seen: string[] = [];
@@ -91,14 +93,14 @@ describe('the shared state of a running swarm', () => {
     const { privateKey } = swarm.operator;
     const [one, other, stranger] = [await stateOf({ privateKey }), await stateOf({ privateKey }), await stateOf()];
     await one.setNamespace('ours/', []);
-    const lease = await one.lease(4_000);
+    const lease = await one.lease(LEASE_MS);
     await Promise.all(
       Array.from({ length: 200 }, (_, n) => (n % 2 === 0 ? one : other).put(`ours/${n}`, '', { lease })),
     );
     await expect(stranger.put('ours/0', '')).rejects.toMatchObject({ code: 'NOT_PERMITTED' });
     // Create a second lease with the same TTL, do not renew it, and wait until it expires. The first lease is renewed,
     // so it must still exist then.
-    const { body } = await swarm.member(0).post('/api/v1/state/grant', { ttl_ms: 4_000 });
+    const { body } = await swarm.member(0).post('/api/v1/state/grant', { ttl_ms: LEASE_MS });
     await swarm.member(0).post('/api/v1/state/put', { key: 'unkept', value: '', lease: body['lease'] });
     expect(await first(2, stranger.watch('unkept', { after: Number(body['revision']) }))).toContain('delete unkept');
     expect([lease.signal.aborted, (await stranger.list('ours/')).entries.length]).toEqual([false, 200]);
@@ -111,6 +113,7 @@ describe('the shared state of a running swarm', () => {
     try {
       const honest = await stateOf();
       const proven = { read: 'proven', atLeast: await honest.put('budget', 'one hundred') } as const;
+      await swarm.decideEverywhere('catch up');
       const [there, absent] = [await honest.get('budget', proven), await honest.get('budgets', proven)];
       expect([there.entry?.value, absent.entry]).toEqual(['one hundred', null]);
       const forged = there.proof?.pages.map((page) =>
@@ -145,7 +148,7 @@ describe('the shared state of a running swarm', () => {
     await away.end('SIGKILL');
     const missed = await swarm.member(0).decide('missed');
     const keys = Array.from({ length: 8 * SNAPSHOT_GAP }, (_, n) => `kept/${100 + n}`);
-    const watched = first(keys.length + 1, state.watch('kept/'));
+    const watched = first(keys.length + 1, state.watch('kept/', { after: (await state.list('kept/')).revision }));
     let atLeast = 0;
     for (const key of keys) atLeast = await state.put(key, key.repeat(20));
     const keysAt = async (url: string): Promise<string[]> =>

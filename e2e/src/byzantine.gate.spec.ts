@@ -17,6 +17,7 @@ interface Lie {
 interface Way {
   readonly name: string;
   readonly engine: EngineName;
+  readonly timeouts?: 'production';
   /** The index of the Byzantine member. All other members must obtain evidence against it. */
   readonly liar: number;
   /** Starts the misbehavior. Returns a function that stops it if it is still running. */
@@ -89,6 +90,8 @@ const WAYS: readonly Way[] = [
   {
     name: 'two conflicting proposals in one view',
     engine: 'hotstuff',
+    // A view with conflicting proposals may end only by its timeout.
+    timeouts: 'production',
     liar: 0,
     lie: async ({ swarm, committee, name, key }) => {
       const liar = await ProposingLiar.connect(swarm, name, key, committee);
@@ -97,14 +100,14 @@ const WAYS: readonly Way[] = [
   },
 ];
 
-describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', ({ engine, liar, lie }) => {
+describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', ({ engine, timeouts, liar, lie }) => {
   const name = `node-${String(liar)}`;
   const others = [0, 1, 2, 3].filter((index) => index !== liar);
   let swarm: Swarm;
   let bus: NatsBus;
 
   beforeAll(async () => {
-    swarm = await Swarm.start({ engine });
+    swarm = await Swarm.start({ engine, timeouts: timeouts ?? 'generous' });
     bus = await connectBus({ url: swarm.nats.url, name: 'liar' });
   });
 
@@ -116,6 +119,7 @@ describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', 
   it('keeps deciding, and stores evidence at every honest member, which survives a restart', async () => {
     const proofs: string[] = [];
     bus.subscribe(subjects.allThreats, (_, subject) => proofs.push(subject));
+    await bus.flush();
     const [witness, restarted] = others.map((index) => swarm.member(index));
     if (witness === undefined || restarted === undefined) throw new Error('there are others');
     const committee = new Committee(swarm.genesis.table, nativeHash);
@@ -127,13 +131,15 @@ describe.each(WAYS)('a $engine swarm with a Byzantine member that sends $name', 
         const body = await until(`node-${String(index)} has a proof`, async () => {
           const answer = await swarm.member(index).get('/api/v1/health');
           await witness.decide('while it lies');
-          return (answer.body['byzantine_nodes'] as string[]).length > 0 ? answer.body : undefined;
+          const hasProof = (answer.body['byzantine_nodes'] as string[]).length > 0;
+          return hasProof && answer.body['status'] === 'degraded' && answer.body;
         });
         expect(body).toMatchObject({ byzantine_nodes: [name], status: 'degraded' });
       }
     } finally {
       await stopLying();
     }
+    await until('every honest member has published its evidence', () => new Set(proofs).size >= others.length);
     expect(new Set(proofs)).toEqual(new Set(others.map((index) => `bft.e2e.threat.node-${String(index)}.evidence`)));
     expect(await restarted.decide('after')).toMatchObject({ byzantine_detected: [name] });
     const metrics = await (await fetch(`${witness.url}/metrics`)).text();

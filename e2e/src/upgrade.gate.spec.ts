@@ -45,6 +45,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     for (const member of swarm.members) {
       await load.more();
       await restart(member, NEXT_RELEASE);
+      await swarm.decideEverywhere('catch up');
       if (member !== last) expect(await announce(member)).toMatchObject({ exitCode: 0, body: { status: 'effective' } });
     }
     expect(await followed(last)).toBe(PROTOCOL_VERSION);
@@ -56,7 +57,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     expect(load.unanswered).toEqual([]);
     expect(swarm.members.map(({ unexpectedExits }) => unexpectedExits)).toEqual([[], [], [], []]);
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
-  }, 300_000);
+  });
 
   it('stops a member whose release lacks the new protocol, and the member rejoins once upgraded', async () => {
     const [first, last] = [swarm.member(0), swarm.member(3)];
@@ -74,7 +75,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     expect(await followed(first)).toBe(NEXT);
     const { proposal_id: id } = await first.decide('by the new rules');
     await restart(last, NEXT_RELEASE);
-    expect((await last.get(`/api/v1/consensus/${String(id)}`)).body).toMatchObject({ status: 'decided' });
+    expect(await last.decided(id)).toMatchObject({ decided_value: 'by the new rules' });
     await last.decide('all four again');
     for (const { url } of [first, last, validator])
       expect(await (await fetch(`${url}/api/v1/evidence`)).json()).toEqual({ evidence: [], next: null });

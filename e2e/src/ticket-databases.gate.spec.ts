@@ -1,72 +1,23 @@
-import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { connect, withTicket, postgresStore, type SwarmClient, transactionStore } from '@concordat/client';
-import { createKeyFile } from '@concordat/crypto';
-import { genesisToJson } from '@concordat/protocol';
+import { withTicket, postgresStore, transactionStore } from '@concordat/client';
 import { until } from '@concordat/until';
-import { Client, Pool, type PoolClient } from 'pg';
-import { DatabaseExecutor, type ExecutorPlan, type Order } from './testing/database-executor';
-import { ensuredPostgresPython, type PostgresPython } from './testing/ensured';
-import { Postgres } from './testing/postgres';
-import { Swarm } from './testing/swarm';
+import { Client, type PoolClient } from 'pg';
+import {
+  CONFLICT,
+  DISCONNECT,
+  itSurvivesKills,
+  order,
+  payer,
+  pool,
+  postgres,
+  start,
+  swarm,
+  timesPaid,
+  useBank,
+} from './testing/bank';
+import type { Order } from './testing/database-executor';
 
-const SCHEMA = `
-CREATE TABLE paid (invoice int);
-CREATE TABLE own_tickets (key text PRIMARY KEY, value text);
-CREATE SEQUENCE tries;
--- Runs a statement unless the sequence has passed last_try. A sequence is not rolled back.
-CREATE FUNCTION until_try(last_try bigint, statement text) RETURNS void LANGUAGE plpgsql AS
-  $$ BEGIN IF nextval('tries') <= last_try THEN EXECUTE statement; END IF; END $$`;
-const CONFLICT = 'DO $do$ BEGIN RAISE serialization_failure; END $do$';
-const DISCONNECT = 'SELECT pg_terminate_backend(pg_backend_pid())';
-
-let postgres: Postgres;
-let python: PostgresPython;
-let swarm: Swarm;
-let pool: Pool;
-let payer: SwarmClient;
-let invoices = 0;
-const executors: DatabaseExecutor[] = [];
-
-beforeAll(async () => {
-  python = ensuredPostgresPython();
-  postgres = await Postgres.start();
-  pool = new Pool({ connectionString: postgres.url }).on('error', () => undefined);
-  await pool.query(SCHEMA);
-  swarm = await Swarm.start();
-  const reach = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) };
-  const { privateKey } = createKeyFile(join(swarm.folder, 'payer.json'), 'ed25519');
-  payer = await connect({ ...reach, privateKey });
-  const operator = await connect({ ...reach, privateKey: swarm.operator.privateKey });
-  const terms = { requesters: 'anybody', rule: 0, executors: [payer.tickets.id!], receipt_ms: 600_000 } as const;
-  await operator.tickets.setPolicy({ name: 'pay', kinds: ['pay'], ...terms });
-  await operator.close();
-});
-afterEach(() => Promise.all(executors.splice(0).map((executor) => executor.kill())));
-afterAll(async () => {
-  await Promise.all([payer.close(), pool.end()]);
-  await Promise.all([swarm.stop(), postgres.stop()]);
-});
-
-function start(language: ExecutorPlan['language'], driver: string, place = postgres.url): DatabaseExecutor {
-  const executor = new DatabaseExecutor(swarm, python, { language, driver, place });
-  executors.push(executor);
-  return executor;
-}
-
-/**
- * Creates a granted ticket, and returns the request that makes an executor run it. The ticket's effect inserts the
- * invoice, and then runs the SQL statements in `more`.
- */
-async function order(...more: string[]): Promise<Order> {
-  const invoice = ++invoices;
-  const { id } = await payer.tickets.request({ kind: 'pay', key: `invoice-${invoice}`, arguments: { invoice } });
-  return { ticket: id, invoice, statements: [`INSERT INTO paid VALUES (${invoice})`, ...more] };
-}
-
-const timesPaid = async ({ invoice }: Order): Promise<number> =>
-  (await pool.query('SELECT FROM paid WHERE invoice = $1', [invoice])).rows.length;
+useBank();
 
 /** Returns a SQL statement that runs `fault` on its first execution only. */
 async function firstTime(fault: string): Promise<string> {
@@ -116,7 +67,7 @@ describe('transactionStore on a user-defined PostgreSQL table', () => {
       await gate.query('SELECT pg_advisory_lock(1)');
       const first = other.execute(both);
       await lockWaiters(1);
-      const second = withTicket(payer, { kind: 'pay', store: storeAt(level) }, async (_, { transaction }) => {
+      const second = withTicket(payer, { kind: 'transfer', store: storeAt(level) }, async (_, { transaction }) => {
         for (const sql of both.statements) await transaction.query(sql);
       })(both.ticket, { invoice: both.invoice });
       await lockWaiters(2).finally(() => gate.release(true));
@@ -158,7 +109,7 @@ describe('the built-in PostgreSQL ticket store', () => {
     const slow = 'SELECT pg_sleep(0.05)';
     const orders = await Promise.all([order(slow), order(slow, 'SELECT 1 / 0'), order('ROLLBACK'), order(slow)]);
     const codes = orders.map(({ ticket, invoice, statements }) =>
-      withTicket(payer, { kind: 'pay', store }, async (_, { transaction }) => {
+      withTicket(payer, { kind: 'transfer', store }, async (_, { transaction }) => {
         for (const sql of statements) await transaction.query(sql);
       })(ticket, { invoice }).then(
         () => 'done',
@@ -169,53 +120,7 @@ describe('the built-in PostgreSQL ticket store', () => {
     expect(await Promise.all(orders.map(timesPaid))).toEqual([1, 0, 0, 1]);
   });
 
-  it('pays each of 200 tickets once while both executors are killed at random', async () => {
-    // One attempt in ten is rolled back, and one in fifty loses its connection.
-    const unlucky = [
-      `SELECT until_try(CASE WHEN random() < 0.1 THEN 1e9::bigint ELSE 0 END, '${CONFLICT}')`,
-      `${DISCONNECT} WHERE random() < 0.02`,
-      'SELECT pg_sleep(random() * 0.03)',
-    ];
-    const orders: Order[] = [];
-    while (orders.length < 200)
-      orders.push(...(await Promise.all(Array.from({ length: 20 }, () => order(...unlucky)))));
-    const open = new Set(orders);
-    const errors: string[] = [];
-    let interrupted = 0;
-    /**
-     * Repeatedly starts an executor and kills it while its calls are in flight. The test runs this function twice
-     * concurrently, for TypeScript and for Python. Both executors take the oldest unfinished tickets, so that they
-     * compete for the same tickets.
-     */
-    async function work(language: ExecutorPlan['language'], driver: string): Promise<void> {
-      while (open.size > 0 && errors.length === 0) {
-        const executor = start(language, driver);
-        expect(await executor.ready).toEqual({ ready: true });
-        const queue = [...open];
-        let left = randomInt(1, 16);
-        const lane = async (): Promise<void> => {
-          for (let next; (next = queue.shift()) !== undefined;) {
-            const { code, result } = await executor.execute(next);
-            if (code === 'GONE') {
-              interrupted++;
-              return;
-            }
-            if (result === next.invoice) open.delete(next);
-            else errors.push(`${language}: ${code ?? String(result)}`);
-            if (--left === 0) void pause(randomInt(50)).then(() => executor.kill());
-          }
-        };
-        await Promise.all([lane(), lane(), lane(), lane()]);
-      }
-    }
-    await Promise.all([work('TypeScript', 'pg pool'), work('Python', 'psycopg pool')]);
-
-    expect(errors).toEqual([]);
-    expect(interrupted).toBeGreaterThan(20);
-    expect(await Promise.all(orders.map(timesPaid))).toEqual(orders.map(() => 1));
-    const states = await Promise.all(orders.map(async ({ ticket }) => (await payer.tickets.get(ticket)).state));
-    expect(states).toEqual(orders.map(() => 'done'));
-  });
+  itSurvivesKills(40);
 });
 
 it('TypeScript and Python executors share a SQLite store, and one takes over when the other is killed', async () => {
