@@ -58,7 +58,7 @@ describe('clients of a running swarm', () => {
     await Promise.all(decisions);
     await watching;
     leading.start();
-    await leading.healthy();
+    await leading.serving();
     expect(seen.map(({ cursor }) => cursor)).toEqual(seen.map((_, index) => index + 1));
     const told = seen
       .flatMap(({ decisions: all }) => all.map(({ value }) => value))

@@ -15,7 +15,7 @@ async function expectVotesAfterRestart(swarm: Swarm, index: number): Promise<voi
   const member = swarm.member(index);
   const frozen = swarm.member((index + 1) % 4);
   member.start();
-  await member.healthy();
+  await member.serving();
   frozen.freeze();
   const decided = await until('a decision that needs its vote', () =>
     swarm.member((index + 2) % 4).decide({ after: member.name }),
@@ -109,8 +109,7 @@ describe.each(['pbft', 'hotstuff'] as const)('loss of the quorum, with %s', (eng
       await load.stop();
     }
     for (const member of swarm.members) member.start();
-    await swarm.healthy();
-    await until('decisions go on', () => swarm.member(2).decide('after'));
+    for (const member of swarm.members) await member.serving();
     for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
   });
 
@@ -123,7 +122,6 @@ describe.each(['pbft', 'hotstuff'] as const)('loss of the quorum, with %s', (eng
     });
     expect((await swarm.member(3).post('/api/v1/propose', { value: 1 })).status).toBe(503);
     for (const index of [1, 2]) swarm.member(index).start();
-    await swarm.healthy();
-    await until('decisions go on', () => swarm.member(3).decide('after'));
+    for (const member of swarm.members) await member.serving();
   });
 });

@@ -167,8 +167,8 @@ describe('concordat ticket run', () => {
   });
 
   it('forwards SIGTERM to the command, and does not rerun the command after kill -9', async () => {
-    await setPolicy('cut', { settle_ms: 60_000 });
-    const script = 'echo runs $$; exec sleep 60';
+    await setPolicy('cut', { settle_ms: 600_000 });
+    const script = 'echo runs $$; exec sleep 600';
     const [asked, killed] = [run('cut', ['--once', 'a'], script), run('cut', ['--once', 'b'], script)];
     const [[child = 0], [orphan = 0]] = await Promise.all([asked.prints(/runs (\d+)/), killed.prints(/runs (\d+)/)]);
     asked.child.kill('SIGTERM');

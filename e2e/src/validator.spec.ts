@@ -153,7 +153,7 @@ describe.each(ENGINES)('the validator service during member crashes, with %s', (
       await until('the swarm decides', () => load.acknowledged.length > length + 20);
       await member.end('SIGKILL');
       member.start();
-      await member.healthy();
+      await member.serving();
     }
     await load.stop();
     const metrics = await (await fetch(`${validator.url}/metrics`)).text();

@@ -213,6 +213,14 @@ export class MemberProcess {
     );
   }
 
+  /**
+   * Waits until this member gets a proposal decided. With production timeouts, use this instead of `healthy` after a
+   * restart: a PBFT member that has requested a view change alone stays `degraded` until the others change views too.
+   */
+  async serving(): Promise<void> {
+    await until(`${this.name} gets a proposal decided`, () => this.decideOnce({ serving: this.name }));
+  }
+
   async healthy(deadlineMs?: number): Promise<Record<string, unknown>> {
     const health = await until(
       `${this.name} healthy`,
