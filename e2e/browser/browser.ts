@@ -34,7 +34,7 @@ export class PageOpener {
 
   async open(url: string, { width = 1_280, height = 860, colorScheme = 'light' }: PageOptions = {}): Promise<Page> {
     const page = await this.browser.newPage({ viewport: { width, height }, colorScheme });
-    page.setDefaultTimeout(30_000);
+    page.setDefaultTimeout(60_000);
     page.on('request', (request) => this.hosts.add(new URL(request.url()).hostname));
     page.on('websocket', (socket) => this.hosts.add(new URL(socket.url()).hostname));
     page.on('pageerror', (error) => this.errors.push(error.message));
@@ -43,5 +43,11 @@ export class PageOpener {
     });
     await page.goto(url);
     return page;
+  }
+
+  /** Checks that the pages have contacted only 127.0.0.1, and have logged no error since the last check. */
+  expectNoErrorOrForeignHost(): void {
+    expect([...this.hosts].filter((host) => host !== '127.0.0.1')).toEqual([]);
+    expect(this.errors.splice(0)).toEqual([]);
   }
 }

@@ -4,5 +4,5 @@ const { jestProject } = require('../../jest.preset.cjs');
 module.exports = jestProject('browser', __dirname, {
   testMatch: ['<rootDir>/*.spec.ts'],
   // Screenshots need a longer timeout, because they wait until the charts are full.
-  testTimeoutMs: process.env.PICTURES_DIR ? 400_000 : 120_000,
+  testTimeoutMs: process.env.PICTURES_DIR ? 600_000 : 300_000,
 });

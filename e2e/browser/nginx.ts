@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { ensuredNginx } from '../src/testing/ensured';
-import { until } from '../src/testing/until';
 
 /** Starts nginx with `site` in its `http` block and all its files in `folder`. Returns a function that stops it. */
 export async function startNginx(folder: string, site: string): Promise<() => Promise<void>> {
@@ -13,7 +13,7 @@ export async function startNginx(folder: string, site: string): Promise<() => Pr
   const child = spawn(ensuredNginx(), ['-p', folder, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: 'inherit' });
   const exited = once(child, 'exit');
   // nginx writes its pid file after it has opened its ports.
-  await until('the start of nginx', 10_000, () => Promise.resolve(existsSync(join(folder, 'nginx.pid')) || undefined));
+  await until('the start of nginx', () => existsSync(join(folder, 'nginx.pid')));
   return async () => {
     child.kill('SIGKILL');
     await exited;

@@ -5,8 +5,7 @@ import { type Browser } from 'playwright-core';
 import { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
-
-const PICTURES = process.env['PICTURES_DIR'];
+import { expectAccessible, PICTURES } from './live-page';
 
 const put = (key: string, value: string): OperatorChange => ({ kind: 'state', request: { op: 'put', key, value } });
 
@@ -50,8 +49,7 @@ describe('the Operators view of the live page', () => {
 
     await page.setViewportSize({ width: 360, height: 740 });
     expect(await page.evaluate<number>('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
-    await page.evaluate(readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8'));
-    expect(await page.evaluate('axe.run().then(({ violations }) => violations)')).toEqual([]);
+    await expectAccessible(page);
 
     await second.changes.approve(change);
     await pending.getByText('No change is waiting for approval.').waitFor();

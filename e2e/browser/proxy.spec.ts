@@ -10,15 +10,14 @@ import { type Browser, type Page } from 'playwright-core';
 import { concordat } from '../src/testing/command-line';
 import { freePort } from '../src/testing/free-port';
 import { ROOT, Swarm } from '../src/testing/swarm';
-import { until } from '../src/testing/until';
 import { PageOpener, startBrowser } from './browser';
+import { PICTURES, press, waitForRound } from './live-page';
 import { startNginx } from './nginx';
 
 /** Chromium maps this name to 127.0.0.1. A local name would pass the members' Host check without HTTP_NAMES. */
 const HOST = 'swarm.test';
 const TOKEN = 'the-token-of-ada';
 const AUTHORIZATION = { authorization: `Bearer ${TOKEN}` };
-const PICTURES = process.env['PICTURES_DIR'];
 
 describe('the live page behind the nginx example of the docs', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-nginx-'));
@@ -68,13 +67,12 @@ describe('the live page behind the nginx example of the docs', () => {
     rmSync(folder, { recursive: true });
   });
 
-  const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
   const picture = async (name: string): Promise<void> => {
     if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, `${name}.png`) });
   };
   async function enterToken(token: string): Promise<void> {
     await page.getByLabel('Access token', { exact: true }).fill(token);
-    await press('Connect');
+    await press(page, 'Connect');
   }
   async function expectPromptWithoutError(): Promise<void> {
     await page.getByRole('button', { name: 'Connect' }).waitFor();
@@ -94,28 +92,23 @@ describe('the live page behind the nginx example of the docs', () => {
   });
 
   it('receives events over the WebSocket, and verifies a decision', async () => {
-    await until('a round on the page', 30_000, async () => {
-      await swarm.member(0).post('/api/v1/propose?wait=true', { value: 'proxied' }, AUTHORIZATION);
-      await page
-        .getByText(/^#\d+$/)
-        .first()
-        .waitFor({ timeout: 2_000 });
-      return true;
-    });
+    await waitForRound(page, () =>
+      swarm.member(0).post('/api/v1/propose?wait=true', { value: 'proxied' }, AUTHORIZATION),
+    );
     const decision = page.getByRole('button', { name: 'proxied' }).first();
     await decision.waitFor();
     await picture('proxy-page');
     await decision.click();
     await page.getByText('The certificate is valid').waitFor();
-    await press('Close');
+    await press(page, 'Close');
   });
 
   it('lets a person approve a ticket', async () => {
     const options = { servers: swarm.member(0).url, genesis: genesisToJson(swarm.genesis), token: TOKEN };
     const client = await connect({ ...options, privateKey: swarm.operator.privateKey });
     try {
-      await press('Tickets');
-      await press('Create a key');
+      await press(page, 'Tickets');
+      await press(page, 'Create a key');
       const id = await page.getByRole('region', { name: 'Your key' }).locator('pre').innerText();
       await client.tickets.setPolicy({
         name: 'pay',
@@ -126,9 +119,9 @@ describe('the live page behind the nginx example of the docs', () => {
         executors: [],
       });
       const ticket = await client.tickets.request({ kind: 'pay', key: 'invoice-17', arguments: {} });
-      await press(`Vote on ticket ${ticket.id}`);
+      await press(page, `Vote on ticket ${ticket.id}`);
       await page.getByLabel('Your reason').fill('It is due');
-      await press('Approve');
+      await press(page, 'Approve');
       await page.getByText(`Ticket ${ticket.id} is granted`).waitFor();
       expect(await client.tickets.get(ticket.id)).toMatchObject({ state: 'granted', votes: [{ voter: id }] });
     } finally {
