@@ -12,7 +12,7 @@ let command: EmptyFolder;
 let up: LocalUp | undefined;
 
 beforeAll(async () => {
-  command = await new EmptyFolder().install(packed('concordat'));
+  command = await EmptyFolder.withPackages();
 });
 afterAll(() => EmptyFolder.removeAll());
 

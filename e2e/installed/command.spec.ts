@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import type { LocalUp } from '../src/testing/local-up';
-import { until } from '../src/testing/until';
 import { EmptyFolder, packed, ROOT, VERSION } from './empty-folder';
 import { describeMcpProxy } from './mcp-proxy';
 
@@ -43,7 +43,7 @@ describe.each(INSTALLATIONS)('the CLI installed $how with Node.js $node', ({ nod
   let up: LocalUp | undefined;
   /** Retries until the service listens, because `up` can report the swarm before its guards have started. */
   const fetched = (service: string, path: string): Promise<Response> =>
-    until(`${service} listens`, 30_000, () => fetch(`${up!.urlOf(service)}${path}`));
+    until(`${service} listens`, () => fetch(`${up!.urlOf(service)}${path}`));
 
   beforeAll(async () => {
     folder = await new EmptyFolder(await nodeOf(node)).install(...args);

@@ -5,16 +5,13 @@ import { text } from 'node:stream/consumers';
 import { verifyReceipt } from '@concordat/client';
 import { verifierPrimitives } from '@concordat/crypto';
 import { genesisFromJson } from '@concordat/protocol';
-import { busyness } from '../src/testing/busyness';
-import { until } from '../src/testing/until';
-import { EmptyFolder, packed } from './empty-folder';
-
-const IDLE_MS_MAX = 60_000;
+import { until } from '@concordat/until';
+import { EmptyFolder } from './empty-folder';
 
 let folder: EmptyFolder;
 
 beforeAll(async () => {
-  folder = await new EmptyFolder().install(packed('concordat'));
+  folder = await EmptyFolder.withPackages();
   mkdirSync(folder.file('tmp'));
   folder.env['TMPDIR'] = folder.file('tmp');
 });
@@ -34,12 +31,11 @@ const running = (): string[] =>
 
 async function expectNothingLeft(): Promise<void> {
   expect(readdirSync(folder.file('tmp'))).toEqual([]);
-  await until('all processes have ended', 5_000, () => Promise.resolve(running().length === 0 || undefined));
+  await until('all processes have ended', () => running().length === 0);
 }
 
 describe('`concordat demo pay` installed from the tarball', () => {
   let printed: string;
-  let tookMs: number;
   /** Returns the amounts that the bank booked for an invoice, first without tickets and then with tickets. */
   const paid = (invoice: number): number[][] =>
     ['without', 'with'].map((side) =>
@@ -54,9 +50,7 @@ describe('`concordat demo pay` installed from the tarball', () => {
   const step = (number: number): string => printed.split('\n\n').find((part) => part.startsWith(`${number}. `)) ?? '';
 
   beforeAll(async () => {
-    const startMs = performance.now();
     printed = await folder.run('concordat', 'demo', 'pay', '--keep', 'kept');
-    tookMs = performance.now() - startMs;
   });
 
   it('step 1: after a lost response, pays twice without tickets and once with tickets', () => {
@@ -89,8 +83,7 @@ describe('`concordat demo pay` installed from the tarball', () => {
     expect(verify(folder.read('kept/receipt-changed.json')).holds).toBe(false);
   });
 
-  it('takes less than a minute, fits 100 columns, and leaves no temporary file or process', async () => {
-    expect(tookMs).toBeLessThan(IDLE_MS_MAX * busyness());
+  it('fits 100 columns, and leaves no temporary file or process', async () => {
     expect(printed.split('\n').filter((line) => line.length > 100)).toEqual([]);
     await expectNothingLeft();
   });

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
-import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { freePort } from '../src/testing/free-port';
+import { freePort, freePortRange } from '../src/testing/free-port';
 import { LocalUp } from '../src/testing/local-up';
 
 export const ROOT = resolve(__dirname, '../..');
@@ -41,6 +41,23 @@ export class EmptyFolder {
       CONCORDAT_URL: 'nobody',
       XDG_CACHE_HOME: this.file('.cache'),
     };
+  }
+
+  /**
+   * Returns a new directory with the command and the client. npm installs them once per run. Each directory gets a
+   * copy, so that no suite can affect another.
+   */
+  static async withPackages(): Promise<EmptyFolder> {
+    const shared = process.env['SHARED_INSTALLATION'];
+    if (shared === undefined) throw new Error('SHARED_INSTALLATION is not set: run `npx nx run e2e:installed`');
+    const modules = join(shared, 'node_modules');
+    if (!existsSync(modules)) {
+      const installed = await new EmptyFolder().install(packed('concordat'), packed('concordat-client'));
+      renameSync(installed.file('node_modules'), modules);
+    }
+    const folder = new EmptyFolder();
+    cpSync(modules, folder.file('node_modules'), { recursive: true, verbatimSymlinks: true });
+    return folder;
   }
 
   static removeAll(): void {
@@ -83,7 +100,7 @@ export class EmptyFolder {
 
   /** Runs the installed `concordat up` with its default data directory. */
   async up(...args: readonly string[]): Promise<LocalUp> {
-    const ports = ['--nats-port', await freePort(), '--guards-port', await freePort()].map(String);
+    const ports = ['--nats-port', await freePort(), '--guards-port', await freePortRange(4)].map(String);
     const launch = { command: 'concordat', args: [], cwd: this.path, env: this.env };
     return LocalUp.launch(launch, this.file('.concordat/local'), [...ports, ...args]);
   }

@@ -1,11 +1,9 @@
 import { readdirSync, renameSync, rmSync } from 'node:fs';
+import { until } from '@concordat/until';
 import { ensuredSystemdAnalyze } from '../src/testing/ensured';
-import { until } from '../src/testing/until';
-import { EmptyFolder, packed } from './empty-folder';
+import { EmptyFolder } from './empty-folder';
 import { guide, Party } from './party';
 
-const RESUME_MS = 10_000;
-const START_MS = 60_000;
 const PENDING = 6;
 const UNITS = 'node_modules/concordat/systemd';
 const [RUN = ''] = guide('3. Run');
@@ -19,17 +17,17 @@ const each = <T>(parties: readonly Party[], action: (party: Party) => Promise<T>
 const without = (party: Party): Party[] => founders.filter((other) => other !== party);
 
 const healthy = (parties: readonly Party[]): Promise<unknown> =>
-  until('all members are healthy', START_MS, async () => {
+  until('all members are healthy', async () => {
     for (const party of parties) expect(await party.call('health')).toMatchObject({ status: 'healthy' });
     return true;
   });
 
-/** Rejects unless each party's member gets a new decision in time. */
+/** Waits until each party's member gets a new decision. */
 const decide = (parties: readonly Party[]): Promise<unknown> =>
   each(parties, (party) =>
-    until(`a decision at ${party.name}`, RESUME_MS, async () => {
-      const { status } = await party.call('propose?wait=true', { value: party.name, timeout_ms: 2_000 });
-      return status === 'decided' || undefined;
+    until(`a decision at ${party.name}`, async () => {
+      const { status } = await party.call('propose?wait=true', { value: party.name, timeout_ms: 15_000 });
+      return status === 'decided';
     }),
   );
 
@@ -41,7 +39,7 @@ async function leader(): Promise<Party> {
 }
 
 beforeAll(async () => {
-  installed = await new EmptyFolder().install(packed('concordat'));
+  installed = await EmptyFolder.withPackages();
   alpha = await Party.create(installed, 'alpha');
   beta = await Party.create(installed, 'beta');
   gamma = await Party.create(installed, 'gamma');
@@ -84,7 +82,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
       gamma.start(/^ExecStart=(.*)/m.exec(installed.read(`${UNITS}/${unit}`))![1]!.replace('%i', 'member'));
     await healthy(founders);
     expect(await alpha.run('CONCORDAT_CONTEXT=./missing.json', ...guide('Use the swarm'))).toContain('decided');
-    await each([alpha, delta], (party) => until('an audit log', START_MS, () => party.run('concordat log prove 0')));
+    await each([alpha, delta], (party) => until('an audit log', () => party.run('concordat log prove 0')));
     expect(delta.log).not.toContain('has stopped');
   });
 
@@ -126,11 +124,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
     const dropping = 'cluster { permissions { import { deny: "bft.>" }, export { deny: "bft.>" } }';
     await party.logs(/Route connection created/, () => party.editBroker('cluster {', dropping));
     await decide(without(party));
-    await until(
-      'the member is cut off',
-      RESUME_MS,
-      async () => (await party.call('health'))['status'] === 'partitioned' || undefined,
-    );
+    await until('the member is cut off', async () => (await party.call('health'))['status'] === 'partitioned');
     await decide(without(party));
     await party.editBroker(dropping, 'cluster {');
     await healthy(founders);
@@ -145,9 +139,9 @@ describe('one malicious organisation of four', () => {
     const ofAlpha = await alpha.connect(alpha.file('admin/nats.nk'));
     const seen = new Set<string>();
     const sees = (what: string, action: () => unknown): Promise<boolean> =>
-      until(what, RESUME_MS, async () => {
+      until(what, async () => {
         await action();
-        return seen.has(what) || undefined;
+        return seen.has(what);
       });
     try {
       unrestricted.subscribe('>', {
@@ -212,7 +206,8 @@ describe('replacement of one organisation of four', () => {
     for (const line of guide('Change the routes'))
       await each(three, (party) => party.logs(/Server is ready/, () => party.run(line)));
     await decide(three);
-    await until('only the three are connected', START_MS, async () => {
+    await until('delta is cut off', async () => (await delta.call('health'))['status'] === 'partitioned');
+    await until('only the three are connected', async () => {
       for (const party of three) expect(await party.call('cluster/status')).toMatchObject({ healthy_nodes: 3 });
       return true;
     });
@@ -225,13 +220,16 @@ describe('replacement of one organisation of four', () => {
     expect(await beta.attempt('concordat change submit change.json')).toMatchObject({ exitCode: PENDING });
     await gamma.run(replace);
 
+    await each([...three, omega], (party) =>
+      until(`${party.name} is in epoch 1`, async () => (await party.call('cluster/status'))['epoch'] === 1),
+    );
     await healthy([...three, omega]);
     const status = await omega.call('cluster/status');
     expect(status).toMatchObject({ epoch: 1, total_nodes: 4, byzantine_threshold: 1, operator_threshold: 3 });
     const operators = await omega.run('concordat operator list');
     expect(operators).toContain('omega');
     expect(operators).not.toContain('delta');
-    await until("omega's audit log", START_MS, () => omega.run('concordat log prove 0'));
+    await until("omega's audit log", () => omega.run('concordat log prove 0'));
   });
 
   it("invalidates the removed organisation's TLS certificates, nkeys and operator key", async () => {

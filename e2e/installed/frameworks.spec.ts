@@ -4,10 +4,10 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { connect, type PolicyTerms, type SwarmClient, type Ticket } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { CLI } from '../src/testing/command-line';
 import { ensuredLangGraphPython } from '../src/testing/ensured';
 import { Swarm } from '../src/testing/swarm';
-import { until } from '../src/testing/until';
 import { EmptyFolder, packed, ROOT } from './empty-folder';
 import { AgentProcess, ENV, type Script } from './frameworks/agent-process';
 import { TYPED_PROGRAM } from './frameworks/typed-program';
@@ -84,7 +84,7 @@ describe('agent frameworks with a running swarm', () => {
     (await ticketsOf(script)).map(({ state }) => state).sort();
 
   async function vote(script: Pick<Script, 'kind'>, invoice: number, approve = true): Promise<Ticket> {
-    const ticket = await until(`a request for invoice ${invoice}`, 30_000, async () =>
+    const ticket = await until(`a request for invoice ${invoice}`, async () =>
       (await ticketsOf(script)).find(
         (each) => each.state === 'asked' && each.arguments?.includes(`"invoice":${invoice}`),
       ),
@@ -113,7 +113,8 @@ describe('agent frameworks with a running swarm', () => {
       await agent.kill();
       agent = launch();
       await allow(script.kind);
-      await until('the lapse', 30_000, async () => (await states(script)).find((state) => state === 'lapsed'));
+      // A slow agent may have replaced an expired ticket before it paused.
+      await until('all tickets have expired', async () => [...new Set(await states(script))].join() === 'lapsed');
       expect(await agent.step(script, 'resume', 0)).toEqual({ error: 'STILL_WAITING' });
       expect(await vote(script, 17)).toMatchObject({ arguments: '{"cents":1999,"invoice":17}', cost_max: 1999 });
       expect(paid(script)).toEqual([]);

@@ -2,13 +2,12 @@ import { type ChildProcess } from 'node:child_process';
 import { constants, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { until } from '@concordat/until';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { until } from '../src/testing/until';
 import { EmptyFolder } from './empty-folder';
 
 const PACKAGES = ['@modelcontextprotocol/server-filesystem@2026.8.31', '@modelcontextprotocol/sdk@1.32.3'];
-const DEADLINE_MS = 30_000;
 
 /** The official client, connected to an installed proxy. */
 interface McpHost {
@@ -20,7 +19,7 @@ interface McpHost {
 
 /** Defines the tests of the MCP proxy, for an installation whose swarm is running. */
 export function describeMcpProxy(installation: () => EmptyFolder): void {
-  describe('as a proxy for the official filesystem server', () => {
+  describe('`concordat mcp` as a proxy for the official MCP filesystem server', () => {
     const clients: Client[] = [];
     /** The user's home directory, with the server and its files. */
     let home: EmptyFolder;
@@ -55,14 +54,14 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
     const ticket = async (...args: string[]): Promise<string> =>
       home.run('concordat', 'ticket', ...args, ...swarm, '--json');
     const waitingTicket = ({ errors }: McpHost): Promise<string> =>
-      until('a ticket waits', DEADLINE_MS, () => Promise.resolve(/ticket (\d+) \S+ is waiting/.exec(errors())?.[1]));
+      until('a ticket waits', () => /ticket (\d+) \S+ is waiting/.exec(errors())?.[1]);
     /** Adds one `x` to a file each time it runs. Resolves with the answer or the error as text. */
     const append = ({ client }: McpHost, name: string): Promise<string> =>
       client
         .callTool({ name: 'edit_file', arguments: { path: home.file(name), edits: [{ oldText: '.', newText: 'x.' }] } })
         .then(JSON.stringify, String);
 
-    it('writes a file after one vote, without any set-up, for a client of SDK 1.x', async () => {
+    it('creates a policy for write_file, and runs a call from an MCP SDK 1.x client only after approval', async () => {
       const sdk = createRequire(home.file('host.js'))('@modelcontextprotocol/sdk/client/index.js') as {
         Client: typeof Client;
       };
@@ -77,7 +76,7 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
       expect(home.read('files/a')).toBe(content);
     });
 
-    it('runs the tool once despite kill -9 before and after the effect', async () => {
+    it('edits a file only once if the proxy is killed before the approval and again while it responds', async () => {
       // The result quotes this line, and is too long for the pipe to a host that has stopped reading.
       const long = '-'.repeat(1_000_000);
       writeFileSync(home.file('files/b'), `.\n${long}\n`);
@@ -91,7 +90,7 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
       const second = await startHost();
       const output = second.process.stdout?.pause();
       const lost = append(second, 'files/b');
-      await until('the response begins', DEADLINE_MS, () => Promise.resolve(output?.readableLength || undefined));
+      await until('the response begins', () => (output?.readableLength ?? 0) > 0);
       await second.kill();
       expect(await lost).toContain('Connection closed');
 
@@ -101,14 +100,14 @@ export function describeMcpProxy(installation: () => EmptyFolder): void {
       expect(home.read('files/b').slice(0, 3)).toBe('x.\n');
     });
 
-    it('reports unsure after kill -9 during the effect, and leaves no server behind', async () => {
+    it('stops the MCP server if the proxy is killed during a tool call, and reports `unsure` on a retry', async () => {
       // The server cannot finish reading a named pipe, and so cannot exit, while the test keeps the pipe open.
       await home.run('mkfifo', 'files/c');
       const first = await startHost();
       void append(first, 'files/c');
       const id = await waitingTicket(first);
       await ticket('vote', id, 'approve');
-      const pipe = await until('the server reads', DEADLINE_MS, () =>
+      const pipe = await until('the server reads', () =>
         open(home.file('files/c'), constants.O_WRONLY | constants.O_NONBLOCK),
       );
       await first.kill();

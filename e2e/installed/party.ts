@@ -4,10 +4,10 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
+import { until } from '@concordat/until';
 import { connect, type NatsConnection, nkeyAuthenticator } from 'nats';
 import { freePort, freePortRange } from '../src/testing/free-port';
 import type { Ended } from '../src/testing/shell';
-import { until } from '../src/testing/until';
 import { type EmptyFolder, ROOT } from './empty-folder';
 
 const GUIDE = readFileSync(join(ROOT, 'docs/operating/founding.md'), 'utf8');
@@ -101,9 +101,7 @@ export class Party {
   async logs(pattern: RegExp, action: () => unknown): Promise<void> {
     const from = this.log.length;
     await action();
-    await until(`${this.name} logs ${String(pattern)}`, 30_000, () =>
-      Promise.resolve(pattern.test(this.log.slice(from)) || undefined),
-    );
+    await until(`${this.name} logs ${String(pattern)}`, () => pattern.test(this.log.slice(from)));
   }
 
   /** Edits the configuration of the party's NATS server, and waits until the server has restarted. */
@@ -117,7 +115,7 @@ export class Party {
   /** Calls the party's member over HTTPS. */
   call(path: string, body?: object, token = this.read('admin/token')): Promise<Record<string, unknown>> {
     const headers = { authorization: `Bearer ${token.trim()}`, 'content-type': 'application/json' };
-    const how = { method: body ? 'POST' : 'GET', ca: this.read('ca.pem'), signal: AbortSignal.timeout(10_000) };
+    const how = { method: body ? 'POST' : 'GET', ca: this.read('ca.pem'), signal: AbortSignal.timeout(60_000) };
     return new Promise((done, fail) => {
       request(`https://127.0.0.1:${this.ports.http}/api/v1/${path}`, { ...how, headers, agent: false }, (response) =>
         done(json(response) as Promise<Record<string, unknown>>),

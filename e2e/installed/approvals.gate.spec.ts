@@ -1,0 +1,12 @@
+import { ApprovalProject, exampleOf } from './approval-project';
+
+let project: ApprovalProject;
+
+beforeAll(async () => {
+  project = await ApprovalProject.create();
+});
+afterAll(() => project.remove());
+
+it('the example of README.md runs after one approval, despite a restart', async () => {
+  await project.expectOnePayment('node', 'readme.mjs', exampleOf('README.md', 'js'), 'transfer');
+});
