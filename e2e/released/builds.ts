@@ -1,11 +1,35 @@
-/** A release that `run.mjs` has built. */
-export interface Build {
+import { execFileSync } from 'node:child_process';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { connect } from '@concordat/client';
+import { ROOT } from '../src/testing/swarm';
+
+/** An entry of releases/releases.json. */
+export interface Release {
+  readonly name: string;
+  readonly commit: string;
   /** The release's version, such as `0.2.0`. */
   readonly version: string;
   /** The newest protocol version that the release supports. */
   readonly protocol: number;
-  /** The directory with the release's checkout, including its `dist`. */
-  readonly folder: string;
 }
 
-export const BUILDS = JSON.parse(process.env['RELEASED_BUILDS'] ?? '[]') as readonly Build[];
+/** The releases whose commits run.mjs has found in git, oldest first. */
+export const RELEASES = JSON.parse(process.env['BUILDABLE_RELEASES'] ?? '[]') as readonly Release[];
+
+/** Returns the release's `dist` directory. The first call in a checkout builds the release. */
+function distOf(release: Release): string {
+  const script = pathToFileURL(join(ROOT, 'releases/build.mjs')).href;
+  const task = `import(process.argv[1]).then(({ buildRelease }) => console.log(buildRelease(${JSON.stringify(release)})))`;
+  // Jest sets NODE_ENV, which must not affect the build.
+  const env = { ...process.env, NODE_ENV: undefined };
+  return join(execFileSync(process.execPath, ['-e', task, script], { encoding: 'utf8', env }).trim(), 'dist');
+}
+
+/** Returns the path of one of the release's apps. */
+export const programOf = (release: Release, app: string): string => join(distOf(release), 'apps', app, 'main.cjs');
+
+/** Loads the release's client library. */
+export const clientOf = (release: Release): { connect: typeof connect } =>
+  createRequire(__filename)(join(distOf(release), 'client/index.cjs')) as { connect: typeof connect };

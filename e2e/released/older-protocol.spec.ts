@@ -1,27 +1,26 @@
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type { connect } from '@concordat/client';
 import { GUARD_ROLES } from '@concordat/guards';
+import { until } from '@concordat/until';
 import { concordat } from '../src/testing/command-line';
 import { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
-import { until } from '../src/testing/until';
-import { BUILDS } from './builds';
+import { clientOf, RELEASES } from './builds';
 
 interface Chain {
   readonly changes: readonly { readonly table: { readonly guards?: readonly unknown[] } }[];
 }
 
-describe.each(BUILDS.filter(({ protocol }) => protocol === 2))('`up --protocol-version 2`', ({ version, folder }) => {
+describe.each(RELEASES.filter(({ protocol }) => protocol === 2))('`up --protocol-version 2`', (release) => {
   let up: LocalUp;
+  let released: ReturnType<typeof clientOf>;
   beforeAll(async () => {
+    released = clientOf(release);
     up = await LocalUp.start('--protocol-version', '2', '--nodes', '1', '--operators', '2');
   });
   afterAll(() => up.stop());
 
-  it(`creates a swarm whose decisions and proofs the client of ${version} verifies`, async () => {
-    const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
+  it(`creates a swarm whose decisions and proofs the client of ${release.version} verifies`, async () => {
     const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
     const client = await released.connect({ servers: up.urlOf('node-0'), genesis });
     try {
@@ -37,9 +36,9 @@ describe.each(BUILDS.filter(({ protocol }) => protocol === 2))('`up --protocol-v
   it('keeps the guards healthy after a protocol upgrade and a raise of the operator threshold', async () => {
     for (const command of [['upgrade'], ['operator', 'threshold', '2']])
       expect(await concordat(...command, '--swarm', up.folder)).toMatchObject({ exitCode: 0 });
-    await until('the member table lists the guards', 30_000, async () => {
+    await until('the member table lists the guards', async () => {
       const { changes } = (await (await fetch(`${up.urlOf('node-0')}/api/v1/cluster/epochs`)).json()) as Chain;
-      return changes.at(-1)?.table.guards?.length === GUARD_ROLES.length ? true : undefined;
+      return changes.at(-1)?.table.guards?.length === GUARD_ROLES.length;
     });
     for (const role of GUARD_ROLES) await untilGuardIsHealthy(up.urlOf(role));
   });

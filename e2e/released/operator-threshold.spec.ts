@@ -1,24 +1,22 @@
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { connect, fileStore, withTicket, type SwarmClient, type Ticket } from '@concordat/client';
 import { GUARD_ROLES } from '@concordat/guards';
 import { genesisToJson } from '@concordat/protocol';
-import { scaledTimeouts } from '../src/testing/busyness';
+import { until } from '@concordat/until';
 import { concordat } from '../src/testing/command-line';
 import { DirectLoad } from '../src/testing/direct-load';
 import { expectAllThere } from '../src/testing/load';
 import { exitCodesWith, newKeyOption, PENDING, untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { ready } from '../src/testing/readiness';
 import { ROOT, Swarm, type MemberProcess } from '../src/testing/swarm';
-import { until } from '../src/testing/until';
-import { BUILDS } from './builds';
+import { clientOf, programOf, RELEASES } from './builds';
+import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
 
-const WITHOUT_THRESHOLD = BUILDS.filter(({ protocol }) => protocol === 2);
+const WITHOUT_THRESHOLD = RELEASES.filter(({ protocol }) => protocol === 2);
 const LARGE = { kind: 'pay', key: 'large', arguments: 'x'.repeat(20_000) };
-const programIn = (checkout: string, app: string): string => join(checkout, 'dist/apps', app, 'main.cjs');
 
 // The tests follow docs/operating/upgrading.md, and each one continues where the previous one ended.
-describe.each(WITHOUT_THRESHOLD)('upgrade of a $version swarm with keys, tickets and guards', ({ folder }) => {
+describe.each(WITHOUT_THRESHOLD)('upgrade of a $version swarm with keys, tickets and guards', (release) => {
   let swarm: Swarm;
   let agent: SwarmClient;
   let load: DirectLoad | undefined;
@@ -62,13 +60,13 @@ describe.each(WITHOUT_THRESHOLD)('upgrade of a $version swarm with keys, tickets
 
   beforeAll(async () => {
     swarm = await Swarm.start({
-      program: programIn(folder, 'consensus-node'),
+      program: programOf(release, 'consensus-node'),
       protocol: 2,
-      environment: scaledTimeouts(),
+      environment: UPGRADE_TIMEOUTS,
     });
     for (const role of GUARD_ROLES) {
       const { process } = await swarm.createGuard(role);
-      process.install(programIn(folder, role));
+      process.install(programOf(release, role));
       process.start();
       guards.set(role, process);
     }
@@ -118,18 +116,18 @@ describe.each(WITHOUT_THRESHOLD)('upgrade of a $version swarm with keys, tickets
       await member.end('SIGTERM');
       member.install();
       member.start();
-      await ready(member, 60_000);
+      await ready(member);
       load.forgetResetsOf(member);
     }
     for (const [role, process] of guards) {
       await process.end('SIGTERM');
-      process.install(programIn(ROOT, role));
+      process.install(join(ROOT, 'dist/apps', role, 'main.cjs'));
       process.start();
     }
     for (const member of swarm.members) {
       if (member === swarm.members.at(-1))
         await expect(runAs(['operator'], 'operator', 'threshold', '2')).rejects.toThrow('protocol 3');
-      expect(await concordat('upgrade', ...at(member))).toMatchObject({ exitCode: 0, body: { status: 'effective' } });
+      await recordUpgrade(swarm, member);
     }
     expect((await concordat('operator', 'list', ...at())).body).toMatchObject({ threshold: 1 });
   });
@@ -166,18 +164,20 @@ describe.each(WITHOUT_THRESHOLD)('upgrade of a $version swarm with keys, tickets
 
   it('allows large ticket arguments, which the old client reads as null', async () => {
     const { id, digest } = await agent.tickets.request(LARGE);
-    const released = createRequire(__filename)(join(folder, 'dist/client/index.cjs')) as { connect: typeof connect };
+    const released = clientOf(release);
     const reader = await released.connect({ servers: swarm.member(0).url });
     expect(await reader.tickets.get(id).finally(() => reader.close())).toMatchObject({ digest, arguments: null });
   });
 
   it('keeps the guards healthy, and continues the same audit log', async () => {
-    const heads = async () => (await agent.call('list_log_heads')).log_heads;
-    const [before] = await heads();
+    const logSizeAt = async (member: MemberProcess): Promise<number> => {
+      const { body } = await member.get('/api/v1/cluster/log-heads');
+      return (body['log_heads'] as readonly { readonly size: number }[])[0]!.size;
+    };
+    const before = Math.max(...(await until('a head at all members', () => Promise.all(swarm.members.map(logSizeAt)))));
     await agent.decide('after the upgrade');
-    await until('the members record a longer log', 60_000, async () =>
-      (await heads())[0]!.size > before!.size ? true : undefined,
-    );
+    for (const member of swarm.members)
+      await until(`${member.name} records a longer log`, async () => (await logSizeAt(member)) > before);
     for (const role of GUARD_ROLES) await untilGuardIsHealthy(guardUrl(role));
     const witnesses = swarm.members.flatMap(({ url }) => ['--witness', url]);
     expect(await concordat('log', 'verify', ...at(guards.get('memory-logger')), ...witnesses)).toMatchObject({

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { buildableReleases, buildRelease } from '../../releases/build.mjs';
+import { buildableReleases } from '../../releases/build.mjs';
 import {
   ROOT,
   ensureBuilt,
@@ -12,14 +12,17 @@ import {
 
 /**
  * `npx nx run e2e:released`: tests swarms that mix members of this version with members of each release whose sources
- * are in git.
+ * are in git. A release is built when a suite first uses it.
  */
 await withSetupErrors(() => {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
-  const builds = buildableReleases().map((release) => ({ ...release, folder: buildRelease(release) }));
-  const env = { ...process.env, NATS_SERVER_BIN: ensureNatsServer(), RELEASED_BUILDS: JSON.stringify(builds) };
+  const env = {
+    ...process.env,
+    NATS_SERVER_BIN: ensureNatsServer(),
+    BUILDABLE_RELEASES: JSON.stringify(buildableReleases()),
+  };
   const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
   const args = ['--config', join(import.meta.dirname, 'jest.config.cjs'), '--runInBand', ...process.argv.slice(2)];
   process.exitCode = spawnSync(process.execPath, [jest, ...args], { cwd: ROOT, stdio: 'inherit', env }).status ?? 1;

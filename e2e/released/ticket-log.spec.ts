@@ -7,7 +7,7 @@ import { LOG_FORMAT, logText } from '@concordat/client';
 import { nativeHash, signatureSuite } from '@concordat/crypto';
 import { appoint, type KeySigner } from '@concordat/guards';
 import { createEpochTable, digest, genesisToJson, nodeId, swarmId, toHex } from '@concordat/protocol';
-import { BUILDS } from './builds';
+import { programOf, RELEASES } from './builds';
 
 const suite = signatureSuite('ed25519');
 function signerOf(): KeySigner {
@@ -39,13 +39,13 @@ function exported(events: readonly LogEvent[]): string {
   return logText({ header: { format: LOG_FORMAT, swarm_id: id, head, appointment, receipts: [] }, entries });
 }
 
-describe.each(BUILDS)('`concordat log verify` of $version', ({ folder }) => {
+describe.each(RELEASES)('`concordat log verify` of $version', (release) => {
   function verdictOn(events: readonly LogEvent[]): unknown {
     const cwd = mkdtempSync(join(tmpdir(), 'concordat-released-log-'));
     writeFileSync(join(cwd, 'log.jsonl'), exported(events));
     writeFileSync(join(cwd, 'genesis.json'), JSON.stringify(genesisToJson(genesis)));
     const args = ['log', 'verify', 'log.jsonl', '--genesis', 'genesis.json', '--json'];
-    const { stdout } = spawnSync(process.execPath, [join(folder, 'dist/apps/cli/main.cjs'), ...args], { cwd });
+    const { stdout } = spawnSync(process.execPath, [programOf(release, 'cli'), ...args], { cwd });
     rmSync(cwd, { recursive: true });
     return JSON.parse(stdout.toString());
   }

@@ -1,20 +1,19 @@
 import { join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
-import { scaledTimeouts } from '../src/testing/busyness';
+import { until } from '@concordat/until';
 import { Changes } from '../src/testing/changes';
-import { concordat } from '../src/testing/command-line';
 import { DirectLoad } from '../src/testing/direct-load';
 import { expectAllThere } from '../src/testing/load';
 import { ready } from '../src/testing/readiness';
 import { Swarm, type MemberProcess } from '../src/testing/swarm';
-import { until } from '../src/testing/until';
-import { BUILDS } from './builds';
+import { settledSequence } from '../src/testing/swarm-checks';
+import { programOf, RELEASES } from './builds';
+import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
 
-const WITHOUT_STATE = BUILDS.filter(({ protocol }) => protocol === 1);
+const WITHOUT_STATE = RELEASES.filter(({ protocol }) => protocol === 1);
 
-describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an added member', ({ folder }) => {
-  const program = join(folder, 'dist/apps/consensus-node/main.cjs');
+describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an added member', (release) => {
   let swarm: Swarm;
   let agent: SwarmClient;
   let load: DirectLoad | undefined;
@@ -32,23 +31,25 @@ describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an ad
     await member.end(signal);
     member.install();
     member.start();
-    await ready(member, 60_000);
+    await ready(member);
   };
 
   beforeAll(async () => {
-    swarm = await Swarm.start({ program, protocol: 1, environment: scaledTimeouts() });
+    const program = programOf(release, 'consensus-node');
+    swarm = await Swarm.start({ program, protocol: 1, environment: UPGRADE_TIMEOUTS });
     const joining = await swarm.add('node-4');
     joining.install(program);
     joining.start();
     expect((await new Changes(swarm).join(swarm.member(0), joining)).body).toMatchObject({ status: 'effective' });
-    await ready(joining, 60_000);
+    await ready(joining);
     agent = await connect({ servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis) });
     before.decision = (await agent.decide('of a client')).proposalId;
     before.closed = await ask('Before?');
+    await settledSequence(swarm);
     await agent.ballots.vote(before.closed, 'yes', { open: true });
     before.record = await agent.ballots.outcome(before.closed);
     before.open = await ask('Across?');
-  }, 120_000);
+  });
   afterAll(async () => {
     await load?.stop();
     await agent.close();
@@ -65,14 +66,13 @@ describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an ad
     for (const member of swarm.members) {
       const { body } = await member.post('/api/v1/state/put', { key: 'early', value: 'no' });
       expect(body).toMatchObject({ error: { code: 'NOT_SUPPORTED' } });
-      const told = await concordat('upgrade', '--server', member.url, '--genesis', join(swarm.folder, 'genesis.json'));
-      expect(told).toMatchObject({ exitCode: 0, body: { status: 'effective' } });
+      await recordUpgrade(swarm, member);
     }
-    await until('a first key', 30_000, () => agent.state.create('first', 'yes'));
+    await until('a first key', () => agent.state.create('first', 'yes'));
     await load.more();
     await load.stop();
     expect(load.unanswered).toEqual([]);
-  }, 180_000);
+  });
 
   it('preserves decisions, ballots and keys when all members are killed after a checkpoint', async () => {
     const { revision } = await agent.state.get('first');
@@ -81,6 +81,8 @@ describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an ad
     });
     await Promise.all(swarm.members.map((member) => member.end('SIGKILL')));
     await Promise.all(swarm.members.map((member) => restart(member, 'SIGKILL')));
+    await swarm.healthy();
+    await settledSequence(swarm);
     for (const member of swarm.members) {
       await expectAllThere(member, load!.acknowledged);
       expect((await member.get('/api/v1/state/keys')).body).toMatchObject({
@@ -92,5 +94,5 @@ describe.each(WITHOUT_STATE)('upgrade of a $version swarm with ballots and an ad
     await agent.ballots.vote(before.open, 'no', { open: true });
     expect(await agent.ballots.outcome(before.open)).toMatchObject({ holds: true, ballot: before.open });
     expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
-  }, 180_000);
+  });
 });

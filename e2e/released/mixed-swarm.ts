@@ -1,0 +1,147 @@
+import { connect } from '@concordat/client';
+import { type EngineName, genesisToJson, PROTOCOL_VERSION } from '@concordat/protocol';
+import { until } from '@concordat/until';
+import { signersOf } from '../src/testing/certificates';
+import { DirectLoad } from '../src/testing/direct-load';
+import { expectAllThere } from '../src/testing/load';
+import { ready } from '../src/testing/readiness';
+import { Swarm, type MemberProcess } from '../src/testing/swarm';
+import { decidedAt, settledSequence } from '../src/testing/swarm-checks';
+import { clientOf, programOf, type Release } from './builds';
+import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
+
+/** Defines the tests of a rolling upgrade from a release. Each test continues where the previous one ended. */
+export function testRollingUpgrade(release: Release, engine: EngineName): void {
+  const { protocol } = release;
+  let swarm: Swarm;
+  let load: DirectLoad | undefined;
+  beforeAll(async () => {
+    const program = programOf(release, 'consensus-node');
+    swarm = await Swarm.start({ engine, program, protocol, environment: UPGRADE_TIMEOUTS });
+  });
+  afterAll(async () => {
+    await load?.stop();
+    await swarm.stop();
+  });
+
+  const restart = async (member: MemberProcess): Promise<void> => {
+    member.start();
+    await ready(member);
+    // The next member may stop only after the others have noticed that this one is back.
+    await swarm.healthy();
+  };
+
+  /** Tests a stored key and a contended lock, using two clients that `connectTo` creates. */
+  const useSharedState = async (connectTo: typeof connect, name: string, more: object = {}): Promise<void> => {
+    const options = { servers: swarm.members.map(({ url }) => url), genesis: genesisToJson(swarm.genesis), ...more };
+    const [first, second] = await Promise.all([connectTo(options), connectTo(options)]);
+    try {
+      const revision = await first.state.put(name, 'written');
+      expect(await second.state.get(name)).toMatchObject({ entry: { value: 'written', revision } });
+      const held = await first.state.lock(name);
+      const waiting = second.state.lock(name);
+      const queued = until('the second client is queued', async () => {
+        const { body } = await swarm.member(0).get(`/api/v1/state/lock?name=${name}`);
+        return (body['lock'] as { readonly waiting: number }).waiting === 1;
+      });
+      const [next] = await Promise.all([waiting, queued.then(() => held.release())]);
+      expect(next.fence).toBeGreaterThan(held.fence);
+      await next.release();
+    } finally {
+      await Promise.all([first.close(), second.close()]);
+    }
+  };
+
+  it('serves the current client before any member is upgraded', async () => {
+    for (const servers of [swarm.members.map(({ url }) => url), swarm.nats.url]) {
+      for (const genesis of [genesisToJson(swarm.genesis), undefined]) {
+        const agent = await connect({ servers, genesis, swarm: swarm.genesis.swarm });
+        const decisions = await Promise.all([1, 2, 3].map((value) => agent.decide(value))).finally(() => agent.close());
+        expect(decisions.map(({ value }) => value)).toEqual([1, 2, 3]);
+      }
+    }
+    if (protocol < 2) return;
+    await useSharedState(connect, 'before');
+    await useSharedState(connect, 'unsigned', { genesis: undefined });
+    await useSharedState(connect, 'nats', { genesis: undefined, servers: swarm.nats.url, swarm: swarm.genesis.swarm });
+  });
+
+  it('loses no request while two of four members are upgraded', async () => {
+    load = new DirectLoad(swarm.members, 1);
+    for (const index of [0, 1]) {
+      await load.more();
+      const member = swarm.member(index);
+      await member.end('SIGTERM');
+      member.install();
+      await restart(member);
+      load.forgetResetsOf(member);
+    }
+    await load.more();
+    await load.stop();
+    expect(load.unanswered).toEqual([]);
+    for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
+  });
+
+  if (protocol >= 2)
+    it('serves keys and locks to clients of both versions', async () => {
+      const released = clientOf(release);
+      await useSharedState(released.connect, 'released');
+      await useSharedState(connect, 'current');
+      await useSharedState(connect, 'unsigned', { genesis: undefined });
+    });
+
+  it('forms a quorum of mixed versions when a member is killed, and the member votes after its restart', async () => {
+    const leader = await swarm.leader();
+    // Kill members one at a time, including at least one of each version. The remaining three members always include
+    // both versions.
+    for (const index of new Set([leader, 0, 3])) {
+      const killed = swarm.member(index);
+      await killed.end('SIGKILL');
+      const others = swarm.members.filter((member) => member !== killed);
+      for (const member of others) {
+        const decided = await until('the others decide', () => member.decide({ without: killed.name }));
+        expect([...signersOf(decided)].sort()).toEqual(others.map(({ name }) => name));
+      }
+      await restart(killed);
+      await until(`${killed.name} votes again`, async () =>
+        signersOf(await killed.decide({ with: killed.name })).includes(killed.name),
+      );
+    }
+  });
+
+  it('loses no request while the other two members are upgraded, and then uses the newest protocol', async () => {
+    load = new DirectLoad(swarm.members, 1);
+    for (const member of [swarm.member(2), swarm.member(3)]) {
+      await load.more();
+      await member.end('SIGTERM');
+      member.install();
+      await restart(member);
+      load.forgetResetsOf(member);
+    }
+    for (const member of protocol < PROTOCOL_VERSION ? swarm.members : []) {
+      if (protocol === 1)
+        expect((await swarm.member(0).decide('before'))['certificate']).not.toHaveProperty('prepares');
+      await recordUpgrade(swarm, member);
+    }
+    await load.more();
+    await load.stop();
+    expect(load.unanswered).toEqual([]);
+    for (const member of swarm.members) await expectAllThere(member, load.acknowledged);
+    const agent = await connect({ servers: swarm.member(0).url, genesis: genesisToJson(swarm.genesis) });
+    const signed = engine === 'pbft' ? 'prepares' : 'votes';
+    await until(`a client verifies ${signed}`, async () => signed in (await agent.decide('after')).certificate).finally(
+      () => agent.close(),
+    );
+    await useSharedState(connect, 'upgraded');
+  });
+
+  it('ends with the same decisions at all members, and no evidence of misbehaviour', async () => {
+    await settledSequence(swarm);
+    const [first, ...others] = await Promise.all(swarm.members.map((member) => decidedAt(swarm, member)));
+    expect(first?.length).toBeGreaterThan(20);
+    for (const told of others) expect(told).toEqual(first);
+    for (const member of swarm.members)
+      expect((await member.get('/api/v1/evidence')).body).toEqual({ evidence: [], next: null });
+    expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
+  });
+}
