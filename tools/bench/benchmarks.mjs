@@ -61,6 +61,12 @@ export const BENCHMARKS = {
     args: '[CHECKOUT [PAUSES]]',
     processes: true,
   },
+  reaction: {
+    file: 'swarm/reaction.ts',
+    about: 'the time to react to a crash, an attack or a membership change, beside its target',
+    args: '[failover,membership,reports,lock,attacks,restart]',
+    processes: true,
+  },
   validator: {
     file: 'validator/latency.mjs',
     about: "the validator's response time and message rate",

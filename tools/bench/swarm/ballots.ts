@@ -49,7 +49,7 @@ export async function main(): Promise<void> {
     ['members', 'choices', 'key generation, s', 'one vote, s', 'tally, s', 'record verification, s'].join('\t'),
   );
   for (const nodes of [4, 7]) {
-    const swarm = await Swarm.start({ nodes, checkpointInterval: 8 });
+    const swarm = await Swarm.start({ timeouts: 'production', nodes, checkpointInterval: 8 });
     try {
       for (const { name, choices } of QUESTIONS) console.log((await ballot(swarm, name, choices)).join('\t'));
     } finally {

@@ -36,7 +36,7 @@ async function startSwarm({ lateMs, isDead }: (typeof CASES)[number], options: S
   const broker = await startNatsServer({ binary: natsServerBinary() });
   const link = await Link.open(Number(new URL(broker.url).port));
   const natsUrls = [broker.url, broker.url, broker.url, lateMs === undefined ? broker.url : link.url];
-  const swarm = await Swarm.start({ ...options, broker, natsUrls });
+  const swarm = await Swarm.start({ timeouts: 'production', ...options, broker, natsUrls });
   link.delayMs = lateMs ?? 0;
   if (isDead === true) await swarm.member(3).end('SIGKILL');
   const running = swarm.members.slice(0, isDead === true ? 3 : 4);

@@ -1,8 +1,8 @@
 import { connect, type ConnectOptions, type SwarmClient } from '@concordat/client';
 import { type EngineName, genesisToJson } from '@concordat/protocol';
+import { until } from '@concordat/until';
 import { metric } from '../../../e2e/src/testing/metrics';
 import { type MemberProcess, Swarm, type SwarmOptions } from '../../../e2e/src/testing/swarm';
-import { until } from '../../../e2e/src/testing/until';
 
 const ENGINES: readonly EngineName[] = ['pbft', 'hotstuff'];
 
@@ -24,7 +24,7 @@ export async function withSwarm<T>(
   options: SwarmOptions,
   measure: (swarm: Swarm, connectClient: ConnectClient) => Promise<T>,
 ): Promise<T> {
-  const swarm = await Swarm.start(options);
+  const swarm = await Swarm.start({ timeouts: 'production', ...options });
   const clients: SwarmClient[] = [];
   try {
     return await measure(swarm, async (more) => {
@@ -39,7 +39,7 @@ export async function withSwarm<T>(
 
 /** Waits until all members report the same value, and returns that value. */
 export const agreed = <T>(members: readonly MemberProcess[], read: (member: MemberProcess) => Promise<T>): Promise<T> =>
-  until('agreement of all members', 30_000, async () => {
+  until('agreement of all members', async () => {
     const values = await Promise.all(members.map(read));
     return new Set(values).size === 1 ? values[0] : undefined;
   });

@@ -16,7 +16,7 @@ const KEYS = 10_000;
 
 /** Starts four members, and a NATS client that signs its requests and verifies every response. */
 async function startConcordat(): Promise<Store> {
-  const swarm = await Swarm.start();
+  const swarm = await Swarm.start({ timeouts: 'production' });
   const client = await connect({ servers: swarm.nats.url, genesis: genesisToJson(swarm.genesis) });
   const { state } = client;
   return {

@@ -7,10 +7,10 @@ import { nativeHash } from '@concordat/crypto';
 import { PageTree } from '@concordat/page-tree';
 import { genesisToJson } from '@concordat/protocol';
 import { PageStore } from '@concordat/storage';
+import { until } from '@concordat/until';
 import { Changes } from '../../../e2e/src/testing/changes';
 import { ready } from '../../../e2e/src/testing/readiness';
 import { type MemberProcess, Swarm } from '../../../e2e/src/testing/swarm';
-import { until } from '../../../e2e/src/testing/until';
 import { quantile } from './quantile';
 
 const MB = 1024 * 1024;
@@ -84,7 +84,7 @@ async function secondsOf(work: () => Promise<unknown>): Promise<string> {
  * At the last size, a new member joins and fetches the state.
  */
 async function members(sizes: readonly number[]): Promise<void> {
-  const swarm = await Swarm.start({ environment: MEMBER });
+  const swarm = await Swarm.start({ timeouts: 'production', environment: MEMBER });
   const client = await connect({ servers: swarm.nats.url, genesis: genesisToJson(swarm.genesis) });
   const [member, data] = [swarm.member(3), join(swarm.folder, 'node-3/data')];
   const rows = [];
@@ -122,11 +122,11 @@ async function members(sizes: readonly number[]): Promise<void> {
     joining.start();
     const hasAll = async (): Promise<true | undefined> => {
       const { usage } = (await joining.get('/api/v1/state')).body as { usage?: { keys: number } };
-      return usage?.keys === written || undefined;
+      return usage?.keys === written;
     };
     const seconds = await secondsOf(async () => {
       await new Changes(swarm).join(swarm.member(0), joining);
-      await until('a new member has all keys', 300_000, hasAll);
+      await until('a new member has all keys', hasAll, 300_000);
     });
     console.log(`A new member has all keys after ${seconds} s, and uses ${residentMb(joining)} MB.`);
   } finally {

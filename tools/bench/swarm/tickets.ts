@@ -87,7 +87,7 @@ const rateOf =
 async function withSwarms(count: number, measure: (swarms: readonly Swarm[]) => Promise<object[]>): Promise<object[]> {
   const swarms: Swarm[] = [];
   try {
-    while (swarms.length < count) swarms.push(await Swarm.start());
+    while (swarms.length < count) swarms.push(await Swarm.start({ timeouts: 'production' }));
     return await measure(swarms);
   } finally {
     await Promise.all(clients.splice(0).map((client) => client.close()));

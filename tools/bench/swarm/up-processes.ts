@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { until } from '@concordat/until';
 import { type LocalUp } from '../../../e2e/src/testing/local-up';
-import { until } from '../../../e2e/src/testing/until';
 
 const GUARDS = ['validator', 'security-monitor', 'memory-logger', 'orchestrator'];
 
@@ -21,7 +21,7 @@ function nameOf([program = '', ...args]: readonly string[]): string {
 
 /** Lists `concordat up` and its children, once its guards listen. */
 export async function processesOf(up: LocalUp): Promise<UpProcess[]> {
-  for (const guard of GUARDS) await until(`the ${guard} listens`, 60_000, () => fetch(`${up.urlOf(guard)}/livez`));
+  for (const guard of GUARDS) await until(`the ${guard} listens`, () => fetch(`${up.urlOf(guard)}/livez`));
   const supervisor = JSON.parse(readFileSync(join(up.folder, 'addresses.json'), 'utf8')) as { pid: number };
   return execFileSync('ps', ['-A', '-ww', '-o', 'pid=,ppid=,rss=,args='], { encoding: 'utf8' })
     .split('\n')

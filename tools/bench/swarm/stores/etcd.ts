@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type ClientHttp2Session, type IncomingHttpHeaders } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@concordat/until';
 import { freePort } from '../../../../e2e/src/testing/free-port';
-import { until } from '../../../../e2e/src/testing/until';
 import type { Store } from './store';
 
 function varint(value: number): number[] {
@@ -69,7 +69,7 @@ export async function startEtcd(binary: string): Promise<Store> {
   };
   try {
     for (const { client } of nodes) {
-      await until('etcd is healthy', 30_000, async () => (await fetch(`${client}/health`)).ok || undefined);
+      await until('etcd is healthy', async () => (await fetch(`${client}/health`)).ok);
       sessions.push(connect(client));
     }
   } catch (error) {

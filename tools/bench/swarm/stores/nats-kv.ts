@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type NatsServer, startNatsServer } from '@concordat/nats';
+import { until } from '@concordat/until';
 import { connect, type NatsConnection } from 'nats';
 import { freePort } from '../../../../e2e/src/testing/free-port';
 import { natsServerBinary } from '../../../../e2e/src/testing/swarm';
-import { until } from '../../../../e2e/src/testing/until';
 import type { Store } from './store';
 
 /** Starts three nats-servers with default settings, and a file-backed JetStream KV bucket with three replicas. */
@@ -27,7 +27,7 @@ export async function startNatsKv(): Promise<Store> {
     }
     client = await connect({ servers: servers.map(({ url }) => url), noAsyncTraces: true });
     const { views } = client.jetstream();
-    const bucket = await until('a bucket with three replicas', 60_000, () =>
+    const bucket = await until('a bucket with three replicas', () =>
       views.kv('bench', { replicas: 3, allow_direct: false }),
     );
     return {
