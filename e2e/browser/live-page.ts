@@ -1,6 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { until } from '@concordat/until';
 import { type Page } from 'playwright-core';
+import { CLI } from '../src/testing/command-line';
+import { LocalUp } from '../src/testing/local-up';
+import { GENEROUS_TIMEOUTS } from '../src/testing/timeouts';
 
 /** The directory for screenshots. If it is not set, none are taken. */
 export const PICTURES = process.env['PICTURES_DIR'];
@@ -8,6 +13,19 @@ const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 
 interface Violations {
   readonly violations: readonly { readonly id: string; readonly nodes: readonly { readonly html: string }[] }[];
+}
+
+/** With slow heartbeats, a member that is stalled briefly keeps its quorum, and accepts a request from the page. */
+export const SLOW_HEARTBEATS = { STATUS_INTERVAL_MS: '800' };
+
+/** Runs `concordat up` with generous timeouts, for a suite that needs no failover. */
+export function startStableSwarm(): Promise<LocalUp> {
+  const env = { ...process.env, ...GENEROUS_TIMEOUTS, ...SLOW_HEARTBEATS };
+  return LocalUp.launch(
+    { command: process.execPath, args: [CLI], env },
+    mkdtempSync(join(tmpdir(), 'concordat-up-')),
+    [],
+  );
 }
 
 export const waitForHeadline = (page: Page, headline: string): Promise<void> =>

@@ -3,7 +3,7 @@ import { genesisToJson } from '@concordat/protocol';
 import { type Browser } from 'playwright-core';
 import { Swarm } from '../src/testing/swarm';
 import { PageOpener, startBrowser } from './browser';
-import { press, waitForHeadline, waitForRound } from './live-page';
+import { press, SLOW_HEARTBEATS, waitForHeadline, waitForRound } from './live-page';
 
 describe('the live page of a member', () => {
   let swarm: Swarm;
@@ -13,7 +13,7 @@ describe('the live page of a member', () => {
   beforeAll(async () => {
     browser = await startBrowser();
     pageOpener = new PageOpener(browser);
-    swarm = await Swarm.start();
+    swarm = await Swarm.start({ environment: SLOW_HEARTBEATS });
   });
   afterEach(() => pageOpener.expectNoErrorOrForeignHost());
   afterAll(async () => {

@@ -11,7 +11,7 @@ import { concordat } from '../src/testing/command-line';
 import { freePort } from '../src/testing/free-port';
 import { ROOT, Swarm } from '../src/testing/swarm';
 import { PageOpener, startBrowser } from './browser';
-import { PICTURES, press, waitForRound } from './live-page';
+import { PICTURES, press, SLOW_HEARTBEATS, waitForRound } from './live-page';
 import { startNginx } from './nginx';
 
 /** Chromium maps this name to 127.0.0.1. A local name would pass the members' Host check without HTTP_NAMES. */
@@ -50,7 +50,12 @@ describe('the live page behind the nginx example of the docs', () => {
     const digest = createHash('sha256').update(TOKEN).digest('hex');
     writeFileSync(tokens, JSON.stringify([{ name: 'ada', role: 'proposer', token_sha256: digest }]));
     swarm = await Swarm.start({
-      environment: { HTTP_NAMES: HOST, API_TOKENS_FILE: tokens, PAGE_URLS: `${origin}/concordat/,${origin}/a/b` },
+      environment: {
+        ...SLOW_HEARTBEATS,
+        HTTP_NAMES: HOST,
+        API_TOKENS_FILE: tokens,
+        PAGE_URLS: `${origin}/concordat/,${origin}/a/b`,
+      },
     });
     stopNginx = await startNginx(folder, site());
     browser = await startBrowser([

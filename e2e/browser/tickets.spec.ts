@@ -5,11 +5,11 @@ import { readKeyFile } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
 import { until } from '@concordat/until';
 import { type Browser } from 'playwright-core';
-import { LocalUp } from '../src/testing/local-up';
+import type { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { DRAWN_IN_ORDER, drawnOrder } from './drawn-order';
-import { decideAt, expectAccessible, PICTURES, press } from './live-page';
+import { decideAt, expectAccessible, PICTURES, press, startStableSwarm } from './live-page';
 
 describe('tickets on the live page', () => {
   let up: LocalUp;
@@ -17,7 +17,7 @@ describe('tickets on the live page', () => {
   let pageOpener: PageOpener;
 
   beforeAll(async () => {
-    [up, browser] = await Promise.all([LocalUp.start(), startBrowser()]);
+    [up, browser] = await Promise.all([startStableSwarm(), startBrowser()]);
     pageOpener = new PageOpener(browser);
     for (const role of GUARD_ROLES) await untilGuardIsHealthy(up.urlOf(role));
   });

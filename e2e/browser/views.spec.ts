@@ -1,9 +1,9 @@
 import { GUARD_ROLES } from '@concordat/guards';
 import { type Browser } from 'playwright-core';
-import { LocalUp } from '../src/testing/local-up';
+import type { LocalUp } from '../src/testing/local-up';
 import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
-import { decideAt, expectAccessible, press, waitForHeadline, waitForRound } from './live-page';
+import { decideAt, expectAccessible, press, startStableSwarm, waitForHeadline, waitForRound } from './live-page';
 
 describe('the status, decisions and shared state on the live page', () => {
   let up: LocalUp;
@@ -11,7 +11,7 @@ describe('the status, decisions and shared state on the live page', () => {
   let pageOpener: PageOpener;
 
   beforeAll(async () => {
-    [up, browser] = await Promise.all([LocalUp.start(), startBrowser()]);
+    [up, browser] = await Promise.all([startStableSwarm(), startBrowser()]);
     pageOpener = new PageOpener(browser);
     for (const role of GUARD_ROLES) await untilGuardIsHealthy(up.urlOf(role));
   });

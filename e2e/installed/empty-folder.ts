@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { freePort, freePortRange } from '../src/testing/free-port';
 import { LocalUp } from '../src/testing/local-up';
+import { GENEROUS_TIMEOUTS } from '../src/testing/timeouts';
 
 export const ROOT = resolve(__dirname, '../..');
 
@@ -98,10 +98,9 @@ export class EmptyFolder {
     };
   }
 
-  /** Runs the installed `concordat up` with its default data directory. */
+  /** Runs the installed `concordat up` with its default data directory and generous timeouts. */
   async up(...args: readonly string[]): Promise<LocalUp> {
-    const ports = ['--nats-port', await freePort(), '--guards-port', await freePortRange(4)].map(String);
-    const launch = { command: 'concordat', args: [], cwd: this.path, env: this.env };
-    return LocalUp.launch(launch, this.file('.concordat/local'), [...ports, ...args]);
+    const launch = { command: 'concordat', args: [], cwd: this.path, env: { ...this.env, ...GENEROUS_TIMEOUTS } };
+    return LocalUp.launch(launch, this.file('.concordat/local'), args);
   }
 }

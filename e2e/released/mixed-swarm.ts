@@ -6,7 +6,7 @@ import { DirectLoad } from '../src/testing/direct-load';
 import { expectAllThere } from '../src/testing/load';
 import { ready } from '../src/testing/readiness';
 import { Swarm, type MemberProcess } from '../src/testing/swarm';
-import { decidedAt, settledSequence } from '../src/testing/swarm-checks';
+import { decidedAt, settledSequence, wholeSwarm } from '../src/testing/swarm-checks';
 import { clientOf, programOf, type Release } from './builds';
 import { recordUpgrade, UPGRADE_TIMEOUTS } from './upgrades';
 
@@ -28,7 +28,7 @@ export function testRollingUpgrade(release: Release, engine: EngineName): void {
     member.start();
     await ready(member);
     // The next member may stop only after the others have noticed that this one is back.
-    await swarm.healthy();
+    for (const witness of swarm.members) await wholeSwarm(witness);
   };
 
   /** Tests a stored key and a contended lock, using two clients that `connectTo` creates. */

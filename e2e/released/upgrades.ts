@@ -5,7 +5,7 @@ import type { MemberProcess, Swarm } from '../src/testing/swarm';
 
 /**
  * The suites stop the leader, so the members must replace it well within a request's timeout. An unplanned view change
- * fails no test. The heartbeat and the drain keep their generous timeouts, so that no request is rejected or dropped.
+ * fails no test. The drain keeps its generous timeout, so that a stopping member drops no request.
  */
 export const UPGRADE_TIMEOUTS = {
   PHASE_TIMEOUT_MS: '2000',

@@ -94,8 +94,7 @@ export async function main(checkout = ROOT, pauses = '3'): Promise<void> {
   const cwd = mkdtempSync(join(tmpdir(), 'concordat-idle-'));
   const launch = { command: process.execPath, args, cwd, env: { HOME: cwd, PATH: process.env['PATH'] } };
   const port = String(await freePort());
-  const guardsPort = String(await freePort());
-  const up = await LocalUp.launch(launch, join(cwd, 'swarm'), ['--nats-port', port, '--guards-port', guardsPort]);
+  const up = await LocalUp.launch(launch, join(cwd, 'swarm'), ['--nats-port', port]);
   try {
     await measure(up, `nats://127.0.0.1:${port}`, Number(pauses));
   } finally {

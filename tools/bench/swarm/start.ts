@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { freePort } from '../../../e2e/src/testing/free-port';
 import { LocalUp } from '../../../e2e/src/testing/local-up';
 import { ROOT } from '../../../e2e/src/testing/swarm';
 import { quantile } from './quantile';
@@ -45,8 +44,7 @@ export async function main(checkout = ROOT): Promise<void> {
   const cli = join(resolve(checkout), 'dist/apps/cli/main.cjs');
   const cwd = mkdtempSync(join(tmpdir(), 'concordat-start-'));
   const env = { HOME: cwd, PATH: process.env['PATH'] };
-  const ports = ['--nats-port', String(await freePort())];
-  const up = await LocalUp.launch({ command: process.execPath, args: [cli], cwd, env }, join(cwd, 'swarm'), ports);
+  const up = await LocalUp.launch({ command: process.execPath, args: [cli], cwd, env }, join(cwd, 'swarm'), []);
   try {
     console.log(`Resident memory of \`concordat up\` once its guards listen, with Node.js ${process.versions.node}:`);
     await printMemory(up);

@@ -120,7 +120,7 @@ async function members(sizes: readonly number[]): Promise<void> {
     console.table(rows);
     const joining = await swarm.add('node-4');
     joining.start();
-    const hasAll = async (): Promise<true | undefined> => {
+    const hasAll = async (): Promise<boolean> => {
       const { usage } = (await joining.get('/api/v1/state')).body as { usage?: { keys: number } };
       return usage?.keys === written;
     };
