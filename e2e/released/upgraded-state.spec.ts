@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { connect, type SwarmClient } from '@concordat/client';
 import { genesisToJson } from '@concordat/protocol';
 import { until } from '@concordat/until';
