@@ -4,6 +4,7 @@ import { z } from 'zod';
 const TEXTS = {
   NODE_ID: ['node-0'],
   NATS_URL: ['nats://127.0.0.1:4222', 'nats://user:password@a.example:4222,tls://b.example:4222'],
+  NATS_JETSTREAM_DOMAIN: ['hub'],
   HTTP_HOST: ['127.0.0.1', '::', 'localhost'],
   HTTP_NAMES: ['node-0,node-0.example.org'],
   PAGE_URLS: ['http://127.0.0.1:8002,http://127.0.0.1:8100'],
