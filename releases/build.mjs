@@ -11,18 +11,6 @@ export const RELEASES = JSON.parse(readFileSync(new URL('releases.json', import.
 
 const git = (...args) => spawnSync('git', args, { cwd: ROOT, maxBuffer: 2 ** 30 });
 
-/**
- * Returns the releases whose commits are in the git history, and prints the others. A source archive or shallow clone
- * may lack them.
- */
-export function buildableReleases() {
-  return RELEASES.filter(({ name, commit }) => {
-    const isThere = git('cat-file', '-e', `${commit}^{tree}`).status === 0;
-    if (!isThere) console.error(`members of release ${name}: skipped, because its commit is not in this git history`);
-    return isThere;
-  });
-}
-
 function must({ status, stderr, error }, what) {
   if (status !== 0) throw new Error(`${what}: ${error?.message ?? stderr?.toString() ?? `exit code ${status}`}`);
 }
@@ -39,7 +27,7 @@ export function buildRelease({ name, commit }) {
   rmSync(making, { recursive: true, force: true });
   mkdirSync(making, { recursive: true });
   const { stdout: sources, ...archived } = git('archive', '--format=tar', commit);
-  must(archived, `the sources of ${name}`);
+  must(archived, `the sources of ${name} are not in this git history (try \`git fetch --unshallow\`)`);
   must(spawnSync('tar', ['-x'], { cwd: making, input: sources }), `unpacking ${name}`);
   symlinkSync(join(ROOT, 'node_modules'), join(making, 'node_modules'), 'dir');
   must(spawnSync(process.execPath, ['scripts/build.mjs'], { cwd: making }), `building ${name}`);

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -15,8 +16,8 @@ export interface Release {
   readonly protocol: number;
 }
 
-/** The releases whose commits run.mjs has found in git, oldest first. */
-export const RELEASES = JSON.parse(process.env['BUILDABLE_RELEASES'] ?? '[]') as readonly Release[];
+/** All releases, oldest first. */
+export const RELEASES = JSON.parse(readFileSync(join(ROOT, 'releases/releases.json'), 'utf8')) as readonly Release[];
 
 /** Returns the release's `dist` directory. The first call in a checkout builds the release. */
 function distOf(release: Release): string {

@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { buildableReleases } from '../../releases/build.mjs';
 import {
   ROOT,
   ensureBuilt,
@@ -11,18 +10,14 @@ import {
 } from '../../scripts/ensure.mjs';
 
 /**
- * `npx nx run e2e:released`: tests swarms that mix members of this version with members of each release whose sources
- * are in git. A release is built when a suite first uses it.
+ * `npx nx run e2e:released`: tests swarms that mix members of this version with members of each release. A release is
+ * built from the git history when a suite first uses it.
  */
 await withSetupErrors(() => {
   ensureNode();
   ensureDependencies();
   ensureBuilt();
-  const env = {
-    ...process.env,
-    NATS_SERVER_BIN: ensureNatsServer(),
-    BUILDABLE_RELEASES: JSON.stringify(buildableReleases()),
-  };
+  const env = { ...process.env, NATS_SERVER_BIN: ensureNatsServer() };
   const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
   const args = ['--config', join(import.meta.dirname, 'jest.config.cjs'), '--runInBand', ...process.argv.slice(2)];
   process.exitCode = spawnSync(process.execPath, [jest, ...args], { cwd: ROOT, stdio: 'inherit', env }).status ?? 1;

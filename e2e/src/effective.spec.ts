@@ -16,11 +16,8 @@ describe('an idle swarm of four', () => {
 
   it('applies each change of the member table at every member, and records its duration', async () => {
     const changes = new Changes(swarm);
-    const sums = (): Promise<number[]> =>
-      Promise.all(swarm.members.map((member) => metric(member, 'consensus_epoch_change_seconds_sum')));
     for (let epoch = 1; epoch <= CHANGES; epoch++) {
       await settledSequence(swarm);
-      const before = await sums();
       const wish = { kind: 'reputation', node_id: 'node-1', behavior_score: epoch % 2, reason: 'test' } as const;
       expect(await changes.ask(swarm.member(0), wish)).toMatchObject({ status: 200, body: { effective_epoch: epoch } });
       for (const member of swarm.members)
@@ -28,8 +25,8 @@ describe('an idle swarm of four', () => {
           `${member.name} is in epoch ${String(epoch)}`,
           async () => (await metric(member, 'consensus_epoch_change_seconds_count')) === epoch,
         );
-      for (const [index, sum] of (await sums()).entries())
-        expect(sum).toBeGreaterThanOrEqual(before[index] ?? Infinity);
     }
+    for (const member of swarm.members)
+      expect(await metric(member, 'consensus_epoch_change_seconds_sum')).toBeGreaterThan(0);
   });
 });

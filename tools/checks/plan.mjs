@@ -10,11 +10,11 @@ const JEST = 'node_modules/jest/bin/jest.js';
  * collection is off, because both cores are busy anyway.
  */
 const UNIT_FLAGS = ['--max-semi-space-size=64', '--min-semi-space-size=32', '--single-threaded-gc'];
-const END_TO_END = [JEST, '--selectProjects', 'e2e', '--runInBand'];
+const END_TO_END = [JEST, '--config=e2e/jest.config.cjs', '--runInBand'];
 
 /** The arguments with which Node.js runs each kind of spec, in the order of a run. @type {Record<Kind, string[]>} */
 const RUNNERS = {
-  unit: [...UNIT_FLAGS, JEST, '--ignoreProjects', 'e2e'],
+  unit: [...UNIT_FLAGS, JEST],
   schedules: END_TO_END,
   processes: END_TO_END,
   released: ['e2e/released/run.mjs'],

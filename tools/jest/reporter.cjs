@@ -1,5 +1,6 @@
 const { writeFileSync } = require('node:fs');
 const { relative, resolve, sep } = require('node:path');
+const { stripVTControlCharacters } = require('node:util');
 
 const PROGRESS_INTERVAL_MS = 10_000;
 
@@ -11,8 +12,10 @@ module.exports = class {
   #printedMs = performance.now();
 
   onTestResult({ path }, { failureMessage, console: logged = [] }, { testResults, numTotalTestSuites }) {
-    if (failureMessage)
-      console.log([`FAIL ${nameOf(path)}`, failureMessage, ...logged.map(({ message }) => message)].join('\n'));
+    if (failureMessage) {
+      const text = [`FAIL ${nameOf(path)}`, failureMessage, ...logged.map(({ message }) => message)].join('\n');
+      console.log(process.stdout.isTTY ? text : stripVTControlCharacters(text));
+    }
     if (performance.now() - this.#printedMs < PROGRESS_INTERVAL_MS) return;
     this.#printedMs = performance.now();
     console.log(`${testResults.length} of ${numTotalTestSuites} suites`);
