@@ -2,7 +2,15 @@
 // for `concordat simulate`, it divides the time among all workloads and both engines, and then runs all Twins scenarios
 // and the attacks on seven real members. It stops at the first failure.
 import { spawnSync } from 'node:child_process';
-import { ROOT, SetupError, ensureBuilt, ensureDependencies, ensureNatsServer, ensureNode, withSetupErrors } from './ensure.mjs';
+import {
+  ROOT,
+  SetupError,
+  ensureBuilt,
+  ensureDependencies,
+  ensureNatsServer,
+  ensureNode,
+  withSetupErrors,
+} from './ensure.mjs';
 
 const ENGINES = ['pbft', 'hotstuff'];
 
@@ -31,7 +39,8 @@ function passes(script, args, env = process.env) {
 
 await withSetupErrors(async () => {
   const [minutes = '30', ...given] = process.argv.slice(2);
-  if (!(Number(minutes) > 0)) throw new SetupError(`the first argument is ${minutes}, but must be a number of minutes.`);
+  if (!(Number(minutes) > 0))
+    throw new SetupError(`the first argument is ${minutes}, but must be a number of minutes.`);
   ensureNode();
   ensureDependencies();
   ensureBuilt();

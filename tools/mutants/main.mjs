@@ -126,7 +126,8 @@ function seedsUsed(kills) {
 
 /** Saves the seed that killed each mutant. @param {readonly Kill[]} kills */
 function learn(kills) {
-  for (const { key, verdict, seed } of kills) if (verdict === 'killed' && key && seed !== undefined) knownSeeds[key] = seed;
+  for (const { key, verdict, seed } of kills)
+    if (verdict === 'killed' && key && seed !== undefined) knownSeeds[key] = seed;
   const entries = seedKillersOf(MUTANTS).map(({ key }) => [key, knownSeeds[key]]);
   writeFileSync(resolve(ROOT, KNOWN_SEEDS), `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
 }

@@ -94,6 +94,13 @@ function defineTests({ release, engine }: Recording): void {
       return answer['status'] === 'decided' && answer;
     });
 
+  const chainAt = (url: string): Promise<EpochChainJson> =>
+    fetchEpochChain(
+      (after) => ask(url, `/api/v1/cluster/epochs?after=${String(after)}`),
+      genesis,
+      verifierPrimitives(genesis.table.signatureScheme),
+    );
+
   it('returns each old decision with a valid certificate at every member', async () => {
     expect(known.length).toBeGreaterThan(10);
     expect(urls).toHaveLength(5);
@@ -101,11 +108,7 @@ function defineTests({ release, engine }: Recording): void {
     for (const url of urls) {
       // A member whose recorded log is shorter catches up first.
       await decisionAt(url, known.at(-1)?.id);
-      const chain: EpochChainJson = await fetchEpochChain(
-        (after) => ask(url, `/api/v1/cluster/epochs?after=${String(after)}`),
-        genesis,
-        primitives,
-      );
+      const chain = await chainAt(url);
       expect(chain.changes.length).toBeGreaterThan(0);
       for (const { id, value } of known) {
         const answer = await decisionAt(url, id);
@@ -139,7 +142,10 @@ function defineTests({ release, engine }: Recording): void {
         expect(entries).toHaveLength(3);
         expect((await executor.state.list('config/')).entries).toEqual(entries);
         for (const ticket of tickets) expect(await executor.tickets.get(ticket.id)).toEqual(ticket);
-        expect(verifyReceipt(receipt, genesis, verifierPrimitives('ed25519'))).toMatchObject({ holds: true });
+        const chain = await chainAt(urls[0] ?? '');
+        expect(verifyReceipt(receipt, genesis, verifierPrimitives('ed25519'), { chain })).toMatchObject({
+          holds: true,
+        });
         const effect = jest.fn();
         const pay = withTicket(
           executor,

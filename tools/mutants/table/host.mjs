@@ -116,7 +116,10 @@ export const HOST = [
     rule: 'A leader that crashed after sending its block but before syncing it accepts that block from its peers.',
     patches: [patch('host/inbox', "sender === runtime.self && kind !== 'proposal'", 'sender === runtime.self')],
     killers: [
-      test('simulator/attack/linear.gate', 'recovers the block from its peers, and decides while another member is down'),
+      test(
+        'simulator/attack/linear.gate',
+        'recovers the block from its peers, and decides while another member is down',
+      ),
     ],
   },
 ];

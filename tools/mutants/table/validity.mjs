@@ -186,7 +186,9 @@ export const VALIDITY = [
         'if (certificate.digest.length === 0)',
       ),
     ],
-    killers: [test('protocol/messages/codec.gate', 'rejects a decided message with a batch that is not the certified one')],
+    killers: [
+      test('protocol/messages/codec.gate', 'rejects a decided message with a batch that is not the certified one'),
+    ],
   },
   {
     name: 'leader-votes-twice',

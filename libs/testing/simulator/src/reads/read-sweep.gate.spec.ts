@@ -32,7 +32,7 @@ describe.each(['pbft', 'hotstuff'] as const)('simulations with quorum reads, wit
     const early = runSchedule(1, { ...EARLY_EPOCH, engine });
     expect([...failures, ...early.violations]).toEqual([]);
     expect(reads.accepted).toBeGreaterThan(SEEDS);
-    const required = (Object.keys(reads) as ReadEvent[]);
+    const required = Object.keys(reads) as ReadEvent[];
     expect(required.filter((event) => reads[event] + (early.reads?.[event] ?? 0) === 0)).toEqual([]);
   }, 180_000);
 });
