@@ -201,7 +201,7 @@ const TIME_STAMPS = [
   'libs/operations/provisioning/src/{authority,provision}.ts',
   'libs/operations/provisioning/src/party/peers.ts',
   'libs/testing/lab/src/{attack/attack-observer,bench/load-clients}.ts',
-  'tools/bench/validator/swarm.mjs',
+  'tools/bench/{swarm/reaction.ts,validator/swarm.mjs}',
   'e2e/src/testing/set-clock.cjs',
 ];
 const CLOCK_THAT_IS_SET =

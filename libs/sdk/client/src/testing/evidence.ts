@@ -52,7 +52,7 @@ export const equivocation: Evidence = {
  */
 export function contradiction(): Evidence {
   const place = { view: view(1), sequence: sequence(0) };
-  const { certificate } = history.change(history.tables[2]!);
+  const { certificate } = history.change(history.committee(2).table);
   const slot = { view: 0, sequence: certificate.sequence + 1, says: 'c' };
   const prepared: PreparedCertificate = {
     view: view(0),
