@@ -117,14 +117,14 @@ describe("a member's lifecycle", () => {
     await use((server.address() as AddressInfo).port, server).finally(() => server.close());
   }
 
-  it('recovers before it serves requests, and drains before any component stops', async () => {
+  it('recovers its state before it serves requests, and at shutdown drains pending requests before any component stops', async () => {
     const running = await start();
     await running.stop();
     const stopping = ['close WebSockets', 'stop checks', 'stop stream'];
     expectPhases(...OPENING, 'begin drain', 'close WebSockets', 'finish requests', stopping, ...CLOSING);
   });
 
-  it('closes everything without a drain or periodic checks if its port is taken', () =>
+  it('closes all components, without draining requests or starting periodic checks, if its port is in use', () =>
     withServer(async (port) => {
       await expect(start({ HTTP_PORT: String(port) })).rejects.toMatchObject({ code: 'EADDRINUSE' });
       expectPhases(...OPENING, ['close WebSockets', 'stop stream'], ...CLOSING);

@@ -105,7 +105,7 @@ const advancing = (stepMs: number, condition: () => boolean) => async (): Promis
   return condition();
 };
 
-it('loses no log entries when the local clock temporarily jumps a year ahead', async () => {
+it('the audit logger loses no log entries when the local clock temporarily jumps a year ahead', async () => {
   const { files, swarm, memoryLogger } = await begun(9);
   swarm.head = { log: 'logger', size: files.durableSize, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();
@@ -127,7 +127,7 @@ it('loses no log entries when the local clock temporarily jumps a year ahead', a
   expect(left).toBe(9);
 });
 
-it("prunes log entries that are expired by both the local clock and the members' time", async () => {
+it("the audit logger prunes log entries that are expired by both the local clock and the members' time", async () => {
   const { files, swarm, memoryLogger } = await begun(9);
   jest.setSystemTime(Date.now() + YEAR_MS);
   await savePosition(files, { next: 1, time: Date.now() });
@@ -142,7 +142,7 @@ it("prunes log entries that are expired by both the local clock and the members'
   expect(files.chain.tree.base.size).toBe(8);
 });
 
-it("timestamps an entry with the members' time if the local clock is a year behind", async () => {
+it("the audit logger timestamps an entry with the members' time if the local clock is a year behind", async () => {
   const { files, swarm, memoryLogger } = await begun(1);
   const time = Date.now();
   await savePosition(files, { next: 1, time });
@@ -160,7 +160,7 @@ it("timestamps an entry with the members' time if the local clock is a year behi
   expect(readEntry(text)).toMatchObject({ at: time, event: { kind: 'note' } });
 });
 
-it('appends nothing to a rolled-back log, even if the members respond only after the logger has started', async () => {
+it('the audit logger appends nothing to a rolled-back log, even if the members respond only after the logger has started', async () => {
   const { files, swarm, memoryLogger } = await begun(1);
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(30_000);
@@ -179,7 +179,7 @@ it('appends nothing to a rolled-back log, even if the members respond only after
   expect(size).toBe(1);
 });
 
-it('requests the current membership if no member from the genesis responds', async () => {
+it('the audit logger requests the current membership if no member from the genesis responds', async () => {
   const { files, asked, memoryLogger } = await begun(1);
   await memoryLogger.start();
   await jest.advanceTimersByTimeAsync(60_000);
@@ -188,7 +188,7 @@ it('requests the current membership if no member from the genesis responds', asy
   expect([...asked].filter((subject) => subject.includes('epochs'))).not.toEqual([]);
 });
 
-it('treats a disk failure during pruning as fatal', async () => {
+it('the audit logger treats a disk failure during pruning as fatal', async () => {
   const { files, fatal, memoryLogger } = await begun(1);
   // After this failure the archive rejects all operations, even if disk space becomes available again.
   const full = new StorageFailure(folder, 'index', new Error('ENOSPC'));
@@ -201,7 +201,7 @@ it('treats a disk failure during pruning as fatal', async () => {
   expect(fatal).not.toEqual([]);
 });
 
-it('asks the members for evidence that was published while the logger was down', async () => {
+it('the audit logger asks the members for evidence that was published while the logger was down', async () => {
   const { files, swarm, asked, memoryLogger } = await begun(1);
   swarm.head = { log: 'logger', size: 1, root: toHex(files.chain.tree.root()) };
   await memoryLogger.start();

@@ -9,7 +9,7 @@ describe('a periodic task with backoff', () => {
     ['finds work', [0, 1, 3, 7, 8, 10]],
     ['fails', [0, 1, 3, 7, 8, 10]],
     ['is woken', [0, 1, 3, 7, 7, 8, 10]],
-  ])('that %s in its fourth run runs at the seconds %j', async (event, expected) => {
+  ])('that %s in its fourth run is started at these times, in seconds: %j', async (event, expected) => {
     const startMs = performance.now();
     const seconds: number[] = [];
     const run = (): Promise<boolean> => {

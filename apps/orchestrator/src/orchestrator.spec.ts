@@ -56,7 +56,7 @@ const WITHOUT_PROGRESS = {
 };
 const level = (orchestrator: Orchestrator): unknown => orchestrator.health()['protection_level'];
 
-describe("an operator's override of the protection level", () => {
+describe("an operator's manual override of the protection level (strictness of automatic threat response)", () => {
   const notes = new NoteWriter(id, operator, Date.now);
   const choose = (chosen: ProtectionLevel): SignedNote => notes.write('override', { kind: 'level', level: chosen });
 
@@ -80,7 +80,7 @@ describe("an operator's override of the protection level", () => {
     await expect(begun(saved).orchestrator.override(choose('minimal'))).rejects.toMatchObject({ status: 403 });
   });
 
-  it("is accepted in a successor swarm that reuses the old swarm's data directory", async () => {
+  it("is accepted in a swarm restored from a snapshot that reuses the old swarm's data directory", async () => {
     const saved = new SavedState(join(folder, 'inherited'), () => undefined);
     saved.writeProgress({ swarm_id: 'b'.repeat(64), epoch: 1, revision: 7 });
     await expect(begun(saved).orchestrator.override(choose('minimal'))).resolves.toMatchObject({ done: true });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SavedState } from './saved-state';
 
-describe('the saved protection level', () => {
+describe('the file that stores the protection level (strictness of threat response)', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-level-'));
   const damages: string[] = [];
   const open = (): SavedState => new SavedState(folder, (reason) => damages.push(reason));

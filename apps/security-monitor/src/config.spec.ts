@@ -59,5 +59,8 @@ describe('settings of a security monitor', () => {
   it.each([
     ['DETECT_REPLAYS must be a number above 0', { DETECT_REPLAYS: '0' }],
     ['appoints the role orchestrator', { APPOINTMENT_FILE: appointmentOf('orchestrator') }],
-  ])('are rejected with the error: %s', (says, wrong) => expect(() => configure({ ...env, ...wrong })).toThrow(says));
+  ])(
+    'are rejected for an invalid value or another service\'s authorization file, with an error that contains "%s"',
+    (says, wrong) => expect(() => configure({ ...env, ...wrong })).toThrow(says),
+  );
 });

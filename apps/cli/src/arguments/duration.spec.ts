@@ -2,14 +2,14 @@ import { DAY_MS } from '@concordat/protocol';
 import { duration, durationText, orDuration } from './duration';
 import { integer } from './options';
 
-describe('a duration argument', () => {
+describe('a command-line duration argument', () => {
   it.each([
     ['3d', 259_200_000],
     ['24h', 86_400_000],
     ['90m', 5_400_000],
     ['1500ms', 1_500],
     ['0s', 0],
-  ])('%s is parsed and printed', (text, ms) => {
+  ])('%s is parsed, and formatted back to the same text', (text, ms) => {
     expect([duration(0, 3 * DAY_MS)(text), durationText(ms)]).toEqual([ms, text]);
   });
 

@@ -23,11 +23,14 @@ describe('operator options of `concordat genesis`', () => {
     [['--protocol-version=2'], 1, true],
     [['--operator-threshold=1'], 1, false],
     [['--operator-threshold=3'], 3, false],
-  ])('three operators with %j get the approval threshold %i (warning: %s)', async (options, threshold, warns) => {
-    const { out, err } = await genesis(...three, ...options);
-    expect(operatorThresholdOf(tableOf(out))).toBe(threshold);
-    expect(err.includes('each of the 3 operators can change the swarm alone')).toBe(warns);
-  });
+  ])(
+    'with three operators and the options %j, an administrative action needs %i approval(s) (warns that one operator can act alone: %s)',
+    async (options, threshold, warns) => {
+      const { out, err } = await genesis(...three, ...options);
+      expect(operatorThresholdOf(tableOf(out))).toBe(threshold);
+      expect(err.includes('each of the 3 operators can change the swarm alone')).toBe(warns);
+    },
+  );
 
   it('--operators generates numbered key files, and sets the threshold to a majority', async () => {
     const { out } = await genesis('--operators=64', '--operator-key-out', join(temporary.path, 'admin.key'));
@@ -36,7 +39,7 @@ describe('operator options of `concordat genesis`', () => {
     expect(toBase64Url(operators[63]!)).toBe(keyIn(join(temporary.path, 'admin-64.key')));
   });
 
-  it('--guard lists a guard service in the genesis', async () => {
+  it('--guard lists a guard (monitoring service) in the genesis', async () => {
     const { out } = await genesis(...three, '--operator-threshold=2', `--guard=memory-logger=${newKey()}`);
     expect(tableOf(out).guards).toMatchObject([{ nodeId: 'memory-logger', role: 'memory-logger' }]);
   });
@@ -44,7 +47,7 @@ describe('operator options of `concordat genesis`', () => {
   it.each([
     ['--operators=2', '--operator-key-out'],
     ['--guard=validator=AQ', 'one of the roles'],
-  ])('rejects %s with a usage error', async (option, message) => {
+  ])('rejects the incomplete or invalid option %s with a usage error', async (option, message) => {
     expect(await genesis(option)).toMatchObject({
       exitCode: EXIT.usage,
       err: expect.stringContaining(message) as string,
@@ -56,7 +59,7 @@ describe('operator options of `concordat provision`', () => {
   const provision = (out: string, ...more: string[]) =>
     run(['provision', '--out', out, '--nodes=1', '--json', ...more]);
 
-  it('writes operators, threshold and guards to the genesis, and needs no operator key on a rerun', async () => {
+  it('writes the operators, their approval threshold and the monitoring services to the genesis, and needs no operator key on a rerun', async () => {
     const out = join(temporary.path, 'three');
     expect(await provision(out, '--operators=3', '--operator-threshold=2')).toMatchObject({ exitCode: 0, err: '' });
     const { table } = readGenesisFile(join(out, 'node-0', 'genesis.json'));
@@ -79,12 +82,15 @@ describe('operator options of `concordat provision`', () => {
     [['--operator-threshold=2'], 'the number of operators is 1'],
     [['--operators=3', '--operator-threshold=2', '--protocol-version=2'], 'needs protocol 3'],
     [['--operators=65'], '64'],
-  ])('rejects %j before any key is written', async (options, message) => {
-    const out = join(temporary.path, 'refused');
-    expect(await provision(out, ...options)).toMatchObject({
-      exitCode: EXIT.usage,
-      err: expect.stringContaining(message) as string,
-    });
-    expect(existsSync(out)).toBe(false);
-  });
+  ])(
+    'rejects the invalid operator count or approval threshold in %j before any key is written',
+    async (options, message) => {
+      const out = join(temporary.path, 'refused');
+      expect(await provision(out, ...options)).toMatchObject({
+        exitCode: EXIT.usage,
+        err: expect.stringContaining(message) as string,
+      });
+      expect(existsSync(out)).toBe(false);
+    },
+  );
 });

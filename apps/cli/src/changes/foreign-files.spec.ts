@@ -31,7 +31,7 @@ it.each<[string, object, (file: string) => unknown]>([
 });
 
 it.each(['--operator-key', '--member-key'])(
-  '`concordat change --out` does not read the key file of %s',
+  '`concordat change --out`, which saves an administrative action for later signing, does not read the key file of %s',
   async (option) => {
     const member = await FakeServer.listen({});
     const reach = ['--genesis', genesis, '--server', member.url, '--timeout-ms', '100'];

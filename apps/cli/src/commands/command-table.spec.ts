@@ -6,7 +6,7 @@ import { COMMAND_MODULES, loadAllCommands } from './command-table';
 
 describe('the table of lazily loaded commands', () => {
   it.each(COMMAND_MODULES)(
-    'lists the names and aliases that the module of $names registers',
+    "has the same command names and aliases, $names, that the command's module registers when loaded",
     async ({ names, load }) => {
       const surroundings = new CapturedSurroundings();
       const program = new Command();

@@ -89,7 +89,7 @@ async function resolved(line: string): Promise<{ command: Command; session: Sess
   return { command, session };
 }
 
-describe('the CLI with "prod" as its current context', () => {
+describe('the CLI with "prod" as its current context (saved connection profile)', () => {
   beforeEach(() => store.use('prod'));
 
   it.each([
@@ -101,7 +101,7 @@ describe('the CLI with "prod" as its current context', () => {
     ['CONCORDAT_CONTEXT={test.file} status', 'test: token-of-test'],
     ['CONCORDAT_CONTEXT=prod status --context test', 'test: token-of-test'],
     ['CONCORDAT_URL={prod.servers} --context test status', 'test: token-of-test'],
-  ])('`%s` uses the swarm and token "%s"', async (line, expected) => {
+  ])('`%s` contacts only one cluster, with the expected token ("cluster: token" is "%s")', async (line, expected) => {
     expect(await run(...parse(line))).toMatchObject({ exitCode: EXIT.done, err: '' });
     expect(contacted()).toEqual([expected]);
   });
@@ -128,7 +128,7 @@ describe('the CLI with "prod" as its current context', () => {
     ['CONCORDAT_CONTEXT=prd status', 'there is no context prd: choose local or prod or test'],
     ['CONCORDAT_CONTEXT=prod.json status', 'prod.json cannot be read (ENOENT)'],
     ['key new.json --context prod', '`key` uses no context'],
-  ])('%s is rejected', async (line, message) => {
+  ])('rejects the conflicting or invalid cluster selection in `%s`, and contacts no server', async (line, message) => {
     const { exitCode, err } = await run(...parse(line));
     expect(err).toContain(message);
     expect([exitCode, contacted()]).toEqual([EXIT.usage, []]);
@@ -179,7 +179,7 @@ describe('the CLI with "prod" as its current context', () => {
     expect(contacted()).toEqual([]);
   });
 
-  it("uses the context's broker and pinned epoch if the context lists no members", async () => {
+  it("uses the context's broker and minimum trusted epoch if the context lists no members", async () => {
     changeProd({ servers: [], nkey: undefined, pinEpoch: '3' });
     const { command, session } = await resolved('state get color');
     const reach = await reachOf(command.opts<StateOptions>(), session, brokerOf);
@@ -200,7 +200,7 @@ describe('the CLI with "prod" as its current context', () => {
     ['leave --node-id n --operator-key {test.operatorKey}', 'test'],
     ['leave --node-id n --member-key key.json', undefined],
     ['ticket revoke 1', undefined],
-  ] as const)('%s gets the operator key of %s', async (line, name) => {
+  ] as const)('`%s` selects the operator key of this cluster (undefined means no key): %s', async (line, name) => {
     const { command } = await resolved(line);
     expect(command.getOptionValue('operatorKey')).toBe(name && swarms[name].context.operatorKey);
   });
@@ -247,13 +247,16 @@ describe('the CLI with "prod" as its current context', () => {
     it.each([
       ['CONCORDAT_CONTEXT=prod state id', 'prod'],
       ['CONCORDAT_CONTEXT=prod state id --swarm local', undefined],
-    ])('%s uses the context %s', async (line, name) => {
+    ])('`%s` selects this context (undefined means none): %s', async (line, name) => {
       expect((await resolved(line)).session.target.context?.name).toBe(name);
     });
 
-    it.each(['down', 'replace-node --node-id n'])('%s does not fall back to the local swarm', async (line) => {
-      expect((await run(...parse(line))).err).toContain('selects the context prod: choose a local swarm');
-    });
+    it.each(['down', 'replace-node --node-id n'])(
+      '`%s` reports an error instead of silently acting on the local swarm',
+      async (line) => {
+        expect((await run(...parse(line))).err).toContain('selects the context prod: choose a local swarm');
+      },
+    );
 
     it('accepts a context that points to the local swarm', async () => {
       store.use('local');

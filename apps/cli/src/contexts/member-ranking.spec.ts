@@ -36,8 +36,11 @@ it.each<[given: Result[], best: Result, timeoutMs: number]>([
   [['foreign', 'failed'], 'failed', NEVER_MS],
   [['foreign'], 'foreign', NEVER_MS],
   [['silent'], 'silent', 50],
-])('rankMembers: among members that are %j, ranks the %s one first', async (given, best, timeoutMs) => {
-  const ranked = await rankMembers(given.map(urlOf), ID, { timeoutMs });
-  expect(ranked).toHaveLength(given.length);
-  expect(ranked[0]).toEqual({ url: urlOf(best), result: best });
-});
+])(
+  'when the CLI chooses a server and the probe results are %j, it prefers the "%s" one (foreign means in another cluster)',
+  async (given, best, timeoutMs) => {
+    const ranked = await rankMembers(given.map(urlOf), ID, { timeoutMs });
+    expect(ranked).toHaveLength(given.length);
+    expect(ranked[0]).toEqual({ url: urlOf(best), result: best });
+  },
+);

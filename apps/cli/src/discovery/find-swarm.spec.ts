@@ -124,10 +124,13 @@ describe('local swarm discovery', () => {
   it.each<Plan>([
     { ...a, from: 'there' },
     { ...a, state: 'killed' },
-  ])('prefers a server on the default port to the known swarm %j', async (plan) => {
-    await lay(plan);
-    expect(await find({}, true)).toBeUndefined();
-  });
+  ])(
+    'prefers a server on the default port to a swarm that was killed or started from another directory: %j',
+    async (plan) => {
+      await lay(plan);
+      expect(await find({}, true)).toBeUndefined();
+    },
+  );
 
   it('selects the running swarm for a file with its swarm id, and otherwise the default swarm', async () => {
     writeFileSync('old.json', (await lay({ name: 'local', state: 'stopped' })).id);

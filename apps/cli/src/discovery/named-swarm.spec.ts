@@ -150,7 +150,7 @@ const isOf = ({ server, broker, genesis }: Laid, where: string | undefined): boo
 
 describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
   it.each(['here', 'empty'])(
-    'uses no address or genesis of another swarm, in the directory "%s"',
+    'never mixes in an address or genesis of another swarm when run in the working directory "%s"',
     async (directory) => {
       process.chdir(join(env.HOME, directory));
       const found = [...(await partsFound(namingOf(production)))];
@@ -159,7 +159,7 @@ describe.each(NAMINGS)('swarm selection by %s', (_, namingOf) => {
     },
   );
 
-  it('finds the remaining addresses and the genesis of a local swarm', async () => {
+  it('finds the other service addresses and the genesis of the local swarm that the given address belongs to', async () => {
     const found = [...(await partsFound(namingOf(blue)))];
     expect(found.length).toBeGreaterThan(0);
     expect(found.filter(([, where]) => !isOf(blue, where))).toEqual([]);

@@ -9,18 +9,21 @@ const tableOf = (...guards: TableGuard[]): GuardAuthority => ({ operators: [], g
 const RAISE: OperatorsChange = { kind: 'operators', threshold: 2 };
 
 it.each<[string, OperatorsChange, GuardAuthority[], number[]]>([
-  ["records a guard's longest appointment when the approval threshold rises", RAISE, [tableOf()], [10]],
+  ["records a guard's longest-lasting authorization when the approval threshold rises", RAISE, [tableOf()], [10]],
   [
-    'records a guard whose appointing operator is removed',
+    'records a guard whose authorizing operator is removed',
     { kind: 'operators', remove: [toBase64Url(operator.publicKey)] },
     [tableOf()],
     [10],
   ],
-  ['skips a guard whose appointing operator stays', { kind: 'operators', remove: ['AA'] }, [tableOf()], []],
+  ['skips a guard whose authorizing operator stays', { kind: 'operators', remove: ['AA'] }, [tableOf()], []],
   ['skips a guard that is already in the member table', RAISE, [tableOf(guard)], []],
-  ['extends the expiry of a guard with a renewed appointment', RAISE, [tableOf({ ...guard, until: 7 })], [10]],
+  ['extends the expiry of a guard with a renewed authorization', RAISE, [tableOf({ ...guard, until: 7 })], [10]],
   ['skips a dismissed guard', RAISE, [tableOf(guard), tableOf()], []],
   ['skips a guard whose key was replaced', RAISE, [tableOf({ ...guard, publicKey: Uint8Array.of(2) })], []],
-])('guardsToRecord, on a change of operators, %s', (_, change, tables, ends) => {
-  expect(guardsToRecord(change, [signed(5), signed(10)], tables).map(({ until }) => until)).toEqual(ends);
-});
+])(
+  'keeping guards (monitoring services) authorized through the member table when the operators change: %s',
+  (_, change, tables, ends) => {
+    expect(guardsToRecord(change, [signed(5), signed(10)], tables).map(({ until }) => until)).toEqual(ends);
+  },
+);

@@ -96,7 +96,7 @@ describe('the CLI help', () => {
     expect(JSON.parse((await run(['demo', '--json'])).err)).toMatchObject({ error: { code: 'USAGE' } });
   });
 
-  it.each(names)('gives %s a group, a one-line summary and a description', (name) => {
+  it.each(names)('has a group heading, a one-line summary and a description for the command `%s`', (name) => {
     const command = commands.get(name)!;
     expect(command.helpGroup()).toMatch(/^[A-Z].*:$/);
     expect(command.summary()).toMatch(/^[A-Z].{5,55}[^.]$/);
@@ -105,7 +105,7 @@ describe('the CLI help', () => {
     expect(undescribed.map((each) => each.name())).toEqual([]);
   });
 
-  it.each(names)('gives %s valid examples', async (name) => {
+  it.each(names)('shows valid usage examples for the command `%s`', async (name) => {
     const selected = await Promise.all((await examplesIn(name)).map(commandOf));
     expect(selected.filter((each) => `${each} `.startsWith(`${name} `))).not.toEqual([]);
   });
@@ -115,7 +115,7 @@ describe('the CLI help', () => {
     ['concordat ticket request --kind pay', "required option '--once <key>' not specified"],
     ['concordat ticket vote 7 maybe', 'Allowed choices are approve, reject'],
     ['concordat decide {"a":1}', 'a shell would interpret'],
-  ])('has an example check that rejects `%s`', (example, message) =>
+  ])('has its usage examples validated by a check that rejects the invalid example `%s`', (example, message) =>
     expect(commandOf(example)).rejects.toThrow(message),
   );
 });
@@ -124,7 +124,7 @@ describe.each([
   { alias: 'ticket ask', name: 'ticket request', options: '--kind pay --once invoice-17' },
   { alias: 'succeed', name: 'sign-succession', options: '--successor a.json --operator-key b.json --out c.json' },
 ])('the alias $alias', ({ alias, name, options }) => {
-  it(`selects ${name}`, async () => {
+  it(`resolves to the command "${name}"`, async () => {
     expect(await commandOf(`concordat ${alias} ${options}`)).toBe(name);
   });
 

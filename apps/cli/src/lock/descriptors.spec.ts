@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { recordDescriptors } from './descriptors';
 
-it('recordDescriptors omits a file descriptor whose number was reused for another file', () => {
+it('the file descriptors passed to a child command omit one whose number was reused for another file', () => {
   const kept = openSync(__filename, 'r');
   const closed = openSync(__filename, 'r');
   const descriptors = recordDescriptors([]);

@@ -25,7 +25,7 @@ it.each<[string, Record<string, string>, Record<string, string>, string[]]>([
   ['nohup in the child command', {}, { cmdline: 'timeout\0concordat\0lock\0a\0--\0nohup\0make\0' }, []],
   ['nohup at a terminal', {}, { 'fdinfo/0': 'flags:\t0100001\n' }, ['SIGHUP']],
   ['input from /dev/null', {}, { 'fdinfo/0': 'flags:\t0100000\n' }, []],
-])('ignoredSignals infers whether SIGHUP is ignored, given %s', (_, env, files, expected) => {
+])('the CLI infers whether it was started with SIGHUP ignored, given %s', (_, env, files, expected) => {
   jest.replaceProperty(process, 'ppid', -1);
   jest.mocked(procFile).mockImplementation((_pid, name) => files[name] ?? '');
   jest.mocked(descriptorTarget).mockReturnValue('/dev/null');

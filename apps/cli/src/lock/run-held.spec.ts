@@ -13,12 +13,15 @@ const ended = (outcome: 'idle' | 'gone'): Supervisor => ({
   close: () => undefined,
 });
 
-describe('a command under a lock', () => {
-  it.each(['gone', 'idle'] as const)('is stopped when its supervisor process exits as "%s"', async (outcome) => {
-    await expect(runHeld(hold(10_000), ['sleep', '600'], ended(outcome), process.env)).rejects.toMatchObject({
-      exitCode: EXIT.lockLost,
-    });
-  });
+describe('an external command run under a distributed lock', () => {
+  it.each(['gone', 'idle'] as const)(
+    'is stopped with the "lock lost" exit code when its watchdog process exits early with the status "%s"',
+    async (outcome) => {
+      await expect(runHeld(hold(10_000), ['sleep', '600'], ended(outcome), process.env)).rejects.toMatchObject({
+        exitCode: EXIT.lockLost,
+      });
+    },
+  );
 
   it('does not start if the lease is about to expire', async () => {
     await expect(runHeld(hold(2_000), ['true'], ended('idle'), process.env)).rejects.toThrow(

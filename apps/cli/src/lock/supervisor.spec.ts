@@ -52,7 +52,7 @@ const inAnHour = (): SupervisorUpdate => ({
   graceMs: HOUR_MS,
 });
 
-describe('the supervisor of a command under a lock', () => {
+describe('the watchdog process of an external command run under a distributed lock', () => {
   it('terminates the command and its children when the lock-holding process exits', async () => {
     const [{ mark, pid, named }, other] = [
       await start('env -i sleep 600 & echo $!; wait'),
@@ -134,7 +134,7 @@ describe('the SIGTERM and SIGKILL deadlines of a command under a lock', () => {
   });
 });
 
-it('the `ps` fallback returns the same entry for this process as processTable', () => {
+it('listing processes with the `ps` fallback gives the same entry for the current process as the default method', () => {
   const own = processTable()?.find(({ pid }) => pid === process.pid);
   expect(own).toMatchObject({ parent: process.ppid });
   expect(fromPs()).toContainEqual(own);

@@ -38,7 +38,7 @@ const lost = logOf('logger', events(1, 2, 3, 4, 5));
 const gap = restoreEvent(headOf(lost));
 const restored = logOf(RESTORED, [...events(1, 2), gap]);
 
-it('checkLog reports the gap in a restored audit log, and earlier entries as unconfirmed without an export', () => {
+it('audit log verification reports the entries lost in a restore from backup, and marks earlier entries as unconfirmed if no export is given to compare', () => {
   const trust = trusting(lost, restored);
   expect(describeLog(checkLog(restored, trust) as CheckedLog)).toMatch(
     /incomplete.*at entry 2.*5 entries.*entries 0 to 1/s,
@@ -48,46 +48,49 @@ it('checkLog reports the gap in a restored audit log, and earlier entries as unc
   );
 });
 
-it('checkLog detects a rewritten entry in a restored audit log by comparing an earlier export', () => {
+it('audit log verification detects a rewritten entry in a log restored from backup, by comparing an earlier export', () => {
   const forged = logOf(RESTORED, [...events(1, 9), gap]);
   expect(checkLog(forged, { ...trusting(lost, forged), earlier: headOf(exported) })).toEqual(refusal('do not match'));
 });
 
-it('checkLog rejects a restored audit log that does not record its gap', () => {
+it('audit log verification rejects a log restored from backup that does not declare its lost entries', () => {
   const silent = logOf(RESTORED, events(1, 9, 3));
   expect(checkLog(silent, trusting(lost, silent))).toEqual(refusal('do not match its name'));
 });
 
-it('checkLog reports the size that members recorded when an audit log understates its lost entries', () => {
+it('audit log verification reports the log size that members recorded when a restored log understates its lost entries', () => {
   const modest = logOf(RESTORED, [...events(1, 2), restoreEvent({ ...headOf(lost), size: 3 })]);
   expect(checkLog(modest, trusting(lost, modest))).toMatchObject({ gaps: [{ index: 2, size: 5 }] });
 });
 
-it('checkLog reports that an audit log was restored even if the restore entry is pruned', () => {
+it('audit log verification reports that a log was restored from backup even if the entry about the restore is pruned', () => {
   const pruned = logOf(RESTORED, [...events(1, 2), gap, ...events(6)], 3);
   expect(checkLog(pruned, trusting(lost, pruned))).toMatchObject({ holds: true, restores: 1 });
 });
 
-it('checkLog rejects an audit log that is pruned beyond the head that members recorded', () => {
+it('audit log verification rejects a log that is pruned beyond the checkpoint (size and root hash) that members recorded', () => {
   expect(checkLog(logOf('logger', events(9, 9, 9, 9), 3), trusting(exported))).toEqual(refusal('cannot be compared'));
 });
 
-it('checkLog rejects a restored audit log whose head the members have not recorded', () => {
+it('audit log verification rejects a restored log whose checkpoint (size and root hash) the members have not recorded', () => {
   expect(checkLog(restored, trusting(lost))).toEqual(refusal('have not witnessed'));
 });
 
-it('checkLog rejects a replaced audit log as out of date, but accepts it for an import', () => {
+it('audit log verification rejects a log that a restored log has superseded, unless the check is for an import', () => {
   expect(checkLog(lost, trusting(lost, restored))).toEqual(refusal('out of date'));
   expect(checkLog(exported, trusting(lost, restored), true)).toMatchObject({ holds: true });
 });
 
 it.each([
-  ['the operator threshold was raised', { operatorThreshold: 2 }],
-  ['its appointing operator was removed', { operators: operators.slice(1) }],
-])('checkLog requires the audit logger to be in the member table after %s', (_, change) => {
-  const trustedTable = { ...genesis.table, epoch: 1 as Epoch, ...change };
-  expect(checkLog(lost, { genesis, across: { trustedTable } })).toEqual(refusal('operator'));
-  expect(checkLog(lost, { genesis, across: { trustedTable: { ...trustedTable, guards: [guard] } } })).toMatchObject({
-    holds: true,
-  });
-});
+  ['the number of required operator approvals was raised', { operatorThreshold: 2 }],
+  ['the operator who authorized it was removed', { operators: operators.slice(1) }],
+])(
+  'audit log verification trusts the logging service only if the member table lists that service, after %s',
+  (_, change) => {
+    const trustedTable = { ...genesis.table, epoch: 1 as Epoch, ...change };
+    expect(checkLog(lost, { genesis, across: { trustedTable } })).toEqual(refusal('operator'));
+    expect(checkLog(lost, { genesis, across: { trustedTable: { ...trustedTable, guards: [guard] } } })).toMatchObject({
+      holds: true,
+    });
+  },
+);

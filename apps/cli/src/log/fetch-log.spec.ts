@@ -6,7 +6,7 @@ import { askWitnesses } from './witnesses';
 /** Returns a client for which the test replaces `call`, so it contacts no server. */
 const unusedApi = (): HttpApi => new HttpApi('no address');
 
-it('fetchLog fails when the pagination cursor does not advance', async () => {
+it('downloading the audit log fails when the pagination cursor does not advance', async () => {
   const api = unusedApi();
   const page = { ...(wholeAnswer('GET /api/v1/log/export', {}) as object), entries: [{}], next: 1 };
   const call = jest.spyOn(api, 'call').mockRejectedValue(new Error('it asks on and on'));
@@ -14,7 +14,7 @@ it('fetchLog fails when the pagination cursor does not advance', async () => {
   await expect(fetchLog(api)).rejects.toThrow('does not advance');
 });
 
-it('askWitnesses returns the audit log head that f + 1 members report, even if another member fails', async () => {
+it("asking members for the audit log's recorded checkpoint returns the one that f + 1 members report, even if another member fails", async () => {
   const failing = unusedApi();
   jest.spyOn(failing, 'call').mockRejectedValue(new CliError(EXIT.unreachable, 'UNREACHABLE', 'no response.'));
   const honest = unusedApi();

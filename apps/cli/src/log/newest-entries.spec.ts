@@ -21,7 +21,7 @@ const decision = (sequence: number): object => ({
   time: 0,
 });
 
-describe('concordat log tail', () => {
+describe('`concordat log tail` (shows the newest audit log entries)', () => {
   let server: FakeServer;
   let log: readonly object[];
   /** The index of the oldest entry that is still stored. */
@@ -47,7 +47,7 @@ describe('concordat log tail', () => {
   const indexesIn = ({ out }: Captured): number[] =>
     (JSON.parse(out) as { entries: { index: number }[] }).entries.map(({ index }) => index);
 
-  it('omits repeated entries unless --all is given', async () => {
+  it('omits entries that only repeat an earlier threat or countermeasure report, unless --all is given', async () => {
     log = [
       ...[threat('a', 'low'), threat('a', 'low'), decision(1), threat('a', 'high'), threat('b', 'high')],
       ...[response('level', { operator: 'key' }), response('level'), response('reconcile'), threat('a', 'high', true)],
@@ -74,7 +74,7 @@ describe('concordat log tail', () => {
     [{ kind: 'proof', member: 'node-3', fault: 'equivocation' }, 'proof: of equivocation by node-3'],
     [{ kind: 'gap', from: 3, through: 5 }, 'gap: sequences 3 to 5 are missing, because no member still stored them'],
     [{ kind: 'later', than: 'this' }, 'later: {"than":"this"}'],
-  ])('renders %j as text', (event, text) => {
+  ])('prints a readable one-line description of the event %j', (event, text) => {
     const { about, what } = describeEntry({ index: 0, at: 0, critical: false, event } as UnverifiedEntry);
     expect(`${about}: ${what}`).toBe(text);
   });

@@ -6,7 +6,7 @@ const plan = (flags: Partial<ProxyFlags>, argv: string[] = [], TOKEN = 'hunter2'
   planProxy({ requireApproval: ['pay'], wait: 0, ...flags }, argv, { TOKEN });
 
 describe('the command line of the MCP proxy', () => {
-  it("includes credentials in the server's identity, but not in its display name", () => {
+  it('distinguishes upstream servers by their credentials, but keeps the credentials out of the display name', () => {
     const flags = { url, header: ['Authorization: Bearer ${TOKEN}'] };
     const { server, http } = plan(flags);
     expect(http?.headers).toEqual({ authorization: 'Bearer hunter2' });
@@ -44,10 +44,13 @@ describe('the command line of the MCP proxy', () => {
     [{ url, header: ['A: hunter2${UNSET}'] }, [], 'UNSET is not set'],
     [{ header: ['A: hunter2'] }, ['bank'], 'requires --url'],
     [{ name: 'n'.repeat(101) }, ['bank'], '1 to 100'],
-  ])('rejects %j %j', (flags, argv, message) => {
-    expect(() => plan(flags, argv)).toThrow(message);
-    expect(() => plan(flags, argv)).not.toThrow('hunter2');
-  });
+  ])(
+    'rejects the invalid combination of options %j and server command %j, without revealing a secret',
+    (flags, argv, message) => {
+      expect(() => plan(flags, argv)).toThrow(message);
+      expect(() => plan(flags, argv)).not.toThrow('hunter2');
+    },
+  );
 
   it.each([
     ['/', '/'],

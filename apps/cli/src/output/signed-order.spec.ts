@@ -8,14 +8,14 @@ import { ticketText } from '../ticket/text';
 const HEBREW = 'pay \u05d0 9000 10 \u05d1';
 const PLAIN = /^[ -~\n┌┐└┘├┤┬┴┼─│]*$/u;
 
-describe('signed text in a terminal', () => {
+describe('terminal display of signed text, which right-to-left characters could visually reorder', () => {
   it.each([
     ['Hebrew letters', HEBREW],
     ['Arabic letters', '\u0627 9000 10 \u0628'],
     ['Arabic digits', '\u0669\u0660 \u0661\u0660'],
     ['presentation forms', '\ufb21 9000 10 \ufef5'],
     ['right-to-left letters beyond the first plane', '\u{1e900} 9000 10 \u{10900}'],
-    ['overrides, isolates and marks', '\u202e9000 \u206710\u2069 \u200f\u061c'],
+    ['Unicode bidi overrides, isolates and marks', '\u202e9000 \u206710\u2069 \u200f\u061c'],
     ['invisible characters', '9\u200b0\u3164\ufe0f\u{e0041}\u2028'],
   ])('is escaped if it contains %s', (_, text) => {
     const json = JSON.stringify({ text });

@@ -62,18 +62,21 @@ describe("the operators' approval of a successor swarm (disaster recovery)", () 
     expect(await verify('--pin-epoch', '0')).toMatchObject({ exitCode: 0, err: '' });
   });
 
-  it.each([1, 2])('in the single-signature format is valid only for threshold 1 (threshold %i)', async (threshold) => {
-    const { swarm, sign, signed, next, verdictOn } = await disaster(threshold);
-    await sign(0);
-    const { epochs, certified } = signed();
-    const signer = {
-      publicKey: keys[0]!.publicKey,
-      sign: signatureSuite('ed25519').prepareSigner(keys[0]!.privateKey),
-    };
-    expect(verdictOn(signSuccession({ epochs, ...certified! }, next, primitivesOf(swarm.genesis), signer)).holds).toBe(
-      threshold === 1,
-    );
-  });
+  it.each([1, 2])(
+    "is valid in the single-signature format only if one operator's approval suffices (approvals required: %i)",
+    async (threshold) => {
+      const { swarm, sign, signed, next, verdictOn } = await disaster(threshold);
+      await sign(0);
+      const { epochs, certified } = signed();
+      const signer = {
+        publicKey: keys[0]!.publicKey,
+        sign: signatureSuite('ed25519').prepareSigner(keys[0]!.privateKey),
+      };
+      expect(
+        verdictOn(signSuccession({ epochs, ...certified! }, next, primitivesOf(swarm.genesis), signer)).holds,
+      ).toBe(threshold === 1);
+    },
+  );
 
   it('cannot be verified or signed if it omits a known epoch', async () => {
     const { swarm, sign, verify } = await disaster(1);
@@ -130,11 +133,11 @@ describe('creating a swarm from a snapshot', () => {
     ['--protocol-version', '2', 'requires protocol 3'],
     ['--scheme', 'rsa-pss-2048', 'have ed25519 keys'],
     ['--from-snapshot', 'absent', 'ENOENT'],
-  ])('rejects %s %s', async (option, value, reason) => {
+  ])('fails with a usage error for the unusable option %s %s', async (option, value, reason) => {
     expect(await (await disaster(1)).found(option, value)).toMatchObject({ exitCode: 2, err: text(reason) });
   });
 
-  it('`party found` gives each organisation the same genesis and a copy of the snapshot', async () => {
+  it('`party found` (joint setup by several organisations) gives each organisation the same genesis and a copy of the snapshot', async () => {
     const { snapshot } = await disaster(1);
     const names = ['north', 'south'];
     const at = (...path: string[]): string => join(folder.path, ...path);
@@ -162,7 +165,7 @@ describe('creating a swarm from a snapshot', () => {
     expect([north, north?.predecessor?.sequence]).toEqual([south, 6]);
   });
 
-  it('`provision` warns that actions can repeat, and rejects a rerun with another snapshot', async () => {
+  it('`provision` warns that actions executed after the snapshot can run again, and rejects a rerun with another snapshot', async () => {
     const { swarm, snapshot } = await disaster(1);
     const out = fresh();
     const provision = (file: string) => run(['provision', '--out', out, '--nodes', '1', '--from-snapshot', file]);
@@ -220,7 +223,7 @@ it('`snapshot save` does not overwrite a newer snapshot or a snapshot of another
   }
 });
 
-it('fetchSnapshot uses the member that can prove the most decisions', async () => {
+it('a snapshot is downloaded from the member that can prove the most decisions', async () => {
   const swarm = new RecordedSwarm();
   const member = (claimed: number): Promise<FakeServer> => memberOf(swarm, claimed);
   const members = [await member(0), await member(99), await member(swarm.put(2).ledger.executed)];

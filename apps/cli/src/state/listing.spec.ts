@@ -31,7 +31,7 @@ function busyState(keys: readonly string[], afterPages: readonly (readonly Write
   };
 }
 
-describe('a key-value export', () => {
+describe('a paginated export of the key-value store', () => {
   it('is consistent at one revision despite writes between pages', async () => {
     const listing = busyState(
       ['b', 'c', 'd', 'e', 'f', 'g'],
@@ -47,7 +47,7 @@ describe('a key-value export', () => {
     expect(entries[0]).toEqual({ key: 'a', value: 'new', revision: 9, created: 1, version: 1, lease: null });
   });
 
-  it('does not fetch changes if nothing was written between pages', async () => {
+  it('does not fetch the change history if nothing was written between two page requests', async () => {
     const changes = jest.fn();
     expect((await atOneRevision({ ...busyState(['a', 'b', 'c'], []), changes })).entries).toHaveLength(3);
     expect(changes).not.toHaveBeenCalled();

@@ -4,7 +4,7 @@ import { TtlLeases } from './ttl-leases';
 
 const DAY_MS = 86_400_000;
 
-describe('the leases of put --ttl', () => {
+describe('the leases that `state put --ttl` creates for expiring keys', () => {
   let member: LoneMember;
   let swarm: SwarmClient;
   let leases: TtlLeases;

@@ -19,7 +19,10 @@ describe('the web link to a ticket', () => {
     expect(linksWith(env, options)(7)).toBe(link);
   });
 
-  it.each(['c.test', 'ftp://c.test', 'https://c.test/'.padEnd(257, 'x')])('needs a valid page URL (case %#)', (url) => {
-    expect(() => linksWith({ CONCORDAT_PAGE_URL: url })).toThrow('CONCORDAT_PAGE_URL must be');
-  });
+  it.each(['c.test', 'ftp://c.test', 'https://c.test/'.padEnd(257, 'x')])(
+    'cannot be built from an invalid dashboard URL in CONCORDAT_PAGE_URL (case %#)',
+    (url) => {
+      expect(() => linksWith({ CONCORDAT_PAGE_URL: url })).toThrow('CONCORDAT_PAGE_URL must be');
+    },
+  );
 });

@@ -70,6 +70,7 @@ it.each<[TicketState, string, number | undefined]>([
   ['failed', 'exit code 256', 1],
   ['no_effect', 'exit code 0', undefined],
   ['revoked', 'exit code 127', undefined],
-])('exitCodeIn maps a ticket in state %s with reason "%s" to exit code %s', (state, reason, exitCode) =>
-  expect(exitCodeIn(ticketOf({ state, reason }))).toBe(exitCode),
+])(
+  'the command exit code recovered from a finished ticket in state %s with reason "%s" is %s',
+  (state, reason, exitCode) => expect(exitCodeIn(ticketOf({ state, reason }))).toBe(exitCode),
 );

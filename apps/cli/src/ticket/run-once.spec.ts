@@ -131,33 +131,38 @@ function next<T>(script: T[]): T {
   return step;
 }
 
-it.each(CASES)('`ticket run` $name', async ({ from, waits = [], calls = [], watches = [], ends, says = '' }) => {
-  const surroundings = new CapturedSurroundings();
-  const output = new Output(surroundings, false);
-  const effect: { end: number | undefined } = { end: undefined };
-  const parts: RunParts = {
-    tickets: {
-      id: me,
-      policy: () => Promise.reject(new Error('no answer')),
-      wait: () => Promise.resolve(next(waits)),
-      list: () => Promise.resolve({ revision: 10, tickets: [], next: null }),
-      watch: () => streamOf(next(watches)),
-    },
-    queue: () => Promise.resolve(),
-    call: () => {
-      const { code, ticket = from, end } = next(calls);
-      effect.end = end;
-      return code === undefined ? Promise.resolve({ ticket }) : Promise.reject(new StateError(code, code, { ticket }));
-    },
-    ...{ effect, storeId: 'here', signal: new AbortController().signal, timeoutMs: 1_000, isNamed: true },
-    session: { output, target: new Target() },
-  };
-  const ended = await new Run(parts, from).toEnd().catch((thrown: unknown) => {
-    if (thrown instanceof StateError) return thrown.code;
-    if (!(thrown instanceof CliError)) throw thrown;
-    output.failure(thrown);
-    return thrown.exitCode;
-  });
-  expect({ ended, left: [...waits, ...calls, ...watches] }).toEqual({ ended: ends, left: [] });
-  expect(surroundings.errText).toContain(says);
-});
+it.each(CASES)(
+  '`ticket run` (runs a command once, after approval) $name',
+  async ({ from, waits = [], calls = [], watches = [], ends, says = '' }) => {
+    const surroundings = new CapturedSurroundings();
+    const output = new Output(surroundings, false);
+    const effect: { end: number | undefined } = { end: undefined };
+    const parts: RunParts = {
+      tickets: {
+        id: me,
+        policy: () => Promise.reject(new Error('no answer')),
+        wait: () => Promise.resolve(next(waits)),
+        list: () => Promise.resolve({ revision: 10, tickets: [], next: null }),
+        watch: () => streamOf(next(watches)),
+      },
+      queue: () => Promise.resolve(),
+      call: () => {
+        const { code, ticket = from, end } = next(calls);
+        effect.end = end;
+        return code === undefined
+          ? Promise.resolve({ ticket })
+          : Promise.reject(new StateError(code, code, { ticket }));
+      },
+      ...{ effect, storeId: 'here', signal: new AbortController().signal, timeoutMs: 1_000, isNamed: true },
+      session: { output, target: new Target() },
+    };
+    const ended = await new Run(parts, from).toEnd().catch((thrown: unknown) => {
+      if (thrown instanceof StateError) return thrown.code;
+      if (!(thrown instanceof CliError)) throw thrown;
+      output.failure(thrown);
+      return thrown.exitCode;
+    });
+    expect({ ended, left: [...waits, ...calls, ...watches] }).toEqual({ ended: ends, left: [] });
+    expect(surroundings.errText).toContain(says);
+  },
+);

@@ -8,7 +8,7 @@ const action = { kind: 'deploy', resource: 'web', arguments: { amount: 90 } };
 const open = ticketOf({ arguments: '{"amount":90}', digest: actionDigest(action) });
 const hidden = ticketOf({ arguments: null, digest: actionDigest({ ...action, salt }) });
 
-describe("an approver's vote on a ticket", () => {
+describe("an approver's vote on a ticket, whose action arguments are public or private (stored only as a salted digest)", () => {
   it.each([
     ['on public arguments', open, {}, true, undefined],
     ['on matching private arguments', hidden, { arguments: { amount: 90 }, salt }, true, '{"amount":90}'],
@@ -36,7 +36,7 @@ describe("an approver's vote on a ticket", () => {
   ])('cannot approve %s', (_, ticket, shown, says) => expect(() => checkShown(ticket, shown, true)).toThrow(says));
 });
 
-it('ticketText shows control and invisible characters from a requester as escape codes', () => {
+it('the terminal display of a ticket shows control and invisible characters from a requester as escape codes', () => {
   const [written, shown] = ['a\u001b[2J\u009b\u202e\u{e0041}\nb', String.raw`a\u001b[2J\u009b\u202e\udb40\udc41\nb`];
   const text = ticketText(ticketOf({ arguments: written, purpose: written, resource: written, key: written }));
   expect(text.split(shown)).toHaveLength(4);

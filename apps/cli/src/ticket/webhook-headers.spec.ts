@@ -38,6 +38,9 @@ it.each([
   ['Sun, 06 Nov 1994 07:00:05 GMT', {}, 0],
   ['-5', {}, 0],
   ['soon', {}, 0],
-])('Retry-After: %s with the headers %j gives a delay of %i ms', (value, more, delayMs) => {
-  expect(retryAfterMs(new Headers({ 'retry-after': value, ...more }), Date.UTC(1994, 10, 6, 8, 49))).toBe(delayMs);
-});
+])(
+  'a webhook response with "Retry-After: %s" and the other headers %j delays the retry by %i ms',
+  (value, more, delayMs) => {
+    expect(retryAfterMs(new Headers({ 'retry-after': value, ...more }), Date.UTC(1994, 10, 6, 8, 49))).toBe(delayMs);
+  },
+);

@@ -132,13 +132,13 @@ describe('webhook delivery of tickets', () => {
     expect(hook.events[0]?.[0]).toEqual({ event: 'not_posted', ticket: 1, reason: 'no answer' });
   });
 
-  it('moves to the next ticket after the retry limit, and retries the failed ticket in the next round', async () => {
+  it('moves to the next ticket after the retry limit, and retries the failed ticket at the next scan of pending tickets', async () => {
     const hook = await served([one, two], [500, 500], { tries: 2, roundMs: 10 });
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 1, 2, 1]);
   });
 
-  it('posts tickets that did not fit in the queue in later rounds', async () => {
+  it('posts tickets that did not fit in the delivery queue at later scans of pending tickets', async () => {
     const hook = await served([one, two, three], [], { queueTicketsMax: 1, roundMs: 10 });
     await hook.told(3);
     expect(hook.ids()).toEqual([1, 2, 3]);

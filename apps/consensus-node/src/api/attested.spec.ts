@@ -30,7 +30,7 @@ describe("a client's signed key-value request", () => {
     [{ n2: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
     [{ n2: 'silent' }, ['n2', 'n3', 'n0']],
     [{ n2: 'refuses', n3: 'lies' }, ['n2', 'n3', 'n0', 'n2']],
-  ] as const)('gets a result signed by f + 1 members, with the member faults %j', async (faults, asked) => {
+  ] as const)('gets a result signed by f + 1 members when the faulty members are %j', async (faults, asked) => {
     calls.member.sharing.faults = faults;
     const { id, body } = stateEnvelope(calls.member, [PUT, { ...PUT, if_revision: 0 }]);
     const answer = await calls.ask('state/submit', body);
@@ -39,7 +39,7 @@ describe("a client's signed key-value request", () => {
     expect(calls.member.sharing.asked).toEqual(asked);
   });
 
-  it("triggers the request for a peer's signature before the decision, and none afterwards", async () => {
+  it('makes the receiving member ask a peer to co-sign the result before consensus finishes, and not again afterwards', async () => {
     const { member } = calls;
     member.decidesAtOnce = false;
     const { answer } = await calls.waiting('state/submit', stateEnvelope(member, [PUT]).body);
@@ -49,7 +49,7 @@ describe("a client's signed key-value request", () => {
     expect(member.sharing.asked).toEqual(['n2']);
   });
 
-  it("triggers no request for a peer's signature if it is forged or the pool is full", async () => {
+  it('does not make the member ask a peer to co-sign the result if the request is forged or the request pool is full', async () => {
     const { member } = calls;
     const forged = Buffer.from(stateEnvelope(member, [PUT]).body.envelope, 'base64url');
     forged.write('w', forged.indexOf('"v"') + 1);
@@ -61,7 +61,7 @@ describe("a client's signed key-value request", () => {
     expect(member.sharing.asked).toHaveLength(0);
   });
 
-  it("still gets a peer's signature if the decision takes longer than the peer waits", async () => {
+  it("still gets a peer's signature on the result if consensus takes longer than the peer's wait timeout", async () => {
     const { member } = calls;
     member.decidesAtOnce = false;
     member.sharing.faults = { n0: 'refuses', n3: 'lies' };
@@ -94,7 +94,7 @@ describe("a client's signed key-value request", () => {
     expect(await submit(PUT)).toMatchObject(refused(503, 'BEHIND'));
   });
 
-  it('is rejected with POOL_FULL only if the client table filled up while it waited', async () => {
+  it('fails with POOL_FULL instead of NOT_EXECUTED if it was refused at execution and the table of known clients is full', async () => {
     const { member } = calls;
     member.outcomeOf = () => OUTCOMES.refused;
     jest.spyOn(member.sharing, 'execute').mockReturnValue([]);
@@ -120,7 +120,7 @@ describe("a client's signed key-value request", () => {
     expect(body['results']).toEqual([{ revision: 0, entry: null }]);
   });
 
-  it('is rejected with NOT_PERMITTED if its delegation has an invalid key', async () => {
+  it('is rejected with NOT_PERMITTED if its delegation (permission to sign for another client) has an invalid key', async () => {
     const delegations = ['AAAA', 'A'.repeat(43), '_'.repeat(1024)].flatMap((key) =>
       ['AAAA', 'A'.repeat(86)].map((signature) => ({ ...PUT, as: { key, signature } })),
     );

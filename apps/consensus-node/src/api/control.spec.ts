@@ -58,7 +58,7 @@ describe("a member's control endpoint", () => {
   const ask = (command: MemberCommand): Promise<Answer> => post(orchestrator.write('command', command));
   const leave = { kind: 'view-change', epoch: 0, view: 2 } as const;
 
-  it('accepts commands only from an appointed orchestrator or an operator', async () => {
+  it('accepts commands only from an operator or an authorized threat response service (orchestrator)', async () => {
     expect((await ask(leave)).status).toBe(200);
     const operator = new NoteWriter(member.swarmId, signerOf(OPERATOR), Date.now);
     expect((await post(operator.write('command', { kind: 'reconcile' }))).status).toBe(200);

@@ -56,7 +56,7 @@ describe('automatic operator signing in a local swarm', () => {
     expect((await ask({ ...score, nonce: 8 })).code).toBe('NONCE_USED');
   });
 
-  it('continues above a used nonce that is an hour ahead of the clock', async () => {
+  it('picks a higher nonce when an already used timestamp nonce is an hour ahead of the clock', async () => {
     const ask = await open();
     expect((await ask({ ...score, nonce: 3_600_007 })).status).toBe(200);
     expect((await ask(score)).status).toBe(200);

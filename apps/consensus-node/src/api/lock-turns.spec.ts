@@ -1,7 +1,7 @@
 import 'reflect-metadata';
 import { refused, StateCalls } from '../testing/state-calls';
 
-describe('a lock watch for a waiting lease', () => {
+describe('a long poll by a lease that is queued for a lock', () => {
   let calls: StateCalls;
   /** Lease 1 holds the lock. From revision 8 on, leases 2 to 4 wait for the lock. */
   beforeEach(async () => {
@@ -31,9 +31,12 @@ describe('a lock watch for a waiting lease', () => {
     expect((await answer).body).toMatchObject({ holders: [{ lease: 1, fence: 5 }], queued: true });
   });
 
-  it.each(['of=keys', 'of=locks&attest=true'])('is rejected with the query %s', async (query) => {
-    expect(await calls.ask(`state/watch?prefix=a&after=0&lease=2&${query}`)).toMatchObject(
-      refused(400, 'INVALID_FIELD'),
-    );
-  });
+  it.each(['of=keys', 'of=locks&attest=true'])(
+    'is rejected with 400 if combined with the incompatible query %s',
+    async (query) => {
+      expect(await calls.ask(`state/watch?prefix=a&after=0&lease=2&${query}`)).toMatchObject(
+        refused(400, 'INVALID_FIELD'),
+      );
+    },
+  );
 });

@@ -13,7 +13,7 @@ interface Answer {
   readonly body: Record<string, unknown> & { readonly error?: { readonly code: string } };
 }
 
-describe('the REST API for audit logs', () => {
+describe('the REST API through which the audit logger reads decisions and records log heads (signed size and root hash)', () => {
   let member: FakeMember;
   let app: NestFastifyApplication;
 
@@ -81,7 +81,7 @@ describe('the REST API for audit logs', () => {
   it.each([
     ['invalid', OUTCOMES.invalid],
     ['expired', OUTCOMES.expired],
-  ])('returns NOT_EXECUTED for a log head whose outcome is %s', async (_, outcome) => {
+  ])('returns NOT_EXECUTED for a log head whose consensus outcome is %s', async (_, outcome) => {
     member.outcomeOf = () => outcome;
     expect(await ask('POST', 'log-heads', growth())).toMatchObject({
       status: 503,
@@ -89,7 +89,7 @@ describe('the REST API for audit logs', () => {
     });
   });
 
-  it('returns pages of decisions with valid certificates', async () => {
+  it('returns decisions as a paginated list with valid certificates', async () => {
     for (const value of [1, 2, 3]) await member.gateway.propose(proposal(value)).then(() => member.decide());
     const { body } = await ask('GET', 'decisions?from=2&limit=1');
     expect(body).toMatchObject({ executed: 3, oldest: 1, decisions: [{ sequence: 2 }] });

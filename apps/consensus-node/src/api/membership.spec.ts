@@ -320,12 +320,12 @@ describe('the membership REST API', () => {
     expect(written(member)).toEqual(before);
   });
 
-  it('rejects a change while the member cannot reach a quorum', async () => {
+  it('rejects a membership change while the member cannot reach a quorum', async () => {
     member.reachable = [0];
     expect(await ask(scoreOf(1))).toMatchObject({ status: 503, body: { error: { code: 'NO_QUORUM' } } });
   });
 
-  it('records a join without a key as an observer, and leaves the member table unchanged', async () => {
+  it('records a join without a key as a non-voting observer, and leaves the member table unchanged', async () => {
     const observer = { node_id: 'new_agent', capabilities: ['edge_deployment', 'gpu'], initial_reputation: 1 };
     const { status, body } = await call('POST', 'cluster/join', observer);
     expect({ status, body }).toMatchObject({
@@ -356,7 +356,7 @@ describe('the membership REST API', () => {
     expect(canonicalJson(value)).toBe(Buffer.from(request).toString('utf8'));
   });
 
-  it('returns the epoch chain in pages', async () => {
+  it('returns the chain of membership certificates (epoch chain) as a paginated list', async () => {
     const { epochs, swarmId } = member;
     const none = { format: EPOCH_CHAIN_FORMAT, swarm_id: swarmId, changes: [] };
     expect((await call('GET', 'cluster/epochs')).body).toEqual(none);

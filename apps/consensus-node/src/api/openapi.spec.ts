@@ -227,7 +227,7 @@ describe("a member's OpenAPI document", () => {
     await call('GET /api/v1/ballots/{ballot}/record', { at: [id] });
   });
 
-  it('matches the audit log head endpoints', async () => {
+  it('matches the endpoints that record audit log checkpoints', async () => {
     const logger = suite.generate();
     const chain = new LogChain(nativeHash);
     chain.append({ kind: 'gap', from: 1, through: 2 }, 1, false);

@@ -12,7 +12,7 @@ afterEach(() => calls.close());
 
 const ask = (path: string): Promise<StateAnswer> => calls.askWhileTimePasses(path);
 
-describe('a revision that the swarm has not reached', () => {
+describe('a read at a key-value revision that the cluster has not reached yet', () => {
   it.each([
     'state/watch?after=2',
     'state/watch?after=2&wait_ms=25000&attest=true&of=tickets',
@@ -33,7 +33,7 @@ describe('a revision that the swarm has not reached', () => {
   });
 });
 
-describe("a decision cursor beyond the member's last sequence", () => {
+describe("a pagination cursor that points beyond the member's last decided sequence number", () => {
   /** Simulates continuous heartbeats from peers that have executed up to the sequences in `heights`. */
   function hear(heights: readonly number[], more: Partial<ReplicaState> = {}): void {
     const { member } = calls;

@@ -42,7 +42,7 @@ describe('the key-value REST API', () => {
     expect(calls.member.decisions.records).toEqual([]);
   });
 
-  it('cannot be reached through /propose, where a caller could forge a lease expiry vote', async () => {
+  it("has no bypass through the generic /propose endpoint, where a caller could forge a member's vote to expire a lease", async () => {
     const value = { leases: [[1, 0]], op: 'expire' };
     expect(await calls.ask('propose', { value, category: 'state' })).toMatchObject(refused(400, 'INVALID_FIELD'));
     expect(await calls.ask('propose-many', { values: [value], category: 'state' })).toMatchObject({ status: 400 });
@@ -91,7 +91,7 @@ describe('the key-value REST API', () => {
     expect(execute).toHaveBeenCalledTimes(2);
   });
 
-  it('waits for the at_least revision, and returns BEHIND on timeout', async () => {
+  it('waits for the minimum revision given in at_least, and returns the error BEHIND on timeout', async () => {
     const soon = await calls.waiting('state/key?key=a&at_least=1');
     const never = await calls.waiting('state/keys?at_least=2');
     const unproven = await calls.waiting('state/key?key=a&read=proven&at_least=2');
@@ -131,7 +131,7 @@ describe('the lock REST API', () => {
 
   const CALL = { name: 'l', call_id: '0b9f6c1e-8f0a-4c57-9d3b-6a1f2e7c5d40' };
 
-  it('creates a lease within an acquire, and releases the lock by call_id', async () => {
+  it('creates a lease as part of an acquire request, and releases the lock by the caller-chosen call_id', async () => {
     const { answer } = await calls.waiting('state/acquire', { ...CALL, ttl_ms: 9000, wait_ms: 5000 });
     await ask('/revoke', { lease: 1 });
     expect((await answer).body).toEqual({ revision: 6, lease: 4, fence: 6, ahead: null });
@@ -144,7 +144,7 @@ describe('the lock REST API', () => {
     [CALL, 'ttl_ms is required'],
     [{ name: 'l', ttl_ms: 9000 }, 'call_id is required'],
     [{ ...CALL, lease: 2 }, 'lease cannot be combined with call_id or ttl_ms'],
-  ])('rejects the acquire request %j', async (request, message) => {
+  ])('returns 400 for an acquire request with missing or conflicting lease fields: %j', async (request, message) => {
     expect(await ask('/acquire', request)).toMatchObject(refused(400, 'INVALID_FIELD', { message }));
   });
 
@@ -171,7 +171,7 @@ describe('the lock REST API', () => {
     expect(await answer).toMatchObject(refused(404, 'LEASE_ENDED'));
   });
 
-  it('lists locks and leases in pages', async () => {
+  it('paginates the lists of locks and leases', async () => {
     await ask('/acquire', { name: 'm', lease: 1 });
     const pages = ['/locks?limit=1', '/locks?after=l', '/leases?limit=1', '/leases?after=1'];
     expect(await Promise.all(pages.map(async (path) => (await ask(path)).body))).toMatchObject([

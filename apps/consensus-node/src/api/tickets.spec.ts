@@ -59,9 +59,12 @@ describe('a ticket requester without a signing key', () => {
     [{ kind: 'other' }, refused(404, 'NO_POLICY')],
     [{ again: 3 }, refused(409, 'WRONG_STATE')],
     [{ arguments: undefined }, refused(400, 'INVALID_FIELD')],
-  ])('gets the matching error code for a request with %j', async (fields, refusal) => {
-    expect(await calls.ask('tickets/ask', { ...ASK, ...fields })).toMatchObject(refusal);
-  });
+  ])(
+    'gets a specific error code when it resends a ticket request with conflicting, unknown or missing fields: %j',
+    async (fields, refusal) => {
+      expect(await calls.ask('tickets/ask', { ...ASK, ...fields })).toMatchObject(refusal);
+    },
+  );
 
   it.each([
     ['arguments.amount', { arguments: { amount: 2 ** 53 } }],

@@ -116,7 +116,7 @@ describe("a member's NATS API", () => {
     expect(await api.ask('health', {})).toMatchObject({ status: 'healthy', node_id: 'n1' });
   });
 
-  it("accepts a client's signed envelope of requests, and responds when it is decided", async () => {
+  it("accepts a client's signed batch of requests, and responds when the batch is decided", async () => {
     const answer = await api.ask('submit', envelopeOf(7n, '1', '"two"'));
     expect(answer).toMatchObject({
       first_proposal_id: expect.stringMatching(/^[\w-]{43}:7$/) as string,
@@ -131,7 +131,7 @@ describe("a member's NATS API", () => {
     });
   });
 
-  it("returns on request one certificate for an envelope's decided requests, without the envelope", async () => {
+  it("returns, if a header asks for it, one certificate for the decided requests of a client's batch, without echoing the batch", async () => {
     member.outcomeOf = (_, id) => (id.endsWith(':8') ? OUTCOMES.expired : OUTCOMES.decided);
     const envelope = envelopeOf(7n, '1', '2', '3');
     const answer = (await api.ask('submit', envelope, { [CERTIFICATE_HEADER]: 'true' })) as AnswerOf<'submit_envelope'>;
@@ -147,7 +147,7 @@ describe("a member's NATS API", () => {
     expect(await api.ask('submit', envelopeOf(20n, '1'))).not.toHaveProperty('certificate');
   });
 
-  it('buffers at most 32 MiB when callers submit the same envelope concurrently', async () => {
+  it('buffers at most 32 MiB when callers submit the same signed request batch concurrently', async () => {
     const envelope = envelopeOf(7n, ...Array.from({ length: 8 }, () => JSON.stringify('x'.repeat(62_000))));
     const answers = await Promise.allSettled(Array.from({ length: 70 }, () => api.ask('submit', envelope)));
     const full = { reason: { code: 'POOL_FULL' } };
@@ -239,7 +239,7 @@ describe("a member's NATS API", () => {
     await expect(api.ask('propose', question)).rejects.toMatchObject({ code: 'INVALID_FIELD' });
   });
 
-  it('rejects a signed envelope with a modified byte', async () => {
+  it('rejects a signed request batch with a modified byte', async () => {
     const envelope = envelopeOf(9n, '1');
     for (const at of [0, 40, envelope.length - 70, envelope.length - 1]) {
       const changed = envelope.slice();

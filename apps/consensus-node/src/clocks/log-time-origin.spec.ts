@@ -47,14 +47,14 @@ function storeOf(...records: readonly DecisionRecord[]) {
 
 const idAt = (at: number, index = 0): string => proposalId(envelope(at), index);
 
-describe("the proposal that set the log's current timestamp", () => {
-  it('is found in the last decision if no clock was set back', async () => {
+describe("the search for the leader's proposal that set the replicated log's current timestamp", () => {
+  it('finds it in the last decision if no clock was set back', async () => {
     const store = storeOf(block(7, 70, 70), block(8, 80, 80));
     expect((await LogTimeOrigin.find(store)).proposal).toBe(idAt(8));
     expect(store.reads).toBe(1);
   });
 
-  it('is found with few reads in the last decision that advanced the time, if a clock was set back', async () => {
+  it('finds it with few reads in the last decision that advanced the timestamp, if a clock was set back', async () => {
     const before = Array.from({ length: 500 }, (_, index) => block(index + 1, index + 1, index + 1));
     const after = Array.from({ length: 500 }, (_, index) => block(index + 502, index % 7, 9_000));
     const store = storeOf(...before, block(501, 9_000, 9_000), ...after);
@@ -62,7 +62,7 @@ describe("the proposal that set the log's current timestamp", () => {
     expect(store.reads).toBeLessThan(15);
   });
 
-  it('is updated only when an executed batch advances the time', async () => {
+  it('updates its result only when an executed batch advances the timestamp', async () => {
     const origin = await LogTimeOrigin.find(storeOf());
     expect(origin.proposal).toBeUndefined();
     const execute = (...record: Parameters<typeof block>): void => origin.onExecuted(block(...record));

@@ -7,7 +7,7 @@ const told = (promise: Promise<boolean>): { is?: boolean } => {
 };
 const turn = (): Promise<void> => new Promise((done) => setImmediate(done));
 
-it('Waiters resolves with true when the condition is met, and with false on timeout or close', async () => {
+it('a wait for a condition resolves with true when the condition is met, and with false on timeout or close', async () => {
   const waiters = new Waiters<number>();
   const [one, two, late, last] = [
     told(waiters.wait(1, 100)),

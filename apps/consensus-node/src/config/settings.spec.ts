@@ -82,14 +82,17 @@ describe('member settings', () => {
     expect(settle({ ...needed, PROFILE, ...given }).replica).toMatchObject(expected);
   });
 
-  it.each([{ PROFILE: 'edge' }, { EDGE_OPTIMIZED: 'true' }])('use the edge defaults for %p', (env) => {
-    const { local, replica } = settle({ ...needed, ...env });
-    expect(local).toMatchObject({ COMPRESSION_ENABLED: true, NATS_PING_INTERVAL_MS: 15_000 });
-    expect(replica).toMatchObject({ statusIntervalMs: 250, idleStatusIntervalMs: 500, batchSize: 100 });
-    expect(replica).not.toHaveProperty('quietAfterMs');
-    expect(settle(needed).replica).not.toHaveProperty('idleStatusIntervalMs');
-    expect(settle({ ...needed, ...env, COMPRESSION_ENABLED: 'false' }).local.COMPRESSION_ENABLED).toBe(false);
-  });
+  it.each([{ PROFILE: 'edge' }, { EDGE_OPTIMIZED: 'true' }])(
+    'use the defaults for small (edge) devices for %p',
+    (env) => {
+      const { local, replica } = settle({ ...needed, ...env });
+      expect(local).toMatchObject({ COMPRESSION_ENABLED: true, NATS_PING_INTERVAL_MS: 15_000 });
+      expect(replica).toMatchObject({ statusIntervalMs: 250, idleStatusIntervalMs: 500, batchSize: 100 });
+      expect(replica).not.toHaveProperty('quietAfterMs');
+      expect(settle(needed).replica).not.toHaveProperty('idleStatusIntervalMs');
+      expect(settle({ ...needed, ...env, COMPRESSION_ENABLED: 'false' }).local.COMPRESSION_ENABLED).toBe(false);
+    },
+  );
 
   it('let a profile override EDGE_OPTIMIZED, and keep idle heartbeats below a third of the phase timeout', () => {
     const { local, replica } = settle({ ...needed, EDGE_OPTIMIZED: 'true', PROFILE: 'low-latency' });

@@ -4,7 +4,7 @@ import { FakeMember, MEMBER_KEYS, OPERATOR } from '../testing/fake-member';
 
 const suite = signatureSuite('ed25519');
 
-describe("an orchestrator's rate limit", () => {
+describe('the client rate limit that the threat response service imposes', () => {
   it('does not apply to requests signed by an operator or a member', async () => {
     const member = new FakeMember();
     const { table } = member.committee;

@@ -46,7 +46,7 @@ describe('timeout jitter', () => {
   });
 });
 
-describe('the probation of an isolated member', () => {
+describe('the waiting period before a member isolated for misbehaviour may be readmitted', () => {
   let now = 0;
   const clock = new IsolationClock(() => now);
   const committee = new Committee(table, nativeHash);

@@ -71,7 +71,7 @@ describe('the consensus demo', () => {
     [{ byzantine_count: -1 }, 'byzantine_count'],
     [{ strategy: 'nonsense' }, 'strategy'],
     [{ seed: 4294967296 }, 'seed'],
-  ])('rejects %j', (query, field) => {
+  ])('rejects the invalid parameters %j', (query, field) => {
     expect(demoQuery.safeParse(query).error?.issues.map(({ path }) => path[0])).toEqual([field]);
   });
 });
@@ -81,7 +81,7 @@ class FakeThread extends EventEmitter implements DemoThread {
   readonly terminate = jest.fn();
 }
 
-describe('DemoRunner', () => {
+describe('the queue that runs consensus demos in a worker thread', () => {
   let threads: FakeThread[];
   const stage = (runMaxMs?: number, restTimes = 0): DemoRunner => {
     const start = (): FakeThread => {

@@ -6,7 +6,7 @@ import { Committee, createEpochTable, nodeId } from '@concordat/protocol';
 import { MemberKeys } from './member-keys';
 import { type KeyLocation } from './voting-state';
 
-describe('member key rotation', () => {
+describe("rotation of a member's signing key to a prepared next key", () => {
   let folder: string;
   let key: StoredKey;
   let nextFile: string;
@@ -25,7 +25,7 @@ describe('member key rotation', () => {
   const naming = (node: string, publicKey: Uint8Array): Committee =>
     new Committee(createEpochTable({ members: [{ nodeId: nodeId(node), publicKey }] }), nativeHash);
 
-  it('uses the key in the member table, and adopts a newly created next key once, before its use', () => {
+  it('signs with the key in the member table, and binds a newly created next key to the data directory once, before its use', () => {
     const both = keys();
     both.useWith(adopt);
     const next = createKeyFile(nextFile, 'ed25519');
@@ -38,13 +38,13 @@ describe('member key rotation', () => {
     expect(both.in(naming('n2', key.publicKey))).toBeUndefined();
   });
 
-  it('adopts a next key that already exists at startup', () => {
+  it('binds a next key that already exists at startup to the data directory', () => {
     createKeyFile(nextFile, 'ed25519');
     keys().useWith(adopt);
     expect(adopted).toHaveLength(1);
   });
 
-  it('does not use a next key whose adoption failed', () => {
+  it('does not use a next key that could not be bound to the data directory', () => {
     const next = createKeyFile(nextFile, 'ed25519');
     const both = keys();
     expect(() =>

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { digest } from '@concordat/protocol';
 import { type KeyLocation, type VotingIdentity, VotingState, VotingStateError } from './voting-state';
 
-describe('the binding of a signing key to its data directory', () => {
+describe("the binding of a member's signing key to one data directory (prevents double voting after data loss)", () => {
   let folder: string;
   let identity: VotingIdentity;
 

@@ -174,7 +174,7 @@ describe('the JetStream stream of decisions', () => {
   );
 });
 
-it('rarelyWhileQuiet allows a stream check under load, after a reconnect, and every twelfth time when idle', () => {
+it('the periodic check of the JetStream decision stream runs under load and after a reconnect, but only every twelfth time when idle', () => {
   let turn = 0;
   const isDue = rarelyWhileQuiet(
     () => turn >= 2,

@@ -187,7 +187,7 @@ describe('key watches on a WebSocket connection', () => {
     expect(scene.revisions(1)).toEqual([]);
   });
 
-  it('are limited to 32, and share one waiter slot until the connection closes', async () => {
+  it("are limited to 32, and together count as one waiting request toward the member's limit until the connection closes", async () => {
     const until = jest.spyOn(scene.member.shared, 'until');
     for (let count = 0; count < WATCHES_MAX; count++) scene.watch();
     expect(() => scene.watch()).toThrow('one connection may have at most 32 watches');

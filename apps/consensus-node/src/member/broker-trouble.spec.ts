@@ -18,7 +18,7 @@ it.each<[string, Partial<Progress>, string | undefined]>([
   ],
   ['"stalled" for a member with pending work and no progress', { hasWork: true, isWorkReported: true }, 'stalled'],
   ['the state "reported" if only peers have pending work', { isWorkReported: true }, 'reported'],
-])('troubleOf reports %s', (_, progress, trouble) => {
+])('the check for message broker problems reports %s', (_, progress, trouble) => {
   expect(troubleOf({ ...IDLE, ...progress })).toBe(trouble);
 });
 
@@ -27,6 +27,6 @@ it.each<[string, Record<string, string[]>, number[]]>([
   ['a larger connected group beats the tie-break server', { a: ['a'], b: ['b', 'c'], c: ['b', 'c'] }, [1.5, 2, 2]],
   ['the tie-break server wins between groups of equal size', { a: ['a'], b: ['b'] }, [1.5, 1]],
   ['a server that drops votes ranks lowest', { a: [], b: ['b'] }, [0, 1]],
-])('scoreLinks ranks NATS servers: %s', (_, links, scores) => {
+])('ranking NATS servers by connectivity, to choose one to connect to: %s', (_, links, scores) => {
   expect([...scoreLinks(new Map(Object.entries(links)), 'a').values()]).toEqual(scores);
 });

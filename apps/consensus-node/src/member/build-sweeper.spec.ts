@@ -3,7 +3,7 @@ import { Committee, utf8Text } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { buildSweeper } from './build-sweeper';
 
-describe('cleanup of a full client table', () => {
+describe('triggering the eviction of old entries when the replicated table of known clients is full', () => {
   /** Returns the requests that a member with the given protocol version submits within five seconds. */
   function orderedBy(protocol: number, changed: Partial<FakeMember> = {}): string[][] {
     const member = new FakeMember();

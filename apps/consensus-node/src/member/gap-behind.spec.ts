@@ -26,26 +26,29 @@ describe('recovery from a crash after a state transfer, with a later decision on
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it.each(['decisions', 'a state'])('resumes at the old sequence, and can catch up with %s', async (how) => {
-    const before = await DecisionStore.open({ folder, hash: nativeHash });
-    const port = new StoredDecisions(before);
-    for (const at of [1, 2]) port.append(blockOf(at, view(0)), []);
-    port.appendGap(sequence(3), sequence(8));
-    port.append(blockOf(9, view(0)), []);
-    await before.close();
-    const decisions = await DecisionStore.open({ folder, hash: nativeHash });
-    try {
-      const voteLog = { takeRecords: () => [], tornTail: false };
-      const member = { genesis: createEpochTable({ members }), memberIndexOf: () => memberIndex(0) };
-      const { recovered } = await recoverFolder({ voteLog, decisions }, member);
-      const next = sequence(recovered.decided.length + 1);
-      expect(next).toBe(3);
-      const after = new StoredDecisions(decisions);
-      if (how === 'decisions') after.append(blockOf(next, view(0)), []);
-      else after.appendGap(next, sequence(16));
-      expect(decisions.lastSequence).toBe(how === 'decisions' ? 3 : 16);
-    } finally {
-      await decisions.close();
-    }
-  });
+  it.each(['decisions', 'a state'])(
+    'resumes at the sequence number from before the transfer, and can catch up by fetching %s',
+    async (how) => {
+      const before = await DecisionStore.open({ folder, hash: nativeHash });
+      const port = new StoredDecisions(before);
+      for (const at of [1, 2]) port.append(blockOf(at, view(0)), []);
+      port.appendGap(sequence(3), sequence(8));
+      port.append(blockOf(9, view(0)), []);
+      await before.close();
+      const decisions = await DecisionStore.open({ folder, hash: nativeHash });
+      try {
+        const voteLog = { takeRecords: () => [], tornTail: false };
+        const member = { genesis: createEpochTable({ members }), memberIndexOf: () => memberIndex(0) };
+        const { recovered } = await recoverFolder({ voteLog, decisions }, member);
+        const next = sequence(recovered.decided.length + 1);
+        expect(next).toBe(3);
+        const after = new StoredDecisions(decisions);
+        if (how === 'decisions') after.append(blockOf(next, view(0)), []);
+        else after.appendGap(next, sequence(16));
+        expect(decisions.lastSequence).toBe(how === 'decisions' ? 3 : 16);
+      } finally {
+        await decisions.close();
+      }
+    },
+  );
 });

@@ -23,7 +23,7 @@ async function watched(reachable: readonly number[], response: string | undefine
   return member;
 }
 
-describe('GenesisWatch', () => {
+describe('detection of peers that run with a different genesis file', () => {
   it('suspects the local genesis if most peers report a different one', async () => {
     expect(explainUnready(await watched([], OTHER))[1]).toMatch(/reported by n0, n2, n3, .* first on n1$/);
   });
@@ -40,7 +40,7 @@ describe('GenesisWatch', () => {
   });
 
   it.each([JSON.stringify({ swarm_id: new FakeMember().swarmId }), '{}', '{"swarm_id":"x"}', 'null', '{', undefined])(
-    'reports no problem for the response %s',
+    'reports no mismatch for a matching, malformed or missing peer response: %s',
     async (response) => expect((await watched([0, 2], response)).problems()).toEqual([]),
   );
 

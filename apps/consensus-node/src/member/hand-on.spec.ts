@@ -2,7 +2,7 @@ import { type MemberIndex, type View } from '@concordat/protocol';
 import { FakeMember } from '../testing/fake-member';
 import { Regroup } from './hand-on';
 
-describe('a leader whose view only one member has left', () => {
+describe('a leader that may step down voluntarily when a single member requests a view change', () => {
   const asked = { asking: [2 as MemberIndex], poolEnvelopes: 0 };
 
   function regroup(state: object, swarm: object = {}): (nowMs: number) => boolean {
@@ -25,7 +25,7 @@ describe('a leader whose view only one member has left', () => {
     expect([0, 1_999, 2_000, 2_100, 31_999, 32_000].map(isDue)).toEqual([false, false, true, false, false, true]);
   });
 
-  it('keeps a new view for 30 s, so that one member cannot choose the leader by repeated requests', () => {
+  it('stays leader of a new view for 30 s, so that one member cannot choose the leader by repeated requests', () => {
     const member = new FakeMember();
     const its = { ...member.state(), leader: member.self, ...asked };
     let [nowMs, view] = [0, 7 as View];

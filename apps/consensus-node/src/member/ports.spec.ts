@@ -16,7 +16,7 @@ import { BusNetwork } from './network-port';
 import { StoredDecisions, type StoreOfDecisions } from './storage-ports';
 import { failStop } from './upkeep';
 
-describe('BusNetwork', () => {
+describe("a member's network adapter for NATS", () => {
   const bytes = Uint8Array.of(1);
   const head = { epoch: 0, sender: 1, view: 0, sequence: 1, digest: ZERO_DIGEST, signature: new Uint8Array(64) };
   const prePrepare = { ...head, kind: 'prePrepare', batch: undefined } as Signed;
@@ -68,7 +68,7 @@ describe('BusNetwork', () => {
     expect(sent).toEqual([Uint8Array.of(9), Uint8Array.of(9), encodeMessage(commit)]);
   });
 
-  it('bounds its subject cache, because observers can choose any node id', () => {
+  it('bounds its subject cache, because non-voting nodes can choose any node id', () => {
     const { network } = busThat(() => true);
     for (let i = 0; i < 40_000; i++) network.send(nodeId(`stranger-${i}`), commit);
     const { names } = network as unknown as { names: Map<string, string> };
@@ -98,16 +98,19 @@ describe('BusNetwork', () => {
     expect(heard).toEqual([Uint8Array.of(2, 3)]);
   });
 
-  it.each([new PayloadTooLargeError(2, 1), new BusClosedError('closed')])('does not throw for %s', (error) => {
-    const { network, unsendable } = busThat(() => {
-      throw error;
-    });
-    expect(() => network.broadcast(batch)).not.toThrow();
-    expect(unsendable).toEqual(['batch']);
-  });
+  it.each([new PayloadTooLargeError(2, 1), new BusClosedError('closed')])(
+    'reports a message as unsendable instead of throwing when publishing fails with %s',
+    (error) => {
+      const { network, unsendable } = busThat(() => {
+        throw error;
+      });
+      expect(() => network.broadcast(batch)).not.toThrow();
+      expect(unsendable).toEqual(['batch']);
+    },
+  );
 });
 
-describe('StoredDecisions', () => {
+describe('the write queue of the on-disk decision store', () => {
   const block = (sequence: number): CommittedBlock =>
     ({ sequence, certificate: { view: 3 }, outcomes: new Uint8Array(0) }) as unknown as CommittedBlock;
 
@@ -191,7 +194,7 @@ describe('StoredDecisions', () => {
   });
 });
 
-describe('failStop', () => {
+describe('the fail-stop error handler', () => {
   it('halts the member on a storage failure, but not on other errors', async () => {
     const halts: string[] = [];
     const fail = (error: Error): Promise<unknown> =>

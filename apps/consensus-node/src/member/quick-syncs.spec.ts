@@ -28,7 +28,7 @@ function disk() {
   return { sync, ways, fail: (error: Error) => (failure = error) };
 }
 
-describe('GROUP_COMMIT=auto', () => {
+describe('automatic choice of the fsync mode (GROUP_COMMIT=auto)', () => {
   it('switches to blocking fsync only after the disk has proven fast', () => {
     const ways = disk().ways(10, 0.3);
     expect([ways[0], ways[9]]).toEqual(['beside', 'blocking']);

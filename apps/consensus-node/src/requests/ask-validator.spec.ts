@@ -5,7 +5,7 @@ import { askValidator } from './ask-validator';
 
 const json = (value: unknown): Uint8Array => asciiBytes(JSON.stringify(value));
 
-describe('a request to the validator service', () => {
+describe("a member's request to the external message validation service (validator)", () => {
   const sent: [subject: string, payload: string][] = [];
   let reply: BusReply | Error = { bytes: json({ verdict: 'valid' }) };
   const ask = askValidator(

@@ -43,7 +43,7 @@ const envelopeOf = (firstNonce: bigint, count: number): Authentic => {
   return assembleEnvelope(nativeHash, body, encodeEnvelopeBody(body), new Uint8Array(64)) as Authentic;
 };
 
-describe("the first request nonce of a member's gateway", () => {
+describe('the first nonce that a member uses to sign requests for clients without a key', () => {
   it('is 1 for a member that still has its genesis key', () => {
     expect(firstGatewayNumber(gateway('n1', 1), NOW)).toBe(1n);
   });

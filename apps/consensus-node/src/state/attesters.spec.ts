@@ -45,7 +45,7 @@ function createSwarm(silent: readonly string[] = []) {
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
-describe('result signatures requested from peers before the decision', () => {
+describe("peers' signatures on a request's result, requested before consensus finishes", () => {
   it('start their timeout only after the decision', async () => {
     const { attesters, asked } = createSwarm(['n2']);
     const early = attesters.askEarly(QUESTION);
@@ -57,13 +57,16 @@ describe('result signatures requested from peers before the decision', () => {
     expect((await gathering)?.attestations).toMatchObject([{ node_id: 'n1' }, { node_id: 'n3' }]);
   });
 
-  it.each(['n2', 'n2b'])("are discarded if the signer's key is then replaced by a new key of %s", async (name) => {
-    const { attesters, replaceN2, signatureOf } = createSwarm(['n0', 'n3']);
-    const early = attesters.askEarly(QUESTION);
-    replaceN2(name);
-    const attested = await attesters.gather(QUESTION, ANSWER, early);
-    expect(attested?.attestations).toEqual([signatureOf('n1'), signatureOf(name)]);
-  });
+  it.each(['n2', 'n2b'])(
+    'are discarded if the signer n2 is then replaced by a member with a new key and the id %s',
+    async (name) => {
+      const { attesters, replaceN2, signatureOf } = createSwarm(['n0', 'n3']);
+      const early = attesters.askEarly(QUESTION);
+      replaceN2(name);
+      const attested = await attesters.gather(QUESTION, ANSWER, early);
+      expect(attested?.attestations).toEqual([signatureOf('n1'), signatureOf(name)]);
+    },
+  );
 
   it('are limited in number, and the rest are requested after execution', async () => {
     const { attesters, asked } = createSwarm();

@@ -5,7 +5,7 @@ import { FakeMember } from '../testing/fake-member';
 
 const NONCE = digest('7'.repeat(64));
 
-describe('a member that is asked to confirm its epoch', () => {
+describe('a member that is asked to prove that its membership epoch is still current', () => {
   let member: FakeMember;
   beforeEach(() => {
     member = new FakeMember();

@@ -4,7 +4,7 @@ import { encodeStateRequest, type Result, type StateRequest } from '@concordat/s
 import { FakeMember } from '../testing/fake-member';
 import { RecentResults } from './recent-results';
 
-describe("a member's lease timers and state waiters", () => {
+describe("a member's lease expiry timers and requests that wait for a state revision", () => {
   let member: FakeMember;
   beforeEach(() => {
     jest.useFakeTimers();

@@ -84,13 +84,13 @@ describe('a member that coordinates quorum reads', () => {
     [{ n2: 'refuses', n3: 'refuses' }, 0],
     [{ n2: 'lies', n3: 'silent' }, 50],
     [{ n2: 'silent', n3: 'silent' }, 1_000],
-  ] as const)('gives up with the faults %j after %i ms', async (faults, ms) => {
+  ] as const)('reports no read quorum when the faulty members are %j, after %i ms', async (faults, ms) => {
     member.sharing.faults = faults;
     expect(await after(ms, read(2))).toBeUndefined();
     expect(member.readers.counted).toEqual({ ok: 0, no_quorum: 2 });
   });
 
-  it('batches concurrent reads into shared rounds, within the size limits', async () => {
+  it('batches concurrent reads into shared requests to its peers, within the size limits', async () => {
     const reads = [...Array.from({ length: READ_BOUNDS.questions + 2 }, () => read()), read(READ_BOUNDS.reads)];
     await after(0, Promise.all(reads));
     expect(rounds()).toEqual([READ_BOUNDS.questions, 2, 1]);

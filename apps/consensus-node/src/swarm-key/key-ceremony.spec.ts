@@ -30,7 +30,7 @@ async function finished(n = 4): Promise<KeySwarm> {
   return swarm;
 }
 
-describe('distributed key generation', () => {
+describe("distributed key generation from dealings (members' secret-sharing contributions)", () => {
   it('completes with f + 1 dealings and a quorum of signatures on the public key', async () => {
     const swarm = await finished();
     expect(swarm.agreement.dealings.map(({ dealer }) => dealer)).toEqual([0, 1]);

@@ -1,6 +1,6 @@
 import { FastPathShare } from './fast-path-share';
 
-it('FastPathShare is the fast-path fraction of the last 100 decisions, and undefined before the first', () => {
+it('the fast-path metric is the fraction of the last 100 decisions that needed only one voting round, and undefined before the first decision', () => {
   const share = new FastPathShare();
   expect(share.value).toBeUndefined();
   share.onDecided({});

@@ -78,16 +78,16 @@ const rows: readonly { name: string; events: readonly Event[]; measured: readonl
   },
 ];
 
-it.each(rows)('PhaseClock $name', ({ events, measured, underWay }) =>
+it.each(rows)('the timer for consensus phase latency $name', ({ events, measured, underWay }) =>
   expect(run(events)).toEqual({ measured, underWay }),
 );
 
-it('PhaseClock tracks at most 4,096 undecided sequences', () => {
+it('the timer for consensus phase latency tracks at most 4,096 undecided sequences', () => {
   const votes = Array.from({ length: 5_000 }, (_, index): Event => [index, 'prepare', index + 1]);
   expect(run(votes).underWay).toBe(4_096);
 });
 
-it('PhaseClock ends the prepare phase at a fast-path decision', () => {
+it('the timer for consensus phase latency ends the prepare phase at a fast-path decision', () => {
   const times = [10, 14];
   const clock = new PhaseClock({ phaseSeconds: { observe: () => undefined } as never }, () => times.shift()!);
   clock.onVote('prepare', 1);

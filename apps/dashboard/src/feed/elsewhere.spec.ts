@@ -4,13 +4,13 @@ import { linkedTicket } from './views';
 const sample = { at: 1, rate: 2, latencyMs: null, givenUp: 0 };
 const hash = (carried: unknown): string => `#carry=${encodeURIComponent(JSON.stringify(carried))}`;
 
-describe('page state passed in the URL on failover to another server', () => {
+describe('dashboard state passed in the URL on failover to another server', () => {
   it('includes the chart samples and the colour theme', () => {
     const carried = { from: 'node-0', theme: 'dark', history: { samples: [sample], last: { at: 1, total: 9 } } };
     expect(takeCarried(hash(carried))).toEqual({ ...carried, history: { samples: [sample] } });
   });
 
-  it('includes the open ticket', () => {
+  it('includes the ticket that the user is viewing', () => {
     const address = { search: '', hash: '#ticket=7', replace: (url: string) => (address.hash = new URL(url).hash) };
     Object.assign(globalThis, { location: address });
     moveTo('http://other.test', { from: 'node-0', theme: 'dark', history: { samples: [] } });

@@ -1,6 +1,6 @@
 import { poll } from './poll';
 
-describe('polling', () => {
+describe("the dashboard's polling of the server", () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 
@@ -25,7 +25,7 @@ describe('polling', () => {
     expect(scene).toMatchObject({ asked: 3, heard: [1, 'Error: no', 3] });
   });
 
-  it('pauses while the page is hidden', async () => {
+  it('pauses while the browser tab is hidden', async () => {
     const { scene, stop } = polling((count) => Promise.resolve(count));
     scene.isHidden = true;
     await jest.advanceTimersByTimeAsync(5_000);

@@ -6,7 +6,7 @@ import { Store } from './store';
 jest.mock('./requests');
 jest.mock('./live-stream');
 
-describe("the live page after the browser's clock is set back", () => {
+describe("the live dashboard after the browser's clock is set back", () => {
   let store: Store;
 
   // Simulate ten decisions per second. Then leave one proposal pending and set the clock back.

@@ -8,10 +8,13 @@ it.each([
   [6, ['a'], ['b', 'c', 'd', 'e', 'f'], 'b, c, d, e and f'],
   [2, ['node-0'], ['a', 'b', 'node-1'], 'a and b, or a quorum of members (missing: node-1)'],
   [1, ['node-0'], ['node-1'], 'a quorum of members (missing: node-1)'],
-])('lists the missing approvers for threshold %i and approvals by %j', (threshold, approved, missing, text) => {
-  expect(missingText({ threshold, approvals: approved.map(signer), missing: missing.map(signer) })).toBe(text);
-});
+])(
+  'the dashboard lists who can still approve a pending administrative action that needs %i operator(s) and is approved by %j',
+  (threshold, approved, missing, text) => {
+    expect(missingText({ threshold, approvals: approved.map(signer), missing: missing.map(signer) })).toBe(text);
+  },
+);
 
-it('explains that each operator can act alone if the approval threshold is 1', () => {
+it('the dashboard explains that each operator can act alone if only one approval is required', () => {
   expect(thresholdText(1, 3)).toContain('each of the 3 operators can act alone');
 });

@@ -4,7 +4,7 @@ import { faultMargin } from './fault-margin';
 const down = { state: 'unreachable', total_decisions: null } as const;
 const liar = { state: 'byzantine', isolated: true, weight: 0 } as const;
 
-describe('faultMargin', () => {
+describe("the cluster's remaining fault tolerance, as the dashboard computes it", () => {
   it.each([
     { name: 'tolerates one failure among four members', status: swarm(4), spare: 1, missing: 0, needed: [] },
     { name: 'tolerates two failures among seven members', status: swarm(7), spare: 2, missing: 0, needed: [] },

@@ -24,13 +24,16 @@ describe('display formatting', () => {
     [{ state: 'unreachable' }, 'down', 'unreachable'],
     [{ state: 'byzantine' }, 'proven', 'proven Byzantine'],
     [{ isolated: true }, 'proven', 'proven Byzantine'],
-  ] as const)('shows a member with the status %j as %s', (change, kind, label) => {
-    const [node] = swarm(1, { 0: change }).node_statuses;
-    if (node === undefined) throw new Error('no member');
-    expect(lookOf(node, new Set())).toEqual({ kind, label });
-    // The label "suspected" replaces only the states "good" and "behind". A member with any other problem keeps that
-    // problem's label.
-    const suspected = kind === 'good' || kind === 'behind' ? 'suspected' : kind;
-    expect(lookOf(node, new Set(['node-0'])).kind).toBe(suspected);
-  });
+  ] as const)(
+    'gives a member whose status differs from a healthy one by %j the display style "%s"',
+    (change, kind, label) => {
+      const [node] = swarm(1, { 0: change }).node_statuses;
+      if (node === undefined) throw new Error('no member');
+      expect(lookOf(node, new Set())).toEqual({ kind, label });
+      // The label "suspected" replaces only the states "good" and "behind". A member with any other problem keeps that
+      // problem's label.
+      const suspected = kind === 'good' || kind === 'behind' ? 'suspected' : kind;
+      expect(lookOf(node, new Set(['node-0'])).kind).toBe(suspected);
+    },
+  );
 });

@@ -12,7 +12,7 @@ const look = (total: number, durations: readonly (number | null)[]) => ({
 });
 const NONE: History = { samples: [] };
 
-describe('chart history', () => {
+describe("the data of the dashboard's throughput and latency charts", () => {
   it('computes rate and latency from the decisions since the previous sample', () => {
     let history = withSample(NONE, look(10, [900]), 1_000);
     expect(history.samples).toEqual([]);

@@ -1,6 +1,6 @@
 import { RUNS_MAX, runsOf, tooltipText } from './letter-runs';
 
-describe('runs of right-to-left letters', () => {
+describe('runs of right-to-left letters, which could visually reorder dashboard text,', () => {
   it.each([
     ['spaces and digits', '\u05d0\u05d1 9\u05d2', ['\u05d0\u05d1', '\u05d2']],
     ['Arabic digits and punctuation', '\u0627\u0661\u06f2\u0628\u060c\u062a', ['\u0627', '\u0628', '\u062a']],

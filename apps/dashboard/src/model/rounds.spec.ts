@@ -7,7 +7,7 @@ const decided: LiveFrame = { type: 'decided', ...at, decisions: [{ proposal_id: 
 const after = (...frames: readonly LiveFrame[]): Rounds =>
   frames.reduce<Rounds>((rounds, frame, index) => withFrame(rounds, frame, index), []);
 
-describe('progress display of batches', () => {
+describe("the dashboard's display of each batch's consensus progress", () => {
   it.each([
     {
       name: "counts a proposal as the leader's vote",

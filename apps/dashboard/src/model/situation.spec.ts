@@ -7,7 +7,7 @@ const wrongClock = { state: 'wrong-clock', not_voting_because: 'its clock is 3 h
 const gone = Object.fromEntries([0, 1, 2, 3, 4, 5, 6].map((index) => [index, down]));
 const liar = { state: 'byzantine', isolated: true, weight: 0 } as const;
 
-describe('swarm status summary', () => {
+describe("the dashboard's text summary of the cluster status", () => {
   it.each([
     [
       'four healthy members',

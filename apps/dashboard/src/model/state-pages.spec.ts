@@ -8,7 +8,7 @@ const answer = {
 } as unknown as StateAnswer;
 const second = { prefix: 'a/', keys: ['a/2'], locks: ['a/k'], leases: [5] };
 
-describe('pagination of the shared state', () => {
+describe("pagination of the dashboard's key, lock and lease lists", () => {
   it('requests the items after the last item of the previous page', () => {
     expect(requestOf(BEGINNING)).toEqual({ prefix: '' });
     expect(requestOf({ ...second, keys: ['a/2', 'a/4'] })).toEqual({

@@ -1,7 +1,7 @@
 import type { Claim, StateAnswer } from './answers';
 import { bytesText, ownerText, queueText, sharesOf, timeText, valueText, visible } from './state-text';
 
-describe('formatting of the shared state', () => {
+describe("the dashboard's formatting of keys, locks and leases", () => {
   it.each([
     ['<b>größe</b> 🙂', '<b>größe</b> 🙂'],
     ['a\nb\tc', 'a\\nb\\tc'],
@@ -32,7 +32,7 @@ describe('formatting of the shared state', () => {
     [{ permits: 1, held: 1, waiting: 1 }, ''],
     [{ permits: 1, held: 1, waiting: 2 }, '1 more waiting'],
     [{ permits: 3, held: 3, waiting: 9 }, '3 of 3 permits taken, 2 more holders, 8 more waiting'],
-  ])('counts the unlisted holders and waiters of a lock with %j', (counts, text) => {
+  ])("summarizes a lock's holders and waiters beyond those shown by name, given the counts %j", (counts, text) => {
     const named = [{} as Claim];
     expect(queueText({ name: 'a', ...counts, holders: named, waiters: named })).toBe(text);
   });
@@ -44,7 +44,7 @@ describe('formatting of the shared state', () => {
     [199, 200, 99.5, '99 %, nearly full', 'care'],
     [300, 200, 100, 'full', 'bad'],
     [0, 0, 100, 'full', 'bad'],
-  ])('formats a usage of %d with a limit of %d', (used, limit, percent, percentText, tone) => {
+  ])('shows how full the store is with %d keys and a limit of %d', (used, limit, percent, percentText, tone) => {
     const answer = { usage: { bytes: 0, keys: used, leases: 0 }, limits: { bytes: 1, keys: limit, leases: 1 } };
     const [, keys] = sharesOf(answer as StateAnswer);
     expect(keys).toEqual({ title: 'Keys', percent, percentText, tone, detail: `${used} of ${limit}` });

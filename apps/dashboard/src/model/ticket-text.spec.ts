@@ -8,8 +8,8 @@ const awaited = [
 const budget = { name: 'pay', limit: 100, window_ms: 0, window_start: 0, spent: 50, reserved: 0 };
 const halt = { scope: 'all', name: '', reason: '', by: ADA, revision: 9 } as const;
 
-describe('ticket display', () => {
-  it('offers voting only to a pending approver that the policy still lists', () => {
+describe("the dashboard's display of approval tickets", () => {
+  it('offers voting only to an approver who has not voted yet and whom the approval policy still lists', () => {
     expect([ADA, BOB, EVE, undefined].map((id) => mayVote({ awaited }, id))).toEqual([true, false, false, false]);
   });
 
@@ -30,7 +30,7 @@ describe('ticket display', () => {
       countedText({ id: 5, state: 'refused', reason: 'too few approve' }),
       'Your vote is counted. Ticket 5 is refused: too few approve.',
     ],
-  ])('produces the text %j', (text, expected) => {
+  ])('describes an approver list, approval rule, deadline or status as %j', (text, expected) => {
     expect(text).toBe(expected);
   });
 

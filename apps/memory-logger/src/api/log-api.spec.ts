@@ -17,7 +17,7 @@ const identity = {
 const open = (): Promise<AuditLogFiles> =>
   AuditLogFiles.open({ folder, hash: nativeHash, key: new Uint8Array(32).fill(7) });
 
-it('never signs two different Merkle roots for one log size, even if a power loss drops an entry', async () => {
+it('the audit logger never signs two different Merkle roots for one log size, even if a power loss drops an entry', async () => {
   for (const through of [2, 3]) {
     const files = await open();
     if (files.durableSize === 0) files.append({ kind: 'gap', from: 1, through: 1 }, 0, false);
@@ -32,7 +32,7 @@ it('never signs two different Merkle roots for one log size, even if a power los
   }
 });
 
-it('returns an empty page at the end of the log, and FUTURE_CURSOR beyond the end', async () => {
+it('a paginated read of the audit log returns no entries at the end of the log, and the error FUTURE_CURSOR beyond the end', async () => {
   const files = await open();
   files.append({ kind: 'gap', from: 4, through: 4 }, 0, false);
   await files.flush();

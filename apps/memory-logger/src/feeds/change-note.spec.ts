@@ -12,8 +12,8 @@ it.each([
     { kind: 'state', request: { ...put, value: 'secret' } },
     { kind: 'state', request: put },
   ],
-  ['the approvers of a large change', null, null],
-])('the audit log records %s', (_, change, logged) => {
+  ['the approvers even if the action is too large to include', null, null],
+])('for an administrative action approved by operators, the audit log records %s', (_, change, logged) => {
   const note = changeNoteOf({ kind: 'terms', key: '', revision: 3, value: JSON.stringify({ ...record, change }) });
   expect(ticketNoteIn(ticketEvent(note))).toEqual({ about: 'change', ...record, change: logged });
 });

@@ -81,7 +81,7 @@ const logged = (at: number, batch: Digest | string): LogEvent => ({
   ...{ epoch: 0, sequence: at, view: 0, batch, time: 1_000 + at },
 });
 
-it('logs certified decisions, and skips batches that contain only audit log heads', async () => {
+it('the audit logger logs certified decisions, and skips batches that contain only checkpoints of the audit log itself', async () => {
   const [first, head, last] = [decided(1), decided(2, 'log_head'), decided(3)];
   const { feed, events } = feedOf({ '': told([first, head, last]) });
   expect(await feed.pull()).toBe(true);
@@ -93,33 +93,33 @@ it.each([
   ['too few members signed', [decided(1, 'general', [0, 1])], /decision 1: commits/],
   ['a sequence is skipped', [decided(1), decided(3)], 'requested decision 2, but received 3'],
   ['the certificate is missing', [{}], /decision 1: /],
-])("rejects a member's decisions if %s", async (_, decisions, reason) => {
+])("the audit logger rejects a member's decisions if %s", async (_, decisions, reason) => {
   const { feed, events, failures } = feedOf({ '': told(decisions) });
   await feed.pull();
   expect(failures[0]).toMatch(reason);
   expect(events).toHaveLength(decisions.length - 1);
 });
 
-it('fetches a decision from other members if the first member lacks it', async () => {
+it('the audit logger fetches a decision from other members if the first member lacks it', async () => {
   const { feed, events } = feedOf({ '': told([], 9, 5), n2: told([decided(1)]), n1: told([], 9, 5) });
   expect(await feed.pull()).toBe(true);
   expect(events).toHaveLength(1);
 });
 
-it('fetches a decision from the next member after an invalid response', async () => {
+it('the audit logger fetches a decision from the next member after an invalid response', async () => {
   const { feed, events } = feedOf({ '': told([], 9, 5), n0: told([{}]), n1: told([decided(1)]) });
   await feed.pull();
   expect(events).toHaveLength(1);
 });
 
-it('logs a gap and continues once all members report that they lack the decisions', async () => {
+it('the audit logger logs a gap and continues once all members report that they lack the decisions', async () => {
   const later = told([], 9, 5);
   const { feed, events, failures } = feedOf({ '': later, n0: told([], 9, 999), n1: later, n2: later, n3: later });
   await feed.pull();
   expect([events, feed.settled, failures]).toEqual([[{ kind: 'gap', from: 1, through: 4 }], 4, []]);
 });
 
-it('waits 30 s for an unresponsive member before it logs a gap', async () => {
+it('the audit logger waits 30 s for an unresponsive member before it logs a gap', async () => {
   const later = told([], 9, 5);
   const { feed, events, clock } = feedOf({ '': later, n0: later, n1: later, n2: later });
   for (clock.ms = 0; clock.ms < 30_000; clock.ms += 10_000) await feed.pull();
@@ -128,18 +128,18 @@ it('waits 30 s for an unresponsive member before it logs a gap', async () => {
   expect(events).toEqual([{ kind: 'gap', from: 1, through: 4 }]);
 });
 
-it('logs no gap if only one member claims that the decisions are pruned', async () => {
+it('the audit logger logs no gap if only one member claims that the decisions are pruned', async () => {
   const { feed, events, failures } = feedOf({ '': told([], 9, 999), n0: told([], 9, 999), n1: told([], 0) });
   await feed.pull();
   expect([events, failures]).toEqual([[], ['2 of 4 members responded, and none of them has decision 1']]);
 });
 
-it('logs nothing while there are no new decisions', async () => {
+it('the audit logger logs nothing while there are no new decisions', async () => {
   const { feed, events, failures } = feedOf({ '': told([], 8) }, 9);
   expect([await feed.pull(), events, failures]).toEqual([false, [], []]);
 });
 
-it('logs no gap for a decision that a slow member still has', async () => {
+it('the audit logger logs no gap for a decision that a slow member still has', async () => {
   // n0 and n1 joined later, and never stored the first decision.
   const answers: Record<string, Told> = { '': told([], 9, 5), n0: told([], 9, 5), n1: told([], 9, 5) };
   const { feed, events } = feedOf(answers);
@@ -149,7 +149,7 @@ it('logs no gap for a decision that a slow member still has', async () => {
   expect(events).toEqual([logged(1, decided(1).batch_digest)]);
 });
 
-it('logs no gap after a restart for batches that were deliberately skipped', async () => {
+it('the audit logger logs no gap after a restart for batches that were deliberately skipped', async () => {
   const first = feedOf({ '': told([decided(1), decided(2, 'log_head'), decided(3, 'log_head')], 3) });
   await first.feed.pull();
   expect(first.feed.settled).toBe(3);

@@ -27,14 +27,14 @@ function searchAmong(records: Readonly<Record<string, readonly string[]>>) {
   return { search: new ProofSearch({ ask, threats, members: () => Object.keys(records) }), asked, heard };
 }
 
-it('queries the members for evidence in turn, and fetches each proof once', async () => {
+it('the audit logger queries the members for proofs of misbehaviour in turn, and fetches each proof once', async () => {
   const { search, asked, heard } = searchAmong({ n0: ['n2', 'n3'], n1: ['n3'], n2: [] });
   expect([await search.askNext(), await search.askNext(), await search.askNext()]).toEqual([true, false, false]);
   expect(heard).toEqual(['n2', 'n3']);
   expect(asked).toEqual(['n0 list', 'n0 n2', 'n0 list', 'n0 n3', 'n1 list', 'n2 list']);
 });
 
-it('moves on to the next member if one member lists too many proofs', async () => {
+it('the audit logger moves on to the next member if one member lists too many proofs of misbehaviour', async () => {
   const endless = Array.from({ length: 100 }, (_, at) => `x${at}`);
   const { search, heard } = searchAmong({ n0: endless, n1: ['n0'] });
   await search.askNext();

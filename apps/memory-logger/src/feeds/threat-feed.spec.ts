@@ -57,7 +57,7 @@ const appointment = appoint(
 );
 const said = (note: object): Uint8Array => utf8Bytes(JSON.stringify(note));
 
-it("logs an appointed guard's threat report unchanged, and rejects a replay", () => {
+it("the audit logger logs an authorized monitoring service's threat report unchanged, and rejects a replay", () => {
   const { feed, logged, refused } = feedOf();
   const note = new NoteWriter(SWARM, guard, () => NOW, appointment).write('threat', threat);
   for (const _ of [1, 2]) feed.onMessage(said(note), 'bft.s.threat.monitor.report');
@@ -73,13 +73,13 @@ it.each([
     'the appointment is for a different key',
   ],
   [
-    'a threat report sent on the subject for responses',
+    'a threat report sent on the NATS subject for countermeasure reports',
     said(new NoteWriter(SWARM, guard, () => NOW, appointment).write('threat', threat)),
     'response',
     'kind must be response',
   ],
   [
-    'a threat report of a guard without an appointment',
+    'a threat report of a monitoring service that no operator has authorized',
     said(new NoteWriter(SWARM, guard, () => NOW).write('threat', threat)),
     'report',
     'not signed by an operator of this swarm or by an appointed guard',
@@ -96,13 +96,13 @@ it.each([
     'signature is invalid',
   ],
   ['a malformed message', utf8Bytes('{'), 'report', 'must be an object'],
-])('does not log %s', (_, bytes, kind, reason) => {
+])('the audit logger does not log %s', (_, bytes, kind, reason) => {
   const { feed, logged, refused } = feedOf();
   feed.onMessage(bytes, `bft.s.threat.monitor.${kind}`);
   expect([logged, refused]).toEqual([[], [expect.stringContaining(reason)]]);
 });
 
-it('logs valid evidence once, also across a restart, and rejects invalid evidence', async () => {
+it('the audit logger logs valid evidence once, also across a restart, and rejects invalid evidence', async () => {
   const golden = (library: string, name: string): Record<string, unknown> =>
     JSON.parse(readFileSync(join(__dirname, `../../../../libs/${library}/golden/${name}.json`), 'utf8')) as never;
   const genesis = genesisFromJson(golden('core/protocol', 'genesis')['fields']);
@@ -123,7 +123,7 @@ it('logs valid evidence once, also across a restart, and rejects invalid evidenc
   expect(restarted.logged).toEqual([]);
 });
 
-it('rate-limits each sender separately', () => {
+it('the audit logger rate-limits each sender separately', () => {
   let now = 0;
   const budget = new SenderRateLimit(() => now, 100);
   expect([budget.allows('a', 60), budget.allows('a', 60), budget.allows('b', 60)]).toEqual([true, false, true]);
@@ -131,7 +131,7 @@ it('rate-limits each sender separately', () => {
   expect(budget.allows('a', 60)).toBe(true);
 });
 
-it('limits the queue of unverified evidence while newer epochs are being fetched', () => {
+it('the audit logger limits the queue of unverified evidence while newer epochs are being fetched', () => {
   const { feed, refused } = feedOf(undefined, undefined, { catchUp: () => new Promise(() => undefined) });
   for (let count = 0; count < 1_000; count++) feed.onMessage(new Uint8Array(1_000), 'bft.s.threat.anybody.evidence');
   expect(refused.length).toBeGreaterThan(900);

@@ -76,7 +76,7 @@ function begun({ protocol = 2, lie }: { protocol?: number; lie?: (after: number)
   return { swarm, feed, notes, logged, settled, failures };
 }
 
-it('logs each ticket change once and in order, and saves the last revision read', async () => {
+it('the audit logger logs each ticket change once and in order, and saves the last revision read', async () => {
   const { swarm, feed, logged, settled } = begun();
   expect([await feed.pull(), await feed.pull()]).toEqual([true, false]);
   Object.assign(swarm, { changes: [2, 4, 7].map(changeAt), revision: 9 });
@@ -84,14 +84,14 @@ it('logs each ticket change once and in order, and saves the last revision read'
   expect({ logged: logged(), settled }).toEqual({ logged: [2, 4, 7], settled: [5, 9] });
 });
 
-it('rejects ticket changes signed in an outdated epoch', async () => {
+it('the audit logger rejects ticket changes signed in an outdated epoch', async () => {
   const { swarm, feed, logged, failures } = begun();
   swarm.epoch = 1;
   expect(await feed.pull()).toBe(false);
   expect([logged(), failures.length]).toEqual([[], 1]);
 });
 
-it("logs a ticket's participants and outcome, but not its arguments or free text", async () => {
+it("the audit logger logs a ticket's participants and outcome, but not its arguments or free text", async () => {
   const { swarm, feed, notes } = begun();
   swarm.changes = [changeAt(2), { kind: 'terms', key: '~halt/all/', revision: 3, value: 'null' }];
   await feed.pull();
@@ -109,7 +109,7 @@ it.each<[string, (after: number) => object]>([
   ['returns a stale response', (after) => signed(after, after, [])],
   ['claims that the history is compacted', () => gone(4)],
   ['returns a malformed response', () => ({ revision: 'soon' })],
-])('logs the correct ticket changes although one Byzantine member %s', async (_name, lie) => {
+])('the audit logger logs the correct ticket changes although one Byzantine member %s', async (_name, lie) => {
   const { feed, logged } = begun({ lie });
   await feed.pull();
   await feed.pull();
@@ -119,21 +119,21 @@ it.each<[string, (after: number) => object]>([
 it.each<[string, (after: number) => object]>([
   ['claims a larger gap', () => gone(4)],
   ['returns a stale response', (after) => signed(after, after, [])],
-])('logs the history gap that f + 1 members confirm, although one member %s', async (_name, lie) => {
+])('the audit logger logs the history gap that f + 1 members confirm, although one member %s', async (_name, lie) => {
   const { swarm, feed, logged } = begun({ lie });
   swarm.compacted = 3;
   for (let pulls = 0; pulls < 3; pulls++) await feed.pull();
   expect(logged()).toEqual([[2, 3], 4]);
 });
 
-it('catches up with members that keep compacting their history', async () => {
+it('the audit logger catches up with members that keep compacting their history', async () => {
   const { swarm, feed, logged } = begun();
   Object.assign(swarm, { changes: [changeAt(900)], revision: 1_000, compacted: 100, onAsk: () => swarm.compacted++ });
   await feed.pull();
   expect(logged()).toEqual([[2, expect.any(Number)], 900]);
 });
 
-it('reports a failure if no member responds, and logs all changes on the retry', async () => {
+it('the audit logger reports a failure if no member responds, and logs all ticket changes on the retry', async () => {
   const { swarm, feed, logged, failures } = begun();
   swarm.onAsk = () => {
     throw new Error('away');
@@ -144,7 +144,7 @@ it('reports a failure if no member responds, and logs all changes on the retry',
   expect({ logged: logged(), failures }).toEqual({ logged: [2, 4], failures: [expect.stringContaining('no member')] });
 });
 
-it('fetches changes again if the log stopped accepting entries during the request', async () => {
+it('the audit logger fetches ticket changes again if the log stopped accepting entries during the request', async () => {
   const { swarm, feed, logged } = begun();
   swarm.onAsk = () => Number((swarm.isOpen = false));
   await feed.pull();
@@ -154,7 +154,7 @@ it('fetches changes again if the log stopped accepting entries during the reques
   expect(logged()).toEqual([2, 4]);
 });
 
-it('requests no ticket changes under protocol version 1', async () => {
+it('the audit logger requests no ticket changes under protocol version 1', async () => {
   const { swarm, feed, failures } = begun({ protocol: 1 });
   expect([await feed.pull(), swarm.asked, failures]).toEqual([false, 0, []]);
 });

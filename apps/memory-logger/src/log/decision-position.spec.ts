@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 afterEach(() => files.close());
 
-it('resumes logging after the last log entry or the saved position, whichever is later', async () => {
+it('after a restart, the audit logger resumes logging after the last log entry or the saved read position, whichever is later', async () => {
   expect(await findPosition(files)).toEqual({ next: 4, time: 3 });
   await savePosition(files, { next: 9, time: 8 });
   expect(await findPosition(files)).toEqual({ next: 9, time: 8 });
@@ -34,7 +34,7 @@ it('resumes logging after the last log entry or the saved position, whichever is
   expect(await findPosition(files)).toEqual({ next: 12, time: 8 });
 });
 
-it('resumes logging at the saved position although the last logged decision was pruned', async () => {
+it('after a restart, the audit logger resumes logging at the saved read position although the last logged decision was pruned', async () => {
   await savePosition(files, { next: 4, time: 3 });
   // Simulate a week with reports from the guards but no decisions.
   for (let at = 10; at < 20; at++) {
@@ -46,12 +46,12 @@ it('resumes logging at the saved position although the last logged decision was 
   expect(await findPosition(files)).toEqual({ next: 4, time: 3 });
 });
 
-it('ignores a saved position that lies beyond the end of a truncated log', async () => {
+it('after a restart, the audit logger ignores a saved read position that lies beyond the end of a truncated log', async () => {
   await files.setBookmark(JSON.stringify({ next: 9, time: 8, size: 5, root: batch }));
   expect(await findPosition(files)).toEqual({ next: 4, time: 3 });
 });
 
-it("ignores a saved position that was modified without the log's key", async () => {
+it("after a restart, the audit logger ignores a saved read position that was modified without the log's key", async () => {
   await savePosition(files, { next: 4, time: 3 });
   const sealed = utf8Text((await files.archive.bookmark())!);
   await files.archive.setBookmark(utf8Bytes(sealed.replace('"next":4', '"next":9')));

@@ -49,7 +49,7 @@ describe('audit log journal', () => {
   });
 });
 
-describe('audit log write gate', () => {
+describe('the gate that holds back events until the audit log may be written', () => {
   const gateOf = () => {
     const written: boolean[] = [];
     const write = (_: LogEvent, critical: boolean): void => void written.push(critical);

@@ -14,7 +14,7 @@ const signer = {
   signer: { publicKey: new Uint8Array(32), sign: (bytes: Uint8Array) => nativeHash(bytes) },
 };
 
-it('finds logged evidence both in the log files and in the archive of pruned entries', async () => {
+it('the audit logger finds logged evidence both in the log files and in the archive of pruned entries', async () => {
   const files = await AuditLogFiles.open({ folder, hash: nativeHash, key: new Uint8Array(32), segmentBytesMax: 500 });
   const ids = Array.from({ length: 9 }, (_, at) => `${at}`.repeat(64));
   for (const [at, proof] of ids.entries()) {

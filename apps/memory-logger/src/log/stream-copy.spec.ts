@@ -48,7 +48,7 @@ function copyOf(isAway: (index: number) => boolean) {
   return { memory, indexes, stored, broker };
 }
 
-it("reports the log's JetStream copy as unconfirmed after a disconnect, and resends lost entries", async () => {
+it("the audit logger reports the log's JetStream copy as unconfirmed after a disconnect, and resends lost entries", async () => {
   const { memory, indexes, stored, broker } = copyOf(() => false);
   await memory.copy();
   expect([memory.missing, indexes()]).toEqual([undefined, [0, 1, 2]]);
@@ -61,7 +61,7 @@ it("reports the log's JetStream copy as unconfirmed after a disconnect, and rese
   expect([memory.missing, indexes()]).toEqual([undefined, [0, 1, 2]]);
 });
 
-it('copies all log entries to JetStream although the broker first rejects one', async () => {
+it('the audit logger copies all log entries to JetStream although the broker first rejects one', async () => {
   let isAway = true;
   const { memory, indexes } = copyOf((index) => isAway && index === 0);
   await memory.copy();

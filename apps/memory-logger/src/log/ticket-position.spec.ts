@@ -26,7 +26,7 @@ async function write(...events: LogEvent[]): Promise<void> {
   await files.flush();
 }
 
-it('resumes ticket logging after the last ticket entry or the saved revision, whichever is later', async () => {
+it('the audit logger resumes ticket logging after the last ticket entry or the saved revision, whichever is later', async () => {
   expect(await findRevision(files)).toBe(0);
   await write(resumed(2));
   await rememberRevision(files, 7);
@@ -41,26 +41,26 @@ it('resumes ticket logging after the last ticket entry or the saved revision, wh
   expect(await findRevision(files)).toBe(20);
 });
 
-it('ignores a saved ticket revision that lies beyond the end of a truncated log', async () => {
+it('the audit logger ignores a saved ticket revision that lies beyond the end of a truncated log', async () => {
   await write(resumed(2));
   await files.setBookmark(JSON.stringify({ revision: 9, size: 5, root: 'b'.repeat(64) }), 'tickets');
   expect(await findRevision(files)).toBe(2);
 });
 
-it('does not take the ticket revision from a note of a guard named "members"', async () => {
+it('the audit logger does not take its resume position for tickets from an entry by a monitoring service that poses as the members', async () => {
   const note = { value: { about: 'gap', from: 1, through: 99 }, key: 'k', signature: 's' };
   await write(resumed(2), { kind: 'note', subject: 'response', speaker: 'members', note });
   expect(await findRevision(files)).toBe(2);
 });
 
-it('saves separate resume positions for decisions and tickets', async () => {
+it('the audit logger saves separate resume positions for decisions and tickets', async () => {
   await savePosition(files, { next: 4, time: 3 });
   await rememberRevision(files, 7);
   await write(ticketEvent({ about: 'gap', from: 8, through: 20 }));
   expect([await findPosition(files), await findRevision(files)]).toEqual([{ next: 4, time: 3 }, 20]);
 });
 
-it('writes the remaining fetched ticket changes when the log becomes full', () => {
+it('the audit logger writes the remaining fetched ticket changes when the log becomes full', () => {
   const written: LogEvent[] = [];
   const gate = new Gate(
     (event) => written.push(event),

@@ -37,7 +37,10 @@ it.each([
     ],
     seconds: [0, 0, 15, 0],
   },
-] as const)('the wait for members to confirm audit log entries $name', ({ looks, seconds }) => {
-  const log = new Unwitnessed();
-  expect(looks.map(([size, witnessed, ms]) => log.sample(size, witnessed, ms))).toEqual(seconds);
-});
+] as const)(
+  "the metric for how long audit log entries have awaited the members' confirmation $name",
+  ({ looks, seconds }) => {
+    const log = new Unwitnessed();
+    expect(looks.map(([size, witnessed, ms]) => log.sample(size, witnessed, ms))).toEqual(seconds);
+  },
+);

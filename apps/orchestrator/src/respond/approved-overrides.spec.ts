@@ -45,7 +45,7 @@ function swarmWith(history: readonly WatchedChange[], compacted = 0) {
   return { actions, start };
 }
 
-it('executes each approved operator override once, also across a restart', async () => {
+it('the threat response service executes each manual command that operators approved once, also across a restart', async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM), applied(3, RECONCILE)]);
   const first = start();
   await Promise.all([first.poll(), first.outcomeAt(3)]);
@@ -54,20 +54,20 @@ it('executes each approved operator override once, also across a restart', async
   expect(actions).toEqual(['level by a, b', 'reconcile by a, b']);
 });
 
-it('does not execute a command that is older than a minute', async () => {
+it('the threat response service does not execute a manual command that operators approved more than a minute ago', async () => {
   const overrides = swarmWith([applied(2, RECONCILE, NOW - 60_001), applied(3, RECONCILE, NOW - 60_000)]).start();
   await expect(overrides.outcomeAt(2)).rejects.toThrow('more than 60 s ago');
   expect(await overrides.outcomeAt(3)).toMatchObject({ done: true });
 });
 
-it('applies an approved protection level once, even if its history was compacted', async () => {
+it("the threat response service applies a strictness level that operators approved once, even if the approval's history was compacted", async () => {
   const { actions, start } = swarmWith([applied(2, MAXIMUM, 0)], 5);
   await start().poll();
   await start().poll();
   expect(actions).toEqual(['level by a, b']);
 });
 
-it('does nothing for a malformed command or a revision without an override', async () => {
+it('the threat response service reports an error and takes no action if an operator command is malformed or does not exist', async () => {
   const { actions, start } = swarmWith([applied(2, { kind: 'level', level: 'huge' })]);
   await expect(start().outcomeAt(2)).rejects.toThrow('must be a valid command');
   await expect(start().outcomeAt(99)).rejects.toThrow('no override of revision 99');

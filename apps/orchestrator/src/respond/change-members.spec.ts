@@ -139,7 +139,7 @@ describe("a membership change that needs the members' approval", () => {
     }
   });
 
-  it('collects new approvals if another change has used the nonce', async () => {
+  it('collects new approvals if another membership change has used the nonce', async () => {
     const first = [0, 1, 2, 3].map((member) => answerOf(member, 1));
     const { changes, handedIn } = changesOf([first, first.map((_, member) => answerOf(member, 2))], ['NONCE_USED']);
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
@@ -158,7 +158,7 @@ describe("a membership change that needs the members' approval", () => {
     expect(await changes.byConsent(isolate)).toMatchObject({ done: true });
   });
 
-  it('starts only after the previous change has finished', async () => {
+  it('starts only after the previous membership change has finished', async () => {
     const { changes, log } = changesOf([[0, 1, 2, 3].map((member) => answerOf(member, 1))]);
     await Promise.all([changes.byConsent(isolate), changes.byConsent(isolate)]);
     const once = ['asks', 'hands in', 'hands in'];

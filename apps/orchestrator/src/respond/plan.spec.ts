@@ -16,7 +16,7 @@ const suspected: SuspectedThreat = {
 };
 const proven: Threat = { ...suspected, certainty: 'proven', kind: 'equivocation', level: 'low', proofs: [] };
 
-describe('threat response planning', () => {
+describe('planning of countermeasures by protection level (configured strictness)', () => {
   it.each([
     ['minimal', 'critical', 0],
     ['standard', 'medium', 0],
@@ -28,7 +28,7 @@ describe('threat response planning', () => {
     expect(planFor({ ...suspected, level: of }, POLICIES[level], 'n0')).toHaveLength(count);
   });
 
-  it('responds to a proven threat at every protection level', () => {
+  it('plans at least one countermeasure against a proven threat at every protection level', () => {
     for (const policy of Object.values(POLICIES)) expect(planFor(proven, policy, 'n0')).not.toEqual([]);
   });
 
@@ -56,12 +56,15 @@ describe('threat response planning', () => {
     ['minimal', 'critical', []],
     ['standard', 'low', ['view-change']],
     ['enhanced', 'low', ['view-change']],
-  ] as const)('at %s protection, a slow or censoring leader with threat level %s causes %j', (level, of, planned) => {
-    for (const kind of ['slow-leader', 'censorship'] as const) {
-      expect(planFor({ ...suspected, kind, level: of }, POLICIES[level], 'n1')).toEqual(planned);
-      expect(planFor({ ...suspected, kind, level: 'low', members: [] }, POLICIES.standard, 'n1')).toEqual([]);
-    }
-  });
+  ] as const)(
+    'at %s protection, a slow or censoring leader with threat level %s gets the countermeasures %j',
+    (level, of, planned) => {
+      for (const kind of ['slow-leader', 'censorship'] as const) {
+        expect(planFor({ ...suspected, kind, level: of }, POLICIES[level], 'n1')).toEqual(planned);
+        expect(planFor({ ...suspected, kind, level: 'low', members: [] }, POLICIES.standard, 'n1')).toEqual([]);
+      }
+    },
+  );
 
   it('plans nothing for a threat that has ended', () => {
     expect(planFor({ ...suspected, level: 'critical', over: true }, POLICIES.maximum, 'n1')).toEqual([]);

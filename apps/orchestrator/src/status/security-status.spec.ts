@@ -35,6 +35,6 @@ it.each([
   expect(status.metrics).toMatchObject({ consensus_rounds: 100, view_changes: 5 });
 });
 
-it('reports no view, sequence or leader if only one member responds', () => {
+it('the security status reports no view, sequence or leader if only one member responds', () => {
   expect(statusOf([honest]).consensus).toMatchObject({ current_view: null, sequence_number: null, primary_node: null });
 });

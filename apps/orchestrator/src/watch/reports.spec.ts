@@ -19,12 +19,12 @@ const reportsOf = (counts = true): Reports =>
   });
 const said = (bytes: number): Uint8Array => utf8Bytes(JSON.stringify('x'.repeat(bytes)));
 
-it('removes non-members from a threat report, and ignores a report without a valid signature', () => {
+it('the threat response service removes non-members from a threat report, and ignores a report without a valid signature', () => {
   expect(reportsOf().read(said(1))).toEqual({ threat: { ...threat, members: ['n1'] }, sender: 'monitor' });
   expect(reportsOf(false).read(said(1))).toBeUndefined();
 });
 
-it('drops threat reports from a guard that exceeds its rate limit', () => {
+it('the threat response service drops threat reports from a monitoring service that exceeds its rate limit', () => {
   const reports = reportsOf();
   const heard = Array.from({ length: 2_000 }, () => reports.read(said(1_000))).filter((report) => report !== undefined);
   expect(heard.length).toBeGreaterThan(500);

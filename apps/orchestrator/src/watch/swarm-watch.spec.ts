@@ -22,7 +22,7 @@ function watchOf(said: readonly (object | undefined)[]) {
   return { watch, asked, clock };
 }
 
-it('queries each member once for 1,000 concurrent status lookups, and again after a second', async () => {
+it('the threat response service queries each member once for 1,000 concurrent status lookups, and again after a second', async () => {
   const { watch, asked, clock } = watchOf([place]);
   const places = await Promise.all(Array.from({ length: 1_000 }, () => watch.position()));
   expect(new Set(places.map((each) => each?.leader))).toEqual(new Set(['n3']));
@@ -32,7 +32,7 @@ it('queries each member once for 1,000 concurrent status lookups, and again afte
   expect(asked).toHaveLength(8);
 });
 
-it('does not trust a view and leader that only one member reports', async () => {
+it('the threat response service does not trust a view and leader that only one member reports', async () => {
   const lie = { ...place, current_view: 900, current_leader: 'n0' };
   expect(await watchOf([place, place, place, lie]).watch.position()).toMatchObject({ view: 3, leader: 'n3' });
   expect(await watchOf([place, undefined, undefined, lie]).watch.position()).toBeUndefined();

@@ -14,7 +14,7 @@ const threat: Threat = {
   score: 0.5,
 };
 
-describe('ThreatRegistry', () => {
+describe('the registry of reported security threats', () => {
   it('counts each threat once, and reports the highest level among active threats', () => {
     const book = new ThreatRegistry(
       () => 1_000,
@@ -35,7 +35,7 @@ describe('ThreatRegistry', () => {
     ]);
   });
 
-  it('does not let one guard end a threat that another guard reported', () => {
+  it('does not let one monitoring service end a threat that another one reported', () => {
     const book = new ThreatRegistry(
       () => 1_000,
       () => 0,

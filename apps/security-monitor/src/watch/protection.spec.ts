@@ -9,8 +9,8 @@ const response = (action: Response['action'], detail = '', done = true): Respons
   took_ms: 1,
 });
 
-describe("the security monitor's protection level", () => {
-  it("follows the orchestrator's last valid level change", () => {
+describe("the security monitor's protection level (detection sensitivity)", () => {
+  it('follows the last valid level that the threat response service announced', () => {
     const protection = new Protection('standard');
     protection.onResponse(response('level', 'maximum'), 0);
     expect(protection.level(0)).toBe('maximum');

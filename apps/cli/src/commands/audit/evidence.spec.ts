@@ -25,7 +25,7 @@ import { proofIn } from './evidence';
 const suite = signatureSuite('ed25519');
 const PROVEN = { node_id: 'node-3', kind: 'equivocation', message: 'commit', epoch: 0, view: 0, sequence: 7 };
 
-describe('concordat evidence', () => {
+describe("`concordat evidence` (proofs of a member's misbehaviour)", () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   const proofs = new Map<string, { proof: Uint8Array; node: string }>();
@@ -94,7 +94,7 @@ describe('concordat evidence', () => {
     run(['evidence', ...args, '--genesis', file('genesis.json'), '--server', server.url]);
   const idOf = (node: string): string => [...proofs].find(([, each]) => each.node === node)?.[0] ?? '';
 
-  it('lists all recorded evidence across several pages', async () => {
+  it('lists all recorded evidence when the server paginates the list', async () => {
     const { exitCode, out } = await ask();
     expect(exitCode).toBe(EXIT.done);
     for (const [id, { node }] of proofs) expect(out).toMatch(new RegExp(`${node} .*commit .*${id}`));

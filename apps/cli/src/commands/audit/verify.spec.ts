@@ -98,7 +98,7 @@ describe('concordat verify', () => {
       writeFileSync(epochsFile, chainText);
     });
 
-    it('is valid with the epoch chain from the genesis', async () => {
+    it('is valid with the chain of membership certificates (epoch chain) from the genesis', async () => {
       const { exitCode, out } = await verify('--epochs', epochsFile, '--json');
       expect(exitCode).toBe(EXIT.done);
       expect(JSON.parse(out)).toMatchObject({ holds: true, epoch: 1, trusted_epoch: 0 });
@@ -117,7 +117,7 @@ describe('concordat verify', () => {
       expect(out).toContain(says);
     });
 
-    it('is valid when its epoch is pinned, while a certificate from before the pin is rejected', async () => {
+    it('is valid when its epoch is the configured minimum (pinned) epoch, while a certificate from an earlier epoch is rejected', async () => {
       const pinned = async (pin: string, ...more: string[]): Promise<number> =>
         (await verify('--pin-epoch', pin, ...more)).exitCode;
       expect(await pinned('1', '--epochs', epochsFile)).toBe(EXIT.done);

@@ -118,7 +118,7 @@ describe('concordat ballot', () => {
     };
     const vote = (...args: string[]) => ask('cast', id, 'reject', '--key', file('voter-1.json'), ...args, ...trusted);
 
-    it('`cast` sends a vote and its reason only if the voter passes --open', async () => {
+    it('`cast` sends a vote and its reason only if the voter consents to a public vote with --open', async () => {
       states = [{ ...open, secrecy: 'open', paper: openPaper }];
       const refused = await vote('--reason', 'no');
       expect([refused.exitCode, refused.err]).toEqual([
@@ -131,7 +131,7 @@ describe('concordat ballot', () => {
       expect([sent.voter, fromBase64Url(sent.vote)]).toEqual([1, Uint8Array.of(1, 110, 111)]);
     });
 
-    it('`cast` rejects --open with --reason if the ballot is secret', async () => {
+    it('`cast` rejects a public vote with a reason (--open --reason) if the ballot is secret', async () => {
       states = [open];
       const { exitCode, err } = await vote('--open', '--reason', 'no');
       expect([exitCode, err]).toEqual([EXIT.usage, expect.stringContaining('is secret')]);
@@ -149,7 +149,7 @@ describe('concordat ballot', () => {
     expect((await ask('list')).out).toContain('0 of 4');
   });
 
-  it('`cast` waits for the ballot key, then sends an encrypted and signed vote', async () => {
+  it("`cast` waits for the ballot's encryption key, then sends an encrypted and signed vote", async () => {
     states = [{ ...open, status: 'key_being_made', paper: undefined }, open];
     const { exitCode, out } = await ask('cast', id, 'green', '--key', file('voter-1.json'), ...trusted);
     expect(exitCode).toBe(EXIT.done);

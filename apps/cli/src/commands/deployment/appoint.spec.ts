@@ -7,7 +7,7 @@ import { run, type Captured } from '../../testing/captured';
 
 const ADDRESSES = { NATS_URL: 'nats://127.0.0.1:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
 
-describe('concordat appoint', () => {
+describe('`concordat appoint` (an operator authorizes a monitoring service)', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
   const file = (name: string): string => join(folder.path, name);
@@ -33,7 +33,7 @@ describe('concordat appoint', () => {
     return configureGuard(GUARD_SETTINGS, ADDRESSES, env, 'memory-logger').identity.nodeId;
   };
 
-  it('writes an appointment file that the guard service accepts at startup', async () => {
+  it('writes an authorization file that the service accepts at startup', async () => {
     const { exitCode, out } = await appoint('--node-id', 'log-1', '--json');
     expect(exitCode).toBe(EXIT.done);
     expect(JSON.parse(out)).toMatchObject({
@@ -56,7 +56,7 @@ describe('concordat appoint', () => {
     [['--public-key', 'AAAA'], 'pass exactly one of --public-key and --key-file'],
     [['--role', 'king'], 'security-monitor, memory-logger, orchestrator'],
     [['--out', '/no/such/folder/x'], 'cannot be written to /no/such/folder/x (ENOENT)'],
-  ])('rejects %j', async (args, says) => {
+  ])('rejects the invalid options %j with a usage error', async (args, says) => {
     const { exitCode, err } = await appoint(...args);
     expect(exitCode).toBe(EXIT.usage);
     expect(err).toContain(says);

@@ -28,7 +28,7 @@ afterAll(() => {
   top.remove();
 });
 
-describe('concordat context', () => {
+describe('`concordat context` (saved connection profiles)', () => {
   it('adds, selects, lists, shows and removes a context', async () => {
     await context('add b --genesis swarm/genesis.json --server a:1,b:2 --server https://c/ --pin-epoch 4 --use');
     expect(await json('show')).toMatchObject({
@@ -45,7 +45,7 @@ describe('concordat context', () => {
     expect(existsSync('swarm/client.json')).toBe(true);
   });
 
-  it('clears the current context, and warns of a variable that overrides it', async () => {
+  it('clears the current context, and warns of an environment variable that overrides it', async () => {
     expect((await context('use prod', { CONCORDAT_CONTEXT: 'other' })).err).toContain('still use other');
     await context('use --none');
     expect(await json('list')).toMatchObject({ selected: null });
@@ -79,13 +79,16 @@ describe('concordat context', () => {
     ['use', 'either the name of a context or --none'],
     ['remove b', 'there is no context b'],
     ['show', 'no context is selected'],
-  ])('rejects %s', async (line, message) => {
-    expect(await context(line)).toMatchObject({
-      exitCode: EXIT.usage,
-      err: expect.stringContaining(message) as unknown,
-    });
-    expect(await json('list')).toMatchObject({ selected: null, contexts: [{ name: 'prod' }] });
-  });
+  ])(
+    'fails with a usage error, and adds or selects no profile, for the invalid arguments `%s`',
+    async (line, message) => {
+      expect(await context(line)).toMatchObject({
+        exitCode: EXIT.usage,
+        err: expect.stringContaining(message) as unknown,
+      });
+      expect(await json('list')).toMatchObject({ selected: null, contexts: [{ name: 'prod' }] });
+    },
+  );
 
   it.each([
     ['"format" must be', { format: 'other' }],

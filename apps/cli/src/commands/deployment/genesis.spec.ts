@@ -107,13 +107,13 @@ describe('concordat genesis', () => {
     ['pbft', []],
     ['pbft', ['--protocol', 'pbft']],
     ['hotstuff', ['--protocol', 'hotstuff']],
-  ] as const)('selects the consensus engine %s with %j', async (engine, more) => {
+  ] as const)('selects the consensus engine %s given the options %j', async (engine, more) => {
     const { exitCode, out } = await run(['genesis', ...memberArgs(4), ...more]);
     expect(exitCode).toBe(EXIT.done);
     expect(parsed(out).table.engine).toBe(engine);
   });
 
-  it('--profile edge lowers the batch limits and changes nothing else', async () => {
+  it('--profile edge (for small devices) lowers the batch limits and changes nothing else', async () => {
     const args = ['genesis', ...memberArgs(4)];
     const [usual, edge] = [parsed((await run(args)).out), parsed((await run([...args, '--profile', 'edge'])).out)];
     expect(edge.table).toEqual({ ...usual.table, batchRequestsMax: 100, batchBytesMax: 32_768 });

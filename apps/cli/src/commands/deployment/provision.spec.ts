@@ -70,7 +70,7 @@ describe('concordat provision', () => {
     for (const [, seed] of seeds) expect(config).not.toContain(seed.trim());
   });
 
-  it('writes credentials that a guard service can load, and TLS certificates for its host names', () => {
+  it('writes credentials that a monitoring service can load, and TLS certificates for its host names', () => {
     const own = join(temporary.path, 'all', 'orchestrator');
     const addresses = { NATS_URL: 'tls://broker:4222', HTTP_HOST: '127.0.0.1', HTTP_PORT: '0' };
     const env = {

@@ -37,7 +37,7 @@ class FakeKubernetes {
   }
 }
 
-describe('concordat secrets', () => {
+describe('`concordat secrets` (credentials as Kubernetes Secrets)', () => {
   const folder = temporaryFolder();
   const path = (...names: string[]): string => join(folder.path, ...names);
   const files = { 'node-0/key.json': '{"secret":0}', 'node-0/nats.nk': 'SU0', 'client/ca.pem': 'authority' };
@@ -137,7 +137,7 @@ describe('concordat secrets', () => {
     ['{}', 'not a list of Secrets'],
     [listOf('..', 'key.json'), 'x is not an identity Secret'],
     [listOf('node-0', '../key.json'), 'the invalid file name ../key.json'],
-  ])('`take` rejects the input %s', async (text, says) => {
+  ])('`take`, which unpacks Secrets into files, rejects the malformed or unsafe input %s', async (text, says) => {
     writeFileSync(path('bad.json'), text);
     const { exitCode, err } = await run(['secrets', 'take', path('bad.json'), '--out', path('nowhere')]);
     expect(exitCode).toBe(EXIT.usage);

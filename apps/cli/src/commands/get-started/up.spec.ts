@@ -38,7 +38,7 @@ async function freeBase(count: number): Promise<number> {
   }
 }
 
-describe('concordat up', () => {
+describe('`concordat up` (runs a local cluster)', () => {
   const folder = temporaryFolder();
   let port = 0;
   beforeAll(async () => {
@@ -199,14 +199,17 @@ describe('concordat up', () => {
   it.each([
     [[], undefined],
     [['--profile', 'edge'], 'true'],
-  ] as const)('starts members with the settings of the selected profile: %j', async (args, setting) => {
-    const data = join(folder.path, `profile-${args.length}`);
-    const { system, ended, says } = up(['--data', data, '--nodes', '1', '--json', ...args]);
-    await says('"ready"');
-    expect(system.children[0]?.spec.env['EDGE_OPTIMIZED']).toBe(setting);
-    system.stop();
-    expect(await ended).toBe(EXIT.done);
-  });
+  ] as const)(
+    "enables the members' small-device settings only with --profile edge (options: %j)",
+    async (args, setting) => {
+      const data = join(folder.path, `profile-${args.length}`);
+      const { system, ended, says } = up(['--data', data, '--nodes', '1', '--json', ...args]);
+      await says('"ready"');
+      expect(system.children[0]?.spec.env['EDGE_OPTIMIZED']).toBe(setting);
+      system.stop();
+      expect(await ended).toBe(EXIT.done);
+    },
+  );
 
   it('rejects a data directory whose swarm uses another consensus engine, and starts no member', async () => {
     const data = join(folder.path, 'engines');
@@ -222,28 +225,31 @@ describe('concordat up', () => {
   it.each([
     ['pbft', 'Swarm local is up. As a test, it decided', 'leader'],
     ['hotstuff', 'Swarm local is up with HotStuff and rotating leaders. As a test, it decided', 'member'],
-  ] as const)('names a leader only if the engine does not rotate leaders: %s', (engine, says, role) => {
-    const state = openSwarmState({
-      folder: join(folder.path, `text-${engine}`),
-      swarm: 'local',
-      form: { protocol: engine },
-      nodes: 1,
-    });
-    const proof = { view: 0, sequence: 1, decided_value: 1 };
-    const members = [{ nodeId: 'node-0', url: 'http://127.0.0.1:1', process: { pid: 7 } }];
-    const [asked] = members;
-    const fine = { missing: [], repaired: [], asked };
-    const ready = {
-      state,
-      natsUrl: 'nats://h:1',
-      members,
-      ...fine,
-      guards: [],
-      first: { state: { proposal_id: 'x' }, proof },
-    };
-    expect(describeReady(ready as unknown as Ready)).toContain(says);
-    expect(readyValue(ready as unknown as Ready)).toMatchObject({ protocol: engine, nodes: [{ role }] });
-  });
+  ] as const)(
+    'marks a member as leader in its output only if the consensus engine does not rotate leaders: %s',
+    (engine, says, role) => {
+      const state = openSwarmState({
+        folder: join(folder.path, `text-${engine}`),
+        swarm: 'local',
+        form: { protocol: engine },
+        nodes: 1,
+      });
+      const proof = { view: 0, sequence: 1, decided_value: 1 };
+      const members = [{ nodeId: 'node-0', url: 'http://127.0.0.1:1', process: { pid: 7 } }];
+      const [asked] = members;
+      const fine = { missing: [], repaired: [], asked };
+      const ready = {
+        state,
+        natsUrl: 'nats://h:1',
+        members,
+        ...fine,
+        guards: [],
+        first: { state: { proposal_id: 'x' }, proof },
+      };
+      expect(describeReady(ready as unknown as Ready)).toContain(says);
+      expect(readyValue(ready as unknown as Ready)).toMatchObject({ protocol: engine, nodes: [{ role }] });
+    },
+  );
 
   it('reports a member that died, and restarts it', async () => {
     const { system, ended, says } = up(['--data', join(folder.path, 'dying'), '--nodes', '1']);
@@ -307,7 +313,7 @@ describe('concordat up', () => {
     expect(await ended).toBe(EXIT.done);
   });
 
-  it('keeps running when a guard service exits, and restarts the guard', async () => {
+  it('keeps running when a monitoring service exits, and restarts that service', async () => {
     const { system, said, ended, says } = up(['--data', join(folder.path, 'watched'), '--nodes', '1']);
     await says('memory-logger');
     jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'performance'] });

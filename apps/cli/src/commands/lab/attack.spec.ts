@@ -4,7 +4,7 @@ import { createGenesis, createMemberKeys, EXIT, writeGenesisFile } from '@concor
 import { startTestBroker, temporaryFolder } from '@concordat/tooling/testing';
 import { run } from '../../testing/captured';
 
-describe('concordat attack', () => {
+describe('`concordat attack` (fault injection into a local cluster)', () => {
   const folder = temporaryFolder();
   const local = join(folder.path, 'local');
   const foreign = join(folder.path, 'foreign');
@@ -37,7 +37,7 @@ describe('concordat attack', () => {
       '`concordat up` is not running for the swarm in',
     ],
     ['an unknown attack', ['bribe', '--data', local], EXIT.usage, 'Allowed choices are flood, equivocate, withhold'],
-    ['a strength above 1', ['flood', '--strength', '2'], EXIT.usage, 'a number above 0, at most 1'],
+    ['an attack strength above 1', ['flood', '--strength', '2'], EXIT.usage, 'a number above 0, at most 1'],
   ])('rejects %s', async (_, args, exitCode, says) => {
     const ended = await run(['attack', ...args]);
     expect(ended).toMatchObject({ exitCode, out: '' });

@@ -46,7 +46,7 @@ describe('concordat simulate', () => {
     expect(err).toContain('pass --tickets or --messages, not both.');
   });
 
-  it('adds unordered reads with --unordered-reads', async () => {
+  it('also simulates reads that bypass consensus ordering with --unordered-reads', async () => {
     const { exitCode, out } = await run(['simulate', '--seed', '11', '--shared-state', '--unordered-reads']);
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatch(/ accepted +│ [1-9]/);

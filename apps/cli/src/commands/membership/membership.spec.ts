@@ -139,7 +139,7 @@ describe('membership commands', () => {
     expect(server.requests.at(-1)?.url).toBe('/api/v1/cluster/rotate?wait=epoch&timeout_ms=30000');
   });
 
-  it('exceed a previously used future-dated nonce only with --nonce-above', async () => {
+  it('sign with a nonce above an already used, future-dated timestamp nonce only if --nonce-above is given', async () => {
     const score = ['reputation', '--node-id', 'node-2', '--score', '0.5', '--reason', 'late'];
     const ahead = Date.now() + 3_600_000;
     expect((await ask(...score, '--nonce-above', String(ahead))).exitCode).toBe(EXIT.done);
@@ -166,7 +166,7 @@ describe('membership commands', () => {
     ]);
   });
 
-  it('in a local swarm, automatically exceed a nonce dated an hour ahead, but not a year ahead', async () => {
+  it('in a local cluster, automatically pick a nonce above a used timestamp nonce that is an hour in the future, but not a year', async () => {
     const local = { ...genesis, local: true } as const;
     writeFileSync(file('local.json'), JSON.stringify(genesisToJson(local)));
     membership = membershipOf(local);
@@ -266,7 +266,7 @@ describe('membership commands', () => {
     },
   );
 
-  it('exit with code 1 if a change is not yet effective, or with --no-wait not yet accepted', async () => {
+  it('exit with code 1 if the membership change is not yet in effect (with --no-wait: not yet accepted)', async () => {
     status = 'accepted';
     const args = ['reputation', '--node-id', 'node-1', '--score', '1'];
     expect((await ask(...args)).exitCode).toBe(EXIT.no);
@@ -275,7 +275,7 @@ describe('membership commands', () => {
     expect((await ask(...args, '--no-wait')).exitCode).toBe(EXIT.no);
   });
 
-  it('`what-if` shows the fault tolerance before and after a change, without submitting it', async () => {
+  it('`what-if` shows the fault tolerance before and after a membership change, without submitting it', async () => {
     const { exitCode, out } = await what('join', '--node-id', 'node-4');
     expect(exitCode).toBe(EXIT.done);
     expect(out).toMatchInlineSnapshot(`
@@ -313,7 +313,7 @@ describe('membership commands', () => {
     expect(JSON.parse(out)).toMatchObject({ before: { n: 4 }, after: { n: 5 } });
   });
 
-  it('`what-if` includes changes that are already decided, and explains an invalid change', async () => {
+  it('`what-if` (a dry run) takes already decided membership changes into account, and explains an invalid one', async () => {
     await ask('join', '--node-id', 'node-4', '--key', file('new.json'));
     const { out } = await what('leave', '--node-id', 'node-4', '--json');
     expect(JSON.parse(out)).toMatchObject({ pending: true, before: { n: 5, quorum: 4 }, after: { n: 4, quorum: 3 } });

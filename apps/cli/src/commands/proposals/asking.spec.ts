@@ -185,14 +185,17 @@ describe('proposal and status commands', () => {
     { status: 'decided', options: [], exitCode: EXIT.done },
     { status: 'decided', options: ['--wait', '--json', '--priority', 'high'], exitCode: EXIT.done },
     { status: 'expired', options: ['--timeout-ms', '2000'], exitCode: EXIT.no },
-  ])('`decide` behaves like `propose --wait`: $status with $options', async ({ status, options, exitCode }) => {
-    proposeAnswer = { body: { ...accepted, ...decided, status } };
-    const ofDecide = await ask('decide', 'x', ...options);
-    expect(ofDecide).toEqual(await ask('propose', 'x', '--wait', ...options));
-    expect(ofDecide.exitCode).toBe(exitCode);
-    expect(server.requests[0]?.url).toBe('/api/v1/propose?wait=true');
-    expect(server.requests[0]).toEqual(server.requests[1]);
-  });
+  ])(
+    '`decide` gives the same output as `propose --wait` for a proposal that ends as $status, with the options $options',
+    async ({ status, options, exitCode }) => {
+      proposeAnswer = { body: { ...accepted, ...decided, status } };
+      const ofDecide = await ask('decide', 'x', ...options);
+      expect(ofDecide).toEqual(await ask('propose', 'x', '--wait', ...options));
+      expect(ofDecide.exitCode).toBe(exitCode);
+      expect(server.requests[0]?.url).toBe('/api/v1/propose?wait=true');
+      expect(server.requests[0]).toEqual(server.requests[1]);
+    },
+  );
 
   it("`propose --cert` writes the decision's certificate to a file", async () => {
     proposeAnswer = { body: decided };

@@ -48,7 +48,7 @@ describe('concordat history', () => {
     expect((await history()).out).not.toContain('general');
   });
 
-  it('filters on the client if the member does not support the scope parameter', async () => {
+  it('filters out internal requests on the client if the member does not support filtering by `scope`', async () => {
     const refusal = { error: { code: 'INVALID_FIELD', message: 'scope is not known' } };
     answer = (query) =>
       query.has('scope')

@@ -44,7 +44,7 @@ describe('local input validation of the state and lock commands', () => {
     [['state', 'namespace', 'a/'], 'exactly one of --writer, --closed and --open'],
     [['state', 'namespace', 'a/', '--writer', 'me'], 'writers[0]: must be a client id'],
     [['state'], 'specify a command'],
-  ])('rejects %j', async (args, says) => {
+  ])('rejects the invalid command line %j with a usage error', async (args, says) => {
     const { exitCode, out, err } = await run(args);
     expect({ exitCode, out }).toEqual({ exitCode: EXIT.usage, out: '' });
     expect(err).toContain(says);
@@ -96,7 +96,7 @@ describe('lock inspection', () => {
     expect(out).toMatch(/^a: 1 of 1 held, 1 waiting\n.*holds.* 5 .*8\.2 s.*host\\u001b\[2J.*waits 1/s);
   });
 
-  it('`state locks` fetches all pages', async () => {
+  it('`state locks` lists all locks when the server paginates the list', async () => {
     const server = await FakeServer.listen({
       'GET /api/v1/state/locks': ({ url }) => {
         const more = !url.includes('after=a');

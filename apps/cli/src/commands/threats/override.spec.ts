@@ -8,7 +8,7 @@ import { run, type Captured } from '../../testing/captured';
 
 const suite = signatureSuite('ed25519');
 
-describe('concordat override', () => {
+describe("`concordat override` (an operator's manual command to the threat response service)", () => {
   const folder = temporaryFolder();
   const file = (name: string): string => join(folder.path, name);
   let genesis: Genesis;
@@ -69,7 +69,7 @@ describe('concordat override', () => {
     expect(heard.at(-1)).toEqual({ kind: 'members', command: { kind: 'view-change', epoch: 2, view: 7 } });
   });
 
-  it("`release` includes the operator's signature on the membership change", async () => {
+  it("`release`, which readmits an isolated member, includes the operator's signature on the membership change", async () => {
     expect((await override('release', '--node-id', 'node-2')).exitCode).toBe(EXIT.done);
     const sent = heard.at(-1);
     if (sent?.kind !== 'change') throw new Error('it changes the member table');
@@ -90,7 +90,7 @@ describe('concordat override', () => {
     expect(await told(7)).toBe("nonce 7 is not above 7, operator 0's last\n");
   });
 
-  it('reports an unknown protection level and a missing --node-id', async () => {
+  it('reports an error for an unknown protection level (strictness of threat response), and for a missing --node-id', async () => {
     expect((await override('level', 'huge')).err).toMatch(/minimal, standard, enhanced, maximum/);
     expect((await override('release')).err).toMatch(/--node-id/);
   });

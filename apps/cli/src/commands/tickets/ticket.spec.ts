@@ -72,7 +72,7 @@ describe('local input validation of `concordat ticket`', () => {
     expect((await run(['ticket', 'run', '--kind', 'k', '--', 'make'])).err).toContain('pass --store');
   });
 
-  it('creates the salt file once, readable only by its owner', async () => {
+  it('creates the salt file for hashing private arguments once, readable only by its owner', async () => {
     const ask = ['ticket', ...ASK, '--salt-file', at('salt'), ...genesis];
     await run(ask, HOME);
     const first = readFileSync(at('salt'), 'utf8');
