@@ -548,7 +548,7 @@ beforeAll(() => {
 
 const stored = (file: string): unknown => JSON.parse(readFileSync(join(FOLDER, file), 'utf8'));
 
-describe('golden files', () => {
+describe('golden files (stored test vectors of the wire formats)', () => {
   it('the directory contains exactly the expected files', () => {
     expect(existsSync(FOLDER) ? readdirSync(FOLDER).sort() : []).toEqual(goldens.map(([file]) => file).sort());
   });

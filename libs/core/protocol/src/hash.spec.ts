@@ -70,7 +70,7 @@ it('NULL_DIGEST and ZERO_DIGEST have their specified values', () => {
   expect(ZERO_DIGEST).toBe(digest('00'.repeat(32)));
 });
 
-it('turns digests into bytes and back', () => {
+it('a digest round-trips through its byte form', () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (bytes) => {
       const text = digestOfBytes(bytes);

@@ -17,7 +17,7 @@ describe('integer id constructors', () => {
   });
 });
 
-describe('node ids', () => {
+describe('node id validation', () => {
   it.each(['a', 'n0', 'A-b_9', '-', '_', 'x'.repeat(63)])('accepts %j', (text) => {
     expect(isId(text)).toBe(true);
     expect(nodeId(text)).toBe(text);
@@ -30,7 +30,7 @@ describe('node ids', () => {
   });
 });
 
-describe('digests', () => {
+describe('validation of a hexadecimal SHA-256 digest', () => {
   it('accepts 64 lower-case hexadecimal characters', () => expect(digest('0a'.repeat(32))).toBe('0a'.repeat(32)));
 
   it.each(['', '0a'.repeat(31), '0a'.repeat(33), '0A'.repeat(32), '0g'.repeat(32), `${'0a'.repeat(32)}\n`])(

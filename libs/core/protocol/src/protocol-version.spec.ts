@@ -9,7 +9,7 @@ const known = (...protocols: readonly number[]) => ({
   members: protocols.map((protocol) => ({ ...first!, protocol })),
 });
 
-it('a new swarm uses the latest protocol version', () => {
+it('a new swarm (cluster) uses the latest protocol version', () => {
   const members = [first!, ...others].map(({ nodeId, publicKey }) => ({ nodeId, publicKey }));
   expect(protocolOf(createEpochTable({ members }))).toBe(PROTOCOL_VERSION);
 });
@@ -18,7 +18,7 @@ it('an epoch uses the highest protocol version that all its members support', ()
   expect(protocolOf(known(4, 2, 3, 9))).toBe(2);
 });
 
-it('reports an unsupported protocol version only once all members have upgraded to it', () => {
+it('an old release reports an unsupported protocol version only once all members of the epoch have upgraded to that version', () => {
   const next = PROTOCOL_VERSION + 1;
   expect(unknownRules(known(next, next, next, PROTOCOL_VERSION))).toBeUndefined();
   expect(unknownRules(known(next, next, next + 1, next))).toBe(

@@ -81,7 +81,7 @@ function sizeOf(field: Field): number {
 
 const comparable = (value: unknown): unknown => (value instanceof Uint8Array ? Array.from(value) : value);
 
-it('Reader returns the fields that Writer wrote, for any field order and initial buffer size', () => {
+it('the binary Reader returns the fields that Writer wrote, for any field order and initial buffer size', () => {
   fc.assert(
     fc.property(fc.array(anyField, { maxLength: 20 }), fc.integer({ min: 1, max: 600 }), (fields, hint) => {
       const writer = new Writer(hint);
@@ -96,7 +96,7 @@ it('Reader returns the fields that Writer wrote, for any field order and initial
   );
 });
 
-it('Reader stays within a slice of a larger buffer', () => {
+it('the binary Reader stays within a slice of a larger buffer', () => {
   const buffer = Uint8Array.from([9, 9, 0x01, 0x02, 0x03, 0x04, 9]);
   const reader = new Reader(buffer.subarray(2, 6));
   expect(reader.u16()).toBe(0x0102);
@@ -138,7 +138,7 @@ describe('Writer byte layout', () => {
   );
 });
 
-describe('Writer range checks', () => {
+describe('range checks of the binary encoder', () => {
   const rows: [name: string, act: () => Writer][] = [
     ['a u8 of 256', () => new Writer().u8(0x100)],
     ['a negative u8', () => new Writer().u8(-1)],
@@ -157,7 +157,7 @@ describe('Writer range checks', () => {
   it.each(rows)('rejects %s', (_, act) => expect(act).toThrow(RangeError));
 });
 
-describe('Reader range checks', () => {
+describe('range checks of the binary decoder', () => {
   const bytes = (...values: number[]): Reader => new Reader(Uint8Array.from(values));
   const rows: [name: string, act: () => unknown][] = [
     ['u64 of 2^53', () => bytes(0, 0x20, 0, 0, 0, 0, 0, 0).u64()],

@@ -58,7 +58,7 @@ function decision(batch: Batch | undefined, overrides: Partial<DecisionRecord> =
 
 const BATCH = createBatch(portableHash, millis(1200), [envelope(1n, 2), envelope(9n, 1)]);
 
-describe('a decision record', () => {
+describe('the stored record of a committed batch', () => {
   it('round-trips through its encoding', () => {
     const shape = fc.record({
       sizes: fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }),
@@ -134,7 +134,7 @@ describe('a decision record', () => {
     });
   });
 
-  it('round-trips with the null batch', () => {
+  it('round-trips with the null (no-op) batch', () => {
     const written = decision(undefined);
     expect(decodeDecision(portableHash, encodeDecision(written))).toEqual(written);
   });

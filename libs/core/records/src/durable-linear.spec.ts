@@ -172,7 +172,7 @@ function errorOf(records: readonly LogRecord[], options = OPTIONS): RecoveryErro
   throw new Error('the log was read');
 }
 
-describe("recovery of a member's own HotStuff votes", () => {
+describe("recovery of a member's own HotStuff votes from the write-ahead log", () => {
   it.each([
     { name: 'proposal', own: proposal(5, 9, { batch: BATCH }), sequence: 9 },
     { name: 'proposal of the null batch', own: proposal(5, 9), sequence: 9 },
@@ -278,7 +278,7 @@ describe('recovery of blocks that a member voted for', () => {
   });
 });
 
-describe('recovery of the locked block', () => {
+describe("recovery of HotStuff's locked block from the write-ahead log", () => {
   it('restores the lock with the highest view', () => {
     expect(lock(5)).toMatchObject({ kind: DURABLE_KINDS.lock, sequence: 0 });
     expect(recovered(lock(5)).locked).toEqual({ view: 5, digest: 'c'.repeat(64) });
@@ -293,19 +293,22 @@ describe('recovery of the locked block', () => {
 describe.each([
   ['abstention', 'abstained'],
   ['reservation', 'reserved'],
-] as const)('recovery of %s records', (kind, field) => {
-  const record = (through: number, inEpoch = 0) =>
-    encodeDurableRecord({ kind, epoch: epoch(inEpoch), through: view(through) });
+] as const)(
+  'recovery of HotStuff %s records (view limits that prevent double signing after a crash)',
+  (kind, field) => {
+    const record = (through: number, inEpoch = 0) =>
+      encodeDurableRecord({ kind, epoch: epoch(inEpoch), through: view(through) });
 
-  it('restores the highest view, skips an older epoch, and rejects a later epoch', () => {
-    expect(recovered(record(9), record(12), record(10), stableAt(16))).toEqual({
-      ...recovered(stableAt(16)),
-      [field]: 12,
+    it('restores the highest view, skips an older epoch, and rejects a later epoch', () => {
+      expect(recovered(record(9), record(12), record(10), stableAt(16))).toEqual({
+        ...recovered(stableAt(16)),
+        [field]: 12,
+      });
+      expect(recover([record(9)], { ...OPTIONS, epoch: epoch(1) })).toEqual(NOTHING);
+      expect(errorOf([record(9, 1)])).toMatchObject({ code: 'foreign', kind });
     });
-    expect(recover([record(9)], { ...OPTIONS, epoch: epoch(1) })).toEqual(NOTHING);
-    expect(errorOf([record(9, 1)])).toMatchObject({ code: 'foreign', kind });
-  });
-});
+  },
+);
 
 it.each([
   ...(['abstention', 'reservation'] as const).map((kind) => ({

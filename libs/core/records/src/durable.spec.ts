@@ -197,7 +197,7 @@ describe("recovery of a member's own PBFT votes", () => {
   });
 });
 
-describe('vote log records other than votes', () => {
+describe('write-ahead log records other than votes', () => {
   it.each([
     { name: 'a batch', record: batchRecord(5), sequence: 5, found: { batches: [{ sequence: 5, batch: BATCH }] } },
     {
@@ -237,7 +237,7 @@ describe('vote log records other than votes', () => {
   });
 });
 
-describe('vote log recovery', () => {
+describe('recovery from the vote log (write-ahead log)', () => {
   it('finds nothing in an empty log', () => expect(recovered()).toEqual(NOTHING));
 
   it('selects the newest state, checkpoint and prepared certificates, in any log order', () => {

@@ -26,7 +26,7 @@ const PLACE: GroupPosition = {
   oldestSegment: 1,
 };
 
-describe('a group of log records', () => {
+describe('a group of log records that are written to disk together', () => {
   it('round-trips at any file offset', () => {
     fc.assert(
       fc.property(place, records, fc.nat(9), (header, written, offset) => {
@@ -81,7 +81,7 @@ describe('a group of log records', () => {
   });
 });
 
-it('encodeGroup overwrites every byte of a reused buffer', () => {
+it('encoding a group of log records overwrites every byte of a reused buffer', () => {
   const reused = (length: number): Uint8Array => new Uint8Array(length + 3).fill(0xff).subarray(3);
   fc.assert(
     fc.property(place, records, (position, group) => {

@@ -48,7 +48,7 @@ function flipped(bytes: Uint8Array, bit: number): Uint8Array {
   return damaged;
 }
 
-describe('scanSegment', () => {
+describe('scanning a log file for checksummed groups of records', () => {
   it('reads all records of an intact log file', () => {
     const scan = scanSegment(FILE.bytes, { segment: SEGMENT, durableBytes: 'all' });
     expect(scan).toMatchObject({ verdict: 'clean', validBytes: FILE.bytes.length });

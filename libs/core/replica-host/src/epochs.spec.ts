@@ -34,7 +34,7 @@ async function begin(bench: Bench): Promise<void> {
   await bench.settle();
 }
 
-describe('epoch change in the replica host', () => {
+describe("an epoch change (reconfiguration) in the replica's I/O runtime", () => {
   it('stops the old replica, and starts the next epoch only after the state is durable', async () => {
     const bench = ending();
     bench.host.receive(prepareFrom(2, 1));
@@ -49,7 +49,7 @@ describe('epoch change in the replica host', () => {
     ]);
   });
 
-  it('passes envelopes submitted during the change to the next epoch, in order', async () => {
+  it('passes requests submitted during the change to the next epoch, in order', async () => {
     const bench = ending();
     const before = bench.submit(envelopeOf(1));
     await bench.settle();
@@ -66,7 +66,7 @@ describe('epoch change in the replica host', () => {
     ]);
   });
 
-  it('rejects an envelope whose gateway has a different key in the next epoch', async () => {
+  it('rejects requests signed by a member whose key is different in the next epoch', async () => {
     const bench = ending({ keyChanges: true });
     const answer = bench.submit(envelopeOf(1));
     await begin(bench);

@@ -103,7 +103,7 @@ const faults: Row[] = [
   },
 ];
 
-describe('the replica host halts', () => {
+describe("the replica's I/O runtime halts (fail-stop)", () => {
   it.each(faults)('on $name, and sends nothing more', async ({ code, fault }) => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
@@ -164,7 +164,7 @@ describe('the replica host halts', () => {
     expect(bench.take()).toEqual(['step start', 'halted']);
   });
 
-  it('before processing a message with its own vote that is missing from its vote log', async () => {
+  it("before processing a message that contains this member's own vote, if its write-ahead log lacks that vote", async () => {
     const bench = new Bench().started();
     bench.replica.unknownVote = () => 'its key has voted';
     receive(bench, 1);
@@ -231,7 +231,7 @@ describe('a vote that contradicts an earlier one', () => {
     expect(bench.halts).toMatchObject([{ code: 'invariant' }]);
   });
 
-  it('halts the host even if the earlier vote was signed before a restart', async () => {
+  it('halts the member even if the earlier vote was signed before a restart', async () => {
     const votes = [signAs({ kind: 'commit', view: 0 as never, sequence: 5 as never, digest: digestOf('a') })];
     const bench = new Bench({}, { recovered: { ...NOTHING_RECOVERED, votes } }).started();
     bench.replica.on('prepare 1 of 0', voteFor('commit', 5, { content: digestOf('b') }));
@@ -241,7 +241,7 @@ describe('a vote that contradicts an earlier one', () => {
   });
 });
 
-describe('replica host shutdown', () => {
+describe('shutdown of the replica host (I/O runtime)', () => {
   it('syncs and sends pending votes, flushes decisions, and accepts no new input', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;

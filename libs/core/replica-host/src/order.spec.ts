@@ -38,7 +38,7 @@ const entered = signAs({
   entries: [],
 }) as Signed<NewView>;
 
-describe('order of writes and sends in the replica host', () => {
+describe("the replica's I/O runtime, when ordering disk writes and sends", () => {
   it('delays a vote and all later output until the vote is durable', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
@@ -65,7 +65,7 @@ describe('order of writes and sends in the replica host', () => {
     ]);
   });
 
-  it('sends a proposal before syncing it, once the reservation of its view is durable', async () => {
+  it('sends a HotStuff proposal before syncing it, if a durable record already reserves that view for proposing', async () => {
     const bench = new Bench().started();
     bench.log.syncs.held = true;
     const reservation = { kind: 'reservation', epoch: epoch(0), through: view(2) } as const;
@@ -267,7 +267,7 @@ describe('order of writes and sends in the replica host', () => {
     expect(bench.network.sentBytes).toHaveLength(1);
   });
 
-  it('performs notifications, sends and accusations in the order given', async () => {
+  it('reports view changes, sends messages and publishes evidence in the order that the replica requested', async () => {
     const bench = new Bench().started();
     bench.replica.on(
       'prepare 5 of 0',
@@ -305,7 +305,7 @@ describe('order of writes and sends in the replica host', () => {
     expect(bench.rejections).toEqual(['redundant of 2']);
   });
 
-  it('delivers the start and drained events before any message', async () => {
+  it('gives the replica its start event and an end-of-input event before any received message', async () => {
     const bench = new Bench();
     bench.host.receive(prepareFrom(0, 5));
     await bench.settle();

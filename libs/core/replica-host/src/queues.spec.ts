@@ -35,7 +35,7 @@ describe('Fifo', () => {
   });
 });
 
-describe('FairQueue', () => {
+describe('a fair queue for messages from several members', () => {
   const queueOf = (itemsMax: number, bytesMax: number) => new FairQueue<string>(() => ({ itemsMax, bytesMax }));
 
   it("serves members round-robin, and each member's items in order", () => {

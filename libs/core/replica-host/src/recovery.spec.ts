@@ -49,7 +49,7 @@ function recovering(records: LogRecord[], lastSequence: number, kept: number[] =
   return { outcomes, writes: journal.filter((line) => !line.startsWith('read')) };
 }
 
-describe('recovery of a member', () => {
+describe('crash recovery of a member from its saved state and committed batches (decisions)', () => {
   it.each([
     { name: 'a state at the last stored decision', last: 64, kept: [], writes: [] },
     { name: 'a state and the decisions after it', last: 66, kept: [65, 66], writes: [] },

@@ -22,7 +22,7 @@ const stable = [
   { kind: 'stable', sequence: sequence(64) },
 ] as const;
 
-describe('a CHECKPOINT', () => {
+describe("a member's CHECKPOINT message", () => {
   it('is sent only after the decisions are flushed and then the state is synced', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
@@ -91,7 +91,7 @@ describe('a CHECKPOINT', () => {
 });
 
 describe('a state received by state transfer', () => {
-  it('is synced after the gap in the decisions is flushed, and before any message is sent', async () => {
+  it('is synced to disk after the range of skipped decisions is recorded, and before any message is sent', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;
     bench.log.syncs.held = true;
@@ -117,7 +117,7 @@ describe('a state received by state transfer', () => {
   });
 });
 
-describe('pruned decisions', () => {
+describe('decisions (committed batches) that were pruned from storage', () => {
   it('are reported to the replica before it starts, and again after each pruning', async () => {
     const bench = new Bench();
     bench.decisions.oldestSequence = 5;
@@ -232,7 +232,7 @@ describe('a stable checkpoint', () => {
   });
 });
 
-describe('a lagging decision store', () => {
+describe('a store of committed batches that falls behind with its writes', () => {
   it('pauses event processing until the store is flushed', async () => {
     const bench = new Bench().started();
     bench.decisions.flushes.held = true;

@@ -35,7 +35,7 @@ function ask(bench: Bench, n: number, ...effects: Extract<Effect, { kind: 'suppl
   bench.host.receive(prepareFrom(0, n));
 }
 
-describe('serving decisions to lagging peers', () => {
+describe('serving decisions (committed batches) to lagging peers', () => {
   it('sends the requested decisions in order, up to the last stored one', async () => {
     const bench = benchWith(7);
     ask(bench, 1, supply(2, 3, 20));
@@ -111,7 +111,7 @@ describe('serving decisions to lagging peers', () => {
     expect(sentTo(bench.take(), 2)).toEqual([7, 8]);
   });
 
-  it('gives all observers one shared quota, regardless of their names', async () => {
+  it('gives all observers (non-voting nodes) one shared quota, regardless of their names', async () => {
     const bench = benchWith(9);
     bench.network.flushes.held = true;
     const observers = Array.from({ length: 40 }, (_, i) => ({

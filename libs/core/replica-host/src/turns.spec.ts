@@ -37,8 +37,8 @@ const steps = (bench: Bench): string[] =>
     .filter((line) => line.startsWith('step '))
     .map((line) => line.slice(5));
 
-describe('an event loop turn of the replica host', () => {
-  it('uses the deadline clock only for client submissions, and the local clock for all other events', async () => {
+describe("an event loop turn of the replica's I/O runtime", () => {
+  it('passes the separate clock for request deadlines only with client submissions, and the local clock with all events', async () => {
     const deadlineClock = (): Millis => 9_000_000 as Millis;
     const bench = new Bench({}, { deadlineClock }).started();
     const step = jest.spyOn(bench.replica, 'step');
@@ -54,7 +54,7 @@ describe('an event loop turn of the replica host', () => {
     expect(events.filter(({ clock }) => clock > 1_000_000)).toEqual([]);
   });
 
-  it('processes all queued messages, then emits one drained event', async () => {
+  it('processes all queued messages, then signals the end of input to the replica once', async () => {
     const bench = new Bench().started();
     for (const n of [1, 2, 3]) bench.host.receive(prepareFrom(0, n));
     await bench.settle();
@@ -81,7 +81,7 @@ describe('an event loop turn of the replica host', () => {
     expect(steps(bench)).toEqual(['prepare 3 of 0', 'drained']);
   });
 
-  it('emits no drained event if no message reached the replica', async () => {
+  it('does not signal the end of input if no message reached the replica', async () => {
     const bench = new Bench().started();
     bench.beforeOpen = () => {
       throw new RangeError('a decoder stumbles');
@@ -119,7 +119,7 @@ describe('an event loop turn of the replica host', () => {
   });
 });
 
-describe("the replica host's inbox", () => {
+describe("a replica's queue of incoming messages", () => {
   it('prioritizes consensus messages over client requests, without starving either', async () => {
     const bench = new Bench({ consensusPerClient: 2 }).started();
     for (const nonce of [1, 2]) bench.host.receive(relayFrom(2, nonce));
@@ -257,7 +257,7 @@ describe("the replica host's inbox", () => {
   });
 });
 
-describe('timers', () => {
+describe("a replica's timers", () => {
   const start = (timer: 'status' | 'progress', delayMs: number) => ({ kind: 'startTimer', timer, delayMs }) as const;
 
   it('fire once, after the messages that have already arrived', async () => {
@@ -317,8 +317,8 @@ describe('timers', () => {
   });
 });
 
-describe('decision latency', () => {
-  it("runs from an envelope's first arrival to its decision, and is unknown without an arrival", async () => {
+describe('the measured commit latency of a request', () => {
+  it("runs from the request's first arrival to its commit, and is unknown if no arrival was recorded", async () => {
     const bench = new Bench({ arrivalsMax: 2 }).started();
     bench.replica.on('submit 1', { kind: 'admitted', envelope: envelopeOf(1) });
     void bench.submit(envelopeOf(1));
@@ -337,19 +337,22 @@ describe('decision latency', () => {
   it.each([
     { what: 'a PRE-PREPARE', engine: 'pbft', proposal: propose(1, batchOf(1, 2)), next: voteFor('commit', 1) },
     { what: 'a block', engine: 'hotstuff', proposal: proposeBlock(1, 1, batchOf(1, 2)), next: voteForBlock(1, 1) },
-  ] as const)('starts at the arrival of $what if the envelope was not relayed', async ({ engine, proposal, next }) => {
-    const committee = new Committee({ ...COMMITTEE.table, engine }, portableHash);
-    const epochs = new Epochs(portableHash, committee.table);
-    const bench = new Bench({}, { committee, epochs }).started();
-    const from = (effect: Effect): Uint8Array => encodeMessage(signAs(draftOf(effect), memberIndex(0)));
-    bench.host.receive(from(proposal));
-    await bench.settle();
-    bench.clock.advance(12);
-    bench.replica.on('drained', decide(1, batchOf(1, 2)));
-    bench.host.receive(from(next));
-    await bench.settle();
-    expect(bench.decisions.durations).toEqual([[12, 12]]);
-  });
+  ] as const)(
+    'starts at the arrival of $what if no peer forwarded the request earlier',
+    async ({ engine, proposal, next }) => {
+      const committee = new Committee({ ...COMMITTEE.table, engine }, portableHash);
+      const epochs = new Epochs(portableHash, committee.table);
+      const bench = new Bench({}, { committee, epochs }).started();
+      const from = (effect: Effect): Uint8Array => encodeMessage(signAs(draftOf(effect), memberIndex(0)));
+      bench.host.receive(from(proposal));
+      await bench.settle();
+      bench.clock.advance(12);
+      bench.replica.on('drained', decide(1, batchOf(1, 2)));
+      bench.host.receive(from(next));
+      await bench.settle();
+      expect(bench.decisions.durations).toEqual([[12, 12]]);
+    },
+  );
 
   it('is unknown for evicted arrival times, and 0 if the clock was set back', async () => {
     const bench = new Bench({ arrivalsMax: 2 }).started();

@@ -194,19 +194,25 @@ const rows: { readonly name: string; readonly sealed: Effect[]; readonly next: E
 ];
 
 describe('double-signing protection', () => {
-  it.each(rows)('$name (allowed: $sound)', ({ sealed: before, next, sound }) => {
-    const book = new VoteRegistry(100);
-    for (const effect of before) seal(book, effect);
-    if (sound) expect(() => seal(book, next)).not.toThrow();
-    else expect(() => seal(book, next)).toThrow(InvariantError);
-  });
+  it.each(rows)(
+    'decides whether a member that has voted may sign $name (allowed: $sound)',
+    ({ sealed: before, next, sound }) => {
+      const book = new VoteRegistry(100);
+      for (const effect of before) seal(book, effect);
+      if (sound) expect(() => seal(book, next)).not.toThrow();
+      else expect(() => seal(book, next)).toThrow(InvariantError);
+    },
+  );
 
-  it.each(rows)('after a restart, $name (allowed: $sound)', ({ sealed: before, next, sound }) => {
-    const book = new VoteRegistry(100);
-    for (const effect of before) book.recall(sealed(effect));
-    if (sound) expect(() => seal(book, next)).not.toThrow();
-    else expect(() => seal(book, next)).toThrow(InvariantError);
-  });
+  it.each(rows)(
+    'decides after a restart whether a member that has voted may sign $name (allowed: $sound)',
+    ({ sealed: before, next, sound }) => {
+      const book = new VoteRegistry(100);
+      for (const effect of before) book.recall(sealed(effect));
+      if (sound) expect(() => seal(book, next)).not.toThrow();
+      else expect(() => seal(book, next)).toThrow(InvariantError);
+    },
+  );
 
   it('rejects a conflicting PBFT vote before it is signed', () => {
     const book = new VoteRegistry(100);

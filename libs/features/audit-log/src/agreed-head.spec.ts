@@ -10,4 +10,6 @@ it.each([
   ['reports no head if enough members have none', [undefined, undefined, head(9)], { head: undefined }],
   ['has no result if too few members agree', [head(7), head(8), head(9), undefined], undefined],
   ['has no result if no member responds', [], undefined],
-])('agreedHead for the audit log %s', (_, told, expected) => expect(agreedHead(told, 2)).toEqual(expected));
+])("comparing members' reports of the audit log head (size and Merkle root) %s", (_, told, expected) =>
+  expect(agreedHead(told, 2)).toEqual(expected),
+);

@@ -10,7 +10,7 @@ const growth: LogGrowth = {
   proof: chain.tree.consistency(4).map(toHex),
 };
 
-describe('a request to record an audit log head', () => {
+describe('a request to record an audit log head (size and Merkle root)', () => {
   it('is unchanged by encoding and decoding', () => expect(readGrowth(encodeGrowth(growth))).toEqual(growth));
 
   it.each([
@@ -21,7 +21,7 @@ describe('a request to record an audit log head', () => {
   ])('is rejected if it has %s', (_, text, reason) => expect(readGrowth(utf8Bytes(text))).toBe(reason));
 });
 
-describe('validation of a signed audit log head', () => {
+describe("validation of a signed audit log head (size and Merkle root) and its signer's appointment (authorization by an operator)", () => {
   it.each([
     ['accepts a head from an appointed logger', appointed(), undefined],
     [
@@ -61,7 +61,7 @@ describe('validation of a signed audit log head', () => {
   });
 });
 
-describe('the consistency check between two audit log heads', () => {
+describe('the consistency check between two audit log heads (size and Merkle root)', () => {
   const at = (size: number) => headOf(chain, size).value;
   it.each([
     ['accepts a longer log with a valid proof', at(4), at(9), undefined],

@@ -15,14 +15,14 @@ const rest = new LogChain(hash, begun(first));
 for (const text of texts.slice(7)) rest.take(text);
 
 describe('a pruned audit log', () => {
-  it('verifies against later log heads, but not against a forged head', () => {
+  it('verifies against later log heads (size and Merkle root), but not against a forged head', () => {
     const heads = [7, 8, 13, 20].map((size) => headOf(chain, size).value);
     expect(verifyLog(hash, texts.slice(7), heads, begun(first))).toMatchObject({ holds: true, size: 20 });
     const forged = heads.with(2, { ...heads[2]!, root: heads[1]!.root });
     expect(verifyLog(hash, texts.slice(7), forged, begun(first))).toMatchObject({ holds: false, index: 13 });
   });
 
-  it('can grow and be pruned again, and the second pruning receipt must extend the first', () => {
+  it('can be pruned a second time, and the second signed summary of pruned entries must extend the first', () => {
     expect(rest.append(decision(21), NOW, false)).toBe(logOf(20).chain.append(decision(21), NOW, false));
     const second = cut(rest, 12);
     expect(validateReceipts(hash, [first, second])).toBeUndefined();
@@ -36,7 +36,7 @@ describe('a pruned audit log', () => {
   });
 });
 
-it('a pruning receipt is rejected if its size or root does not match its subtree roots', () => {
+it('a signed summary of pruned audit log entries is rejected if its size or Merkle root does not match its subtree roots', () => {
   expect(baseOf(hash, { ...first, size: 8 })).toBe(
     'a tree whose first 8 leaves are pruned needs 1 subtree roots of 32 bytes each',
   );

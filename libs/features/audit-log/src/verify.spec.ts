@@ -41,13 +41,13 @@ const TAMPERINGS = {
 const KINDS = Object.keys(TAMPERINGS) as (keyof typeof TAMPERINGS)[];
 
 describe('audit log verification', () => {
-  it('accepts an unchanged log against all of its earlier heads', () => {
+  it('accepts an unchanged log against all of its earlier Merkle roots', () => {
     const { chain, texts } = logOf(9);
     const heads = texts.map((_, index) => headOf(chain, index + 1).value);
     expect(verifyLog(hash, texts, heads)).toEqual({ holds: true, size: 9, root: heads[8]?.root });
   });
 
-  it('detects all of 10,000 random modifications, given one earlier log head', () => {
+  it('detects all of 10,000 random modifications, given one earlier size and Merkle root of the log', () => {
     const found = new Map<string, number>();
     const tampering = fc.record({
       kind: fc.constantFrom(...KINDS),
@@ -78,7 +78,7 @@ describe('audit log verification', () => {
   });
 });
 
-describe('audit log verification without a known log head', () => {
+describe('audit log verification without a trusted Merkle root', () => {
   it.each([
     ['an entry that was changed', (texts: string[]) => texts.with(2, texts[2]!.replace('"view":0', '"view":1')), 3],
     ['a deleted entry', (texts: string[]) => texts.toSpliced(2, 1), 2],

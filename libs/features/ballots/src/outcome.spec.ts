@@ -94,7 +94,7 @@ describe('caps on the voting weight of a group of voters', () => {
     expect(counted(seven, provider(20))).toEqual([625, 625, 1000, 1000, 1000, 1000, 1000]);
   });
 
-  it('prevent one model provider from deciding alone, even with 900 of 902 voters', () => {
+  it('prevent the agents of one AI model provider from deciding alone, even with 900 of 902 voters', () => {
     const voters = [...Array.from({ length: 900 }, () => of('a')), of('b'), of('c')];
     const question = questionOf(voters, { rule: 'majority', caps: [provider(50)] });
     const votes = voters.map((_, voter) => ({ voter, choice: voter < 900 ? 0 : 1 }));

@@ -50,13 +50,13 @@ describe('partial decryptions of a ballot tally', () => {
     for (let count = 0n; count <= 3n; count++) expect(group.equal(guess, group.scale(group.base, count))).toBe(false);
   });
 
-  it('are not valid for a single vote of the tally', () => {
+  it("are rejected when applied to one voter's encrypted vote instead of the sum", () => {
     const terms = termsOf(key);
     const alone = tallyVotes(terms, RECORD, [castBy(terms, 0, 1)]);
     for (const each of parts) expect(checkTallyParts(key, alone, each)).toMatchObject({ code: 'bad_part' });
   });
 
-  it('are not valid for the same votes under another record digest', () => {
+  it("are rejected for the same votes if the digest of the ballot's record differs", () => {
     const other = tallyOf(2, [1, 0, 1], digest('ce'.repeat(32)));
     expect(checkTallyParts(key, other, parts[0]!)).toMatchObject({ code: 'bad_part' });
   });

@@ -8,7 +8,7 @@ function told({ state }: Bench, question: Partial<WatchQuestion>): [number, stri
   return found && [found.revision, found.changes.map(({ kind, key, revision }) => `${revision} ${kind} ${key}`)];
 }
 
-describe('the change history of the shared state', () => {
+describe('the change history of the key-value store', () => {
   it.each<[Partial<WatchQuestion>, number, string[]]>([
     [{}, 6, ['1 put a', '2 put b', '2 put ab', '3 delete a']],
     [{ prefix: 'a' }, 6, ['1 put a', '2 put ab', '3 delete a']],

@@ -83,7 +83,7 @@ describe('a key-value request', () => {
     expect([entries.length, more]).toEqual([2, true]);
   });
 
-  it('stores the largest key and value in Merkle pages that fit a state transfer chunk', () => {
+  it('stores the largest key and value in Merkle tree nodes that fit a state transfer chunk', () => {
     const bench = filled();
     const [key, value] = ['é'.repeat(BOUNDS.keyBytes / 2), '𝄞'.repeat(BOUNDS.valueBytes / 4)];
     expect(bench.ask('ann', { ...put(key, value), lease: 1 })).toEqual({ revision: 6 });
@@ -98,7 +98,7 @@ function conflict(message: string, entry: object | null): object {
   return { error: 'CONFLICT', message, entry };
 }
 
-describe('a transaction', () => {
+describe('a key-value transaction on a store with sample keys', () => {
   it.each<[Comparison, boolean]>([
     [{ key: 'a', value: 'two' }, true],
     [{ key: 'a', is: '!=', value: 'two' }, false],
@@ -146,7 +146,7 @@ describe('a transaction', () => {
   });
 });
 
-describe('shared state limits', () => {
+describe('storage limits of a partly filled key-value store', () => {
   const { bytes } = filled().state.usage;
 
   it.each<[keyof Limits, number, StateRequest]>([
@@ -160,7 +160,7 @@ describe('shared state limits', () => {
     ['bytes', bytes + 75, { op: 'grant', ttl_ms: 500 }],
     ['leases', 2, { op: 'grant', ttl_ms: 500 }],
     ['owner_leases', 2, { op: 'grant', ttl_ms: 500 }],
-  ])('need %s to be at least %i to allow %j', (limit, enough, request) => {
+  ])('need the limit "%s" to be at least %i to allow the request %j', (limit, enough, request) => {
     const bench = filled();
     const max = enough - 1;
     bench.ask('operator', { op: 'set_limits', [limit]: max });
@@ -174,7 +174,7 @@ describe('shared state limits', () => {
     if (limit === 'bytes') expect(bench.state.usage.bytes).toBe(enough);
   });
 
-  it('allow requests that shrink a state that exceeds them', () => {
+  it('allow requests that free space while the store is over a limit', () => {
     const bench = filled();
     bench.ask('operator', { op: 'set_limits', bytes: 0, keys: 0 });
     const results = bench.batch('ann', [put('a', '2'), { op: 'delete', key: 'b/é' }, { op: 'revoke', lease: 1 }]);

@@ -14,7 +14,7 @@ function leased(count: number): Bench {
   return bench;
 }
 
-describe('a lease', () => {
+describe("a lease, which expires by members' votes", () => {
   type Event = readonly [name: string, request: StateRequest] | 'restart' | 'next epoch';
 
   it.each<[string, Event[], boolean]>([

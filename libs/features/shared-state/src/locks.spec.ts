@@ -32,7 +32,7 @@ describe('a lock request', () => {
     expect([...bench.state.leases.values()]).toMatchObject([{ id: 3, renewals: 1 }]);
   });
 
-  it("cannot use or cancel another client's call", () => {
+  it("cannot take over or cancel another client's request by using the same call id", () => {
     bench.ask('ann', lock(1));
     expect(bench.ask('bob', lock(1))).toMatchObject({ lease: 3, fence: null });
     bench.ask('bob', cancel(1));
@@ -40,8 +40,13 @@ describe('a lock request', () => {
   });
 
   it.each([
-    ['the lock is held', {}, { queue: false }, { lease: null, fence: null, ahead: null }],
-    ['the permits differ', {}, { permits: 2 }, { error: 'CONFLICT' }],
+    [
+      'the lock is held and the request declines to wait',
+      {},
+      { queue: false },
+      { lease: null, fence: null, ahead: null },
+    ],
+    ['it specifies a different maximum number of holders', {}, { permits: 2 }, { error: 'CONFLICT' }],
     ['the name is forbidden', {}, { name: `~${idOf('bob')}/l` }, { error: 'NOT_PERMITTED' }],
     ['there are too many leases', { leases: 1 }, {}, { limit: 'leases' }],
     ['its owner has too many leases', { owner_leases: 1 }, {}, { limit: 'owner_leases' }],
@@ -82,7 +87,7 @@ describe('a lock request', () => {
     expect(bench.state.usage).toMatchObject({ leases: 0, bytes: 0 });
   });
 
-  it('stays cancelled until newer cancellations evict the record', () => {
+  it('stays cancelled until newer cancellations evict the record of its cancellation', () => {
     for (let number = 0; number <= BOUNDS.cancelledCalls; number++) bench.ask('ann', cancel(number));
     expect(bench.batch('ann', [lock(0), lock(1)])).toMatchObject([{ ahead: null }, { error: 'LEASE_ENDED' }]);
   });

@@ -22,7 +22,7 @@ function guarded(): Bench {
 const OWN = `~${idOf('ann')}/x`;
 const ANN = delegation('ann', 'session');
 
-describe('shared state access control', () => {
+describe('access control for key namespaces (prefixes with a list of writers)', () => {
   it.each<[string, string, StateRequest]>([
     ['any caller to write outside namespaces', 'n0', put('team')],
     ['a listed writer to write in its namespace', 'ann', put('team/x')],

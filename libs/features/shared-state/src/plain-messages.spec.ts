@@ -107,20 +107,20 @@ function ofTickets(): object[] {
   return [...results, bench.vote(asked, 'bob')];
 }
 
-describe('plain-language error messages', () => {
+describe('the patterns that rewrite server error messages into plain language', () => {
   const failures = [...ofKeysAndLocks(), ...ofPolicies(), ...ofTickets()].filter(
     (result): result is Failure => result !== undefined && isFailure(result),
   );
   const plainOf = (code: Failure['error']) => failures.filter(({ error }) => error === code).map(plainMessage);
 
-  it.each(Object.entries(PLAIN_MESSAGES))('have no unused pattern for the error code %s', (code, table) => {
+  it.each(Object.entries(PLAIN_MESSAGES))('each match a real error message with the code %s', (code, table) => {
     const used = failures
       .filter(({ error }) => error === code)
       .map(({ message }) => table.find(([signed]) => new RegExp(`^${signed}$`, 's').test(message)));
     expect(table.filter((entry) => !used.includes(entry))).toEqual([]);
   });
 
-  it('equal the examples with which the Python client is tested', () => {
+  it("produce the same messages as the examples in the Python client's tests", () => {
     const examples: unknown = JSON.parse(readFileSync(join(__dirname, 'testing/plain-messages.json'), 'utf8'));
     const shown = failures.map((each) => ({ error: each.error, signed: each.message, plain: plainMessage(each) }));
     expect(shown).toEqual(examples);
@@ -137,7 +137,7 @@ describe('plain-language error messages', () => {
     expect(plainMessage({ error: 'HALTED', message: 'ticket 3 has the resource' })).toBe('ticket 3 has the resource');
   });
 
-  it('keep the parts that released programs parse', () => {
+  it('keep the numbers and field names that earlier releases parse from a message', () => {
     const parsed = (error: Failure['error'], pattern: RegExp) => {
       for (const failure of failures.filter((each) => each.error === error))
         expect(plainMessage(failure).match(pattern)?.join()).toBe(failure.message.match(pattern)?.join());

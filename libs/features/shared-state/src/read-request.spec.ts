@@ -3,7 +3,7 @@ import { encodeStateRequest, validateRequest, readStateRequest } from './index';
 
 const put = { op: 'put', key: 'a', value: '' };
 
-describe('a shared state request', () => {
+describe('a request to the store of keys, locks and tickets', () => {
   it.each<[unknown, string]>([
     [null, 'request: must be an object'],
     [[], 'request: must be an object'],

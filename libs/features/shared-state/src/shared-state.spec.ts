@@ -67,7 +67,7 @@ function expectSums({ state }: Bench): void {
   });
 }
 
-describe.each([1, 2, 3])('the shared state, with seed %i', (seed) => {
+describe.each([1, 2, 3])('the replicated key-value store, with random seed %i', (seed) => {
   it('matches a reference model on random requests, with and without random restarts', () => {
     const [model, steady, restarting] = [new Model(), new Bench(), new Bench()];
     const { below, next } = scriptOf(seed, model);

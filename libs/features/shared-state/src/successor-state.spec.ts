@@ -6,7 +6,7 @@ function resumed(bench: TicketBench): void {
   bench.run('operator', { op: 'resume', scope: 'all' });
 }
 
-describe('the state of a new swarm restored from a snapshot', () => {
+describe('the state of a new swarm (cluster) restored from a snapshot', () => {
   it('keeps keys, namespaces and limits, but drops leases with their keys and locks', () => {
     const bench = new Bench();
     bench.ask('operator', { op: 'set_namespace', prefix: 'prod/', writers: [idOf('ann')] });
@@ -69,7 +69,7 @@ describe('the state of a new swarm restored from a snapshot', () => {
   });
 
   it.each(['asked', 'granted', 'started', 'unsure'] as const)(
-    'lets only operators record the outcome of a ticket that was %s',
+    'lets only operators record the outcome of a ticket that had the state "%s" in the snapshot',
     (state) => {
       const bench = new TicketBench();
       const id = bench.ticketIn(state);
@@ -86,7 +86,7 @@ describe('the state of a new swarm restored from a snapshot', () => {
     },
   );
 
-  it('reserves budget for open tickets beyond its limit, but within the safe integer range', () => {
+  it("reserves the cost of unfinished tickets even beyond the budget's limit, but within the safe integer range", () => {
     const bench = new TicketBench();
     bench.run('operator', { op: 'set_budget', name: 'money', limit: 1e15 });
     const ids = Array.from({ length: 11 }, () => bench.ticketIn('asked', { cost_max: 1e15 - 1 }));
@@ -97,7 +97,7 @@ describe('the state of a new swarm restored from a snapshot', () => {
     expect([bench.budget?.reserved, outcomeOf(bench.ask())]).toEqual([0, 'asked']);
   });
 
-  it('keeps a resource blocked if one of its tickets with unknown outcome is exclusive', () => {
+  it('keeps a resource blocked if a ticket with an unknown outcome needs exclusive use of that resource', () => {
     const bench = new TicketBench({ budget: null });
     bench.policy({ name: 'deploys', kinds: ['deploy'], exclusive: true });
     for (const kind of ['pay', 'deploy', 'pay']) bench.ticketIn('granted', { kind });

@@ -17,7 +17,7 @@ function withLargeValue(): Bench {
   return bench;
 }
 
-describe('the work limit for an envelope of requests', () => {
+describe('the processing quota for an envelope (signed group of requests)', () => {
   it('rejects further reads after large read responses, but still allows writes', () => {
     const results = withLargeValue().batch('ann', [GET, GET, GET, PUT]);
     expect(results.map(isPutOff)).toEqual([false, false, true, false]);
@@ -62,8 +62,8 @@ describe('the work limit for an envelope of requests', () => {
   });
 });
 
-describe('the work limit for a batch', () => {
-  it('rejects further reads from all envelopes until the next batch', () => {
+describe('the processing quota for a consensus batch', () => {
+  it('once used up, rejects reads from all senders until the next batch', () => {
     const bench = withLargeValue();
     const results = Array.from({ length: 70 }, () => bench.envelope('ann', [GET])).flat();
     expect(results.findIndex(isPutOff)).toBe(64);

@@ -21,7 +21,7 @@ const secretOf = (values: readonly { index: number; value: bigint }[], order: bi
     (a, b) => (a + b) % order,
   );
 
-describe('a threshold key', () => {
+describe('a secret key shared with threshold t', () => {
   const sizes = [4, 5, 6, 7, 8, 9, 10].flatMap((n) =>
     Array.from({ length: Math.floor((n - 1) / 3) + 1 }, (_, f) => ({ n, f })),
   );
@@ -41,7 +41,7 @@ describe('a threshold key', () => {
   });
 });
 
-describe('distributed key generation', () => {
+describe("distributed key generation from dealings (each member's encrypted secret shares)", () => {
   it('derives the same key from the same dealings, and another transcript from another order', () => {
     const run = (dealers: readonly number[]) => {
       const generation = new KeyGeneration(instance);
@@ -105,7 +105,7 @@ describe('distributed key generation', () => {
 /**
  * These forgeries are built from the specification and the raw curve operations, without this library's constructors.
  */
-describe('an independently built key generation dealing', () => {
+describe("a dealing (one member's contribution to key generation) built by an independent implementation", () => {
   const { Point } = ristretto255;
   const order = Point.Fn.ORDER;
   const times = (point: InstanceType<typeof Point>, k: bigint) =>
@@ -182,7 +182,7 @@ describe('an independently built key generation dealing', () => {
   });
 });
 
-describe('key generation setup', () => {
+describe('the setup of distributed key generation', () => {
   it.each([
     [4, 2, 3],
     [4, 1, 1],
@@ -200,7 +200,7 @@ describe('key generation setup', () => {
     expect(withKey(options.encryptionKeys[0]!)).toMatchObject({ code: 'duplicate', index: 3 });
   });
 
-  it('uses 128 proof rounds by default, with which a dealing verifies', () => {
+  it("defaults to 128 rounds of the zero-knowledge proof, with which a member's contribution verifies", () => {
     const whole = good(createKeyInstance(optionsFor(G, 4, 1, 2)));
     expect(whole.rounds).toBe(128);
     expect(new KeyGeneration(whole).onDealing(1, makeDealing(whole, 1, filled(1)))).toMatchObject({ counted: 1 });

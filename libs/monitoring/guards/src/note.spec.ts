@@ -41,13 +41,13 @@ const outcome = (kind: NoteKind, note: unknown, of = reader()): string => {
 };
 const onTheWire = (note: SignedNote): SignedNote => JSON.parse(JSON.stringify(note)) as SignedNote;
 
-describe('verification of signed notes from guards and operators', () => {
-  it('accepts a note from an appointed guard and reports that guard as the sender', () => {
+describe('verification of notes (signed control messages) from operators and guards (monitoring services)', () => {
+  it('accepts a note from an authorized guard and reports that guard as the sender', () => {
     const note = onTheWire(writer('security-monitor').write('threat', threat));
     expect(reader().read('threat', note)).toEqual({ at: NOW, content: threat, sender: 'g', isOperator: false });
   });
 
-  it('accepts commands and threat reports from an operator without an appointment', () => {
+  it('accepts commands and threat reports from an operator, which needs no authorization as a guard', () => {
     const writes = new NoteWriter(swarmId, operator, () => NOW);
     const heard = [
       reader().read('command', writes.write('command', leave)),
@@ -97,19 +97,19 @@ describe('verification of signed notes from guards and operators', () => {
   it.each<[string, unknown, RegExp]>([
     ['of another swarm', good, /appointment's signature is invalid/],
     ['that was changed', { ...good, value: { ...good.value, content: { ...leave, view: 4 } } }, /note's signature/],
-    ['from a guard without an appointment', { ...good, appointment: undefined }, /not signed by an operator/],
+    ['from a guard without an authorization', { ...good, appointment: undefined }, /not signed by an operator/],
     [
-      'from a guard appointed by a non-operator',
+      'from a guard authorized by a non-operator',
       { ...good, appointment: appointed('orchestrator', NOW, stranger) },
       /not signed by an operator/,
     ],
     [
-      'from a guard whose appointment has expired',
+      'from a guard whose authorization has expired',
       { ...good, appointment: appointed('orchestrator', NOW - 1) },
       /has expired/,
     ],
     [
-      "with another guard's appointment",
+      "with another guard's authorization",
       { ...good, appointment: appointed('orchestrator', NOW, operator, stranger.publicKey) },
       /a different key/,
     ],
@@ -129,7 +129,7 @@ describe('verification of signed notes from guards and operators', () => {
     expect(outcome('command', note, of)).toMatch(why);
   });
 
-  it('rejects a note that contains invalid Unicode, even from an appointed guard', () => {
+  it('rejects a note that contains invalid Unicode, even from an authorized guard', () => {
     const note = writer('security-monitor').write('threat', threat);
     const content = { ...threat, reasons: ['\ud83d'] };
     expect(outcome('threat', { ...note, value: { ...note.value, content } })).toMatch(/note's signature/);
@@ -146,7 +146,7 @@ describe('verification of signed notes from guards and operators', () => {
   });
 });
 
-describe('signed notes when two operators must approve each change', () => {
+describe('verification of notes (signed control messages) when administrative changes require two operators', () => {
   const listed = { nodeId: 'listed', role: 'orchestrator', publicKey: guard.publicKey, until: NOW } as const;
   const readerOf = (guards: NonNullable<GuardAuthority['guards']>): NoteReader => {
     const table = { operators: [operator.publicKey, signer('second').publicKey], operatorThreshold: 2, guards };
@@ -158,21 +158,21 @@ describe('signed notes when two operators must approve each change', () => {
     expect(outcome('command', bare(operator), readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it('rejects a note from a guard that a single operator appointed', () => {
+  it('rejects a note from a monitoring service that only one operator authorized', () => {
     const note = writer('orchestrator').write('command', leave);
     expect(outcome('command', note, readerOf([]))).toMatch('the operator threshold is 2');
   });
 
-  it('accepts a guard in the member table as a non-operator, with or without its old appointment', () => {
+  it('accepts a monitoring service listed in the cluster configuration as a non-operator, with or without its old certificate', () => {
     for (const note of [bare(guard), writer('orchestrator').write('command', leave)])
       expect(readerOf([listed]).read('command', note)).toMatchObject({ sender: 'listed', isOperator: false });
   });
 
-  it('rejects a guard whose entry in the member table has expired', () => {
+  it('rejects a monitoring service whose entry in the cluster configuration has expired', () => {
     expect(outcome('command', bare(guard), readerOf([{ ...listed, until: NOW - 1 }]))).toMatch('not signed by');
   });
 
-  it("uses a guard's role from the member table, even if its appointment names another role", () => {
+  it("takes a monitoring service's role from the cluster configuration, even if its certificate names another role", () => {
     const note = writer('orchestrator').write('command', leave);
     expect(outcome('command', note, readerOf([{ ...listed, role: 'memory-logger' }]))).toMatch('may not send');
   });

@@ -4,7 +4,7 @@ import { isSignersFault } from './observation';
 const isAtFault = (kind: MessageKind, code: RejectionCode): boolean =>
   isSignersFault(reject(code, ''), { kind } as Statement);
 
-describe('isSignersFault', () => {
+describe('assigning blame for an invalid signed message', () => {
   it('blames the signer for invalid content that the signature covers', () => {
     expect(isAtFault('viewChange', 'bad_certificate')).toBe(true);
     expect(isAtFault('prePrepare', 'inauthentic_request')).toBe(true);

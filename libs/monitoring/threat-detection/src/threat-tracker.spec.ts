@@ -16,7 +16,7 @@ const PROOF: Sign = { ...FLOOD, kind: 'equivocation', ratio: 10, proofs: ['a'.re
 const told = (threats: readonly Threat[]): string[] =>
   threats.map(({ kind, level, over }) => `${kind} ${level}${over ? ' over' : ''}`);
 
-describe('ThreatTracker', () => {
+describe('tracking of threats (suspected or proven attacks on the cluster)', () => {
   it('reports a threat when it starts, gets worse, persists for 5 s, and ends', () => {
     const tracker = new ThreatTracker();
     const at = (atMs: number, ...signs: readonly Sign[]): string[] => told(tracker.update(signs, atMs));

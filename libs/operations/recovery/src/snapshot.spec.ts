@@ -29,11 +29,11 @@ function certifiedByRetiredKeys(): SnapshotParts {
   return { header: { ...header, certified: { ...header['certified']!, epoch: 0 } }, records };
 }
 
-describe('a snapshot', () => {
+describe("a snapshot (verifiable backup of the cluster's state)", () => {
   it.each<[string, () => RecordedSwarm, number, number]>([
     ['in a new swarm', () => new RecordedSwarm(), 0, 0],
     ['before the first checkpoint', () => new RecordedSwarm().put(3), 0, 3],
-    ['with many Merkle tree pages', () => new RecordedSwarm().put(10, 'x'.repeat(3000)), 8, 10],
+    ['with many Merkle tree nodes', () => new RecordedSwarm().put(10, 'x'.repeat(3000)), 8, 10],
     ['in protocol 2', () => new RecordedSwarm({ protocol: 2 }).put(6), 4, 6],
     ['across epochs', () => new RecordedSwarm().put(5).endEpoch().beginEpoch().put(2), 4, 7],
   ])("restores the members' state %s", (_, create, base, keys) => {
@@ -57,8 +57,8 @@ describe('a snapshot', () => {
     ['a changed state', flipped(valid, 0, 64), 'does not match its certificate'],
     ['an omitted state', { header: { ...header, state_bytes: 0 }, records: [] }, 'must not be 0'],
     ['an oversized state', { header: { ...header, state_bytes: 2 ** 30 + 1 }, records }, 'exceeds the limit'],
-    ['a changed page', flipped(valid, -1, -1), 'a page does not belong'],
-    ['a missing page', { header, records: records.slice(0, -1) }, 'truncated'],
+    ['a changed Merkle tree node', flipped(valid, -1, -1), 'a page does not belong'],
+    ['a missing Merkle tree node', { header, records: records.slice(0, -1) }, 'truncated'],
     ['an additional record', { header, records: [...records, records[0]!] }, 'data follows'],
     ['a missing decision', { header, records: records.toSpliced(1, 1) }, 'decision 5 is missing'],
     ['a changed batch', flipped(valid, 1, -90), 'decision 5'],
@@ -101,7 +101,7 @@ describe('a snapshot', () => {
     }
   });
 
-  it('stays intact if its replacement is not completed', () => {
+  it('stays intact if writing a new snapshot to the same file is not completed', () => {
     const before = readFileSync(writeSnapshot(file, valid));
     const writer = new SnapshotWriter(file);
     writer.begin(header);
@@ -110,7 +110,7 @@ describe('a snapshot', () => {
   });
 });
 
-describe('a successor swarm recovered from a snapshot', () => {
+describe("a new swarm (cluster) recovered from another cluster's snapshot", () => {
   const first = new RecordedSwarm().put(6);
   const saved = read(first.snapshot(4));
   const second = new RecordedSwarm({}, saved).put(1);
@@ -142,7 +142,7 @@ describe('a successor swarm recovered from a snapshot', () => {
     expect(() => predecessorOf(read(second.snapshot()), second.time)).toThrow('the snapshot is newer');
   });
 
-  it('has a swarm id that depends on every predecessor field of the genesis', () => {
+  it('has an id that depends on every genesis field that describes the old cluster', () => {
     expect(genesisFromJson(genesisToJson(second.genesis))).toEqual(second.genesis);
     for (const [field, value] of Object.entries(predecessor)) {
       const changed = { ...predecessor, [field]: typeof value === 'number' ? 1 : ZERO_DIGEST };

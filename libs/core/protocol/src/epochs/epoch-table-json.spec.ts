@@ -24,12 +24,12 @@ const member = (change: Json): Json => {
   return { members: [{ ...first, ...change }, ...others] };
 };
 
-it('a member table round-trips through JSON', () => {
+it('a member table (the cluster configuration of one epoch) round-trips through JSON', () => {
   expect(epochTableFromJson(json())).toEqual(table);
   expect(JSON.stringify(epochTableToJson(epochTableFromJson(json())))).toBe(JSON.stringify(json()));
 });
 
-it('reputations round-trip through JSON without rounding errors', () => {
+it("members' reputation scores round-trip through JSON without rounding errors", () => {
   const [first] = table.members;
   if (first === undefined) throw new Error('a table has members');
   for (let reputation = 0; reputation <= 1_000_000; reputation += 47) {
@@ -38,7 +38,7 @@ it('reputations round-trip through JSON without rounding errors', () => {
   }
 });
 
-describe('member table JSON validation', () => {
+describe('validation of a member table (cluster configuration) in JSON', () => {
   const rows: [field: string, what: string, change: Json][] = [
     ['table.surprise', 'unknown', { surprise: 1 }],
     ['epoch', 'negative', { epoch: -1 }],

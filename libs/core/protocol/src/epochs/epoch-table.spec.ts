@@ -56,7 +56,7 @@ function refusedField(change: Partial<EpochTable>): string | undefined {
   }
 }
 
-describe('member table validation', () => {
+describe('validation of a member table (cluster configuration)', () => {
   const weighted = (...weights: number[]): Partial<EpochTable> => ({
     weightedVoting: true,
     members: membersOf(weights.length, (index) => ({ weight: weights[index]! })),
@@ -121,7 +121,7 @@ describe('member table validation', () => {
   it.each(rows)('rejects the field %s: %s', (field, _, change) => expect(refusedField(change)).toBe(field));
 });
 
-describe('valid member tables', () => {
+describe('validation of a correct member table (cluster configuration)', () => {
   const rows: [what: string, change: Partial<EpochTable>][] = [
     ['the defaults', {}],
     ['one member', { members: membersOf(1), f: 0 }],
@@ -173,7 +173,7 @@ describe('valid member tables', () => {
   it.each(rows)('accepts %s', (_, change) => expect(refusedField(change)).toBeUndefined());
 });
 
-describe('member table encoding', () => {
+describe('the binary encoding of a member table (cluster configuration)', () => {
   it('matches the layout in the specification', () => {
     const small: EpochTable = {
       ...table,
@@ -278,7 +278,7 @@ describe('member table encoding', () => {
   });
 });
 
-describe('Committee', () => {
+describe('Committee (the voting members of one epoch)', () => {
   it('throws for an invalid member table', () =>
     expect(() => new Committee({ ...table, f: 2 }, portableHash)).toThrow(EpochTableError));
 
@@ -309,7 +309,7 @@ describe('Committee', () => {
 
   const someMembers = fc.array(fc.nat(9), { maxLength: 14 }) as fc.Arbitrary<MemberIndex[]>;
 
-  it('counts distinct members of the table only', () => {
+  it('ignores duplicates and non-members when it counts toward a quorum', () => {
     const { committee } = createSwarm({ n: 7 });
     fc.assert(
       fc.property(someMembers, (members) => {

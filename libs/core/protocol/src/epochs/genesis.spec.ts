@@ -39,9 +39,9 @@ const reread = (value: unknown): Genesis => genesisFromJson(JSON.parse(JSON.stri
 const membersOf = (n: number): TableOptions['members'] =>
   memberNames(n).map((name) => ({ nodeId: nodeId(name), publicKey: toyKeys.publicKey(name), weight: 1 }));
 
-it('a genesis round-trips through JSON', () => expect(reread(json())).toEqual(genesis));
+it('a genesis (initial cluster configuration) round-trips through JSON', () => expect(reread(json())).toEqual(genesis));
 
-it('a random genesis round-trips through JSON and keeps its swarm id', () => {
+it('a random genesis (initial cluster configuration) round-trips through JSON and keeps its cluster id', () => {
   const anyGenesis = fc
     .record({
       n: fc.integer({ min: 1, max: 12 }),
@@ -69,7 +69,7 @@ it('a random genesis round-trips through JSON and keeps its swarm id', () => {
   );
 });
 
-it('the swarm id is a hash of the genesis name, random value and member table', () => {
+it('the swarm (cluster) id is a hash of the name, random value and member table in the genesis file', () => {
   const { swarm, random, table } = genesis;
   const bytes = concatBytes(Uint8Array.of(swarm.length), asciiBytes(swarm), fromHex(random), encodeEpochTable(table));
   expect(swarmId(portableHash, genesis)).toBe(purposeDigest(portableHash, 'genesis', bytes));
@@ -84,7 +84,7 @@ it('the swarm id is a hash of the genesis name, random value and member table', 
   expect(new Set(others.map((other) => swarmId(portableHash, other))).size).toBe(others.length);
 });
 
-it('the genesis JSON has the local field only for a local swarm', () => {
+it('a genesis file has the field "local" only if the cluster is marked as local', () => {
   expect(reread(genesisToJson({ ...genesis, local: true }))).toEqual({ ...genesis, local: true });
   expect(json()).not.toHaveProperty('local');
 });
@@ -100,7 +100,7 @@ function refusedField(value: unknown): string | undefined {
   }
 }
 
-describe('genesis validation', () => {
+describe('field validation of a genesis file (initial cluster configuration)', () => {
   const keys = Object.keys(json());
 
   it.each(keys)('rejects a missing %s', (key) => {
@@ -164,8 +164,8 @@ describe('genesis validation', () => {
   );
 });
 
-describe('createEpochTable', () => {
-  it('shrinks the default window as the swarm grows, so that messages fit in 1 MiB', () => {
+describe('creating the cluster configuration of an epoch', () => {
+  it('shrinks the default window of in-flight sequences as the cluster grows, so that messages fit in 1 MiB', () => {
     const intervals = [1, 4, 7, 16, 31, 64, 100].map((n) => createEpochTable({ members: membersOf(n) }));
     for (const table of intervals) {
       expect(table.windowSize).toBe(2 * table.checkpointInterval);
@@ -189,7 +189,7 @@ it('signatureBytes returns 64 for Ed25519 and 256 for RSA-2048', () => {
   expect(signatureBytes({ ...genesis.table, signatureScheme: 'rsa-pss-2048' })).toBe(256);
 });
 
-describe('wireLimits', () => {
+describe('the size limit for network messages', () => {
   const all = [0, 1, 2, 3];
   const swarm = createSwarm({ table: { batchBytesMax: 1024, batchRequestsMax: 10 } });
   const { limits } = swarm;

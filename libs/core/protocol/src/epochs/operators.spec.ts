@@ -29,13 +29,13 @@ const VARIANTS: Partial<TableOptions>[] = [
   { guards: guards(GUARDS_MAX) },
 ];
 
-describe('operator threshold, operator names and guards in the member table', () => {
-  it('are covered by the table hash', () => {
+describe('the cluster settings for required operator approvals, operator names and guards (monitoring services)', () => {
+  it('are covered by the configuration hash', () => {
     const hashes = [{}, ...VARIANTS].map((options) => epochTableHash(portableHash, tableWith(options)));
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it.each(VARIANTS)('round-trip through bytes and JSON, and require protocol 3: case %#', (options) => {
+  it.each(VARIANTS)('round-trip through bytes and JSON, and require protocol version 3 (sample %#)', (options) => {
     const table = tableWith(options);
     expect(decodeEpochTable(encodeEpochTable(table))).toEqual(table);
     expect(epochTableFromJson(epochTableToJson(table))).toEqual(table);
@@ -61,5 +61,7 @@ describe('operator threshold, operator names and guards in the member table', ()
     ['a appears twice', { operatorNames: ['a', 'b', 'a'] }],
     ['guards length', { guards: guards(GUARDS_MAX + 1) }],
     ['guards: a key appears twice', { guards: [guard(0), { ...guard(0), nodeId: 'other' }] }],
-  ])('are rejected with the message: %s', (message, options) => expect(() => tableWith(options)).toThrow(message));
+  ])('are rejected when invalid, with an error that contains "%s"', (message, options) =>
+    expect(() => tableWith(options)).toThrow(message),
+  );
 });

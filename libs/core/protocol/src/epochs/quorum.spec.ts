@@ -56,7 +56,7 @@ it.each([
   { n: 100, f: 33, quorum: 67 },
 ])('the quorum for n = $n, f = $f is $quorum', ({ n, f, quorum }) => expect(quorumByCount(n, f)).toBe(quorum));
 
-describe('2f + 1 as a quorum size (scenario 10)', () => {
+describe('2f + 1 as a quorum size', () => {
   /**
    * Chooses two sets of `size` out of n members that overlap as little as possible. Returns the members that are in
    * both sets (`common`), and those that remain if f of them are Byzantine (`honestCommon`).

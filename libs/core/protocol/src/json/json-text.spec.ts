@@ -32,7 +32,7 @@ describe('raw JSON text embedded in a value', () => {
   });
 });
 
-describe('memberTexts', () => {
+describe('splitting a JSON object into the source texts of its properties', () => {
   it('returns the exact source text of each JSON property value', () => {
     const text = ' { "a" : {"b": [ "}\\"]" , 1 ]} ,\n"\\u0062":1E2,"c":"\\\\","d": -0.10 , "a":[ ] }\n';
     expect([...memberTexts(text)]).toEqual([

@@ -39,7 +39,7 @@ const batchOf = (...sizes: number[]): Batch =>
   );
 const anySizes = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 12 });
 
-it('a batch round-trips through its encoding', () => {
+it('a batch of requests round-trips through its encoding', () => {
   fc.assert(
     fc.property(anySizes, (sizes) => {
       const batch = batchOf(...sizes);
@@ -56,7 +56,7 @@ it('the batch encoding matches the specification', () => {
   expect(toHex(encodeBatch(batch))).toBe(`0100000000000001020001${length}${toHex(envelope.bytes)}`);
 });
 
-it('the batch digest covers the time, envelope count and envelope ids', () => {
+it('the batch digest covers the time, and the count and ids of the envelopes (signed groups of requests)', () => {
   const [a, b] = [envelopeOf(1, 0), envelopeOf(2, 100)];
   const leaf = (bytes: Uint8Array): Uint8Array => portableHash(concatBytes(Uint8Array.of(0), bytes));
   const node = (left: Uint8Array, right: Uint8Array): Uint8Array =>
@@ -75,7 +75,7 @@ it('the batch digest covers the time, envelope count and envelope ids', () => {
   expect(new Set(digests).size).toBe(digests.length);
 });
 
-describe('decodeBatch', () => {
+describe('decoding a batch of envelopes (signed groups of requests)', () => {
   const batch = batchOf(1, 2);
   const bytes = encodeBatch(batch);
 
@@ -153,7 +153,7 @@ describe('decodeBatch', () => {
   });
 });
 
-describe('envelope inclusion proofs', () => {
+describe('Merkle proofs that a batch includes an envelope (signed group of requests)', () => {
   it('are valid only for the right envelope, index and batch', () => {
     fc.assert(
       fc.property(anySizes, fc.nat(), (sizes, place) => {
@@ -184,7 +184,7 @@ describe('envelope inclusion proofs', () => {
   });
 });
 
-it('decodeBatch reuses known envelopes instead of decoding them again', () => {
+it('decodeBatch reuses known envelopes (signed groups of requests) instead of decoding them again', () => {
   const batch = batchOf(1, 2, 1);
   const [first] = batch.envelopes;
   const read = decodeBatch(portableHash, encodeBatch(batch), LIMITS, (id) => (id === first!.id ? first : undefined));
@@ -193,7 +193,7 @@ it('decodeBatch reuses known envelopes instead of decoding them again', () => {
   expect(read.envelopes[1]).not.toBe(batch.envelopes[1]);
 });
 
-it('keeps the bytes of a decoded batch only if one of its envelopes refers to them', () => {
+it('a decoded batch keeps its input buffer only if some of its requests point into that buffer', () => {
   const envelope = createSwarm().gatewayEnvelope(0, 1n, [someRequest('a')]);
   const bytes = encodeBatch(createBatch(portableHash, millis(5), [envelope]));
   const limits = { requestsMax: 1, envelopeBytesMax: bytes.length, batchBytesMax: bytes.length };

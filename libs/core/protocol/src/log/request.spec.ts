@@ -61,7 +61,7 @@ const anyBody: fc.Arbitrary<EnvelopeBody> = fc.record({
   requests: fc.array(anyRequest, { minLength: 1, maxLength: 6 }),
 });
 
-it('a request envelope round-trips through its encoding', () => {
+it('an envelope (signed group of requests) round-trips through its encoding', () => {
   fc.assert(
     fc.property(anyBody, fc.uint8Array({ maxLength: 512 }), (body, signature) => {
       const envelope = sealed(body, signature);
@@ -71,7 +71,7 @@ it('a request envelope round-trips through its encoding', () => {
   );
 });
 
-it('an envelope summarizes the count, categories, priority, deadlines and proposer of its requests', () => {
+it('an envelope (signed group of requests) summarizes the count, categories, priority, deadlines and proposer of its requests', () => {
   fc.assert(
     fc.property(anyBody, (body) => {
       const { requests } = body;
@@ -89,7 +89,7 @@ it('an envelope summarizes the count, categories, priority, deadlines and propos
   );
 });
 
-it("derives an envelope's id, body hash and signer key from its bytes", () => {
+it('the id, body hash and signer key of an envelope (signed group of requests) are derived from its bytes', () => {
   const bytes = encodeEnvelopeBody({ signer: client, firstNonce: 5n, requests: [someRequest('a')] });
   const envelope = decode(concatBytes(bytes, Uint8Array.of(0, 2, 7, 7)));
   expect(envelope.id).toBe(purposeDigest(portableHash, 'envelope', envelope.bytes));
@@ -99,7 +99,7 @@ it("derives an envelope's id, body hash and signer key from its bytes", () => {
   expect(Array.from(envelope.signature)).toEqual([7, 7]);
 });
 
-it('the envelope encoding matches the specification', () => {
+it('the encoding of an envelope (signed group of requests) matches the specification', () => {
   const request: Request = {
     value: asciiBytes('{}'),
     category: 'configuration',
@@ -117,14 +117,14 @@ it('the envelope encoding matches the specification', () => {
   );
 });
 
-it('a gateway and a client with the same id have different signer keys', () => {
+it("a member's API gateway and a client with the same id count as different request signers", () => {
   expect(signerKey(portableHash, gateway)).toBe('g:n1');
   const id = clientId(portableHash, client.publicKey);
   expect(id).toMatch(/^[A-Za-z0-9_-]{43}$/);
   expect(signerKey(portableHash, { ...gateway, nodeId: nodeId(id) })).not.toBe(signerKey(portableHash, client));
 });
 
-describe('decodeEnvelope', () => {
+describe('decoding an envelope (signed group of requests)', () => {
   const { bytes } = sealed({ signer: gateway, firstNonce: 7n, requests: [someRequest('a'), someRequest('b')] });
 
   it('rejects truncated input and a trailing byte', () => {
@@ -266,7 +266,7 @@ describe('decodeEnvelope', () => {
   });
 });
 
-describe('encodeEnvelopeBody', () => {
+describe('encoding the body of an envelope (signed group of requests)', () => {
   const body = (change: Partial<Request>, firstNonce = 0n): EnvelopeBody => ({
     signer: gateway,
     firstNonce,
@@ -284,8 +284,8 @@ describe('encodeEnvelopeBody', () => {
   it.each(rows)('throws for %s', (_, act) => expect(act).toThrow(RangeError));
 });
 
-describe('proposal ids', () => {
-  it('are unique per request, and parse back to the signer and nonce', () => {
+describe('the text format of proposal ids (request identifiers)', () => {
+  it('gives each request a unique id, which parses back to the signer and nonce', () => {
     fc.assert(
       fc.property(anyBody, (body) => {
         const envelope = sealed(body);
@@ -300,7 +300,7 @@ describe('proposal ids', () => {
     );
   });
 
-  it('parse only in their canonical form', () => {
+  it('accepts only the canonical form of an id', () => {
     const piece = fc.stringMatching(/^(?:[a-z0]{0,3}|[0-9]{0,21})$/);
     fc.assert(
       fc.property(fc.array(piece, { minLength: 1, maxLength: 4 }), (pieces) => {
@@ -350,7 +350,7 @@ describe('proposal ids', () => {
   ])('rejects %j', (text) => expect(parseProposalId(text)).toBeUndefined());
 });
 
-it('an envelope has the highest priority of its requests', () => {
+it('an envelope (signed group of requests) has the highest priority of its requests', () => {
   const swarm = createSwarm();
   const of = (...priorities: Priority[]): number =>
     swarm.gatewayEnvelope(
@@ -361,7 +361,7 @@ it('an envelope has the highest priority of its requests', () => {
   expect([of('low'), of('normal'), of('low', 'critical', 'normal'), of('high', 'low')]).toEqual([0, 1, 3, 2]);
 });
 
-it('keeps the wire codes of categories and priorities', () => {
+it('the wire codes of request categories and priorities do not change', () => {
   expect(CATEGORIES).toEqual([
     'general',
     'model_update',

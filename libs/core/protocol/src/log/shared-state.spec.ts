@@ -38,7 +38,7 @@ function open(message: Signed): Signed | Rejection {
   return isRejection(frame) ? frame : decodePayload(portableHash, frame, swarm.limits);
 }
 
-describe('state transfer messages for Merkle tree pages', () => {
+describe("validation of state transfer messages for pages (nodes of the state's Merkle tree)", () => {
   it.each<[string, Draft]>([
     ['a FETCH of one page', forPages(1)],
     ['a FETCH of the maximum number of pages', forPages(FETCH_PAGES_MAX)],
@@ -81,11 +81,11 @@ describe('state transfer messages for Merkle tree pages', () => {
   });
 });
 
-describe('requests of the category "state"', () => {
+describe('requests of the category "state" (operations on keys, locks and tickets)', () => {
   it.each([
     [1, 'malformed'],
     [2, undefined],
-  ])('require protocol 2: in protocol %i the rejection code is %s', (protocol, code) => {
+  ])('require protocol version 2: in version %i the rejection code is %s', (protocol, code) => {
     const by = createSwarm({ table: { protocol } });
     const envelopes = [by.clientEnvelope('client', 1n, [someRequest('a'), someRequest('b', { category: 'state' })])];
     const batch = createBatch(portableHash, millis(1), envelopes);

@@ -165,7 +165,7 @@ it('the message header matches the specification', () => {
   );
 });
 
-describe('decodeFrame', () => {
+describe('decoding the frame (header and raw payload) of a consensus message', () => {
   const commit = sampleMessage(swarm, 'commit');
   const bytes = encodeMessage(commit);
   const rows: [name: string, bytes: Uint8Array, code: string][] = [
@@ -210,7 +210,7 @@ describe('decodeFrame', () => {
   });
 });
 
-describe('signed payload digest', () => {
+describe('the signed digest in a consensus message header', () => {
   const batch = someBatch(swarm);
   it.each(samples.filter(({ message }) => !['prepare', 'commit', 'vote'].includes(message.kind)))(
     '$name: must match the payload, if there is one',
@@ -236,7 +236,7 @@ describe('signed payload digest', () => {
   });
 });
 
-describe('payload decoding', () => {
+describe('decoding the payload of a consensus message', () => {
   const statement = (kind: MessageKind, change: Partial<Statement> = {}): Statement => ({
     ...swarm.statement(kind, 2, { view: 2, sequence: 0, digest: NULL_DIGEST }),
     ...change,
@@ -458,7 +458,7 @@ describe('payload decoding', () => {
     expect(codeOf(openPayload(statement('decided', place), commitHead().u16(0).bytes()))).toBe('malformed'),
   );
 
-  it('rejects a quiet interval outside 1 to 1,000 ms', () => {
+  it('rejects a status message whose idle heartbeat interval is outside 1 to 1,000 ms', () => {
     const codes = [0, 1, 1_000, 1_001].map((ms) =>
       codeOf(openPayload(statement('status', {}), silentOf(1).u16(ms).bytes())),
     );

@@ -17,7 +17,7 @@ const said = (kind: MessageKind, change: Partial<Statement> = {}): Statement => 
 });
 const other = { digest: someDigest('other') };
 
-describe('conflicting statements', () => {
+describe('equivocation detection on signed statements (message headers)', () => {
   it.each(kinds)('two %s statements conflict only if they are different votes for one slot or view', (kind) => {
     const both = (change: Partial<Statement>): boolean => {
       const result = contradict(said(kind), said(kind, change));

@@ -25,7 +25,7 @@ const statementOf = ({ kind, epoch, view: at, sequence: slot, digest, sender }: 
   sender,
 });
 
-it.each(samples)('$name: is correctly signed, and valid after decoding', ({ message, by }) => {
+it.each(samples)('a consensus message ($name) is correctly signed, and valid after decoding', ({ message, by }) => {
   expect(message.epoch).toBe(5);
   expect(message.signature).toEqual(by.sign(statementOf(message)));
   const frame = decodeFrame(encodeMessage(message), by.limits);
@@ -91,7 +91,7 @@ it('signMessage signs each message once, with all fields filled in', () => {
   expect(signed).toHaveLength(2);
 });
 
-describe('NEW-VIEW', () => {
+describe('a PBFT NEW-VIEW message', () => {
   const entries = [
     { sequence: sequence(9), digest: someDigest('batch') },
     { sequence: sequence(10), digest: NULL_DIGEST },

@@ -23,7 +23,7 @@ it.each(SIZES)('a state of %i bytes is rebuilt from individually verified chunks
   expect(() => tree.path(count)).toThrow('no leaf');
 });
 
-describe('verifyStateChunk', () => {
+describe('verification of a state transfer chunk', () => {
   const tree = new StateTree(portableHash, stateOf(4 * STATE_CHUNK_BYTES + 9));
   const verify = (index: number, chunk: Uint8Array, path = tree.path(index), shape = tree.shape): boolean =>
     verifyStateChunk(portableHash, shape, index, chunk, path);

@@ -32,7 +32,7 @@ const statement: Statement = {
   sender: memberIndex(4),
 };
 
-it('a signed statement has the 145-byte layout of the specification', () => {
+it('a statement (the signed header of a consensus message) has the 145-byte layout of the specification', () => {
   const bytes = statementBytes(domain, statement);
   expect(bytes).toHaveLength(145);
   expect(toHex(bytes)).toBe(
@@ -50,7 +50,7 @@ it('a signed statement has the 145-byte layout of the specification', () => {
   );
 });
 
-it('signing bytes are equal only for equal statements and signing domains', () => {
+it('the bytes to sign are equal only for equal message headers and signing domains', () => {
   let equal = 0;
   fc.assert(
     fc.property(anyDomain, anyStatement, anyDomain, anyStatement, (domainA, a, domainB, b) => {
@@ -62,7 +62,7 @@ it('signing bytes are equal only for equal statements and signing domains', () =
   expect(equal).toBeLessThan(100);
 });
 
-it('signing bytes change with every field of the statement and its domain', () => {
+it('the bytes to sign change with every field of the message header and its signing domain', () => {
   const others: [SigningDomain, Statement][] = [
     [domain, statement],
     [{ ...domain, swarmId: someDigest('other') }, statement],
@@ -81,12 +81,12 @@ it('signing bytes change with every field of the statement and its domain', () =
   expect(new Set(others.map(([at, said]) => toHex(statementBytes(at, said)))).size).toBe(others.length);
 });
 
-it('signing bytes ignore properties that are not statement fields', () => {
+it('the bytes to sign ignore properties that are not fields of the message header', () => {
   const more = { ...statement, signature: new Uint8Array(64), batch: 'x' };
   expect(toHex(statementBytes(domain, more))).toBe(toHex(statementBytes(domain, statement)));
 });
 
-it("an envelope's signing bytes cover the swarm id and the body hash", () => {
+it('the signed bytes of an envelope (group of requests) cover the cluster id and the body hash', () => {
   const bodyHash = fromHex(someDigest('body'));
   const bytes = envelopeSigningBytes(domain.swarmId, bodyHash);
   expect(toHex(bytes)).toBe(toHex(concatBytes(asciiBytes('concordat/1 request\n'), fromHex(domain.swarmId), bodyHash)));
@@ -94,7 +94,7 @@ it("an envelope's signing bytes cover the swarm id and the body hash", () => {
   expect(toHex(envelopeSigningBytes(domain.swarmId, fromHex(someDigest('other'))))).not.toBe(toHex(bytes));
 });
 
-it('the signing bytes of a statement and of an envelope are never a prefix of each other', () => {
+it('the signed bytes of a consensus message and of a group of requests are never a prefix of each other', () => {
   fc.assert(
     fc.property(anyDomain, anyStatement, anyDigest, (at, said, body) => {
       const envelope = toHex(envelopeSigningBytes(at.swarmId, fromHex(body)));
@@ -104,7 +104,7 @@ it('the signing bytes of a statement and of an envelope are never a prefix of ea
   );
 });
 
-it('the wire codes of message kinds and the list of evidence kinds do not change', () => {
+it('the wire codes of message kinds and the list of kinds of misbehaviour evidence do not change', () => {
   expect(MESSAGE_KINDS).toEqual({
     prePrepare: 1,
     prepare: 2,

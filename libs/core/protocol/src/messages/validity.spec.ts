@@ -19,7 +19,7 @@ const verdict = (message: Signed): string | undefined => {
   return rejection === undefined ? undefined : `${rejection.code}: ${rejection.reason}`;
 };
 
-describe('checkMembership', () => {
+describe("validation of a consensus message's sender, epoch and kind", () => {
   /**
    * The message kinds that only one engine uses. Each row has the kind, a swarm whose engine uses the kind, and a swarm
    * with the other engine.
@@ -71,7 +71,7 @@ describe('checkMembership', () => {
   });
 });
 
-describe('checkContent', () => {
+describe('content validation of PBFT messages', () => {
   it.each(sampleMessages(swarm))('accepts a valid $name', ({ message }) => expect(verdict(message)).toBeUndefined());
 
   const batch = someBatch(swarm);
@@ -242,7 +242,7 @@ describe('checkContent', () => {
   ];
   it.each(rows)('rejects %s', (_, message, expected) => expect(verdict(message)).toBe(expected));
 
-  it('verifies the envelopes in a PRE-PREPARE, but not those in a certified DECIDED', () => {
+  it('verifies the signed requests in a PRE-PREPARE, but not those in a DECIDED (a batch with its commit certificate)', () => {
     const asked: string[] = [];
     const context = {
       ...swarm.context,
@@ -260,7 +260,7 @@ describe('checkContent', () => {
   });
 });
 
-describe('checkContent with HotStuff', () => {
+describe('content validation of HotStuff messages', () => {
   const found = (message: Signed): string | undefined => {
     const rejection = checkContent(linear.context, message);
     return rejection === undefined ? undefined : `${rejection.code}: ${rejection.reason}`;
@@ -348,7 +348,7 @@ describe('checkContent with HotStuff', () => {
   ];
   it.each(rows)('rejects %s', (_, message, expected) => expect(found(message)).toBe(expected));
 
-  it('rejects an invalid proposal before verifying any of its envelopes', () => {
+  it('rejects an invalid proposal before verifying any of its signed requests', () => {
     const context = {
       ...linear.context,
       verifyEnvelope: () => {
@@ -366,7 +366,7 @@ function slotOf({ certificate }: ContentOf<'decided'>): { view: number; sequence
   return { view: inView, sequence: height, digest };
 }
 
-it('rejects an epoch change that switches the consensus engine', () => {
+it('message validation rejects an epoch change that switches the consensus algorithm', () => {
   const { table } = linear.committee;
   const next = { ...table, epoch: epoch(1), baseSequence: sequence(32), engine: 'pbft' as const };
   const content = {
@@ -381,7 +381,7 @@ it('rejects an epoch change that switches the consensus engine', () => {
   );
 });
 
-describe('envelopesIn', () => {
+describe('extracting envelopes (signed groups of requests) from a message', () => {
   const envelopes = [{ id: 'a' }, { id: 'b' }];
   it.each([
     ['a REQUESTS message', { kind: 'requests', envelopes }, ['a', 'b']],

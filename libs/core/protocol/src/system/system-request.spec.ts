@@ -39,7 +39,7 @@ const OPERATIONS: readonly Operation[] = [
   releaseOf(8, 'n1'),
 ];
 
-describe('parseSystemRequest', () => {
+describe("parsing a request to change the cluster's membership or configuration", () => {
   it.each(OPERATIONS.map((operation) => [operation.kind, operation.nonce, operation] as const))(
     'round-trips %s with nonce %d, with JSON keys in any order',
     (_kind, _nonce, operation) => {
@@ -229,7 +229,7 @@ describe('parseSystemRequest', () => {
   });
 });
 
-describe('signed bytes', () => {
+describe('in a membership request, the signed bytes', () => {
   it('of an approval consist of the domain prefix, swarm id and canonical JSON', () => {
     const bytes = operationBytes(SWARM_ID, leaveOf(7, 'n1', 0));
     expect(toHex(bytes)).toBe(

@@ -16,11 +16,13 @@ describe('a bearer token in a WebSocket subprotocol name', () => {
     expect(bareToken(' ab+/cd==\r\n')).toBe('ab+/cd==');
   });
 
-  it.each(['top\nhidden', 'top hidden', 'top\0hidden'])('is rejected without appearing in the error: %j', (text) =>
-    expect(() => bareToken(text)).toThrow(/^(?!.*(top|hidden)).*white space/),
+  it.each(['top\nhidden', 'top hidden', 'top\0hidden'])(
+    'is rejected for inner white space or control characters, and the error does not reveal the token: %j',
+    (text) => expect(() => bareToken(text)).toThrow(/^(?!.*(top|hidden)).*white space/),
   );
 
-  it.each(['concordat.v1', 'concordat.bearer64.a', 'concordat.bearer64._w'])('is not found in %s', (protocol) =>
-    expect(tokenOfProtocol(protocol)).toBeUndefined(),
+  it.each(['concordat.v1', 'concordat.bearer64.a', 'concordat.bearer64._w'])(
+    'is not extracted from %s, which encodes no valid token',
+    (protocol) => expect(tokenOfProtocol(protocol)).toBeUndefined(),
   );
 });

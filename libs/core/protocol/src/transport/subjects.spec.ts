@@ -59,6 +59,6 @@ it.each(['', 'a.b', '>', '*', 'a b', 'ä', 'x'.repeat(64)])('rejects %j as a NAT
   for (const act of acts) expect(act).toThrow(RangeError);
 });
 
-it('event kinds are unique', () => {
+it('the names of the event kinds published on NATS are unique', () => {
   expect(new Set(EVENT_KINDS).size).toBe(EVENT_KINDS.length);
 });

@@ -12,7 +12,7 @@ const check = (bytes: Uint8Array, choices = 2) => checkChoices(key, choices, [{ 
 const yes = encryptChoice(statement, 2, 1, filled(9));
 
 describe('verification of forged encrypted votes', () => {
-  it('rejects a proof whose challenge hash omits the ciphertexts (scenario 32)', () => {
+  it('rejects a proof whose challenge hash omits the ciphertexts', () => {
     const { bytes, value } = weakForgery(statement);
     expect(value > 1n).toBe(true);
     expect(check(bytes)).toMatchObject({ code: 'bad_choice' });

@@ -69,7 +69,7 @@ describe('a secret ballot', () => {
     expect([bench.stage(second), bench.claim(1)]).toEqual(['open', 'no ballot is waiting for a key']);
   });
 
-  it("can be opened only through a member's gateway, not directly by a client", () => {
+  it('can be created only by a request that a member signs, not directly by a client', () => {
     const bench = new BallotBench();
     expect(bench.execute(bench.question(), CLIENT)).toMatch(/^only gateways may open ballots/);
   });
@@ -107,7 +107,7 @@ describe('a non-secret ballot', () => {
     expect(bench.ballot(id).casts.map(({ vote }) => vote)).toEqual([0, 1, 2].map(() => Uint8Array.of(0, 115, 111)));
   });
 
-  it('on a proposed value must list exactly the non-isolated members as voters', () => {
+  it('that approves a proposed value must list as voters exactly the members that are not excluded for misbehaviour', () => {
     const table = tableOf(4);
     const members = table.members.map((member, at) => ({ ...member, isolated: at === 2 }));
     const bench = new BallotBench({ ...table, members });
@@ -247,7 +247,7 @@ describe("a member's signed contribution to a ballot tally", () => {
   });
 });
 
-describe('an epoch change during a secret ballot', () => {
+describe('an epoch change (reconfiguration) during a secret ballot', () => {
   const { members } = tableOf(6);
 
   it('restarts an unfinished key generation', () => {
@@ -325,7 +325,7 @@ describe('an epoch change during a secret ballot', () => {
   });
 });
 
-describe('ballot limits', () => {
+describe('the limits on ballots (polls) that members create through their API gateways', () => {
   const tomorrow = { lastsMs: DAY_MS };
 
   it.each([
@@ -452,7 +452,7 @@ describe('ballot limits', () => {
   });
 });
 
-describe('a ballot request', () => {
+describe('a request to the ballot (poll) module', () => {
   const value = (fields: object): Uint8Array => utf8Bytes(canonicalJson(fields));
   const cast = { kind: 'cast', ballot: 'n0:0:1', voter: 0, vote: 'AAAA', signature: 'AAAA' };
   const tally = { kind: 'tally', ballot: 'n0:0:1', record: 'ab'.repeat(32), signature: 'AAAA', parts: [] };

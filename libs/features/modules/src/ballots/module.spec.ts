@@ -18,7 +18,7 @@ function outcomes(ledger: Ledger, envelopes: ReturnType<typeof envelopeOf>[], la
   return [...ledger.execute((ledger.executed + 1) as Sequence, batch).outcomes];
 }
 
-it('the ledger stores a ballot under its proposal id, and marks malformed ballot requests invalid', () => {
+it('the state machine stores a ballot under the id of the request that created it, and marks malformed ballot requests invalid', () => {
   const ledger = testLedger(testCommittee(), STANDARD_MODULES);
   const before = ledger.encode().length;
   expect(outcomes(ledger, [opening])).toEqual([0, 0]);

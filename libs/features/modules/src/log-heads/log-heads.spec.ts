@@ -99,14 +99,14 @@ function witnessed(): Bench {
   return bench;
 }
 
-describe('the module that records audit log heads', () => {
+describe('the replicated record of audit log heads (size and Merkle root)', () => {
   it('stores the latest head of a growing log with its sequence number', () => {
     const bench = witnessed();
     expect(bench.ask(growthOf(9, { from: 4 }))).toBe('counts');
     expect(bench.heads).toEqual([{ log: 'logger', size: 9, root: toHex(logOf(9).tree.root()), sequence: 2 }]);
   });
 
-  it("accepts a head from a member's gateway, but not directly from a client", () => {
+  it('accepts a head submitted through a member, but not directly by a client', () => {
     const client = { kind: 'client', publicKey: hash(asciiBytes('client')) } as const;
     expect([new Bench().ask(growthOf(4), client), new Bench().ask(growthOf(4))]).toEqual(['invalid', 'counts']);
   });
@@ -130,7 +130,7 @@ describe('the module that records audit log heads', () => {
   });
 });
 
-describe('recording an audit log head', () => {
+describe("recording an audit log's head (size and Merkle root) through consensus", () => {
   it.each([
     ['a log whose history was rewritten', growthOf(9, { from: 4, past: 'forged' })],
     ['another log of the same size', growthOf(4, { past: 'forged' })],
@@ -149,7 +149,7 @@ describe('recording an audit log head', () => {
   });
 });
 
-it('audit log heads are stored in a deterministic order and survive a state restore', () => {
+it('audit log heads (size and Merkle root) are stored in a deterministic order and survive a state restore', () => {
   const [one, other] = [new Bench(), new Bench()];
   for (const log of ['a', 'b']) one.ask(growthOf(1, { log }));
   for (const log of ['b', 'a']) other.ask(growthOf(1, { log }));
@@ -159,7 +159,7 @@ it('audit log heads are stored in a deterministic order and survive a state rest
   expect([again.moduleView(logHeadsModule).all, again.encode()]).toEqual([one.heads, one.ledger.encode()]);
 });
 
-it('audit log heads carry over into the next epoch', () => {
+it('audit log heads (size and Merkle root) carry over into the next epoch', () => {
   const bench = witnessed();
   const { heads } = bench;
   bench.ledger = nextEpochOf(bench.ledger);
@@ -174,7 +174,7 @@ function benchWith(fields: Partial<EpochTable>, protocol = 3): Bench {
   return bench;
 }
 
-it('with an operator threshold above 1, only a logger in the member table can record audit log heads', () => {
+it("if several operators must approve changes, only an audit logger listed in the cluster configuration can record its log's Merkle root", () => {
   const operators = ['operator', 'second'].map((name) => signerOf(name).publicKey);
   const guard = {
     nodeId: 'logger',
@@ -190,7 +190,7 @@ it('with an operator threshold above 1, only a logger in the member table can re
   expect(bench.ask(growthOf(1, { log: 'other', hasAppointment: false }))).toBe('invalid');
 });
 
-describe('a restored audit log', () => {
+describe('a restored audit log that continues under a new name', () => {
   const restore = (count: number): Uint8Array => growthOf(2, { name: `logger_restored_${String(count)}` });
   function begun(protocol = 3): Bench {
     const bench = benchWith({}, protocol);
@@ -198,13 +198,13 @@ describe('a restored audit log', () => {
     return bench;
   }
 
-  it('freezes the last head of the log that it replaces', () => {
+  it('prevents further Merkle roots from being recorded for the log that it replaces', () => {
     const bench = begun();
     expect([bench.ask(restore(1)), bench.ask(growthOf(9, { from: 4 }))]).toEqual(['counts', 'invalid']);
     expect(bench.heads).toMatchObject([{ log: 'logger', size: 4 }, { size: 2 }]);
   });
 
-  it('must use the next restore number, up to the limit', () => {
+  it('must be numbered consecutively, up to the maximum number of restores', () => {
     const bench = begun();
     expect(bench.ask(restore(2))).toBe('invalid');
     for (let count = 1; count <= RESTORES_MAX; count++) expect(bench.ask(restore(count))).toBe('counts');

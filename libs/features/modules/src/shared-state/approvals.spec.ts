@@ -22,7 +22,7 @@ const value = () => swarm.state.get('~other/key')?.value;
 const pending = () => swarm.state.operatorChanges.list(swarm.time).changes;
 beforeEach(() => (swarm = new OperatedLedger()));
 
-describe("a change that needs several operators' approval", () => {
+describe("an administrative change that needs several operators' approval", () => {
   it('is applied with the last approval, and names the missing operators until then', () => {
     expect(swarm.approve(ON, 'ben')).toEqual(['pending']);
     expect(value()).toBeUndefined();
@@ -34,7 +34,7 @@ describe("a change that needs several operators' approval", () => {
     expect(pending()).toEqual([]);
   });
 
-  it('is reported to watchers of changes, and not to watchers of tickets', () => {
+  it('is reported to clients that watch administrative changes, and not to clients that watch tickets', () => {
     swarm.approve(ON, 'ann', 'ben');
     const watched = (of: 'changes' | 'tickets') =>
       swarm.state.changes({ of, prefix: '', after: 0 })?.changes as readonly { value: string }[];
@@ -90,7 +90,7 @@ describe("a change that needs several operators' approval", () => {
   });
 });
 
-describe("an operator's approval of a change", () => {
+describe("an operator's approval of an administrative change", () => {
   it('counts once for each operator', () => {
     const first = swarm.sign('ann', ON);
     swarm.submit(first);
@@ -151,14 +151,14 @@ describe("an operator's approval of a change", () => {
     expect(approvals.map((each) => swarm.submit(each))).toEqual(['STALE_APPROVAL', 'STALE_APPROVAL']);
   });
 
-  it('may not name a future revision or a distant expiry', () => {
+  it('is rejected if it names a future state revision or expires too far in the future', () => {
     expect(swarm.submit(swarm.sign('ann', ON, { revision: 1 }))).toBe('INVALID_FIELD');
     const latest = swarm.time + CHANGE_BOUNDS.lifeMsMax;
     expect(swarm.submit(swarm.sign('ann', ON, { expires_at: latest + 1 }))).toBe('INVALID_FIELD');
     expect(swarm.submit(swarm.sign('ann', ON, { expires_at: latest }))).toBe('pending');
   });
 
-  it('is cancelled by another change of the same item', () => {
+  it('is cancelled when another change of the same setting is applied', () => {
     swarm.approve(ON, 'cat');
     swarm.approve(OFF, 'ann', 'ben');
     expect(swarm.approve(ON, 'ann')).toEqual(['pending']);
@@ -181,7 +181,7 @@ describe("an operator's approval of a change", () => {
   });
 });
 
-describe("the withdrawal of an operator's approval", () => {
+describe("the withdrawal of an operator's approval of an administrative change", () => {
   it('cancels the approval permanently, but lets the operator approve again', () => {
     const approval = swarm.sign('ann', ON);
     swarm.submit(approval);

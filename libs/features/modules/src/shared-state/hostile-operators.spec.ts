@@ -58,7 +58,7 @@ describe('changing the number of required operator approvals', () => {
   });
 });
 
-describe('an old, unused operator approval', () => {
+describe("an operator's old, unused approval of an administrative change", () => {
   it('cannot bring back a removed operator with another key', () => {
     swarm.approve(add('dan', 'first key'), 'ann');
     swarm.approve(add('dan', 'second key'), 'ann', 'ben');
@@ -66,14 +66,17 @@ describe('an old, unused operator approval', () => {
     expect(swarm.approve(add('dan', 'first key'), 'cat')).toEqual(['pending']);
   });
 
-  it.each(['then', 'else'])('cannot undo a later write from the branch %s of a transaction', (branch) => {
-    const old: OperatorChange = { kind: 'state', request: { op: 'txn', [branch]: [write('old')] } };
-    swarm.approve(old, 'ann');
-    swarm.approve(put('new'), 'ann', 'ben');
-    expect(swarm.approve(old, 'cat')).toEqual(['pending']);
-  });
+  it.each(['then', 'else'])(
+    'no longer counts if its transaction\'s "%s" branch would overwrite a later write',
+    (branch) => {
+      const old: OperatorChange = { kind: 'state', request: { op: 'txn', [branch]: [write('old')] } };
+      swarm.approve(old, 'ann');
+      swarm.approve(put('new'), 'ann', 'ben');
+      expect(swarm.approve(old, 'cat')).toEqual(['pending']);
+    },
+  );
 
-  it('stays invalid if it was rejected for its distant expiry', () => {
+  it('stays invalid after it was rejected for expiring too far in the future', () => {
     const distant = swarm.sign('ann', SCORE, { expires_at: 2 * CHANGE_BOUNDS.lifeMsMax });
     expect(swarm.submit(distant)).toBe('INVALID_FIELD');
     swarm.time += CHANGE_BOUNDS.lifeMsMax;
@@ -81,7 +84,7 @@ describe('an old, unused operator approval', () => {
   });
 });
 
-describe('the per-batch work limit for operator approvals', () => {
+describe("the per-batch processing quota for operators' approvals of administrative changes", () => {
   const { batchStepsOfOne } = CHANGE_BOUNDS;
   const times = <T>(length: number, item: (index: number) => T): T[] => Array.from({ length }, (_, at) => item(at));
 

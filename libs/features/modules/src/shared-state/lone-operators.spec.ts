@@ -34,7 +34,7 @@ function unsureTicket(): number {
   return id;
 }
 
-describe('a single operator, when two approvals are required', () => {
+describe('a single operator, when administrative changes require two operators', () => {
   it.each<[string, () => StateRequest]>([
     ['set a policy', () => POLICY],
     ['set a budget', () => ({ op: 'set_budget', name: 'all', limit: 1 })],

@@ -21,8 +21,8 @@ const asking = (name: string, request: StateRequest, options: EnvelopeOptions = 
 const execute = (ledger: Ledger, ...envelopes: Envelope[]) =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
-describe('a ledger with the shared state', () => {
-  it('is encoded in layout 5 until the first write, then in layout 6 with the Merkle root', () => {
+describe('the replicated state machine with the key-value store', () => {
+  it('is encoded in format version 5 until the first write, then in version 6 with the Merkle root', () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', { op: 'get', key: 'a' }), asking('B', { ...PUT, if_revision: 1 }));
     expect([ledger.encode()[0], ledger.pages(), ledger.checkpoint().tree.shape.shared]).toEqual([
@@ -60,7 +60,7 @@ describe('a ledger with the shared state', () => {
     expect(changes).toMatchObject([{ kind: 'put' }, { kind: 'delete' }]);
   });
 
-  it('limits the work of each envelope separately', () => {
+  it('limits the response size separately for each signed group of requests', () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', { ...PUT, value: 'v'.repeat(BOUNDS.valueBytes) }));
     const reads = ['B', 'C'].map((name) => asking(name, { op: 'get', key: 'a' }, { count: 3 }));
@@ -82,7 +82,7 @@ describe('a ledger with the shared state', () => {
     expect(next.moduleView(sharedStateModule).leases.size).toBe(0);
   });
 
-  it('cannot be restored if the Merkle pages are missing or belong to another state', () => {
+  it('cannot be restored if the Merkle tree nodes are missing or belong to another state', () => {
     const ledger = testLedger(committee, STANDARD_MODULES);
     execute(ledger, asking('A', PUT));
     const earlier = ledger.pages();
@@ -95,8 +95,11 @@ describe('a ledger with the shared state', () => {
 it.each([
   [1, { kind: 'refused', rejection: { code: 'malformed', reason: expect.stringContaining('protocol 2') as string } }],
   [2, { kind: 'admitted' }],
-])('a member accepts shared state requests only from protocol version 2 (version %i)', (protocol, effect) => {
-  const member = new Driver(1, { committee: testCommittee(4, { protocol }) });
-  const effects = member.replica.step({ kind: 'submit', ...member.moment, envelope: asking('A', PUT) });
-  expect(effects.filter(({ kind }) => kind === 'refused' || kind === 'admitted')).toMatchObject([effect]);
-});
+])(
+  'a member accepts key-value requests only in protocol version 2 or later (tested with version %i)',
+  (protocol, effect) => {
+    const member = new Driver(1, { committee: testCommittee(4, { protocol }) });
+    const effects = member.replica.step({ kind: 'submit', ...member.moment, envelope: asking('A', PUT) });
+    expect(effects.filter(({ kind }) => kind === 'refused' || kind === 'admitted')).toMatchObject([effect]);
+  },
+);

@@ -19,13 +19,13 @@ const operators = () => namedOperators(swarm.table).map(({ name }) => name);
 const members = () => swarm.table.members.map(({ nodeId }) => nodeId);
 beforeEach(() => (swarm = new OperatedLedger()));
 
-describe('the member table', () => {
+describe('cluster reconfiguration that requires several approvals', () => {
   it('rejects a change from a single operator, but accepts it from a quorum of members', () => {
     expect(swarm.system(SCORE, 'ann')).toBe('unauthorised');
     expect(swarm.system(SCORE, 'node-0', 'node-1', 'node-2')).toBe('accepted');
   });
 
-  it('accepts a join whose approvals and proof are from an earlier epoch', () => {
+  it('adds a member whose approvals and proof of key possession are from an earlier epoch', () => {
     swarm.approve(joinOf('node-4'), 'ann');
     swarm.approve(SCORE, 'ann', 'ben');
     swarm.startNextEpoch();
@@ -42,7 +42,7 @@ describe('the member table', () => {
     expect(swarm.submit(rejected)).toBe('STALE_APPROVAL');
   });
 
-  it('rejects the isolation of a member with invalid evidence at the last approval', () => {
+  it('rejects, at the last approval, the exclusion of a member if the evidence of misbehaviour is invalid', () => {
     expect(swarm.approve({ kind: 'isolate', node_id: 'node-3', proof: 'AA' }, 'ann', 'ben')).toEqual([
       'pending',
       'CHANGE_REFUSED',
@@ -70,7 +70,7 @@ describe('the member table', () => {
     ]);
   });
 
-  it('keeps an appointed guard until its dismissal, even if an approving operator is removed', () => {
+  it('keeps a guard (monitoring service) authorized until it is dismissed, even if an operator that approved it is removed', () => {
     swarm.approve(GUARD, 'ann', 'cat');
     swarm.approve(remove('cat'), 'ann', 'ben');
     swarm.startNextEpoch();
@@ -80,7 +80,7 @@ describe('the member table', () => {
   });
 });
 
-describe('operators', () => {
+describe('operators (administrators) under an m-of-n approval threshold', () => {
   it.each<[string, OperatorChange]>([
     ['a threshold above the number of operators', { kind: 'operators', threshold: 4 }],
     ['a removal that leaves fewer operators than the threshold', remove('ben', 'cat')],
@@ -131,14 +131,19 @@ describe('operators', () => {
   it.each([
     [2, 'not executed'],
     [3, 'ok'],
-  ])('that send a request while the client table is full get, in protocol %i, the status: %s', (protocol, status) => {
-    swarm = new OperatedLedger({ protocol, operatorThreshold: 1, operatorNames: [], clientsMax: 1 });
-    const statuses = ['first', 'second', 'ann', 'node-0'].map((name) => statusOf(swarm.request(name, { op: 'tick' })));
-    expect(statuses).toEqual(['ok', 'not executed', status, status]);
-  });
+  ])(
+    'that send a request while the maximum number of clients is reached get, in protocol version %i, the status: %s',
+    (protocol, status) => {
+      swarm = new OperatedLedger({ protocol, operatorThreshold: 1, operatorNames: [], clientsMax: 1 });
+      const statuses = ['first', 'second', 'ann', 'node-0'].map((name) =>
+        statusOf(swarm.request(name, { op: 'tick' })),
+      );
+      expect(statuses).toEqual(['ok', 'not executed', status, status]);
+    },
+  );
 });
 
-describe('members that approve a change', () => {
+describe('consensus members that approve an administrative change in place of operators', () => {
   it('need a quorum of members, to which operator approvals do not count', () => {
     expect(swarm.approve(SCORE, 'node-0', 'ann', 'node-1', 'node-2')).toEqual([
       'pending',
@@ -160,7 +165,7 @@ describe('members that approve a change', () => {
     { kind: 'override', command: {} },
     GUARD,
     LIMITS,
-  ])('may not approve a change of the kind $kind', (change) => {
+  ])('may not approve a change of the operator-only kind "$kind"', (change) => {
     expect(swarm.approve(change, 'node-0')).toEqual(['NOT_PERMITTED']);
   });
 

@@ -29,7 +29,7 @@ const part = (fields: { part?: number; parts?: number; epoch?: number; data?: Ui
     epoch: (fields.epoch ?? 0) as Epoch,
   });
 
-describe('distributed key generation', () => {
+describe("distributed key generation from dealings (each member's encrypted secret shares)", () => {
   const { table } = sharingCommittee();
   const members = table.members.map((member, index) => ({ ...member, isolated: index === 3 }));
   const isolated = new Committee({ ...table, members }, portableHash);
@@ -56,7 +56,7 @@ describe('distributed key generation', () => {
   });
 });
 
-describe('dealings in distributed key generation', () => {
+describe("dealings (members' contributions, sent in parts) in distributed key generation", () => {
   it('are ordered by the arrival of their last part, also across a restart', () => {
     const bench = new AgreementBench(sharingCommittee(4, { batchBytesMax: 16 * 1024 }));
     const long = bytesOf(20_000, 1);
@@ -195,7 +195,7 @@ describe("members' signed claims of the generated public key", () => {
   });
 });
 
-describe('the key generation state', () => {
+describe("the stored state of distributed key generation from dealings (members' contributions)", () => {
   it('survives a restart, and drops incomplete dealings and other claims once the key is agreed', () => {
     const bench = new AgreementBench();
     bench.deal(0, bytesOf(3));

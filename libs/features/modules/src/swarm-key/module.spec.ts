@@ -56,7 +56,7 @@ function ledgerOf(committee: Committee): Ledger {
   });
 }
 
-it("the ledger stores a member's key generation dealing if the threshold key is enabled", () => {
+it("the state machine stores a member's contribution to key generation if the threshold key is enabled", () => {
   const ledger = ledgerOf(sharingCommittee());
   const before = ledger.encode();
   expect([...ledger.execute(1 as Sequence, batchOf('n1')).outcomes]).toEqual([0]);
@@ -69,7 +69,7 @@ it("the ledger stores a member's key generation dealing if the threshold key is 
   expect(ledger.encode().length).toBeGreaterThan(before.length);
 });
 
-it('the ledger rejects a key generation dealing if the threshold key is disabled', () => {
+it('the state machine rejects a contribution to key generation if the threshold key is disabled', () => {
   const { table } = sharingCommittee();
   const members = table.members.map(({ bls: _, ...member }) => member);
   const ledger = ledgerOf(new Committee({ ...table, members, thresholdKey: false }, portableHash));
@@ -77,7 +77,7 @@ it('the ledger rejects a key generation dealing if the threshold key is disabled
   expect(ledger.moduleView(swarmKeyModule)).toBeUndefined();
 });
 
-it('the ledger discards key generation dealings when the next epoch starts', () => {
+it('the state machine discards contributions to key generation when the next epoch starts', () => {
   const ledger = testLedger(sharingCommittee(4, { operators: [OPERATOR] }), STANDARD_MODULES);
   ledger.execute(1 as Sequence, batchOf('n1'));
   expect(ledger.moduleView(swarmKeyModule)?.dealings).toHaveLength(1);

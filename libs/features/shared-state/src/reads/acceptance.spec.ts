@@ -12,7 +12,7 @@ const TWO = [by('n0', 5), by('n1', 5)];
 const THIRD = by('n2', 5);
 const OTHER = digest('1'.repeat(64));
 
-describe('verification of a quorum read response', () => {
+describe('verification of a quorum read response (results with a signed statement from each member)', () => {
   it('returns each result with the verified revision', () => {
     expect(verify(5, [...TWO, THIRD])).toEqual([{ revision: 5, entry: null }]);
   });

@@ -45,21 +45,24 @@ const WRITES: StateRequest[] = [
 ];
 
 describe('local evaluation of reads that bypass consensus', () => {
-  it.each([false, true])('matches an ordered read at every revision that it reports (restarts: %s)', (restarts) => {
-    const bench = new Bench();
-    const history = [bench.batch('ann', READS)];
-    for (const write of WRITES) {
-      expect(bench.ask('operator', write)).toMatchObject({ revision: history.length });
-      history.push(bench.batch('ann', READS));
-      if (restarts) bench.restart();
-      for (const [index, read] of READS.entries()) {
-        const { results, since } = evaluate(bench, read);
-        expect(since).toBeLessThan(history.length);
-        for (let revision = since; revision < history.length; revision++)
-          expect({ read, revision, ...results[0] }).toEqual({ read, ...history[revision]![index] });
+  it.each([false, true])(
+    'returns the same result as a read through consensus, at every revision that it reports (restarts: %s)',
+    (restarts) => {
+      const bench = new Bench();
+      const history = [bench.batch('ann', READS)];
+      for (const write of WRITES) {
+        expect(bench.ask('operator', write)).toMatchObject({ revision: history.length });
+        history.push(bench.batch('ann', READS));
+        if (restarts) bench.restart();
+        for (const [index, read] of READS.entries()) {
+          const { results, since } = evaluate(bench, read);
+          expect(since).toBeLessThan(history.length);
+          for (let revision = since; revision < history.length; revision++)
+            expect({ read, revision, ...results[0] }).toEqual({ read, ...history[revision]![index] });
+        }
       }
-    }
-  });
+    },
+  );
 
   it('reports a result as unchanged across puts of other keys', () => {
     const bench = new Bench();
@@ -76,7 +79,7 @@ describe('local evaluation of reads that bypass consensus', () => {
     expect(bench.written).toBe(before);
   });
 
-  it('limits the work of a round, without using up the limit of the next batch', () => {
+  it('rejects reads beyond its processing quota, without using up the quota of the next consensus batch', () => {
     const bench = new Bench();
     bench.ask('ann', put('a', { value: 'x'.repeat(60_000) }));
     const read = { op: 'get', key: 'a' } as const;

@@ -3,7 +3,7 @@ import { BASIS, QUESTION, stated } from '../testing/statements';
 import { verifyReadResponse } from './acceptance';
 import { ReadRound, type RoundStep } from './read-round';
 
-describe('a quorum read round', () => {
+describe("collecting members' responses for a quorum read", () => {
   let round: ReadRound;
   beforeEach(() => (round = new ReadRound(BASIS, memberIndex(0), 1)));
 

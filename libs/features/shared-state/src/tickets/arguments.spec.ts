@@ -6,7 +6,7 @@ import { areCanonical } from './canonical-form';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
-describe('ticket arguments', () => {
+describe('the arguments of the action that a ticket approves', () => {
   it('are encoded as canonical JSON', () => {
     const given = { b: [1.5, -0, null], a: { é: true, gone: undefined }, ...(JSON.parse('{"__proto__":1}') as object) };
     expect(canonicalArguments(given)).toBe('{"__proto__":1,"a":{"é":true},"b":[1.5,0,null]}');

@@ -21,7 +21,7 @@ describe('a spending budget for tickets', () => {
     ['done', 100, 0],
     ['failed', 100, 0],
     ['no_effect', 0, 0],
-  ])('counts a ticket in state %s as %d spent and %d reserved', (state, spent, reserved) => {
+  ])('counts a ticket of cost 100 in the state "%s" as %d spent and %d reserved', (state, spent, reserved) => {
     bench.ticketIn(state);
     expect(taken()).toEqual([spent, reserved]);
   });
@@ -30,7 +30,7 @@ describe('a spending budget for tickets', () => {
     ['a revocation', 'granted', (id) => bench.revoke(id), 0],
     ['an expiry', 'granted', (id) => bench.expire(id), 0],
     ['an outcome report', 'started', (id) => bench.finish(id, 'done', { cost: 30 }), 30],
-    ['a settlement', 'unsure', (id) => bench.finish(id, 'failed', { cost: 30 }), 30],
+    ['the resolution of an unknown outcome', 'unsure', (id) => bench.finish(id, 'failed', { cost: 30 }), 30],
   ])('releases a reservation only once when %s is repeated', (_, state, end, spent) => {
     bench.ticketIn('granted');
     const id = bench.ticketIn(state);
@@ -92,7 +92,7 @@ describe('a spending budget for tickets', () => {
   });
 });
 
-describe("a budget's time window", () => {
+describe('the accounting period of a spending budget for tickets', () => {
   beforeEach(() => {
     set(250, { window_ms: 1000 });
     bench.ticketIn('done');

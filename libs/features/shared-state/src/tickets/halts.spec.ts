@@ -22,15 +22,18 @@ describe('an emergency halt of tickets', () => {
     ['the executor', agent('payer'), 'asked', 'HALTED'],
     ['another kind', { scope: 'kind', name: 'pay2' }, 'asked', 'started'],
     ['another agent', agent('spare'), 'asked', 'started'],
-  ])('for %s blocks only matching requests and starts, until it is lifted', (_, name, ask, start) => {
-    const id = bench.ticketIn('granted');
-    halt(name);
-    expect([bench.ask(), bench.start(id)].map(outcomeOf)).toEqual([ask, start]);
-    expect(resume(name)).toMatchObject({ resumed: true });
-    expect([bench.ask(), bench.start(id)].map(outcomeOf)).toEqual(['asked', 'started']);
-  });
+  ])(
+    'for %s blocks requesting and starting only the tickets in that scope, until it is lifted',
+    (_, name, ask, start) => {
+      const id = bench.ticketIn('granted');
+      halt(name);
+      expect([bench.ask(), bench.start(id)].map(outcomeOf)).toEqual([ask, start]);
+      expect(resume(name)).toMatchObject({ resumed: true });
+      expect([bench.ask(), bench.start(id)].map(outcomeOf)).toEqual(['asked', 'started']);
+    },
+  );
 
-  it('blocks a repeated start, but allows finishing and revoking', () => {
+  it("blocks a retry of a ticket's start, but allows finishing and revoking tickets", () => {
     const [started, granted] = [bench.ticketIn('started'), bench.ticketIn('granted')];
     const { revision } = halt(ALL);
     expect(bench.start(started)).toMatchObject({
@@ -100,7 +103,7 @@ describe('the automatic halt after repeated ticket failures', () => {
     ['failed done failed', false],
     ['failed no_effect failed', true],
     ['failed no_effect refused revoked lapsed', false],
-  ])('with halt_after 2 and the outcomes "%s" is triggered: %s', (states, isHalted) =>
+  ])('with a limit of 2 failures and the ticket outcomes "%s" is triggered: %s', (states, isHalted) =>
     expect(isHaltedAfter(states.split(' ') as TicketState[])).toBe(isHalted),
   );
 

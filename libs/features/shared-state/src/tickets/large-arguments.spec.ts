@@ -39,7 +39,7 @@ function read(ticket: number, part = 0): string {
   return answer.error ?? (answer.more ? answer.text + read(ticket, part + 1) : answer.text);
 }
 
-describe('a ticket with large arguments', () => {
+describe('a ticket whose large action arguments are uploaded in parts', () => {
   it('is created only after all parts are uploaded, in any order', () => {
     const { ask, uploads } = split();
     upload({ uploads: uploads.slice(1, 2) });
@@ -50,7 +50,7 @@ describe('a ticket with large arguments', () => {
     expect(bench.state.usage.bytes).toBeLessThan(TEXT.length + 4 * KIB);
   });
 
-  it('is returned to a repeated request without parts, and late parts are not stored', () => {
+  it('is returned to a retried request without a new upload, and parts uploaded afterwards are not stored', () => {
     const id = created();
     const { written } = bench;
     expect(bench.run('other', split().ask)).toMatchObject({ repeated: true, ticket: { id } });
@@ -75,7 +75,7 @@ describe('a ticket with large arguments', () => {
     ['another resource', { resource: 'bank' }, 'ARGUMENTS_DIFFER'],
     ['parts in another order', { parts: [...split().ask.parts!].reverse() }, 'ARGUMENTS_DIFFER'],
     ['no parts', { parts: [] }, 'INVALID_FIELD'],
-    ['the parts of another ticket key', { key: 'b' }, 'PARTS_MISSING'],
+    ['the parts of another idempotency key', { key: 'b' }, 'PARTS_MISSING'],
   ])('is refused with %s, and the parts remain usable', (_, fields, error) => {
     expect(outcomeOf(request({ ...split(), ask: { ...split().ask, ...fields } }))).toBe(error);
     expect(outcomeOf(bench.run('agent', split().ask))).toBe('asked');
@@ -143,9 +143,12 @@ describe('an upload of ticket arguments', () => {
     expect(errors).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'HALTED']);
   });
 
-  it.each(['', '=', toBase64Url(new Uint8Array(64 * KIB + 1))])('is refused with invalid data: %#', (data) => {
-    expect(bench.run('agent', { ...split().uploads[0]!, data }).error).toBe('INVALID_FIELD');
-  });
+  it.each(['', '=', toBase64Url(new Uint8Array(64 * KIB + 1))])(
+    'is refused if its data is empty, malformed or too large (sample %#)',
+    (data) => {
+      expect(bench.run('agent', { ...split().uploads[0]!, data }).error).toBe('INVALID_FIELD');
+    },
+  );
 
   it('changes nothing when it is repeated', () => {
     upload(split());
@@ -187,7 +190,7 @@ describe('storage for large ticket arguments', () => {
     expect(outcomeOf(request(split('c')))).toBe('asked');
   });
 
-  it('counts a repeated part against the limit each time it occurs', () => {
+  it('counts each of several identical uploaded parts against the limit', () => {
     const whole = split('a', JSON.stringify('x'.repeat(100 * KIB)));
     expect([upload(whole), bench.run('agent', whole.ask).limit]).toEqual([undefined, 'requester_arguments']);
   });

@@ -41,7 +41,7 @@ describe('an approval ticket', () => {
     ['done', '     -   -       =      -       -      -      -      -'],
     ['failed', '   -   -       =      -       -      -      -      -'],
     ['no_effect', '-   -       =      -       -      -      -      new'],
-  ])('in state %s allows only the transitions defined for that state', (state, row) => {
+  ])('in the state "%s" allows only the transitions defined for that state', (state, row) => {
     const found = Object.values(STEPS).map((step) => {
       bench = new TicketBench();
       const id = bench.ticketIn(state);
@@ -87,24 +87,24 @@ describe('an approval ticket', () => {
 
 describe('a request for an approval ticket', () => {
   it.each<[string, Partial<Ask>, string]>([
-    ['a used ticket key and other arguments', { arguments: '{"amount":9000}' }, 'KEY_REUSED'],
-    ['a used ticket key and another resource', { resource: 'cash' }, 'KEY_REUSED'],
-    ['a used ticket key and another cost', { cost_max: 101 }, 'KEY_REUSED'],
-    ['a kind without a policy', { kind: 'other' }, 'NO_POLICY'],
+    ['a used idempotency key and other arguments', { arguments: '{"amount":9000}' }, 'KEY_REUSED'],
+    ['a used idempotency key and another resource', { resource: 'cash' }, 'KEY_REUSED'],
+    ['a used idempotency key and another cost', { cost_max: 101 }, 'KEY_REUSED'],
+    ['an action kind without a policy', { kind: 'other' }, 'NO_POLICY'],
     ['both arguments and a digest', { digest: OTHER }, 'INVALID_FIELD'],
   ])('is rejected with %s', (_, fields, error) => {
     bench.ask();
     expect(bench.ask(fields).error).toBe(error);
   });
 
-  it('needs arguments or a digest', () => {
+  it("must contain the action's arguments or their digest", () => {
     const { arguments: _, ...bare } = ASK;
     expect(bench.run('agent', bare).error).toBe('INVALID_FIELD');
     expect(bench.run('agent', { ...bare, digest: OTHER }).ticket).toMatchObject({ digest: OTHER, arguments: null });
     expect(bench.run('agent', { ...bare, digest: OTHER, resource: 'cash' }).error).toBe('KEY_REUSED');
   });
 
-  it('returns the existing ticket for a used ticket key, to any requester, even after it ended', () => {
+  it('returns the existing ticket for a used idempotency key, to any requester, even after the ticket ended', () => {
     const id = bench.ticketIn('done', { key: ASK.key });
     expect(bench.ask({ purpose: 'other' }, 'stranger')).toMatchObject({
       repeated: true,
@@ -112,13 +112,13 @@ describe('a request for an approval ticket', () => {
     });
   });
 
-  it('creates a separate ticket for the same ticket key with another action kind', () => {
+  it('creates a separate ticket for the same idempotency key with another action kind', () => {
     bench.policy({ kinds: ['pay', 'refund'] });
     const [pay, refund] = [bench.ask().ticket, bench.ask({ kind: 'refund' }).ticket];
     expect([pay?.id, refund?.id, pay?.digest === refund?.digest]).toEqual([4, 5, false]);
   });
 
-  it('with the `again` option creates only one new ticket, even if it is repeated', () => {
+  it('that explicitly replaces a revoked ticket creates only one new ticket, even if the request is retried', () => {
     const again = bench.ticketIn('revoked', { key: ASK.key });
     expect(bench.ask()).toMatchObject({ repeated: true, ticket: { id: again } });
     const { id = 0 } = bench.ask({ again, cost_max: 5 }).ticket ?? {};
@@ -146,8 +146,8 @@ describe('a vote on a ticket', () => {
     ['an operator', 'operator', {}, 'NOT_PERMITTED'],
     ['a member', 'n0', {}, 'NOT_PERMITTED'],
     ['the requester', 'cat', {}, 'NOT_PERMITTED'],
-    ['another digest', 'bob', { digest: OTHER }, 'ARGUMENTS_DIFFER'],
-    ['another cost', 'bob', { cost_max: 99 }, 'ARGUMENTS_DIFFER'],
+    ['a digest of other arguments', 'bob', { digest: OTHER }, 'ARGUMENTS_DIFFER'],
+    ['a cost other than the requested one', 'bob', { cost_max: 99 }, 'ARGUMENTS_DIFFER'],
     ['an approver that already voted the other way', 'ann', { approve: false }, 'HAS_VOTED'],
   ])('is rejected for %s', (_, name, fields, error) => {
     bench.ask({}, 'cat');
@@ -167,20 +167,20 @@ describe('revoking a ticket', () => {
   });
 });
 
-describe('starting a granted ticket', () => {
+describe('starting the action of an approved ticket', () => {
   it.each<[string, string, Partial<Start>, string]>([
-    ['its requester', 'agent', {}, 'NOT_PERMITTED'],
+    ['the client that requested the ticket', 'agent', {}, 'NOT_PERMITTED'],
     ['an operator', 'operator', {}, 'NOT_PERMITTED'],
-    ['another digest', 'payer', { digest: OTHER }, 'ARGUMENTS_DIFFER'],
-    ['another kind', 'payer', { kind: 'deploy' }, 'ARGUMENTS_DIFFER'],
-    ['another resource', 'payer', { resource: '' }, 'ARGUMENTS_DIFFER'],
-    ['a higher cost', 'payer', { cost: 101 }, 'ARGUMENTS_DIFFER'],
+    ['a digest of other arguments', 'payer', { digest: OTHER }, 'ARGUMENTS_DIFFER'],
+    ['an action kind other than the approved one', 'payer', { kind: 'deploy' }, 'ARGUMENTS_DIFFER'],
+    ['a resource other than the approved one', 'payer', { resource: '' }, 'ARGUMENTS_DIFFER'],
+    ['a cost above the approved one', 'payer', { cost: 101 }, 'ARGUMENTS_DIFFER'],
   ])('is rejected for %s', (_, name, fields, error) => {
     const id = bench.ticketIn('granted');
     expect([bench.start(id, fields, name), bench.start(id, { cost: 100 })].map(outcomeOf)).toEqual([error, 'started']);
   });
 
-  it('can be repeated only by the same executor, and only in the state started', () => {
+  it('can be retried only by the client that started it, and only while the ticket is in the state "started"', () => {
     const id = bench.ticketIn('started');
     expect(bench.start(id, {}, 'spare').error).toBe('WRONG_STATE');
     bench.finish(id, 'unsure');
@@ -188,10 +188,10 @@ describe('starting a granted ticket', () => {
   });
 });
 
-describe("reporting a ticket's outcome", () => {
+describe("reporting the outcome of a ticket's action", () => {
   it.each<[string, string, Finish['outcome'], Partial<Finish>, string]>([
-    ['its requester', 'agent', 'no_effect', {}, 'NOT_PERMITTED'],
-    ['another executor', 'spare', 'no_effect', {}, 'NOT_PERMITTED'],
+    ['the client that requested the ticket', 'agent', 'no_effect', {}, 'NOT_PERMITTED'],
+    ['an executor that did not start the action', 'spare', 'no_effect', {}, 'NOT_PERMITTED'],
     ['a cost above cost_max', 'payer', 'done', { cost: 101 }, 'INVALID_FIELD'],
     ['a cost with the outcome no_effect', 'payer', 'no_effect', { cost: 1 }, 'INVALID_FIELD'],
   ])('is rejected for %s', (_, name, outcome, fields, error) => {
@@ -200,7 +200,7 @@ describe("reporting a ticket's outcome", () => {
     expect(ids.map((id) => bench.finish(id, outcome, fields, name).error)).toEqual([error, error]);
   });
 
-  it("is allowed for an operator only after the executor's receipt has expired", () => {
+  it("is allowed for an operator only after the executing client's signed permission to act has expired", () => {
     const id = bench.ticketIn('unsure');
     const outcomes = [999, 1].map((ms) => {
       bench.time += ms;
@@ -210,7 +210,7 @@ describe("reporting a ticket's outcome", () => {
   });
 });
 
-describe('a resource that deploy tickets use exclusively', () => {
+describe('a resource on which tickets of the kind "deploy" need exclusive access', () => {
   const granted = (kind: string, resource = 'web') => bench.ticketIn('granted', { kind, resource, cost_max: 0 });
   beforeEach(() => void bench.policy({ name: 'deploys', kinds: ['deploy'], exclusive: true }));
 
@@ -220,10 +220,13 @@ describe('a resource that deploy tickets use exclusively', () => {
     ['pay', 'deploy', 'web', 'RESOURCE_BUSY'],
     ['pay', 'pay', 'web', 'started'],
     ['deploy', 'deploy', 'db', 'started'],
-  ])('while a %s ticket runs on web, starting a %s ticket on %s returns %s', (first, second, resource, outcome) => {
-    bench.start(granted(first));
-    expect(outcomeOf(bench.start(granted(second, resource)))).toBe(outcome);
-  });
+  ])(
+    'while a "%s" ticket runs on the resource "web", starting a "%s" ticket on "%s" returns %s',
+    (first, second, resource, outcome) => {
+      bench.start(granted(first));
+      expect(outcomeOf(bench.start(granted(second, resource)))).toBe(outcome);
+    },
+  );
 
   it("stays busy while a ticket's outcome is unknown, then gives the next ticket a higher fencing token", () => {
     const [older, id] = [granted('deploy'), granted('deploy')];
@@ -248,7 +251,7 @@ describe('a resource that deploy tickets use exclusively', () => {
   });
 });
 
-describe('ticket expiry', () => {
+describe('ticket expiry, which needs the votes of f + 1 members', () => {
   it.each<[string, TicketState, number, (id: number) => Answer]>([
     ['a vote', 'asked', 10_000, (id) => bench.vote(id, 'cat')],
     ['a start', 'granted', 10_000, (id) => bench.start(id)],
@@ -282,7 +285,7 @@ describe('ticket expiry', () => {
     expect(bench.get(id).state).toBe('lapsed');
   });
 
-  it('ignores expiry votes for the waiting period once the ticket has started', () => {
+  it('ignores expiry votes about the deadline to start once the ticket has started', () => {
     const id = bench.ticketIn('granted');
     bench.expire(id, ['n0']);
     bench.start(id);

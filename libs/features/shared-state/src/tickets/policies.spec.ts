@@ -104,7 +104,7 @@ describe('a ticket whose policy changes', () => {
     expect(outcomes).toEqual(['NOT_PERMITTED', 'NOT_PERMITTED', 'started']);
   });
 
-  it('can finish but cannot start once the policy no longer covers its kind', () => {
+  it("can finish but cannot start once the policy no longer covers the ticket's action kind", () => {
     const [granted, started] = [bench.ticketIn('granted'), bench.ticketIn('started')];
     bench.policy({ kinds: [] });
     expect([bench.start(granted), bench.finish(started, 'done')].map(outcomeOf)).toEqual(['NOT_PERMITTED', 'done']);

@@ -7,7 +7,7 @@ const weighing = (...weights: number[]): Approver[] => weights.map((weight, at) 
 const CLONES = ['x', 'x', 'x', 'y', 'z'].map((model, at) => ({ id: idOf(`v${at}`), tags: { model } }));
 const CAPS = [{ tag: 'model', percent: 34 }] as const;
 
-describe('votes on a ticket', () => {
+describe("approvers' votes on a ticket", () => {
   // In each list of votes, `+2` means that approver v2 approves, and `-2` means that v2 rejects. Only the last vote in
   // the list changes the ticket's state.
   it.each<[string, Partial<PolicyTerms>, string, string]>([

@@ -51,7 +51,7 @@ describe('listing tickets', () => {
     expect(list({ state: 'done' })).toEqual(['', 5]);
   });
 
-  it('reaches the page size limit and the work limit at the same point with and without a restart', () => {
+  it('reaches the page size limit and the processing quota at the same point with and without a restart', () => {
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };
     const walks = Array<StateRequest>(60).fill({ op: 'list_tickets', state: 'done' });
     const found = [false, true].map((restarts) => {
@@ -72,7 +72,7 @@ describe('a ticket that has ended', () => {
   const has = (id: number): boolean => bench.run('agent', { op: 'get_ticket', ticket: id }).error === undefined;
   const find = () => bench.run('agent', { op: 'find_ticket', kind: 'pay', key: ASK.key }).ticket?.id;
 
-  it('can be found by id and ticket key for keep_ms after it ended', () => {
+  it('can be found by id and idempotency key during its retention time (keep_ms)', () => {
     const id = bench.ticketIn('started', { key: ASK.key });
     bench.time += 500;
     bench.finish(id, 'done');
@@ -87,14 +87,14 @@ describe('a ticket that has ended', () => {
     ]);
   });
 
-  it('is deleted after its retention time, two for each new ticket, while open tickets stay', () => {
+  it('is deleted after its retention time, at a rate of two ended tickets for each new ticket', () => {
     const ids = (['unsure', 'revoked', 'refused', 'lapsed'] as const).map((state) => bench.ticketIn(state));
     bench.time += 60_000;
     bench.ticketIn('asked');
     expect(ids.map(has)).toEqual([true, false, false, true]);
   });
 
-  it('is deleted without affecting a newer ticket with the same ticket key', () => {
+  it('is deleted without affecting a newer ticket with the same idempotency key', () => {
     const again = bench.ticketIn('revoked', { key: ASK.key });
     const id = bench.ticketIn('unsure', { key: ASK.key, again });
     bench.time += 60_000;
@@ -124,7 +124,7 @@ describe('ticket limits', () => {
     expect(ask('agent', 9)).toBeUndefined();
   });
 
-  it('reject new tickets in a full state, but let existing tickets finish', () => {
+  it('reject new tickets when storage is full, but let existing tickets finish', () => {
     const id = bench.ticketIn('asked', { key: ASK.key });
     bench.run('operator', { op: 'set_limits', bytes: bench.state.usage.bytes + 500 });
     expect(bench.ask({ key: 'new' }).limit).toBe('bytes');
@@ -139,7 +139,7 @@ describe('ticket limits', () => {
     expect(steps.map(outcomeOf)).toEqual(['asked', 'asked', 'granted', 'started', 'done']);
   });
 
-  it('allow new tickets in a full state once old tickets pass their retention time', () => {
+  it('allow new tickets in full storage once old tickets pass their retention time', () => {
     const empty = bench.state.usage.bytes;
     for (let made = 0; made < 4; made++) bench.ticketIn('revoked');
     bench.run('operator', { op: 'set_limits', bytes: empty + 1500 });
@@ -148,7 +148,7 @@ describe('ticket limits', () => {
     expect([bench.ask(), bench.ask()].map(outcomeOf)).toEqual(['STATE_FULL', 'asked']);
   });
 
-  it('exempt halts and expiry votes from the work limit of an envelope', () => {
+  it('exempt emergency halts and expiry votes from the processing quota of a signed group of requests', () => {
     const plain = new Bench();
     plain.ask('operator', { op: 'set_policy', ...TERMS, budget: null });
     const large = { ...ASK, arguments: JSON.stringify('x'.repeat(16_000)) };

@@ -12,7 +12,7 @@ const reaperOf = (watched: Set<number>) => ({
   close: () => undefined,
 });
 
-describe('the broker of a local swarm', () => {
+describe('the NATS broker of a local cluster', () => {
   const folder = temporaryFolder();
   afterAll(folder.remove);
 

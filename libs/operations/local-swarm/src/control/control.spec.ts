@@ -9,7 +9,7 @@ import { controlPath, isUp } from './control-socket';
 
 const WAY = 'nats://127.0.0.1:7';
 
-describe('the control socket of a running swarm', () => {
+describe('the control socket of a local cluster, whose clients can reroute a member to another message broker', () => {
   const folder = temporaryFolder();
   const detours = new Map<string, string | undefined>();
   let server: ControlServer;

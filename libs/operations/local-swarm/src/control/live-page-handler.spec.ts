@@ -14,7 +14,7 @@ class FakeAttack extends EventEmitter {
   }
 }
 
-describe('handler for commands from the live page', () => {
+describe('the handler for fault injection commands from the web dashboard', () => {
   let attack: FakeAttack;
   let done: string[];
   let orders: LivePageHandler;
@@ -74,7 +74,7 @@ describe('handler for commands from the live page', () => {
   });
 
   it.each([{}, { kill: 7 }, { attack: 'bribe' }, { kill: 'node-0', start: 'node-0' }])(
-    'rejects the command %j',
+    'rejects the invalid command %j',
     (order) => expect(orders.parse(order)).toBeUndefined(),
   );
 

@@ -13,7 +13,7 @@ const ADDRESSES: Addresses = {
   guards: [{ name: 'validator', url: 'http://127.0.0.1:8101' }],
 };
 
-describe('the address file', () => {
+describe("the file that lists a local cluster's addresses", () => {
   const folder = temporaryFolder();
   const file = join(folder.path, 'addresses.json');
   beforeEach(() => writeAddresses(folder.path, ADDRESSES));

@@ -7,7 +7,7 @@ import { openSwarmState } from './state-folder';
 
 const DAY_MS = 24 * 60 * 60 * 1_000;
 
-describe('generated guard credentials', () => {
+describe('generated credentials for guards (monitoring services)', () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
   const scene = (name: string) => {
@@ -60,7 +60,7 @@ describe('generated guard credentials', () => {
     expect(readFileSync(`${keyFile}.damaged`, 'utf8')).toBe(good.slice(0, 20));
   });
 
-  it('are reissued if the appointment file is damaged', () => {
+  it("are reissued if the file with the operator's signed authorization is damaged", () => {
     const { at } = scene('damaged');
     const { appointmentFile } = at(Date.now());
     const good = readFileSync(appointmentFile, 'utf8');

@@ -6,7 +6,7 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { openSwarmState } from './state-folder';
 import { type SwarmForm } from './swarm-form';
 
-describe('the state folder of a local swarm', () => {
+describe('the data directory of a local swarm (cluster)', () => {
   const temporary = temporaryFolder();
   let runs = 0;
   const fresh = (): string => join(temporary.path, `swarm-${runs++}`);
@@ -23,7 +23,7 @@ describe('the state folder of a local swarm', () => {
     expect(readFileSync(made.genesisFile, 'utf8')).toBe(text);
   });
 
-  it('stores the requested engine, and reuses it if no engine is specified', () => {
+  it('stores the requested consensus algorithm, and reuses it if none is specified', () => {
     const folder = fresh();
     const made = openSwarmState({ folder, swarm: 'local', form: { protocol: 'hotstuff' } });
     expect(made.genesis.table.engine).toBe('hotstuff');

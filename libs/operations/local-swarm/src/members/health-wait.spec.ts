@@ -12,9 +12,13 @@ const FULL = {
 
 describe('the health of a starting member', () => {
   it.each<[string, object, boolean]>([
-    ['a full client table alone does not fail the start', {}, true],
-    ['a full client table does not hide an unreachable member', { out_of_reach: ['node-2'] }, false],
-    ['a member that is degraded for another reason than a full client table is unhealthy', { clients: 99 }, false],
+    ['is acceptable if the only problem is that the client limit is reached', {}, true],
+    [
+      'is unacceptable if a peer is unreachable, even when the client limit is also reached',
+      { out_of_reach: ['node-2'] },
+      false,
+    ],
+    ['is unacceptable if the member is degraded for a reason other than the client limit', { clients: 99 }, false],
   ])('%s', (_title, change, expected) => {
     expect(isWell({ ...FULL, ...change } as unknown as AnswerOf<'get_health'>)).toBe(expected);
   });

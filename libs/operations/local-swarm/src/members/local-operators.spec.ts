@@ -5,7 +5,7 @@ import { openSwarmState } from '../folder/state-folder';
 import { isNewGuard } from './guard-listing';
 import { LocalOperators } from './local-operators';
 
-describe('the operators of a local swarm', () => {
+describe('the operators (administrators) of a local cluster', () => {
   const temporary = temporaryFolder();
   afterAll(temporary.remove);
 
@@ -16,14 +16,14 @@ describe('the operators of a local swarm', () => {
     return { access, table: state.genesis.table, file: (base: string) => join(folder, base) };
   }
 
-  it('sign with the key of a current operator', () => {
+  it('sign requests with a key that is still authorized after other operator keys were removed', () => {
     const { access, table, file } = scene('removed');
     renameSync(file('operator-3.json'), file('operator-west.json'));
     const later = { ...table, operators: table.operators.slice(2), operatorThreshold: 1 };
     expect(new LocalOperators(access, later).requester.settings.operatorKey).toBe(file('operator-west.json'));
   });
 
-  it('cannot start a change with too few distinct operator keys', () => {
+  it('cannot start an administrative change with too few distinct operator keys', () => {
     const { access, table, file } = scene('few');
     writeFileSync(file('operator-3.json'), '{');
     expect(new LocalOperators(access, table).threshold).toBe(2);
@@ -32,7 +32,7 @@ describe('the operators of a local swarm', () => {
     expect(() => new LocalOperators(access, table)).toThrow('the keys of 1 of the current operators');
   });
 
-  it('do not appoint a dismissed guard again', () => {
+  it('do not authorize a monitoring service again after it was dismissed', () => {
     const [dismissed, other] = scene('guards').table.guards!;
     const tables = [{}, { guards: [dismissed!] }, {}];
     expect([isNewGuard(dismissed!, tables), isNewGuard(other!, tables)]).toEqual([false, true]);

@@ -66,7 +66,7 @@ describe('waiting for a quorum at swarm startup', () => {
     return missingOf(standings, 'here').map(missingText);
   };
 
-  it('skips isolated and repeatedly crashing members, and explains how to recover each', async () => {
+  it('skips members that are excluded for misbehaviour or keep crashing, and explains how to recover each', async () => {
     const ready = { ready: true };
     const isolated = { ready: false, votes: false, isolated: true };
     expect(await said([ready, ready, ready, ready, ready, isolated, { deaths: 2 }], 60_000)).toEqual([

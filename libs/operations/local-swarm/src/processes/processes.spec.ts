@@ -22,7 +22,7 @@ describe('RestartPolicy', () => {
   });
 });
 
-describe('MemberProcess', () => {
+describe('a supervised member process', () => {
   const spec: MemberSpec = { nodeId: 'node-0', logFile: '/dev/null', env: {} };
 
   function keeper(): {
@@ -126,7 +126,7 @@ describe('MemberProcess', () => {
   });
 });
 
-describe('processLifetime', () => {
+describe('shutdown signal handling', () => {
   it('treats simultaneous signals as one stop request, and a later Ctrl-C as a forced stop', () => {
     const source = new EventEmitter();
     let nowMs = 0;
@@ -174,7 +174,7 @@ describe('process log files', () => {
     expect([exitMessage(file), exitMessage(join(folder.path, 'missing'))]).toEqual([undefined, undefined]);
   });
 
-  it('repairsIn returns only the repairs of the current run', () => {
+  it('repairsIn returns only the automatic repairs that were logged during the current run', () => {
     const file = join(folder.path, 'repairs.log');
     const line = (repair: string): string => `${JSON.stringify({ level: 'error', repair, msg: 'mended' })}\n`;
     writeFileSync(file, `${line('an old one')}${line('the index')}{"msg":"started"}\n{"repair":"cut o`);

@@ -33,14 +33,14 @@ function run(...names: readonly ServiceName[]): Promise<number> {
   }).run({ signal: stop.signal, onForceStop: jest.fn() });
 }
 
-describe('a group of services', () => {
+describe('the supervisor of a group of service processes', () => {
   it('passes on the exit code of a single service', async () => {
     const ended = run('member');
     children[0]?.end(2, null);
     expect([await ended, children.length]).toEqual([2, 1]);
   });
 
-  it('restarts only the service whose file has changed', async () => {
+  it('restarts only the service whose watched file has changed', async () => {
     const ended = run('broker', 'member');
     writeFileSync(join(folder.path, 'broker'), 'changed');
     await until('a restart', () => children[2]);
@@ -52,14 +52,17 @@ describe('a group of services', () => {
   it.each([
     ['member', 7, 2],
     ['validator', 8, 0],
-  ] as const)('starts a %s that fails seven times %i times in total', async (name, starts, exitCode) => {
-    const ended = run('broker', name);
-    jest.useFakeTimers();
-    for (let failures = 0; failures < 7; failures++) {
-      children.at(-1)?.end(2, null);
-      await jest.advanceTimersByTimeAsync(16_000);
-    }
-    stop.abort();
-    expect([children.length - 1, await ended]).toEqual([starts, exitCode]);
-  });
+  ] as const)(
+    'has, after seven crashes of a %s process, started that process %i times in total',
+    async (name, starts, exitCode) => {
+      const ended = run('broker', name);
+      jest.useFakeTimers();
+      for (let failures = 0; failures < 7; failures++) {
+        children.at(-1)?.end(2, null);
+        await jest.advanceTimersByTimeAsync(16_000);
+      }
+      stop.abort();
+      expect([children.length - 1, await ended]).toEqual([starts, exitCode]);
+    },
+  );
 });

@@ -23,10 +23,16 @@ afterAll(root.remove);
 const after = (...changes: PartyChange[]): EpochTable =>
   changes.reduce((table, change) => tableAfter(table, partyChange(folder, table, change)), four);
 
-describe('adding and removing parties (organisations)', () => {
+describe('adding and removing parties (organisations that each run one member)', () => {
   it.each<[string, PartyChange[], string, number, number]>([
     ['replaces a party', [{ removed: 'd', added: 'e' }], 'a b c e', 1, 3],
-    ['raises the operator threshold to remain a majority', [{ added: 'e' }, { added: 'f' }], 'a b c d e f', 1, 4],
+    [
+      'raises the number of required operator approvals to remain a majority',
+      [{ added: 'e' }, { added: 'f' }],
+      'a b c d e f',
+      1,
+      4,
+    ],
     [
       'keeps f unchanged when one of six parties is replaced',
       [{ added: 'e' }, { added: 'f' }, { removed: 'd', added: 'g' }],
@@ -50,7 +56,9 @@ describe('adding and removing parties (organisations)', () => {
     [[{ removed: 'x', added: 'e' }], 'x is not an operator'],
     [[{ added: 'x' }], 'x is not a trusted party'],
     [[{ added: 'other' }], 'not created to join this swarm'],
-  ])('rejects the invalid change %j', (changes, message) => expect(() => after(...changes)).toThrow(message));
+  ])('rejects the invalid membership change %j in a cluster of the parties a, b, c and d', (changes, message) =>
+    expect(() => after(...changes)).toThrow(message),
+  );
 
   it.each<PartyChange>([
     { removed: 'd', added: 'e' },

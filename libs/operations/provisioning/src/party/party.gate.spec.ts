@@ -48,7 +48,7 @@ function received(file: PublicFile): PublicFile {
 const signedByDelta = (change: Partial<Party>): PublicFile =>
   received(signParty({ ...delta.own(), ...change }, read(delta, 'authority/ca-key.pem')));
 
-describe("founding a swarm from the parties' public files", () => {
+describe('creating a cluster from the signed identity files of its parties (organisations)', () => {
   it('gives the same genesis for any order of the files', () => {
     const { table } = found();
     foundParty(delta, [...honest, fileOf(delta)].reverse(), { swarm: 'prod' });
@@ -98,7 +98,7 @@ describe("founding a swarm from the parties' public files", () => {
     expect(found).toThrow('has expired');
   });
 
-  it('can be repeated only until the member has run', async () => {
+  it('can be repeated only until the local member has run for the first time', async () => {
     found();
     found(fileOf(await newParty(root.path, 'omega')));
     expect(alpha.peers().map(({ name }) => name)).toEqual(['beta', 'gamma', 'omega']);
@@ -115,7 +115,7 @@ describe("founding a swarm from the parties' public files", () => {
   }, 120_000);
 });
 
-describe('a party (organisation) of a founded swarm', () => {
+describe('a party (organisation that runs one member) of an existing cluster', () => {
   beforeEach(() => void found());
 
   it("trusts other parties' CAs only for routes between NATS servers", () => {
