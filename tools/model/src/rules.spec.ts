@@ -8,9 +8,12 @@ describe('the comparison of the code with the Promela model', () => {
     ['Safety.certified', 'case lock 1 0 2 10 21', 'case lock 0 0 2 10 21'],
     ['Safety.refusalOf', 'case vote 0 2 1 3 0 10 21', 'case vote 1 2 1 3 0 10 21'],
     ['BlockTree.decidedBy', 'case commit 1 3 10 21 32', 'case commit 1 3 10 21 42'],
-  ])('finds that %s matches the model output "%s" but not "%s"', (name, right, wrong) => {
-    expect(compare(RULES[name], [right, wrong])).toEqual({ compared: 2, difference: wrong });
-  });
+  ])(
+    'accepts a model result that the function %s reproduces ("%s"), and reports one that differs ("%s")',
+    (name, right, wrong) => {
+      expect(compare(RULES[name], [right, wrong])).toEqual({ compared: 2, difference: wrong });
+    },
+  );
 
   it('fails if the model printed no case', () => {
     expect(() => compare(RULES.planNewView, ['case lock 0 0 0'])).toThrow('the model printed no line');

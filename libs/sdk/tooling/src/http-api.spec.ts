@@ -23,7 +23,7 @@ const refusing =
   (_, response) =>
     response.writeHead(status).end(JSON.stringify({ error: { code, message: code } }));
 
-describe('HttpApi', () => {
+describe('the HTTP client of the command-line tools', () => {
   it.each<[string, RequestListener]>([
     ['hangs up', (request) => request.destroy()],
     ['does not answer', () => jest.advanceTimersByTime(300)],

@@ -3,9 +3,11 @@ import { cellText, oneLine } from './table';
 it.each([
   ['a\u001b[2J\n', String.raw`a\u001b[2J\n`],
   ['a\u009b2J\u007f', String.raw`a\u009b2J\u007f`],
-])('cellText escapes terminal control characters (case %#)', (text, shown) => expect(cellText(text)).toBe(shown));
+])('a printed table cell escapes terminal control characters (case %#)', (text, shown) =>
+  expect(cellText(text)).toBe(shown),
+);
 
-describe('oneLine', () => {
+describe('formatting text as one line', () => {
   it.each([
     ['{ "a": 1,\r\n\t"b":  2 }', '{ "a": 1, "b":  2 }'],
     ['a \n \r b', 'a b'],

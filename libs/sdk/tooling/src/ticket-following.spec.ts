@@ -24,8 +24,8 @@ function sourceOf(pages: [revision: number, id: number, next: number | null][], 
   return { list, watch };
 }
 
-describe('following open tickets', () => {
-  it('lists all pages, then watches from the revision of the first page so that no change is missed', async () => {
+describe('streaming unfinished tickets and their updates', () => {
+  it("reads the whole paginated list, then watches from the first page's revision so that no update is missed", async () => {
     const source = sourceOf(
       [
         [10, 9, 9],
@@ -51,7 +51,7 @@ describe('following open tickets', () => {
   });
 });
 
-it('waitingFor yields a ticket once when it starts to need action from the given client', async () => {
+it("a ticket stream filtered for one client yields a ticket once, when it starts to need that client's action", async () => {
   const all = streamOf([
     ticketOf({ id: 1, waiting_for: [a, b] }),
     ticketOf({ id: 1, waiting_for: [a] }),

@@ -3,7 +3,7 @@ import { EventQueue } from './world/event-queue';
 import { quickHash } from './keys/quick-hash';
 import { Random } from './random';
 
-describe('Random', () => {
+describe("the simulator's seeded random number generator", () => {
   it('gives the same numbers for the same seed, and others for another', () => {
     const draw = (seed: number): number[] => {
       const random = new Random(seed);
@@ -35,7 +35,7 @@ describe('Random', () => {
   });
 });
 
-describe('EventQueue', () => {
+describe("the simulator's event queue", () => {
   it('orders by time, then by insertion', () => {
     const queue = new EventQueue<string>(100 as Millis);
     queue.schedule(5, 'late');
@@ -62,7 +62,7 @@ describe('EventQueue', () => {
   });
 });
 
-describe('quickHash', () => {
+describe("the simulator's fast hash function", () => {
   it('gives distinct hashes for short inputs that differ in one bit or in length', () => {
     const seen = new Set<string>();
     const inputs: Uint8Array[] = [];

@@ -12,19 +12,22 @@ afterEach(() => jest.useRealTimers());
 it.each([
   [400, 'NOT_SUPPORTED'],
   [404, 'NOT_FOUND'],
-])('a put to a protocol 1 swarm fails with %i %s before the write is sent', async (status, code) => {
-  const { genesis, swarmId } = new EpochHistory();
-  const sent = new Set<string>();
-  const link: SwarmLink = {
-    ask: (_, question) => {
-      for (const { op } of requestsIn(question)) sent.add(op);
-      return Promise.reject(new RefusedRequest(status, code, code));
-    },
-    close: () => Promise.resolve(),
-  };
-  const suite = signatureSuite('ed25519');
-  const signer = createClientSigner({ suite, privateKey: suite.generate().privateKey, hash: nativeHash, swarmId });
-  const client = new SwarmClient({ link, trust: { genesis, signer, primitives: verifierPrimitives('ed25519') } });
-  await expect(settled(client.state.put('a', '1'))).rejects.toMatchObject({ name: 'RefusedRequest', code });
-  expect([...sent]).toEqual(['get']);
-});
+])(
+  'a key write to a cluster on the old protocol version 1 fails with %i %s before the write is sent',
+  async (status, code) => {
+    const { genesis, swarmId } = new EpochHistory();
+    const sent = new Set<string>();
+    const link: SwarmLink = {
+      ask: (_, question) => {
+        for (const { op } of requestsIn(question)) sent.add(op);
+        return Promise.reject(new RefusedRequest(status, code, code));
+      },
+      close: () => Promise.resolve(),
+    };
+    const suite = signatureSuite('ed25519');
+    const signer = createClientSigner({ suite, privateKey: suite.generate().privateKey, hash: nativeHash, swarmId });
+    const client = new SwarmClient({ link, trust: { genesis, signer, primitives: verifierPrimitives('ed25519') } });
+    await expect(settled(client.state.put('a', '1'))).rejects.toMatchObject({ name: 'RefusedRequest', code });
+    expect([...sent]).toEqual(['get']);
+  },
+);

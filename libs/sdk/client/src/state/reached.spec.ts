@@ -4,7 +4,7 @@ import { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import { type MemberBehavior, StateLink } from '../testing/state-link';
 
-describe('requests for a revision or cursor that the swarm has not reached', () => {
+describe('client requests for a store revision or log position that the cluster has not reached', () => {
   let link: StateLink;
   let client: SwarmClient;
   beforeEach(() => {
@@ -21,9 +21,9 @@ describe('requests for a revision or cursor that the swarm has not reached', () 
       'envelope' in question ? honest() : Promise.reject(new RefusedRequest(status, code, code));
   const calls: [string, (revision: number) => Promise<unknown>][] = [
     ['a watch', (after) => client.state.watch('k', { after }).next()],
-    ['a request for changes', (after) => client.state.changes('k', after)],
+    ['a request for the history of key changes', (after) => client.state.changes('k', after)],
     ['a read from one member', (atLeast) => client.state.get('k1', { atLeast })],
-    ['a proven read', (atLeast) => client.state.get('k1', { read: 'proven', atLeast })],
+    ['a read with a Merkle proof', (atLeast) => client.state.get('k1', { read: 'proven', atLeast })],
     ['a linearizable read', (atLeast) => client.state.get('k1', { read: 'latest', atLeast })],
     ['a linearizable list', (atLeast) => client.state.list('k', { read: 'latest', atLeast })],
   ];

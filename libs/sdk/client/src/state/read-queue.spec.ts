@@ -30,7 +30,7 @@ const onUnordered = (conduct: MemberBehavior) =>
   link.all((asked) => ('nonce' in asked.question ? conduct(asked) : asked.honest()));
 const refusing = (status: number, code: string) => () => Promise.reject(new RefusedRequest(status, code, code));
 
-describe('quorum reads of a verifying client', () => {
+describe("a client's reads that a quorum of members signs without running consensus", () => {
   it('share one request when concurrent, and bypass consensus', async () => {
     const calls = [value(), state.list(''), state.holders('a'), client.tickets.get(9)];
     expect(await settled(Promise.allSettled(calls))).toMatchObject([
@@ -100,21 +100,24 @@ describe('quorum reads of a verifying client', () => {
     expect(sent()).toEqual(['unordered 0', 'ordered 1']);
   });
 
-  it('are not sent before the pinned epoch is verified', async () => {
+  it('are not sent until the client has verified its configured minimum membership epoch', async () => {
     const reading = link.client(undefined, { epoch: 1 }).state.get('a', { timeoutMs: 1_000 });
     await expect(settled(reading)).rejects.toThrow('the pinned epoch 1 cannot be verified');
     expect(sent()).toHaveLength(0);
   });
 
-  it.each([400, 404])('temporarily use consensus after an older member responds with %i', async (status) => {
-    onUnordered(refusing(status, ''));
-    await settled(value());
-    link.all(undefined);
-    await settled(value());
-    await jest.advanceTimersByTimeAsync(UNSUPPORTED_MS);
-    await settled(value());
-    expect(sent()).toEqual(['unordered 0', 'ordered 0', 'ordered 0', 'unordered 0']);
-  });
+  it.each([400, 404])(
+    'temporarily use consensus after a member of an older release responds with %i',
+    async (status) => {
+      onUnordered(refusing(status, ''));
+      await settled(value());
+      link.all(undefined);
+      await settled(value());
+      await jest.advanceTimersByTimeAsync(UNSUPPORTED_MS);
+      await settled(value());
+      expect(sent()).toEqual(['unordered 0', 'ordered 0', 'ordered 0', 'unordered 0']);
+    },
+  );
 
   it('end when their own signal aborts, without affecting the others', async () => {
     const abort = new AbortController();
@@ -124,7 +127,7 @@ describe('quorum reads of a verifying client', () => {
   });
 });
 
-describe('ReadQueue', () => {
+describe("the client's read queue", () => {
   it('sends reads through consensus only while the maximum number of quorum reads is in flight', async () => {
     const queue = new ReadQueue({
       unordered: () => new Promise((resolve) => setTimeout(resolve, 1_000, [{ revision: 1 }])),

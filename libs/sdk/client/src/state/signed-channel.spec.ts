@@ -7,7 +7,7 @@ import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import type { SwarmState } from './swarm-state';
 
-describe('shared state client that signs requests and verifies responses', () => {
+describe('a key-value client that signs requests and verifies responses', () => {
   let link: StateLink;
   let client: SwarmClient;
   let state: SwarmState;
@@ -34,7 +34,7 @@ describe('shared state client that signs requests and verifies responses', () =>
     (asked) =>
       asked.honest().then(() => conduct(asked));
 
-  it('batches the calls of one event loop turn into one envelope, without a timer', async () => {
+  it('batches the calls of one event loop turn into one signed message, without a timer', async () => {
     jest.useFakeTimers({ doNotFake: ['setImmediate'] });
     const answers = await Promise.all([state.put('a', '1'), state.get('a'), state.create('b', '2')]);
     expect(answers).toMatchObject([1, { revision: 1, entry: { value: '1' } }, 2]);
@@ -103,7 +103,7 @@ describe('shared state client that signs requests and verifies responses', () =>
     ['ttl_ms: must be', () => state.lease(1)],
     ['permits: must be', () => state.semaphore('a', 0)],
     ['waitMs: must be', () => state.lock('a', { waitMs: NaN })],
-  ])('rejects invalid input before sending, with the error "%s"', async (message, act) => {
+  ])('rejects invalid input before sending, with an error that contains "%s"', async (message, act) => {
     await expect(settled(act())).rejects.toMatchObject({
       code: 'INVALID_FIELD',
       message: expect.stringContaining(message) as string,
@@ -121,7 +121,7 @@ describe('shared state client that signs requests and verifies responses', () =>
     ['too few signatures', signedBy([0])],
     ['one signer twice', signedBy([0, 0])],
     [
-      "another envelope's results",
+      "another request's results",
       () =>
         Promise.resolve({ results: FORGED, epoch: 0, attestations: link.attest({ envelope: 'e'.repeat(64) }, FORGED) }),
     ],
@@ -135,7 +135,7 @@ describe('shared state client that signs requests and verifies responses', () =>
     ['an unsigned CONFLICT error', after(refusing(409, 'CONFLICT'))],
     ['silence', after(({ silence }) => silence())],
   ])('when a member responds to a write with %s', (_, conduct) => {
-    it('sends the same envelope to the next member', async () => {
+    it('sends the same signed request to the next member', async () => {
       link.conduct[0] = conduct;
       expect(await settled(state.put('a', '1'))).toBe(1);
       expect(link.asked.map(({ member }) => member)).toEqual([0, 1]);
@@ -151,7 +151,7 @@ describe('shared state client that signs requests and verifies responses', () =>
     });
   });
 
-  it('switches members only once when several envelopes get invalid responses from one member', async () => {
+  it('switches members only once when several request batches get invalid responses from one member', async () => {
     link.conduct[0] = signedBy([0]);
     await settled(Promise.all(Array.from({ length: 400 }, (_, n) => state.put(`k${n}`, ''))));
     expect(link.asked.map(({ member }) => member)).toEqual([0, 0, 0, 0, 1, 1, 1, 1]);
@@ -189,7 +189,7 @@ describe('shared state client that signs requests and verifies responses', () =>
     await expect(settled(state.put('a', '1'))).rejects.toMatchObject({ code: 'UNKNOWN_OUTCOME' });
   });
 
-  it('resends in a new envelope the requests that were skipped after large results', async () => {
+  it('resends in a new batch the requests that were skipped because large results filled the response', async () => {
     await settled(state.put('large', 'x'.repeat(65_536)));
     const reads = Array.from({ length: 5 }, () => state.get('large'));
     expect((await settled(Promise.all([...reads, state.put('large', 'y'.repeat(65_536))]))).at(-1)).toBe(2);

@@ -5,7 +5,7 @@ import { settled } from '../testing/fake-time';
 import { type MemberBehavior, StateLink } from '../testing/state-link';
 import type { SwarmState } from './swarm-state';
 
-describe('shared state client that neither signs nor verifies', () => {
+describe('a key-value client that neither signs requests nor verifies responses', () => {
   let link: StateLink;
   let state: SwarmState;
   beforeEach(() => {
@@ -29,7 +29,7 @@ describe('shared state client that neither signs nor verifies', () => {
     expect(await settled(changes.next())).toMatchObject({ value: { key: 'k1' } });
   });
 
-  it('sends a write within its timeout if an earlier watch gets no revision', async () => {
+  it('completes a write within its timeout even if an earlier watch still waits for its start revision', async () => {
     link.all(({ verb, honest, silence }) => (verb === 'state.get' ? silence() : honest()));
     state.watch('k');
     const startMs = performance.now();
@@ -37,7 +37,7 @@ describe('shared state client that neither signs nor verifies', () => {
     expect(performance.now() - startMs).toBeLessThan(2_000);
   });
 
-  it('has no client id, and rejects calls that need a signing key or a genesis', async () => {
+  it("has no client id, and rejects calls that need a signing key or the cluster's genesis file", async () => {
     expect(state.id).toBeUndefined();
     for (const call of [
       () => state.get('a', { read: 'proven' }),

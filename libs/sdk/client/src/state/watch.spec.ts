@@ -6,7 +6,7 @@ import type { SwarmClient } from '../swarm/swarm-client';
 import { settled } from '../testing/fake-time';
 import type { SwarmState } from './swarm-state';
 
-describe('a watch of the shared state', () => {
+describe("a client's watch of key changes", () => {
   let link: StateLink;
   let client: SwarmClient;
   let state: SwarmState;

@@ -40,7 +40,7 @@ function scene(answers: Readonly<Record<string, readonly unknown[]>>, seed = 201
   return { ballots, asked, publicKey: signer.publicKey };
 }
 
-describe.each(['secret', 'open'] as const)('a client that votes in a ballot that is %s', (secrecy) => {
+describe.each(['secret', 'open'] as const)('a client that votes in a poll with %s voting', (secrecy) => {
   const { paper, record, choice } = MATTERS[secrecy];
   const seen = { open: secrecy === 'open' };
 
@@ -67,7 +67,7 @@ describe.each(['secret', 'open'] as const)('a client that votes in a ballot that
     });
   });
 
-  it('waits for the tally, and rejects a forged record or the record of another ballot', async () => {
+  it('waits for the tally, and rejects a forged result or the result of another poll', async () => {
     const early = new RefusedRequest(409, 'BALLOT_NOT_TALLIED', 'not yet');
     const { ballots } = scene({ 'ballot.record': [early, record, { ...record, result: [] }, record] });
     expect(await ballots.outcome('n0:0:7')).toMatchObject({ holds: true, ballot: 'n0:0:7' });
@@ -75,7 +75,7 @@ describe.each(['secret', 'open'] as const)('a client that votes in a ballot that
     await expect(ballots.outcome('n0:0:8')).rejects.toThrow('another ballot');
   });
 
-  it('fails for an unknown choice, an ineligible voter, or a wrong or forged ballot paper', async () => {
+  it('fails for an unknown choice, an ineligible voter, or a wrong or forged poll definition', async () => {
     const answers = { ballots: [{ status: 'open', paper }] };
     await expect(scene(answers).ballots.vote('n0:0:7', 'purple', seen)).rejects.toThrow(/"purple" is not one of/);
     await expect(scene(answers, 7).ballots.vote('n0:0:7', choice, seen)).rejects.toThrow('is not a voter');

@@ -40,7 +40,7 @@ function scene(table: Partial<EpochTable> = {}, meanwhile = (_terms: SubmitOptio
   return { sent, add, sizes: () => sent.map(({ requests }) => requests.length) };
 }
 
-describe('batching of client requests into signed envelopes', () => {
+describe('grouping of client requests into envelopes (batches under one signature)', () => {
   it.each<[string, Partial<Request>, Partial<SubmitOptions>]>([
     ['a value that is too long', { value: new Uint8Array(70_000) }, {}],
     ['a value that is too deep', { value: utf8Bytes('['.repeat(70) + ']'.repeat(70)) }, {}],

@@ -46,7 +46,7 @@ const hiding =
     asked.question['after'] === undefined ? await answer(asked) : HISTORY.chain(0, 0);
 const oldMember: MemberBehavior = ({ question, honest }) => (question['nonce'] === undefined ? honest() : refuse(404));
 
-describe('a Byzantine member that forges results with a retired key', () => {
+describe('a Byzantine member that forges results with a key from an earlier membership epoch', () => {
   const lastEnvelope = (): Envelope => envelopeIn(link.asked.at(-1)?.question ?? {});
   const certified = (certificate: unknown): unknown => ({ status: 'decided', certificate });
 
@@ -135,7 +135,7 @@ describe('a Byzantine member that forges results with a retired key', () => {
   });
 });
 
-describe("a client's confirmation of the current epoch with honest members", () => {
+describe("a client's check with honest members that its membership epoch is current", () => {
   it('needs one request for many calls, no extra consensus round, and no requests while idle', async () => {
     await settled(Promise.all([client.state.get('a'), client.state.get('a')]));
     await read();
@@ -157,7 +157,7 @@ describe("a client's confirmation of the current epoch with honest members", () 
     expect(await settled(client.confirmedEpoch())).toMatchObject({ epoch: 2 });
   });
 
-  it("with older members, uses the certificate of the client's own request, or of an extra read", async () => {
+  it("uses the certificate of the client's own request, or of an extra read, if members run an older release", async () => {
     surveyAll(oldMember);
     expect(await read()).toBe('true');
     expect(link.executed).toHaveLength(1);
@@ -217,7 +217,7 @@ describe('a read with a Merkle proof', () => {
   });
 });
 
-describe('a pinned minimum epoch', () => {
+describe('a configured (pinned) minimum membership epoch', () => {
   it('stops a client from sending requests until that epoch is verified', async () => {
     client = link.client(undefined, { epoch: 1 });
     await expect(read(BRIEFLY)).rejects.toThrow('the pinned epoch 1 cannot be verified');

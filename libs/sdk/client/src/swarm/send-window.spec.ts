@@ -19,7 +19,7 @@ function scene(limits: Partial<WindowLimits>) {
   return { send, answer };
 }
 
-describe('SendWindow', () => {
+describe("the client's flow control", () => {
   beforeEach(() => jest.useFakeTimers());
   afterEach(() => jest.useRealTimers());
 

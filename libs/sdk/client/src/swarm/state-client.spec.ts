@@ -10,7 +10,7 @@ import { createStateClient, type StateClient } from './state-client';
 const { genesis } = HISTORY;
 const ROUTES = ['state.submit', 'state.read', 'list_epochs'].map((name) => routeOf(name));
 
-describe('a state client', () => {
+describe('the client for keys, leases and locks only', () => {
   let members: StateLink;
   let client: StateClient | undefined;
 
@@ -71,7 +71,7 @@ describe('a state client', () => {
     expect(members.state.leases.get(lock?.lease ?? 0)).toBeUndefined();
   });
 
-  it('is not created for a broker address or for aggregate certificates', () => {
+  it('cannot be created for a NATS address, or for a cluster that uses aggregate signatures', () => {
     const aggregated = { ...genesis, table: { ...genesis.table, certificateForm: 'bls-aggregate' as const } };
     expect(createStateClient(genesis, { servers: 'nats://127.0.0.1:1' })).toBeUndefined();
     expect(createStateClient(aggregated, { servers: 'http://127.0.0.1:1' })).toBeUndefined();

@@ -24,7 +24,7 @@ function scene(...mishaps: readonly (LinkFault | undefined)[]): {
 }
 const busy = new RefusedRequest(429, 'POOL_FULL', 'full');
 
-describe('SwarmClient', () => {
+describe('the consensus client', () => {
   it('submits a value and returns the verified decision', async () => {
     const { client, link } = scene();
     const decision = await client.decide({ action: 'x' }, { category: 'strategy_change' });
@@ -39,7 +39,7 @@ describe('SwarmClient', () => {
     { name: 'the response is lost', mishaps: ['answer lost', 'answer lost'] },
     { name: "a member's request pool is full", mishaps: [busy] },
     { name: 'a member stops before it is decided', mishaps: [new NotDecidedError('x', 'active')] },
-  ])('resubmits the same envelope, which is decided only once, when $name', async ({ mishaps }) => {
+  ])('resubmits the same signed request, which is decided only once, when $name', async ({ mishaps }) => {
     const { client, link } = scene(...mishaps);
     await client.decide(1);
     expect(link.batches).toHaveLength(1);
@@ -116,7 +116,7 @@ describe('SwarmClient', () => {
     expect(link.asked).toEqual(['submit', 'consensus', 'consensus', 'consensus', 'consensus']);
   });
 
-  it('batches concurrent proposals into envelopes of up to 100 requests', async () => {
+  it('groups concurrent proposals into signed batches of up to 100 requests', async () => {
     const { client, link } = scene();
     const ids = await Promise.all(Array.from({ length: 250 }, (_, n) => client.propose(n)));
     expect(new Set(ids).size).toBe(250);
@@ -124,7 +124,7 @@ describe('SwarmClient', () => {
     expect((await client.decision(ids[120] ?? '')).value).toBe(120);
   });
 
-  it('submits each envelope once, and derives for each request the certificate that a member returns', async () => {
+  it("derives each request's certificate from the response to its batch, without further requests", async () => {
     const { client, link } = scene();
     const decisions = await Promise.all(Array.from({ length: 150 }, (_, n) => client.decide({ n })));
     expect(link.asked).toEqual(['submit', 'submit']);
@@ -134,7 +134,7 @@ describe('SwarmClient', () => {
 
   it.each<[string, (honest: object, other: object) => object]>([
     ['was tampered with', (honest) => ({ ...honest, sequence: 9 })],
-    ['belongs to another envelope', (_, other) => other],
+    ['belongs to another request', (_, other) => other],
     ['is malformed', () => []],
   ])('fetches the certificate again if the one in the submit response %s', async (_, forge) => {
     const { client, link } = scene();
@@ -144,7 +144,7 @@ describe('SwarmClient', () => {
     expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
   });
 
-  it('does not copy decided_value between the certificates of requests in one envelope', async () => {
+  it("gives each request of a batch a certificate that proves its own value, not another request's", async () => {
     const { client, link } = scene();
     link.certify = (honest) => ({ ...honest, certificate: { ...honest.certificate, decided_value: 1 } });
     const [, { certificate }] = await Promise.all([client.decide(1), client.decide(2)]);
@@ -154,7 +154,7 @@ describe('SwarmClient', () => {
     });
   });
 
-  it('reports a request as expired even if another request in its envelope was decided', async () => {
+  it('reports a request as expired even if another request in its signed batch was decided', async () => {
     const { client, link } = scene(undefined, new NotDecidedError('x', 'expired'));
     link.certify = (honest) => ({ ...honest, status: 'partial', certified: [1] });
     expect(await Promise.allSettled([client.decide(0), client.decide(1)])).toMatchObject([
@@ -181,7 +181,7 @@ describe('SwarmClient', () => {
     expect(link.asked).toEqual(['submit', 'submit', 'consensus']);
   });
 
-  it('retries after UNKNOWN_PROPOSAL only for its own decisions', async () => {
+  it('retries a decision lookup after UNKNOWN_PROPOSAL only if it submitted that proposal itself', async () => {
     const unknown = new RefusedRequest(404, 'UNKNOWN_PROPOSAL', 'not here');
     const { client } = scene(undefined, unknown, undefined, unknown);
     const { proposalId } = await client.decide(1);
@@ -263,7 +263,7 @@ describe('SwarmClient', () => {
     await expect(deciding).rejects.toBe(reason);
   });
 
-  it('without a genesis, sends unsigned proposals and reports no verified signers', async () => {
+  it("sends unsigned proposals and reports no verified signers if it has no genesis file with the members' keys", async () => {
     const asked: unknown[] = [];
     const answer = {
       proposal_id: 'n0:0:1',

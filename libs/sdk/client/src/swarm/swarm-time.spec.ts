@@ -48,7 +48,7 @@ function anew(scene: Scene): Promise<number> {
   );
 }
 
-describe('renewal of a request deadline that a member rejected', () => {
+describe("a client's renewal of a request deadline that a member rejected as out of range", () => {
   it('returns a deadline for the remaining timeout if a decision proves that the old one has passed', async () => {
     expect(await anew({})).toBe(SWARM_AT + TIMEOUT_MS);
     expect(await anew({ elapsedMs: 10_000, answerMs: 2_000 })).toBe(SWARM_AT + TIMEOUT_MS - 12_000);

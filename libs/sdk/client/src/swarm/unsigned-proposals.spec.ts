@@ -46,7 +46,7 @@ describe('concurrent unsigned proposals', () => {
     new UnreachableError('lost'),
     new RefusedRequest(500, 'INTERNAL', 'no'),
     new RefusedRequest(408, '', 'by a proxy'),
-  ])('are not sent again after %s', async (failure) => {
+  ])('are not resent after a failure that leaves their outcome unknown: %s', async (failure) => {
     expect(await burst(() => Promise.reject(failure))).toEqual({
       sent: ['0', '[1,2,3]'],
       got: [failure, failure, failure],

@@ -25,16 +25,19 @@ const pass = (ms: number) => jest.advanceTimersByTimeAsync(ms);
 const newest = () => asked.at(-1) as Ticket;
 const CORRECTED = { arguments: { ...PAYMENT, amount: 9 } };
 
-describe('awaitApproval', () => {
-  it('sees a vote that was cast before its watch started', async () => {
+describe('requesting a ticket and waiting for its approval (awaitApproval)', () => {
+  it('returns the granted ticket if the approver voted before the client began to watch it', async () => {
     expect(await settled(approval({ onWaiting: scene.approve }))).toMatchObject({ state: 'granted' });
   });
 
-  it.each([0, 5_000])('stops after a waitMs of %d, and the next call finds the same ticket', async (waitMs) => {
-    await expect(settled(approval({ waitMs }))).rejects.toMatchObject({ code: 'STILL_WAITING' });
-    await settled(scene.approve(newest()));
-    expect(await settled(approval({ waitMs }))).toMatchObject({ id: asked[0]?.id, state: 'granted' });
-  });
+  it.each([0, 5_000])(
+    'fails with STILL_WAITING after a wait limit of %d ms, and the next call resumes with the same ticket',
+    async (waitMs) => {
+      await expect(settled(approval({ waitMs }))).rejects.toMatchObject({ code: 'STILL_WAITING' });
+      await settled(scene.approve(newest()));
+      expect(await settled(approval({ waitMs }))).toMatchObject({ id: asked[0]?.id, state: 'granted' });
+    },
+  );
 
   it('requests a new ticket with the original arguments after each expiry, even in a 100-day wait', async () => {
     const payment = { ...PAYMENT };
@@ -72,7 +75,7 @@ describe('awaitApproval', () => {
     expect((await settled(approval({ onWaiting: scene.approve }, fields(id)))).id).toBeGreaterThan(id);
   });
 
-  it('fails with KEY_REUSED if an open ticket has the same key but different arguments', async () => {
+  it('fails with KEY_REUSED if an unfinished ticket has the same idempotency key but different arguments', async () => {
     await settled(approval({ onWaiting: scene.approve }));
     await expect(settled(approval({}, CORRECTED))).rejects.toMatchObject({ code: 'KEY_REUSED' });
   });
@@ -136,7 +139,7 @@ describe('awaitApproval', () => {
   });
 });
 
-it('accepts a ticket id as a string only in decimal notation', async () => {
+it('the ticket API accepts a ticket id as a string only in decimal notation', async () => {
   const { tickets } = scene.payer;
   const { id } = await settled(approval({ onWaiting: scene.approve }));
   expect(await settled(tickets.wait(`${id}`))).toMatchObject({ id });

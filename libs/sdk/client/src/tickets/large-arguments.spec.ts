@@ -5,7 +5,7 @@ import { TicketScene } from '../testing/ticket-scene';
 /** Arguments of three parts. */
 const LARGE = Array.from({ length: 30_000 }, (_, index) => index).join();
 
-describe('large ticket arguments', () => {
+describe('large arguments of an action that needs an approval ticket', () => {
   let scene: TicketScene;
   beforeEach(() => {
     scene = new TicketScene();
@@ -21,7 +21,7 @@ describe('large ticket arguments', () => {
     expect([await scene.ask({ arguments: LARGE }), uploads()]).toEqual([ticket, 3]);
   });
 
-  it('create one ticket per ticket key when requests are concurrent', async () => {
+  it('create one ticket per idempotency key when requests are concurrent', async () => {
     const tickets = await Promise.all(['a', 'a', 'b'].map((key) => scene.ask({ key, arguments: LARGE })));
     expect(new Set(tickets.map(({ id }) => id)).size).toBe(2);
   });

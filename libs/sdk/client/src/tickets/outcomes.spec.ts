@@ -33,7 +33,7 @@ const pay = async (effect: (context: EffectContext<undefined>) => unknown = jest
   );
 const coded = (code: string): Error => Object.assign(new Error(code), { code });
 
-describe('the result of a withTicket call', () => {
+describe('the return value of an approved action run by withTicket', () => {
   const cycle: Record<string, unknown> = {};
   cycle['self'] = cycle;
   const shared = { a: 1 };
@@ -109,7 +109,7 @@ describe('the result of a withTicket call', () => {
   });
 });
 
-describe('an invalid cost charged in a withTicket call', () => {
+describe('an invalid cost that an approved action charges to its ticket', () => {
   it.each<[unknown, string, number]>([
     [12.5, '12.5', 13],
     [-1, '-1', 100],
@@ -130,7 +130,7 @@ describe('an invalid cost charged in a withTicket call', () => {
   });
 });
 
-describe('a file store that cannot sync its directory', () => {
+describe('a file store for ticket results that cannot fsync its directory', () => {
   function failDirectorySync(code: string): void {
     const { open } = files;
     jest.spyOn(files, 'open').mockImplementation(async (...given) => {

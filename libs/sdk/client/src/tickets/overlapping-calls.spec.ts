@@ -37,7 +37,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['a file store whose path is too long for a socket', () => fileStore(join(folder, 'x'.repeat(200)))],
   ['a database store', () => Promise.resolve(transactionStore(new ReadCommitted().table('bank')))],
   ['a custom store', () => Promise.resolve(ownStore())],
-])('a second withTicket call while the first is running, with %s', (_, open) => {
+])("a second call to run a ticket's action while the first is running, with %s", (_, open) => {
   let scene: TicketScene;
   let ticket: Ticket;
   let first: Promise<unknown>;
@@ -99,7 +99,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   });
 });
 
-describe('a file store with a ticket that another process started', () => {
+describe("a file store for ticket results, when another process started the ticket's action", () => {
   const look = async (): Promise<unknown> => {
     const store = await fileStore(folder);
     return store.once({ ticket: 't' }, jest.fn(), AbortSignal.abort('running')).catch((reason: unknown) => reason);

@@ -29,7 +29,7 @@ class Pool extends Client {
   }
 }
 
-describe('the PostgreSQL store', () => {
+describe('the PostgreSQL store for ticket results', () => {
   it.each([
     ['pool', new Pool()],
     ['client', new Client()],

@@ -3,7 +3,7 @@ import { MemoryTable, PAYMENT, TicketScene } from '../testing/ticket-scene';
 import { transactionStore } from './transaction-store';
 import { withTicket } from './with-ticket';
 
-it('withTicket returns the stored result instead of running again after the swarm id has changed', async () => {
+it('withTicket returns the stored result instead of repeating an approved action after the cluster id has changed', async () => {
   const scene = new TicketScene();
   const effect = jest.fn(() => 'paid');
   const pay = withTicket(scene.payer, { kind: 'pay', store: transactionStore(new MemoryTable()) }, effect);

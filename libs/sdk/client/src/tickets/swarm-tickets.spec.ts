@@ -25,7 +25,7 @@ const ofReceipts =
   (asked) =>
     asked.verb === 'tickets.receipt' ? conduct(asked) : asked.honest();
 
-describe('fetching a ticket receipt', () => {
+describe("fetching a receipt (a ticket's state signed by members)", () => {
   it.each<[string, (started: Ticket, other: Ticket) => unknown]>([
     ['no receipt', () => null],
     ['only one signature', (started) => scene.link.receipt(started, [0])],
@@ -111,7 +111,7 @@ describe('waiting for a ticket', () => {
   });
 });
 
-describe('ticket policies and halts', () => {
+describe('approval policies and halts (emergency stops of tickets)', () => {
   it('are set by an operator, readable by other clients, and delivered to watchers', async () => {
     const operator = scene.link.client(OPERATOR.privateKey).tickets;
     const watch = tickets.watch({ after: granted.revision });
@@ -156,7 +156,7 @@ describe('input validation of the ticket API', () => {
     ['kind', () => scene.ask({ kind: 'a/b' })],
     ['cost_max', () => scene.ask({ costMax: 0.5 })],
     ['target', () => tickets.halt({} as never)],
-  ])('rejects an invalid %s by name, without sending a request', async (field, call) => {
+  ])('rejects an invalid %s with an error that names the field, without sending a request', async (field, call) => {
     const asked = scene.link.asked.length;
     await expect(call()).rejects.toMatchObject({
       code: 'INVALID_FIELD',

@@ -21,7 +21,7 @@ beforeAll(async () => {
 
 const refusal = (reason: string) => ({ holds: false, reason: expect.stringContaining(reason) as unknown });
 
-describe('verifyReceipt', () => {
+describe("verification of a receipt (a ticket's state signed by members)", () => {
   const verify = (given: unknown, across = {}) => verifyReceipt(given, HISTORY.genesis, primitives, across);
 
   it('accepts a ticket receipt with f + 1 signatures, in any JSON key order', () => {
@@ -88,7 +88,7 @@ describe('verifyReceipt', () => {
   });
 });
 
-describe('verifyGrant', () => {
+describe('the check that a signed ticket receipt authorizes an action', () => {
   const useBy = (): number => started.use_by ?? 0;
   const verify = (changed: Partial<IntendedAction>, given = receipt, across = {}) => {
     const action = { executor: started.executor ?? '', kind: 'pay', resource: 'bank', arguments: PAYMENT, cost: 100 };

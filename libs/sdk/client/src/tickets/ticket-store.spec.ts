@@ -23,7 +23,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['files', () => fileStore(join(folder, 'a', 'b'))],
   ['a database table', () => Promise.resolve(transactionStore(table))],
-])('a ticket store backed by %s', (_, open) => {
+])('a store that records executed tickets in %s', (_, open) => {
   it('has the same id and runs a ticket only once when it is opened several times', async () => {
     const stores = await Promise.all([open(), open(), open()]);
     expect(new Set(stores.map(({ id }) => id)).size).toBe(1);
@@ -47,7 +47,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   });
 });
 
-describe('fileStore', () => {
+describe('the file store that records executed tickets', () => {
   it('reports a ticket as begun after a crash, and does not run it again', async () => {
     const crash = () => Promise.reject(new Error('crash'));
     await expect((await fileStore(folder)).once({ ticket: 't' }, crash)).rejects.toThrow('crash');
@@ -72,7 +72,7 @@ describe('fileStore', () => {
   });
 });
 
-describe('transactionStore', () => {
+describe('the database store that records executed tickets', () => {
   it('stores neither the ticket nor its fencing token if the transaction rolls back', async () => {
     table.fault = 'fails';
     await expect(transactionStore(table).once(fenced(9), work)).rejects.toThrow('the connection is lost');

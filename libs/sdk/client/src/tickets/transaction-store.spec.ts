@@ -11,7 +11,7 @@ const coded = (code: string): Error => Object.assign(new Error('refused'), { cod
 let database: ReadCommitted;
 beforeEach(() => void (database = new ReadCommitted()));
 
-describe('transactionStore at the isolation level READ COMMITTED', () => {
+describe('the database store for ticket results at the isolation level READ COMMITTED', () => {
   /**
    * Runs two overlapping calls. The second call starts while the first call's effect is running. That effect ends once
    * the second call waits for a lock or returns.
@@ -86,7 +86,7 @@ describe('transactionStore at the isolation level READ COMMITTED', () => {
   });
 });
 
-describe('transactionStore with one shared database connection', () => {
+describe('the database store for ticket results with one shared connection', () => {
   it.each(['merges', 'refuses'])('isolates concurrent calls if the database %s a second BEGIN', async (manner) => {
     let committed = new Map<string, string>();
     let open: Map<string, string> | undefined;
@@ -121,7 +121,7 @@ describe('transactionStore with one shared database connection', () => {
   });
 });
 
-describe('a withTicket call whose transaction is rolled back', () => {
+describe('an approved action whose database transaction is rolled back', () => {
   let scene: TicketScene;
   let ticket: Ticket;
   let table: TicketTable<Session>;
@@ -169,7 +169,7 @@ describe('a withTicket call whose transaction is rolled back', () => {
   it.each<[string, Error]>([
     ['for longer than its timeout', coded('40001')],
     ['with an unknown error', new Error('what now')],
-  ])('keeps the approval if commits fail %s', async (_, cause) => {
+  ])('can still be retried with the same ticket if commits fail %s', async (_, cause) => {
     const now = performance.now.bind(performance);
     let aheadMs = 0;
     jest.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
@@ -204,7 +204,7 @@ describe('a withTicket call whose transaction is rolled back', () => {
     expect(effect).toHaveBeenCalledTimes(1);
   });
 
-  it('fails with UNSURE if the action hides the rollback and returns normally', async () => {
+  it('fails with UNSURE (outcome unknown) if the action hides the rollback and returns normally', async () => {
     effect.mockImplementation((_, { transaction }) => transaction.writes.clear());
     await expect(pay()).rejects.toMatchObject({ code: 'UNSURE', ticket: { state: 'unsure' } });
     await expect(pay()).rejects.toMatchObject({ code: 'UNSURE' });

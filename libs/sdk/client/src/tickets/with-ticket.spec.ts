@@ -82,7 +82,7 @@ function passTime(ms: number): void {
 describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   ['a file store', () => fileStore(folder)],
   ['a database store', () => Promise.resolve(transactionStore(table))],
-])('withTicket with %s', (_, open) => {
+])('running an approved action (withTicket) with %s', (_, open) => {
   beforeEach(async () => void (store = await open()));
 
   it('runs the action once, and returns the stored result to a repeated call', async () => {
@@ -111,15 +111,18 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     ['receipt', false, 'LOST', 0],
     ['finish', false, 'UNREPORTED', 1],
     ['finish', true, 'UNREPORTED', 1],
-  ])('runs once when retried after a failed %s request (executed: %s)', async (step, isExecuted, code, runs) => {
-    lose(step, isExecuted);
-    expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, runs]);
-    scene.link.all(undefined);
-    expect(await pay()).toMatchObject({ result: 'paid', repeated: runs === 1, ticket: { state: 'done' } });
-    expect(effect).toHaveBeenCalledTimes(1);
-  });
+  ])(
+    "runs the action once when retried after the ticket's %s request failed (the cluster executed that request: %s)",
+    async (step, isExecuted, code, runs) => {
+      lose(step, isExecuted);
+      expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, runs]);
+      scene.link.all(undefined);
+      expect(await pay()).toMatchObject({ result: 'paid', repeated: runs === 1, ticket: { state: 'done' } });
+      expect(effect).toHaveBeenCalledTimes(1);
+    },
+  );
 
-  it('reports the stored outcome for a ticket that timed out without one', async () => {
+  it('reports the locally stored outcome to the cluster on retry, even after the ticket timed out', async () => {
     lose('finish');
     await codeOf(pay());
     scene.link.all(undefined);
@@ -138,23 +141,26 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
   });
 
   it.each<[string, () => unknown]>([
-    ['a halt', () => scene.link.operate({ op: 'halt', scope: 'all' })],
+    ['an emergency stop', () => scene.link.operate({ op: 'halt', scope: 'all' })],
     ['a ticket timeout', () => scene.link.expireTicket(ticket.id)],
     ['a new policy', () => scene.policy({ executors: [] })],
-  ])('does not run a paused call after a second call reported no effect because of %s', async (_, stop) => {
-    const resume = await pausedPayment();
-    stop();
-    expect([await codeOf(pay()), await resume()]).toEqual(['NO_EFFECT', 'NO_EFFECT']);
-    expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([0, 'no_effect']);
-  });
+  ])(
+    'skips the action in a stalled call after a second call closed the ticket as not executed because of %s',
+    async (_, stop) => {
+      const resume = await pausedPayment();
+      stop();
+      expect([await codeOf(pay()), await resume()]).toEqual(['NO_EFFECT', 'NO_EFFECT']);
+      expect([effect.mock.calls.length, scene.now(ticket)?.state]).toEqual([0, 'no_effect']);
+    },
+  );
 
-  it('does not run a paused call whose receipt has expired', async () => {
+  it('skips the action if the signed approval expires while the call is stalled', async () => {
     const resume = await pausedPayment();
     passTime(60_000 - 250);
     expect([await resume(), effect.mock.calls.length, scene.now(ticket)?.state]).toEqual(['NO_EFFECT', 0, 'no_effect']);
   });
 
-  it("expires a receipt by elapsed time if the local clock is behind the swarm's clock", async () => {
+  it("detects an expired approval by elapsed time if the local clock is behind the cluster's clock", async () => {
     scene.link.aheadMs = 600_000;
     const resume = await pausedPayment();
     const now = performance.now.bind(performance);
@@ -162,7 +168,7 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     expect([await resume(), effect.mock.calls.length]).toEqual(['NO_EFFECT', 0]);
   });
 
-  it('does not run a paused call after a later ticket has used its exclusive resource', async () => {
+  it('skips the action in a stalled call after a later ticket has used the same exclusive resource', async () => {
     const resource = 'bank';
     scene.policy({ exclusive: true });
     const [first, second] = [await scene.ask({ key: 'first', resource }), await scene.ask({ key: 'second', resource })];
@@ -180,17 +186,20 @@ describe.each<[string, () => Promise<TicketStore<unknown>>]>([
     [new EffectError('failed', 'declined'), 'FAILED', { state: 'failed', cost: 90, reason: 'declined' }],
     [new EffectError('failed', 'declined', 5), 'FAILED', { state: 'failed', cost: 5 }],
     [new EffectError('no_effect', '\u{1f600}x'.repeat(300)), 'NO_EFFECT', { state: 'no_effect', cost: 0 }],
-  ])('records the outcome from an EffectError, and does not run again (case %#)', async (error, code, ended) => {
-    effect.mockImplementation(throwing(error));
-    await expect(pay()).rejects.toMatchObject({ code, ticket: ended, cause: error });
-    expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, 1]);
-  });
+  ])(
+    'records the outcome that the action declares by throwing EffectError, and does not run it again (case %#)',
+    async (error, code, ended) => {
+      effect.mockImplementation(throwing(error));
+      await expect(pay()).rejects.toMatchObject({ code, ticket: ended, cause: error });
+      expect([await codeOf(pay()), effect.mock.calls.length]).toEqual([code, 1]);
+    },
+  );
 });
 
-describe('withTicket error handling with a file store', () => {
+describe('error handling for an approved action with a file store', () => {
   beforeEach(async () => void (store = await fileStore(folder)));
 
-  it('marks the ticket unsure after an unexpected error, hides its message, and does not run again', async () => {
+  it("records an unexpected error as an unknown outcome without the error's message, and does not repeat the action", async () => {
     effect.mockImplementation(throwing(new Error('token hunter2')));
     expect([await codeOf(pay()), await codeOf(pay())]).toEqual(['UNSURE', 'UNSURE']);
     expect(scene.now(ticket)).toMatchObject({ state: 'unsure', reason: 'the effect threw an error' });
@@ -201,7 +210,7 @@ describe('withTicket error handling with a file store', () => {
   });
 });
 
-describe('withTicket error handling with a database store', () => {
+describe('error handling for an approved action with a database store', () => {
   beforeEach(() => {
     store = transactionStore(table);
     effect.mockImplementation((_, { transaction }) => (transaction as Map<string, string>).set('paid', '90').size);
@@ -210,7 +219,7 @@ describe('withTicket error handling with a database store', () => {
   it.each([
     ['fails', 2],
     ['answer lost', 1],
-  ] as const)('commits the action exactly once after the commit fault "%s"', async (fault, runs) => {
+  ] as const)('commits the action exactly once despite a fault in the first COMMIT ("%s")', async (fault, runs) => {
     table.fault = fault;
     expect(await pay()).toMatchObject({ repeated: false, ticket: { state: 'done' } });
     expect([table.rows.has('paid'), effect.mock.calls.length]).toEqual([true, runs]);
@@ -229,7 +238,7 @@ describe('withTicket error handling with a database store', () => {
   );
 });
 
-describe('withTicket', () => {
+describe('running an approved action (withTicket)', () => {
   beforeEach(() => void (store = transactionStore(table)));
 
   it.each<[string, Partial<WithTicketOptions<Payment, unknown>>, Payment, string]>([
@@ -247,7 +256,7 @@ describe('withTicket', () => {
     expect([await codeOf(payWith(options)(ticket, payment)), effect.mock.calls.length]).toEqual([code, 1]);
   });
 
-  it('returns the stored result to an executor removed from the policy only for the same arguments', async () => {
+  it('returns the stored result to a client that lost permission to execute, but only for the same arguments', async () => {
     await pay();
     scene.policy({ executors: [] });
     expect([await codeOf(pay(ticket, { ...PAYMENT, invoice: 18 })), await codeOf(pay())]).toEqual([
@@ -281,7 +290,7 @@ describe('withTicket', () => {
     expect(await codeOf(payWith()(ticket, PAYMENT, { signal: caller.signal }))).toBe('done');
   });
 
-  it('throws if the client has no genesis', () => {
+  it('throws if the client has no genesis file with which to verify approvals', () => {
     const keyless = new SwarmClient({ link: scene.link });
     expect(() => withTicket(keyless, { kind: 'pay', store }, effect)).toThrow(TypeError);
   });

@@ -16,7 +16,7 @@ const rows = [...read('docs/layers.svg').matchAll(/<g id=[^]*?<\/g>/g)].map(([ro
   return { parent, projects };
 });
 
-describe('the architecture page', () => {
+describe('the architecture documentation', () => {
   it('draws every app and library in its layer', () => {
     expect(Object.fromEntries(rows.map(({ parent, projects }) => [parent, projects]))).toEqual(
       Object.fromEntries(parents.map((parent) => [parent, directoriesIn(parent)])),

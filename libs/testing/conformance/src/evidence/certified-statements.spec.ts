@@ -67,8 +67,9 @@ const ROWS: readonly (readonly [name: string, engine: EngineName, statements: re
   ['stable', 'hotstuff', of('checkpoint 0/8', 0, 1, 3)],
 ];
 
-describe('signed statements inside certificates', () => {
-  it.each(ROWS)('are extracted with valid signatures from the golden %s message of %s', (name, engine, statements) =>
-    expect(inside(name, engine)).toEqual(statements),
+describe('the individual signed votes inside quorum certificates', () => {
+  it.each(ROWS)(
+    'are extracted with valid signatures from the test vector for the "%s" message of %s',
+    (name, engine, statements) => expect(inside(name, engine)).toEqual(statements),
   );
 });

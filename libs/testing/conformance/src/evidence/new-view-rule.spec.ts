@@ -117,7 +117,7 @@ const committeeAt = (base: Sequence): Committee =>
 const plannedFor = (viewChanges: readonly ViewChange[], base: Sequence): Entries =>
   planNewView(viewChanges, committeeAt(base)).entries.map((entry) => entryAt(entry.sequence, entry.digest));
 
-describe('the NEW-VIEW check used for evidence against leaders', () => {
+describe("the NEW-VIEW check that proves a PBFT leader's misbehaviour", () => {
   it("agrees with the engine's check on correct and altered NEW-VIEW entries", () => {
     const seen = { right: 0, wrong: 0 };
     const starts = fc.tuple(bases, members, fc.array(changes, { maxLength: 2 }));

@@ -1,6 +1,6 @@
 import { until } from '@concordat/until';
 
-describe('the polling function until', () => {
+describe('the polling test helper `until`', () => {
   afterEach(() => jest.useRealTimers());
 
   it('polls again after undefined, false or an exception', async () => {

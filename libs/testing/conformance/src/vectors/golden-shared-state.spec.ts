@@ -201,10 +201,10 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FILE]);
 });
 
-describe('the golden file shared-state.json', () => {
+describe('the key-value test vector file shared-state.json', () => {
   const verify = (proof: unknown) => verifyKeyProof(proof, swarm, verifierPrimitives('ed25519'));
 
-  it("matches the ledger's current output", () => {
+  it("matches the state machine's current output", () => {
     expect(createGolden()).toEqual(stored());
   });
 
@@ -230,7 +230,7 @@ describe('the golden file shared-state.json', () => {
     ]);
   });
 
-  it('has a key proof that becomes invalid if its Merkle pages are emptied or removed', () => {
+  it('has a Merkle proof that becomes invalid if its tree nodes are emptied or removed', () => {
     const { proof } = stored().proofs[0]!;
     const { bytes, root } = proof.state;
     const lies = [

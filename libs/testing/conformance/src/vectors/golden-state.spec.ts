@@ -174,7 +174,7 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FILE]);
 });
 
-describe('the golden file state.json', () => {
+describe("the state machine's test vector file state.json", () => {
   it("matches the ledger's current output", () => {
     expect(createGolden()).toEqual(stored());
   });

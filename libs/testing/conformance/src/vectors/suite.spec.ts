@@ -47,7 +47,9 @@ describe('the expected verdict for an Ed25519 test vector', () => {
     [['low_order_component_A'], false],
     [['low_order_R', 'non_canonical_R'], false],
     [['low_order_component_R', 'low_order_residue'], false],
-  ])('with the flags %j is accepted = %s', (flags, accepted) => expect(acceptedByFlags(flags)).toBe(accepted));
+  ])('is derived from its edge-case flags %j (signature accepted: %s)', (flags, accepted) =>
+    expect(acceptedByFlags(flags)).toBe(accepted),
+  );
 
   it('throws for an unknown flag', () => expect(() => acceptedByFlags(['new'])).toThrow('the flag new'));
 });

@@ -8,7 +8,7 @@ import { temporaryFolder } from '@concordat/tooling/testing';
 import { AttackObserver, watchersOf, type Observation } from './attack-observer';
 import { AttackedSwarm } from './attacked-swarm';
 
-describe('the observer of a staged attack', () => {
+describe("the recorder of the monitoring services' reactions to a staged attack", () => {
   const folder = temporaryFolder();
   const { genesis } = openSwarmState({ folder: join(folder.path, 'swarm'), swarm: 'local' });
   const remarks: Observation[] = [];
@@ -86,7 +86,7 @@ describe('the observer of a staged attack', () => {
     threat: 't-1',
   } as const;
 
-  it('records a repeated threat report once, and records the response to it', () => {
+  it('records a duplicated threat report once, followed by the countermeasure', () => {
     const [monitor, orchestrator] = [guard('security-monitor'), guard('orchestrator')];
     monitor('threat', threat());
     monitor('threat', threat());
@@ -113,7 +113,7 @@ describe('the observer of a staged attack', () => {
     expect(remarks).toEqual([]);
   });
 
-  it('ignores malformed messages and reports from a guard that no operator appointed', () => {
+  it('ignores malformed messages, and reports from a service that no operator authorized', () => {
     const stranger = join(folder.path, 'stranger.json');
     makeKey(stranger, 'ed25519');
     guard('security-monitor', stranger)('threat', threat());
@@ -124,7 +124,7 @@ describe('the observer of a staged attack', () => {
     expect(remarks).toEqual([]);
   });
 
-  it('detects which guard services are running', async () => {
+  it('detects which monitoring services are running', async () => {
     expect(await watchersOf(swarm)).toEqual([]);
     answering.add(swarm.subjects.api('threats.status'));
     expect(await watchersOf(swarm)).toEqual(['security-monitor']);

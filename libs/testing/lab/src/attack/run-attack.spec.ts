@@ -32,26 +32,29 @@ function start(kind: 'equivocate' | 'collude' | 'flood', nodeIds: readonly strin
   return { members, stopLying, outcome };
 }
 
-describe('an attack with --until-answered', () => {
+describe('a staged attack that runs until the cluster counters it (--until-answered)', () => {
   it.each([
     ['equivocate', ['node-3']],
     ['collude', ['node-5', 'node-6']],
-  ] as const)('continues after the first response until all its members are isolated: %s', async (kind, nodeIds) => {
-    const { members, stopLying, outcome } = start(kind, nodeIds);
-    for (const member of members) {
-      await pause(SEVERAL_POLLS_MS);
-      expect(stopLying).not.toHaveBeenCalled();
-      member.isolated = true;
-    }
-    expect(await outcome).toMatchObject({ isolated: nodeIds });
-    expect(stopLying).toHaveBeenCalledTimes(1);
-  });
+  ] as const)(
+    'continues after the first countermeasure until all attacking members have lost their vote: %s',
+    async (kind, nodeIds) => {
+      const { members, stopLying, outcome } = start(kind, nodeIds);
+      for (const member of members) {
+        await pause(SEVERAL_POLLS_MS);
+        expect(stopLying).not.toHaveBeenCalled();
+        member.isolated = true;
+      }
+      expect(await outcome).toMatchObject({ isolated: nodeIds });
+      expect(stopLying).toHaveBeenCalledTimes(1);
+    },
+  );
 
-  it('stops at the first response if the attack leaves no evidence', async () => {
+  it('stops at the first countermeasure if the attack leaves no proof of misbehaviour', async () => {
     expect(await start('flood', ['node-3']).outcome).toMatchObject({ isolated: [] });
   });
 
-  it('stops after its duration if the member is never isolated', async () => {
+  it('stops at its time limit if the attacking member never loses its vote', async () => {
     expect(await start('equivocate', ['node-3'], SEVERAL_POLLS_MS).outcome).toMatchObject({ isolated: [] });
   });
 });

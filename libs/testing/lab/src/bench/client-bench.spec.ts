@@ -10,7 +10,7 @@ const run = (decided: number) => ({
 });
 
 describe('the client benchmark', () => {
-  it('compares each run with the baseline of its own round', () => {
+  it('compares each run with the baseline run from the same repetition', () => {
     const decided = [
       [100, 1_000, 400],
       [200, 2_000, 100],

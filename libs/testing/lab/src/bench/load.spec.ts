@@ -64,12 +64,12 @@ describe('the closed-loop load generator', () => {
 });
 
 describe('the benchmark workload', () => {
-  it.each([0, 7, 511])('has values of exactly 200 bytes (%i)', (n) => {
+  it.each([0, 7, 511])('generates a value of exactly 200 bytes for request number %i', (n) => {
     expect(Buffer.byteLength(valueText(n))).toBe(REQUEST_BYTES);
     expect(JSON.parse(valueText(n))).toMatchObject({ n });
   });
 
-  it('defines the scenarios one-in-flight, signed-clients and envelopes', () => {
+  it('defines three scenarios: single unsigned requests, single signed requests and signed batches of 100', () => {
     expect(SCENARIOS.map(({ name, signed, envelopeSize }) => ({ name, signed, envelopeSize }))).toEqual([
       { name: 'one-in-flight', signed: false, envelopeSize: 1 },
       { name: 'signed-clients', signed: true, envelopeSize: 1 },
@@ -78,7 +78,7 @@ describe('the benchmark workload', () => {
   });
 });
 
-describe('createLoadClients', () => {
+describe("the benchmark's load generation", () => {
   let broker: NatsServer;
   let connection: NatsConnection;
   let genesis: Genesis;
@@ -115,7 +115,7 @@ describe('createLoadClients', () => {
     await broker.stop();
   });
 
-  it('sends envelopes that each client signs, with consecutive nonces', async () => {
+  it('sends request batches that each client signs, with consecutive nonces', async () => {
     const clients = createLoadClients(scenario({}), genesis, connection);
     for (const client of clients) expect(await client.send()).toBe(3);
     expect(await clients[0]?.send()).toBe(3);
@@ -130,7 +130,7 @@ describe('createLoadClients', () => {
     expect(received.every(({ subject }) => subject === 'bft.bench.api.submit')).toBe(true);
   });
 
-  it('sends unsigned JSON proposals to a gateway in an unsigned scenario', async () => {
+  it("sends unsigned JSON proposals to the members' API in an unsigned scenario", async () => {
     const [client] = createLoadClients(scenario({ signed: false, clients: 1, envelopeSize: 1 }), genesis, connection);
     expect(await client?.send()).toBe(1);
     expect(received.map((message) => [message.subject, message.json()])).toEqual([

@@ -9,14 +9,14 @@ function reportWith(clients: Clients): SimulateReport {
   return reportOf({ ...run, engine: 'hotstuff', clients, swept: { ...nothingSwept(), failures } });
 }
 
-describe('the report of mixed schedules', () => {
+describe('the report of simulations that combine several workloads', () => {
   it.each([
     ['shared_state', 'fenced'],
     ['tickets', 'granted'],
     ['operators', 'applied_join'],
     ['unordered_reads', 'accepted_lock'],
     ['mixed', 'approved_finish'],
-  ])('shows the events of %s as JSON and as text', (field, event) => {
+  ])('shows the event counts of the section "%s" as JSON and as text', (field, event) => {
     expect(reportWith(ALL)).toHaveProperty([field, event], 0);
     expect(describeSimulation(reportWith(ALL))).toContain(event);
     expect(reportWith({})).not.toHaveProperty(field);

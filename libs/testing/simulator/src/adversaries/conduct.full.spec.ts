@@ -174,7 +174,7 @@ function underLeader(strategy: Strategy) {
   return { cluster, submit, run, end, executionOf };
 }
 
-describe('a Byzantine leader that leaves no evidence', () => {
+describe('a Byzantine leader that leaves no proof of its misbehaviour', () => {
   it("is replaced if it censors a client, and the next leader orders the client's request", () => {
     const { cluster, submit, run, end, executionOf } = underLeader('censor');
     const victim = submit(0, 2);

@@ -87,7 +87,7 @@ describe.each<[EngineName, number]>([
   ['pbft', 2],
   ['hotstuff', 1],
   ['hotstuff', 2],
-])('the client deduplication table with %s and protocol %i', (engine, protocol) => {
+])('the client deduplication table with %s and protocol version %i', (engine, protocol) => {
   it('is cleaned up in an idle swarm after its records expire, and not before', () => {
     const swarm = new SweptSwarm(engine, protocol);
     swarm.burst(CLIENTS_MAX);

@@ -4,7 +4,7 @@ import { Cluster } from './cluster';
 const HOUR_MS = 3_600_000;
 
 describe.each(['pbft', 'hotstuff'] as const)(
-  'a %s swarm whose log time is an hour ahead after a clock correction',
+  'a %s cluster whose log time (highest decided timestamp) is an hour ahead after a clock correction',
   (engine) => {
     let swarm: Cluster;
     let requests = 0;

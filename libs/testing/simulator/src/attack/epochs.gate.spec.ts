@@ -9,7 +9,7 @@ const someDigest = (letter: string): Digest => letter.repeat(64) as Digest;
 const epochsOf = (cluster: Cluster): number[] => cluster.nodes.map((node) => node.replica.state().epoch);
 const isVote = (message: Signed): boolean => ['prePrepare', 'prepare', 'commit'].includes(message.kind);
 
-describe('membership changes', () => {
+describe('membership changes, each of which starts a new epoch', () => {
   it('an observer joins an idle swarm, and votes only from the next epoch on', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.run(50);
@@ -120,7 +120,7 @@ describe('membership changes', () => {
     cluster.checkAgreement();
   });
 
-  it('an observer falls back to members that reported pruned logs when its only supplier crashes', () => {
+  it('a non-voting node catches up from members that reported pruned logs after the only peer with a full log crashes', () => {
     const cluster = swarm(4, { observers: 1 });
     cluster.rewrite = (from, to, message) =>
       to === 4 && message.kind === 'status'
@@ -222,7 +222,7 @@ describe('membership changes', () => {
     }
   });
 
-  it('an isolated member has no vote from the next epoch on, until it is released', () => {
+  it('a member isolated for misbehaviour has no vote from the next epoch on, until the isolation is lifted', () => {
     const cluster = swarm(4);
     const proof = Buffer.from('node-3').toString('base64url');
     cluster.submit(0, systemEnvelope({ kind: 'isolate', node_id: 'node-3', proof }));

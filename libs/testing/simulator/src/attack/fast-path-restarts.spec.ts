@@ -14,14 +14,14 @@ function order(swarm: Cluster, count: number): void {
   }
 }
 
-describe('a leader that receives a certificate with its own signature', () => {
+describe('a leader that finds in a certificate a vote of its own that it has no record of', () => {
   it.each([
     [1, 3],
     [1, 20],
     [2, 3],
     [2, 20],
   ])(
-    'in protocol %i stops if restored from a backup that lacks %i sequences, even after proposing',
+    'in protocol version %i stops itself if restored from a backup that lacks %i log entries, even after proposing',
     (protocol, later) => {
       const swarm = swarmOf(protocol);
       order(swarm, 6);

@@ -52,7 +52,7 @@ function expectKept(swarm: Cluster, decider: number, liar: number): void {
   for (const index of others) expect(firstOf(swarm, index)?.digest).toBe(firstOf(swarm, decider)?.digest);
 }
 
-describe('the PBFT fast path', () => {
+describe('the PBFT fast path (deciding on unanimous PREPAREs)', () => {
   it('decides without COMMITs, and adds latency to only three decisions after a member crashes', () => {
     const [fast, plain] = [fastSwarm(), new Cluster(4).run(50)];
     const timeOf = (swarm: Cluster, name: string): number => {

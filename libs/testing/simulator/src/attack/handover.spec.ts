@@ -50,8 +50,8 @@ function rotation(index: number): Authentic {
 const swarm = (): Cluster =>
   new Cluster(4, { committee: testCommittee(4, { operators: [OPERATOR] }), config: { snapshotGap: 4 } });
 
-describe('a pending request at an epoch change', () => {
-  it('is dropped if its gateway rotated its key, even if the member skips an epoch', () => {
+describe('a pending request at a membership change', () => {
+  it('is dropped if the member that signed it for a client rotated its key, even if the member holding it skips an epoch', () => {
     const cluster = swarm();
     cluster.run(20);
     cluster.filter = (from, to) => from !== 3 && to !== 3;
@@ -86,9 +86,21 @@ describe('a pending request at an epoch change', () => {
 
   it.each([
     { name: 'is kept if a client signed it', envelope: envelopeOf('alice'), code: undefined },
-    { name: 'is kept if its gateway is unchanged', envelope: gatewayEnvelope(2), code: undefined },
-    { name: 'is rejected if its gateway has a new key', envelope: gatewayEnvelope(1), code: 'wrong_epoch' },
-    { name: 'is rejected if its gateway has left', envelope: gatewayEnvelope(4), code: 'wrong_epoch' },
+    {
+      name: 'is kept if the member that signed it for a client is unchanged',
+      envelope: gatewayEnvelope(2),
+      code: undefined,
+    },
+    {
+      name: 'is rejected if the member that signed it for a client has a new key',
+      envelope: gatewayEnvelope(1),
+      code: 'wrong_epoch',
+    },
+    {
+      name: 'is rejected if the member that signed it for a client has left',
+      envelope: gatewayEnvelope(4),
+      code: 'wrong_epoch',
+    },
   ])('$name', ({ envelope, code }) => {
     const before = testCommittee(5);
     const members = before.table.members.slice(0, 4);

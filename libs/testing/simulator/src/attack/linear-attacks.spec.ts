@@ -101,7 +101,7 @@ describe('repeated equivocation in HotStuff', () => {
   );
 });
 
-it('a restarted HotStuff member keeps a voted block at log rotation, even if it lacks the parent', () => {
+it('a restarted HotStuff member keeps a block it voted for when its write-ahead log rotates, even without the parent block', () => {
   const before = new LinearDriver(3).start();
   before.propose(...before.row(1, 2));
   const [proposal] = before.records.flatMap((record) =>
@@ -112,7 +112,7 @@ it('a restarted HotStuff member keeps a voted block at log rotation, even if it 
   expect(after.replica.base().records).toContainEqual(proposal);
 });
 
-it('a HotStuff member votes for a proposal beyond its window once a checkpoint advances the window', () => {
+it('a HotStuff member votes for a proposal above its high water mark once a stable checkpoint raises that mark', () => {
   const member = new LinearDriver(3).start();
   const row = member.row(1, 2, 3, 4, 5, 6, 7, 8);
   member.propose(...row, member.block('first above', 9, row[7]));

@@ -48,12 +48,15 @@ function withLateCheckpoint(engine: EngineName, windowSize: number, restarted: r
 describe.each<EngineName>(['pbft', 'hotstuff'])(
   '%s state transfer of a checkpoint that became stable late',
   (engine) => {
-    it.each([[[]], [[0]], [[0, 1]]])('succeeds if members %j restarted earlier', (restarted) => {
-      const [first, , , last] = withLateCheckpoint(engine, 8, restarted).executed();
-      expect(last).toBe(first);
-    });
+    it.each([[[]], [[0]], [[0, 1]]])(
+      'lets a lagging member catch up (peers that restarted earlier: %j)',
+      (restarted) => {
+        const [first, , , last] = withLateCheckpoint(engine, 8, restarted).executed();
+        expect(last).toBe(first);
+      },
+    );
 
-    it('succeeds if the window spans more than two checkpoints', () => {
+    it('lets a lagging member catch up if the low and high water marks span more than two checkpoints', () => {
       const [first, , , last] = withLateCheckpoint(engine, 16, []).executed();
       expect(last).toBe(first);
     });

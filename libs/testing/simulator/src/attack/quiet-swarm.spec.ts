@@ -97,8 +97,8 @@ describe.each(['pbft', 'hotstuff'] as const)('an idle %s swarm with slowed heart
 
 describe('the slow heartbeat interval of an idle swarm', () => {
   it.each([
-    ['in protocol 1', {}, 1, 40],
-    ['in protocol 2', {}, 2, 40],
+    ['in the older protocol version 1', {}, 1, 40],
+    ['in the older protocol version 2', {}, 2, 40],
     ['with a fixed idle interval', { statusIntervalMs: 250, idleStatusIntervalMs: 500 }, 3, 8],
   ])('is not used %s', (_, config, protocol, perSecond) => {
     const swarm = new IdleSwarm('pbft', config, protocol);
@@ -106,7 +106,7 @@ describe('the slow heartbeat interval of an idle swarm', () => {
     expect([...swarm.statuses].filter((status) => 'quietIntervalMs' in status)).toHaveLength(0);
   });
 
-  it('is rejected in a STATUS message of protocol 2', () => {
+  it('makes a member be reported unreachable if it announces that interval in protocol version 2, which lacks the feature', () => {
     const swarm = new IdleSwarm('pbft', {}, 2);
     swarm.rewrite = (from, _, message) => (from === 3 ? announcing(message) : message);
     expect(swarm.run(1_200).reported).toEqual([3]);

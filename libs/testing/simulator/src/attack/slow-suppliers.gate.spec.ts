@@ -13,14 +13,14 @@ function needingState(engine: EngineName, members = 4): SlowSuppliers {
 }
 
 describe.each<EngineName>(['pbft', 'hotstuff'])('%s catch-up with a slow Byzantine peer', (engine) => {
-  it('retries honest peers although the Byzantine peer sends one valid page per FETCH', () => {
+  it('retries honest peers although the Byzantine peer sends one valid piece of the state per request', () => {
     const swarm = needingState(engine);
     const lossEndsAt = swarm.now + 1_200;
     swarm.onePagePerFetch([2], (_from, { kind }) => kind !== 'chunk' || swarm.now > lossEndsAt);
     expect(swarm.catchUp(4_000)).toBeLessThan(4_000);
   });
 
-  it("is not slowed to the Byzantine peer's rate of one decision per tick", () => {
+  it("is not slowed to the Byzantine peer's rate of one decision per retry interval", () => {
     const swarm = new SlowSuppliers(engine);
     swarm.decide(80);
     expect(swarm.catchUp(4_000, swarm.trickleDecisions(0))).toBeLessThan(4_000);
@@ -56,7 +56,7 @@ describe('a state transfer', () => {
     expect(swarm.lagging.installs.map(({ sequence }) => sequence)).toEqual([swarm.node(0).replica.state().stable]);
   });
 
-  it('is not delayed by a Byzantine member that repeats the same valid page', () => {
+  it('is not delayed by a Byzantine member that keeps sending the same valid piece of the state', () => {
     const swarm = needingState('pbft');
     swarm.onePagePerFetch([1]);
     const { rewrite } = swarm;
@@ -86,7 +86,7 @@ describe('a state transfer', () => {
   });
 });
 
-describe('fetching decisions', () => {
+describe("a lagging member's download of missed decisions", () => {
   it('is not delayed by one peer that responds slowly', () => {
     const swarm = new SlowSuppliers('pbft');
     swarm.decide(200);

@@ -70,7 +70,7 @@ describe("PBFT recovery of batches from members' votes", () => {
     [2, 'votes'],
     [1, 'certificates'],
   ] as const)(
-    'in protocol %i makes progress if a Byzantine member reports %s and withholds the batches',
+    'in protocol version %i makes progress if a Byzantine member reports %s in a view change and withholds the batches',
     (protocol, names) => {
       const swarm = withheld(protocol, names);
       const asked = swarm.nodes.flatMap(({ effects }) =>
@@ -84,7 +84,7 @@ describe("PBFT recovery of batches from members' votes", () => {
   );
 
   it.each([1, 2])(
-    'in protocol %i executes an acknowledged request again after a power loss, without the leader',
+    'in protocol version %i restores an acknowledged decision that a power loss erased, while the leader stays down',
     (protocol) => {
       const swarm = swarmOf(protocol);
       swarm.submit(1, envelopeOf('alice', { expiresAt: 100_000 }));

@@ -77,7 +77,7 @@ function broken(story: (blame: (rule: string) => void) => void): string[] {
   return rules;
 }
 
-describe('AgreementChecker', () => {
+describe("the simulator's checker that members' logs agree", () => {
   it.each([
     {
       name: 'reports different digests at one sequence',
@@ -195,7 +195,7 @@ describe("the simulator's voting rule checker", () => {
   });
 });
 
-describe('DurabilityChecker', () => {
+describe("the simulator's checker that members store data before they vote or acknowledge", () => {
   it('reports a COMMIT and an acknowledgement without a durable batch and certificate', () => {
     const found = broken((blame) => {
       const checker = new DurabilityChecker(
@@ -235,7 +235,7 @@ describe('DurabilityChecker', () => {
   });
 });
 
-describe('RequestsChecker', () => {
+describe("the simulator's checker of request execution", () => {
   const genuine = workload.ofGateway(member(0), 0, 'x');
   const rows: { name: string; blocks: CommittedBlock[]; rules: string[] }[] = [
     { name: 'accepts a request that is executed once', blocks: [block(1, A, batchOf(genuine), [0])], rules: [] },
@@ -338,7 +338,7 @@ describe("the simulator's member behaviour checker", () => {
   });
 });
 
-describe('CertificatesChecker', () => {
+describe("the simulator's certificate checker", () => {
   const { committee, signatures } = cluster;
   const signed = (kind: 'commit' | 'prepare' | 'prePrepare', sender: number, digest = A): VoteSignature => {
     const statement = { kind, epoch: committee.epoch, view: 0 as View, sequence: 1 as Sequence, digest };
@@ -403,7 +403,7 @@ describe('CertificatesChecker', () => {
   });
 });
 
-describe('StatesChecker', () => {
+describe("the simulator's checker that members' states agree", () => {
   const checkpoint = (sequence: number, digest: Digest): Signed =>
     ({ kind: 'checkpoint', sequence, digest, content: { stateDigest: digest } }) as unknown as Signed;
 

@@ -32,7 +32,7 @@ function broken(story: (blame: (rule: string) => void) => void): string[] {
   return rules;
 }
 
-describe('EpochsChecker', () => {
+describe("the simulator's checker of membership epochs", () => {
   const { committee, history } = cluster;
   const seat = { committee, self: member(1) };
   const check = (story: (checker: EpochsChecker) => void, isCorrect = true): string[] =>
@@ -89,7 +89,7 @@ describe('EpochsChecker', () => {
   });
 });
 
-describe('CertificatesChecker under weights and isolation', () => {
+describe("the simulator's certificate checker with weighted votes and isolated members (whose votes do not count)", () => {
   const certified = (weights: readonly number[], isolated: readonly number[], ...signers: number[]): string[] => {
     const members = cluster.committee.table.members.map((one, index) => ({
       ...one,

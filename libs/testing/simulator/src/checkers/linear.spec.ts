@@ -231,7 +231,7 @@ describe("the simulator's HotStuff checker", () => {
   });
 });
 
-describe('CertificatesChecker with HotStuff', () => {
+describe("the simulator's certificate checker with HotStuff", () => {
   const check = (story: (checker: CertificatesChecker) => void): string[] =>
     broken((blame) =>
       story(
@@ -284,7 +284,7 @@ describe('CertificatesChecker with HotStuff', () => {
   });
 });
 
-describe('DurabilityChecker with HotStuff', () => {
+describe("the simulator's durability checker with HotStuff", () => {
   const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   const lock = (view: number): Append =>
     record({ kind: 'lock', epoch: committee.epoch, locked: { view: view as View, digest: a.digest } });
@@ -402,7 +402,7 @@ describe("the simulator's voting rule checker with HotStuff", () => {
   });
 });
 
-it('BlockIndex.extends returns undefined while a block between the two is unknown', () => {
+it("the simulator's ancestry check of two HotStuff blocks returns undefined while a block between them is unknown", () => {
   const index = new BlockIndex();
   const [a, b, c] = row(3) as [Signed<BlockProposal>, Signed<BlockProposal>, Signed<BlockProposal>];
   index.received(member(0), a);

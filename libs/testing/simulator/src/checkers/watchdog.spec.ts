@@ -17,7 +17,7 @@ interface Pair {
   readonly signature: Uint8Array;
 }
 
-describe("the simulator's checker for the equivocation watchdog", () => {
+describe("the simulator's checker for the watchdog (an external detector of equivocation)", () => {
   const messages = [first, second].map(({ statement, signature }) => ({ ...statement, signature }));
   const evidence = { kind: 'equivocation', accused: liar, first, second } as const;
 

@@ -60,7 +60,7 @@ class CountingScene extends Scene {
   }
 }
 
-describe('the example counter module of docs/extending.md', () => {
+describe('the example state machine module (a counter) of docs/extending.md', () => {
   it('matches the code in the docs', () => {
     const page = readFileSync(join(__dirname, '../../../../../docs/extending.md'), 'utf8');
     expect(page).toContain(`\`\`\`ts\n${readFileSync(join(__dirname, 'counter.ts'), 'utf8')}\`\`\``);
@@ -78,8 +78,8 @@ describe('the example counter module of docs/extending.md', () => {
 
   describe.each(['pbft', 'hotstuff'] as const)('on %s', (engine) => {
     it.each([
-      ['after the standard modules', [...STANDARD_MODULES, counterModule]],
-      ['alone', [counterModule]],
+      ['when loaded after the standard modules', [...STANDARD_MODULES, counterModule]],
+      ['as the only module', [counterModule]],
     ])('keeps its count through a crash, a state transfer and an epoch change, %s', (_, modules) => {
       const scene = new CountingScene(engine, modules);
       const { cluster } = scene;

@@ -59,7 +59,7 @@ const nameOf = ({ kind, mutation }: MutationRun): string => `${kind}: ${mutation
 describe.each(Object.keys(ELSEWHERE) as EngineName[])('message mutation with %s', (engine) => {
   describe('the unmodified base scenario', () => {
     it.each([0, 1, 2, 3])(
-      'changes view and decides all requests without a violation, recorded at member %i',
+      'changes view and decides all requests without an invariant violation while the messages of member %i are recorded',
       (member) => {
         const { result } = recordScene(engine, member);
         expect(result.violations).toEqual([]);

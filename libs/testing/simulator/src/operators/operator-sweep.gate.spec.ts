@@ -5,7 +5,7 @@ import { OPERATOR_EVENTS } from './reach';
 
 const SEEDS = Array.from({ length: 200 }, (_, seed) => seed);
 
-describe('simulations with operator approvals', () => {
+describe('simulations in which several operators approve administrative actions', () => {
   it('violate no invariant with either engine, and cover every kind of operator event', () => {
     const { operators, failures } = addSwept(
       runSweep(1, 12, 'pbft', undefined, { operators: true }),
@@ -24,12 +24,12 @@ describe('simulations with operator approvals', () => {
     expect(runSchedule(4, options)).toMatchObject({ traceHash, operators });
   });
 
-  it('have f Byzantine members', () => {
+  it('always include f Byzantine members, the tolerated maximum', () => {
     const drawn = SEEDS.map((seed) => optionsOf(seed, { operators: true }));
     expect(drawn.filter(({ liars, f }) => f === 0 || liars.length !== f)).toEqual([]);
   });
 
-  it('run only when requested', () => {
+  it('run only when explicitly enabled, never by random choice', () => {
     expect(SEEDS.filter((seed) => optionsOf(seed).operators)).toEqual([]);
   });
 });

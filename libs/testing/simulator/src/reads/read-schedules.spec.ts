@@ -108,7 +108,7 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
     expectNoStaleRead(scene);
   });
 
-  it('reject a response that is replayed from an earlier round', () => {
+  it('reject a response that is replayed from an earlier read', () => {
     const scene = withOldValue(engine);
     scene.put('new', CURRENT);
     expect(scene.get(LIAR, 'old_round')).toBeUndefined();
@@ -142,8 +142,8 @@ describe.each(['pbft', 'hotstuff'] as const)('quorum reads that bypass consensus
   });
 });
 
-describe('the sequence that a PBFT member must execute before it serves a read', () => {
-  it('covers votes that an adopted checkpoint has replaced, also after a restart', () => {
+describe('the read barrier (the sequence that a PBFT member must execute before it serves a read)', () => {
+  it("is not lowered when a stable checkpoint replaces the member's votes, even after a restart", () => {
     const scene = withOldValue('pbft');
     scene.impose(NO_CATCH_UP, lost({ to: [VOTER], kinds: ['commit', 'prepare'] }));
     while (scene.log.sequence < 4) scene.put('new', CURRENT);
@@ -154,7 +154,7 @@ describe('the sequence that a PBFT member must execute before it serves a read',
     expect(scene.cluster.member(VOTER).engine?.readBarrier()).toBe(4);
   });
 
-  it('is reached again once an ordered request fills the sequence of an abandoned vote', () => {
+  it('blocks reads after a view change drops a proposal the member voted for, until another request fills that sequence', () => {
     const scene = new ReadScene('pbft');
     scene.impose(lost({ kinds: ['prePrepare'], view: 0 }));
     scene.startPut('new', 0);
@@ -168,7 +168,7 @@ describe('the sequence that a PBFT member must execute before it serves a read',
     expect(scene.get(0)).toBe('new');
   });
 
-  it('is undefined at an observer', () => {
+  it('is undefined at a non-voting node', () => {
     const { cluster } = new ReadScene('pbft', { membership: { ...CALM.membership, observers: 1 } });
     expect(cluster.members.map(({ engine }) => engine?.readBarrier())).toStrictEqual([0, 0, 0, 0, undefined]);
   });

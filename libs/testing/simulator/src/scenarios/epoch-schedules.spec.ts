@@ -94,7 +94,7 @@ describe('simulated membership changes', () => {
     scene.settle();
   });
 
-  it('of three concurrent isolation requests, only those for the two Byzantine members take effect', () => {
+  it("of three concurrent requests to revoke a member's vote, only those against the two Byzantine members take effect", () => {
     const scene = new Scene({
       ...CHANGING,
       members: 7,

@@ -160,7 +160,7 @@ describe('proposals from a Byzantine member', () => {
     scene.settle();
   });
 
-  it('cannot move log time backwards to execute an expired request', () => {
+  it('cannot move the agreed time backwards to execute an expired request', () => {
     const scene = new HostileScene(0);
     const batches = [
       scene.batch([scene.envelope()], scene.now + 5000),

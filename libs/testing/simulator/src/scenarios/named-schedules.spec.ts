@@ -160,7 +160,7 @@ describe('PBFT fault scenarios', () => {
     scene.settle();
   });
 
-  it('a request that cannot be relayed makes only its member leave the view, and is decided later', () => {
+  it('a member that cannot relay a request is the only one to ask for a view change, and the request is decided later', () => {
     const scene = new Scene();
     scene.impose(lost({ from: [2], kinds: ['requests', 'status'] }), lost({ to: [2], kinds: ['fetch'] }));
     scene.submit(2);

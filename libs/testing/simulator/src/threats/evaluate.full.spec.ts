@@ -10,7 +10,7 @@ const SEED = 5_003;
 const middle = (strengths: readonly number[]): number => strengths[strengths.length >> 1] ?? 0;
 const corpus: Outcome[] = [];
 
-describe.each([...ATTACKS, ...BENIGN_FAULTS])('the threat detection scenario $name', (scenario) => {
+describe.each([...ATTACKS, ...BENIGN_FAULTS])('the simulated threat detection scenario "$name"', (scenario) => {
   let outcome: Outcome;
 
   beforeAll(() => {

@@ -26,7 +26,7 @@ const ROUNDS = Number(process.env['TWINS_ROUNDS'] ?? 3);
  */
 const STRIDE = Number(process.env['TWINS_STRIDE'] ?? 5);
 
-describe('scenario generation for Twins testing', () => {
+describe('generation of network partition scenarios for Twins testing (one member runs as two copies)', () => {
   it('lists each two-way partition of five nodes exactly once', () => {
     expect(PARTITIONS).toHaveLength(16);
     expect(new Set(PARTITIONS).size).toBe(16);
@@ -37,16 +37,19 @@ describe('scenario generation for Twins testing', () => {
     { rounds: 1, all: 64, reduced: 16 },
     { rounds: 2, all: 1024, reduced: 384 },
     { rounds: 3, all: 16_384, reduced: 7168 },
-  ])('reduces the $all scenarios of $rounds rounds to $reduced', ({ rounds, all, reduced }) => {
-    expect(count(allScenarios(rounds))).toBe(all);
-    expect(count(reducedScenarios(rounds))).toBe(reduced);
-    // Any of the 4 members can be the twin (the member that runs as two copies). For each choice there are 16^rounds
-    // sequences of partitions. Of those, 8^rounds never separate the two copies and are skipped. Swapping the two
-    // copies gives an equivalent scenario, which halves the count.
-    expect(reduced).toBe((4 * (16 ** rounds - 8 ** rounds)) / 2);
-  });
+  ])(
+    'reduces the $all scenarios with $rounds successive partitions to $reduced by skipping redundant ones',
+    ({ rounds, all, reduced }) => {
+      expect(count(allScenarios(rounds))).toBe(all);
+      expect(count(reducedScenarios(rounds))).toBe(reduced);
+      // Any of the 4 members can be the twin (the member that runs as two copies). For each choice there are 16^rounds
+      // sequences of partitions. Of those, 8^rounds never separate the two copies and are skipped. Swapping the two
+      // copies gives an equivalent scenario, which halves the count.
+      expect(reduced).toBe((4 * (16 ** rounds - 8 ** rounds)) / 2);
+    },
+  );
 
-  it('samples every partition in every round for each duplicated member', () => {
+  it('samples every partition at every step of a scenario for each duplicated member', () => {
     const places = (scenarios: readonly TwinScenario[]): Set<string> =>
       new Set(
         scenarios.flatMap(({ twin, rounds }) => rounds.map((partition, round) => [twin, round, partition].join())),
@@ -67,13 +70,13 @@ describe('scenario generation for Twins testing', () => {
 });
 
 describe('Twins testing (one member runs as two copies)', () => {
-  it('finds no violation in the 2-round scenarios with protocol 1', () => {
+  it('finds no invariant violation in scenarios of two successive partitions with protocol version 1', () => {
     const ground = createFixture('pbft', 1);
     const broken = [...reducedScenarios(2)].flatMap((scenario) => runTwins(scenario, undefined, ground).violations);
     expect(broken).toEqual([]);
   }, 120_000);
 
-  it('finds no violation in any 2-round scenario, and symmetric scenarios give the same trace', () => {
+  it('finds no invariant violation in any scenario of two successive partitions, and symmetric scenarios give the same trace', () => {
     const hashes = new Map<string, string>();
     let apart = 0;
     for (const scenario of allScenarios(2)) {

@@ -5,7 +5,7 @@ import { WORKLOADS, type Clients } from './table';
 const ALL: Clients = Object.fromEntries(WORKLOADS.map(({ option }) => [option, true]));
 const TIMEOUT_MS = 120_000;
 
-describe('a schedule with several workloads', () => {
+describe('a simulation that combines several client workloads', () => {
   it.each([
     ['pbft', 3],
     ['hotstuff', 32],
@@ -36,11 +36,14 @@ describe('a schedule with several workloads', () => {
     TIMEOUT_MS,
   );
 
-  it.each([true, false])('has f Byzantine members and no fault after the fault phase (operators: %s)', (operators) => {
-    for (let seed = 1; seed <= 50; seed++) {
-      const { liars, f, faults, durationMs } = optionsOf(seed, { ...ALL, operators });
-      expect(liars).toHaveLength(f);
-      expect(faults.filter(({ atMs }) => atMs >= durationMs)).toEqual([]);
-    }
-  });
+  it.each([true, false])(
+    'has f Byzantine members and injects no fault after the fault period ends (operator workload enabled: %s)',
+    (operators) => {
+      for (let seed = 1; seed <= 50; seed++) {
+        const { liars, f, faults, durationMs } = optionsOf(seed, { ...ALL, operators });
+        expect(liars).toHaveLength(f);
+        expect(faults.filter(({ atMs }) => atMs >= durationMs)).toEqual([]);
+      }
+    },
+  );
 });

@@ -55,7 +55,7 @@ describe('a simulated vote log segment', () => {
   });
 });
 
-describe('SimulatedLog', () => {
+describe('the simulated write-ahead log', () => {
   it('after a crash keeps synced records, loses queued ones, and may tear the write in progress', () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 60; seed++) {

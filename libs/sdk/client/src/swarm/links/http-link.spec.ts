@@ -8,7 +8,7 @@ type Behaviour = 'answers' | 'hangs' | 'breaks off' | 'dies' | 'is not ready' | 
 describe.each([
   ['fetch', undefined],
   ['its own connection pool', quickFetch()],
-])('HttpLink using %s', (_, fetchText) => {
+])("the client's HTTP transport using %s", (_, fetchText) => {
   const servers: Server[] = [];
   const asked: string[] = [];
   const paths: string[] = [];
@@ -45,7 +45,7 @@ describe.each([
   const options = { timeoutMs: 20_000 };
 
   it.each<Behaviour>(['breaks off', 'dies', 'is not ready', 'upgrades'])(
-    'switches to the next member after the fault "%s"',
+    'switches to the next member if the first one %s instead of completing its response',
     async (behaviour) => {
       const members = await link(behaviour, 'answers');
       expect(await members.ask('health', {}, options)).toEqual({ fine: true });
@@ -93,7 +93,7 @@ describe.each([
     ['breaks off', ['breaks off']],
     ['is not ready', ['is not ready', 'answers']],
     ['refuses', ['refuses']],
-  ])('resends a proposal only if that is safe, when the first member %s', async (behaviour, heard) => {
+  ])('resends a proposal only after a temporary rejection (case: the first member %s)', async (behaviour, heard) => {
     const members = await link(behaviour, 'answers');
     await members.ask('propose', { value: 1 }, options).catch(() => undefined);
     expect(asked).toEqual(heard);

@@ -1,6 +1,6 @@
 import { memberAddress } from './member-address';
 
-describe('memberAddress', () => {
+describe("parsing of a member's HTTP address", () => {
   it.each([
     ['http://127.0.0.1:8002', 'http://127.0.0.1:8002'],
     ['http://127.0.0.1:8002/', 'http://127.0.0.1:8002'],

@@ -3,7 +3,7 @@ import { NatsLink } from './nats-link';
 const NAMES = ['a', 'b', 'c'];
 const options = { timeoutMs: 100 };
 
-describe('NatsLink', () => {
+describe("the client's NATS transport", () => {
   const asked: string[] = [];
   beforeEach(() => (asked.length = 0));
 
@@ -36,7 +36,7 @@ describe('NatsLink', () => {
   });
 
   it.each([undefined, 503])(
-    'addresses members individually after the shared subject fails (status %s)',
+    'addresses members individually after a request to their shared subject fails (error status: %s)',
     async (status) => {
       const members = link((subject) => subject.endsWith('.b'), status);
       while ((await ask(members)) === 'no answer' && asked.length < 10);

@@ -51,7 +51,7 @@ function envelope(requests: number): Uint8Array {
 }
 
 describe('the minimal protocol used as benchmark baseline', () => {
-  it('responds after one relay to the leader, one proposal and the votes of all members', () => {
+  it('responds to a client after one relay to the leader, one proposal and the votes of all members', () => {
     const [{ members, sent, run }, answer] = [exchange(), jest.fn()];
     members[2]!.propose(asciiBytes('{"value":1}'), answer);
     run();
@@ -66,7 +66,7 @@ describe('the minimal protocol used as benchmark baseline', () => {
     expect(answer).not.toHaveBeenCalled();
   });
 
-  it('orders envelopes of clients in batches of 500 requests', () => {
+  it('orders signed client requests in batches of up to 500', () => {
     const [{ members, sent, run }, answer] = [exchange(), jest.fn()];
     for (let i = 0; i < 11; i++) members[0]!.submit(envelope(100), answer);
     run();
@@ -93,7 +93,7 @@ describe("the benchmark's comparison with the baseline", () => {
     failures: {},
   });
 
-  it('reports the median of the per-round ratios, ignoring rounds without decisions', () => {
+  it('reports the median ratio over all repetitions, ignoring repetitions without decisions', () => {
     const comparison = compare([
       { swarm: run(50, 20), bare: run(100, 10) },
       { swarm: run(150, 3), bare: run(200, 2) },
@@ -109,7 +109,7 @@ describe("the benchmark's comparison with the baseline", () => {
     );
   });
 
-  it('is omitted if no round was run', () => {
+  it('is omitted if there are no measurements', () => {
     expect(compare([])).toBeUndefined();
     expect(describeComparisons([{ scenario: 'envelopes' }])).toEqual([]);
   });
