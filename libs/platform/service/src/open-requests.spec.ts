@@ -63,12 +63,12 @@ describe('graceful HTTP shutdown', () => {
     await ending;
   });
 
-  /** Stops the monotonic clock. The returned function advances it, and waits until the drain has read the new time. */
+  /** Stops the monotonic clock. The returned function advances it, and lets polling loops read the new time. */
   function stopClock(): (ms: number) => Promise<void> {
     const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
     return async (ms) => {
       clock.mockReturnValue(performance.now() + ms).mockClear();
-      await until('the drain reads the clock', () => clock.mock.calls.length >= 20);
+      await until('the clock is read', () => clock.mock.calls.length >= 20);
     };
   }
 
@@ -85,27 +85,53 @@ describe('graceful HTTP shutdown', () => {
   }
 
   it.each([
-    { when: 'before its first request', isUsed: false, sent: 0, pauseMs: 1_500 },
-    { when: 'between two requests', isUsed: true, sent: 0, pauseMs: 1_500 },
-    { when: 'in the headers of a request', isUsed: true, sent: 10, pauseMs: 8_000 },
-  ])('responds to a client that pauses for $pauseMs ms $when', async ({ isUsed, sent, pauseMs }) => {
+    { when: 'before its first request', isUsed: false, sent: 0, idleMs: 0 },
+    { when: 'between two requests', isUsed: true, sent: 0, idleMs: 0 },
+    { when: 'on a connection that was idle for a minute', isUsed: true, sent: 0, idleMs: 60_000 },
+    { when: 'in the headers of a request', isUsed: true, sent: 10, idleMs: 0 },
+  ])('responds to a client that pauses $when', async ({ isUsed, sent, idleMs }) => {
     const advance = stopClock();
     const socket = await openConnection(isUsed);
     const response = text(socket);
     socket.write(REQUEST.slice(0, sent));
+    await advance(idleMs);
     const stopped = requests.end(NEVER_MS).then(() => app.close());
-    await advance(pauseMs / 2);
-    await advance(pauseMs / 2);
+    await advance(1_000);
+    await advance(1_000);
     socket.write(REQUEST.slice(sent));
     expect(await response).toMatch(/^HTTP\/1.1 404[^]*connection: close/);
     await stopped;
   });
 
-  it('closes a keep-alive connection without waiting if the server has been idle for five seconds', async () => {
-    const response = text(await openConnection(true));
-    jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 5_001);
-    await requests.end(NEVER_MS);
-    expect(await response).toBe('');
+  it('stops waiting for a silent connection after five seconds', async () => {
+    const advance = stopClock();
+    await openConnection(true);
+    const ended = requests.end(NEVER_MS);
+    await advance(1_000);
+    await until('the listener is closed', () => !app.getHttpServer().listening);
+    await advance(5_001);
+    await expect(ended).resolves.toBeUndefined();
+  });
+
+  it('waits longer than five seconds for a response that is still in progress', async () => {
+    const advance = stopClock();
+    const [response] = await ask();
+    const stopped = requests.end(NEVER_MS).then(() => app.close());
+    await advance(1_000);
+    await advance(60_000);
+    answers[0]?.();
+    expect(await (await response)?.json()).toEqual({ late: true });
+    await stopped;
+  });
+
+  it('closes a connection that the HTTP server does not track', async () => {
+    // Like a connection in its TLS handshake, an upgraded connection is missing from the HTTP server's list.
+    const socket = await openConnection(false);
+    socket.write('GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nconnection: upgrade\r\nupgrade: other\r\n\r\n');
+    await once(app.getHttpServer(), 'upgrade');
+    await requests.end(0);
+    await app.close();
+    expect(await text(socket)).toBe('');
   });
 
   it('serves a follow-up request from a client that just got a slow response', async () => {

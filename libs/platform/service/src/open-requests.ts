@@ -1,5 +1,5 @@
 import { type Server } from 'node:http';
-import { Server as TcpServer } from 'node:net';
+import { Server as TcpServer, type Socket } from 'node:net';
 import { setImmediate as afterReading, setTimeout as pause } from 'node:timers/promises';
 import { type FastifyAdapter } from '@nestjs/platform-fastify';
 
@@ -9,8 +9,8 @@ const QUIET_MS = 100;
 /** The maximum wait for that pause, because some clients never stop sending. */
 const QUIET_WITHIN_MS = 500;
 /**
- * The server closes keep-alive connections only after this long without activity. Our TypeScript client closes its idle
- * connections sooner, so it cannot be sending on a connection that the server closes for this reason.
+ * The longest pause of its clients for which a draining server keeps their connections open. Our TypeScript client
+ * closes its idle connections sooner, so it cannot be sending on a connection that the server closes for this reason.
  */
 const IDLE_MS = 5_000;
 
@@ -31,6 +31,8 @@ export async function settledWithin(condition: () => boolean, withinMs: number):
 
 /** Drains the requests and connections of an HTTP server before the server stops. */
 export class OpenRequests {
+  private open = 0;
+  private readonly sockets = new Set<Socket>();
   private lastActivityMs = Number.NEGATIVE_INFINITY;
   private isEnding = false;
   private readonly server: Server;
@@ -39,12 +41,23 @@ export class OpenRequests {
   constructor(adapter: FastifyAdapter) {
     const fastify = adapter.getInstance();
     this.server = fastify.server;
-    this.server.on('connection', () => (this.lastActivityMs = performance.now()));
+    this.server.on('connection', (socket: Socket) => {
+      this.lastActivityMs = performance.now();
+      // A connection is announced again after each declined protocol upgrade.
+      if (!this.sockets.has(socket)) this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
+    });
     fastify.addHook('onRequest', (_request, reply, done) => {
+      this.open++;
       this.lastActivityMs = performance.now();
       reply.raw.once('close', () => {
+        this.open--;
         this.lastActivityMs = performance.now();
       });
+      done();
+    });
+    // Fastify closes only HTTP connections. One that has not finished its TLS handshake would block the shutdown.
+    fastify.addHook('preClose', (done) => {
+      for (const socket of this.sockets) socket.destroy();
       done();
     });
     fastify.addHook('onSend', (_request, reply, payload, done) => {
@@ -61,7 +74,7 @@ export class OpenRequests {
     this.isEnding = true;
   }
 
-  /** Stops accepting connections. Resolves when all connections are closed, or after `withinMs`. */
+  /** Stops accepting connections. Resolves when all connections are closed or idle, or after `withinMs`. */
   async end(withinMs: number): Promise<void> {
     const deadlineMs = performance.now() + withinMs;
     const leftMs = (): number => deadlineMs - performance.now();
@@ -72,10 +85,8 @@ export class OpenRequests {
     await settledWithin(() => idleMs() >= QUIET_MS, Math.min(QUIET_WITHIN_MS, leftMs()));
     // Close only the TCP listener. The HTTP server's `close` would also cut idle connections whose next request is in
     // transit, and their clients could not tell whether the request was executed.
-    let areAllClosed = false;
-    TcpServer.prototype.close.call(this.server, () => (areAllClosed = true));
-    await settledWithin(() => areAllClosed || idleMs() >= IDLE_MS, leftMs());
-    this.server.closeIdleConnections();
-    await settledWithin(() => areAllClosed, leftMs());
+    TcpServer.prototype.close.call(this.server);
+    this.lastActivityMs = performance.now();
+    await settledWithin(() => this.sockets.size === 0 || (this.open === 0 && idleMs() >= IDLE_MS), leftMs());
   }
 }

@@ -39,6 +39,8 @@ interface ServerAccess {
   readonly ca?: string | undefined;
   /** The context that supplied the address. Error messages mention it. */
   readonly context?: string | undefined;
+  /** Headers to send with every request. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** Creates the error for a write that reached the server, but whose outcome is unknown. */
@@ -69,7 +71,8 @@ export class HttpApi {
   /** Calls an API operation. The response is checked against the operation's schema, but no signatures are verified. */
   async call<N extends CallName>(name: N, ...[request, options]: CallArguments<N, CallOptions>): Promise<AnswerOf<N>> {
     const [route, fields] = [routeOf(name), { ...request }];
-    const { timeoutMs = responseTimeoutMs(route, fields), headers } = options ?? {};
+    const { timeoutMs = responseTimeoutMs(route, fields) } = options ?? {};
+    const headers = { ...this.access.headers, ...options?.headers };
     const sent = { call: httpCall(route, fields, usageError), timeoutMs, headers, token: this.token || undefined };
     const send = this.access.ca === undefined ? localFetch : quickFetch(this.access.ca);
     const { status, text } = await httpExchange(send, this.server, sent).catch((thrown: unknown) => {

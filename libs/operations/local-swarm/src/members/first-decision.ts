@@ -1,6 +1,7 @@
 import { type DecisionProof } from '@concordat/client';
 import { type Genesis } from '@concordat/protocol';
-import { checkDecision, CliError, EXIT, fetchChain, HttpApi, type ProposalState } from '@concordat/tooling';
+import { checkDecision, CliError, EXIT, fetchChain, type HttpApi, type ProposalState } from '@concordat/tooling';
+import { memberApi } from './member-api';
 
 /** The value of a new swarm's first proposal. */
 export const FIRST_VALUE = { action: 'update_strategy', parameters: { algorithm: 'advanced_planning' } };
@@ -29,7 +30,7 @@ export async function decideFirst<Asked extends { readonly url: string }>(
     const leftMs = Math.ceil(deadlineMs - performance.now());
     if (leftMs <= 0) break;
     try {
-      return { first: await decideAt(new HttpApi(asked.url, token), genesis, leftMs), asked };
+      return { first: await decideAt(memberApi(asked.url, token), genesis, leftMs), asked };
     } catch (thrown) {
       failures.push(thrown);
     }

@@ -3,10 +3,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { EpochFollower } from '@concordat/client';
 import { GUARD_ROLES, type GuardRole } from '@concordat/guards';
 import { equalBytes, hasOperatorThreshold, toBase64Url, type EpochTable, type TableGuard } from '@concordat/protocol';
-import { HttpApi, messageOf, primitivesOf } from '@concordat/tooling';
+import { messageOf, primitivesOf } from '@concordat/tooling';
 import { tableGuardIn } from '../folder/guard-credentials';
 import { guardFolderIn } from '../folder/state-folder';
 import { LocalOperators, type LocalAccess } from './local-operators';
+import { memberApi } from './member-api';
 
 const STEP_MS = 500;
 
@@ -38,7 +39,7 @@ export class GuardListing {
     this.follower = new EpochFollower({
       genesis,
       primitives: primitivesOf(genesis),
-      ask: (after) => new HttpApi(url(), token).call('list_epochs', { after }),
+      ask: (after) => memberApi(url(), token).call('list_epochs', { after }),
       monotonicMs: () => performance.now(),
       onEpoch: () => undefined,
       // `MemberWatch` reports a member that does not respond.

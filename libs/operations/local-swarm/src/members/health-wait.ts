@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AnswerOf } from '@concordat/api';
-import { HttpApi, messageOf } from '@concordat/tooling';
+import { messageOf } from '@concordat/tooling';
+import { memberApi } from './member-api';
 
 const STEP_MS = 100;
 const PROBE_TIMEOUT_MS = 2_000;
@@ -47,7 +48,7 @@ export async function waitUntilHealthy(members: readonly MemberAddress[], option
   const deadlineMs = performance.now() + options.timeoutMs;
   let healthy = 0;
   const waitFor = async ({ nodeId, url }: MemberAddress): Promise<Laggard | undefined> => {
-    const api = new HttpApi(url);
+    const api = memberApi(url);
     let reason = '';
     while (performance.now() < deadlineMs && !options.signal.aborted) {
       try {

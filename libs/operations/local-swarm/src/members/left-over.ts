@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { nativeHash } from '@concordat/crypto';
 import { swarmId } from '@concordat/protocol';
-import { CliError, EXIT, HttpApi } from '@concordat/tooling';
+import { CliError, EXIT } from '@concordat/tooling';
 import { type SwarmState } from '../folder/state-folder';
 import { portsFrom } from '../processes/ports';
+import { memberApi } from './member-api';
 
 /**
  * How long to wait for leftover members. After `concordat up` is killed, its reaper process stops them within five
@@ -54,7 +55,9 @@ const leftOverText = (port: number | string): string =>
   `a member of this swarm still listens on port ${port}, left over by a \`concordat up\` that was killed: stop its process first.`;
 
 const isMemberOf = (id: string, url: string): Promise<boolean> =>
-  new HttpApi(url).call('get_cluster_status', {}, { timeoutMs: PROBE_TIMEOUT_MS }).then(
-    (status) => status.swarm_id === id,
-    () => false,
-  );
+  memberApi(url)
+    .call('get_cluster_status', {}, { timeoutMs: PROBE_TIMEOUT_MS })
+    .then(
+      (status) => status.swarm_id === id,
+      () => false,
+    );

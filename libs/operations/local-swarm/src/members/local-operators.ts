@@ -7,13 +7,13 @@ import {
   epochsIn,
   EXIT,
   fetchChain,
-  HttpApi,
   messageOf,
   usageError,
   type RequestedChange,
 } from '@concordat/tooling';
 import { operatorKeyFiles } from '../folder/operator-keys';
 import { type SwarmState } from '../folder/state-folder';
+import { memberApi } from './member-api';
 
 const CHANGE_TIMEOUT_MS = 30_000;
 
@@ -53,13 +53,13 @@ export class LocalOperators {
       wait: true,
       timeoutMs: CHANGE_TIMEOUT_MS,
     };
-    this.requester = new ChangeRequester(new HttpApi(url, token), settings);
+    this.requester = new ChangeRequester(memberApi(url, token), settings);
   }
 
   /** Returns the operators of the swarm's current epoch. Rejects with a CliError on failure. */
   static async of(access: LocalAccess): Promise<LocalOperators> {
     const { genesis } = access.state;
-    const chain = await fetchChain(new HttpApi(access.url, access.token), genesis);
+    const chain = await fetchChain(memberApi(access.url, access.token), genesis);
     return new LocalOperators(access, epochsIn(chain, genesis).newest.table);
   }
 

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { CliError, EXIT, HttpApi, messageOf } from '@concordat/tooling';
+import { CliError, EXIT, messageOf } from '@concordat/tooling';
 import { type SwarmState } from '../folder/state-folder';
 import { type LocalMember, type LocalSwarm } from '../local-swarm';
+import { memberApi } from './member-api';
 
 const VOTES_TIMEOUT_MS = 30_000;
 const STEP_MS = 100;
@@ -16,7 +17,7 @@ export interface ChangedSwarm {
 
 /** Waits until a member is ready to vote. Rejects with a CliError on timeout. */
 export async function untilItVotes({ nodeId, url }: LocalMember): Promise<void> {
-  const api = new HttpApi(url);
+  const api = memberApi(url);
   const deadlineMs = performance.now() + VOTES_TIMEOUT_MS;
   let reason = '';
   while (performance.now() < deadlineMs) {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { HttpApi } from '@concordat/tooling';
 import { type LocalMember, type LocalSwarm } from '../local-swarm';
 import { isWell } from './health-wait';
+import { memberApi } from './member-api';
 
 const STEP_MS = 100;
 const PROBE_TIMEOUT_MS = 2_000;
@@ -38,7 +38,7 @@ export const statusesOf = (swarm: LocalSwarm): Promise<LocalMemberStatus[]> =>
 async function statusOf(member: LocalMember, swarm: LocalSwarm): Promise<LocalMemberStatus> {
   const unreachable = { member, isWell: false, isIsolated: false, answers: false };
   try {
-    const api = new HttpApi(member.url);
+    const api = memberApi(member.url);
     const [{ ready, reasons }, health] = await Promise.all([
       api.call('get_readiness', {}, { timeoutMs: PROBE_TIMEOUT_MS }),
       api.call('get_health', {}, { timeoutMs: PROBE_TIMEOUT_MS }),
