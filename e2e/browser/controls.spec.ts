@@ -9,7 +9,7 @@ import { untilGuardIsHealthy } from '../src/testing/operator-commands';
 import { PageOpener, startBrowser } from './browser';
 import { PICTURES, press, waitForHeadline } from './live-page';
 
-describe('the controls of the live page that kill members and simulate attacks', () => {
+describe('the controls of the web dashboard that kill members and simulate attacks', () => {
   let up: LocalUp;
   let browser: Browser;
   let pageOpener: PageOpener;
@@ -57,7 +57,7 @@ describe('the controls of the live page that kill members and simulate attacks',
     expect(up.events.filter(({ event }) => event === 'page_order')).toEqual([]);
   });
 
-  it('switches to another member when its member is killed, and reports the outage', async () => {
+  it('switches to another member when the member that serves the page is killed, and reports the outage', async () => {
     const page = await pageOpener.open(up.urlOf('node-0'));
     await waitForHeadline(page, 'All four members agree');
     await picture(page, 'page-normal', 210);

@@ -9,7 +9,7 @@ import { expectAccessible, PICTURES } from './live-page';
 
 const put = (key: string, value: string): OperatorChange => ({ kind: 'state', request: { op: 'put', key, value } });
 
-describe('the Operators view of the live page', () => {
+describe('the Operators view of the web dashboard', () => {
   let up: LocalUp;
   let browser: Browser;
   let first: SwarmClient;
@@ -28,7 +28,7 @@ describe('the Operators view of the live page', () => {
     await up.stop();
   });
 
-  it('shows a pending change in full, as escaped text, until the change is applied', async () => {
+  it('shows an admin change that awaits approvals in full, as escaped text, until the change is applied', async () => {
     const opener = new PageOpener(browser);
     const page = await opener.open(up.urlOf('node-0'));
     await page.getByRole('button', { name: 'Operators' }).click();
@@ -57,7 +57,7 @@ describe('the Operators view of the live page', () => {
     await page.close();
   });
 
-  it('paginates pending changes when the orchestrator serves the page', async () => {
+  it('paginates admin changes that await approvals, when the incident-response service serves the page', async () => {
     for (let index = 0; !(await first.call('list_changes', {})).more; index++)
       await first.changes.approve(put(`large/${index}`, 'word '.repeat(6_000)));
     const { changes } = await first.changes.list();

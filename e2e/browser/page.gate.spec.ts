@@ -5,7 +5,7 @@ import { Swarm } from '../src/testing/swarm';
 import { PageOpener, startBrowser } from './browser';
 import { press, SLOW_HEARTBEATS, waitForHeadline, waitForRound } from './live-page';
 
-describe('the live page of a member', () => {
+describe('the web dashboard of a member', () => {
   let swarm: Swarm;
   let browser: Browser;
   let pageOpener: PageOpener;
@@ -21,7 +21,7 @@ describe('the live page of a member', () => {
     await swarm.stop();
   });
 
-  it("shows the swarm's status and a live round, and verifies a decision's certificate", async () => {
+  it("shows the swarm's status and the voting on a new proposal, and verifies a decision's certificate", async () => {
     const member = swarm.member(1);
     const page = await pageOpener.open(member.url);
     await waitForHeadline(page, 'All four members agree');

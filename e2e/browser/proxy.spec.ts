@@ -19,7 +19,7 @@ const HOST = 'swarm.test';
 const TOKEN = 'the-token-of-ada';
 const AUTHORIZATION = { authorization: `Bearer ${TOKEN}` };
 
-describe('the live page behind the nginx example of the docs', () => {
+describe('the web dashboard behind the nginx example of the docs', () => {
   const folder = mkdtempSync(join(tmpdir(), 'concordat-nginx-'));
   const requested: string[] = [];
   let port: number;
@@ -142,7 +142,7 @@ describe('the live page behind the nginx example of the docs', () => {
   it.each([
     ['FOREIGN_ORIGIN', { host: HOST, origin: 'https://other.test' }],
     ['FOREIGN_HOST', { host: 'other.test', origin: 'https://other.test' }],
-  ])('still responds with %s to a write from another site', async (code, from) => {
+  ])('rejects a write request from another website with the error %s', async (code, from) => {
     const headers = { ...from, ...AUTHORIZATION, 'content-type': 'application/json' };
     const options = { method: 'POST', headers, servername: HOST, ca: readFileSync(join(folder, 'client/ca.pem')) };
     const body = await new Promise<string>((resolve, reject) => {
@@ -153,7 +153,7 @@ describe('the live page behind the nginx example of the docs', () => {
     expect(JSON.parse(body)).toMatchObject({ error: { code } });
   });
 
-  it("switches to another member's path when its member stops, and asks for the token again", async () => {
+  it("switches to another member's URL path when the serving member stops, and asks for the token again", async () => {
     await swarm.member(3).end('SIGKILL');
     await page.waitForURL(`${origin}/a/b/?view=tickets`);
     await expectPromptWithoutError();

@@ -11,7 +11,7 @@ import { PageOpener, startBrowser } from './browser';
 import { DRAWN_IN_ORDER, drawnOrder } from './drawn-order';
 import { decideAt, expectAccessible, PICTURES, press, startStableSwarm } from './live-page';
 
-describe('tickets on the live page', () => {
+describe('tickets on the web dashboard', () => {
   let up: LocalUp;
   let browser: Browser;
   let pageOpener: PageOpener;

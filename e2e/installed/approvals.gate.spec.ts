@@ -7,6 +7,6 @@ beforeAll(async () => {
 });
 afterAll(() => project.remove());
 
-it('the example of README.md runs after one approval, despite a restart', async () => {
+it('the approval example of README.md runs its action after one approval, despite a restart', async () => {
   await project.expectOnePayment('node', 'readme.mjs', exampleOf('README.md', 'js'), 'transfer');
 });

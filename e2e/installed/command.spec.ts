@@ -82,7 +82,7 @@ describe.each(INSTALLATIONS)('the CLI installed $how with Node.js $node', ({ nod
   // An MCP host starts the globally installed command.
   if (args.includes('--global')) describeMcpProxy(() => folder);
 
-  it('serves the live page', async () => {
+  it('serves the web dashboard', async () => {
     const [, script = 'no script'] =
       /src="\.?\/?([^"]*page\.mjs[^"]*)"/.exec(await (await fetched('node-0', '/')).text()) ?? [];
     expect(await (await fetched('node-0', `/${script}`)).text()).toBe(

@@ -131,7 +131,7 @@ describe('a swarm that four organisations set up by following the guide', () => 
   });
 });
 
-describe('one malicious organisation of four', () => {
+describe('one malicious organisation among four that each run a member and a NATS server', () => {
   it("can read others' proposals, publish on their NATS subjects, and receive queue-group requests", async () => {
     const [nkey] = /U[A-Z2-7]{55}/.exec(await delta.run('concordat key any.nk --nkey'))!;
     await delta.editBroker('users: [', `users: [ { nkey: ${nkey} }`);
@@ -232,7 +232,7 @@ describe('replacement of one organisation of four', () => {
     await until("omega's audit log", () => omega.run('concordat log prove 0'));
   });
 
-  it("invalidates the removed organisation's TLS certificates, nkeys and operator key", async () => {
+  it("invalidates the removed organisation's TLS certificates, NATS credentials and operator key", async () => {
     for (const party of without(delta)) {
       await party.logs(/TLS route handshake error.*certificate/, () => undefined);
       await expect(party.connect(delta.file('member/nats.nk'))).rejects.toThrow('Authorization Violation');

@@ -146,7 +146,7 @@ describe('agent frameworks with a running swarm', () => {
       expect(paid(script)).toEqual([17]);
     });
 
-    it('runs a repeated tool call again, and does not pause if the policy needs no votes', async () => {
+    it('runs each of two identical tool calls, without pausing, if the approval policy requires no votes', async () => {
       const script = await scripted([[17], [18], [17]], {}, { rule: 0 });
       expect(await agent.step(script, 'start')).toEqual({ told: ['paid 17', 'paid 18', 'paid 17'] });
       expect(paid(script)).toEqual([17, 18, 17]);
@@ -166,7 +166,7 @@ describe('agent frameworks with a running swarm', () => {
       expect(report).toEqual({ told: ['paid 17'] });
     });
 
-    it('requests no ticket for invalid input, and marks the ticket `unsure` if the tool throws', async () => {
+    it('requests no ticket for invalid input, and marks the ticket `unsure` (outcome unknown) if the tool throws', async () => {
       const script = await scripted([['seventeen'], [500]], {}, { rule: 0 });
       const told = [matching(/schema|Invalid input/), matching(/may have had an effect/)];
       expect(await agent.step(script, 'start')).toEqual(isPython ? { error: 'UNSURE' } : { told });
@@ -175,7 +175,7 @@ describe('agent frameworks with a running swarm', () => {
 
     // In these graphs, the tool returns a Command for invoice 300.
     if (name.startsWith('LangGraph'))
-      it('runs approved calls before it pauses again, and does not repeat them on resume', async () => {
+      it('runs the approved tool calls while a parallel call still awaits approval, and does not repeat them on resume', async () => {
         const script = await scripted([[18, 17, 300]]);
         await agent.step(script, 'start');
         await Promise.all([vote(script, 17), vote(script, 300)]);

@@ -11,35 +11,40 @@ interface Chain {
   readonly changes: readonly { readonly table: { readonly guards?: readonly unknown[] } }[];
 }
 
-describe.each(RELEASES.filter(({ protocol }) => protocol === 2))('`up --protocol-version 2`', (release) => {
-  let up: LocalUp;
-  let released: ReturnType<typeof clientOf>;
-  beforeAll(async () => {
-    released = clientOf(release);
-    up = await LocalUp.start('--protocol-version', '2', '--nodes', '1', '--operators', '2');
-  });
-  afterAll(() => up.stop());
-
-  it(`creates a swarm whose decisions and proofs the client of ${release.version} verifies`, async () => {
-    const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
-    const client = await released.connect({ servers: up.urlOf('node-0'), genesis });
-    try {
-      expect((await client.decide('verified')).value).toBe('verified');
-      const atLeast = await client.state.put('key', 'proven');
-      expect(await client.state.get('key', { read: 'proven', atLeast })).toMatchObject({ entry: { value: 'proven' } });
-    } finally {
-      await client.close();
-    }
-    expect(JSON.stringify(up.events)).toContain('each of the 2 operators can change the swarm alone');
-  });
-
-  it('keeps the guards healthy after a protocol upgrade and a raise of the operator threshold', async () => {
-    for (const command of [['upgrade'], ['operator', 'threshold', '2']])
-      expect(await concordat(...command, '--swarm', up.folder)).toMatchObject({ exitCode: 0 });
-    await until('the member table lists the guards', async () => {
-      const { changes } = (await (await fetch(`${up.urlOf('node-0')}/api/v1/cluster/epochs`)).json()) as Chain;
-      return changes.at(-1)?.table.guards?.length === GUARD_ROLES.length;
+describe.each(RELEASES.filter(({ protocol }) => protocol === 2))(
+  'a local start with the older protocol (`concordat up --protocol-version 2`)',
+  (release) => {
+    let up: LocalUp;
+    let released: ReturnType<typeof clientOf>;
+    beforeAll(async () => {
+      released = clientOf(release);
+      up = await LocalUp.start('--protocol-version', '2', '--nodes', '1', '--operators', '2');
     });
-    for (const role of GUARD_ROLES) await untilGuardIsHealthy(up.urlOf(role));
-  });
-});
+    afterAll(() => up.stop());
+
+    it(`creates a swarm whose decisions and proofs the client of ${release.version} verifies`, async () => {
+      const genesis: unknown = JSON.parse(readFileSync(join(up.folder, 'genesis.json'), 'utf8'));
+      const client = await released.connect({ servers: up.urlOf('node-0'), genesis });
+      try {
+        expect((await client.decide('verified')).value).toBe('verified');
+        const atLeast = await client.state.put('key', 'proven');
+        expect(await client.state.get('key', { read: 'proven', atLeast })).toMatchObject({
+          entry: { value: 'proven' },
+        });
+      } finally {
+        await client.close();
+      }
+      expect(JSON.stringify(up.events)).toContain('each of the 2 operators can change the swarm alone');
+    });
+
+    it('keeps the monitoring services healthy after a protocol upgrade and after two operator approvals become required', async () => {
+      for (const command of [['upgrade'], ['operator', 'threshold', '2']])
+        expect(await concordat(...command, '--swarm', up.folder)).toMatchObject({ exitCode: 0 });
+      await until('the member table lists the guards', async () => {
+        const { changes } = (await (await fetch(`${up.urlOf('node-0')}/api/v1/cluster/epochs`)).json()) as Chain;
+        return changes.at(-1)?.table.guards?.length === GUARD_ROLES.length;
+      });
+      for (const role of GUARD_ROLES) await untilGuardIsHealthy(up.urlOf(role));
+    });
+  },
+);

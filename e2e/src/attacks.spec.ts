@@ -39,7 +39,7 @@ describe('a swarm under attack', () => {
 
   const signed = (): string[] => ['--genesis', join(up.folder, 'genesis.json')];
 
-  it.each(ATTACKS)('detects the %s attack, responds, and keeps deciding', async (kind) => {
+  it.each(ATTACKS)('detects the %s attack, takes a countermeasure, and keeps deciding', async (kind) => {
     const until = ['--duration', DURATION_MAX, '--until-answered'];
     const { exitCode, body } = await concordat('attack', kind, '--data', up.folder, ...until);
     expect([exitCode, body]).toMatchObject([0, { attack: kind, decisions: { failed: 0 } }]);
@@ -47,7 +47,7 @@ describe('a swarm under attack', () => {
     if (detected === null || answered === null) throw new Error(`nothing is done about it: ${JSON.stringify(body)}`);
   });
 
-  it('isolates only the members that are proven Byzantine', async () => {
+  it('revokes the voting rights of only the members that are proven Byzantine', async () => {
     const isolated = await until('they are isolated', async () => {
       const { node_statuses: nodes } = await statusOf(up.urlOf('node-0'));
       const found = nodes.filter((node) => node.isolated).map((node) => node.node_id);

@@ -62,7 +62,7 @@ const batches = async (): Promise<number[]> =>
   (await entries()).flatMap(({ event }) => (event.kind === 'decision' ? [event.sequence] : []));
 const decide = async (value: unknown): Promise<number> => sequenceOf(await swarm.member(0).decide(value));
 
-it('the audit log records every decision, except the decisions that store its own signed head', async () => {
+it('the audit log records every decision, except the decisions that store the signed Merkle root of the audit log itself', async () => {
   const sequences = [await decide(1), await decide(2), await decide(3)];
   const { witnessed: head, size } = await witnessed(sequences.at(-1)!);
   expect(await batches()).toEqual(sequences);
@@ -76,7 +76,7 @@ it('the audit log records every decision, except the decisions that store its ow
   expect((await status()).size).toBe(size);
 });
 
-it('the Merkle proof of an audit log entry verifies against the log head alone', async () => {
+it('the Merkle proof of an audit log entry verifies against the signed Merkle root of the log alone', async () => {
   const { witnessed: head } = await status();
   const { body } = await logger.get('/api/v1/log/prove?index=1');
   const path = (body['path'] as string[]).map(fromHex);

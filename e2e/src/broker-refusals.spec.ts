@@ -30,7 +30,7 @@ function configOf({ limit = DOCUMENTED_LIMIT, without = '' }): string {
   return `accounts { SWARM { limits { max_subscriptions: ${limit} }, users: ${all} } }`;
 }
 
-describe('a swarm on a broker with the permissions of 0.2.0', () => {
+describe('a swarm whose NATS broker has the permissions of release 0.2.0', () => {
   let server: ReloadableServer;
   let swarm: Swarm;
   let guards: MemberProcess[];
@@ -56,21 +56,24 @@ describe('a swarm on a broker with the permissions of 0.2.0', () => {
   });
   afterAll(() => swarm.stop());
 
-  it('reports the member and all guards as ready', async () => {
+  it('reports the member and all monitoring services as ready', async () => {
     for (const process of [swarm.member(0), ...guards]) expect(await readiness(process, 200)).toEqual([]);
   });
 
-  it.each([50, 100])('is not ready under a limit of %d subscriptions, and says why', async (limit) => {
-    const member = swarm.member(0);
-    await member.end('SIGKILL');
-    await server.reload(configOf({ limit }));
-    member.start();
-    const first = await until('the member listens', () => member.get('/readyz'));
-    expect(first.status).toBe(503);
-    await readiness(member, 503, 'raise max_subscriptions');
-    const { body } = await member.get('/api/v1/health');
-    expect(body).toMatchObject({ status: 'degraded', broker_problem: expect.stringContaining('limit') as string });
-  });
+  it.each([50, 100])(
+    'has a member fail its readiness check, with the reason, if the broker allows only %d subscriptions',
+    async (limit) => {
+      const member = swarm.member(0);
+      await member.end('SIGKILL');
+      await server.reload(configOf({ limit }));
+      member.start();
+      const first = await until('the member listens', () => member.get('/readyz'));
+      expect(first.status).toBe(503);
+      await readiness(member, 503, 'raise max_subscriptions');
+      const { body } = await member.get('/api/v1/health');
+      expect(body).toMatchObject({ status: 'degraded', broker_problem: expect.stringContaining('limit') as string });
+    },
+  );
 
   it('becomes ready again when the subscription limit is raised', async () => {
     await server.reload(configOf({}));
@@ -79,7 +82,7 @@ describe('a swarm on a broker with the permissions of 0.2.0', () => {
     expect(asked.exitCode).toBe(0);
   });
 
-  it('reports the guards as not ready while a subscribe permission is missing', async () => {
+  it('reports the monitoring services as not ready while a subscribe permission is missing', async () => {
     await server.reload(configOf({ without: 'bft.e2e.threat.>' }));
     for (const guard of guards) {
       await readiness(guard, 503, 'bft.e2e.threat.>');

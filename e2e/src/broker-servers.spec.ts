@@ -97,7 +97,7 @@ describe('a swarm with PBFT on three NATS servers', () => {
       onFirst().every((each) => (serversOf(each).at(-1) === cluster.first) === isOn),
     );
 
-  it('moves members and guards off a server that is partitioned while idle, and keeps deciding', async () => {
+  it('moves members and monitoring services off a server that is partitioned while idle, and keeps deciding', async () => {
     await untilOnFirst(true);
     await untilQuiet(cluster.first, cluster.swarm.genesis);
     await cluster.drop({ routed: ['bft.>', '_INBOX.>'] });

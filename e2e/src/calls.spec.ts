@@ -104,13 +104,16 @@ describe('API operations through the TypeScript and Python clients', () => {
   const hasExample = ({ example, request, document }: NamedOperation) =>
     example !== undefined || (request ?? document) === undefined;
 
-  it.each(callable.filter(hasExample))('$name returns a documented response to its example', async (operation) => {
-    const fits = new Ajv2020({ strict: false }).compile(z.toJSONSchema(operation.answer as z.ZodType));
-    for (const { answer, code } of await outcomesOf(operation, operation.example ?? {})) {
-      if (code === undefined) expect([fits(answer), fits.errors]).toEqual([true, null]);
-      else expect([code, operation.errors]).toEqual([REFUSED[operation.name], expect.arrayContaining([code])]);
-    }
-  });
+  it.each(callable.filter(hasExample))(
+    'the operation $name returns a documented response or error for its example request',
+    async (operation) => {
+      const fits = new Ajv2020({ strict: false }).compile(z.toJSONSchema(operation.answer as z.ZodType));
+      for (const { answer, code } of await outcomesOf(operation, operation.example ?? {})) {
+        if (code === undefined) expect([fits(answer), fits.errors]).toEqual([true, null]);
+        else expect([code, operation.errors]).toEqual([REFUSED[operation.name], expect.arrayContaining([code])]);
+      }
+    },
+  );
 
   it.each(callable.filter((each) => !hasExample(each)))(
     '$name rejects an invalid, unsigned request with the same error in every client',

@@ -77,7 +77,7 @@ describe('clients of a running swarm', () => {
     await thief.close();
   });
 
-  it('vote in an open ballot, and all read the same outcome', async () => {
+  it('vote in a poll with public votes, and all read the same outcome', async () => {
     const agents = await Promise.all(
       urls()
         .slice(0, 3)

@@ -68,7 +68,7 @@ describe('the code that the CLI loads at startup', () => {
     { line: '--help', command: '--help', bytesMax: 380 * KB },
     { line: 'state get color', command: 'state', bytesMax: 660 * KB },
     { line: 'lock job -- true', command: 'lock', bytesMax: 660 * KB },
-  ])('stays below the size limit for $command', async ({ line, command, bytesMax }) => {
+  ])('stays below the size limit when run as `concordat $command`', async ({ line, command, bytesMax }) => {
     const file = join(home, `${command}.jsonl`);
     const preload = `--require ${JSON.stringify(join(__dirname, 'testing/loaded-code.cjs'))}`;
     const child = start([CLI, ...line.split(' ')], { NODE_OPTIONS: preload, LOADED_CODE: file });

@@ -35,7 +35,7 @@ function forgedProof(accused: number): Uint8Array {
   return encodeEvidence(evidence);
 }
 
-describe('a compromised guard service', () => {
+describe('a compromised guard (a non-voting monitoring service)', () => {
   let swarm: Swarm;
   /** The honest orchestrator. It trusts every guard, and takes every action that it is permitted to take. */
   let orchestrator: MemberProcess;
@@ -73,7 +73,7 @@ describe('a compromised guard service', () => {
       swarm.nats.url,
     );
 
-  it('the orchestrator cannot split or stop the swarm, lower the quorum, or isolate an honest member', async () => {
+  it('the incident-response service cannot split or stop the swarm, lower the quorum, or exclude an honest member from voting', async () => {
     const thief = await thiefOf('orchestrator');
     const [victim = '', alone = ''] = names();
     // Send the most harmful commands. Some commands go to only one member, because they do more harm when the other
@@ -102,7 +102,7 @@ describe('a compromised guard service', () => {
   });
 
   it.each<GuardRole>(['security-monitor', 'memory-logger'])(
-    'false threat reports from a %s isolate no member, even at the maximum protection level',
+    'false threat reports from a %s exclude no member from voting, even at the strictest security setting',
     async (role) => {
       const thief = await thiefOf(role);
       for (const [index, kind] of THREAT_KINDS.entries()) {
@@ -125,7 +125,7 @@ describe('a compromised guard service', () => {
     },
   );
 
-  it('forged evidence isolates no member and does not stop decisions', async () => {
+  it('forged evidence excludes no member from voting, and does not stop decisions', async () => {
     // The validator has no signing key. So any broker client can impersonate it by publishing on its subject.
     const thief = await thiefOf('memory-logger');
     for (const index of [0, 1, 2, 3]) thief.accuse(forgedProof(index));

@@ -21,7 +21,7 @@ const AGENTS = [
   { name: 'gus', choice: 2, reason: 'I wrote it' },
 ].map((agent) => ({ ...agent, key: suite.generate() }));
 
-describe('open ballots', () => {
+describe('open ballots (polls with public votes)', () => {
   let swarm: Swarm;
   const file = (name: string): string => join(swarm.folder, name);
 
@@ -38,7 +38,7 @@ describe('open ballots', () => {
   };
   const at = (member: number): readonly string[] => ['--server', swarm.member(member).url];
 
-  it("cap the vote weight of one provider's agents, and give one outcome that verifies offline", async () => {
+  it('cap the combined vote weight of agents with the same provider tag, and give one outcome that verifies offline', async () => {
     const ada = suite.generate();
     const texts = { public_key: toBase64Url(ada.publicKey), private_key: toBase64Url(ada.privateKey) };
     const stored = { format: 'concordat.key.v1', scheme: 'ed25519', ...texts };

@@ -9,7 +9,7 @@ const wordy = (n: number): unknown => ({ n, notes: 'temperature pressure humidit
 
 const executed = (member: MemberProcess): Promise<number> => metric(member, 'consensus_executed_sequence');
 
-describe('a swarm in which two of four members use the `edge` profile', () => {
+describe('a swarm in which two of four members use the low-bandwidth `edge` profile', () => {
   let swarm: Swarm;
   let bus: NatsBus;
   /** The first byte (the format version) of the messages that each node sent. */

@@ -14,7 +14,7 @@ describe('an idle swarm of four', () => {
   });
   afterAll(() => swarm.stop());
 
-  it('applies each change of the member table at every member, and records its duration', async () => {
+  it('starts a new epoch at every member after each reconfiguration, and records the duration in a metric', async () => {
     const changes = new Changes(swarm);
     for (let epoch = 1; epoch <= CHANGES; epoch++) {
       await settledSequence(swarm);

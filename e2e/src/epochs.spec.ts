@@ -94,7 +94,7 @@ describe('membership changes across epochs', () => {
     expect(body).toMatchObject({ epoch: 0, epoch_ends_at: null, next_epoch: null, total_nodes: 4 });
   });
 
-  it('a reputation update takes effect in the next epoch, and a replay is rejected', async () => {
+  it("an update of a member's reputation score takes effect in the next epoch, and a replay is rejected", async () => {
     const operation = changes.next({ kind: 'reputation', node_id: 'node-2', behavior_score: 0, reason: 'late' });
     const { path, body, headers } = changes.request(operation);
     expect(await swarm.member(1).post(`${path}?wait=epoch`, body, headers)).toMatchObject({
@@ -113,7 +113,7 @@ describe('membership changes across epochs', () => {
     expect(scores).toEqual([1, 1, 0.7, 1]);
   });
 
-  it('an observer follows the log, sends no votes, and rejects proposals', async () => {
+  it('a non-member observer node follows the log, sends no votes, and rejects proposals', async () => {
     const observer = await swarm.add('node-9');
     observer.start();
     await says(observer, { epoch: 1, votes: false });
@@ -198,7 +198,7 @@ describe('membership changes across epochs', () => {
     expect(swarm.members.flatMap(({ unexpectedExits }) => unexpectedExits)).toEqual([]);
   });
 
-  it('the CLI removes a member, exports the epoch chain, and verifies a decision with that chain', async () => {
+  it('the CLI removes a member, exports the chain of membership certificates, and verifies a decision with that chain', async () => {
     const offline = (...args: string[]): Promise<Record<string, unknown>> =>
       new Promise((done, fail) => {
         execFile(process.execPath, [CLI, ...args, '--json'], (error, out, err) => {

@@ -64,7 +64,7 @@ beforeAll(async () => {
 });
 afterAll(() => swarm.stop());
 
-it('guards that one operator appointed stay appointed when the operator threshold rises to 2', async () => {
+it('monitoring services that one operator authorized stay authorized after two operator approvals become required', async () => {
   expect(await runAs('operator', 'operator', 'add', 'second', newKey('second'), '--threshold', '2')).toMatchObject({
     exitCode: 0,
   });
@@ -73,7 +73,7 @@ it('guards that one operator appointed stay appointed when the operator threshol
   await expectWitnessed(logger);
 });
 
-it('members and the orchestrator reject a command from one operator when two must approve', async () => {
+it('members and the incident-response service reject a command from one operator when two must approve', async () => {
   const { publicKey, privateKey } = swarm.operator;
   const signer = { publicKey, sign: signatureSuite('ed25519').prepareSigner(privateKey) };
   const notes = new NoteWriter(swarmId(nativeHash, swarm.genesis), signer, Date.now);
@@ -86,7 +86,7 @@ it('members and the orchestrator reject a command from one operator when two mus
   ).toMatchObject(refused);
 });
 
-it('the orchestrator executes an override once after two operators approve, even if it was down', async () => {
+it('the incident-response service executes a manual command once after two operators approve, even if the service was down', async () => {
   await approveTwice('override', 'level', 'enhanced', '--orchestrator', orchestrator.url);
   expect((await orchestrator.get('/health')).body['protection_level']).toBe('enhanced');
   await orchestrator.end('SIGKILL');
@@ -98,12 +98,12 @@ it('the orchestrator executes an override once after two operators approve, even
   ]);
 });
 
-it('`override release` is rejected for a member that is not isolated', async () => {
+it('`concordat override release`, which restores voting rights, is rejected for a member that has not lost them', async () => {
   const { body } = await runAs('second', 'override', 'release', '--node-id', 'node-3');
   expect(body).toMatchObject({ error: { code: 'CHANGE_REFUSED' } });
 });
 
-it('the audit log names the operators that approved a change', async () => {
+it('the audit log names the operators that approved an admin change', async () => {
   const tail = [CLI, 'log', 'tail', '--limit', '100', '--server', logger.url];
   await until('the change is logged', async () => {
     const { stdout } = await promisify(execFile)(process.execPath, tail);
@@ -111,7 +111,7 @@ it('the audit log names the operators that approved a change', async () => {
   });
 });
 
-it('operators appoint, renew and dismiss a running guard that has no appointment file', async () => {
+it('operators grant, renew and revoke the authorization of a running monitoring service that started without one', async () => {
   const settings = { APPOINTMENT_FILE: '', NODE_ID: 'late', HEAD_INTERVAL_MS: '500' };
   const { process: late, identity } = await swarm.createGuard('memory-logger', settings, 'late');
   rmSync(file('late/appointment.json'));
@@ -129,7 +129,7 @@ it('operators appoint, renew and dismiss a running guard that has no appointment
   await healthHas(late, 'status', 'unappointed');
 });
 
-it('the audit log continues after rotation of the operator key that appointed the logger', async () => {
+it('the audit log continues after rotation of the operator key that authorized the logging service', async () => {
   await approveTwice('operator', 'rotate', 'operator-1', newKey('rotated'));
   await logger.end('SIGTERM');
   logger.start();

@@ -146,7 +146,7 @@ describe('a member with misbehaving clients', () => {
       },
       'INVALID_FIELD',
     ],
-  ])('returns an error and still serves other clients: %s', async (_, misbehave, code) => {
+  ])('returns an error for a bad request, and still serves other clients: %s', async (_, misbehave, code) => {
     expect(await misbehave()).toContain(code);
     await servesOthers();
   });

@@ -7,7 +7,7 @@ import { exitCodesWith, newKeyOption, PENDING, untilGuardIsHealthy } from './tes
 
 const STEP_MS = 240_000;
 
-describe('a local swarm with three operators and a threshold of 2', () => {
+describe('a local swarm in which two of three operators must approve admin changes', () => {
   let up: LocalUp;
   beforeAll(async () => {
     up = await LocalUp.start('--operators', '3', '--operator-threshold', '2');
@@ -19,7 +19,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   const guardsAreHealthy = () => Promise.all(GUARD_ROLES.map((role) => untilGuardIsHealthy(up.urlOf(role))));
 
   it(
-    'has a key file for each operator, and healthy guards',
+    'has a key file for each operator, and healthy monitoring services',
     async () => {
       const keys = readdirSync(up.folder).filter((name) => name.startsWith('operator'));
       expect(keys.sort()).toEqual(['operator-2.json', 'operator-3.json', 'operator.json']);
@@ -28,7 +28,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
     STEP_MS,
   );
 
-  it('rejects a reputation update from a local caller without two operator approvals', async () => {
+  it("rejects an update of a member's reputation score from a local caller without two operator approvals", async () => {
     const response = await fetch(`${up.urlOf('node-0')}/api/v1/reputation/update`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
@@ -52,7 +52,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   );
 
   it(
-    'restarts, and replaces the damaged keys of a guard and of a member',
+    'restarts, and replaces the damaged keys of a monitoring service and of a member',
     async () => {
       up = await up.restart(() => {
         for (const owner of ['guards/security-monitor', 'node-1']) writeFileSync(file(`${owner}/key.json`), '{');
@@ -68,7 +68,7 @@ describe('a local swarm with three operators and a threshold of 2', () => {
   );
 
   it(
-    "detects and responds to an attack after the security monitor's key was replaced",
+    "detects an attack and takes a countermeasure after the security monitor's key was replaced",
     async () => {
       expect(await run('attack', 'malformed', '--duration', '120', '--until-answered')).toMatchObject({
         exitCode: 0,

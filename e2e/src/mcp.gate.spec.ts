@@ -42,7 +42,7 @@ function agentNamed(name: string): { readonly id: string; readonly options: stri
   };
 }
 
-describe('concordat mcp', () => {
+describe('the Model Context Protocol server `concordat mcp`', () => {
   const clients: Client[] = [];
   afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
 
@@ -214,7 +214,7 @@ describe('concordat mcp', () => {
   });
 });
 
-describe('concordat hook', () => {
+describe("`concordat hook`, which checks an AI agent's tool calls for approval", () => {
   it('denies a tool call without a swarm or an approval, and allows an approved call once', async () => {
     const hook = agentNamed('hook');
     const rules = join(swarm.folder, 'rules.json');

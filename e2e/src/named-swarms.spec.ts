@@ -54,7 +54,7 @@ describe('CLI discovery of local swarms', () => {
     rmSync(home, { recursive: true, force: true });
   });
 
-  it('finds the members, broker, genesis and guards without an address option', async () => {
+  it('finds the members, broker, genesis file and monitoring services without an address option', async () => {
     const addresses: unknown = JSON.parse(readFileSync(join(project, '.concordat/blue/addresses.json'), 'utf8'));
     expect(addresses).toMatchObject({ swarm: 'blue', ready: true, nats_url: first.nats });
     await expectLine(

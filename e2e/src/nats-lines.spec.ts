@@ -88,7 +88,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
       expect(message.json()).toMatchObject({ sequence: expect.any(Number) as number });
   });
 
-  it('name a decision stream that contains messages', async () => {
+  it('refer to a JetStream stream of decisions that exists and contains messages', async () => {
     const [line] = LINES.filter(({ verb }) => verb === 'stream view');
     const manager = await admin.jetstreamManager();
     const held = await until('decisions are kept', async () => {
@@ -99,7 +99,7 @@ describe('the commands in docs/nats.md, on a broker with the documented permissi
   });
 
   it.each(LINES.filter(({ subject }) => subject.startsWith('$')))(
-    'discover all members and guards with $subject',
+    'discover all members and monitoring services with $subject',
     async ({ subject }) => {
       // Guards may still be starting when the swarm is up.
       const nodes = await until('everybody answers', async () => {

@@ -6,7 +6,7 @@ import { connect } from '@concordat/client';
 import { LocalUp } from './testing/local-up';
 import { ROOT } from './testing/swarm';
 
-describe('the Python client when two of three operators must approve', () => {
+describe('the Python client when two of three operators must approve each admin change', () => {
   let up: LocalUp;
   beforeAll(async () => {
     up = await LocalUp.start('--operators', '3', '--no-guards');

@@ -35,7 +35,7 @@ beforeAll(async () => {
 });
 afterAll(() => up.stop());
 
-describe('the CLI when two of three operators must approve', () => {
+describe('the CLI when two of three operators must approve each admin change', () => {
   it('sets a policy when a second operator runs the same command', async () => {
     const set = ['ticket', 'policy', 'set', 'pay', '--rule', '0'];
     expect(await as('operator', ...set)).toMatchObject(failure(PENDING, 'missing: operator-2, operator-3'));
@@ -76,7 +76,7 @@ describe('the CLI when two of three operators must approve', () => {
     }
   });
 
-  it('lets one operator halt tickets, but not halt again alone after two operators resume', async () => {
+  it('lets one operator pause all tickets alone, but not a second time after two operators have ended the pause', async () => {
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject({ exitCode: 0 });
     expect(await byTwo('ticket', 'resume', '--all')).toMatchObject({ body: { resumed: true } });
     expect(await as('operator-3', 'ticket', 'halt', '--all')).toMatchObject(failure(PENDING, 'nothing is halted yet'));

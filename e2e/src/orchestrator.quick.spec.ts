@@ -10,7 +10,7 @@ import { type Answer, type MemberProcess, Swarm } from './testing/swarm';
 
 const suite = signatureSuite('ed25519');
 
-describe('the orchestrator of a running swarm', () => {
+describe('the orchestrator (incident-response service) of a running swarm', () => {
   let swarm: Swarm;
   let orchestrator: MemberProcess;
   let bus: NatsBus;
@@ -41,7 +41,7 @@ describe('the orchestrator of a running swarm', () => {
   const override = (command: OperatorCommand): Promise<Answer> =>
     orchestrator.post('/api/v1/override', operator.write('override', command));
 
-  it('responds to an equivocation, and gets the Byzantine member isolated', async () => {
+  it('gets a member that equivocates excluded from voting', async () => {
     const key = readKeyFile(join(swarm.folder, 'node-3', 'key.json'));
     const liar = await Liar.connect(swarm, 'node-3', key);
     liar.equivocate(new Committee(swarm.genesis.table, nativeHash), 4, 1);
@@ -55,7 +55,7 @@ describe('the orchestrator of a running swarm', () => {
     await liar.close();
   });
 
-  it('executes an override signed by an operator, and rejects one signed by an unknown key', async () => {
+  it('executes a manual command signed by an operator, and rejects one signed by an unknown key', async () => {
     expect(await override({ kind: 'level', level: 'enhanced' })).toMatchObject({ status: 200 });
     const protection = await until('the orchestrator hears all members', async () => {
       const { body } = await orchestrator.get('/api/v1/protection');
@@ -82,7 +82,7 @@ describe('the orchestrator of a running swarm', () => {
     await swarm.decideEverywhere({ after: 'overrides' });
   });
 
-  it("accepts an operator's release of a member, and keeps its protection level after a restart", async () => {
+  it("accepts an operator's command to restore a member's voting rights, and keeps the configured security level after a restart", async () => {
     const operation = new Changes(swarm).next({ kind: 'release', node_id: 'node-3' });
     const changes = new Changes(swarm).request(operation);
     const approval = /signature=([^;,]+)/.exec(changes.headers['Concordat-Signature'] ?? '')?.[1] ?? '';

@@ -6,7 +6,7 @@ import { ROOT } from './testing/swarm';
 const BYTES_MAX = 150_000;
 const FOLDER = join(ROOT, 'dist/apps/dashboard');
 
-describe('the bundle of the live page', () => {
+describe('the bundle of the web dashboard', () => {
   const files = readdirSync(FOLDER).map((name) => ({ name, text: readFileSync(join(FOLDER, name), 'utf8') }));
 
   it('is smaller than 150 kB after gzip', () => {

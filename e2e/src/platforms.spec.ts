@@ -32,11 +32,11 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('`key` works on Windows, where a directory cannot be synced', () => {
+it('`concordat key` works on Windows, where a directory cannot be synced', () => {
   expect(concordat('windows', 'key', 'key.json')).toMatchObject({ status: 0, stderr: '' });
 });
 
-it('`--version` works without native modules', () => {
+it('`concordat --version` works without native modules', () => {
   expect(concordat('without-natives', '--version')).toMatchObject({ status: 0, stderr: '' });
 });
 
@@ -52,7 +52,7 @@ it('a swarm decides on Windows, and `verify` checks its BLS certificate without 
   expect(verified).toMatchObject({ status: 0, stderr: '' });
 });
 
-it('`up` names a missing native module, and fails before it creates the data directory', () => {
+it('`concordat up` names a missing native module, and fails before it creates the data directory', () => {
   const { status, stderr } = concordat('without-natives', 'up', '--data', 'none');
   expect([status, readdirSync(folder).includes('none')]).toEqual([1, false]);
   expect(stderr).toMatch(/^concordat: .*classic-level.*does not load on linux-.*\n$/);

@@ -23,7 +23,7 @@ async function expectProblem(member: MemberProcess, code: string, pattern: RegEx
   );
 }
 
-describe('a genesis mismatch at one member', () => {
+describe('a mismatch of the genesis file (initial configuration) at one member', () => {
   let swarm: Swarm;
   beforeAll(async () => {
     swarm = await Swarm.start();
@@ -85,7 +85,7 @@ describe('a member of a provisioned swarm', () => {
     await provisioned.stop();
   });
 
-  it("reports the expiry of the broker's certificate and of its authority", async () => {
+  it("reports the expiry of the broker's TLS certificate and of the CA certificate", async () => {
     await expectProblem(member, 'certificate_expired', /the NATS server's TLS certificate expired at 2/);
     await expectProblem(member, 'certificate_expiring', /NATS_TLS_CA_FILE expires at 2/);
     expect(await metric(member, 'tls_certificate_end_timestamp_seconds{use="broker"}')).toBe(

@@ -53,7 +53,7 @@ describe('Python threads that share a client', () => {
     urls = swarm.members.map(({ url }) => url);
   });
 
-  it('get each valid proposal decided once, in shared envelopes, despite invalid ones from other threads', async () => {
+  it('get each valid proposal decided once, in shared signed batches, despite invalid proposals from other threads', async () => {
     const told = await printed('python3', join(__dirname, 'testing/threaded-agents.py'), genesis, ...urls);
     const refused = { 20: 'MALFORMED_ENVELOPE', 40: 'INVALID_FIELD', 60: 'INVALID_FIELD' };
     expect(JSON.parse(told)).toEqual({ refused, total: 198, shared: true });

@@ -105,7 +105,7 @@ describe.each(ENGINES)('a restarted local swarm with %s', (engine) => {
     RUN_MS,
   );
 
-  it.each(ATTACKS)('reports which members are isolated after the %s attack', async (attack) => {
+  it.each(ATTACKS)('reports which members are excluded from voting after the %s attack', async (attack) => {
     const folder = join(temporary, attack);
     const isolated = ['equivocate', 'collude'].includes(attack) ? ['node-3'] : [];
     const { nodes, guards } = await start(folder);

@@ -96,7 +96,7 @@ describe("a Byzantine member that forges responses with its own key and another 
       expect(liar.forged).toBeGreaterThan(before);
     });
 
-    it('gets correct results even if the honest member is too old to confirm epochs', async () => {
+    it('gets correct results even if the honest member runs a release too old to confirm the current membership', async () => {
       expect(await outcomes([liar.url, oldMember.url], PATIENT_MS)).toEqual(TRUTH);
     });
 
@@ -111,7 +111,7 @@ describe("a Byzantine member that forges responses with its own key and another 
     });
   });
 
-  it('a NATS client pinned to the new epoch reads the correct value while one member is suspended', async () => {
+  it('a NATS client that requires the epoch after the key rotation reads the correct value while one member is suspended', async () => {
     swarm.member(1).freeze();
     const client = await clientOf([swarm.nats.url], { pin: { epoch: 1 } });
     try {

@@ -93,7 +93,7 @@ describe('tracing and graceful shutdown', () => {
     expect(followed.cursors).toEqual(followed.cursors.map((_, index) => index + 1));
   });
 
-  it('members and guards keep serving during the shutdown delay, until a second SIGTERM', async () => {
+  it('members and monitoring services keep serving during the shutdown delay, until a second SIGTERM', async () => {
     // The delay is longer than the test's timeout, so only the second signal can stop the process.
     const delay = { SHUTDOWN_DELAY_MS: '600000' };
     const member = swarm.member(3);

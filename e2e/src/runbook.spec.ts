@@ -20,12 +20,12 @@ describe('the shell commands in the runbook and the backup guide', () => {
     expect(shellLinesIn(page).map(({ text }) => text)).toEqual(['df -h', 'sync', 'a b', 'c | d']);
   });
 
-  it('each have a step in testing/runbook/steps.ts', () => {
+  it('each have a test step in testing/runbook/steps.ts', () => {
     expect(new Set([...Object.keys(STEPS), ...NOT_COMMANDS])).toEqual(new Set(lines.map(({ text }) => text)));
   });
 });
 
-describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
+describe('the operations runbook on a swarm with TLS, NATS credentials, tokens and monitoring services', () => {
   let incidents: Incidents;
 
   beforeAll(async () => {
@@ -55,12 +55,12 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
       '--genesis operator/genesis.json --server https://node-0:8002 --token-file token.txt',
       'check the address and the CA',
     ],
-  ])('rejects a CLI context that lacks the %s', async (_, options, message) => {
+  ])('rejects a CLI connection profile that lacks the %s', async (_, options, message) => {
     await incidents.shell.json(`concordat context add partial --replace ${options}`);
     expect((await incidents.shell.run('concordat status --context partial')).err).toContain(message);
   });
 
-  it('responds over NATS to a CLI context with an nkey', async () => {
+  it('serves a CLI command over NATS if the connection profile has NATS credentials', async () => {
     const { shell, swarm } = incidents;
     await shell.json(`concordat context add broker --from client/context.json --nats ${swarm.provisioned.natsUrl}`);
     expect(await shell.json("concordat req bft.locked.api.cluster.status '{}' --context broker")).toMatchObject({
@@ -68,7 +68,7 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
     });
   });
 
-  it('serves an MCP call through a CLI context', async () => {
+  it('serves an MCP call through a CLI connection profile', async () => {
     const { shell } = incidents;
     await shell.json('concordat state put color blue');
     const clientInfo = { name: 'test', version: '1' };
@@ -82,7 +82,7 @@ describe('a provisioned swarm with TLS, nkeys, tokens and guards', () => {
     expect((await shell.run(`coproc concordat mcp; ${requests.join('; ')}`)).out).toContain('blue');
   });
 
-  it('responds while the first member in the CLI context is suspended', async () => {
+  it('serves a CLI command while the first member in the connection profile is suspended', async () => {
     process.kill(incidents.process('node-0').pid!, 'SIGSTOP');
     expect(await incidents.shell.json('concordat status')).toMatchObject({ total_nodes: 4 });
   });

@@ -72,7 +72,7 @@ describe('a security monitor', () => {
     await swarm.stop();
   });
 
-  it('reports no proven or high-level threat against members when one restarts under load', async () => {
+  it('reports no proven or high-severity threat when a member restarts under load', async () => {
     const load = new Load(swarm.members);
     const decideSome = (): Promise<true> => {
       const { length } = load.acknowledged;

@@ -34,7 +34,7 @@ describe.each(SERVICES)('the bundle of %s', (service) => {
   });
 });
 
-it("only the demo's worker thread contains the simulator", () => {
+it("in a member's bundle, only the worker thread of the demo contains the simulator's code", () => {
   const hasSimulator = (file: string): boolean => read('consensus-node', file).includes('SimulatedMember');
   expect(filesOf('consensus-node', '.cjs').filter(hasSimulator)).toEqual(['demo.cjs']);
 });

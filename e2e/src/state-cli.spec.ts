@@ -130,7 +130,7 @@ describe('concordat lock', () => {
   });
 });
 
-describe('concordat state', () => {
+describe('the key-value command `concordat state`', () => {
   it('creates, conditionally updates, deletes and watches keys', async () => {
     const value = '\uFEFF "é"\r\n\u001b[2J\n';
     const watcher = start(2, ['state', 'watch', 'a/', '--count', '5']);
@@ -244,7 +244,7 @@ it('`concordat lock --quiet` still prints an error when the swarm has no quorum'
   expect(await quiet.finish()).toMatchObject({ exitCode: 3, out: '', err: containing('concordat: ') });
 });
 
-describe('a swarm of protocol 1', () => {
+describe('a swarm on protocol version 1, which has no keys or locks', () => {
   it('makes `lock` and `state` fail with a protocol error, without running the wrapped command', async () => {
     await swarm.stop();
     swarm = await Swarm.start({ protocol: 1, nodes: 1 });

@@ -22,7 +22,7 @@ async function first(count: number, changes: AsyncIterable<Change>): Promise<str
   return seen;
 }
 
-describe('the shared state of a running swarm', () => {
+describe('the key-value and lock store of a running swarm', () => {
   let swarm: Swarm;
   const clients: SwarmClient[] = [];
 

@@ -16,7 +16,7 @@ const KEY_DEADLINE_MS = 120_000;
  */
 const TEST_TIMEOUT_MS = 4 * KEY_DEADLINE_MS;
 
-describe('a swarm with a threshold key', () => {
+describe('a swarm with a threshold signing key from distributed key generation', () => {
   let swarm: Swarm;
   const file = (name: string): string => join(swarm.folder, name);
 

@@ -97,14 +97,14 @@ it('the CLI shows large ticket arguments to the approver, and verifies them agai
   expect(await verify('changed.json')).toMatchObject({ exitCode: 1, out: containing('does not match') });
 });
 
-describe('concordat ticket run', () => {
+describe('`concordat ticket run`, which runs a shell command after approval', () => {
   it('runs a command line above 16 KiB', async () => {
     await setPolicy('long');
     const script = `text=${'x'.repeat(40_000)}; echo \${#text}`;
     expect(await run('long', [], script).finish()).toMatchObject({ exitCode: 0, out: '40000\n' });
   });
 
-  it('waits for a busy resource, and runs the command once when two executors use the same ticket', async () => {
+  it('waits while another ticket uses the same resource, and runs the command once when two executors use the same ticket', async () => {
     await setPolicy('turns', { exclusive: true });
     const turn = (key: string, ...more: string[]): Shell =>
       run(
@@ -126,7 +126,7 @@ describe('concordat ticket run', () => {
     expect(readFileSync(at('turns'), 'utf8')).toBe(`${fence}\n${b?.fence ?? 0}\n`);
   });
 
-  it('waits for a run of the same ticket that is still active, even beyond --unsure-after', async () => {
+  it('waits for a run of the same ticket that is still active, even after the deadline to report an outcome', async () => {
     await setPolicy('long', { settle_ms: 10_000 });
     const script = `echo runs; until [ -e '${at('may-end')}' ]; do sleep 0.1; done`;
     const first = run('long', ['--once', 'a'], script);
@@ -140,7 +140,7 @@ describe('concordat ticket run', () => {
     ]);
   });
 
-  it('records `no_effect` if the command is not found, and requests a new ticket with --again', async () => {
+  it('records the outcome `no_effect` if the command is not found, and requests a new ticket with --again', async () => {
     await setPolicy('missing');
     const args = ['--kind', 'missing', '--once', 'a'];
     expect(await ticket('run', ...args, '--', at('none'))).toMatchObject({ exitCode: 127 });
@@ -151,7 +151,7 @@ describe('concordat ticket run', () => {
     });
   });
 
-  it('revokes a ticket without --once on Ctrl-C, and leaves a --once ticket open when --wait expires', async () => {
+  it('revokes a pending ticket without an idempotency key (--once) on Ctrl-C, and leaves one with a key pending when --wait expires', async () => {
     await setPolicy('waits', byBob());
     const script = `touch ${at('waits')}`;
     const [unnamed, named] = [run('waits', [], script), run('waits', ['--once', 'a', '--wait', '100ms'], script)];

@@ -64,7 +64,7 @@ const standing = async (ticket: Ticket): Promise<[TicketState, number]> => [
 const reached = (ticket: Ticket, state: TicketState): Promise<Ticket> =>
   agent.tickets.wait(ticket.id, { until: [state], waitMs: 60_000 });
 
-describe('a ticket executor that restarts before its ticket times out', () => {
+describe('a ticket executor (steps: start the ticket, mark the attempt on disk, run the effect, store the result, finish the ticket) that restarts before the ticket times out', () => {
   it.each<[Point, [TicketState, number], object, [TicketState, number]]>([
     ['before the start', ['granted', 0], { repeated: false }, ['done', 1]],
     ['before the mark', ['started', 0], { repeated: false }, ['done', 1]],
@@ -87,7 +87,7 @@ describe('a ticket executor that restarts before its ticket times out', () => {
   });
 });
 
-describe('a ticket executor that restarts after its ticket has timed out as `unsure`', () => {
+describe('a ticket executor (steps: mark the attempt on disk, run the effect, store the result, finish the ticket) that restarts after the ticket has timed out', () => {
   const tickets = new Map<Point, Ticket>();
   beforeAll(async () => {
     for (const point of ['before the mark', 'before the effect', 'before the result', 'before the finish'] as const) {

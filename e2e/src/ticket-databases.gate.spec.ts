@@ -31,7 +31,7 @@ const lockWaiters = (count: number): Promise<true> =>
     return rows.length >= count;
   });
 
-describe('transactionStore on a user-defined PostgreSQL table', () => {
+describe('a ticket executor that records its runs in a user-defined PostgreSQL table', () => {
   const storeAt = (level: string) =>
     transactionStore<PoolClient>({
       id: 'bank',
@@ -145,13 +145,16 @@ it('TypeScript and Python executors share a SQLite store, and one takes over whe
 it.each([
   ['TypeScript', 'Python'],
   ['Python', 'TypeScript'],
-] as const)('a ticket run by %s on a file store is STILL_RUNNING for %s, and UNSURE if killed', async (one, two) => {
-  const running = start(one, 'files', join(swarm.folder, 'files'));
-  const asking = start(two, 'files', join(swarm.folder, 'files'));
-  const both = { ...(await order()), statements: [] };
-  expect(await running.execute({ ...both, hangs: true })).toEqual({ hanging: true });
-  expect(await asking.execute({ ...both, waitMs: 300 })).toEqual({ code: 'STILL_RUNNING' });
-  const waiting = asking.execute(both);
-  await running.kill();
-  expect(await waiting).toEqual({ code: 'UNSURE' });
-});
+] as const)(
+  'a ticket that %s is running with a shared file store gives %s the error STILL_RUNNING, and UNSURE (outcome unknown) once the first executor is killed',
+  async (one, two) => {
+    const running = start(one, 'files', join(swarm.folder, 'files'));
+    const asking = start(two, 'files', join(swarm.folder, 'files'));
+    const both = { ...(await order()), statements: [] };
+    expect(await running.execute({ ...both, hangs: true })).toEqual({ hanging: true });
+    expect(await asking.execute({ ...both, waitMs: 300 })).toEqual({ code: 'STILL_RUNNING' });
+    const waiting = asking.execute(both);
+    await running.kill();
+    expect(await waiting).toEqual({ code: 'UNSURE' });
+  },
+);

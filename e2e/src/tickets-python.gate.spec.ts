@@ -83,7 +83,7 @@ describe('tickets in the Python client', () => {
     ]);
   });
 
-  it.each(['signed', 'unsigned'])('accept arguments of up to 1 MiB: %s', async (manner) => {
+  it.each(['signed', 'unsigned'])('accept arguments of up to 1 MiB, with %s requests', async (manner) => {
     const kind = `large-${manner}`;
     await allow(kind);
     expect(await seen('large', { kind }, manner)).toEqual({
@@ -95,41 +95,50 @@ describe('tickets in the Python client', () => {
     });
   });
 
-  it.each(['signed', 'unsigned'])('support the full life cycle, with policies, budgets and halts: %s', async (kind) => {
-    expect(await seen('walk', { kind }, kind)).toEqual({
-      ...{ life_ms: 60_000, unheard: 'asked', waiting: true, receipt: true, absent: null, policy: true },
-      ...{ halts: [[kind, 'an audit']], resumed: [true, false], budget: [[90, 3_600_000]] },
-      ...{ waits: ['granted', 'done'], again: ['revoked', 'asked'] },
-      refused: [
-        ...[['KEY_REUSED', 'asked'], 'NOT_PERMITTED', ['NO_POLICY', null], ['UNKNOWN_TICKET', null]],
-        ...[
-          ['NOT_PERMITTED', null],
-          ['HALTED', 'granted'],
+  it.each(['signed', 'unsigned'])(
+    'support the full life cycle, with policies, budgets and emergency stops, with %s requests',
+    async (kind) => {
+      expect(await seen('walk', { kind }, kind)).toEqual({
+        ...{ life_ms: 60_000, unheard: 'asked', waiting: true, receipt: true, absent: null, policy: true },
+        ...{ halts: [[kind, 'an audit']], resumed: [true, false], budget: [[90, 3_600_000]] },
+        ...{ waits: ['granted', 'done'], again: ['revoked', 'asked'] },
+        refused: [
+          ...[['KEY_REUSED', 'asked'], 'NOT_PERMITTED', ['NO_POLICY', null], ['UNKNOWN_TICKET', null]],
+          ...[
+            ['NOT_PERMITTED', null],
+            ['HALTED', 'granted'],
+          ],
         ],
-      ],
-      changes: [
-        ...[`budget/${kind}`, `policy/${kind}`, 'asked', 'granted'],
-        ...[`halt/kind/${kind}`, `halt/kind/${kind}`, 'started', 'done'],
-      ],
-    });
-  });
+        changes: [
+          ...[`budget/${kind}`, `policy/${kind}`, 'asked', 'granted'],
+          ...[`halt/kind/${kind}`, `halt/kind/${kind}`, 'started', 'done'],
+        ],
+      });
+    },
+  );
 
   it.each([
     ['signed', undefined],
     ['unsigned', undefined],
     ['signed', SALT],
-  ])('can be requested in Python and run in TypeScript: %s, salt %s', async (manner, salt) => {
-    const kind = `to-typescript-${manner}-${salt?.length ?? 0}`;
-    await allow(kind);
-    const ticket = await seen<Ticket>('ask', { kind, text: TEXT, salt }, manner);
-    expect(ticket.arguments).toBe(salt === undefined ? canonicalArguments(JSON.parse(TEXT)) : null);
-    const store = join(swarm.folder, kind);
-    const pay = withTicket(payer, { kind, store: await fileStore(store) }, () => 'paid in TypeScript');
-    expect(await pay(ticket, JSON.parse(TEXT), { salt })).toMatchObject({ repeated: false, ticket: { state: 'done' } });
-    const again = await seen('execute', { kind, ticket: ticket.id, text: TEXT, store, salt });
-    expect(again).toMatchObject({ result: 'paid in TypeScript', repeated: true });
-    expect(await timesPaid(store)).toBe(0);
-  });
+  ])(
+    'can be requested in Python and run in TypeScript, with %s requests (salt for private arguments: %s)',
+    async (manner, salt) => {
+      const kind = `to-typescript-${manner}-${salt?.length ?? 0}`;
+      await allow(kind);
+      const ticket = await seen<Ticket>('ask', { kind, text: TEXT, salt }, manner);
+      expect(ticket.arguments).toBe(salt === undefined ? canonicalArguments(JSON.parse(TEXT)) : null);
+      const store = join(swarm.folder, kind);
+      const pay = withTicket(payer, { kind, store: await fileStore(store) }, () => 'paid in TypeScript');
+      expect(await pay(ticket, JSON.parse(TEXT), { salt })).toMatchObject({
+        repeated: false,
+        ticket: { state: 'done' },
+      });
+      const again = await seen('execute', { kind, ticket: ticket.id, text: TEXT, store, salt });
+      expect(again).toMatchObject({ result: 'paid in TypeScript', repeated: true });
+      expect(await timesPaid(store)).toBe(0);
+    },
+  );
 
   it('can be requested in TypeScript and run in Python, with a shared file store and fencing tokens', async () => {
     const [kind, resource, store] = ['to-python', 'bank', join(swarm.folder, 'to-python')];
@@ -202,14 +211,17 @@ describe('tickets in the Python client', () => {
     it.each([
       ['SIGINT', 2, 'unsure'],
       ['SIGKILL', 3, 'started'],
-    ] as const)('reports UNSURE and does not run again after %s interrupts it', async (signal, order, state) => {
-      const call = ['refund', `${order}`, 'true'];
-      const { id } = await approve(await project.stopped('SIGKILL', 'is waiting', ...call));
-      await project.stopped(signal, 'in the effect', ...call);
-      expect((await payer.tickets.wait(id, { until: [state] })).state).toBe(state);
-      expect(await project.result(...call)).toMatch(/^UNSURE.*concordat ticket settle/);
-      expect([(await payer.tickets.get(id)).state, refunds(order)]).toEqual(['unsure', 1]);
-    });
+    ] as const)(
+      'reports UNSURE (outcome unknown) and does not run again after %s interrupts it',
+      async (signal, order, state) => {
+        const call = ['refund', `${order}`, 'true'];
+        const { id } = await approve(await project.stopped('SIGKILL', 'is waiting', ...call));
+        await project.stopped(signal, 'in the effect', ...call);
+        expect((await payer.tickets.wait(id, { until: [state] })).state).toBe(state);
+        expect(await project.result(...call)).toMatch(/^UNSURE.*concordat ticket settle/);
+        expect([(await payer.tickets.get(id)).state, refunds(order)]).toEqual(['unsure', 1]);
+      },
+    );
 
     it('requests approval again after a rejection only if the call is corrected', async () => {
       const told = (await project.result('corrected')) as string[];
@@ -218,7 +230,7 @@ describe('tickets in the Python client', () => {
       expect(told[1]).toBe(told[0]);
     });
 
-    it('replaces no existing policy, and creates no policy if the user passes a client', async () => {
+    it('fails with NO_POLICY instead of creating an approval policy if the policy name is taken or the user passes a client', async () => {
       await allow('taken', { kinds: ['something-else'] });
       expect(await project.result('unlisted')).toEqual(matching(/^NO_POLICY/, /^NO_POLICY.*policy set absent/));
     });
@@ -227,12 +239,12 @@ describe('tickets in the Python client', () => {
       expect(await project.result('nested')).toBe(true);
     });
 
-    it('waits for a busy resource', async () => {
+    it('waits while another ticket uses the same resource', async () => {
       expect(await project.result('busy')).toEqual(['RESOURCE_BUSY', 2]);
     });
   });
 
-  describe('an executor killed with kill -9', () => {
+  describe('an executor that starts a ticket, pays (the effect) and finishes the ticket, killed with kill -9', () => {
     const haltOf = (child: ChildProcess) => new Promise((resolve) => child.stdout?.once('data', resolve));
 
     /**
@@ -265,7 +277,7 @@ describe('tickets in the Python client', () => {
       expect([(await payer.tickets.get(call.ticket)).state, await timesPaid(call.store)]).toEqual(['done', 1]);
     });
 
-    it('during the action, with a file store: a retry does not pay, and the ticket becomes `unsure`', async () => {
+    it('during the action, with a file store: a retry does not pay, and the ticket becomes `unsure` (outcome unknown)', async () => {
       // The executor must get from the start of the ticket to its effect within this time.
       const terms = { settle_ms: 8_000 };
       const cases = [

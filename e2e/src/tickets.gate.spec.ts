@@ -43,46 +43,49 @@ describe('tickets of a running swarm', () => {
     ['nats-keyless', () => ({ servers: swarm.nats.url, swarm: swarm.genesis.swarm, genesis: undefined })],
   ];
 
-  it.each(WAYS)('run an approved payment once, and expire without votes: %s', async (kind, options) => {
-    const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
-    const [agent, approver, payer] = [await clientOf(options()), await clientOf(), await clientOf()];
-    await operator.tickets.setBudget(kind, 1000);
-    await operator.tickets.setPolicy({
-      ...{ name: kind, kinds: [kind], requesters: 'anybody', budget: kind, rule: 1 },
-      ...{ approvers: [{ id: approver.tickets.id ?? '' }], executors: [payer.tickets.id ?? ''] },
-    });
-    const paid: Payment[] = [];
-    const store = await fileStore(join(swarm.folder, kind));
-    const pay = withTicket(payer, { kind, store, cost: ({ amount }: Payment) => amount }, (payment) =>
-      paid.push(payment),
-    );
-    const payment = { invoice: 17, amount: 90 };
-    const ask = { kind, key: 'invoice-17', arguments: payment, costMax: 100 };
+  it.each(WAYS)(
+    'run an approved payment once, and expire without votes, with the client mode %s',
+    async (kind, options) => {
+      const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
+      const [agent, approver, payer] = [await clientOf(options()), await clientOf(), await clientOf()];
+      await operator.tickets.setBudget(kind, 1000);
+      await operator.tickets.setPolicy({
+        ...{ name: kind, kinds: [kind], requesters: 'anybody', budget: kind, rule: 1 },
+        ...{ approvers: [{ id: approver.tickets.id ?? '' }], executors: [payer.tickets.id ?? ''] },
+      });
+      const paid: Payment[] = [];
+      const store = await fileStore(join(swarm.folder, kind));
+      const pay = withTicket(payer, { kind, store, cost: ({ amount }: Payment) => amount }, (payment) =>
+        paid.push(payment),
+      );
+      const payment = { invoice: 17, amount: 90 };
+      const ask = { kind, key: 'invoice-17', arguments: payment, costMax: 100 };
 
-    const asked = await agent.tickets.request(ask);
-    await expect(pay(asked, payment)).rejects.toMatchObject({ code: 'WRONG_STATE' });
-    const granted = agent.tickets.wait(asked);
-    await approver.tickets.vote(asked, true, { reason: 'it is due' });
-    expect((await granted).state).toBe('granted');
-    await expect(pay(asked, { invoice: 18, amount: 90 })).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
-    expect(await pay(asked, payment)).toMatchObject({ result: 1, repeated: false });
-    expect(await pay(await agent.tickets.request(ask), payment)).toMatchObject({ result: 1, repeated: true });
-    expect(paid).toEqual([payment]);
-    expect(await agent.tickets.budgets()).toContainEqual(
-      expect.objectContaining({ name: kind, spent: 90, reserved: 0 }),
-    );
+      const asked = await agent.tickets.request(ask);
+      await expect(pay(asked, payment)).rejects.toMatchObject({ code: 'WRONG_STATE' });
+      const granted = agent.tickets.wait(asked);
+      await approver.tickets.vote(asked, true, { reason: 'it is due' });
+      expect((await granted).state).toBe('granted');
+      await expect(pay(asked, { invoice: 18, amount: 90 })).rejects.toMatchObject({ code: 'ARGUMENTS_DIFFER' });
+      expect(await pay(asked, payment)).toMatchObject({ result: 1, repeated: false });
+      expect(await pay(await agent.tickets.request(ask), payment)).toMatchObject({ result: 1, repeated: true });
+      expect(paid).toEqual([payment]);
+      expect(await agent.tickets.budgets()).toContainEqual(
+        expect.objectContaining({ name: kind, spent: 90, reserved: 0 }),
+      );
 
-    const receipt = await agent.tickets.receipt(asked.id);
-    const verify = (given: unknown) => verifyReceipt(given, swarm.genesis, verifierPrimitives('ed25519'));
-    expect(verify(receipt)).toMatchObject({ holds: true, ticket: { state: 'done', cost: 90 } });
-    expect(verify({ ...receipt, ticket: { ...receipt.ticket, cost: 91 } }).holds).toBe(false);
+      const receipt = await agent.tickets.receipt(asked.id);
+      const verify = (given: unknown) => verifyReceipt(given, swarm.genesis, verifierPrimitives('ed25519'));
+      expect(verify(receipt)).toMatchObject({ holds: true, ticket: { state: 'done', cost: 90 } });
+      expect(verify({ ...receipt, ticket: { ...receipt.ticket, cost: 91 } }).holds).toBe(false);
 
-    const unheard = await agent.tickets.request({ ...ask, key: 'invoice-18', lifeMs: 500 });
-    expect((await agent.tickets.wait(unheard.id)).state).toBe('lapsed');
-    expect((await agent.tickets.list({ kind })).tickets.map(({ state }) => state)).toEqual(['lapsed', 'done']);
-  });
+      const unheard = await agent.tickets.request({ ...ask, key: 'invoice-18', lifeMs: 500 });
+      expect((await agent.tickets.wait(unheard.id)).state).toBe('lapsed');
+      expect((await agent.tickets.list({ kind })).tickets.map(({ state }) => state)).toEqual(['lapsed', 'done']);
+    },
+  );
 
-  it.each(WAYS)('store arguments of 1 MiB, and refuse one more byte: %s', async (key, options) => {
+  it.each(WAYS)('store arguments of 1 MiB, and refuse one more byte, with the client mode %s', async (key, options) => {
     const operator = await clientOf({ keyFile: join(swarm.folder, 'operator.json') });
     const { tickets } = await clientOf(options());
     const kind = 'write';

@@ -39,7 +39,7 @@ describe('a swarm whose members are upgraded to a newer protocol one by one', ()
     return Math.min(...(body['node_statuses'] as { protocol: number }[]).map(({ protocol }) => protocol));
   };
 
-  it("keeps deciding with the old protocol while one member's upgrade is not announced", async () => {
+  it("keeps deciding with the old protocol while one member's upgrade is not yet recorded in the log", async () => {
     load = new DirectLoad(swarm.members, 2);
     const last = swarm.member(3);
     for (const member of swarm.members) {

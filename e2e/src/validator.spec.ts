@@ -136,7 +136,7 @@ async function endScene({ swarm, bus }: Scene): Promise<void> {
 
 const ENGINES = Object.keys(LIES) as EngineName[];
 
-describe.each(ENGINES)('the validator service during member crashes, with %s', (engine) => {
+describe.each(ENGINES)('the validator (an auditing service) during member crashes, with %s', (engine) => {
   let scene: Scene;
 
   beforeAll(async () => {
@@ -163,7 +163,7 @@ describe.each(ENGINES)('the validator service during member crashes, with %s', (
   });
 });
 
-describe.each(ENGINES)('the validator service with Byzantine members, with %s', (engine) => {
+describe.each(ENGINES)('the validator (an auditing service) with Byzantine members, with %s', (engine) => {
   let scene: Scene;
 
   beforeAll(async () => {

@@ -10,7 +10,7 @@ const commit = (letter: string, at = 9): Draft => ({
 });
 const changed = (bytes: Uint8Array, at: number): Uint8Array => bytes.with(at, (bytes[at] ?? 0) ^ 1);
 
-describe('message validation', () => {
+describe('verification of consensus messages by the validator (an auditing service)', () => {
   const swarm = new WatchedSwarm();
 
   it.each(['commit', 'pre-prepare', 'view-change', 'new-view', 'checkpoint', 'decided', 'status', 'fetch-observer'])(
@@ -38,7 +38,7 @@ describe('message validation', () => {
     expect(verdict).toMatchObject({ verdict: 'invalid', confidence: 1, details: { code } });
   });
 
-  it('reports no sender for an epoch change, whose signature is not checked', async () => {
+  it('reports no sender for an epoch-change message, whose signature is not checked', async () => {
     const verdict = await swarm.validator.checkMessage(changed(goldenMessage('epoch-change'), 70));
     expect(verdict).toMatchObject({
       verdict: 'valid',
@@ -81,7 +81,7 @@ describe('message validation', () => {
   });
 });
 
-describe('certificate validation', () => {
+describe('verification of certificates by the validator (an auditing service)', () => {
   const swarm = new WatchedSwarm();
   swarm.answers.set('cluster.epochs', goldenCertificate('epochs'));
   const check = (certificate: object, key?: unknown) => swarm.validator.checkCertificate(certificate, key);
@@ -90,22 +90,25 @@ describe('certificate validation', () => {
     ['decision-epoch-1', { epoch: 1, sequence: 33, committed_by: ['n0', 'n1', 'n2'], weight: 3, quorum_weight: 3 }],
     ['epochs', { epoch: 1, cluster_size: 4 }],
     ['swarm-key', { epoch: 1, claimed_by: ['n0', 'n1', 'n2'] }],
-  ])('accepts a valid %s certificate, using epochs fetched from members', async (name, details) => {
-    const certificate = goldenCertificate(name);
-    expect(await check(certificate)).toMatchObject({ verdict: 'valid', kind: certificate['format'], details });
-  });
+  ])(
+    'accepts the valid sample certificate "%s", using the membership history fetched from members',
+    async (name, details) => {
+      const certificate = goldenCertificate(name);
+      expect(await check(certificate)).toMatchObject({ verdict: 'valid', kind: certificate['format'], details });
+    },
+  );
 
   it('rejects a decision certificate with a changed sequence', async () => {
     const certificate = { ...goldenCertificate('decision-epoch-1'), sequence: 34 };
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 1 });
   });
 
-  it('rejects a certificate from an unknown epoch, with reduced confidence', async () => {
+  it('rejects a certificate from an unknown epoch, and reports a confidence below 1 for that verdict', async () => {
     const certificate = { ...goldenCertificate('decision-epoch-1'), epoch: 7 };
     expect(await check(certificate)).toMatchObject({ verdict: 'invalid', confidence: 0.9 });
   });
 
-  it('verifies a threshold signature only with a valid swarm key from the caller or the members', async () => {
+  it('verifies a threshold signature only with a valid group public key from the caller or the members', async () => {
     const compact = goldenCertificate('decision-compact');
     await expect(check(compact)).rejects.toMatchObject({ status: 503, code: 'SWARM_KEY_UNKNOWN' });
     expect(await check(compact, goldenCertificate('swarm-key'))).toMatchObject({ verdict: 'valid' });
@@ -126,7 +129,7 @@ describe('certificate validation', () => {
   });
 });
 
-describe('validation of bus traffic', () => {
+describe("the validator (an auditing service) that watches the members' messages", () => {
   const hear = (swarm: WatchedSwarm, ...messages: readonly Uint8Array[]): void => {
     for (const bytes of messages) swarm.deliver(`bft.${swarm.genesis.swarm}.consensus.n1.commit`, bytes);
   };
@@ -179,7 +182,7 @@ describe('validation of bus traffic', () => {
   });
 });
 
-describe('a validator that restarts while no member responds', () => {
+describe('a validator (auditing service) that restarts while no member responds', () => {
   it('restores its saved evidence once it has fetched the required epochs', async () => {
     const before = new WatchedSwarm();
     before.answers.set('cluster.epochs', goldenCertificate('epochs'));

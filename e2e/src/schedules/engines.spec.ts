@@ -7,8 +7,8 @@ function expectNoImpossibleFault(reports: readonly Report[]): void {
   expect(reports.flatMap(({ surprising }) => surprising)).toEqual([]);
 }
 
-describe('simulated schedules with plain proposals', () => {
-  it('violate no rule with PBFT, and cover every possible pair of fault and protocol step', async () => {
+describe('random fault simulations with plain proposals', () => {
+  it('violate no invariant with PBFT, and cover every possible pair of fault and protocol step', async () => {
     const missing = await search({ pbft: 4_000 }, [], SEED, (reports) => {
       expectNoImpossibleFault(reports);
       return reports[0]!.uncovered.filter((pair) => reports.every(({ uncovered }) => uncovered.includes(pair)));
@@ -16,7 +16,7 @@ describe('simulated schedules with plain proposals', () => {
     expect(missing).toEqual([]);
   });
 
-  it('violate no rule with HotStuff, and cover every fault and every protocol step', async () => {
+  it('violate no invariant with HotStuff, and cover every fault and every protocol step', async () => {
     const missing = await search({ hotstuff: 1_500 }, [], SEED, (reports) => {
       expectNoImpossibleFault(reports);
       return unusedFaultsAndSteps(reports);

@@ -7,8 +7,8 @@ const withBothEngines = (flags: readonly string[], pbft: number, hotstuff: numbe
     sweep('hotstuff', [...flags, '--jobs', '1'], pbft + 1, hotstuff),
   ]);
 
-describe('simulated schedules with fixed seeds, for both engines', () => {
-  it('violate no rule with plain proposals, and cover every fault and every protocol step', async () => {
+describe('fault simulations of PBFT and HotStuff with fixed seeds', () => {
+  it('violate no invariant with plain proposals, and cover every fault and every protocol step', async () => {
     for (const report of await withBothEngines([], 400, 200)) {
       expect([...unusedFaultsAndSteps([report]), ...report.surprising]).toEqual([]);
       expect(report.real_signatures).toBe(report.schedules / 200);
@@ -19,14 +19,14 @@ describe('simulated schedules with fixed seeds, for both engines', () => {
     }
   });
 
-  it('violate no rule with tickets and Byzantine members, and mostly execute a ticket', async () => {
+  it('violate no invariant with tickets and Byzantine members, and execute an approved action in most runs', async () => {
     for (const { mean, tickets, schedules } of await withBothEngines(['--tickets'], 25, 15)) {
       expect(mean['liars']).toBeGreaterThanOrEqual(1);
       expect(tickets?.['effect_applied']).toBeGreaterThan(schedules / 2);
     }
   });
 
-  it('violate no rule with all workloads together, and cover every interaction between them', async () => {
+  it('violate no invariant with all workloads together, and cover every interaction between them', async () => {
     expect(unreached(await withBothEngines(MIX, 25, 15), 'mixed')).toEqual([]);
   });
 });

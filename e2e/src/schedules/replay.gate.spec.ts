@@ -1,6 +1,6 @@
 import { simulate } from './simulate';
 
-describe('the trace of a simulated schedule', () => {
+describe('the event trace of a seeded fault simulation', () => {
   it('does not depend on the hash seed, compiler or heap size of Node.js', async () => {
     const args = ['--seed', 600, '--count', 15, '--jobs', 1];
     const reports = await Promise.all([

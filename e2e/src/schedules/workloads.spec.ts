@@ -10,8 +10,13 @@ const CASES = WORKLOADS.map(({ flag, field, writes }) => ({
   flags: writes ? [flag] : [flag, '--shared-state', '--tickets'],
 }));
 
-describe('simulated schedules of each workload, for both engines', () => {
-  it.each(CASES)('violate no rule, and reach every event of $field', async ({ field, flags }) => {
-    expect(await search({ pbft: 100, hotstuff: 100 }, flags, SEED, (reports) => unreached(reports, field))).toEqual([]);
-  });
+describe('random fault simulations of PBFT and HotStuff', () => {
+  it.each(CASES)(
+    'violate no invariant, and reach every coverage point of the $field workload',
+    async ({ field, flags }) => {
+      expect(await search({ pbft: 100, hotstuff: 100 }, flags, SEED, (reports) => unreached(reports, field))).toEqual(
+        [],
+      );
+    },
+  );
 });

@@ -8,7 +8,7 @@ function plan(seed: number, steps: number): Step[] {
   return Array.from({ length: steps }, () => iterator.next().value);
 }
 
-describe('chaosPlan', () => {
+describe('the generator of fault plans for chaos tests', () => {
   it('returns the same steps for the same seed, and different steps for another seed', () => {
     for (const seed of SEEDS) {
       expect(plan(seed, 40)).toEqual(plan(seed, 40));
@@ -16,7 +16,7 @@ describe('chaosPlan', () => {
     }
   });
 
-  it('includes every kind of fault in every round', () => {
+  it('includes every kind of fault in each cycle of the plan', () => {
     for (const seed of SEEDS) {
       for (const first of [0, ROUND, 2 * ROUND]) {
         const steps = plan(seed, first + ROUND).slice(first);
@@ -39,7 +39,7 @@ describe('chaosPlan', () => {
     }
   });
 
-  it('targets the leader and every member, and schedules long faults only after the first round', () => {
+  it('targets the leader and every member, and schedules long faults only after the first cycle of the plan', () => {
     const first = SEEDS.flatMap((seed) => plan(seed, ROUND));
     const targets = first.flatMap(({ faults }) => faults.map(({ target }) => target));
     expect(new Set(targets)).toEqual(new Set(['leader', 0, 1, 2, 3]));

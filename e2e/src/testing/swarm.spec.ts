@@ -8,7 +8,7 @@ it('freePort returns distinct ports to concurrent callers, even if the ports are
   expect(new Set(await Promise.all(Array.from({ length: 100 }, freePort))).size).toBe(100);
 });
 
-it('freePort skips a port that is in use when it starts over', async () => {
+it('freePort skips a port that is in use after it wraps around its port range', async () => {
   const taken = await freePort();
   const server = createServer();
   await once(server.listen(taken, '127.0.0.1'), 'listening');

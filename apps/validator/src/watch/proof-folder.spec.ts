@@ -5,7 +5,7 @@ import { type Digest } from '@concordat/protocol';
 import { ProofFolder } from './proof-folder';
 import { type KeptProof } from './proofs';
 
-describe('the evidence directory', () => {
+describe('the directory that stores proofs of Byzantine behaviour', () => {
   const root = mkdtempSync(join(tmpdir(), 'concordat-proofs-'));
   afterAll(() => rmSync(root, { recursive: true }));
   const proof = (digit: string): KeptProof =>

@@ -16,20 +16,24 @@ function outcomes(ledger: Ledger, ...batches: (ReturnType<typeof batchAt> | unde
   return batches.map((batch) => [...ledger.execute((ledger.executed + 1) as Sequence, batch).outcomes]);
 }
 
-describe('ledger execution', () => {
+describe('execution of ordered requests by the replicated state machine', () => {
   it.each([
-    ['a fresh request is decided', [batchAt(1000, ['A'])], [[0]]],
+    ['a request with an unused nonce is decided', [batchAt(1000, ['A'])], [[0]]],
     [
       'a reused nonce is a duplicate, even with different content',
       [batchAt(1000, ['A']), batchAt(1000, ['A', { text: 'other' }])],
       [[0], [1]],
     ],
     [
-      'only the new requests of a partly executed envelope are decided',
+      'only the new requests of a partly executed request bundle are decided',
       [batchAt(1000, ['A']), batchAt(1000, ['A', { count: 3 }])],
       [[0], [1, 0, 0]],
     ],
-    ['a request past its deadline in log time is expired', [batchAt(2000, ['A', { expiresAt: 1999 }])], [[2]]],
+    [
+      'a request whose deadline is before the timestamp of its batch is expired',
+      [batchAt(2000, ['A', { expiresAt: 1999 }])],
+      [[2]],
+    ],
     ['a request exactly at its deadline is decided', [batchAt(2000, ['A', { expiresAt: 2000 }])], [[0]]],
     [
       'the nonce of an expired request can be used again',
@@ -38,26 +42,26 @@ describe('ledger execution', () => {
     ],
     ['a deadline further ahead than allowed is refused', [batchAt(1000, ['A', { expiresAt: 61_001 }])], [[3]]],
     [
-      'a nonce below the window is refused',
+      'a nonce too far below the highest nonce of its client is refused',
       [batchAt(1000, ['A', { nonce: 100n }]), batchAt(1000, ['A', { nonce: 36n }])],
       [[0], [3]],
     ],
     [
-      'a nonce inside the window is decided out of order',
+      'a nonce slightly below the highest nonce of its client is decided out of order',
       [batchAt(1000, ['A', { nonce: 100n }]), batchAt(1000, ['A', { nonce: 37n }])],
       [[0], [0]],
     ],
     [
-      'a new client is refused when the client table is full',
+      'a new client is refused when the limit on tracked clients is reached',
       [batchAt(1000, ['A'], ['B'], ['C'], ['D'])],
       [[0, 0, 0, 3]],
     ],
-    ['the null batch has no outcomes', [undefined], [[]]],
+    ['a no-op batch produces no request results', [undefined], [[]]],
   ])('%s', (_, batches, expected) => {
     expect(outcomes(newLedger(), ...batches)).toEqual(expected);
   });
 
-  it('never moves log time backwards', () => {
+  it('never moves the agreed time of the log backwards', () => {
     const ledger = newLedger();
     outcomes(ledger, batchAt(5000, ['A']), batchAt(4000, ['B']));
     expect(ledger.logTime).toBe(5000);
@@ -69,7 +73,7 @@ describe('ledger execution', () => {
     );
   });
 
-  it('changes the head digest with the order, content and time of the batches', () => {
+  it('computes a different log hash if the order, content or time of the batches differs', () => {
     const heads = [
       [batchAt(1000, ['A']), batchAt(1000, ['B'])],
       [batchAt(1000, ['B']), batchAt(1000, ['A'])],
@@ -84,7 +88,7 @@ describe('ledger execution', () => {
   });
 });
 
-describe('ledger state', () => {
+describe('the state of the replicated state machine', () => {
   it('is identical after encoding and restoring', () => {
     const ledger = newLedger();
     outcomes(ledger, batchAt(1000, ['A', { nonce: 70n, count: 3 }], ['B']), batchAt(2000, ['A', { nonce: 10n }]));
@@ -100,7 +104,7 @@ describe('ledger state', () => {
     ]);
   });
 
-  it('encodes the client table independently of the order in which clients arrived', () => {
+  it('encodes the table of used nonces per client independently of the order in which clients arrived', () => {
     const one = newLedger();
     const two = newLedger();
     outcomes(one, batchAt(1000, ['A'], ['B']));
@@ -146,7 +150,7 @@ describe('ledger state', () => {
     ).toEqual([[2, 1]]);
   });
 
-  it('reports an envelope as executed only if all its requests are executed', () => {
+  it('reports a signed request bundle as executed only if all its requests are executed', () => {
     const ledger = newLedger();
     outcomes(ledger, batchAt(1000, ['A']));
     expect(isExecuted(ledger, envelopeOf('A'))).toBe(true);
@@ -155,7 +159,7 @@ describe('ledger state', () => {
   });
 });
 
-describe('batchOf test fixture', () => {
+describe('the test helper that builds a request batch from a name', () => {
   it('returns the same digest for the same name', () => {
     expect(batchOf('A').digest).toBe(batchOf('A').digest);
   });

@@ -14,7 +14,7 @@ function poolOf(...entries: readonly [string, Priority][]): Pool {
   return pool;
 }
 
-describe('the request pool', () => {
+describe('the mempool of envelopes (signed request bundles)', () => {
   it('selects envelopes by priority, but reserves part of each batch for the oldest', () => {
     const pool = poolOf(
       ['low1', 'low'],
@@ -29,7 +29,7 @@ describe('the request pool', () => {
     expect(pool.hasUnproposed).toBe(false);
   });
 
-  it("keeps migrated envelopes above a member's quota, and rejects new ones until there is room", () => {
+  it("keeps envelopes from the previous epoch even above a member's quota, and rejects new ones until there is room", () => {
     const pool = new Pool({ envelopesMax: 4, bytesMax: 1 << 20, members: 2 });
     const held = ['a', 'b', 'c'].map((id) => envelopeOf(id));
     for (const envelope of held) pool.takeOver(envelope, self);
@@ -47,7 +47,7 @@ describe('the request pool', () => {
     expect(pool.take(first, 4, 1 << 20).map(name)[0]).toBe('low');
   });
 
-  it('starves neither normal nor expedited envelopes when the other kind floods the pool', () => {
+  it('starves neither normal envelopes nor those prioritized for a waiting peer when the other kind floods the pool', () => {
     const pool = new Pool({ envelopesMax: 10_000, bytesMax: 1 << 24, members: 1 });
     const missed = (index: number): void => {
       const envelope = envelopeOf(`flood${String(index)}`, { count: 10 });
@@ -135,7 +135,7 @@ describe('the request pool', () => {
     expect(pool.size).toBe(2);
   });
 
-  it('makes only the envelopes proposed up to a given sequence available again', () => {
+  it('makes only the envelopes proposed up to a given sequence available for a new proposal', () => {
     const pool = poolOf(['A', 'normal'], ['B', 'normal'], ['C', 'normal']);
     for (const sequence of [1, 2, 3]) pool.take(sequence as Sequence, 1, 1 << 20);
     expect(pool.hasUnproposed).toBe(false);

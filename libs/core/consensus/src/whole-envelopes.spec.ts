@@ -31,7 +31,7 @@ function outcomesOf(envelopes: readonly Envelope[], ledger = testLedger(committe
   return [...ledger.execute(1 as Sequence, createBatch(portableHash, 1000 as Millis, envelopes)).outcomes];
 }
 
-it('executes ordinary requests without decoding them', () => {
+it('the state machine executes a bundle of ordinary requests without decoding them', () => {
   const envelope = envelopeWith({}, { category: 'configuration' });
   const decodeRequests = jest.spyOn(envelope, 'decodeRequests');
   const ledger = testLedger(committee);
@@ -41,7 +41,7 @@ it('executes ordinary requests without decoding them', () => {
   expect(decodeRequests).not.toHaveBeenCalled();
 });
 
-it('gives an expired, invalid or duplicate request its own outcome within an envelope', () => {
+it('the state machine gives an expired, invalid or duplicate request its own outcome within a signed request bundle', () => {
   const { decided, expired, refused, invalid, duplicate } = OUTCOMES;
   const around = (unusual: EnvelopeOptions): number[] => outcomesOf([envelopeWith({}, unusual, {})]);
   expect(around({ expiresAt: 999 })).toEqual([decided, expired, decided]);

@@ -254,19 +254,22 @@ describe('evidence of a NEW-VIEW that contradicts its VIEW-CHANGEs', () => {
   it.each([
     [1, 'a VIEW-CHANGE reports votes in an epoch without the fast path'],
     [2, 'convicts n1'],
-  ])('may contain last votes only in a protocol with the fast path: protocol %i', (protocol, verdict) => {
-    const own = new TestSwarm({ protocol });
-    const votes = [{ view: view(0), sequence: sequence(1), digest: digestOf('A') }];
-    const part = own.signMessage(1, { kind: 'viewChange', ...AT, stable: undefined, prepared: [], votes });
-    const entries = [{ sequence: sequence(1), digest: digestOf('B') }];
-    const viewChanges = [{ sender: part.sender, digest: part.digest }];
-    expect(judged(own, proof(own.signMessage(1, { kind: 'newView', ...AT, viewChanges, entries }), [part]))).toBe(
-      verdict,
-    );
-  });
+  ])(
+    "may include a VIEW-CHANGE that lists its sender's latest votes only from protocol version 2 on: version %i",
+    (protocol, verdict) => {
+      const own = new TestSwarm({ protocol });
+      const votes = [{ view: view(0), sequence: sequence(1), digest: digestOf('A') }];
+      const part = own.signMessage(1, { kind: 'viewChange', ...AT, stable: undefined, prepared: [], votes });
+      const entries = [{ sequence: sequence(1), digest: digestOf('B') }];
+      const viewChanges = [{ sender: part.sender, digest: part.digest }];
+      expect(judged(own, proof(own.signMessage(1, { kind: 'newView', ...AT, viewChanges, entries }), [part]))).toBe(
+        verdict,
+      );
+    },
+  );
 });
 
-it('rejects malformed evidence bytes', () => {
+it('the verifier of misbehaviour evidence rejects malformed bytes', () => {
   const swarm = new TestSwarm();
   expect(evaluateProof(swarm.basis, () => swarm.committee, Uint8Array.of(9))).toEqual({
     holds: false,
@@ -274,7 +277,7 @@ it('rejects malformed evidence bytes', () => {
   });
 });
 
-it('evidence can isolate a member only until the end of the next epoch, but stays verifiable', () => {
+it('evidence of misbehaviour can exclude a member from voting only until the end of the next epoch, but stays verifiable', () => {
   const swarm = new TestSwarm();
   const says = (letter: string): SignedStatement =>
     swarm.statement('commit', 2, { view: 1, sequence: 5, says: letter });

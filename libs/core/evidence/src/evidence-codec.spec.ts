@@ -110,7 +110,7 @@ function contradictionIn(inEpoch: number, at: number): Evidence {
 
 const read = (bytes: Uint8Array): Evidence => decodeEvidence(portableHash, new Reader(bytes), limitsOf);
 
-describe('evidence encoding', () => {
+describe('the encoding of evidence of Byzantine behaviour', () => {
   it.each([
     ['equivocation', equivocation],
     ['a contradictory NEW-VIEW', contradiction],
@@ -118,7 +118,7 @@ describe('evidence encoding', () => {
     expect(read(encodeEvidence(evidence))).toEqual(evidence);
   });
 
-  it('decodes evidence with the sequence window of the epoch that it belongs to', () => {
+  it('checks decoded sequence numbers against the valid range of the epoch that the evidence belongs to', () => {
     const later = contradictionIn(1, BASE + 1);
     expect(read(encodeEvidence(later))).toEqual(later);
     expect(() => read(encodeEvidence(contradictionIn(0, BASE + 1)))).toThrow(

@@ -46,7 +46,7 @@ describe.each([
   { name: 'small entries', seed: 1, prefix: 0, sizes: [0, 1, 100, 300] },
   { name: 'the longest keys', seed: 2, prefix: KEY_BYTES_MAX - 4, sizes: [0, 10] },
   { name: 'values larger than a page among small ones', seed: 3, prefix: 300, sizes: [0, 10, 100, 100, 3000, 9000] },
-])('a page tree with $name under random puts and deletes', ({ seed, prefix, sizes }) => {
+])('a Merkle B-tree with $name under random puts and deletes', ({ seed, prefix, sizes }) => {
   const draw = numbers(seed);
   const named = (n: number) => `${'k'.repeat(prefix)}${n}`;
   const rounds = [9, 9, 9, 9, 5, 5, 1, 1, 0, 0].map((putsOfTen) =>
@@ -113,7 +113,7 @@ describe.each([
   });
 });
 
-describe('PageTree', () => {
+describe('a Merkle B-tree stored in pages', () => {
   it('writes only the pages on the path to a changed key', () => {
     const tree = filled(5000);
     const first = tree.commit();
@@ -158,7 +158,7 @@ describe('PageTree', () => {
   });
 });
 
-describe('a Merkle proof for a key', () => {
+describe('a Merkle proof for a key, made of the pages (tree nodes) from root to leaf', () => {
   const tree = filled(5000, 2);
   const before = tree.commit();
   tree.put(keyOf(400), valueOf(7));
@@ -188,7 +188,7 @@ describe('a Merkle proof for a key', () => {
   });
 });
 
-describe('rebuilding a tree from fetched pages', () => {
+describe('rebuilding a Merkle tree from pages (tree nodes) fetched from a peer', () => {
   const tree = filled(5000);
   const before = tree.commit();
   tree.put(keyOf(400), valueOf(7));

@@ -28,12 +28,12 @@ describe('hexadecimal text', () => {
     );
   });
 
-  it.each(['0', '0g', 'g0', '0x', ' 00', '00\n', '000', 'é0', '００'])('rejects %j', (text) =>
+  it.each(['0', '0g', 'g0', '0x', ' 00', '00\n', '000', 'é0', '００'])('rejects the malformed input %j', (text) =>
     expect(() => fromHex(text)).toThrow(RangeError),
   );
 });
 
-it('encodes 10,000 bytes as hex and base64url exactly as Node.js does', () => {
+it('the byte encoders write 10,000 bytes as hex and base64url exactly as Node.js does', () => {
   const bytes = Uint8Array.from({ length: 10_000 }, (_, n) => (n * 31) >> 3);
   expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'));
   expect(toBase64Url(bytes)).toBe(Buffer.from(bytes).toString('base64url'));
@@ -90,7 +90,7 @@ describe('base64url text', () => {
   });
 
   it.each(['A', 'AAAAA', 'Zh', 'Zm9=', 'Zg==', 'Zm 9', 'Zm+v', 'Zm/v', 'AB', 'AAB', 'é', '😀', 'Zg\n'])(
-    'rejects %j',
+    'rejects the malformed or non-canonical input %j',
     (text) => expect(() => fromBase64Url(text)).toThrow(RangeError),
   );
 });
@@ -106,7 +106,9 @@ describe('ASCII text', () => {
     );
   });
 
-  it.each(['\u0080', 'ü', 'a😀'])('rejects %j', (text) => expect(() => asciiBytes(text)).toThrow(RangeError));
+  it.each(['\u0080', 'ü', 'a😀'])('rejects the non-ASCII input %j', (text) =>
+    expect(() => asciiBytes(text)).toThrow(RangeError),
+  );
 
   it('rejects every byte above 0x7f', () => {
     for (let byte = 0x80; byte <= 0xff; byte++) expect(() => asciiText(Uint8Array.of(0x61, byte))).toThrow(RangeError);
@@ -168,7 +170,7 @@ describe('UTF-8', () => {
     );
   });
 
-  it.each(['c080', 'e080af', 'eda080', 'f4908080', 'e282', 'ff'])('rejects the bytes %s', (hex) =>
+  it.each(['c080', 'e080af', 'eda080', 'f4908080', 'e282', 'ff'])('rejects the malformed byte sequence %s', (hex) =>
     expect(() => utf8Text(fromHex(hex))).toThrow('not UTF-8'),
   );
 

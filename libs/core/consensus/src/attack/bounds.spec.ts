@@ -61,8 +61,8 @@ const status = (executed: number) =>
     unheard: [],
   }) as const;
 
-describe('resource limits under attack', () => {
-  it('B1 sends a batch once when one FETCH requests it 64 times', () => {
+describe('the resource limits of a member under attack', () => {
+  it('sends a batch once when one FETCH requests it 64 times', () => {
     const member = new Driver(1);
     member.prePrepare('A');
     const effects = emitted(member, () =>
@@ -81,7 +81,7 @@ describe('resource limits under attack', () => {
     expect(effects.filter((effect) => effect.kind === 'send')).toHaveLength(1);
   });
 
-  it('B2 rate-limits responses to the FETCH requests of one member', () => {
+  it('rate-limits responses to the FETCH requests of one member', () => {
     const member = new Driver(1);
     member.prePrepare('A');
     const effects = emitted(member, () => {
@@ -101,7 +101,7 @@ describe('resource limits under attack', () => {
     expect(effects.filter((effect) => effect.kind === 'send').length).toBeLessThan(20);
   });
 
-  it('B7 rate-limits responses to repeated requests for the same VIEW-CHANGEs', () => {
+  it('rate-limits responses to repeated requests for the same VIEW-CHANGEs', () => {
     const member = new Driver(2);
     const prepared = Array.from({ length: 8 }, (_, i) => member.certificate('A', { sequence: i + 1 }));
     const asking = [1, 3].map((sender) => member.viewChange(sender, 1, prepared));
@@ -118,7 +118,7 @@ describe('resource limits under attack', () => {
     expect(sent.length).toBeLessThanOrEqual(4 * asking.length);
   });
 
-  it('B8 charges decisions sent to an observer to the limit that all observers share', () => {
+  it('counts decisions sent to a non-voting observer against the rate limit that all observers share', () => {
     const member = new Driver(1);
     member.prePrepare('A').prepare(2, 'A').prepare(3, 'A');
     for (const sender of [0, 2, 3]) member.commit(sender, 'A');
@@ -146,7 +146,7 @@ describe('resource limits under attack', () => {
     expect(effects).toEqual([{ kind: 'supply', to: 'lagging', from: 1, through: 1, isObserver: true }]);
   });
 
-  it('B9 does not treat a replayed STATUS as a sign that its sender is alive', () => {
+  it('does not treat a replayed heartbeat as a sign that its sender is alive', () => {
     const member = new Driver(1);
     const recorded = member.signAs(2, status(0));
     member.receive(recorded);
@@ -156,7 +156,7 @@ describe('resource limits under attack', () => {
     expect(member.replica.state().peers).toMatchObject([{ member: 2, receivedAt: member.now - 10_000 }]);
   });
 
-  it("B10 does not count replayed FETCH requests against their signer's rate limit", () => {
+  it("does not count replayed FETCH requests against their signer's rate limit", () => {
     const member = new Driver(1);
     member.prePrepare('A');
     const recorded = Array.from({ length: 20 }, () => member.signAs(2, fetch));
@@ -169,7 +169,7 @@ describe('resource limits under attack', () => {
     expect(effects.filter((effect) => effect.kind === 'send')).toHaveLength(1);
   });
 
-  it('B3 limits the proposals resent to a member that repeats the same STATUS', () => {
+  it('limits the proposals resent to a member that repeats the same heartbeat', () => {
     const member = new Driver(0, {
       committee: testCommittee(4, { checkpointInterval: 64, windowSize: 128 }),
       config: { pipelineDepth: 64, batchSize: 1 },
@@ -186,7 +186,7 @@ describe('resource limits under attack', () => {
     expect(proposals).toBeLessThanOrEqual(2 * 64); // the limit for one second; each resent batch can be half a megabyte
   });
 
-  it('B4 keeps a bounded number of slots during catch-up without CHECKPOINT messages', () => {
+  it('keeps a bounded number of slots during catch-up without CHECKPOINT messages', () => {
     const member = new Driver(3);
     for (let i = 1; i <= 400; i++) {
       const batch = createBatch(portableHash, 1000 as Millis, [envelopeOf(`c${String(i)}`)]);
@@ -202,7 +202,7 @@ describe('resource limits under attack', () => {
     expect(member.replica.state().slots).toBeLessThanOrEqual(4 * 8);
   });
 
-  it('B5 requests decisions from each peer that is ahead, even while a batch is missing', () => {
+  it('requests decisions from each peer that is ahead, even while a batch is missing', () => {
     const member = new Driver(0);
     const views = [1, 2, 3].map((sender) => member.viewChange(sender, 1, [member.certificate('A')]));
     member.receive(views[0]!).receive(views[1]!).receive(views[2]!);
@@ -240,12 +240,12 @@ describe('resource limits under attack', () => {
     ).length;
   }
 
-  it('B11 requests a state transfer if a live peer ignores fetches, but not while disconnected', () => {
+  it('requests a state transfer if a live peer ignores fetches, but not while disconnected', () => {
     expect(offersAsked(false)).toBe(0);
     expect(offersAsked(true)).toBeGreaterThan(0);
   });
 
-  it('B6 never proposes an envelope that is too large for other members to decode', () => {
+  it('never proposes a signed request bundle that is too large for other members to decode', () => {
     const committee = testCommittee(4, { batchRequestsMax: 4 });
     const member = new Driver(0, { committee });
     member.submit(envelopeOf('alice', { count: 5 })).drained();
@@ -266,7 +266,7 @@ describe('exactly-once execution under attack', () => {
     ...of.execute((of.executed + 1) as Sequence, createBatch(portableHash, time as Millis, [envelope])).outcomes,
   ];
 
-  it('E1 executes a request once even if it is signed again with a later deadline', () => {
+  it('executes a request once even if it is signed again with a later deadline', () => {
     const state = ledger();
     const first = envelopeOf('alice', { nonce: 5n, expiresAt: 60_000 });
     const retry = envelopeOf('alice', { nonce: 5n, expiresAt: 110_000 }); // same nonce, same value

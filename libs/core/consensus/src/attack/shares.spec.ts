@@ -10,7 +10,7 @@ import { LinearDriver } from '../testing/linear-driver';
  */
 const spoiled = (message: Signed): Signed => ({ ...message, share: new Uint8Array(96) }) as Signed;
 
-it('counts a resent COMMIT after its BLS share was corrupted in transit', () => {
+it('a member counts a resent COMMIT after the BLS signature share of the first copy was corrupted in transit', () => {
   const member = new Driver(3, { committee: aggregateCommittee() }).prePrepare('A').prepare(1, 'A').prepare(2, 'A');
   const [commit] = [1].map((sender) => {
     const { view, sequence, digest } = member.signed.find(({ kind }) => kind === 'commit')!;
@@ -21,7 +21,7 @@ it('counts a resent COMMIT after its BLS share was corrupted in transit', () => 
   expect(member.receive(commit!).takeEffects()).toEqual(['execute 1 A [0]']);
 });
 
-it('counts a resent HotStuff vote after its BLS share was corrupted in transit', () => {
+it('a member counts a resent HotStuff vote after the BLS signature share of the first copy was corrupted in transit', () => {
   // Votes of view 1 go to the leader of view 2.
   const leader = new LinearDriver(1, { committee: aggregateCommittee(4, { engine: 'hotstuff' }) });
   const [block] = leader.row(1);
@@ -32,7 +32,7 @@ it('counts a resent HotStuff vote after its BLS share was corrupted in transit',
   expect(leader.receive(vote).drained().takeEffects()).toContainEqual(expect.stringMatching(/^proposal 2\/2 /));
 });
 
-it('reports a double vote even if the first vote had an invalid BLS share', () => {
+it('a member reports a double vote even if the first vote had an invalid BLS share', () => {
   const leader = new LinearDriver(1, { committee: aggregateCommittee(4, { engine: 'hotstuff' }) });
   const [block] = leader.row(1);
   leader.propose(block!).takeEffects();
@@ -42,7 +42,7 @@ it('reports a double vote even if the first vote had an invalid BLS share', () =
   expect(leader.voteOf(2, leader.block('rival', 1)).takeEffects()).toEqual(['persist evidence', 'accuse 2']);
 });
 
-it('counts a resent CHECKPOINT after its BLS share was corrupted in transit', () => {
+it('a member counts a resent CHECKPOINT after the BLS signature share of the first copy was corrupted in transit', () => {
   const member = new Driver(3, { committee: aggregateCommittee(4, { checkpointInterval: 1, windowSize: 2 }) });
   member.prePrepare('A').prepare(1, 'A').prepare(2, 'A').commit(0, 'A').commit(1, 'A');
   const own = member.signed.find(({ kind }) => kind === 'checkpoint')!;

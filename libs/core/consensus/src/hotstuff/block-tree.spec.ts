@@ -27,7 +27,7 @@ describe('block digest', () => {
   });
 });
 
-describe('block tree', () => {
+describe('HotStuff block tree', () => {
   const [a, b] = rowOf(1, 2) as [Block, Block];
 
   it.each([
@@ -98,7 +98,7 @@ describe('HotStuff commit rule', () => {
   });
 });
 
-describe('block tree pruning', () => {
+describe('HotStuff block tree pruning', () => {
   const row = rowOf(1, 2, 3, 4) as [Block, Block, Block, Block];
   const rival = blockOn(row[0], 5);
   const upper = blockOn(rival, 6);
@@ -112,7 +112,7 @@ describe('block tree pruning', () => {
     expect(tree.add(rival)).toBe('below-committed');
   });
 
-  it('keeps only the retained blocks and their ancestors', () => {
+  it('keeps only the blocks that the caller lists, and their ancestors', () => {
     const tree = treeOf(...row, rival, upper);
     tree.retain([row[1].digest, rival.digest]);
     expect(tree.size).toBe(3);

@@ -354,7 +354,7 @@ describe('a restarted HotStuff member', () => {
     return member;
   };
 
-  describe.each([false, true])('vote log rotated: %s', (rotated) => {
+  describe.each([false, true])('write-ahead log rotated: %s', (rotated) => {
     it('resends its last vote, and does not vote for another block in that view', () => {
       const member = restarted(before((m) => m.row(1, 2), rotated));
       expect(member.takeEffects()).toEqual(['forward vote to 1']);
@@ -391,19 +391,22 @@ describe('a restarted HotStuff member', () => {
     expect(member.takeEffects()).toEqual(['persist proposal', expect.stringMatching(/^vote 2\/2 \w+ to 1$/)]);
   });
 
-  it.each([false, true])('still abstains after a torn write and a second restart (log rotated: %s)', (rotated) => {
-    const recovered = before((m) => m.row(1, 2), false);
-    const torn = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
-    torn.start();
-    const kept = rotated ? torn.replica.base().records : torn.records;
-    const abstained = kept.flatMap((record) => (record.kind === 'abstention' ? [record.through] : [])).at(-1);
-    const member = restarted({ ...recovered, abstained });
-    const row = member.row(1, 2, 3, 4, 5, 6, 7);
-    member.propose(...row.slice(2, 6));
-    expect(member.signed.filter(({ kind }) => kind === 'vote')).toEqual([]);
-    member.propose(row[6]!);
-    expect(member.signed.filter(({ kind }) => kind === 'vote').map(({ view }) => view)).toEqual([7]);
-  });
+  it.each([false, true])(
+    'still refuses to vote after a torn write and a second restart (log rotated: %s)',
+    (rotated) => {
+      const recovered = before((m) => m.row(1, 2), false);
+      const torn = new LinearDriver(3, { recovered: { ...recovered, tornTail: true } });
+      torn.start();
+      const kept = rotated ? torn.replica.base().records : torn.records;
+      const abstained = kept.flatMap((record) => (record.kind === 'abstention' ? [record.through] : [])).at(-1);
+      const member = restarted({ ...recovered, abstained });
+      const row = member.row(1, 2, 3, 4, 5, 6, 7);
+      member.propose(...row.slice(2, 6));
+      expect(member.signed.filter(({ kind }) => kind === 'vote')).toEqual([]);
+      member.propose(row[6]!);
+      expect(member.signed.filter(({ kind }) => kind === 'vote').map(({ view }) => view)).toEqual([7]);
+    },
+  );
 
   it('abstains in every view for which a torn write may have lost a vote', () => {
     const recovered = before((m) => m.row(1, 2), false);
@@ -433,7 +436,7 @@ describe('a restarted HotStuff member', () => {
       return member;
     };
 
-    it('persists a reservation of its current and next leader views when it proposes', () => {
+    it('records on disk, when it proposes, that it may have proposed in any view up to its next turn as leader', () => {
       const member = new LinearDriver(0);
       member.submit(envelopeOf('one')).drained();
       const reserved = member.records.flatMap((record) => (record.kind === 'reservation' ? record.through : []));
@@ -441,7 +444,7 @@ describe('a restarted HotStuff member', () => {
       expect(member.replica.base().records).toContainEqual({ kind: 'reservation', epoch: 0, through: 9 });
     });
 
-    it('times out at once, without proposing, in a view reserved before the restart', () => {
+    it('times out at once, without proposing, in a view in which it may have proposed before the restart', () => {
       const member = leader({ reserved: 9 as View });
       member.submit(envelopeOf('one')).drained();
       expect(member.takeEffects()).toEqual([

@@ -15,7 +15,7 @@ function after(
   return outcome;
 }
 
-describe('pacemaker views', () => {
+describe('the current view of the HotStuff pacemaker', () => {
   it('starts at view 1, advances with each certificate, and never goes back', () => {
     const pacemaker = createPacemaker();
     expect(pacemaker.view).toBe(1);
@@ -47,7 +47,7 @@ describe('pacemaker views', () => {
   });
 });
 
-describe('pacemaker timeouts', () => {
+describe('TIMEOUT counting in the HotStuff pacemaker', () => {
   it('requires a quorum of TIMEOUTs for the same view to end that view', () => {
     const pacemaker = createPacemaker();
     expect(after(pacemaker, [0, 1], [1, 1]).complete).toBeUndefined();
@@ -86,7 +86,7 @@ describe('pacemaker timeouts', () => {
   });
 });
 
-describe('joining the timeout of other members', () => {
+describe('a HotStuff member that times out a view because other members did', () => {
   it('requires TIMEOUTs from f + 1 members', () => {
     const pacemaker = createPacemaker();
     expect(after(pacemaker, [1, 9]).join).toBeUndefined();
@@ -107,7 +107,7 @@ describe('joining the timeout of other members', () => {
   });
 });
 
-describe('members in different views (scenario 17)', () => {
+describe('HotStuff members in different views', () => {
   /**
    * Simulates three honest members that start in different `views`. Each times out, and they repeatedly exchange their
    * TIMEOUTs. The Byzantine fourth member has sent each of them a TIMEOUT for the view in `lies`. If `carries` is true,

@@ -61,7 +61,7 @@ const told = (made: Certifier, shares: string): string => {
   return `${signers} spoiled ${spoiled.join('')}`;
 };
 
-it('builds a signature-list certificate from a quorum of votes, without BLS aggregation', () => {
+it('without BLS aggregation, a member builds a certificate that lists the signatures of a quorum', () => {
   const list = new Certifier(committee, undefined);
   expect(list.certify(votes('1111---'))).toEqual({ signatures: undefined, spoiled: [] });
   expect(list.certify(votes('0-11111')).signatures).toEqual(
@@ -70,7 +70,7 @@ it('builds a signature-list certificate from a quorum of votes, without BLS aggr
   expect(asked).toEqual([]);
 });
 
-it('throws if aggregate certificates are configured without an aggregation function', () =>
+it('the certificate builder throws if BLS aggregate certificates are configured without an aggregation function', () =>
   expect(() => new Certifier(summing, undefined)).toThrow('addShares must be provided'));
 
 describe('BLS share aggregation', () => {
@@ -95,7 +95,7 @@ describe('BLS share aggregation', () => {
     expect(asked).toEqual(['2', '012345']);
   });
 
-  it('verifies the shares of all previously invalid senders in one extra call', () => {
+  it('uses one extra verification for all shares from members that sent an invalid share before', () => {
     const made = certifier();
     told(made, '000000-');
     asked = [];

@@ -19,7 +19,7 @@ function ownContent(member: Driver): CheckpointContent {
 const checkpoint = (member: Driver, sender: number, content: CheckpointContent, sequence = 4): Driver =>
   member.from(sender, { kind: 'checkpoint', sequence: sequence as Sequence, content });
 
-describe('checkpoints', () => {
+describe('checkpointing at a member', () => {
   it('persists the state before sending CHECKPOINT at the checkpoint interval', () => {
     const member = new Driver(1);
     execute(member, 3);
@@ -28,7 +28,7 @@ describe('checkpoints', () => {
     expect(member.takeEffects().slice(-3)).toEqual(['execute 4 X4 [0]', 'persist state', 'checkpoint 4']);
   });
 
-  it('become stable and advance the window on a quorum of matching CHECKPOINTs', () => {
+  it('makes a checkpoint stable and advances the watermarks on a quorum of matching CHECKPOINTs', () => {
     const member = new Driver(1);
     execute(member, 4);
     const content = ownContent(member);

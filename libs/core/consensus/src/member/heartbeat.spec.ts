@@ -84,7 +84,7 @@ describe('heartbeats', () => {
     [2, [], [0, 200, 400, 500, 600]],
     [2, ['passed over'], [0, 200, 300, 400, 500, 600]],
   ])(
-    'in protocol %d, with 400 ms of decisions and pending requests %j, are sent at %j ms',
+    'in protocol version %d, when batches are decided for the first 400 ms and the requests %j stay pending, are sent at %j ms',
     (protocol, waiting, spoke) => {
       const beating = new Beating({ statusIntervalMs: 100 }, 1, testCommittee(4, { protocol }));
       for (const name of waiting) beating.member.submit(envelopeOf(name)).drained();
@@ -167,13 +167,13 @@ describe('heartbeats', () => {
     expect(spoke.length).toBe(before + 1);
   });
 
-  it('determine after how long a peer counts as silent', () => {
+  it('have a longest interval that determines the timeout after which a peer counts as unresponsive', () => {
     expect(heartbeatMaxMs(EDGE)).toBe(500);
     expect([silenceMaxMs(EDGE), silenceMaxMs({ statusIntervalMs: 100 })]).toEqual([5_000, 1_000]);
     expect(heartbeatMaxMs({ statusIntervalMs: 100, idleStatusIntervalMs: 50 })).toBe(100);
   });
 
-  it('from idle peers let a member start a view change, which it does not do when disconnected', () => {
+  it('must arrive from peers, even at the slow idle rate, for a member to start a view change on a timeout', () => {
     const config = { ...EDGE, phaseTimeoutMs: 2_000 };
     const { member } = new Beating(config).until(0);
     member.submit(envelopeOf('A'));
@@ -192,7 +192,7 @@ describe('heartbeats', () => {
     expect(alone.replica.state().promisedView).toBe(0);
   });
 
-  it('have no idle interval by default', () => {
+  it('do not slow down on an idle member by default', () => {
     expect(DEFAULT_REPLICA_CONFIG.idleStatusIntervalMs).toBeUndefined();
   });
 });

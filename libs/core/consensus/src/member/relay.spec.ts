@@ -18,7 +18,7 @@ const TO_LEADER = 'send requests to 0';
 const TO_ALL = 'broadcast requests';
 
 describe('a client request accepted by a member', () => {
-  it('is broadcast in protocol 1', () => {
+  it('is broadcast to all members in protocol version 1', () => {
     expect(relays(submit(member({ protocol: 1 }), 'A'))).toEqual([TO_ALL]);
   });
 
@@ -34,13 +34,13 @@ describe('a client request accepted by a member', () => {
   });
 
   it.each<[string, (m: Driver) => unknown, string[]]>([
-    ['is broadcast if the leader does not propose it within a status interval', (m) => tick(m, 100), [TO_ALL]],
+    ['is broadcast if the leader does not propose it within a heartbeat interval', (m) => tick(m, 100), [TO_ALL]],
     [
-      'is broadcast after exactly one status interval',
+      'is broadcast after exactly one heartbeat interval',
       (m) => after(tick(m, 30), 70).timer('relay'),
       ['start relay 70', TO_ALL],
     ],
-    ['is not broadcast before a status interval has passed', (m) => tick(m, 99), ['start relay 1']],
+    ['is not broadcast before a heartbeat interval has passed', (m) => tick(m, 99), ['start relay 1']],
     ['is broadcast only once', (m) => tick(tick(m, 100), 500), [TO_ALL]],
     ['is not broadcast after it is decided', (m) => tick(decide(m, 'A'), 500), []],
     ['is not broadcast after it is proposed', (m) => tick(m.prePrepare('A'), 500), []],
@@ -58,7 +58,7 @@ describe('a client request accepted by a member', () => {
     expect(relays(m)).toEqual(told);
   });
 
-  it('is broadcast after a quarter of the leader timeout, even with a long status interval', () => {
+  it('is broadcast after a quarter of the leader timeout, even with a long heartbeat interval', () => {
     const m = submit(member({ config: { statusIntervalMs: 5000 } }), 'A');
     expect(relays(after(m, 125).timer('relay'))).toEqual([TO_LEADER, 'start relay 125', TO_ALL]);
   });
@@ -77,10 +77,10 @@ describe('a client request accepted by a member', () => {
   });
 
   it.each<[string, (m: Driver) => Driver]>([
-    ['starts the progress timer when it is broadcast', (m) => tick(m, 100)],
-    ['starts the progress timer when it is proposed', (m) => m.prePrepare('A')],
+    ['starts the view-change timer when it is broadcast', (m) => tick(m, 100)],
+    ['starts the view-change timer when it is proposed', (m) => m.prePrepare('A')],
     [
-      'starts the progress timer when another member relays it',
+      'starts the view-change timer when another member relays it',
       (m) => m.from(2, { kind: 'requests', view: view(0), sequence: sequence(0), envelopes: [envelopeOf('A')] }),
     ],
   ])('%s', (_, happen) => {
@@ -89,16 +89,19 @@ describe('a client request accepted by a member', () => {
     expect(happen(m).takeEffects(['start '])).toContain('start progress 500');
   });
 
-  it('does not take over the progress timer from a request that was broadcast earlier', () => {
+  it('does not replace an earlier request as the one that the view-change timer waits for', () => {
     const m = tick(submit(member(), 'A').prePrepare('B'), 100);
     expect(m.replica.state().timer?.envelope).toBe(envelopeOf('B').id);
   });
 
-  it.each([1, 2])('starts the progress timer, with no relay, if proposed at once in protocol %d', (protocol) => {
-    const m = submit(member({ self: 0, protocol }), 'A');
-    expect(relays(tick(m, 100))).toEqual([]);
-    expect(m.replica.state().timer?.envelope).toBe(envelopeOf('A').id);
-  });
+  it.each([1, 2])(
+    'starts the view-change timer, and is not forwarded, if that member leads and proposes it at once, in protocol version %d',
+    (protocol) => {
+      const m = submit(member({ self: 0, protocol }), 'A');
+      expect(relays(tick(m, 100))).toEqual([]);
+      expect(m.replica.state().timer?.envelope).toBe(envelopeOf('A').id);
+    },
+  );
 
   it('is broadcast by a leader that cannot propose it yet', () => {
     const busy = (protocol: number) =>

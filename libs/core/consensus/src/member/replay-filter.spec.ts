@@ -63,9 +63,11 @@ const rows: { name: string; said: Said[]; comes: string[] }[] = [
   },
 ];
 
-it.each(rows)('$name', ({ said, comes }) => expect(heard(new ReplayFilter(1n), said)).toEqual(comes));
+it.each(rows)('the replay filter for peer messages $name', ({ said, comes }) =>
+  expect(heard(new ReplayFilter(1n), said)).toEqual(comes),
+);
 
-it('accepts exactly the unseen message numbers inside the replay window, in any order', () => {
+it('the replay filter accepts exactly the unseen message numbers inside the replay window, in any order', () => {
   const guard = new ReplayFilter(1n);
   const taken = new Set<bigint>();
   let highest = 0n;
@@ -80,14 +82,14 @@ it('accepts exactly the unseen message numbers inside the replay window, in any 
   }
 });
 
-it('tracks message numbers per sender, and issues ascending numbers itself', () => {
+it('the replay filter tracks message numbers per sender, and gives outgoing messages ascending numbers', () => {
   const guard = new ReplayFilter(41n);
   expect(heard(guard, [['status', 5]])).toEqual(['taken']);
   expect(heard(guard, [['status', 5]], BOB)).toEqual(['taken']);
   expect([guard.next(), guard.next()]).toEqual([41n, 42n]);
 });
 
-it('after a restart, rejects message numbers up to the highest one seen before', () => {
+it('after a restart, the replay filter rejects message numbers up to the highest one seen before', () => {
   const before = new ReplayFilter(1n);
   heard(before, [
     ['fetch', 20],

@@ -129,13 +129,13 @@ describe('equivocation check between a direct vote and a vote in a certificate',
   });
 });
 
-it('accuses every member that signed two conflicting certificates for one slot', () => {
+it('the equivocation check accuses every member that signed two conflicting certificates for one slot', () => {
   const member = new Listener().asks('A');
   member.receive(member.viewChange(2, 2, [member.certificate('B')]));
   expect(member.accused).toEqual(['accuse 0', 'accuse 1', 'accuse 2']);
 });
 
-it('keeps a bounded number of votes per member, and drops those up to the stable checkpoint', () => {
+it('the equivocation check keeps a bounded number of votes per member, and drops those up to the stable checkpoint', () => {
   const committee = testCommittee();
   const epochs = new Epochs(portableHash, committee.table);
   const pool = new Pool({ envelopesMax: 1, bytesMax: 1, members: 4 });

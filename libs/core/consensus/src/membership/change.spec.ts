@@ -45,7 +45,7 @@ const weighted = (n: number): EpochTable => tableOf(n, { weightedVoting: true })
 const joins = (...nodes: readonly string[]): Operation[] => nodes.map((node) => joinOf(1, node));
 const ONE = '1 1000000';
 
-describe('member table operations', () => {
+describe('membership operations', () => {
   it.each<[string, EpochTable, readonly Operation[], string]>([
     ['join appends the new member', four(), joins('a'), `f=1: n0 ${ONE}, n1 ${ONE}, n2 ${ONE}, n3 ${ONE}, a ${ONE}`],
     [
@@ -154,7 +154,7 @@ describe('member table operations', () => {
   });
 });
 
-describe('invalid member table operations', () => {
+describe('invalid membership operations', () => {
   /** A member table whose largest message is just below the broker's maximum payload. */
   const large = tableOf(10, { batchBytesMax: BROKER_PAYLOAD_BYTES - 1600 });
 

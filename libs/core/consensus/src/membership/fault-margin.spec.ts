@@ -15,7 +15,7 @@ const isolating = (table: EpochTable, ...isolated: readonly number[]): EpochTabl
   members: table.members.map((member, index) => ({ ...member, isolated: isolated.includes(index) })),
 });
 
-it('subtracts a member that is not voting from the number of tolerated failures', () => {
+it('the fault tolerance report subtracts a member that is not voting from the number of tolerated failures', () => {
   const idle = new Set(tableOf(1).members.map(({ nodeId }) => nodeId));
   expect([4, 7].map((n) => faultMargin(tableOf(n), idle).mayFail)).toEqual([0, 1]);
 });
@@ -51,11 +51,11 @@ it.each<[string, EpochTable, ReturnType<typeof faultMargin>]>([
     weightedTable([5, 5, 2, 2, 2, 2], { f: 1 }),
     { n: 6, f: 1, quorumWeight: 12, totalWeight: 18, heaviestF: 5, mayFail: 1 },
   ],
-])('computes the quorum and the tolerated failures for %s', (_, table, margin) =>
+])('the fault tolerance report gives the quorum and the tolerated failures for %s', (_, table, margin) =>
   expect(faultMargin(table)).toEqual(margin),
 );
 
-it('whatIf previews a membership change without modifying the member table', () => {
+it('a dry run of a membership change returns the result without modifying the membership', () => {
   const before = tableOf(4);
   const found = whatIf(before, joinOf(1, 'a', { signer: 'nobody' }));
   if (isRefusal(found)) throw new Error(found.refused);
@@ -69,6 +69,6 @@ it.each([
   [leaveOf(1, 'n1'), '3 members cannot tolerate f = 1: the operation must specify f, at most 0'],
   [isolateOf(1, 'x'), 'x is not a member'],
   [scoreOf(1, 'x', 1), 'x is not a member'],
-])('whatIf returns the reason why a membership change is invalid', (operation, reason) =>
+])('a dry run of an invalid membership change returns the reason for the rejection', (operation, reason) =>
   expect(whatIf(tableOf(4), operation)).toEqual({ refused: reason }),
 );

@@ -116,7 +116,7 @@ beforeAll(() => {
   execFileSync(process.execPath, [prettier, '--log-level', 'warn', '--write', FOLDER]);
 });
 
-it('the golden directory contains exactly the expected files', () =>
+it('the directory of golden membership requests contains exactly the expected files', () =>
   expect(readdirSync(FOLDER).sort()).toEqual(goldens.map(([file]) => file).sort()));
 
 it.each(goldens)('golden file %s matches the generated request', (file, golden) =>
@@ -133,7 +133,7 @@ it.each(goldens)('golden file %s has valid signatures', (file) => {
   }
 });
 
-it('executing the golden join and reputation requests produces the expected member table', () => {
+it('executing the golden join and reputation requests produces the expected membership configuration', () => {
   const membership = new Membership({
     hash: portableHash,
     swarmId: SWARM_ID,

@@ -167,7 +167,7 @@ it('two members reach the same membership results and state, even if one restart
   );
 });
 
-it('every pending member table is valid for the next epoch, with n >= 3f + 1 and at most f isolated', () => {
+it('after random membership operations, the configuration of the next epoch is valid, with n >= 3f + 1 and at most f members excluded from voting', () => {
   fc.assert(
     fc.property(schedule, ({ table, events }) => {
       let membership = membershipOf(table);

@@ -32,7 +32,7 @@ const namesOf = (table: EpochTable | undefined): string[] | undefined =>
   table?.members.map(({ nodeId, isolated }) => `${nodeId}${isolated ? '!' : ''}`);
 const UNAUTHORISED = 'approved neither by one operator nor by a quorum of the members';
 
-describe('authorization of membership changes', () => {
+describe('the check of who signed a membership change', () => {
   const weightedTable = tableOf(6, {
     weightedVoting: true,
     members: [5, 5, 2, 2, 2, 2].map((weight, index) => ({
@@ -92,7 +92,7 @@ describe('authorization of membership changes', () => {
     expect(verdictOf(membership.execute(1 as Sequence, value(approved)))).toBe('accepted');
   });
 
-  it('counts approvals by the current member table, not the pending one', () => {
+  it('counts approvals by the current membership, not by that of the next epoch', () => {
     const membership = membershipOf(tableOf(5));
     expect(verdictOf(run(membership, 1, leaveOf(1, 'n0')))).toBe('accepted');
     expect(verdictOf(run(membership, 2, joinOf(2, 'a')))).toBe('accepted');
@@ -161,7 +161,7 @@ describe('nonces of membership requests', () => {
   });
 });
 
-describe('new member keys', () => {
+describe('the signing keys of joining members and of key rotations', () => {
   const AT = JOIN_PROOF_AGE_MAX + 50;
   const stood = 'the key has been used by a member of this swarm before: generate a new key';
   const broken = 'the proof of possession is invalid';
@@ -188,7 +188,7 @@ describe('new member keys', () => {
     ['for another node (rejected)', { stable: AT, claim: { nodeId: 'b' as NodeId } }, broken],
     ['for another key (rejected)', { stable: AT, claim: { publicKey: keyOf('b') } }, broken],
     ['for another sequence (rejected)', { stable: AT, claim: { stableSequence: 60 as Sequence } }, broken],
-  ])('checks a proof of possession that is %s', (_, options, verdict) => {
+  ])('are checked with a proof of possession that is %s', (_, options, verdict) => {
     const joining = membershipOf(tableOf(4));
     expect(verdictOf(run(joining, AT, joinOf(1, 'a', options)))).toBe(verdict);
     const rotating = membershipOf(tableOf(4));
@@ -249,7 +249,7 @@ describe('new member keys', () => {
   });
 });
 
-describe('member isolation', () => {
+describe('exclusion of a Byzantine member from voting', () => {
   it('requires valid evidence against the named member', () => {
     const membership = membershipOf(tableOf(4));
     const other = isolateOf(1, 'n1', 'AAAA');
@@ -269,7 +269,7 @@ describe('member isolation', () => {
   });
 });
 
-describe('epoch boundary', () => {
+describe('the last sequence of an epoch, after which membership changes take effect', () => {
   // The checkpoint interval is 8 and the window size is 16.
   it.each([
     [1, 24],
@@ -278,23 +278,26 @@ describe('epoch boundary', () => {
     [16, 32],
     [1000, 1016],
     [1001, 1024],
-  ])('for a change at sequence %d is %d, the first checkpoint at least one window later', (sequence, boundary) => {
-    const membership = membershipOf(tableOf(4));
-    expect(membership.boundary).toBe(0);
-    expect(run(membership, sequence, leaveOf(1, 'n1', 0))).toEqual({
-      accepted: true,
-      kind: 'leave',
-      nodeId: 'n1',
-      reason: '',
-      refusal: undefined,
-      boundary,
-      epoch: 1,
-    });
-    expect(membership.boundary).toBe(boundary);
-    expect(membership.next).toMatchObject({ epoch: 1, baseSequence: boundary, f: 0 });
-  });
+  ])(
+    'for a change at sequence %d is %d, the first checkpoint at least one watermark window later',
+    (sequence, boundary) => {
+      const membership = membershipOf(tableOf(4));
+      expect(membership.boundary).toBe(0);
+      expect(run(membership, sequence, leaveOf(1, 'n1', 0))).toEqual({
+        accepted: true,
+        kind: 'leave',
+        nodeId: 'n1',
+        reason: '',
+        refusal: undefined,
+        boundary,
+        epoch: 1,
+      });
+      expect(membership.boundary).toBe(boundary);
+      expect(membership.next).toMatchObject({ epoch: 1, baseSequence: boundary, f: 0 });
+    },
+  );
 
-  it('is fixed by the first change, and later changes go into the same pending table', () => {
+  it('is fixed by the first change, and later changes take effect at the same point', () => {
     const membership = membershipOf(tableOf(4));
     run(membership, 3, joinOf(1, 'a'));
     expect(run(membership, 24, joinOf(2, 'b', { stable: 24 }))).toMatchObject({
@@ -343,7 +346,7 @@ describe('epoch boundary', () => {
 });
 
 describe('encoded membership state', () => {
-  it('changes with each used nonce, new key and pending table', () => {
+  it('changes with each used nonce, new key and scheduled membership change', () => {
     const membership = membershipOf(tableOf(4));
     const digests = new Set([writtenBy(membership).join()]);
     const steps: Operation[] = [releaseOf(1, 'n1'), joinOf(2, 'a'), leaveOf(3, 'a'), scoreOf(4, 'n1', 0)];

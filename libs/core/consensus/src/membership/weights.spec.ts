@@ -83,14 +83,14 @@ describe('voting weights from reputations', () => {
   });
 });
 
-describe('reputation', () => {
+describe("a member's reputation (a moving average of behaviour scores, stored in millionths)", () => {
   it.each([
     ['stays at 1 after a score of 1', 1_000_000, 1_000_000, 1_000_000],
     ['falls from 1 to 0.7 after a score of 0', 1_000_000, 0, 700_000],
     ['rises from 0 to 0.3 after a score of 1', 0, 1_000_000, 300_000],
-    ['is rounded down below a half', 1, 2, 1],
-    ['is rounded up at a half', 5, 0, 4],
-    ['is rounded up above a half', 8, 0, 6],
+    ['is rounded down if the remainder is below half a millionth', 1, 2, 1],
+    ['is rounded up if the remainder is half a millionth', 5, 0, 4],
+    ['is rounded up if the remainder is above half a millionth', 8, 0, 6],
     ['does not fall from one millionth to 0', 1, 0, 1],
   ])('%s', (_, old, score, after) => expect(reputationAfter(old, score)).toBe(after));
 

@@ -78,12 +78,12 @@ const ledgerOf = (...modules: Module[]): Ledger => testLedger(testCommittee(), m
 const execute = (ledger: Ledger, ...envelopes: Envelope[]): Execution =>
   ledger.execute((ledger.executed + 1) as Sequence, createBatch(portableHash, 1000 as Millis, envelopes));
 
-describe("a ledger's list of state machine modules", () => {
+describe('the list of state machine modules, each of which executes some request categories', () => {
   it.each<[string, Module[], string]>([
     ['two modules claim one category', [first, recorder('other', 'general')], 'first and other both claim'],
     ['a module claims the system category', [recorder('other', 'system' as 'general')], 'belongs to the engine'],
     ['two modules have the same name', [first, recorder('first')], 'must be unique: first, first'],
-    ['two modules use a page tree', [tree, first, paged('other')], 'these do: tree, other'],
+    ['two modules use the Merkle tree store', [tree, first, paged('other')], 'these do: tree, other'],
   ])('is rejected if %s', (_, modules, message) => expect(() => ledgerOf(...modules)).toThrow(message));
 
   it('throws when the state of an unlisted module is requested', () => {
@@ -92,7 +92,7 @@ describe("a ledger's list of state machine modules", () => {
 });
 
 describe('a state machine module', () => {
-  it('executes only the fresh and unexpired requests of its categories, and sees the end of every sequence', () => {
+  it('executes only the unexpired, non-duplicate requests of its categories, and is notified at the end of every batch', () => {
     const ledger = ledgerOf(first, second);
     const twice = envelopeOf('A', { count: 2 });
     execute(ledger, twice, twice, envelopeOf('B', { expiresAt: 999 }), envelopeOf('C', { category: 'model_update' }));
@@ -136,7 +136,7 @@ describe('a state machine module', () => {
   });
 });
 
-it('without a module for its category, a general request is decided and a reserved one is invalid', () => {
+it('if no state machine module handles its category, an ordinary request is decided, and a request of a system-reserved category is invalid', () => {
   const outcomeOf = (category: Category): number | undefined =>
     execute(ledgerOf(), envelopeOf('A', { category })).outcomes[0];
   const invalid = CATEGORIES.filter((category) => outcomeOf(category) === OUTCOMES.invalid);
@@ -144,7 +144,7 @@ it('without a module for its category, a general request is decided and a reserv
   expect(outcomeOf('general')).toBe(OUTCOMES.decided);
 });
 
-describe('the encoded state', () => {
+describe('the serialized state of a state machine that consists of modules', () => {
   /** Returns a ledger that has executed one request for each of the test modules. */
   function written(...modules: Module[]): Ledger {
     const ledger = ledgerOf(...modules);
@@ -160,7 +160,7 @@ describe('the encoded state', () => {
     expect([...written(second, first).encode().slice(-4)]).toEqual([1, 0x42, 1, 0x41]);
   });
 
-  it('includes and restores the page tree root of a module that is not first in the list', () => {
+  it('includes and restores the Merkle tree root of a module that is not first in the list', () => {
     expect(sharedRootOf(ledgerOf(first, tree).encode())).toBeUndefined();
     const ledger = written(first, tree);
     expect(sharedRootOf(ledger.encode())).toEqual({ pages: ledger.pages()?.digest, revision: 1 });
@@ -173,8 +173,8 @@ describe('the encoded state', () => {
   it.each<[string, Module[], Module[], RegExp]>([
     ['one more module', [first, second], [first], /2 unexpected bytes follow .* runs: first$/],
     ['one module fewer', [first], [first, second], /the module second cannot read its state: .* runs: first, second$/],
-    ['a module with pages', [tree], [], /no module uses pages.* runs: none$/],
-  ])('is rejected if it was written with %s, and the ledger stays as it was', (_, writers, readers, message) => {
+    ['an extra module that uses a Merkle tree', [tree], [], /no module uses pages.* runs: none$/],
+  ])('is rejected if it was written with %s, and the current state is unchanged', (_, writers, readers, message) => {
     const source = written(...writers);
     const ledger = ledgerOf(...readers);
     const before = ledger.encode();

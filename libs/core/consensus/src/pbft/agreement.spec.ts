@@ -192,7 +192,7 @@ describe('PBFT normal case', () => {
     expect(member.submit(envelopeOf('D')).drained().takeEffects()).toEqual(['broadcast requests']);
   });
 
-  it('reports the phase and the vote counts of a request envelope', () => {
+  it('reports the phase and the vote counts of a pending request bundle', () => {
     const member = new Driver(1);
     const envelope = envelopeOf('A');
     expect(member.replica.progressOf(envelope.id)).toBeUndefined();
@@ -211,7 +211,7 @@ describe('PBFT normal case', () => {
     });
   });
 
-  it('returns the same effects for the same events', () => {
+  it('is deterministic: the same input events produce the same outputs', () => {
     const run = (): unknown[] => {
       const member = new Driver(1);
       member.prePrepare('A').prepare(2, 'A').commit(2, 'A').commit(3, 'A').timer('status');

@@ -20,7 +20,7 @@ const VOTED = ['persist batch', 'prepare 0/1 A'];
 const COMMITTED = ['persist prepared', 'commit 0/1 A'];
 const EXECUTED = 'execute 1 A [0]';
 
-describe('PBFT fast path', () => {
+describe('the PBFT fast path (deciding without COMMITs when all members vote)', () => {
   it.each([
     { last: 'a vote for a new sequence', again: 2, told: [] },
     { last: 'a repeated vote', again: 1, told: ['persist prepared', 'commit 0/3 C'] },
@@ -77,20 +77,20 @@ describe('PBFT fast path', () => {
     expect(m.takeEffects()).toEqual([...VOTED, ...COMMITTED, 'reject redundant']);
   });
 
-  it('neither requires nor counts the vote of an isolated member', () => {
+  it('neither requires nor counts the vote of a member that is excluded as Byzantine', () => {
     const committee = isolating(testCommittee(6, { protocol: 2 }), 5);
     const m = member({ committee }).prePrepare('A').prepare(2, 'A').prepare(3, 'A').prepare(5, 'A');
     expect(m.takeEffects()).toEqual(VOTED);
     expect(m.prepare(4, 'A').takeEffects()).toEqual([EXECUTED]);
   });
 
-  it('lets an isolated member decide without voting', () => {
+  it('lets a member that is excluded from voting still learn the decision', () => {
     const m = member({ self: 4, committee: isolating(testCommittee(5, { protocol: 2 }), 4) });
     expect(m.prePrepare('A').prepare(1, 'A').prepare(2, 'A').prepare(3, 'A').takeEffects()).toEqual([EXECUTED]);
   });
 });
 
-describe('the fast-path wait for the last PREPAREs', () => {
+describe('the wait for PREPAREs from all members, which lets PBFT skip the COMMIT phase', () => {
   /**
    * Decides one sequence, with a voting round that takes `roundMs`. Returns the timer that the member started in order
    * to wait for the last PREPARE before sending its COMMIT, if any.
@@ -106,14 +106,14 @@ describe('the fast-path wait for the last PREPAREs', () => {
     return told.filter((text) => text.startsWith('start commit'));
   }
 
-  it('lasts one average voting round, and at most a quarter of the leader timeout', () => {
+  it('lasts the average time to collect a quorum of votes, and at most a quarter of the leader timeout', () => {
     expect(decide(member(), 1, 'comes')).toEqual(['start commit 2']);
     const m = member();
     expect([decide(m, 1, 'comes', 40), decide(m, 2, 'comes', 0)]).toEqual([['start commit 40'], ['start commit 35']]);
     expect(decide(member({ config: { phaseTimeoutMs: 40 } }), 1, 'comes', 30)).toEqual(['start commit 10']);
   });
 
-  it('is disabled after three timeouts in a row, and enabled again after 16 unanimous rounds', () => {
+  it('is disabled after three timeouts in a row, and enabled again after 16 sequences in which all members voted', () => {
     const m = member();
     const lasts = [
       'is missing',
@@ -133,7 +133,7 @@ describe('the fast-path wait for the last PREPAREs', () => {
   });
 });
 
-describe('view change with the fast path', () => {
+describe('a PBFT view change when batches can be decided by unanimous PREPAREs alone (fast path)', () => {
   const giveUp = (m: Driver, view: number): string[] => {
     m.takeEffects();
     for (const sender of [0, 1, 2, 3].filter((other) => other !== m.self).slice(0, 2))
@@ -146,10 +146,10 @@ describe('view change with the fast path', () => {
     expect(giveUp(m, 1)).toEqual(['viewChange 1 {} voted 0/1 A voted 0/3 null']);
   });
 
-  it('reports no votes in protocol 1', () =>
+  it('puts no past votes into VIEW-CHANGE in protocol version 1, which has no fast path', () =>
     expect(giveUp(member({ self: 3, committee: testCommittee() }).prePrepare('A'), 1)).toEqual(['viewChange 1 {}']));
 
-  it("reports the entries of the leader's own NEW-VIEW as votes before they are durable", () => {
+  it('makes a leader report the entries of its own NEW-VIEW as votes in its next VIEW-CHANGE, even before they are on disk', () => {
     const m = member().prePrepare('A');
     const voted = [m.slotOf('A')];
     const step = (sender: number, view: number) =>
@@ -236,6 +236,6 @@ describe("a member's own PREPARE in a certificate from a peer", () => {
 
   it('is accepted if the member has a record of that vote', () =>
     expect(shown(member().prePrepare('A'))).toBeUndefined());
-  it('is reported as a sign of outdated data if the member has no record of it', () =>
+  it('is reported as a sign of a restore from an old backup if the member has no record of that vote', () =>
     expect(shown(member())).toMatch(/an older copy/));
 });

@@ -148,7 +148,7 @@ describe('a restarted PBFT member', () => {
     });
   });
 
-  it('starts the progress timer for its undecided requests', () => {
+  it('starts the view-change timer for its undecided requests', () => {
     const member = new Durable(1);
     member.prePrepare('A').prepare(2, 'A');
     const again = member.restarted();
@@ -163,7 +163,7 @@ describe('a restarted PBFT member', () => {
     expect(again.prePrepare('B', { sequence: 2 }).takeEffects()).toEqual([]);
   });
 
-  it('skips the view that it had requested, after a torn write', () => {
+  it('after a torn write, moves past the view that it had requested before the crash', () => {
     const member = new Durable(1);
     member.submit(envelopeOf('A')).timer('progress');
     const again = member.restarted({ tornTail: true });

@@ -21,7 +21,7 @@ function waiting(self: number): Driver {
   return member;
 }
 
-describe('leaving a view', () => {
+describe('a PBFT member at the start of a view change', () => {
   it('asks for the next view when a known request is not executed in time', () => {
     const member = waiting(1);
     expect(member.timer('progress').takeEffects()).toEqual(['leave view 0: timeout', 'viewChange 1 {}']);
@@ -112,7 +112,7 @@ describe('leaving a view', () => {
   });
 });
 
-describe('starting a view', () => {
+describe('a PBFT member that enters a new view', () => {
   it('builds NEW-VIEW as leader from a quorum of VIEW-CHANGEs, its own among them', () => {
     const leader = waiting(1);
     leader.receive(leader.viewChange(2, 1)).receive(leader.viewChange(3, 1));
@@ -288,7 +288,7 @@ describe('starting a view', () => {
   });
 });
 
-describe('planNewView', () => {
+describe('the computation of PBFT NEW-VIEW entries from VIEW-CHANGEs', () => {
   const plan0 = (viewChanges: readonly ViewChange[]): NewViewPlan => planNewView(viewChanges, testCommittee());
   const member = new Driver(0, { committee: testCommittee(4) });
   const viewChange = (sender: number, prepared: Parameters<Driver['viewChange']>[2], stable?: number): ViewChange => ({
@@ -334,7 +334,7 @@ describe('planNewView', () => {
     expect(plan0([...changes].reverse())).toEqual(plan0(changes));
   });
 
-  it('returns a plan that does not match missing or reordered entries', () => {
+  it('detects a NEW-VIEW whose entries are missing or reordered', () => {
     const plan = plan0([viewChange(0, [member.certificate('A'), member.certificate('B', { sequence: 2 })])]);
     const entries = plan.entries.map((entry) => ({ ...entry, signature: portableHash(new Uint8Array(0)) }));
     expect(followsPlan(entries, plan)).toBe(true);
@@ -348,7 +348,7 @@ describe('planNewView', () => {
   });
 });
 
-it('a new leader requests a missing batch from f + 1 members, not counting isolated members', () => {
+it('a new leader requests a missing batch from f + 1 members, not counting members excluded as Byzantine', () => {
   const { table } = testCommittee(7, { f: 1, protocol: 2 });
   const members = table.members.map((member, index) => ({ ...member, isolated: index === 0 }));
   const leader = new Driver(2, { committee: new Committee({ ...table, epoch: 1 as Epoch, members }, portableHash) });

@@ -36,7 +36,7 @@ class NewViewScene {
   }
 }
 
-describe('NEW-VIEW monitoring', () => {
+describe('a passive monitor that checks PBFT NEW-VIEW messages', () => {
   const PROOF = ['proof 1 contradictory-new-view'];
   const rows = [
     { name: 'accepts a NEW-VIEW with the prepared batch', entries: ['A'], found: [] },

@@ -119,7 +119,7 @@ const decision = (swarm: ObservedSwarm, sequence: number): SignedStatement[] => 
   ...[0, 1, 2, 3].map((member) => swarm.statement('commit', member, { sequence })),
 ];
 
-describe('monitoring of a healthy swarm', () => {
+describe('an equivocation monitor that watches a healthy swarm', () => {
   it('reports nothing and verifies few signatures with PBFT', () => {
     const swarm = new ObservedSwarm();
     for (let sequence = 1; sequence <= 1_000; sequence++)
@@ -146,7 +146,7 @@ describe('monitoring of a healthy swarm', () => {
   });
 });
 
-describe('anomaly detection', () => {
+describe('anomaly detection in consensus messages', () => {
   function working(engine: EngineName = 'pbft'): ObservedSwarm {
     const swarm = new ObservedSwarm({ engine });
     for (let at = 1; at <= 100; at++) swarm.observe(...(engine === 'pbft' ? decision(swarm, at) : []));

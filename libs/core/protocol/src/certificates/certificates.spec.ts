@@ -63,7 +63,7 @@ const inEpoch =
 
 const unsigned = (member: number, what: string): string => `${what}: signature of member ${String(member)} is invalid`;
 
-describe('commit certificates (scenario 9)', () => {
+describe('PBFT commit certificates', () => {
   const good = swarm.commitCertificate(slot, [0, 2, 3]);
   const listed = listedSignatures(good.signatures);
   const signed = (signatures: CommitCertificate['signatures']): CommitCertificate => ({ ...good, signatures });
@@ -138,7 +138,7 @@ describe('commit certificates (scenario 9)', () => {
   });
 });
 
-describe('prepared certificates (scenario 9)', () => {
+describe('PBFT prepared certificates', () => {
   const good = swarm.preparedCertificate(slot, [0, 3]);
   const what = 'prepared certificate';
   const leaderless = "prepared certificate: the leader's signature is invalid";
@@ -147,8 +147,9 @@ describe('prepared certificates (scenario 9)', () => {
   const led = (leaderSignature: Uint8Array): PreparedCertificate => ({ ...good, leaderSignature });
   const proposal = swarm.statement('prePrepare', LEADER, slot);
 
-  it.each([[[0, 2]], [[0, 3]], [[2, 3]], [[0, 2, 3]]])('are valid when signed by the leader and %s', (senders) =>
-    expect(prepared(swarm.preparedCertificate(slot, senders))).toBeUndefined(),
+  it.each([[[0, 2]], [[0, 3]], [[2, 3]], [[0, 2, 3]]])(
+    'are valid when signed by the leader and the members %s',
+    (senders) => expect(prepared(swarm.preparedCertificate(slot, senders))).toBeUndefined(),
   );
 
   const rows: [what: string, certificate: PreparedCertificate, reason: string][] = [
@@ -195,7 +196,7 @@ describe('prepared certificates (scenario 9)', () => {
   });
 });
 
-describe('checkpoint certificates (scenario 9)', () => {
+describe('checkpoint certificates', () => {
   const content = someContent('state');
   const good = swarm.checkpointCertificate(16, content, [0, 2, 3]);
   const listed = listedSignatures(good.signatures);
@@ -357,7 +358,7 @@ describe('certificate verification cost', () => {
   });
 });
 
-it('rejects a commit certificate with one bit flipped in any signature', () => {
+it('a commit certificate is rejected if one bit is flipped in any signature', () => {
   const certificate = swarm.commitCertificate(slot, [0, 2, 3]);
   const listed = listedSignatures(certificate.signatures);
   fc.assert(

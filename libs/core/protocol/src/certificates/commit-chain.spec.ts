@@ -207,7 +207,7 @@ describe('HotStuff commit certificates', () => {
     expect(check(certificate)).toMatchObject({ code: 'bad_certificate', reason: expected }),
   );
 
-  it('do not count an isolated signer towards the quorum', () => {
+  it('do not count a signer that is excluded as Byzantine towards the quorum', () => {
     const by = createSwarm({ engine: 'hotstuff', isolated: [3] });
     expect(reason(forge({ by }), by)).toBe(
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
@@ -223,7 +223,7 @@ describe('HotStuff commit certificates', () => {
     );
   });
 
-  it('must have a block chain, while PBFT certificates must not', () => {
+  it('must include a chain of block headers, while PBFT certificates must not', () => {
     expect(reason(good, plain)).toBe(`${what}: a PBFT certificate must not have a chain`);
     const committed = plain.commitCertificate({ view: 5, sequence: 9, digest: batch }, [0, 1, 3]);
     expect(reason(committed, plain)).toBeUndefined();

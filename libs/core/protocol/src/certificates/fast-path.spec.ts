@@ -22,11 +22,11 @@ function unanimous(swarm: TestSwarm, senders: readonly number[]): CommitCertific
 const faultOf = (swarm: TestSwarm, certificate: CommitCertificate): string | undefined =>
   checkCommitCertificate(swarm.committee, portableHash, certificate, swarm.context)?.reason;
 
-describe('a fast-path certificate', () => {
+describe('a PBFT fast-path certificate (unanimous votes instead of a COMMIT phase)', () => {
   const whole = unanimous(fast, [0, 1, 2, 3]);
   const { unanimous: _, ...unmarked } = whole;
 
-  it('is valid only with the votes of all members that are not isolated', () => {
+  it('is valid only with the votes of all members that are not excluded as Byzantine', () => {
     const six = createSwarm({ n: 6, isolated: [4], table: { protocol: 2 } });
     expect([faultOf(fast, whole), faultOf(six, unanimous(six, [0, 1, 2, 3, 5]))]).toEqual([undefined, undefined]);
     expect(faultOf(six, unanimous(six, [0, 1, 2, 3, 4]))).toMatch(/member 5 has not signed/);
@@ -67,7 +67,7 @@ describe('a fast-path certificate', () => {
   });
 });
 
-describe('the last votes in a VIEW-CHANGE', () => {
+describe("the sender's latest votes per sequence, listed in a PBFT VIEW-CHANGE", () => {
   const limits = wireLimits(fast.committee.table);
   const vote = (at: number, inView = 5): LastVote => ({ ...slot, view: view(inView), sequence: sequence(at) });
   const asking = (votes: readonly LastVote[], swarm = fast, prepared = []): Signed =>
@@ -94,7 +94,7 @@ describe('the last votes in a VIEW-CHANGE', () => {
 
   it.each([
     ['two are for the same sequence', encodeMessage(asking([vote(1), vote(1, 4)])), /not in ascending order/],
-    ['one is beyond the window', encodeMessage(asking([vote(17)])), /not in ascending order within the window/],
+    ['one is above the high watermark', encodeMessage(asking([vote(17)])), /not in ascending order within the window/],
     ['one is for the requested view', encodeMessage(asking([vote(1, 6)])), /only earlier views are allowed/],
     ['encoded as an empty list', Uint8Array.of(...encodeMessage(asking([])), 0, 0, 0, 0), /must be omitted/],
   ])('are rejected if %s', (_name, bytes, reason) =>
@@ -107,7 +107,7 @@ describe('the last votes in a VIEW-CHANGE', () => {
     expect(checkContent(older.context, asking([vote(1)], older))?.reason).toMatch(/without the fast path/);
   });
 
-  it('fit within the message size limit, together with a full window of certificates', () => {
+  it('fit within the message size limit, together with the maximum number of prepared certificates', () => {
     const swarm = createSwarm({ n: 40, table: { protocol: 2, batchBytesMax: 4096, windowSize: 256 } });
     const places = Array.from({ length: 256 }, (_, index) => index + 1);
     const { signatures, leaderSignature } = swarm.preparedCertificate(

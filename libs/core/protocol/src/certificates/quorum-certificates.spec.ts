@@ -43,7 +43,7 @@ const certificate = (
   signatures,
 });
 
-describe('quorum certificates', () => {
+describe('HotStuff quorum certificates', () => {
   const what = 'quorum certificate';
   const check = (signatures: QuorumCertificate['signatures'], slot: Slot = block, by: TestSwarm = swarm) =>
     checkQuorumCertificate(by.committee, certificate(slot, signatures), by.context);
@@ -94,7 +94,7 @@ describe('quorum certificates', () => {
     expect(check(signatures)).toMatchObject({ code: 'bad_certificate', reason: expected }),
   );
 
-  it('allow an isolated signer, but do not count it towards the quorum', () => {
+  it('allow a signer that is excluded as Byzantine, but do not count it towards the quorum', () => {
     const by = new Forger(isolating);
     expect(reason(by.votes([0, 1, 3], block), block, isolating)).toBe(
       `${what}: the signers have a total weight of 2, which is below the quorum of 3`,
@@ -112,7 +112,7 @@ describe('quorum certificates', () => {
   });
 });
 
-describe('timeout certificates', () => {
+describe('HotStuff timeout certificates', () => {
   const what = 'timeout certificate';
   const highest = { view: 5, digest: block.digest };
   const older = { view: 3, digest: someDigest('older') };
@@ -179,7 +179,7 @@ describe('timeout certificates', () => {
     expect(check(timeouts)).toMatchObject({ code: 'bad_certificate', reason: expected }),
   );
 
-  it('allow an isolated signer, but do not count it towards the quorum', () => {
+  it('allow a signer that is excluded as Byzantine, but do not count it towards the quorum', () => {
     const by = new Forger(isolating);
     const given = (senders: readonly number[]) => senders.map((sender) => by.timeout(sender, highest, { view: 7 }));
     expect(check(given([0, 1, 3]), isolating)?.reason).toBe(
@@ -410,7 +410,7 @@ describe('HotStuff proposals', () => {
   });
 });
 
-describe('TIMEOUT messages', () => {
+describe('HotStuff TIMEOUT messages', () => {
   const check = (change: Partial<Timeout>) =>
     checkTimeout(
       swarm.committee,

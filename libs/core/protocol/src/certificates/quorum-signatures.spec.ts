@@ -86,7 +86,7 @@ describe('a certificate with a BLS aggregate signature', () => {
   it('is rejected by a swarm that uses signature lists', () =>
     expect(verdict(good, createSwarm())).toBe(`${what}: the signatures must have the form 'signature-list'`));
 
-  it('does not count an isolated signer towards the quorum', () => {
+  it('does not count a signer that is excluded as Byzantine towards the quorum', () => {
     const isolating = aggregated({ isolated: [2] });
     const certificate = isolating.commitCertificate(slot, [0, 2, 3]);
     expect(verdict(certificate, isolating)).toBe(

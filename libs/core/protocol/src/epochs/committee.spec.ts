@@ -16,7 +16,7 @@ const withMembers = (change: (index: number) => object): Committee =>
     portableHash,
   );
 
-describe('an isolated member', () => {
+describe('a member that is isolated (excluded as proven Byzantine)', () => {
   const committee = withMembers((index) => ({ isolated: index === 1 }));
 
   it('has no voting weight, and does not lower the quorum', () => {
@@ -46,7 +46,7 @@ describe('leader rotation', () => {
     return Array.from({ length: count }, (_, at) => committee.leaderOf(view(at)));
   };
 
-  it('gives each HotStuff leader two consecutive views, and skips isolated members', () => {
+  it('gives each HotStuff leader two consecutive views, and skips members excluded as Byzantine', () => {
     expect(leadersOf({}, 10)).toEqual([0, 0, 1, 1, 2, 2, 3, 3, 0, 0]);
     expect(leadersOf({ isolated: [1] }, 8)).toEqual([0, 0, 2, 2, 3, 3, 0, 0]);
   });
@@ -93,7 +93,7 @@ describe('a certificate', () => {
   });
 });
 
-describe('decodeEpochTable', () => {
+describe("decoding of an epoch's membership table", () => {
   const full = {
     ...table,
     members: table.members.map((member) => ({ ...member, capabilities: ['gpu', 'edge'] })),

@@ -54,7 +54,7 @@ function stuck(member: Driver, sender: number, standing: Standing): void {
   member.from(sender, status(standing));
 }
 
-describe("response to a peer's STATUS message", () => {
+describe("a member's response to a peer's STATUS (a heartbeat that reports progress)", () => {
   it("resends the leader's proposal and vote for a slot that the peer has not decided", () => {
     const leader = new Driver(0);
     leader.submit(envelopeOf('A')).drained();

@@ -11,11 +11,11 @@ function requestsFor(chunks: number, faults: number): PartRequests {
 }
 
 describe('state transfer requests', () => {
-  it('go to f + 1 suppliers at a time, so that at least one is honest', () => {
+  it('go to f + 1 peers at a time, so that at least one is honest', () => {
     expect([...requestsFor(100, 5).assign(nodes(15), 0).keys()]).toEqual(nodes(6));
   });
 
-  it('reach an honest supplier after two ticks per stalling Byzantine supplier', () => {
+  it('reach an honest peer after a delay of two timer ticks for each Byzantine peer that stalls', () => {
     const requests = requestsFor(1, 3);
     const askedAt = new Map<NodeId, number>();
     for (let tick = 0; tick <= 6; tick++) {
@@ -26,7 +26,7 @@ describe('state transfer requests', () => {
     expect(Object.fromEntries(askedAt)).toEqual({ n0: 0, n1: 2, n2: 4, n3: 6 });
   });
 
-  it('are retried with exponential backoff while a supplier does not respond', () => {
+  it('are retried with exponential backoff while a peer does not respond', () => {
     const requests = requestsFor(1, 1);
     const askedAt: number[] = [];
     for (let tick = 0; tick < 100; tick++) {

@@ -74,7 +74,7 @@ class Server {
   }
 }
 
-describe('state transfer supplier', () => {
+describe('a member that serves state snapshots to lagging peers', () => {
   it('offers its newest stable state only if that is at or above the requested sequence', () => {
     const server = new Server().pass(4).pass(8);
     expect(server.ask(1)).toEqual(['snapshot 8']);
@@ -129,7 +129,7 @@ describe('state transfer supplier', () => {
     ]);
   });
 
-  it('keeps only as many states without a stable checkpoint as fit in one window', () => {
+  it('keeps only as many snapshots of not yet stable checkpoints as fit between the low and high watermarks', () => {
     const server = new Server();
     for (const sequence of [4, 8, 12])
       server.snapshots.keep(sequence as Sequence, { tree: treeOf(sequence), pages: undefined });

@@ -45,7 +45,7 @@ function supply(parts: StateParts, most = Infinity): number[] {
 
 const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
 
-describe('an incoming state transfer', () => {
+describe('an incoming state transfer, made of snapshot chunks and pages (Merkle tree nodes)', () => {
   it('fetches the chunks first, then each Merkle tree page once', () => {
     const parts = begun();
     const counts = supply(parts);
@@ -93,7 +93,7 @@ describe('an incoming state transfer', () => {
     expect(plain.take(root!)).toBeUndefined();
   });
 
-  it('receives nothing for a page that the supplier does not have', () => {
+  it('receives nothing for a page that the sending peer does not have', () => {
     expect([packed(version, [version.nodes.length]), [...packPages(undefined, [0])]]).toEqual([[], []]);
   });
 });
