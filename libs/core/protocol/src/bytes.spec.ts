@@ -12,7 +12,7 @@ import {
   utf8Text,
 } from './bytes';
 
-fc.configureGlobal({ seed: 1, numRuns: 300 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
 const anyBytes = fc.uint8Array({ maxLength: 70 });
 const plain = (bytes: Uint8Array): number[] => Array.from(bytes);

@@ -13,7 +13,7 @@ import {
 } from './hash';
 import { digest } from './ids';
 
-fc.configureGlobal({ seed: 3, numRuns: 200 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 200 });
 
 const PURPOSES: readonly HashPurpose[] = [
   'epoch-table',

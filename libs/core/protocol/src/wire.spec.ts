@@ -3,7 +3,7 @@ import { digest, type Digest } from './ids';
 import { someDigest } from './testing/swarm';
 import { LayoutError, Reader, Writer } from './wire';
 
-fc.configureGlobal({ seed: 2, numRuns: 300 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
 const U64_MAX = 0xffff_ffff_ffff_ffffn;
 

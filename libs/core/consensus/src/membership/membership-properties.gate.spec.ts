@@ -20,7 +20,7 @@ import {
 import { membershipOf, restored, tableOf, writtenBy } from '../testing/membership';
 import type { ChangeResult, Membership } from './membership';
 
-fc.configureGlobal({ seed: 41, numRuns: 100 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 100 });
 
 /** A requested change, before its epoch and sequence are known. */
 interface Wish {

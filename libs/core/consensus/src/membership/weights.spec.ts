@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { faultsTolerated, faultyWeightMax, quorumByWeight, REPUTATION_ONE } from '@concordat/protocol';
 import { millionths, reputationAfter, weightsByReputation } from './weights';
 
-fc.configureGlobal({ seed: 21, numRuns: 500 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 500 });
 
 describe('voting weights from reputations', () => {
   it.each([

@@ -16,7 +16,7 @@ import { createSwarm, someContent, someDigest, toyKeys, type TestSwarm } from '.
 import { statementBytes } from '../messages/statement';
 import { Writer } from '../wire';
 
-fc.configureGlobal({ seed: 12, numRuns: 200 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 200 });
 
 const swarm = createSwarm();
 const digest = someDigest('batch');

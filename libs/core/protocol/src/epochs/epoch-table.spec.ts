@@ -17,7 +17,7 @@ import { memberIndex, nodeId, sequence, view, type Epoch, type MemberIndex, type
 import { quorumByCount } from './quorum';
 import { createSwarm, memberNames, toyKeys } from '../testing/swarm';
 
-fc.configureGlobal({ seed: 6, numRuns: 200 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 200 });
 
 const membersOf = (n: number, change: (index: number) => Partial<Member> = () => ({})): Member[] =>
   memberNames(n).map((name, index) => ({

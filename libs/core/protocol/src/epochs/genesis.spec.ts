@@ -27,7 +27,7 @@ import {
 import { STATE_CHUNK_BYTES } from '../messages/state-chunks';
 import { createSwarm, memberNames, someContent, someDigest, toyKeys } from '../testing/swarm';
 
-fc.configureGlobal({ seed: 7, numRuns: 100 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 100 });
 
 type Json = Record<string, unknown>;
 

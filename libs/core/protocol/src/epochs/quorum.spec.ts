@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { faultsTolerated, faultyWeightMax, quorumByCount, quorumByWeight } from './quorum';
 
-fc.configureGlobal({ seed: 5, numRuns: 300 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
 /** Every committee size up to 100, with every f that it can tolerate. */
 const committees = Array.from({ length: 100 }, (_, i) => i + 1).flatMap((n) =>

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { canonicalJson } from './canonical-json';
 import { toHex, utf8Bytes } from '../bytes';
 
-fc.configureGlobal({ seed: 11, numRuns: 300 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
 const numberOf = (ieee: string): number => Buffer.from(ieee, 'hex').readDoubleBE();
 

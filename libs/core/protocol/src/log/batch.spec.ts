@@ -19,7 +19,7 @@ import { someBatch } from '../testing/samples';
 import { createSwarm, someDigest, someRequest } from '../testing/swarm';
 import { LayoutError, Writer } from '../wire';
 
-fc.configureGlobal({ seed: 9, numRuns: 60 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 60 });
 
 const swarm = createSwarm();
 const LIMITS = { requestsMax: 40, envelopeBytesMax: 4000, batchBytesMax: 20_000 };

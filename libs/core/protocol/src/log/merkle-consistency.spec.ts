@@ -3,7 +3,7 @@ import { portableHash } from '../portable-hash';
 import { merkleRoot } from './merkle';
 import { merkleConsistency, verifyMerkleConsistency } from './merkle-consistency';
 
-fc.configureGlobal({ seed: 5, numRuns: 200 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 200 });
 
 const leavesOf = (count: number): Uint8Array[] => Array.from({ length: count }, (_, i) => Uint8Array.of(i));
 const rootOf = (start: number, end: number): Uint8Array => merkleRoot(portableHash, leavesOf(end).slice(start));

@@ -4,7 +4,7 @@ import { fromHex, toHex } from '../bytes';
 import { portableHash } from '../portable-hash';
 import { merklePath, merkleRoot, MerkleTree, verifyMerklePath } from './merkle';
 
-fc.configureGlobal({ seed: 4, numRuns: 50 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 50 });
 
 /** The leaves of Certificate Transparency's reference trees, and the roots over the first n of them. */
 const LEAVES = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657', '606162636465666768696a6b6c6d6e6f'].map(

@@ -29,7 +29,7 @@ import {
 import { createSwarm, someRequest } from '../testing/swarm';
 import { LayoutError, Writer } from '../wire';
 
-fc.configureGlobal({ seed: 8, numRuns: 200 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 200 });
 
 const LIMITS = { requestsMax: 10, envelopeBytesMax: 400_000 };
 const NONCE_MAX = 0xffff_ffff_ffff_ffffn;

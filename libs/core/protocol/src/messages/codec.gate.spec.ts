@@ -43,7 +43,7 @@ import { createSwarm, someContent, someDigest } from '../testing/swarm';
 import { checkContent } from './validity';
 import { LayoutError, Reader, Writer } from '../wire';
 
-fc.configureGlobal({ seed: 11, numRuns: 300 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
 const swarm = createSwarm();
 const linear = createSwarm({ engine: 'hotstuff' });

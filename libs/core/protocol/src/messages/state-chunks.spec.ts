@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { portableHash } from '../portable-hash';
 import { STATE_CHUNK_BYTES, stateChunkCount, stateDigest, StateTree, verifyStateChunk } from './state-chunks';
 
-fc.configureGlobal({ seed: 11, numRuns: 20 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 20 });
 
 const stateOf = (bytes: number): Uint8Array =>
   Uint8Array.from({ length: bytes }, (_, at) => (at * 7 + (at >> 16)) & 0xff);

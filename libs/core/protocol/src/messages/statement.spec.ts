@@ -5,7 +5,7 @@ import { EVIDENCE_KINDS, MESSAGE_KINDS, type MessageKind, type Statement } from 
 import { envelopeSigningBytes, statementBytes, type SigningDomain } from './statement';
 import { someDigest } from '../testing/swarm';
 
-fc.configureGlobal({ seed: 10, numRuns: 500 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 500 });
 
 const kinds = Object.keys(MESSAGE_KINDS) as MessageKind[];
 // Use only a few values per field. Two different statements are most likely to encode to the same bytes if most of

@@ -17,7 +17,7 @@ import type { Operation } from './operation';
 import { isRefusal } from './refusal';
 import { encodeSystemRequest, joinProofBytes, operationBytes, parseSystemRequest } from './system-request';
 
-fc.configureGlobal({ seed: 31, numRuns: 300 });
+fc.configureGlobal({ ...fc.readConfigureGlobal(), numRuns: 300 });
 
 type Json = Record<string, unknown>;
 const jsonOf = (value: Uint8Array): Json => JSON.parse(utf8Text(value)) as Json;
