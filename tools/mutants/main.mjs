@@ -175,7 +175,7 @@ async function main() {
     const failures = [
       ...unfit.map((text) => `MUTANT DOES NOT FIT ${text}`),
       ...alive.map(failureText),
-      // The gate has just run its tests without any mutant.
+      // The gate runs its own tests without any mutant, and leaves these checks to the full run.
       ...(options.recent ? [] : [...outdatedSeeds(kills), ...(await checkBaseline(kills, newFolder))]),
     ];
     const passed = fit.length - new Set(alive.map(({ mutant }) => mutant)).size;

@@ -5,6 +5,7 @@ import { nativeHash, readKeyFile } from '@concordat/crypto';
 import { GUARD_ROLES } from '@concordat/guards';
 import { Committee } from '@concordat/protocol';
 import { until } from '@concordat/until';
+import { BrokerCluster, VOTES } from '../../../e2e/src/testing/broker-cluster';
 import { Changes } from '../../../e2e/src/testing/changes';
 import { concordat } from '../../../e2e/src/testing/command-line';
 import { KeptUp } from '../../../e2e/src/testing/kept-up';
@@ -47,6 +48,18 @@ async function failover(swarm: Swarm): Promise<void> {
     print(`pause after a killed leader, ${swarm.genesis.table.engine}`, Math.max(...pauses), 2_000);
   } finally {
     await load.stop();
+  }
+}
+
+async function broker(): Promise<void> {
+  for (const engine of enginesOf()) {
+    const cluster = await BrokerCluster.start(engine);
+    try {
+      await cluster.drop({ local: VOTES });
+      print(`pause after a NATS server drops votes, ${engine}`, await timeOf(() => cluster.decides()), 10_000);
+    } finally {
+      await cluster.swarm.stop();
+    }
   }
 }
 
@@ -135,6 +148,7 @@ const PARTS = new Map(
     failover: async () => {
       for (const engine of enginesOf()) await withSwarm({ engine }, failover);
     },
+    broker,
     membership: () => withSwarm({}, membership),
     reports: () => withSwarm({}, reports),
     lock: () => withSwarm({}, lock),
