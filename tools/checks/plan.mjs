@@ -67,8 +67,7 @@ export function planOf(allSpecs, { reporter, node, hasVectors }) {
   const onImageNode = (steps) => steps.map((step) => ({ ...step, node }));
 
   const gate = [
-    script('types', 'scripts/typecheck.mjs'),
-    script('lint', 'scripts/lint.mjs'),
+    script('lint and types', 'scripts/static-checks.mjs'),
     script('examples', 'scripts/examples.mjs'),
     ...(hasVectors ? [script('known answers', 'libs/testing/conformance/run.mjs', 'vectors')] : []),
     ...jest(select('gate')),
